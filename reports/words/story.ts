@@ -63,7 +63,9 @@ const backText = (afterUs: number): string =>
 
 /** `the recovery phase began; n4 stayed down, n5 stayed partitioned`. */
 function recoveryText({ broken }: Extract<StoryStep, { type: 'recovery' }>): string {
-  const parts = broken.flatMap(({ host, is }) => (is === 'up' ? [] : [`${host} stayed ${is}`]));
+  const parts = broken.flatMap(({ host, is }) =>
+    is === 'up' ? [] : [`${host} ${is === 'unable to start' ? 'was' : 'stayed'} ${is}`],
+  );
   const rest = parts.length === 0 ? 'no fault was left' : parts.join(', ');
   return `the recovery phase began: ${rest}`;
 }

@@ -3,10 +3,11 @@ import type { TraceEvent, TraceEventOf } from '../world/events.ts';
 
 export interface Broken {
   readonly host: string;
-  readonly is: 'down' | 'paused' | 'partitioned' | 'up';
+  /** `unable to start`: it exited again and again in the recovery phase, for example because its data is damaged. */
+  readonly is: 'down' | 'paused' | 'partitioned' | 'unable to start' | 'up';
 }
 
-/** The hosts outside the recovery core, and the condition in which they stayed. */
+/** The hosts outside the recovery core, and the condition in which they stayed. Also hosts of the core that could not start again. */
 export function brokenAt(event: TraceEventOf<'recovery'>, trace: readonly TraceEvent[]): Broken[] {
   const conditions = new Map<string, Broken['is']>();
   const partitions = new Map<string, readonly string[]>();
@@ -19,7 +20,13 @@ export function brokenAt(event: TraceEventOf<'recovery'>, trace: readonly TraceE
     if (own.type === 'heal') partitions.delete(own.label);
   }
   const isPartitioned = (host: string) => [...partitions.values()].some((hosts) => hosts.includes(host));
-  return [...conditions]
-    .filter(([host]) => !event.core.includes(host))
-    .map(([host, is]): Broken => ({ host, is: is === 'up' && isPartitioned(host) ? 'partitioned' : is }));
+  const lives = trace.filter((own) => own.seq > event.seq && (own.type === 'boot' || own.type === 'halt'));
+  const keepsExiting = (host: string) => {
+    const own = lives.filter((one) => 'host' in one && one.host === host);
+    return own.filter(({ type }) => type === 'halt').length > 1 && own.at(-1)!.type === 'halt';
+  };
+  return [...conditions].flatMap(([host, is]): Broken[] => {
+    if (event.core.includes(host)) return keepsExiting(host) ? [{ host, is: 'unable to start' }] : [];
+    return [{ host, is: is === 'up' && isPartitioned(host) ? 'partitioned' : is }];
+  });
 }

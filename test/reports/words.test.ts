@@ -208,9 +208,10 @@ describe('steps of a story', () => {
       { host: 'n2', is: 'down' },
       { host: 'n3', is: 'partitioned' },
       { host: 'n4', is: 'up' },
+      { host: 'n5', is: 'unable to start' },
     ] as const;
     expect(stepText({ type: 'recovery', atUs: 0, event, broken })).toBe(
-      'the recovery phase began: n2 stayed down, n3 stayed partitioned',
+      'the recovery phase began: n2 stayed down, n3 stayed partitioned, n5 was unable to start',
     );
   });
 

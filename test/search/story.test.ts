@@ -1,6 +1,8 @@
 import { describe, expect, test } from 'vitest';
 import type { Operation, Outcome, Story, Subject, TraceEvent } from '../../sim/index.ts';
 import { storyOf } from '../../sim/index.ts';
+import { brokenAt } from '../../sim/search/story-recovery.ts';
+import type { TraceEventOf } from '../../sim/world/events.ts';
 import { loadedNamed, logged, recorded } from '../determinism/runs.ts';
 
 const logsIn = ({ steps }: Story) =>
@@ -150,6 +152,23 @@ describe('a stall', () => {
   test('names the hosts that recovery left broken', () => {
     const [recovery] = steps.flatMap((step) => (step.type === 'recovery' ? [step.broken] : []));
     expect(recovery).toEqual([{ host: 'n2', is: 'down' }]);
+  });
+
+  test('names a host of the core that exits whenever it starts', () => {
+    const event = at(2, 2000, { type: 'recovery', core: ['n1', 'n2'] }) as TraceEventOf<'recovery'>;
+    const exits = (seq: number, host: string) => [
+      boot(seq, seq * 1000, host),
+      at(seq + 1, seq * 1000, { type: 'halt', host, code: 'corrupt' }),
+    ];
+    const trace = [
+      boot(0, 0, 'n1'),
+      boot(1, 0, 'n2'),
+      event,
+      ...exits(3, 'n1'),
+      ...exits(5, 'n2'),
+      ...exits(7, 'n2'),
+    ];
+    expect(brokenAt(event, trace)).toEqual([{ host: 'n2', is: 'unable to start' }]);
   });
 
   test('a kill is told with its restart', () => {
