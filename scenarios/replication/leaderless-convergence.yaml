@@ -22,6 +22,7 @@ nemesis:
   lasts: { dist: exponential, mean: 700ms, min: 20ms, max: 3s }
   targets: [one, minority, ring]
   storage: [keep, lose-unsynced, lose-unsynced, torn]
+  budget: { damage: none } # a node with damaged data does not start, and the level all needs every replica
 vary:
   options.replicas: [5]
   options.regions: [2]
