@@ -314,6 +314,7 @@
       with: ""
 
 # Anti-entropy told a node about new members before a client asked it, and with four nodes a key kept most of its replicas.
+# Then clients still noticed it in only one run of fifty, and no check compared what coordinators and replicas know.
 - name: leaderless-reads-from-former-replicas
   about: "Nodes answer reads of a coordinator that still uses an earlier membership; only its other requests are refused."
   source: scylladb/scylladb 6128
@@ -428,6 +429,7 @@
       with: "agreedTo: this.#agreed.index };"
 
 # Every majority of four nodes included two replicas, and replicas caught up between partitions (now +majorities).
+# No check looked at what a new replica has, and the next write usually closed the gap.
 - name: leaderless-new-replica-copies-from-one
   about: "A node that takes over a range is content with the data of any one former replica if the others do not answer."
   source: scylladb/scylladb 4208

@@ -50,8 +50,8 @@ const replicasAgree: FinallyClaim = {
           });
         for (const [host, { versions, deleted }] of views) {
           for (const [key, version] of versions) {
-            for (const [lacking, { stores, versions: others }] of deleted.has(key) ? [] : views) {
-              if (others.has(key) || !stores(key)) continue;
+            for (const [lacking, { replicaSince, versions: others }] of deleted.has(key) ? [] : views) {
+              if (others.has(key) || replicaSince(key) === undefined) continue;
               return differ(`${lacking} stores nothing of "${key}", and ${host} does,`, key, [lacking, host]);
             }
             const other = first.get(key);
@@ -75,12 +75,14 @@ const replicasAgree: FinallyClaim = {
 
 const storedNeverGoesBack = tableNeverGoesBack(
   'stored-never-goes-back',
-  'After a crash, a node still has every version that it had exposed, or a newer one.',
+  'A replica keeps every version that it has exposed, or a newer one, even after a crash.',
   {
     noun: 'time',
     restarts: 'keep it',
     of: 'keys',
     numbers: (state) => viewOf(state)?.times,
+    // A node that becomes a replica again may receive an old hint before it has read from the others.
+    generation: (state, key) => viewOf(state)?.replicaSince(key),
   },
 );
 
@@ -99,10 +101,7 @@ const hintsDelivered: AlwaysClaim = {
       observe({ host, up, state, atUs }) {
         const { times, owed } = (up && viewOf(state)) || {};
         if (times === undefined || owed === undefined) return undefined;
-        for (const [key, time] of times) {
-          const name = `${host} ${key}`;
-          if (time > (stored.get(name) ?? -1)) stored.set(name, time);
-        }
+        for (const [key, time] of times) raise(stored, `${host} ${key}`, time);
         const before = last.get(host);
         if (before === owed) return undefined;
         last.set(host, owed);
@@ -134,7 +133,7 @@ const majoritiesStore = alwaysOver(
       if (times === undefined) return undefined;
       const own = stored.get(host) ?? new Map<string, number>();
       stored.set(host, own);
-      for (const [key, time] of times) if (time > (own.get(key) ?? -1)) own.set(key, time);
+      for (const [key, time] of times) raise(own, key, time);
       if (!reported || last.get(host) === reported) return undefined;
       last.set(host, reported);
       const { key, time, replicas } = reported;
@@ -150,6 +149,77 @@ const majoritiesStore = alwaysOver(
     };
   },
 );
+
+/** The condition under which RAMBO may retire a configuration (Lynch & Shvartsman, DISC 2002). */
+const takeoverComplete = alwaysOver(
+  'takeover-complete',
+  'With the level quorum, a new replica says that it is ready only when it has every version that was reported before the change began, or a newer one.',
+  (state) => Boolean(viewOf(state)?.reported),
+  () => {
+    /** By key: the latest time that has been reported, and that of the latest tombstone. */
+    const [latest, deletions] = [new Map<string, number>(), new Map<string, number>()];
+    /** What had been reported when the first node reached a stage. */
+    const before = new Map<number, ReadonlyMap<string, number>>();
+    return ({ host, up, state, atUs }) => {
+      const view = up ? viewOf(state) : undefined;
+      if (view === undefined) return undefined;
+      const { stage, times, reported, deleted } = view;
+      if (!before.has(stage)) before.set(stage, new Map(latest));
+      if (reported) raise(latest, reported.key, reported.time);
+      for (const key of deleted) raise(deletions, key, times.get(key) ?? -1);
+      for (const [key, time] of before.get(stage)!) {
+        // All replicas may have dropped a tombstone.
+        if (Math.max(times.get(key) ?? -1, deletions.get(key) ?? -1) >= time || !view.hasTakenOver(key))
+          continue;
+        const shows = { key, time: times.get(key) ?? null, reported: time };
+        return {
+          message: `${host} has taken over "${key}" without a version that was reported before the members changed`,
+          ...shownByStates([{ host, sinceUs: atUs, shows }], { key }),
+        };
+      }
+      return undefined;
+    };
+  },
+);
+
+/** Otherwise a coordinator that has missed a change could use the old replicas alone. Not for sloppy quorums, where others answer for a replica. */
+const answersCurrent = alwaysOver(
+  'answers-current',
+  'A coordinator counts no answer of a replica that already knew later members when it was asked.',
+  (state) => viewOf(state)?.rounds !== undefined,
+  () => {
+    /** By incarnation of a coordinator. */
+    const begun = new Map<string, number>();
+    /** By node and stage: the rounds that had begun when the node reached that stage. */
+    const reached = new Map<string, Map<number, ReadonlyMap<string, number>>>();
+    return ({ host, incarnation, up, state, atUs }) => {
+      const { stage = 0, rounds } = (up && viewOf(state)) || {};
+      if (rounds === undefined) return undefined;
+      const coordinator = `${host} ${incarnation}`;
+      const own = reached.get(host) ?? new Map<number, ReadonlyMap<string, number>>();
+      if (!own.has(stage)) reached.set(host, own.set(stage, new Map(begun)));
+      begun.set(coordinator, rounds.begun);
+      const { complete } = rounds;
+      if (complete === null) return undefined;
+      for (const replica of complete.answered) {
+        for (const [later, before] of reached.get(replica) ?? []) {
+          if (later <= complete.stage || complete.number <= (before.get(coordinator) ?? 0)) continue;
+          return {
+            message: `${host} has counted an answer of ${replica}, which already knew later members`,
+            ...shownByStates([{ host, sinceUs: atUs, shows: { stage: complete.stage, replica, later } }], {
+              hosts: [host, replica],
+            }),
+          };
+        }
+      }
+      return undefined;
+    };
+  },
+);
+
+function raise(times: Map<string, number>, key: string, time: number): void {
+  if (time > (times.get(key) ?? -1)) times.set(key, time);
+}
 
 const did = (name: string, about: string, statistic: keyof LeaderlessView['statistics']): SometimesClaim =>
   sometimes(name, about, ({ state }) => (viewOf(state)?.statistics[statistic] ?? 0) > 0);
@@ -184,6 +254,8 @@ export const leaderlessChecks: readonly Check[] = [
   storedNeverGoesBack,
   hintsDelivered,
   majoritiesStore,
+  takeoverComplete,
+  answersCurrent,
   keepsSiblings,
   ...happened,
 ];

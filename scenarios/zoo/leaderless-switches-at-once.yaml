@@ -39,6 +39,8 @@ vary:
 checks:
   - linearizable
   - majorities-store
+  - takeover-complete
+  - answers-current
   - replicas-agree
   - replica-replaced
   - changes-confirmed

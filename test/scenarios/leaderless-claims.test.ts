@@ -2,12 +2,15 @@ import { expect, test } from 'vitest';
 import { leaderlessChecks } from '../../scenarios/replication/leaderless-claims.ts';
 import { alwaysNamed, endOf, finallyNamed, hostsIn } from '../check/watched.ts';
 
-const node = (versions: Record<string, number>, { deleted = '', stores = 'ab', owed = {} } = {}) => ({
+const node = (
+  versions: Record<string, number>,
+  { deleted = '', stores = 'ab', owed = {}, since = 0 } = {},
+) => ({
   versions: new Map(Object.entries(versions)),
   times: new Map(Object.entries(versions)),
   deleted: new Set(deleted),
   owed: new Map<string, number>(Object.entries(owed)),
-  stores: (key: string) => stores.includes(key),
+  replicaSince: (key: string) => (stores.includes(key) ? since : undefined),
 });
 
 test('finally, all nodes that store a key store the same', () => {
@@ -38,6 +41,10 @@ test('the exposed values survive a crash', () => {
     ['n1'],
   ]);
   expect(hostsIn(claim, ['n1', node({ a: 5 })], ['n1', node({})], ['n1', node({ a: 6 })])).toEqual([]);
+  expect(
+    hostsIn(claim, ['n1', node({ a: 5 })], ['n1', node({ a: 4 }, { since: 2 })]),
+    'a replica again',
+  ).toEqual([]);
 });
 
 test('a node drops a hint only when its target has stored the write, or a newer one', () => {
@@ -57,6 +64,44 @@ test('a node drops a hint only when its target has stored the write, or a newer 
     hostsIn(claim, ['n1', owing(5)], ['n1', 'down'], ['n1', node({}), 3, 2]),
     'lost in a restart',
   ).toEqual([['n1']]);
+});
+
+test('a new replica is ready only with the versions that were reported before the change', () => {
+  const claim = alwaysNamed(leaderlessChecks, 'takeover-complete');
+  const at = (stage: number, state: object, keys = '') => ({
+    ...state,
+    stage,
+    hasTakenOver: (key: string) => keys.includes(key),
+  });
+  const reporter = { ...node({ a: 5 }), reported: { key: 'a', time: 5, replicas: [] } };
+  const reports = ['n1', at(0, reporter)] as const;
+  expect(hostsIn(claim, reports, ['n4', at(1, node({ a: 4 }), 'a')])).toEqual([['n4']]);
+  expect(hostsIn(claim, reports, ['n4', at(1, node({}), 'b')], ['n4', at(1, node({ a: 5 }), 'a')])).toEqual(
+    [],
+  );
+  expect(
+    hostsIn(claim, ['n4', at(1, node({}))], ['n1', at(1, reporter)], ['n4', at(1, node({}), 'a')]),
+    'reported during the change',
+  ).toEqual([]);
+  expect(
+    hostsIn(claim, reports, ['n2', at(0, node({ a: 6 }, { deleted: 'a' }))], ['n4', at(1, node({}), 'a')]),
+    'deleted, and the tombstone was dropped',
+  ).toEqual([]);
+});
+
+test('a round counts no answer of a node that knew later members when it began', () => {
+  const claim = alwaysNamed(leaderlessChecks, 'answers-current');
+  const at = (stage: number, begun: number, ...answered: string[]) => ({
+    ...node({}),
+    stage,
+    rounds: { begun, complete: answered.length === 0 ? null : { number: begun, stage, answered } },
+  });
+  const [begins, adopts] = [['n1', at(0, 1)] as const, ['n2', at(1, 0)] as const];
+  expect(hostsIn(claim, adopts, begins, ['n1', at(0, 1, 'n1', 'n2')])).toEqual([['n1', 'n2']]);
+  expect(hostsIn(claim, adopts, begins, ['n1', at(0, 1, 'n1', 'n3')])).toEqual([]);
+  expect(hostsIn(claim, begins, adopts, ['n1', at(0, 1, 'n1', 'n2')]), 'it may have answered before').toEqual(
+    [],
+  );
 });
 
 test('a reported version is on a majority of the old and of the new replicas', () => {

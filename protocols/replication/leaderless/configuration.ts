@@ -69,8 +69,11 @@ export function successorOf(
 }
 
 /** Undefined if the node is not a replica of the range. */
-const replicaSince = ({ ranges, since }: Configuration, range: number, node: HostId): number | undefined =>
-  since[range]![ranges[range]!.indexOf(node)];
+export const replicaSince = (
+  { ranges, since }: Configuration,
+  range: number,
+  node: HostId,
+): number | undefined => since[range]![ranges[range]!.indexOf(node)];
 
 /**
  * The ranges whose data a node may keep when it learns of a later membership. It must have been a replica in every configuration since the

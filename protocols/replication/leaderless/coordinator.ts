@@ -11,12 +11,13 @@ import {
   writerOf,
 } from '../conflicts/resolution.ts';
 import { type Demands, demandsOf } from './consistency.ts';
+import { mayKeepHints } from './handoff.ts';
 import { type LeaderlessLevel, type Level, overlap } from './level.ts';
 import type { Known } from './messages.ts';
 import { type Node, storeHere } from './node.ts';
 import { type Poll, poll } from './poll.ts';
 import { type Quorum, quorumsOf } from './regions.ts';
-import type { Reported } from './view.ts';
+import type { Reported, Rounds } from './view.ts';
 
 /**
  * Executes a client's operation: it asks all replicas of the key, and waits for as many answers as the consistency
@@ -31,6 +32,7 @@ import type { Reported } from './view.ts';
  */
 export class Coordinator {
   reported: Reported | null = null;
+  readonly rounds: Rounds = { begun: 0, complete: null };
   readonly #node: Node;
   /** By key: the number of stamps issued in this incarnation. */
   readonly #stamps = new Map<string, number>();
@@ -162,8 +164,19 @@ export class Coordinator {
     return placement.setsOf(key).flatMap((replicas) => quorumsOf(level, replicas, host.id, options.regions));
   }
 
+  #round<T>(quorums: readonly Quorum[], ask: (replica: HostId) => Promise<T>): Poll<T> {
+    const [number, stage] = [++this.rounds.begun, this.#node.placement.stage];
+    const round = poll(quorums, ask);
+    const expose = (answers: ReadonlyMap<HostId, T>) => {
+      this.rounds.complete = { number, stage, answered: [...answers.keys()] };
+    };
+    // The caller handles errors.
+    round.enough.then(expose, () => {});
+    return round;
+  }
+
   #readAll(key: string, level: Level): Poll<Known> {
-    return poll(this.#quorums(level, key), async (replica) => {
+    return this.#round(this.#quorums(level, key), async (replica) => {
       const { host, rules, options, call } = this.#node;
       if (replica === host.id) return knownHere(this.#node, key);
       try {
@@ -178,7 +191,9 @@ export class Coordinator {
   /** Resolves when enough replicas have stored the state. The others also get it, or a hint. */
   async #replicate(key: string, state: State, quorums: readonly Quorum[], deadlineMs: number): Promise<void> {
     const { stage } = this.#node.placement;
-    const { enough, all } = poll(quorums, (replica) => this.#store(replica, key, state, stage, deadlineMs));
+    const { enough, all } = this.#round(quorums, (replica) =>
+      this.#store(replica, key, state, stage, deadlineMs),
+    );
     inBackground(this.#node.host.clock, all);
     await enough;
   }
@@ -203,7 +218,7 @@ export class Coordinator {
         statistics.sloppyWrites++;
         return;
       }
-      if (options.hintedHandoff) await table.hint(replica, key, state);
+      if (options.hintedHandoff && mayKeepHints(this.#node)) await table.hint(replica, key, state);
       throw error;
     }
   }

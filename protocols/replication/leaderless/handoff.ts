@@ -10,12 +10,18 @@ export function deliverHints(node: Node): void {
   });
 }
 
+/** Only members are asked before a tombstone is forgotten, so the hint of another node could bring a deleted value back. */
+export const mayKeepHints = ({ host, placement }: Node): boolean => placement.nodes.includes(host.id);
+
 /** Delivers one state after another, until the target does not answer. */
-async function deliverTo(target: HostId, { table, placement, statistics, call }: Node): Promise<void> {
+async function deliverTo(target: HostId, node: Node): Promise<void> {
+  const { table, placement, statistics, call } = node;
   for (const [key, state] of [...(table.hints.get(target) ?? [])]) {
     const replicas = placement.replicasOf(key);
     // If the target is no longer a replica, the others must get what may have been written to no other node.
     for (const replica of replicas.includes(target) ? [target] : replicas) {
+      // The members may have changed during the last call.
+      if (!mayKeepHints(node) || !table.hints.get(target)?.has(key)) return;
       if ((await answerOf(call(replica, 'store', { key, state }))) === undefined) return;
     }
     await table.dropHint(target, key, state);

@@ -60,8 +60,10 @@ export class Members {
     const known = placement.membership;
     if (stageOf(membership) <= placement.stage) return;
     const { current, next } = membership;
-    const hasMissed = current.number > (known.next ?? known.current).number + 1;
-    const hints = !hasMissed && current.nodes.includes(host.id);
+    const last = known.next ?? known.current;
+    // Hints stay only with a node that has been a member all the time: see `mayKeepHints`.
+    const hints =
+      current.number <= last.number + 1 && [last, current].every(({ nodes }) => nodes.includes(host.id));
     const stores = storedRanges(host.id, membership);
     await table.adopt(membership, { ranges: keptRanges(host.id, known, membership), hints, stores });
     placement.membership = membership;

@@ -1,5 +1,5 @@
 import type { HostId } from '../../host.ts';
-import { initialConfiguration, type Membership, rangeOf, stageOf } from './configuration.ts';
+import { initialConfiguration, type Membership, rangeOf, replicaSince, stageOf } from './configuration.ts';
 
 type Nodes = readonly HostId[];
 
@@ -62,6 +62,13 @@ export class Placement {
 
   replicasOfRange(range: number): Nodes {
     return this.#replicas[range]!;
+  }
+
+  /** The number of the configuration since which a node has been a replica of the key; undefined if it is none. */
+  replicaSince(node: HostId, key: string): number | undefined {
+    const { current, next } = this.#membership;
+    const range = this.rangeOf(key);
+    return replicaSince(current, range, node) ?? replicaSince(next ?? current, range, node);
   }
 
   /** The nodes that stand in for unavailable replicas, in order of preference. */

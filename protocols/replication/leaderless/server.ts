@@ -111,8 +111,8 @@ async function open(
   const trees = new Trees(node);
   const tombstones = new Tombstones(node);
   const coordinator = new Coordinator(node);
-  const view = viewOf(node, trees, tombstones, coordinator);
-  const members = new Members(node, trees);
+  const view = viewOf(node, trees, tombstones, coordinator, () => members.isReady());
+  const members: Members = new Members(node, trees);
   host.expose(() => view);
   if (options.hintedHandoff || rules.isSloppy(options)) deliverHints(node);
   if (rules.comparesTrees(options)) startAntiEntropy(node, trees);
@@ -133,7 +133,13 @@ function quorumSizes({ host, placement, options, rules }: Node): QuorumSizes {
 }
 
 /** Creates the view, and updates it together with the trees and tombstones whenever the table changes. */
-function viewOf(node: Node, trees: Trees, tombstones: Tombstones, coordinator: Coordinator): LeaderlessView {
+function viewOf(
+  node: Node,
+  trees: Trees,
+  tombstones: Tombstones,
+  coordinator: Coordinator,
+  isReady: () => boolean,
+): LeaderlessView {
   const { host, table, placement, resolution, statistics } = node;
   const versions = new Map<string, number>();
   const times = new Map<string, number>();
@@ -167,7 +173,8 @@ function viewOf(node: Node, trees: Trees, tombstones: Tombstones, coordinator: C
     versions,
     times,
     deleted,
-    stores: (key) => placement.replicasOf(key).includes(host.id),
+    replicaSince: (key) => placement.replicaSince(host.id, key),
+    hasTakenOver: (key) => isReady() && placement.setsOf(key)[1]?.includes(host.id) === true,
     get hints() {
       return [...table.hints.values()].reduce((count, hints) => count + hints.size, 0);
     },
@@ -180,6 +187,7 @@ function viewOf(node: Node, trees: Trees, tombstones: Tombstones, coordinator: C
     get reported() {
       return coordinator.reported;
     },
+    rounds: coordinator.rounds,
     get log() {
       return table.log;
     },

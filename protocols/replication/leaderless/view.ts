@@ -2,7 +2,7 @@ import type { LogView } from '../../compacted-journal.ts';
 import type { HostId } from '../../host.ts';
 import type { QuorumSizes } from '../../quorum.ts';
 
-/** What a node exposes. Everything except `reported` and the statistics is durable. */
+/** What a node exposes. Everything except `reported`, `rounds` and the statistics is durable. */
 export interface LeaderlessView {
   readonly role: 'node';
   /** All members, including those that are joining or leaving. */
@@ -17,14 +17,17 @@ export interface LeaderlessView {
   readonly times: ReadonlyMap<string, number>;
   /** The keys whose state is a tombstone. */
   readonly deleted: ReadonlySet<string>;
-  /** Whether this node is a replica of the key. */
-  stores(key: string): boolean;
+  /** The number of the configuration since which this node has been a replica of the key; undefined if it is none. */
+  replicaSince(key: string): number | undefined;
+  /** Whether the replicas of the key are being replaced, and this node tells others that it has read the key from the old ones. Not durable. */
+  hasTakenOver(key: string): boolean;
   /** Number of states that are stored on behalf of other nodes. */
   readonly hints: number;
   /** The time of each of these, by target and key (`n2 x`). Empty if states have no time. */
   readonly owed: ReadonlyMap<string, number>;
   /** The last version that this node has reported as stored by a quorum: to its writer, or to a reader. */
   readonly reported: Reported | null;
+  readonly rounds: Readonly<Rounds>;
   readonly log: LogView;
   readonly quorums: QuorumSizes;
   readonly statistics: Readonly<Statistics>;
@@ -35,6 +38,13 @@ export interface Reported {
   readonly time: number;
   /** The replicas of the key; both the old and the new ones while they are being replaced. */
   readonly replicas: readonly (readonly HostId[])[];
+}
+
+/** In a round, a coordinator asks the replicas of a key to read or to store it. Rounds are numbered from 1 in each incarnation. */
+export interface Rounds {
+  begun: number;
+  /** The last one in which enough replicas have answered. `stage` is the coordinator's when it began. */
+  complete: { readonly number: number; readonly stage: number; readonly answered: readonly HostId[] } | null;
 }
 
 /** What a node replies to operators. */

@@ -12,6 +12,8 @@ export interface NumberTable {
   /** Whether the numbers survive a restart. */
   readonly restarts: 'may take it back' | 'keep it';
   numbers(state: unknown): Iterable<readonly [name: string, value: number]> | undefined;
+  /** When this changes, the host has started afresh for that name, and the number may be lower than before. */
+  generation?(state: unknown, name: string): unknown;
   /** How messages write a number. Default: in digits. */
   inWords?(value: number): string;
   readonly revision?: Revision;
@@ -28,7 +30,7 @@ export function tableNeverGoesBack(name: string, about: string, table: NumberTab
   return alwaysOver(name, about, reads, () => {
     const memoryOf = perHost(() => ({
       incarnation: -1,
-      last: new Map<string, { value: number; sinceUs: number }>(),
+      last: new Map<string, { value: number; sinceUs: number; generation: unknown }>(),
     }));
     const hasChanged = changes(table.revision);
     return (observation) => {
@@ -42,8 +44,9 @@ export function tableNeverGoesBack(name: string, about: string, table: NumberTab
       for (const [of, value] of numbers) {
         const before = memory.last.get(of);
         if (before?.value === value) continue;
-        memory.last.set(of, { value, sinceUs: atUs });
-        if (before === undefined || before.value < value) continue;
+        const generation = table.generation?.(state, of);
+        memory.last.set(of, { value, sinceUs: atUs, generation });
+        if (before === undefined || before.value < value || before.generation !== generation) continue;
         const message =
           `the ${noun} of ${show(of)} on ${host} went back from ${inWords(before.value)}, reached at ` +
           `${showUs(before.sinceUs)}, to ${inWords(value)} at ${showUs(atUs)}`;
