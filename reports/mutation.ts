@@ -67,9 +67,9 @@ export function mutationText(
   ].join('\n');
 }
 
-function lineOf({ file, line, kind, code }: JudgedMutant): string {
-  const short = code.length > codeMax ? `${code.slice(0, codeMax - 1)}…` : code;
-  return `${file}:${line}  ${changes[kind]}: ${short}`;
+function lineOf({ file, line, kind, code, replacement }: JudgedMutant): string {
+  const short = (text: string) => (text.length > codeMax ? `${text.slice(0, codeMax - 1)}…` : text);
+  return `${file}:${line}  ${changes[kind]}: ${short(code)}${replacement === undefined ? '' : ` → ${short(replacement)}`}`;
 }
 
 /** Those that matter most in a distributed system come first. */
@@ -79,9 +79,10 @@ const kinds: readonly MutationKind[] = [
   'await',
   'repeat',
   'stale',
-  'guard',
-  'operand',
+  'false',
+  'true',
   'negated',
+  'replaced',
   'limit',
   'one',
   'statement',
@@ -92,9 +93,10 @@ const changes: Readonly<Record<MutationKind, string>> = {
   write: 'removed',
   statement: 'removed',
   await: 'not awaited',
-  negated: 'condition negated',
-  guard: 'check removed',
-  operand: 'condition ignored',
+  negated: 'negated',
+  true: 'always true',
+  false: 'always false',
+  replaced: 'replaced',
   limit: 'limit off by one',
   one: 'without the 1',
   repeat: 'messages handled twice',
@@ -116,8 +118,9 @@ const hints: Readonly<Record<MutationKind, (hasKills: boolean) => string>> = {
     'Only a crash, an error or another request before this step is complete shows it. Run more seeds, and add faults of the disk.',
   statement: noCheck,
   negated: noCheck,
-  guard: noCheck,
-  operand: noCheck,
+  true: noCheck,
+  false: noCheck,
+  replaced: noCheck,
   limit: () => 'Only a value exactly at the limit shows it.',
   one: noCheck,
   repeat: () =>

@@ -79,7 +79,15 @@ const layers: readonly Layer[] = [
   {
     name: 'sim/platform',
     at: ['sim/platform/'],
-    mayImport: ['sim/kernel', 'node:', 'acorn', 'acorn-walk', 'esbuild', 'zod'],
+    mayImport: [
+      'sim/kernel',
+      'node:',
+      '@stryker-mutator/instrumenter',
+      'acorn',
+      'acorn-walk',
+      'esbuild',
+      'zod',
+    ],
     mayImportTypes: ['sim/search'],
     isPortable: false,
   },

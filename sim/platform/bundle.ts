@@ -43,7 +43,7 @@ export async function bundle(file: string, hasInstances = false, hasMutants = fa
     .update(portable(built, folder, outside))
     .digest('hex');
   const { code, mutants } = hasMutants
-    ? (await import('./mutants.ts')).planted(built, map, folder)
+    ? await (await import('./mutants.ts')).planted(built, map, folder)
     : { code: built, mutants: [] };
   const imports = Object.values(metafile.outputs).flatMap((one) => one.imports);
   const paths = imports.flatMap(({ path, kind }) => (kind === 'import-statement' ? [path] : []));

@@ -46,11 +46,15 @@ export async function fromCache(name: string): Promise<string | undefined> {
  * @param title what the value is
  * @param source everything from which it follows, including the functions that compute it: they may change
  */
-export async function remembered<T>(title: string, source: string, compute: () => T): Promise<T> {
+export async function remembered<T>(
+  title: string,
+  source: string,
+  compute: () => T | Promise<T>,
+): Promise<T> {
   const name = `${createHash('sha256').update(source).digest('hex').slice(0, 32)}-${title}.json`;
   const known = await fromCache(name);
   if (known !== undefined) return JSON.parse(known) as T;
-  const value = compute();
+  const value = await compute();
   // Without a place for it, it is computed again.
   await cached(name, JSON.stringify(value)).catch(() => {});
   return value;

@@ -1,9 +1,7 @@
 /**
- * Plants bugs in a bundled program. The program contains all of them, and asks a global function which one is active. Every
- * change only inserts text or replaces an operator, so that mutants can contain each other, and lines keep their numbers.
- *
- * Stryker's instrumenter switches its mutants in the same way. But since version 10 it needs Node 22, and it has no mutants for
- * `await` or for messages.
+ * Plants bugs in a bundled program: those that Stryker creates, and those of distributed systems, which it does not know. The program
+ * contains all of them, and asks a global function which one is active. Every change only inserts text around an expression, so that
+ * mutants can contain each other.
  */
 import { SourceMap } from 'node:module';
 import { resolve } from 'node:path';
@@ -12,25 +10,23 @@ import { simple } from 'acorn-walk';
 import type { Mutant, MutationKind } from '../search/mutation.ts';
 import { packageRoot, runsFromSource } from './installation.ts';
 import { activeMutant } from './job.ts';
+import { replacementsIn, type Span } from './stryker.ts';
 
 interface Change {
   readonly kind: MutationKind;
   /** The code to report. */
-  readonly shown: Pick<Node, 'start' | 'end'>;
+  readonly shown: Span;
   /** Where `before` and `after` are inserted. */
-  readonly around: Pick<Node, 'start' | 'end'>;
+  readonly around: Span;
   /** @param isActive an expression */
   before(isActive: string): string;
   readonly after: string;
-  /** An operator that a comma replaces. */
-  readonly operator?: { readonly at: number; readonly length: number };
+  readonly replacement?: string;
 }
 
 const changesOfDisk = ['write', 'truncate', 'rename', 'remove'];
 /** Removing these calls changes no behaviour, or everything. */
 const notRemoved = ['on', 'log', 'expose', 'accept', 'onStop', 'error', 'warn', 'info', 'debug'];
-const exchanged: Readonly<Record<string, string>> = { '<': '<=', '<=': '<', '>': '>=', '>=': '>' };
-const comparisons = ['===', '!==', '==', '!=', ...Object.keys(exchanged)];
 
 /** Replaces the error of a call by the last reply to a call of the same kind. Each incarnation has its own instance of it. */
 const orLastReply = `${activeMutant}OrLastReply`;
@@ -41,54 +37,63 @@ const preamble = [
 ].join(' ');
 
 /** @param folder the base of relative paths in the source map */
-export function planted(
+export async function planted(
   code: string,
   map: string,
   folder: string,
-): { readonly code: string; readonly mutants: readonly Mutant[] } {
+): Promise<{ readonly code: string; readonly mutants: readonly Mutant[] }> {
   const place = placesIn(code, map, folder);
+  const placeOf = ({ start, end }: Span) => place(start, code.slice(start, end));
+  const program = parse(code, { ecmaVersion: 'latest', sourceType: 'module', preserveParens: true });
+  const parts = program.body.filter(placeOf).map(({ start, end }) => ({ start, end }));
+  const general = (await replacementsIn(code, parts)).map(
+    ({ kind, replacement, ...span }): Change => ({
+      kind,
+      shown: span,
+      around: span,
+      // The replacement may end with a comment.
+      before: (on) => `(${on} ? (${replacement}\n) : `,
+      after: ')',
+      ...(kind === 'replaced' && { replacement: replacement.replace(/\s+/g, ' ') }),
+    }),
+  );
+  const length = ({ around }: Change) => around.end - around.start;
+  const innerFirst = [...general, ...changesIn(program)].sort((left, right) => length(left) - length(right));
   const mutants: Mutant[] = [];
   const openings = new Map<number, string>();
   const closings = new Map<number, string>();
-  const operators = new Map<number, number>();
-  // Inner expressions come first.
-  for (const { kind, shown, around, before, after, operator } of changesIn(code)) {
-    const found = place(shown.start, code.slice(shown.start, shown.end));
+  for (const { kind, shown, around, before, after, replacement } of innerFirst) {
+    const found = placeOf(shown);
     if (found === undefined) continue;
     const opening = before(`${activeMutant}(${mutants.length})`);
-    mutants.push({ kind, ...found });
+    mutants.push({ kind, ...found, ...(replacement !== undefined && { replacement }) });
     openings.set(around.start, opening + (openings.get(around.start) ?? ''));
     closings.set(around.end, (closings.get(around.end) ?? '') + after);
-    if (operator !== undefined) operators.set(operator.at, operator.length);
   }
-  const offsets = new Set([...openings.keys(), ...closings.keys(), ...operators.keys()]);
   let text = preamble;
   let last = 0;
-  for (const at of [...offsets].sort((left, right) => left - right)) {
+  for (const at of [...new Set([...openings.keys(), ...closings.keys()])].sort(
+    (left, right) => left - right,
+  )) {
     text += code.slice(last, at) + (closings.get(at) ?? '') + (openings.get(at) ?? '');
     last = at;
-    const length = operators.get(at);
-    if (length === undefined) continue;
-    text += ',';
-    last += length;
   }
   return { code: text + code.slice(last), mutants };
 }
 
-function changesIn(code: string): Change[] {
+function changesIn(program: Node): Change[] {
   let changes: Change[] = [];
   const add = (
     kind: MutationKind,
-    around: Change['around'],
+    around: Span,
     before: Change['before'],
     after: string,
     more: Partial<Change> = {},
   ) => changes.push({ kind, shown: around, around, before, after, ...more });
-  const negate = (test: Expression) => add('negated', test, (on) => `${on} !== !!(`, ')');
   const isOne = (node: Expression) => node.type === 'Literal' && node.value === 1;
   const withoutOne = (node: Expression, shown: Node) =>
     add('one', node, (on) => `(${on} ? 0 : `, ')', { shown });
-  simple(parse(code, { ecmaVersion: 'latest', sourceType: 'module', preserveParens: true }), {
+  simple(program, {
     ExpressionStatement({ expression }) {
       const isAwaited = expression.type === 'AwaitExpression';
       const action = isAwaited ? expression.argument : expression;
@@ -107,27 +112,8 @@ function changesIn(code: string): Change[] {
       const kind = isSync ? 'sync' : isDiskChange ? 'write' : 'statement';
       add(kind, expression, (on) => `${on} || (`, ')');
     },
-    IfStatement({ test, consequent, alternate }) {
-      negate(test);
-      const last = consequent.type === 'BlockStatement' ? consequent.body.at(-1) : consequent;
-      const leaves = /^(Return|Throw|Continue|Break)Statement$/.test(last?.type ?? '');
-      if (leaves && !alternate) add('guard', test, (on) => `!${on} && (`, ')');
-    },
-    ConditionalExpression: ({ test }) => negate(test),
-    LogicalExpression({ operator, left, right }) {
-      if (operator === '??') return;
-      for (const side of [left, right].filter(isBoolean)) {
-        add('operand', side, (on) => (operator === '&&' ? `(${on} || (` : `(!${on} && (`), '))');
-      }
-    },
     BinaryExpression(node) {
-      const { operator, left, right } = node;
-      if ((operator === '+' || operator === '-') && isOne(right)) withoutOne(right, node);
-      const other = exchanged[operator];
-      if (other === undefined || left.type === 'PrivateIdentifier') return;
-      const at = code.indexOf(operator, left.end);
-      const before = (on: string) => `((a, b) => ${on} ? a ${other} b : a ${operator} b)(`;
-      add('limit', node, before, ')', { operator: { at, length: operator.length } });
+      if (['+', '-'].includes(node.operator) && isOne(node.right)) withoutOne(node.right, node);
     },
     AssignmentExpression(node) {
       if (['+=', '-='].includes(node.operator) && isOne(node.right)) withoutOne(node.right, node);
@@ -164,12 +150,6 @@ function changesIn(code: string): Change[] {
 function nameOf(callee: Expression | Super | PrivateIdentifier): string | undefined {
   if (callee.type === 'MemberExpression') return nameOf(callee.property);
   return 'name' in callee ? callee.name : undefined;
-}
-
-function isBoolean(node: Expression): boolean {
-  if (node.type === 'ParenthesizedExpression') return isBoolean(node.expression);
-  if (node.type === 'UnaryExpression') return node.operator === '!';
-  return node.type === 'BinaryExpression' && comparisons.includes(node.operator);
 }
 
 /** Finds places of the bundle in the user's files. */

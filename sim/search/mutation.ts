@@ -4,9 +4,9 @@ import type { FaultKind } from '../world/spec.ts';
 /**
  * - `sync`, `write`, `statement`: a sync, another change of the disk, or any other call or assignment is left out.
  * - `await`: the program does not wait for an asynchronous step.
- * - `negated`: a condition is negated.
- * - `guard`: an `if` that leaves the function, or the iteration, never does.
- * - `operand`: one side of `&&` or `||` is ignored.
+ * - `negated`: a condition, `true` or `false` is negated.
+ * - `true`, `false`: a condition, or a part of it, always has this value.
+ * - `replaced`: another arithmetic operator or method is used, such as `max` for `min`, or a method such as `filter` is left out.
  * - `limit`: `<` and `<=` are exchanged, and so are `>` and `>=`.
  * - `one`: 1 is not added or subtracted.
  * - `repeat`: each message of a kind is handled again, after two others.
@@ -18,8 +18,9 @@ export type MutationKind =
   | 'statement'
   | 'await'
   | 'negated'
-  | 'guard'
-  | 'operand'
+  | 'true'
+  | 'false'
+  | 'replaced'
   | 'limit'
   | 'one'
   | 'repeat'
@@ -35,6 +36,8 @@ export interface Mutant {
   readonly column: number;
   /** The code that it changes, on one line. */
   readonly code: string;
+  /** For the kind `replaced`: the code that runs in its place. */
+  readonly replacement?: string;
 }
 
 /**

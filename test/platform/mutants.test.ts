@@ -23,7 +23,9 @@ export async function result(): Promise<string[]> {
   if (seen.length < 2) return ['short'];
   const [a, b] = [seen.length, 2];
   const text = a <= b && b !== undefined ? 'few' : 'many';
-  let next = a + 1;
+  let next = Math.max(a, 0) + 1;
+  const none = undefined as number[] | undefined;
+  switch (none?.filter(Boolean).length) { case 1: return []; }
   [1000].forEach((n: number) => n);
   for (let i = 0; i !== 2; i += 1) next++;
   const handlers: ((n: number) => void)[] = [];
@@ -34,7 +36,7 @@ export async function result(): Promise<string[]> {
 }
 `;
 
-test('each mutant changes the program as its kind says, and no line number', async () => {
+test('each mutant changes the program as its kind says', async () => {
   const file = join(folder, 'program.ts');
   writeFileSync(file, program);
   const { mutants, instance } = await loadModule(file, { hasMutants: true });
@@ -45,24 +47,32 @@ test('each mutant changes the program as its kind says, and no line number', asy
   };
   const lines = program.split('\n');
   const found: string[] = [];
-  for (const [index, { kind, line, code }] of mutants.entries()) {
+  for (const [index, { kind, line, code, replacement }] of mutants.entries()) {
     expect(lines[line - 1]).toContain(code);
-    found.push(`${kind}: ${code}: ${await resultWith(index)}`);
+    found.push(
+      `${kind}: ${code}${replacement === undefined ? '' : ` → ${replacement}`}: ${await resultWith(index)}`,
+    );
   }
   expect(await resultWith(undefined)).toBe('written synced true few 65');
   expect(found.sort()).toEqual([
     'await: disk.sync(): written synced true few 65',
     'await: pause(): written synced false few 65',
     'await: wait(): written synced true few 65',
-    'guard: seen.length < 2: written synced true few 65',
+    'false: a <= b && b !== undefined: written synced true many 65',
+    'false: i !== 2: written synced true few 63',
+    'false: seen.length < 2: written synced true few 65',
     'limit: a <= b: written synced true many 65',
     'limit: seen.length < 2: short',
-    'negated: a <= b && b !== undefined: written synced true many 65',
+    'negated: a <= b: written synced true many 65',
+    'negated: b !== undefined: written synced true many 65',
+    'negated: false: written synced true few 65',
+    'negated: i !== 2: written synced true few 63',
     'negated: seen.length < 2: short',
-    'one: a + 1: written synced true few 64',
-    'operand: a <= b: written synced true few 65',
-    'operand: b !== undefined: written synced true few 65',
+    'negated: true: written synced false few 65',
+    'one: Math.max(a, 0) + 1: written synced true few 64',
     "repeat: 'add': written synced true few 75",
+    'replaced: Math.max(a, 0) + 1 → Math.max(a, 0) - 1: written synced true few 63',
+    'replaced: Math.max(a, 0) → Math.min(a, 0): written synced true few 63',
     'statement: [1000].forEach((n: number) => n): written synced true few 65',
     'statement: await pause(): written synced false few 65',
     'statement: await wait(): written synced true few 65',
@@ -70,6 +80,10 @@ test('each mutant changes the program as its kind says, and no line number', asy
     'statement: next++: written synced true few 63',
     'statement: slow = true: written synced false few 65',
     'sync: await disk.sync(): short',
+    'true: a <= b && b !== undefined: written synced true few 65',
+    'true: a <= b: written synced true few 65',
+    'true: b !== undefined: written synced true few 65',
+    'true: seen.length < 2: short',
     "write: await disk.write('written'): short",
   ]);
 });

@@ -30,5 +30,5 @@ test('the starter scenario catches a lost write, and reports what never ran', as
   expect(statusOf('write', "rename('map.next', 'map')")).toBe('caught');
   expect(statusOf('repeat', "'get'")).toBe('unchanged');
   expect(statusOf('write', "truncate('map.next', 0)")).toBe('survived');
-  expect(statusOf('operand', '(map.get(key) ?? null) !== from')).toBe('not executed');
+  expect(statusOf('negated', '(map.get(key) ?? null) !== from')).toBe('not executed');
 }, 60_000);
