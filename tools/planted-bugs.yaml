@@ -646,3 +646,203 @@
         this.#isProbing = this.#isMember;
             if (!this.#isProbing) return;
       with: if (!this.#isMember) return;
+
+- name: raft-late-votes-win-next-term
+  about: A candidate that has started another election takes late votes of the previous term for a victory in the current one.
+  source: andreev-io/little-raft 44
+  protocols: [raft]
+  edits:
+    - file: protocols/raft/server.ts
+      replace: "if (!isElected || !isCandidate()) return;"
+      with: "if (!isElected || this.role !== 'candidate') return;"
+    - file: protocols/raft/server.ts
+      replace: |-
+        const leader = new Leader(this, term);
+            this.leader = leader;
+            host.log('leader elected', { term });
+            this.statistics.elections++;
+            this.#succession.heard(term, host.id);
+      with: |-
+        const leader = new Leader(this, this.#term);
+            this.leader = leader;
+            host.log('leader elected', { term: leader.term });
+            this.statistics.elections++;
+            this.#succession.heard(leader.term, host.id);
+
+- name: raft-unaware-voter-refuses-votes
+  about: A server that is no voter according to its own log refuses to vote, although the others may already count on it.
+  source: tikv/raft-rs 57
+  protocols: [raft]
+  edits:
+    - file: protocols/raft/server.ts
+      replace: "const { granted, term, votedFor } = rules.decideVote(voter, from, request);"
+      with: |-
+        if (!mayCampaign(host.id, replica)) return { term: this.#term, granted: false };
+            const { granted, term, votedFor } = rules.decideVote(voter, from, request);
+
+- name: raft-snapshot-resumes-past-lost-parts
+  about: A leader resumes a snapshot transfer after the last acknowledged part, even if the follower has lost those parts in a restart.
+  source: logcabin/logcabin 174
+  protocols: [raft]
+  edits:
+    - file: protocols/raft/progress.ts
+      replace: "installing = false;"
+      with: |-
+        installing = false;
+          /** How much of which snapshot it has acknowledged, so that an interrupted transfer can be resumed. */
+          transferred = { lastIndex: 0, offset: 0 };
+    - file: protocols/raft/leader.ts
+      replace: "const request = { ...part, term: this.term };"
+      with: |-
+        const { lastIndex, offset } = progress.transferred;
+              if (lastIndex === part.lastIndex && part.offset < offset) return offset;
+              const request = { ...part, term: this.term };
+    - file: protocols/raft/leader.ts
+      replace: "this.#office.onTerm(reply.term);"
+      with: |-
+        if (reply.received > part.offset) progress.transferred = { lastIndex: part.lastIndex, offset: reply.received };
+              this.#office.onTerm(reply.term);
+
+- name: primary-lease-counts-from-reply
+  about: A primary counts its lease from the arrival of a secondary's reply instead of from the sending of its own message.
+  source: deventlab/d-engine 401
+  protocols: [replication/primary-secondary]
+  edits:
+    - file: protocols/replication/primary-secondary/progress.ts
+      replace: |-
+        if (sentAt >= this.heardFrom) this.incarnation = reply.incarnation;
+            this.heardFrom = Math.max(this.heardFrom, sentAt);
+      with: |-
+        this.incarnation = reply.incarnation;
+            this.heardFrom = now;
+
+- name: primary-cut-tail-stays-applied
+  about: A server that cuts off entries which a failover has lost keeps their effects in its state.
+  source: pinterest/rocksplicator 520
+  protocols: [replication/primary-secondary]
+  edits:
+    - file: protocols/log/replica.ts
+      replace: |-
+        this.#state = this.#newState();
+              if (lastIndex > 0) this.#state.load(parseSnapshot(this.#snapshot.text).state);
+              this.#lastApplied = lastIndex;
+      with: "this.#lastApplied = kept;"
+
+- name: leaderless-forgetting-removes-newer-write
+  about: Forgetting a tombstone removes the key without checking that it has not been written again in the meantime.
+  source: weaviate/weaviate 12361
+  protocols: [replication/leaderless]
+  edits:
+    - file: protocols/replication/leaderless/table.ts
+      replace: |-
+        const known = this.#states.get(key);
+            if (known !== undefined && isSameState(known, state))
+              await this.#commit({ kind: 'forgotten', key, state });
+      with: "if (this.#states.has(key)) await this.#commit({ kind: 'forgotten', key, state });"
+    - file: protocols/replication/leaderless/table.ts
+      replace: |-
+        const known = this.#states.get(change.key);
+                if (known === undefined || !isSameState(known, change.state)) break;
+                this.#states.delete(change.key);
+      with: "if (!this.#states.delete(change.key)) break;"
+
+- name: shard-repeated-adoption-overwrites
+  about: A group that is asked a second time to adopt a shard for the same move replaces the shard with the transferred copy again.
+  source: scylladb/scylladb 15847
+  protocols: [shards]
+  edits:
+    - file: protocols/shards/group.ts
+      replace: "if ((this.#slots.get(number)?.move ?? 0) >= move) return;"
+      with: "if ((this.#slots.get(number)?.move ?? 0) > move) return;"
+
+- name: lock-repeated-grant-not-awaited
+  about: A repeated request of the owner is granted at once, although the first grant is not durable or replicated yet.
+  source: apache/pulsar 5218
+  protocols: [locks/single-node, locks/replicated]
+  edits:
+    - file: protocols/locks/service.ts
+      replace: |-
+        const grant = table.acquire(ask, now(), host.clock.now());
+            await finished(grant !== null);
+      with: |-
+        const { lastToken } = table.state;
+            const grant = table.acquire(ask, now(), host.clock.now());
+            await finished(table.state.lastToken !== lastToken);
+
+- name: lock-sentinel-chooses-by-stale-offsets
+  about: The sentinel chooses the new primary by the offsets from its last ping, not by those that the nodes report when they stop.
+  source: redis/redis 13483, 6062
+  protocols: [locks/replicated]
+  edits:
+    - file: protocols/locks/replicated/sentinel.ts
+      replace: 'const failOver = async () => {'
+      with: 'const failOver = async (known: Awaited<ReturnType<typeof statuses>>) => {'
+    - file: protocols/locks/replicated/sentinel.ts
+      replace: 'const id = nextPrimary(stopped, nodes.length);'
+      with: |-
+        const candidates = known.filter((node) => stopped.some((one) => one.id === node.id));
+              const id = nextPrimary(candidates, nodes.length);
+    - file: protocols/locks/replicated/sentinel.ts
+      replace: 'await failOver();'
+      with: 'await failOver(all);'
+
+- name: tcc-commit-record-omits-requests
+  about: The coordinator does not log the requests with a commit, so that confirmations which it resumes after a restart come without them.
+  source: liuyangming/ByteTCC 50
+  protocols: [transactions/tcc]
+  edits:
+    - file: protocols/transactions/commitment/coordinator.ts
+      replace: |-
+        this.#write(record);
+            await this.#rules.forceCommit(this.#journal);
+      with: |-
+        this.#write({ kind: 'commit', transaction, participants });
+            await this.#rules.forceCommit(this.#journal);
+
+- name: saga-next-step-before-progress-is-durable
+  about: The orchestrator starts the next step before the completion of the previous one is durable, and forces only aborts to disk.
+  source: dtm-labs/dtm 272
+  protocols: [transactions/saga]
+  edits:
+    - file: protocols/transactions/saga/orchestrator.ts
+      replace: |-
+        // Otherwise, after a crash, these steps might be repeated and fail, and the steps after them would not be
+              // compensated.
+              await this.#journal.sync();
+      with: |-
+        // Steps are idempotent, and may be repeated after a crash.
+              if (failedAt >= 0) await this.#journal.sync();
+
+- name: cache-fills-before-feed-is-attached
+  about: A cache loads and stores values before it has got its starting position in the change feed.
+  source: hazelcast/hazelcast 584
+  protocols: [caching]
+  edits:
+    - file: protocols/caching/node.ts
+      replace: |-
+        if (this.#options.invalidation === 'feed' && this.#feedPosition === null) {
+                return { status: 'ask the store' };
+              }
+              this.#changed();
+      with: this.#changed();
+
+- name: swim-missed-join-never-repaired
+  about: A member answers pings from a server that it does not know without catching up, so that a join which it has missed is never repaired.
+  source: apple/swift-cluster-membership 37
+  protocols: [membership/swim]
+  edits:
+    - file: protocols/membership/member.ts
+      replace: |-
+        // It has joined, and the update about that was missed.
+              if (this.#isMember && !this.#members.has(from)) inBackground(host.clock, this.#sync(from));
+              return { updates: this.#updatesFor(from) };
+      with: 'return { updates: this.#updatesFor(from) };'
+
+- name: ids-grant-lowers-stored-bound
+  about: The allocator computes the bound of a new lease from the worker's clock alone, so that the stored bound of a number can go back.
+  source: tikv/pd 6199
+  protocols: [ids/leased]
+  edits:
+    - file: protocols/ids/lease-table.ts
+      replace: 'const bound = Math.max(floor, timeMs) + this.#limits.reserve;'
+      with: 'const bound = timeMs + this.#limits.reserve;'
