@@ -154,6 +154,8 @@ class CacheNode {
     const { key, operation } = write;
     if (!(await this.#isOwner(key, view))) return { status: 'not an owner', views: this.#views.after(view) };
     const lease = this.#leases.grantForWrite(key, this.#now());
+    // The feed may begin after this write and after the one that replaces it.
+    const mayCache = this.#options.invalidation !== 'feed' || this.#feedPosition !== null;
     let written: Written;
     try {
       written = await this.#host.call(this.#store, 'write', write, { timeoutMs: this.#options.storeTimeout });
@@ -164,7 +166,7 @@ class CacheNode {
     }
     const { version, isRepeated, isDone } = written;
     if (isDone) this.invalidate(key, version);
-    if (isDone && !isRepeated) {
+    if (isDone && !isRepeated && mayCache) {
       this.fill(key, lease.token, { value: operation.f === 'put' ? operation.value : operation.to, version });
     } else this.#leases.redeem(key, lease.token, this.#now());
     if (this.#rules.mustInform(written)) this.#informOthers(key, version);

@@ -63,6 +63,39 @@ const feedDurable = alwaysOver(
   },
 );
 
+/** Finds at once what `cache-coherent` finds only if no later write replaces the value. All written values must differ. */
+const feedApplied = alwaysOver(
+  'feed-applied',
+  'A cache has no value that was replaced by a change which it has passed in the feed.',
+  (state) => typeof (state as Shown)?.feedPosition === 'number',
+  () => {
+    let latest: StoreView['stored'] = [];
+    /** By key and value: the version of the store when it was first seen without it. */
+    const replaced = new Map<string, number>();
+    return ({ host, up, state, atUs: sinceUs }) => {
+      const { stored, version, cached, feedPosition } = ((up && state) || {}) as Partial<
+        CacheNodeView & StoreView
+      >;
+      if (Array.isArray(stored) && stored !== latest) {
+        for (const [key, value] of latest) if (value !== null) replaced.set(`${key} ${value}`, version!);
+        // These have stayed, or have returned because a crash has undone a change.
+        for (const [key, value] of stored) replaced.delete(`${key} ${value}`);
+        latest = stored;
+      }
+      if (typeof feedPosition !== 'number') return undefined;
+      for (const [key, value] of cached ?? []) {
+        const change = replaced.get(`${key} ${value}`);
+        if (change === undefined || change > feedPosition) continue;
+        return {
+          message: `${host} has passed change ${change} in the feed, and still has the value ${value} of "${key}" from before it`,
+          ...shownByStates([{ host, sinceUs, shows: { key, value, feedPosition } }], { key }),
+        };
+      }
+      return undefined;
+    };
+  },
+);
+
 /**
  * Reads that start after an invalidation return no value that was overwritten before it. All written values must
  * differ; reads of unknown or deleted values are ignored.
@@ -121,4 +154,11 @@ const rarities: readonly SometimesClaim[] = [
   counted('entry-expired', 'An entry expires.', 'expirations'),
 ];
 
-export const cachingChecks: readonly Check[] = [coherent, singleFlight, feedDurable, fresh, ...rarities];
+export const cachingChecks: readonly Check[] = [
+  coherent,
+  singleFlight,
+  feedDurable,
+  feedApplied,
+  fresh,
+  ...rarities,
+];

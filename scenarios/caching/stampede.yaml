@@ -24,6 +24,7 @@ nemesis:
 checks:
   - single-flight
   - feed-durable
+  - feed-applied
   - read-your-writes
   - monotonic-reads
   - cache-hit

@@ -44,6 +44,7 @@ vary:
 checks:
   - cache-coherent
   - feed-durable
+  - feed-applied
   - read-your-writes
   - monotonic-reads
   - cache-hit

@@ -28,8 +28,10 @@ vary:
 checks:
   - cache-coherent
   - feed-durable
+  - feed-applied
   - monotonic-reads
   - cache-hit
   - entry-evicted
   - progress: { within: 2500ms }
 atLeast: { operations: 100, overlapping: 30%, faults: 3 }
+seeds: [4+firsts] # a restarted cache passes on a write before it follows the feed

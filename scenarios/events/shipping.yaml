@@ -12,7 +12,7 @@ network:
   latency: { dist: lognormal, median: 2ms, p99: 20ms, max: 200ms }
   loss: 1%
   duplicate: 2%
-workload: { type: shipped-orders, clients: 5, rate: 60, stopAfter: 9s }
+workload: { type: shipped-orders, clients: 5, rate: 60, stopAfter: 7s } # then the workers need time for their backlog
 nemesis:
   faults:
     - { kind: kill, weight: 4 }
@@ -39,4 +39,4 @@ checks:
   - commits-kept
   - progress: { within: 4s }
 atLeast: { operations: 100, overlapping: 30%, faults: 3 }
-seeds: [10209, 2000200+majorities] # the workers had a backlog
+seeds: [10209, 2000200+majorities, 5001998+priorities] # the workers had a backlog

@@ -86,6 +86,36 @@ const storedNeverGoesBack = tableNeverGoesBack(
   },
 );
 
+/** `stored-never-goes-back` says nothing about a key that is gone. Read repair usually restores it before a client notices. */
+const valuesKept = alwaysOver(
+  'values-kept',
+  'A replica drops a key only after it has been deleted.',
+  (state) => viewOf(state)?.versions !== undefined,
+  () => {
+    /** By node: its keys that are not deleted, and since when it has been their replica. */
+    const kept = new Map<string, Map<string, number | undefined>>();
+    return ({ host, up, state, atUs }) => {
+      const view = up ? viewOf(state) : undefined;
+      if (view === undefined) return undefined;
+      const { versions, deleted, replicaSince } = view;
+      const own = kept.get(host) ?? new Map<string, number | undefined>();
+      kept.set(host, own);
+      for (const [key, since] of own) {
+        if (versions.has(key) && !deleted.has(key)) continue;
+        own.delete(key);
+        if (versions.has(key) || replicaSince(key) !== since) continue;
+        return {
+          message: `${host} has dropped "${key}", which was not deleted`,
+          ...shownByStates([{ host, sinceUs: atUs, shows: { keys: [...versions.keys()] } }], { key }),
+        };
+      }
+      for (const key of versions.keys())
+        if (!deleted.has(key) && !own.has(key)) own.set(key, replicaSince(key));
+      return undefined;
+    };
+  },
+);
+
 /** Replicas may converge without it, by read repair and anti-entropy, but only later. */
 const hintsDelivered: AlwaysClaim = {
   name: 'hints-delivered',
@@ -252,6 +282,7 @@ const keepsSiblings: Check = {
 export const leaderlessChecks: readonly Check[] = [
   replicasAgree,
   storedNeverGoesBack,
+  valuesKept,
   hintsDelivered,
   majoritiesStore,
   takeoverComplete,

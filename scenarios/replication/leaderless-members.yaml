@@ -38,6 +38,7 @@ vary:
   disk.sync: [{ dist: lognormal, median: 10ms, p99: 60ms }]
 checks:
   - linearizable
+  - values-kept
   - majorities-store
   - takeover-complete
   - answers-current

@@ -30,6 +30,7 @@ vary:
 checks:
   - linearizable
   - stored-never-goes-back
+  - values-kept
   - majorities-store
   - takeover-complete
   - answers-current

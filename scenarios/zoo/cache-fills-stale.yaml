@@ -27,6 +27,7 @@ vary:
 checks:
   - cache-coherent
   - feed-durable
+  - feed-applied
   - single-flight
   - read-your-writes
   - monotonic-reads

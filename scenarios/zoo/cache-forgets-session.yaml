@@ -28,6 +28,7 @@ vary:
 checks:
   - cache-coherent
   - feed-durable
+  - feed-applied
   - monotonic-reads
   - cache-hit
   - entry-evicted

@@ -110,3 +110,20 @@ describe('feed-durable', () => {
     expect(hostsIn(claim, storeAt(5), ['s1', 'down'], storeAt(4), cacheAt(5))).toEqual([['n1', 's1']]);
   });
 });
+
+describe('feed-applied', () => {
+  const claim = alwaysNamed(cachingChecks, 'feed-applied');
+  const storeAt = (version: number, value: number) => ['s1', { version, stored: [['a', value]] }] as const;
+  const cacheAt = (feedPosition: number | null, value: number) =>
+    ['n1', { version: 1, feedPosition, cached: [['a', value]] }] as const;
+
+  test('a cache may have a replaced value until it has passed that change', () => {
+    const replaced = [storeAt(1, 10), storeAt(2, 20)];
+    expect(hostsIn(claim, ...replaced, cacheAt(null, 10), cacheAt(1, 10), cacheAt(2, 20))).toEqual([]);
+    expect(hostsIn(claim, ...replaced, cacheAt(2, 10))).toEqual([['n1']]);
+  });
+
+  test('a crash of the store may undo the change', () => {
+    expect(hostsIn(claim, storeAt(1, 10), storeAt(2, 20), storeAt(1, 10), cacheAt(2, 10))).toEqual([]);
+  });
+});

@@ -47,6 +47,14 @@ test('the exposed values survive a crash', () => {
   ).toEqual([]);
 });
 
+test('a replica drops only deleted keys', () => {
+  const claim = alwaysNamed(leaderlessChecks, 'values-kept');
+  const has = ['n1', node({ a: 5 })] as const;
+  expect(hostsIn(claim, has, ['n1', 'down'], ['n1', node({})])).toEqual([['n1']]);
+  expect(hostsIn(claim, has, ['n1', node({ a: 6 }, { deleted: 'a' })], ['n1', node({})])).toEqual([]);
+  expect(hostsIn(claim, has, ['n1', node({}, { stores: 'b' })]), 'no longer a replica').toEqual([]);
+});
+
 test('a node drops a hint only when its target has stored the write, or a newer one', () => {
   const claim = alwaysNamed(leaderlessChecks, 'hints-delivered');
   const owing = (time: number) => node({}, { owed: { 'n2 a': time } });
