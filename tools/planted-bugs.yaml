@@ -669,6 +669,8 @@
             this.statistics.elections++;
             this.#succession.heard(leader.term, host.id);
 
+# Still missed. The cluster stalls only until the next fault ends, and progress is judged after the last one: the recovery phase would have to
+# begin during a change, without the leader.
 - name: raft-unaware-voter-refuses-votes
   about: A server that is no voter according to its own log refuses to vote, although the others may already count on it.
   source: tikv/raft-rs 57
@@ -680,6 +682,7 @@
         if (!mayCampaign(host.id, replica)) return { term: this.#term, granted: false };
             const { granted, term, votedFor } = rules.decideVote(voter, from, request);
 
+# Still missed. The transfer stalls only if the leader has no newer snapshot after the restart, and only until a message is lost.
 - name: raft-snapshot-resumes-past-lost-parts
   about: A leader resumes a snapshot transfer after the last acknowledged part, even if the follower has lost those parts in a restart.
   source: logcabin/logcabin 174
@@ -728,6 +731,7 @@
               this.#lastApplied = lastIndex;
       with: "this.#lastApplied = kept;"
 
+# No check noticed that a key was gone from one replica, and the workload seldom wrote a key whose tombstone was being dropped.
 - name: leaderless-forgetting-removes-newer-write
   about: Forgetting a tombstone removes the key without checking that it has not been written again in the meantime.
   source: weaviate/weaviate 12361
@@ -813,6 +817,7 @@
         // Steps are idempotent, and may be repeated after a crash.
               if (failedAt >= 0) await this.#journal.sync();
 
+# Caches were compared with the store only at the end, when later writes had replaced the stale value.
 - name: cache-fills-before-feed-is-attached
   about: A cache loads and stores values before it has got its starting position in the change feed.
   source: hazelcast/hazelcast 584

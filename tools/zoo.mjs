@@ -220,7 +220,7 @@ ${findsOf('fresh')} new seeds did.
 
 \`skerry run\` gets all scenarios of the protocol, one processor and one minute, ${given.attempts} times with different seeds. At the median, it finds
 **${medians.filter((ms) => ms <= minuteMs).length} of ${detectable.length}** bugs in that time. When a bug is missed, we improve the search, the checks or the scenarios, so expect a lower share for new bugs:
-the last 22 were written without a look at the scenarios, and the first search found 12 of them.
+the last 36 were written without a look at the scenarios, and the first search found 22 of them (10 of the latest 14).
 [tools/planted-bugs.yaml](../tools/planted-bugs.yaml) has the changed lines, and says why bugs were missed at first.
 
 ${table(['bug', 'modelled on', 'found by', 'searches that found it', 'median time'], searched)}
