@@ -11,7 +11,7 @@ duration: 6s
 recovery: 3s
 core: all
 network:
-  latency: { dist: lognormal, median: 1ms, p99: 10ms, max: 100ms }
+  latency: { dist: lognormal, median: 2ms, p99: 12ms, max: 100ms }
   loss: 1%
   duplicate: 1%
 clocks: { skew: 300ms, drift: 500ppm }
@@ -37,4 +37,4 @@ checks:
   - replicas-exchanged
   - progress: { within: 2s }
 atLeast: { operations: 100, overlapping: 30%, faults: 3 }
-seeds: [21] # a node that is not a member coordinates a write, and keeps a hint for longer than the tombstone exists
+seeds: [49] # a node that is not a member coordinates a write, and keeps a hint for longer than the tombstone exists

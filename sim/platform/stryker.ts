@@ -15,11 +15,22 @@ interface Replacement extends Span {
   readonly replacement: string;
 }
 
-/**
- * Stryker's other mutators empty blocks, strings and objects, which the first run notices, or repeat what removing a statement or
- * fixing a condition shows.
- * @param parts only these are mutated
- */
+/** The first run notices most of their mutants, and the others repeat what removing a statement or fixing a condition shows. */
+const excludedMutations = [
+  'ArrayDeclaration',
+  'ArrowFunction',
+  'AssignmentOperator',
+  'BlockStatement',
+  'LogicalOperator',
+  'ObjectLiteral',
+  'OptionalChaining',
+  'Regex',
+  'StringLiteral',
+  'UnaryOperator',
+  'UpdateOperator',
+];
+
+/** @param parts only these are mutated */
 export const replacementsIn = (code: string, parts: readonly Span[]): Promise<readonly Replacement[]> =>
   // Stryker takes a second to load, and each worker needs the result.
   remembered('mutants', [created, kindOf, JSON.stringify(parts), code].join('\n'), () =>
@@ -42,17 +53,6 @@ async function created(code: string, parts: readonly Span[]): Promise<Replacemen
     return { line, column: offset - lineStarts[line]! };
   };
   const mutate = parts.map(({ start, end }) => ({ start: positionOf(start), end: positionOf(end) }));
-  const excludedMutations = [
-    ...[
-      'ArrayDeclaration',
-      'ArrowFunction',
-      'AssignmentOperator',
-      'BlockStatement',
-      'LogicalOperator',
-      'ObjectLiteral',
-    ],
-    ...['OptionalChaining', 'Regex', 'StringLiteral', 'UnaryOperator', 'UpdateOperator'],
-  ];
   // For a JavaScript file, Stryker would load the user's configuration of Babel.
   const { mutants } = await instrumenter.instrument([{ name: 'bundle.ts', content: code, mutate }], {
     plugins: null,

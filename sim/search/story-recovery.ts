@@ -20,9 +20,11 @@ export function brokenAt(event: TraceEventOf<'recovery'>, trace: readonly TraceE
     if (own.type === 'heal') partitions.delete(own.label);
   }
   const isPartitioned = (host: string) => [...partitions.values()].some((hosts) => hosts.includes(host));
-  const lives = trace.filter((own) => own.seq > event.seq && (own.type === 'boot' || own.type === 'halt'));
+  const startsAndExits = trace.filter(
+    (own) => own.seq > event.seq && (own.type === 'boot' || own.type === 'halt'),
+  );
   const keepsExiting = (host: string) => {
-    const own = lives.filter((one) => 'host' in one && one.host === host);
+    const own = startsAndExits.filter((one) => 'host' in one && one.host === host);
     return own.filter(({ type }) => type === 'halt').length > 1 && own.at(-1)!.type === 'halt';
   };
   return [...conditions].flatMap(([host, is]): Broken[] => {

@@ -9,7 +9,7 @@ import { correct, environment, isLong, knownBad, share } from './zoo.ts';
 const sample = [
   'zoo/lock-serves-last-first',
   'zoo/lock-forgets-depth',
-  'zoo/cache-fills-stale',
+  'zoo/cache-tells-once',
   'zoo/leaderless-trusts-clocks',
 ];
 const chosen = knownBad.filter(({ name }, at) => sample.includes(name) || (isLong && at % share === 0));
