@@ -37,6 +37,8 @@ interface Layer {
   readonly isPortable: boolean;
 }
 
+const stryker = '@stryker-mutator/instrumenter';
+
 /** A file belongs to the first layer that contains its path. */
 const layers: readonly Layer[] = [
   {
@@ -79,15 +81,7 @@ const layers: readonly Layer[] = [
   {
     name: 'sim/platform',
     at: ['sim/platform/'],
-    mayImport: [
-      'sim/kernel',
-      'node:',
-      '@stryker-mutator/instrumenter',
-      'acorn',
-      'acorn-walk',
-      'esbuild',
-      'zod',
-    ],
+    mayImport: ['sim/kernel', 'node:', stryker, 'acorn', 'acorn-walk', 'esbuild', 'zod'],
     mayImportTypes: ['sim/search'],
     isPortable: false,
   },

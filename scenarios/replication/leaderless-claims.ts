@@ -50,8 +50,8 @@ const replicasAgree: FinallyClaim = {
           });
         for (const [host, { versions, deleted }] of views) {
           for (const [key, version] of versions) {
-            for (const [lacking, { replicaSince, versions: others }] of deleted.has(key) ? [] : views) {
-              if (others.has(key) || replicaSince(key) === undefined) continue;
+            for (const [lacking, { stores, versions: others }] of deleted.has(key) ? [] : views) {
+              if (others.has(key) || !stores(key)) continue;
               return differ(`${lacking} stores nothing of "${key}", and ${host} does,`, key, [lacking, host]);
             }
             const other = first.get(key);
@@ -82,7 +82,7 @@ const storedNeverGoesBack = tableNeverGoesBack(
     of: 'keys',
     numbers: (state) => viewOf(state)?.times,
     // A node that becomes a replica again may receive an old hint before it has read from the others.
-    generation: (state, key) => viewOf(state)?.replicaSince(key),
+    generation: (state, key) => viewOf(state)?.replicaSince?.(key),
   },
 );
 
@@ -90,13 +90,13 @@ const storedNeverGoesBack = tableNeverGoesBack(
 const valuesKept = alwaysOver(
   'values-kept',
   'A replica drops a key only after it has been deleted.',
-  (state) => viewOf(state)?.versions !== undefined,
+  (state) => viewOf(state)?.replicaSince !== undefined,
   () => {
     /** By node: its keys that are not deleted, and since when it has been their replica. */
     const kept = new Map<string, Map<string, number | undefined>>();
     return ({ host, up, state, atUs }) => {
       const view = up ? viewOf(state) : undefined;
-      if (view === undefined) return undefined;
+      if (view?.replicaSince === undefined) return undefined;
       const { versions, deleted, replicaSince } = view;
       const own = kept.get(host) ?? new Map<string, number | undefined>();
       kept.set(host, own);
@@ -192,7 +192,7 @@ const takeoverComplete = alwaysOver(
     const before = new Map<number, ReadonlyMap<string, number>>();
     return ({ host, up, state, atUs }) => {
       const view = up ? viewOf(state) : undefined;
-      if (view === undefined) return undefined;
+      if (view?.replicaSince === undefined) return undefined;
       const { stage, times, reported, deleted } = view;
       if (!before.has(stage)) before.set(stage, new Map(latest));
       if (reported) raise(latest, reported.key, reported.time);

@@ -10,6 +10,7 @@ const node = (
   times: new Map(Object.entries(versions)),
   deleted: new Set(deleted),
   owed: new Map<string, number>(Object.entries(owed)),
+  stores: (key: string) => stores.includes(key),
   replicaSince: (key: string) => (stores.includes(key) ? since : undefined),
 });
 

@@ -173,6 +173,7 @@ function viewOf(
     versions,
     times,
     deleted,
+    stores: (key) => placement.replicasOf(key).includes(host.id),
     replicaSince: (key) => placement.replicaSince(host.id, key),
     hasTakenOver: (key) => isReady() && placement.setsOf(key)[1]?.includes(host.id) === true,
     get hints() {

@@ -17,6 +17,8 @@ export interface LeaderlessView {
   readonly times: ReadonlyMap<string, number>;
   /** The keys whose state is a tombstone. */
   readonly deleted: ReadonlySet<string>;
+  /** Whether this node is a replica of the key. */
+  stores(key: string): boolean;
   /** The number of the configuration since which this node has been a replica of the key; undefined if it is none. */
   replicaSince(key: string): number | undefined;
   /** Whether the replicas of the key are being replaced, and this node tells others that it has read the key from the old ones. Not durable. */
