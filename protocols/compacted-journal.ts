@@ -31,7 +31,7 @@ const draftOf = (file: string): string => `${file}.new`;
 export const recordsMaxOf = (live: number, compactionRecords: number): number =>
   live + Math.max(live, compactionRecords);
 
-/** What a journal shows to claims and operators. */
+/** What a journal shows to invariants and operators. */
 export interface LogView {
   /** Records in the file, live or not. */
   readonly records: number;

@@ -1,23 +1,23 @@
 /** A value in memory, and a copy of it on disk. */
-import { Cell } from './cell.ts';
+import { AtomicFile } from './atomic-file.ts';
 import type { Disk } from './host.ts';
 import { decodeJson, encodeJson } from './json.ts';
 
 /** Resolves when the value is durable. */
-export const writeJson = (cell: Cell, value: object): Promise<void> => cell.write(encodeJson(value));
+export const writeJson = (cell: AtomicFile, value: object): Promise<void> => cell.write(encodeJson(value));
 
 /**
  * Changes apply in memory at once and become durable later. A server that promises something with its value, such as its vote
  * in an election, waits for `settled` before it sends anything that depends on the promise.
  */
 export class DurableValue<T extends object> {
-  readonly #cell: Cell;
-  readonly #persist: (cell: Cell, value: T) => Promise<void>;
+  readonly #cell: AtomicFile;
+  readonly #persist: (cell: AtomicFile, value: T) => Promise<void>;
   #latest: T;
   #durable: T;
   #saving: Promise<void> | null = null;
 
-  private constructor(cell: Cell, persist: (cell: Cell, value: T) => Promise<void>, value: T) {
+  private constructor(cell: AtomicFile, persist: (cell: AtomicFile, value: T) => Promise<void>, value: T) {
     this.#cell = cell;
     this.#persist = persist;
     this.#latest = value;
@@ -34,9 +34,9 @@ export class DurableValue<T extends object> {
     disk: Disk,
     file: string,
     initial: T,
-    persist: (cell: Cell, value: T) => Promise<void>,
+    persist: (cell: AtomicFile, value: T) => Promise<void>,
   ): Promise<DurableValue<T>> {
-    const cell = new Cell(disk, file);
+    const cell = new AtomicFile(disk, file);
     const bytes = await cell.read();
     return new DurableValue(cell, persist, bytes === null ? initial : decodeJson<T>(bytes));
   }

@@ -171,7 +171,7 @@ export interface Host<W extends Wire = Wire> {
   mount<V extends Wire>(name: string): Host<V>;
 
   /**
-   * Publishes state for claims, reports and operators. `view` is called after every event of this host, and once more
+   * Publishes state for invariants, reports and operators. `view` is called after every event of this host, and once more
    * if a crash interrupts one, so it must be cheap and free of side effects. It may return live data structures instead
    * of copies: the result is not kept until the next event. A second call replaces the view.
    *

@@ -7,13 +7,13 @@ const SEEDS_MANY = 1000;
 /** One sentence for each problem of the sweep. */
 export function adviceFor(result: Result): string[] {
   const { sweep, scenario } = result;
-  if (result.stopped === 'interrupt' || result.sweep.reasons.some(({ type }) => type === 'lost-seeds'))
+  if (result.stopped === 'interrupt' || result.sweep.reasons.some(({ type }) => type === 'aborted-seeds'))
     return [];
   const { atLeast } = scenario;
   const { medians, outcomes } = sweep;
   if (outcomes.length === 0) return ['Give it more time (--budget) or remove the limit.'];
-  if (sweep.verdict === 'held') return [missing(result)];
-  const undecided = outcomes.filter(({ verdict }) => verdict === 'unknown');
+  if (sweep.verdict === 'passed') return [missing(result)];
+  const undecided = outcomes.filter(({ verdict }) => verdict === 'inconclusive');
   if (undecided.length * 10 > outcomes.length) {
     const look = `Look at one: skerry run ${sweep.file} --seed ${undecided[0]!.seed} --reporter verbose.`;
     const why =
@@ -52,6 +52,6 @@ export function adviceFor(result: Result): string[] {
 function missing({ sweep, seedsAsked }: Result): string {
   const more =
     seedsAsked >= SEEDS_MANY ? '' : `Search further (skerry run ${sweep.file} --seeds ${SEEDS_MANY}) and `;
-  const pin = 'pin the seed that shows it (seeds: [17]); if it cannot break any more, say expect: held.';
+  const pin = 'pin the seed that shows it (seeds: [17]); if it cannot break any more, say expect: passed.';
   return more === '' ? `${pin[0]!.toUpperCase()}${pin.slice(1)}` : `${more}${pin}`;
 }

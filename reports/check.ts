@@ -19,7 +19,7 @@ export interface CheckReport {
   /** Whether the format was detected by the content. */
   readonly isFormatDetected: boolean;
   readonly model: string;
-  readonly verdict: 'held' | 'broken' | 'unknown';
+  readonly verdict: 'passed' | 'failed' | 'inconclusive';
   /** The first violations; `violationCount` counts all. */
   readonly violations: readonly CheckViolation[];
   readonly violationCount: number;
@@ -64,15 +64,15 @@ export function checkText(data: CheckReport, style: Style): string {
   const lines: string[] = [];
   const name = palette.strong(report.file);
   switch (report.verdict) {
-    case 'held':
+    case 'passed':
       lines.push(`${palette.good('✓')} ${name}  held: ${figures(report)}`);
       break;
-    case 'unknown':
-      lines.push(`${palette.doubt('?')} ${name}  ${palette.doubt('unknown')}: ${figures(report)}`);
+    case 'inconclusive':
+      lines.push(`${palette.doubt('?')} ${name}  ${palette.doubt('inconclusive')}: ${figures(report)}`);
       lines.push(`  ${wrapped(report.reason ?? '', 2, 2, style.columns)}`);
       break;
-    case 'broken':
-      lines.push(`${palette.bad('✗')} ${name}  ${palette.bad('broken')}: ${figures(report)}`);
+    case 'failed':
+      lines.push(`${palette.bad('✗')} ${name}  ${palette.bad('failed')}: ${figures(report)}`);
       for (const violation of report.violations.slice(0, shownMax)) lines.push('', ...told(violation, style));
       lines.push(...others(report, style), '');
   }

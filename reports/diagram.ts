@@ -1,13 +1,13 @@
 /**
- * Selects what a space-time diagram shows of a failed run, as plain data: the steps of its story, the messages that connect
+ * Selects what a space-time diagram shows of a failed run, as plain data: the steps of its counterexample, the messages that connect
  * them, and the condition of each host. The terminal and the HTML page draw the same selection.
  */
 import type {
+  CounterexampleStep,
   Finding,
   LossReason,
   Operation,
   RunRecord,
-  StoryStep,
   TraceEvent,
   TraceEventOf,
 } from '../sim/index.ts';
@@ -32,7 +32,7 @@ interface Point {
   readonly atUs: number;
 }
 
-/** A step of the story on its lanes. An operation has two marks; its step belongs to the second one. */
+/** A step of the counterexample on its lanes. An operation has two marks; its step belongs to the second one. */
 export type Mark = Point & {
   /** Empty if it concerns the network or the whole run. */
   readonly hosts: readonly string[];
@@ -42,9 +42,9 @@ export type Mark = Point & {
     | {
         readonly type: 'event';
         readonly event: number;
-        readonly step: Extract<StoryStep, { type: 'event' | 'recovery' }>;
+        readonly step: Extract<CounterexampleStep, { type: 'event' | 'recovery' }>;
       }
-    | { readonly type: 'violation'; readonly step: Extract<StoryStep, { type: 'violation' }> }
+    | { readonly type: 'violation'; readonly step: Extract<CounterexampleStep, { type: 'violation' }> }
   );
 
 export interface Arrow {
@@ -79,23 +79,26 @@ const arrowsMax = 24;
 export const hostsMax = 12;
 /** Of the messages behind one operation, or one event that a host logged. */
 const pathMax = { operation: 8, event: 2 };
-/** Of lost messages that did not matter enough for the story. */
+/** Of lost messages that did not matter enough for the counterexample. */
 const lostMax = 4;
 /** A message is late if it was under way for this many times the median. */
 const lateFactor = 4;
 
 /** Undefined if the run was not recorded, or violated nothing. */
-export function diagramOf({ run, story }: Pick<Finding, 'run' | 'story'>): Diagram | undefined {
+export function diagramOf({
+  run,
+  counterexample,
+}: Pick<Finding, 'run' | 'counterexample'>): Diagram | undefined {
   const record = run?.outcome.record;
-  const last = story?.steps.at(-1);
-  if (record === undefined || story === undefined || last === undefined) return undefined;
-  return diagramOfSteps(record, story.steps);
+  const last = counterexample?.steps.at(-1);
+  if (record === undefined || counterexample === undefined || last === undefined) return undefined;
+  return diagramOfSteps(record, counterexample.steps);
 }
 
 /** @param steps in the order of time; they end when the diagram ends */
 export function diagramOfSteps(
   record: Pick<RunRecord, 'trace' | 'hosts'>,
-  steps: readonly StoryStep[],
+  steps: readonly CounterexampleStep[],
 ): Diagram {
   const untilUs = steps.at(-1)?.atUs ?? 0;
   const flow = new Flow(record.trace.filter(({ atUs }) => atUs <= untilUs));
@@ -185,7 +188,7 @@ class Flow {
 const copyKey = ({ from, to, message }: TraceEventOf<'deliver' | 'lost' | 'duplicated'>, sent: number) =>
   `${sent} ${from} ${to} ${message}`;
 
-function marksOf(step: StoryStep, { trace }: Flow, untilUs: number): Mark[] {
+function marksOf(step: CounterexampleStep, { trace }: Flow, untilUs: number): Mark[] {
   switch (step.type) {
     case 'event': {
       const { event } = step;
@@ -234,10 +237,10 @@ const isOfLinks = (event: TraceEventOf<'fault' | 'heal'>): boolean =>
   ['partition', 'packet', 'hold', 'bandwidth'].includes(event.fault.kind);
 
 /**
- * The messages that matter, in this order: those that the story names, those that carried operations, those that made a host
+ * The messages that matter, in this order: those that the counterexample names, those that carried operations, those that made a host
  * log something, and others that were lost on the way.
  */
-function arrowsOf(steps: readonly StoryStep[], marks: readonly Mark[], flow: Flow): Arrow[] {
+function arrowsOf(steps: readonly CounterexampleStep[], marks: readonly Mark[], flow: Flow): Arrow[] {
   const chosen = new Set<Arrow>();
   const add = (arrows: readonly Arrow[]): void => {
     for (const arrow of arrows) if (chosen.size < arrowsMax) chosen.add(arrow);

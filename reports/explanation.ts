@@ -1,13 +1,13 @@
 /** What `skerry explain` prints: what was promised, what happened instead, and how it came about. */
 import type { Shrunk } from '../sim/index.ts';
+import { drawnCounterexample, settingLines, violationsOf, violationText } from './counterexample.ts';
 import { type JsonFinding, jsonFinding } from './json.ts';
 import { withoutLineBreaks } from './printable.ts';
 import type { ReportedFinding } from './result.ts';
 import { necessityLines, sizes } from './shrunk.ts';
-import { drawnStory, settingLines, violationsOf, violationText } from './story.ts';
 import { type Style, spoken, wrapped } from './style.ts';
 import { decisionTexts } from './words/decisions.ts';
-import { decisiveText } from './words/decisive-moment.ts';
+import { formatPointOfNoReturn } from './words/point-of-no-return.ts';
 
 const howDecided =
   'The run was repeated with everything after a certain time left to chance, for many such times.';
@@ -15,11 +15,11 @@ const howDecided =
 /** @param scenario its name: `locks/redlock` */
 export function explanationText(scenario: string, finding: ReportedFinding, style: Style): string {
   const shown = withoutLineBreaks(finding);
-  const { outcome, story, shrunk, decided, replay } = shown;
+  const { outcome, counterexample, shrunk, decided, replay } = shown;
   const { strong, bad, faint, command } = style.palette;
   const [violation] = violationsOf(shown);
   const check = spoken(violation?.check ?? 'a check');
-  const promised = story?.promise === undefined ? check : `${check}. ${story.promise}`;
+  const promised = counterexample?.guarantee === undefined ? check : `${check}. ${counterexample.guarantee}`;
   const row = (label: string, text: string) =>
     `  ${faint(`${label}:`.padEnd(9))} ${wrapped(text, 12, 12, style.columns)}`;
   return [
@@ -29,18 +29,18 @@ export function explanationText(scenario: string, finding: ReportedFinding, styl
     '',
     `  ${wrapped(shrunk === undefined ? headOf(finding) : smallestRun(shrunk), 2, 2, style.columns)}`,
     ...settingLines(shown, style),
-    ...drawnStory(shown, violation, style),
+    ...drawnCounterexample(shown, violation, style),
     ...(shrunk === undefined ? [] : needs(shrunk, finding, style)),
     ...(decided === undefined
       ? []
-      : ['', `  ${wrapped(`${howDecided} ${decisiveText(decided)}`, 2, 2, style.columns)}`]),
+      : ['', `  ${wrapped(`${howDecided} ${formatPointOfNoReturn(decided)}`, 2, 2, style.columns)}`]),
     '',
     `  ${faint('replay:')} ${command(replay)}`,
   ].join('\n');
 }
 
-const headOf = ({ story }: ReportedFinding): string =>
-  story === undefined
+const headOf = ({ counterexample }: ReportedFinding): string =>
+  counterexample === undefined
     ? 'The run did not end by itself, so there is no record of its events.'
     : 'How it came about:';
 

@@ -64,6 +64,6 @@ export { type StoredSweep, storedSweeps } from './stored.ts';
 export { type Reporter, type Style, wrapped } from './style.ts';
 export { type Command, sweepFailureText, testFailureText } from './test-failure.ts';
 export { traceLines } from './trace.ts';
+export { operationText, stepText } from './words/counterexample.ts';
 export { causeLines, differenceText } from './words/difference.ts';
 export { reasonsText, reasonText } from './words/reasons.ts';
-export { operationText, stepText } from './words/story.ts';

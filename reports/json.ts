@@ -40,7 +40,7 @@ export interface JsonReport {
 
 /** A failure with everything that it takes to explain it. */
 export interface JsonFinding
-  extends Pick<Finding, 'settings' | 'decisions' | 'story' | 'repeatedAs' | 'decided'> {
+  extends Pick<Finding, 'settings' | 'decisions' | 'counterexample' | 'repeatedAs' | 'decided'> {
   readonly scenario: string;
   readonly seed: string;
   readonly violations: Outcome['violations'];
@@ -82,8 +82,8 @@ interface JsonResult extends Pick<Outcome, 'seed' | 'verdict' | 'fingerprint' | 
   readonly syncs?: Outcome['syncs'];
   readonly figures?: Outcome['figures'];
   readonly exposed?: Outcome['exposed'];
-  readonly escape?: Outcome['escape'];
-  /** Whether each `sometimes` claim was true in this run, by name. */
+  readonly escape?: Outcome['nondeterminismSource'];
+  /** Whether each coverage point was true in this run, by name. */
   readonly sometimes: Outcome['sometimes'];
   /** The run ended without a result: it hung, ran out of memory or could not be judged. */
   readonly isLost?: true;
@@ -187,14 +187,15 @@ function jsonResult(scenario: string, outcome: Outcome, expected: boolean): Json
     ...(outcome.syncs !== undefined && { syncs: outcome.syncs }),
     ...(outcome.figures && { figures: outcome.figures }),
     ...(outcome.exposed && { exposed: outcome.exposed }),
-    ...(outcome.escape && { escape: outcome.escape }),
+    ...(outcome.nondeterminismSource && { escape: outcome.nondeterminismSource }),
     sometimes: outcome.sometimes,
     ...(outcome.isLost && { isLost: true }),
   };
 }
 
 export function jsonFinding(scenario: string, finding: ReportedFinding): JsonFinding {
-  const { outcome, run, shrunk, settings, decisions, decided, story, repeatedAs, replay, known } = finding;
+  const { outcome, run, shrunk, settings, decisions, decided, counterexample, repeatedAs, replay, known } =
+    finding;
   return {
     scenario,
     seed: outcome.seed,
@@ -204,7 +205,7 @@ export function jsonFinding(scenario: string, finding: ReportedFinding): JsonFin
     ...(repeatedAs !== undefined && { repeatedAs }),
     ...(shrunk !== undefined && { shrunk: jsonShrunk(shrunk) }),
     ...(settings !== undefined && { settings }),
-    ...(story !== undefined && { story }),
+    ...(counterexample !== undefined && { counterexample }),
     ...(decisions !== undefined && { decisions }),
     ...(decided !== undefined && { decided }),
     ...(run?.outcome.record !== undefined && { run: jsonRun(run, run.outcome.record) }),

@@ -45,7 +45,7 @@ export function mutationText(
   };
   const cutShort = mutants.filter((mutant) => mutant.isCutShort).length;
   const missing = [
-    ...(of('unknown').length > 0 ? [`${counted(of('unknown').length, 'bug')} not tried`] : []),
+    ...(of('inconclusive').length > 0 ? [`${counted(of('inconclusive').length, 'bug')} not tried`] : []),
     ...(cutShort > 0 ? [`${counted(cutShort, 'bug')} tried with fewer seeds`] : []),
   ];
   return [
@@ -108,7 +108,7 @@ const crash = (hasKills: boolean) =>
     ? 'Only a crash at the right moment shows it, or two. Try more crashes, short outages and more seeds: --set nemesis.every=300ms --set nemesis.lasts=50ms --seeds 1000'
     : 'Only a crash shows it, and nothing was killed. Add kill to the faults.';
 const noCheck = () =>
-  'Clients may never notice it. If it matters, add a claim about the state of the servers, or an operation whose result depends on it.';
+  'Clients may never notice it. If it matters, add an invariant about the state of the servers, or an operation whose result depends on it.';
 
 /** What would catch a surviving mutant. */
 const hints: Readonly<Record<MutationKind, (hasKills: boolean) => string>> = {

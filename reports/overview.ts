@@ -1,4 +1,4 @@
-/** What many sweeps say together: groups of failures, rare claims and slow seeds. */
+/** What many sweeps say together: groups of failures, rare invariants and slow seeds. */
 import { groupsOf } from './groups.ts';
 import { counted, duration, grouped } from './numbers.ts';
 import type { Result } from './result.ts';
@@ -9,7 +9,7 @@ const shownMax = 10;
 const slowestMax = 3;
 
 export function overviewLines(results: readonly Result[], style: Style): string[] {
-  return [...failures(results, style), ...claims(results, style), ...slowest(results, style)];
+  return [...failures(results, style), ...invariants(results, style), ...slowest(results, style)];
 }
 
 /** New failures, and those for which there is a regression test. */
@@ -30,18 +30,18 @@ function failures(results: readonly Result[], style: Style): string[] {
   ];
 }
 
-/** The rarest claims first: more seeds or other faults would show more of them. */
-function claims(results: readonly Result[], style: Style): string[] {
+/** The rarest invariants first: more seeds or other faults would show more of them. */
+function invariants(results: readonly Result[], style: Style): string[] {
   const all = results.flatMap(({ sweep }) =>
-    Object.entries(sweep.sometimes).map(([claim, count]) => ({ claim, count, sweep })),
+    Object.entries(sweep.sometimes).map(([invariant, count]) => ({ invariant, count, sweep })),
   );
   const share = ({ count, sweep }: (typeof all)[number]) => count / Math.max(1, sweep.outcomes.length);
   const rare = all.sort((left, right) => share(left) - share(right)).slice(0, shownMax);
-  const rows = rare.map(({ claim, count, sweep }) => {
-    const text = `${sweep.scenario}: ${spoken(claim)} in ${grouped(count)} of ${counted(sweep.outcomes.length, 'seed')}`;
+  const rows = rare.map(({ invariant, count, sweep }) => {
+    const text = `${sweep.scenario}: ${spoken(invariant)} in ${grouped(count)} of ${counted(sweep.outcomes.length, 'seed')}`;
     return `  ${count === 0 ? style.palette.doubt(text) : text}`;
   });
-  return section('Claims that were true least often', rows, style);
+  return section('Invariants that were true least often', rows, style);
 }
 
 function slowest(results: readonly Result[], style: Style): string[] {

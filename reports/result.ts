@@ -55,15 +55,18 @@ export interface Report {
  * unexpected violation, or an expected one that did not happen. `unknown`: nothing was proved.
  * `nondeterministic`: the runs depended on more than their seeds, so they prove nothing.
  */
-export type Status = 'passed' | 'found' | 'failed' | 'unknown' | 'nondeterministic';
+export type Status = 'passed' | 'found' | 'failed' | 'inconclusive' | 'nondeterministic';
 
 export function statusOf({ sweep, nondeterministic }: Result): Status {
-  if (nondeterministic.length > 0 || sweep.outcomes.some((outcome) => outcome.escape !== undefined)) {
+  if (
+    nondeterministic.length > 0 ||
+    sweep.outcomes.some((outcome) => outcome.nondeterminismSource !== undefined)
+  ) {
     return 'nondeterministic';
   }
-  if (sweep.verdict === 'unknown') return 'unknown';
+  if (sweep.verdict === 'inconclusive') return 'inconclusive';
   if (!sweep.expected) return 'failed';
-  return sweep.verdict === 'broken' ? 'found' : 'passed';
+  return sweep.verdict === 'failed' ? 'found' : 'passed';
 }
 
 export const isGood = (status: Status): boolean => status === 'passed' || status === 'found';
@@ -75,8 +78,8 @@ export function expectedIn(result: Result): (outcome: Outcome) => boolean {
   const varying = new Set(result.nondeterministic.map(({ seed }) => seed));
   const isToBlame = (outcome: Outcome): boolean => {
     const { seed, verdict, violations } = outcome;
-    if (outcome.escape !== undefined || varying.has(seed)) return true;
-    if (verdict !== 'broken' || expect.verdict === 'held') return verdict !== 'held';
+    if (outcome.nondeterminismSource !== undefined || varying.has(seed)) return true;
+    if (verdict !== 'failed' || expect.verdict === 'passed') return verdict !== 'passed';
     return expect.by !== undefined && violations[0]?.check !== expect.by;
   };
   // If no single seed is the reason (an expected violation did not happen, or too little was done), all of them are.

@@ -1,8 +1,8 @@
-/** How small a failure became, which faults it needs, and its story. */
+/** How small a failure became, which faults it needs, and its counterexample. */
 import type { Finding, ShrinkObstacle, Shrunk, Size } from '../sim/index.ts';
+import { counterexampleLines, settingLines, violationText } from './counterexample.ts';
 import { counted, duration, grouped, moment, virtual } from './numbers.ts';
 import { withoutLineBreaks } from './printable.ts';
-import { settingLines, storyLines, violationText } from './story.ts';
 import { type Style, wrapped } from './style.ts';
 import { faultName } from './words/faults.ts';
 
@@ -10,7 +10,7 @@ type Look = Pick<Style, 'palette' | 'columns'>;
 
 /** What `skerry shrink` prints. */
 export function shrunkText(finding: Finding, style: Style): string {
-  const { run, shrunk, story } = withoutLineBreaks(finding);
+  const { run, shrunk, counterexample } = withoutLineBreaks(finding);
   if (run === undefined || shrunk === undefined) return '';
   const { bad, faint } = style.palette;
   const { violations, fingerprint } = run.outcome;
@@ -20,7 +20,7 @@ export function shrunkText(finding: Finding, style: Style): string {
     shrunkLine(shrunk),
     faint(`  ${cost}; the smallest run has seed ${run.seed} and fingerprint ${fingerprint}`),
     ...settingLines(finding, style),
-    ...(story === undefined ? [] : storyLines(story, violations[0], style)),
+    ...(counterexample === undefined ? [] : counterexampleLines(counterexample, violations[0], style)),
     ...necessityLines(shrunk, style),
   ].join('\n');
 }

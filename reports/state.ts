@@ -3,7 +3,7 @@ import type { HostNow, Outcome, TraceEvent } from '../sim/index.ts';
 import { grouped, moment } from './numbers.ts';
 import { withoutLineBreaks } from './printable.ts';
 import { type Style, wrapped } from './style.ts';
-import { exitText, killText } from './words/story.ts';
+import { exitText, killText } from './words/counterexample.ts';
 
 /** Longer values are cut. */
 const valueMax = 120;

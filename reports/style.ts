@@ -8,7 +8,7 @@ export interface Style {
   readonly nameWidth: number;
   /** The width for wrapping sentences. Absent for files and pipes, which are not wrapped. */
   readonly columns?: number;
-  /** Whether stories are drawn as space-time diagrams. */
+  /** Whether counterexamples are drawn as space-time diagrams. */
   readonly isDrawn?: boolean;
   /** Whether diagrams may only contain ASCII characters. */
   readonly isAscii?: boolean;

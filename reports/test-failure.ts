@@ -1,8 +1,8 @@
 /** The message of a failing test: what failed, how it came about, and what to type next. */
 import type { Finding, Sweep } from '../sim/index.ts';
+import { counterexampleLines, violationText } from './counterexample.ts';
 import { plainPalette } from './palette.ts';
 import { printableLines } from './printable.ts';
-import { storyLines, violationText } from './story.ts';
 import { reasonText } from './words/reasons.ts';
 
 const style = { palette: plainPalette, nameWidth: 0 };
@@ -29,9 +29,9 @@ export interface TestFailure {
 /** One failing seed. */
 export function testFailureText(failure: TestFailure): string {
   const { name, finding, seeds, commands, isStated = false } = failure;
-  const { outcome, story } = finding;
-  const { escape: reached, violations, reasons, verdict } = outcome;
-  const result = { held: 'held', broken: 'failed', unknown: 'proved nothing' }[verdict];
+  const { outcome, counterexample } = finding;
+  const { nondeterminismSource: reached, violations, reasons, verdict } = outcome;
+  const result = { passed: 'passed', failed: 'failed', inconclusive: 'proved nothing' }[verdict];
   const of = seeds > 1 ? ` of ${seeds}` : '';
   const lines = [
     `${name}: seed ${outcome.seed}${of} ${reached === undefined ? result : 'is not deterministic'}`,
@@ -41,7 +41,8 @@ export function testFailureText(failure: TestFailure): string {
     lines.push(`  ${reached.host} used ${reached.what}${where}: ${failure.instead ?? reached.instead}`);
   } else {
     if (!isStated) lines.push(...violations.map((violation) => `  ${violationText(violation)}`));
-    if (story !== undefined) lines.push(...storyLines(story, violations[0], style));
+    if (counterexample !== undefined)
+      lines.push(...counterexampleLines(counterexample, violations[0], style));
     lines.push(...reasons.map((reason) => `  ${reasonText(reason)}`));
   }
   return printableLines([...lines, ...commandLines(commands)]);

@@ -1,12 +1,18 @@
 /** The default report: one line per scenario, and for unexpected results the explanation and the next command. */
 import type { Explored, Nondeterminism, Outcome } from '../sim/index.ts';
 import { adviceFor } from './advice.ts';
+import {
+  counterexampleLines,
+  drawnCounterexample,
+  settingLines,
+  violationsOf,
+  violationText,
+} from './counterexample.ts';
 import { coverageLines } from './coverage.ts';
 import { compact, counted, duration, grouped, moment, virtual } from './numbers.ts';
 import { overviewLines } from './overview.ts';
 import { isGood, type Report, type ReportedFinding, type Result, statusOf, totalsOf } from './result.ts';
 import { necessityLines, shrunkLine } from './shrunk.ts';
-import { drawnStory, settingLines, storyLines, violationsOf, violationText } from './story.ts';
 import { type Reporter, type Style, spoken, wrapped } from './style.ts';
 import { gapText, isLong } from './words/availability.ts';
 import { causeLines, differenceText } from './words/difference.ts';
@@ -14,7 +20,7 @@ import { reasonText } from './words/reasons.ts';
 
 export const textReporter: Reporter = {
   name: 'default',
-  about: 'one line a scenario, failures with their story',
+  about: 'one line a scenario, failures with their counterexample',
   result: resultText,
   end: endText,
 };
@@ -38,7 +44,7 @@ function verdictText(result: Result, style: Style): string {
       return found(result, style);
     case 'failed':
       return failed(result, style);
-    case 'unknown':
+    case 'inconclusive':
       return unknown(result, style);
     case 'nondeterministic':
       return nondeterministic(result, style);
@@ -75,7 +81,7 @@ function found(result: Result, style: Style): string {
   const text = violation === undefined ? 'it broke' : violationText(violation);
   return lines(
     `${sign} ${head}${wrapped(text, 2, used, style.columns)}`,
-    ...story(first, style),
+    ...counterexample(first, style),
     ...next('replay', first.replay, style),
     ...next('page', first.page, style),
   );
@@ -85,7 +91,7 @@ function failed(result: Result, style: Style): string {
   const { sweep, findings } = result;
   const { palette } = style;
   const sign = palette.bad('✗');
-  if (sweep.verdict !== 'broken') {
+  if (sweep.verdict !== 'failed') {
     const reasons = sweep.reasons.map((reason) => indented(reasonText(reason), palette.bad, style));
     return lines(`${sign} ${summary(result, style)}`, ...reasons, ...advice(result, style));
   }
@@ -96,7 +102,7 @@ function failed(result: Result, style: Style): string {
       index === 0 ? `${sign} ${name(result, style)}  ${seed}` : `  also in ${seed}`,
       ...violationsOf(finding).map((violation) => indented(violationText(violation), palette.bad, style)),
       ...finding.outcome.reasons.map((reason) => indented(reasonText(reason), palette.doubt, style)),
-      ...story(finding, style),
+      ...counterexample(finding, style),
       ...next('replay', finding.replay, style),
       ...next('page', finding.page, style),
       ...next('known', finding.known, style),
@@ -118,7 +124,7 @@ function unknown(result: Result, style: Style): string {
 
 function nondeterministic(result: Result, style: Style): string {
   const { palette } = style;
-  const escaped = result.sweep.outcomes.filter((outcome) => outcome.escape !== undefined);
+  const escaped = result.sweep.outcomes.filter((outcome) => outcome.nondeterminismSource !== undefined);
   const seeds = new Set([...escaped, ...result.nondeterministic].map(({ seed }) => seed));
   const of = `${grouped(seeds.size)} of ${counted(result.seedsAsked, 'seed')}`;
   const why = 'A run must depend on its scenario and its seed alone, or it cannot be replayed.';
@@ -142,8 +148,8 @@ function parting({ seed, cause, ...difference }: Nondeterminism, style: Style): 
 function escapes(outcomes: readonly Outcome[], style: Style): string[] {
   const told = new Map<string, string>();
   for (const outcome of outcomes) {
-    if (outcome.escape === undefined) continue;
-    const { what, instead, host, atUs, where } = outcome.escape;
+    if (outcome.nondeterminismSource === undefined) continue;
+    const { what, instead, host, atUs, where } = outcome.nondeterminismSource;
     const culprit = `${what} ${where}`;
     if (told.has(culprit)) continue;
     const place = where === undefined ? '' : `, in ${where}`;
@@ -185,16 +191,16 @@ const name = ({ sweep }: Result, style: Style): string =>
 const indented = (text: string, paint: (text: string) => string, style: Style): string =>
   `  ${paint(wrapped(text, 2, 2, style.columns))}`;
 
-function story(finding: ReportedFinding, style: Style): string[] {
-  const { story, shrunk } = finding;
+function counterexample(finding: ReportedFinding, style: Style): string[] {
+  const { counterexample, shrunk } = finding;
   const [shown] = violationsOf(finding);
   return [
     ...settingLines(finding, style),
     ...(style.isDrawn
-      ? drawnStory(finding, shown, style)
-      : story === undefined
+      ? drawnCounterexample(finding, shown, style)
+      : counterexample === undefined
         ? []
-        : storyLines(story, shown, style)),
+        : counterexampleLines(counterexample, shown, style)),
     ...(shrunk === undefined
       ? []
       : [...necessityLines(shrunk, style), style.palette.faint(shrunkLine(shrunk))]),
@@ -207,7 +213,7 @@ const next = (label: string, what: string | undefined, { palette }: Style): stri
 /** Reasons that concern the sweep and not a single seed. */
 const reasonsOf = ({ sweep, scenario }: Result, style: Style): string[] =>
   sweep.reasons
-    .filter(({ type }) => scenario.expect.verdict === 'broken' || type === 'missing-shards')
+    .filter(({ type }) => scenario.expect.verdict === 'failed' || type === 'missing-shards')
     .map((reason) => indented(reasonText(reason), same, style));
 
 const advice = (result: Result, style: Style): string[] =>
@@ -215,7 +221,7 @@ const advice = (result: Result, style: Style): string[] =>
 
 /** How many seeds failed by which check, if not all of them are shown. */
 function others({ sweep, findings }: Result, style: Style): string[] {
-  const broken = sweep.outcomes.filter(({ verdict }) => verdict === 'broken');
+  const broken = sweep.outcomes.filter(({ verdict }) => verdict === 'failed');
   if (broken.length <= findings.length) return [];
   const counts = new Map<string, number>();
   for (const { violations } of broken) {
@@ -256,7 +262,7 @@ function endText({ results, wallMs, isMerged }: Report, style: Style): string {
   }
   const paint = new Map([
     ['as expected', palette.good],
-    ['unknown', palette.doubt],
+    ['inconclusive', palette.doubt],
   ]);
   const parts = [...counts].map(([word, count]) => (paint.get(word) ?? palette.bad)(`${count} ${word}`));
   const rate = wallMs >= 1 ? `, ${compact((events * 1000) / wallMs)} events/s` : '';

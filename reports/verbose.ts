@@ -15,7 +15,7 @@ const LABEL_WIDTH = 13;
 export const verboseReporter: Reporter = {
   name: 'verbose',
   about:
-    'the default one with diagrams of failures, medians, sometimes-claims, message counts and fingerprints',
+    'the default one with diagrams of failures, medians, sometimes-invariants, message counts and fingerprints',
   result: (result, style) =>
     [resultText(result, { ...style, isDrawn: true }), ...details(result, style)].join('\n'),
   end: textReporter.end,
@@ -53,7 +53,7 @@ function about({ scenario, sweep }: Result): string {
 }
 
 function expectation(expect: Result['scenario']['expect']): string {
-  if (expect.verdict === 'held') return 'expected to hold';
+  if (expect.verdict === 'passed') return 'expected to hold';
   return expect.by === undefined ? 'expected to break' : `expected to break by ${expect.by}`;
 }
 
@@ -104,14 +104,14 @@ function sometimes({ sweep }: Result): [string, string][] {
 
 /** Unknown seeds, if too few to make the sweep unknown. */
 function unknowns({ sweep }: Result): [string, string][] {
-  const unknown = sweep.outcomes.filter(({ verdict }) => verdict === 'unknown');
+  const unknown = sweep.outcomes.filter(({ verdict }) => verdict === 'inconclusive');
   const [first] = unknown;
   if (first === undefined) return [];
   const seeds = unknown.slice(0, 8).map(({ seed }) => seed);
   const list = `${seeds.join(', ')}${unknown.length > seeds.length ? ' …' : ''}`;
   return [
     [
-      'unknown',
+      'inconclusive',
       `${counted(unknown.length, 'seed')} (${list}); seed ${first.seed}: ${reasonsText(first.reasons)}`,
     ],
   ];
@@ -136,7 +136,7 @@ function disks(outcomes: readonly Outcome[]): [string, string][] {
 
 /** Random settings of one run: the first that failed, or else the first. */
 function drawn(outcomes: readonly Outcome[]): [string, string][] {
-  const shown = outcomes.find(({ verdict }) => verdict === 'broken') ?? outcomes[0];
+  const shown = outcomes.find(({ verdict }) => verdict === 'failed') ?? outcomes[0];
   const entries = Object.entries(shown?.drawn ?? {});
   if (shown === undefined || entries.length === 0) return [];
   const text = entries.map(([name, value]) => `${name} ${value}`).join('; ');

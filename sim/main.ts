@@ -1,7 +1,7 @@
 /**
  * `skerry`: test scenarios in any test runner, and extend the simulator with your own protocols, workloads, checks and models.
  *
- * - {@link assertHolds} and {@link check} run a scenario with many seeds; {@link assertBody} and {@link checkBody} run a story in code.
+ * - {@link assertHolds} and {@link check} run a scenario with many seeds; {@link assertBody} and {@link checkBody} run a test body.
  * - A module that a scenario names exports a {@link Protocol}, and may export {@link Workload}s, {@link Check}s and {@link Model}s.
  * - The last group runs sweeps from your own programs. It is experimental and may change in any release.
  *
@@ -22,22 +22,22 @@ export {
 } from '../protocols/clients.ts';
 export type { OptionsOf, OptionTable, OptionValues } from '../protocols/options.ts';
 export type { Protocol, Role } from '../protocols/protocol.ts';
-// Run sweeps from a program. Experimental.
-export { always, type Observation, sometimes } from './check/claims/claim.ts';
 export type { History, Operation } from './check/history.ts';
+// Run sweeps from a program. Experimental.
+export { always, type Observation, sometimes } from './check/invariants/invariant.ts';
 export { illegal, type Model } from './check/models/model.ts';
 export { defineModel } from './check/models/own.ts';
-export { broken, held, type Subject, unknown, type Verdict, type Violation } from './check/verdict.ts';
-export type { Finding, Outcome, RunRecord, Story, TraceEvent } from './index.ts';
+export { failed, inconclusive, passed, type Subject, type Verdict, type Violation } from './check/verdict.ts';
+export type { Counterexample, Finding, Outcome, RunRecord, TraceEvent } from './index.ts';
+export type { Question, Reply, Session } from './run/recorder.ts';
+export type { TestWorld } from './run/test-body/test-world.ts';
 export { type SweepResult, sweep } from './runner/engine.ts';
 export { shrinkFailure } from './runner/examine.ts';
 export { type Loaded, loadScenario } from './runner/load.ts';
 export { WorkerPool } from './runner/worker-pool.ts';
 // Write workloads, checks and models.
-export type { Check, FinishedRun, Workload, WorkloadContext } from './search/content.ts';
-export type { Question, Reply, Session } from './search/recorder.ts';
-export { defineScenario, type ScenarioFile } from './search/scenario/index.ts';
-export type { TestWorld } from './search/test-body/test-world.ts';
+export type { Check, FinishedRun, Workload, WorkloadContext } from './scenario/content.ts';
+export { defineScenario, type ScenarioFile } from './scenario/index.ts';
 // Test scenarios.
 export { assertBody, type BodyOptions, type BodyResult, checkBody } from './testing/body.ts';
 export { assertHolds, type CheckOptions, type CheckResult, check, SimulationError } from './testing/check.ts';

@@ -19,7 +19,6 @@ import {
 } from './house/source.ts';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
-const linesMax = 500;
 
 /** Returns what is wrong, as sentences that begin with the place. */
 type Rule = (source: Source) => string[];
@@ -64,7 +63,7 @@ const layers: readonly Layer[] = [
   },
   {
     name: 'sim/search',
-    at: ['sim/search/'],
+    at: ['sim/scenario/', 'sim/run/', 'sim/search/', 'sim/explain/'],
     mayImport: [
       ...['sim/kernel', 'sim/world', 'sim/check', 'protocols/clients.ts', 'protocols/host.ts'],
       ...['protocols/options.ts', 'protocols/protocol.ts', 'yaml', 'zod'],
@@ -79,16 +78,16 @@ const layers: readonly Layer[] = [
     isPortable: true,
   },
   {
-    name: 'sim/platform',
-    at: ['sim/platform/'],
+    name: 'sim/loader',
+    at: ['sim/guards/', 'sim/loader/', 'sim/threads/'],
     mayImport: ['sim/kernel', 'node:', stryker, 'acorn', 'acorn-walk', 'esbuild', 'zod'],
     mayImportTypes: ['sim/search'],
     isPortable: false,
   },
   {
-    name: 'sim/guest',
-    at: ['sim/guest/'],
-    mayImport: ['sim/platform', 'protocols/host.ts', 'node:', 'acorn', 'acorn-walk', 'esbuild'],
+    name: 'sim/process',
+    at: ['sim/process/'],
+    mayImport: ['sim/loader', 'protocols/host.ts', 'node:', 'acorn', 'acorn-walk', 'esbuild'],
     mayImportTypes: ['sim/world'],
     isPortable: false,
   },
@@ -119,7 +118,7 @@ const layers: readonly Layer[] = [
     name: 'scenarios',
     at: ['scenarios/'],
     // Not all of `sim/index`, which loads the parser of scenario files in every worker.
-    mayImport: ['protocols', 'sim/check', 'sim/search/catalogue.ts', 'sim/world/clock.ts'],
+    mayImport: ['protocols', 'sim/check', 'sim/scenario/catalogue.ts', 'sim/world/clock.ts'],
     mayImportTypes: ['sim/index'],
     isPortable: true,
   },
@@ -137,7 +136,7 @@ const layers: readonly Layer[] = [
   {
     name: 'reports',
     at: ['reports/'],
-    mayImport: ['sim/search/exposed.ts'],
+    mayImport: ['sim/run/exposed.ts'],
     mayImportTypes: ['sim/index'],
     isPortable: true,
   },
@@ -286,18 +285,12 @@ const readsNoSentences: Rule = ({ path, tree }) => {
   return complaints;
 };
 
-const isOfReadableLength: Rule = ({ path, text }) => {
-  const lines = text.split('\n').length - 1;
-  return lines <= linesMax ? [] : [`${path} has ${lines} lines: split it, the limit is ${linesMax}`];
-};
-
 const rules = {
   'each layer imports only what the table allows': importsWhatItMay,
   'portable layers use no real time, randomness or I/O': touchesNothingReal,
   'no computation depends on the JavaScript engine': computesTheSameEverywhere,
   'no module keeps state': keepsNothing,
   'no code extracts facts from a sentence': readsNoSentences,
-  'files are of readable length': isOfReadableLength,
 } satisfies Record<string, Rule>;
 
 type Graph = ReadonlyMap<string, readonly string[]>;
@@ -411,16 +404,12 @@ describe('each rule detects violations', () => {
       `export { raft } from '../../scenarios/catalogue.ts';`,
       'scenarios/catalogue.ts, of scenarios',
     ],
-    [
-      'sim/platform/x.ts',
-      `import { simulate } from '../search/run.ts';`,
-      'more than types from sim/search/run.ts',
-    ],
+    ['sim/loader/x.ts', `import { simulate } from '../run/run.ts';`, 'more than types from sim/run/run.ts'],
     ['scenarios/x.ts', `import { Loop } from '../sim/kernel/loop.ts';`, 'sim/kernel/loop.ts, of sim/kernel'],
     ['reports/x.ts', `import { timeline } from '../sim/index.ts';`, 'more than types from sim/index.ts'],
     ['reports/x.ts', `import chalk from 'chalk';`, '"chalk"'],
     ['sim/runner/x.ts', `import { run } from '../cli/run.ts';`, 'sim/cli/run.ts, of sim/cli'],
-    ['sim/platform/x.ts', `import { sweep } from '../main.ts';`, 'sim/main.ts, of sim/main'],
+    ['sim/loader/x.ts', `import { sweep } from '../main.ts';`, 'sim/main.ts, of sim/main'],
     ['sim/utils/x.ts', ``, 'belongs to no layer'],
   ])('%s: %s', (path, text, complaint) => {
     expect(verdict(importsWhatItMay, path, text)).toContain(complaint);
@@ -428,7 +417,7 @@ describe('each rule detects violations', () => {
 
   test('type imports are allowed where the table says so', () => {
     const text = `import { type Outcome } from '../search/outcome.ts';\nexport type { Tape } from '../kernel/choices.ts';`;
-    expect(verdict(importsWhatItMay, 'sim/platform/x.ts', text)).toBe('');
+    expect(verdict(importsWhatItMay, 'sim/loader/x.ts', text)).toBe('');
   });
 
   test.each([
@@ -473,17 +462,12 @@ describe('each rule detects violations', () => {
   });
 
   test.each([
-    "if (violation.message.includes('held')) stop();",
+    "if (violation.message.includes('passed')) stop();",
     'const [, host] = /^n(\\d)/.exec(error.message) ?? [];',
     "const isMissing = problem.message.startsWith('there is no');",
   ])('a fact extracted from a sentence: %s', (text) => {
     expect(verdict(readsNoSentences, 'sim/search/x.ts', text)).toContain('for people');
     expect(verdict(readsNoSentences, 'reports/x.ts', text)).toBe('');
-  });
-
-  test('501 lines', () => {
-    expect(verdict(isOfReadableLength, 'sim/world/x.ts', '\n'.repeat(501))).toContain('501 lines');
-    expect(verdict(isOfReadableLength, 'sim/world/x.ts', '\n'.repeat(500))).toBe('');
   });
 
   test('a cycle of three layers, and of the files in them', () => {

@@ -121,7 +121,7 @@ test('its types work in a strict project', async () => {
       const { outcomes } = await sweep(loading.loaded, { seeds: ['1'], jobs: 1 });
       return outcomes;
     }
-    export const verdict: 'held' | 'broken' | 'unknown' = checkers.get('kv')!.judge(historyOf([])).verdict;
+    export const verdict: 'passed' | 'failed' | 'inconclusive' = checkers.get('kv')!.judge(historyOf([])).verdict;
     export const rest = { node, raft: raft.options };
   `;
   await writeFile(join(project, 'consumer.ts'), source);
@@ -143,7 +143,7 @@ test('the program runs a built-in scenario', async () => {
   const { stdout } = await skerry('run', 'raft/partition', '--seed', '1', '--reporter', 'json');
   const { tool, version, ok, results } = JSON.parse(stdout);
   expect({ tool, version, ok }).toEqual({ tool: 'skerry', version: manifest.version, ok: true });
-  expect(results).toMatchObject([{ scenario: 'raft/partition', seed: '1', verdict: 'held' }]);
+  expect(results).toMatchObject([{ scenario: 'raft/partition', seed: '1', verdict: 'passed' }]);
 });
 
 describe('with vitest and fast-check installed', () => {
@@ -227,5 +227,5 @@ test("its program runs a user's own protocol", async () => {
   const { stdout } = await skerry('run', 'my-protocol.yaml', '--seeds', '3', '--reporter', 'json');
   const { ok, results } = JSON.parse(stdout);
   expect(ok).toBe(true);
-  expect(results.map(({ verdict }: { verdict: string }) => verdict)).toEqual(['held', 'held', 'held']);
+  expect(results.map(({ verdict }: { verdict: string }) => verdict)).toEqual(['passed', 'passed', 'passed']);
 });

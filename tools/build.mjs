@@ -45,7 +45,7 @@ async function bundlePackage() {
     entryPoints: {
       ...libraryEntries(),
       skerry: 'sim/cli/main.ts',
-      worker: 'sim/platform/worker.ts',
+      worker: 'sim/threads/worker.ts',
       job: 'sim/runner/job.ts',
       'judging-job': 'sim/runner/judging-job.ts',
     },
@@ -97,7 +97,7 @@ async function bundlePage() {
 }
 
 /**
- * The parts from which `sim/platform/page.ts` bundles a simulator for browsers: the engine, each protocol family, and what
+ * The parts from which `sim/runner/page-simulator.ts` bundles a simulator for browsers: the engine, each protocol family, and what
  * users' modules import.
  */
 async function bundleSimulator() {

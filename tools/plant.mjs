@@ -70,7 +70,7 @@ async function programWith({ name, edits }) {
   });
   rmSync(folder, { recursive: true, force: true });
   await build({
-    entryPoints: { skerry: 'sim/cli/main.ts', worker: 'sim/platform/worker.ts', job: 'sim/runner/job.ts' },
+    entryPoints: { skerry: 'sim/cli/main.ts', worker: 'sim/threads/worker.ts', job: 'sim/runner/job.ts' },
     outdir: `${folder}/dist`,
     ...{ bundle: true, splitting: true, packages: 'external', platform: 'node', format: 'esm' },
     plugins: [{ name: 'plant', setup: (bundler) => bundler.onLoad({ filter: /protocols.*\.ts$/ }, edited) }],
@@ -97,11 +97,11 @@ async function search(program, { protocols }, from) {
     '--bail',
   ]);
   const ms = performance.now() - startMs;
-  const broken = results.find(({ verdict }) => verdict === 'broken');
+  const broken = results.find(({ verdict }) => verdict === 'failed');
   if (broken === undefined) return { ms };
   const { scenario, seed, violations } = broken;
   const [correct] = await run('dist/skerry.js', [scenario, '--seed', seed]);
-  if (correct.verdict === 'broken') {
+  if (correct.verdict === 'failed') {
     console.error(`${scenario} --seed ${seed} also fails without a planted bug`);
     process.exitCode = 1;
     return search(program, { protocols }, Number.parseInt(seed, 10) + 1);

@@ -283,7 +283,7 @@
   protocols: [membership/swim]
   edits:
     - file: protocols/membership/member.ts
-      replace: "if (claim.status !== 'alive' && own.incarnation > claim.incarnation) this.#announce(own.incarnation);"
+      replace: "if (invariant.status !== 'alive' && own.incarnation > invariant.incarnation) this.#announce(own.incarnation);"
       with: ""
 
 - name: raft-snapshot-keeps-old-members
@@ -360,7 +360,7 @@
       replace: "await this.#loads.get(key);"
       with: "const loaded = await this.#loads.get(key);\n      if (loaded !== undefined) return { status: 'found', ...loaded };"
 
-- name: gossip-update-claims-later-writes
+- name: gossip-update-invariants-later-writes
   about: "An update carries the sender's current version vector, which also covers entries that it got after it had sent its digest."
   source: scylladb/scylladb 2894
   protocols: [gossip/map]

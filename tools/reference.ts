@@ -6,7 +6,7 @@ import { execFileSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { createGenerator } from 'ts-json-schema-generator';
 import { reference } from '../reports/reference.ts';
-import { faultPages, scenarioJsonSchema } from '../sim/search/scenario/index.ts';
+import { faultPages, scenarioJsonSchema } from '../sim/scenario/index.ts';
 
 const schema = scenarioJsonSchema();
 const reportSchema = createGenerator({

@@ -18,7 +18,7 @@ for (const name of readdirSync('scenarios', { recursive: true }).sort()) {
   if (!loading.ok) continue;
   const { scenario, name: title } = loading.loaded;
   const [seed] = scenario.seeds;
-  if (scenario.expect.verdict !== 'broken' || seed === undefined) continue;
+  if (scenario.expect.verdict !== 'failed' || seed === undefined) continue;
   const budget = { events: Number(values.budget), wallMs: 600_000 };
   const { shrunk } = await shrinkFailure(loading.loaded, seed, { budget });
   const row = `| ${title} | ${shrunk === undefined ? 'not shrunk | | | | |' : cells(shrunk)}`;

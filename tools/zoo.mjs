@@ -109,7 +109,7 @@ async function measure(loaded) {
     for (const [at, { verdict, events }] of outcomes.entries()) {
       const result = open[at % open.length];
       result.runs += 1;
-      result.finds += Number(verdict === 'broken');
+      result.finds += Number(verdict === 'failed');
       result.cpuMs += events * msPerEvent;
     }
     done += count;
@@ -125,7 +125,7 @@ async function measureBranches(loaded) {
   const { outcomes } = await sweep(loaded, { pool, seeds, branches: true });
   const [fresh, branches] = [true, false].map((isFresh) => {
     const runs = outcomes.filter(({ seed }) => seeds.includes(seed) === isFresh);
-    return { runs: runs.length, finds: runs.filter(({ verdict }) => verdict === 'broken').length };
+    return { runs: runs.length, finds: runs.filter(({ verdict }) => verdict === 'failed').length };
   });
   return { fresh, branches };
 }

@@ -31,7 +31,7 @@ export function cachingWith(replaced: Partial<CachingRules>) {
   return {
     name: 'caching',
     about: 'Caches on a ring in front of a store: cache-aside, read-through or write-through, with leases.',
-    promise:
+    guarantee:
       'The store is linearizable and durable, as long as its disk keeps what was synced and no write is repeated after ' +
       '1,024 other sessions have written. Caches serve no value for longer than its ttl, by their own clocks. A session, ' +
       'which is one run of a client, never sees an older value of a key than it has read or written before. After ' +

@@ -1,4 +1,4 @@
-import { Cell } from '../cell.ts';
+import { AtomicFile } from '../atomic-file.ts';
 import type { Disk, Message } from '../host.ts';
 import { decodeJson, encodeJson } from '../json.ts';
 import type { LogicalClock, Reading } from './logical-clock.ts';
@@ -8,13 +8,13 @@ import type { LogicalClock, Reading } from './logical-clock.ts';
  */
 export class DurableClock<Timestamp extends Message> {
   readonly #clock: LogicalClock<Timestamp>;
-  readonly #cell: Cell;
+  readonly #cell: AtomicFile;
   #last: Timestamp;
   /** Durable once `#written` resolves. */
   #bound: Timestamp | null;
   #written: Promise<void> = Promise.resolve();
 
-  private constructor(clock: LogicalClock<Timestamp>, cell: Cell, bound: Timestamp | null) {
+  private constructor(clock: LogicalClock<Timestamp>, cell: AtomicFile, bound: Timestamp | null) {
     this.#clock = clock;
     this.#cell = cell;
     this.#bound = bound;
@@ -27,7 +27,7 @@ export class DurableClock<Timestamp extends Message> {
     file: string,
     clock: LogicalClock<Timestamp>,
   ): Promise<DurableClock<Timestamp>> {
-    const cell = new Cell(disk, file);
+    const cell = new AtomicFile(disk, file);
     const bytes = await cell.read();
     return new DurableClock(clock, cell, bytes && decodeJson<Timestamp>(bytes));
   }

@@ -23,7 +23,7 @@ export const clockClients = clientKind<ClockClient>('clock');
 interface Kind<Timestamp extends Message, Options> {
   readonly name: string;
   readonly about: string;
-  readonly promise: string;
+  readonly guarantee: string;
   readonly options: OptionTable;
   clock(options: Options): LogicalClock<Timestamp>;
 }
@@ -51,7 +51,7 @@ export function lamportClocksWith(rules: Partial<LogicalClock<number>>) {
   return clockProtocol({
     name: 'clocks/lamport',
     about: 'Lamport clocks: events and messages carry a counter.',
-    promise:
+    guarantee:
       'If a happened before b, the timestamp of a is less, also across restarts. Lamport, Time, Clocks, and the Ordering ' +
       'of Events in a Distributed System, CACM 21(7), 1978.',
     options: lamportOptions,
@@ -66,7 +66,7 @@ export function vectorClocksWith(rules: Partial<LogicalClock<VectorTimestamp>>) 
   return clockProtocol({
     name: 'clocks/vector',
     about: 'Vector clocks: events and messages carry a counter for each host.',
-    promise:
+    guarantee:
       'a happened before b if and only if the timestamp of a is less, also across restarts. Mattern, Virtual Time and ' +
       'Global States of Distributed Systems, 1989; Fidge, Timestamps in Message-Passing Systems, 1988.',
     options: retryOptions,
@@ -81,7 +81,7 @@ export function hybridClocksWith(rules: Partial<LogicalClock<HybridTimestamp>>) 
   return clockProtocol({
     name: 'clocks/hybrid',
     about: 'Hybrid logical clocks: events and messages carry a time close to the wall clock.',
-    promise:
+    guarantee:
       'If a happened before b, the timestamp of a is less, also across restarts and when wall clocks jump. A host with a ' +
       'correct wall clock is never further ahead of it than aheadMax and reserve. Kulkarni et al., Logical Physical ' +
       'Clocks, OPODIS 2014, figure 5.',

@@ -5,7 +5,7 @@ import { type Host, type HostId, Refused } from '../host.ts';
 import { LeaseClient } from '../locks/client.ts';
 import type { Lock } from '../locks/lock.ts';
 import { soundRules as leaseRules } from '../locks/rules.ts';
-import type { LeaderClient } from '../log/succession.ts';
+import type { LeaderClient } from '../log/leader-watch.ts';
 import { RaftClient, type RaftWire } from '../raft/index.ts';
 import type { RaftStatus } from '../raft/status.ts';
 import type { StatusClient } from '../status.ts';

@@ -34,7 +34,7 @@ export function coordinationWith(
   return {
     name: 'coordination',
     about: 'A store of keys with revisions, transactions, sessions and watches, like etcd and ZooKeeper.',
-    promise:
+    guarantee:
       'Transactions are linearizable, and durable as long as disks keep what was synced. A watch delivers every change after ' +
       'its revision exactly once and in order, whichever servers fail, or reports that the changes are no longer kept. The keys ' +
       'of a session disappear together: never before its client stops relying on it, provided that no clock runs faster than ' +

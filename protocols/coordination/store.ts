@@ -40,7 +40,7 @@ type SavedStore = {
   readonly history: SavedHistory;
 };
 
-/** What claims, reports and operators may see of a store. */
+/** What invariants, reports and operators may see of a store. */
 export interface StoreView {
   readonly revision: number;
   readonly items: ReadonlyMap<string, Item>;

@@ -52,7 +52,7 @@ export function gossipDiscoveryWith(replaced: Partial<DiscoveryRules>) {
   return {
     name: 'discovery/gossip',
     about: 'Service discovery: instances register at any node, and the nodes inform each other by gossip.',
-    promise:
+    guarantee:
       'No client uses an instance that stopped more than a ttl ago, provided that no clock is slow; otherwise that much ' +
       'longer. This holds however long messages take, and also for clients that cannot reach the registry. Available as ' +
       'long as one node can be reached. Once hosts can reach each other, all clients find all healthy instances. Leases: ' +
@@ -86,7 +86,7 @@ export const coordinationDiscovery = (() => {
   return {
     name: 'discovery/coordination',
     about: 'Service discovery: instances are registered in a coordination service, with a session each.',
-    promise:
+    guarantee:
       'All clients that reach the registry see the same instances. A registration ends one ttl after its last renewal or, if ' +
       'there is a new leader, after the election. A client that loses the registry stops using what it has found after ' +
       'another ttl. Available while a majority of the nodes is up and connected. Service registration in ZooKeeper: Hunt et ' +

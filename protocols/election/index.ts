@@ -168,7 +168,7 @@ export function electionWith(replaced: Partial<ElectionRules>) {
   return {
     name: 'election',
     about: 'Leader election by majority votes, without a log.',
-    promise:
+    guarantee:
       'At most one leader in each term. A leader does not know at once that a later one has been elected, so others must ' +
       'reject what it does in its old term. Once a majority of the servers is up and connected, there will be a leader. ' +
       'Ongaro & Ousterhout, In Search of an Understandable Consensus Algorithm (extended version, 2014), §5.2.',

@@ -23,7 +23,7 @@ export function eventLogWith(replaced: Partial<EventRules>, replacedOfRaft: Part
   return {
     name: 'events/log',
     about: 'Topics of several partitions, and consumer groups that share them.',
-    promise:
+    guarantee:
       'An acknowledged event is durable and in its partition exactly once. Every consumer sees the events of a partition in ' +
       'the same order. At-least-once delivery: no event is missed; those after the last commit are repeated when a ' +
       'partition passes to another consumer. At-most-once delivery: no event is repeated; such events are missed. ' +

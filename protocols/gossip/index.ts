@@ -10,7 +10,7 @@ export function gossipWith(rules: Partial<TombstoneRules>) {
   return {
     name: 'gossip/map',
     about: 'An eventually consistent map with a copy at every host, synchronized by gossip.',
-    promise:
+    guarantee:
       'Available at every host that is up. Once writing stops and hosts can reach each other, all copies converge; of two ' +
       'concurrent writes to a key, the one with the larger timestamp wins. An entry that a host has seen deleted never ' +
       'reappears there, however long other hosts were disconnected. Demers et al., Epidemic Algorithms for Replicated ' +

@@ -1,5 +1,5 @@
 /** Leases worker numbers. Every change of the table is durable before a worker learns of it. */
-import { Cell } from '../cell.ts';
+import { AtomicFile } from '../atomic-file.ts';
 import { type Host, Refused } from '../host.ts';
 import { decodeJson, encodeJson } from '../json.ts';
 import { count, integer, object, text } from '../shape.ts';
@@ -31,7 +31,7 @@ export interface AllocatorView {
 export const allocator =
   ({ workerBits, lease, reserve }: LeasedIdOptions) =>
   async (host: Host<AllocatorWire>): Promise<void> => {
-    const cell = new Cell(host.disk, 'numbers');
+    const cell = new AtomicFile(host.disk, 'numbers');
     const bytes = await cell.read();
     const rows = bytes === null ? [] : decodeJson<Row[]>(bytes);
     const now = () => host.clock.elapsed();

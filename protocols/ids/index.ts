@@ -17,7 +17,7 @@ export function snowflakeWith(rules: Partial<Rules>) {
   return {
     name: 'ids/snowflake',
     about: 'Ids of time, worker and sequence, which each server generates alone.',
-    promise:
+    guarantee:
       'Ids are unique, also across restarts and when wall clocks jump, as long as disks keep what was synced and all ' +
       'servers have the same list of servers. Available while at least one server is. Twitter, Announcing Snowflake, 2010.',
     options: idOptions,
@@ -44,7 +44,7 @@ export function leasedSnowflakeWith(replaced: Partial<LeasedRules>) {
   return {
     name: 'ids/leased',
     about: 'Snowflake for workers without disks, which lease their numbers from an allocator.',
-    promise:
+    guarantee:
       'Ids are unique, and no two workers have the same number at the same time, whatever happens to workers, their disks ' +
       'and their wall clocks. This requires that the disk of the allocator keeps what was synced, and that no clock runs ' +
       'faster than another by more than driftPpm. Workers need the allocator only to renew their leases and to reserve ' +

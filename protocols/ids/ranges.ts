@@ -1,6 +1,7 @@
 /** Numbers from a counter on one server, one by one or in ranges. */
+
+import { AtomicFile } from '../atomic-file.ts';
 import { callAnyServer, retryOptions, retryUntilAnswered } from '../calls.ts';
-import { Cell } from '../cell.ts';
 import type { Host, HostId } from '../host.ts';
 import { decodeJson, encodeJson } from '../json.ts';
 import type { OptionsOf, OptionTable } from '../options.ts';
@@ -16,7 +17,7 @@ type CounterWire = {
 
 interface CounterRules {
   /** Resolves when the counter is durable; only then may its numbers be used. */
-  readonly persist: (cell: Cell, next: number) => Promise<void>;
+  readonly persist: (cell: AtomicFile, next: number) => Promise<void>;
 }
 
 const soundRules: CounterRules = { persist: (cell, next) => cell.write(encodeJson(next)) };
@@ -24,7 +25,7 @@ const soundRules: CounterRules = { persist: (cell, next) => cell.write(encodeJso
 const counterProgram =
   ({ persist }: CounterRules) =>
   async (host: Host<CounterWire>): Promise<void> => {
-    const cell = new Cell(host.disk, 'next');
+    const cell = new AtomicFile(host.disk, 'next');
     const bytes = await cell.read();
     let next = bytes === null ? 1 : decodeJson<number>(bytes);
     host.accept({ take: object({ size: integer(1) }) });
@@ -44,7 +45,7 @@ export function counterWith(replaced: Partial<CounterRules>) {
   return {
     name: 'ids/counter',
     about: 'Consecutive numbers from one server.',
-    promise:
+    guarantee:
       'Every id is greater than all that were generated before, as long as the disk of the server keeps what was synced. Each id ' +
       'costs a write to disk, and there are none while the server is down. Gaps are possible. Flickr, Ticket Servers: ' +
       'Distributed Unique Primary Keys on the Cheap, 2010.',
@@ -111,7 +112,7 @@ export function rangesWith(replaced: Partial<CounterRules>) {
   return {
     name: 'ids/ranges',
     about: 'Numbers that workers reserve in ranges, so that few ids need a message.',
-    promise:
+    guarantee:
       'Ids are unique as long as the disk of the counter keeps what was synced. The ids of one worker increase, those of different ' +
       'workers are in no order. Workers need the counter only once per range. Known as hi/lo: Ambler, Mapping Objects to ' +
       'Relational Databases, 2000.',

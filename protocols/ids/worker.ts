@@ -2,7 +2,7 @@
  * A worker whose number is its position in `host.peers`, which never changes. It makes a bound durable before it uses a
  * time, so that it does not depend on the wall clock after a restart.
  */
-import { Cell } from '../cell.ts';
+import { AtomicFile } from '../atomic-file.ts';
 import { type Host, Refused } from '../host.ts';
 import { decodeJson, encodeJson } from '../json.ts';
 import { nothing } from '../shape.ts';
@@ -32,7 +32,7 @@ interface IdView {
 export const idWorker =
   (options: IdOptions, rules: Rules) =>
   async (host: Host<IdWire>): Promise<void> => {
-    const cell = new Cell(host.disk, 'bound');
+    const cell = new AtomicFile(host.disk, 'bound');
     const bytes = await cell.read();
     let bound = bytes && decodeJson<number>(bytes);
     let last = rules.lastSlot(bound, options);

@@ -34,7 +34,7 @@ export function singleNodeLockWith(replaced: Partial<LockRules>) {
   return {
     name: 'locks/single-node',
     about: 'Locks on a single node that survive its restarts, with fencing tokens.',
-    promise:
+    guarantee:
       'No two clients hold the same lock at the same time, provided that no clock runs faster than another ' +
       'by more than driftPpm. Wall clocks may jump, and hosts may pause or crash. Once the guarded resource ' +
       'has accepted a write from a later holder, it rejects all earlier ones, provided that disks keep ' +
@@ -63,7 +63,7 @@ export function redlockWith(replaced: Partial<LockRules>) {
   return {
     name: 'locks/redlock',
     about: 'Redlock: locks on a majority of independent nodes that need no disks. No fencing tokens.',
-    promise:
+    guarantee:
       'No two clients hold the same lock at the same time, provided that no clock runs faster than another ' +
       'by more than driftPpm. Wall clocks may jump; hosts may pause, crash and lose their data. A holder ' +
       'that is paused beyond the end of its lock can still write to the guarded resource. Locks are granted ' +

@@ -1,5 +1,5 @@
 /** A single node that keeps locks, like a Redis server with a monotonic clock. */
-import { Cell } from '../cell.ts';
+import { AtomicFile } from '../atomic-file.ts';
 import { type Clock, type Host, Refused } from '../host.ts';
 import { decodeJson, encodeJson } from '../json.ts';
 import type { QuorumSizes } from '../quorum.ts';
@@ -26,7 +26,7 @@ export function lockNode(options: NodeOptions, rules: LockRules, quorumsOf?: (no
     const now = () => rules.now(clock);
     const knowsAllFromMs = clock.elapsed() + rules.restartDelayMs(options);
     const table = new LockTable(rules, { issuesTokens: persistence === 'always' });
-    const cell = new Cell(host.disk, 'locks');
+    const cell = new AtomicFile(host.disk, 'locks');
     const save = () => cell.write(encodeJson(table.state));
     const saved = persistence === 'none' ? null : await cell.read();
     if (saved !== null) table.resume(decodeJson<TableState>(saved), now());

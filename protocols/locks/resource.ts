@@ -3,7 +3,7 @@
  * (Kleppmann, *How to do distributed locking*, 2016, "Making the lock safe with fencing"). Writes without a token are
  * accepted until the first one with a token.
  */
-import { Cell } from '../cell.ts';
+import { AtomicFile } from '../atomic-file.ts';
 import { type Host, Refused } from '../host.ts';
 import { decodeJson, encodeJson } from '../json.ts';
 import { type LockWire, resourceWrite, type Write } from './messages.ts';
@@ -25,7 +25,7 @@ export interface ResourceView {
 
 export function guardedResource(rules: { readonly admits: typeof admits }) {
   return async (host: Host<LockWire>): Promise<void> => {
-    const cell = new Cell(host.disk, 'resource');
+    const cell = new AtomicFile(host.disk, 'resource');
     const saved = await cell.read();
     let accepted = saved === null ? [] : decodeJson<readonly Write[]>(saved);
     const last = new Map(accepted.map((write) => [write.key, write]));

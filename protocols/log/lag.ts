@@ -1,5 +1,5 @@
 /** How far a copy of the log is behind its leader or primary. */
-import { Currency } from './currency.ts';
+import { Staleness } from './staleness.ts';
 
 /** Measured with every heartbeat. */
 export interface Lag {
@@ -14,7 +14,7 @@ export interface Lag {
 
 export class LagMeter {
   /** Since when the copy may lack entries. */
-  readonly #currency = new Currency();
+  readonly #currency = new Staleness();
 
   /**
    * To be called regularly.

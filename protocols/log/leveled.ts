@@ -4,8 +4,8 @@ import { type Consistency, type LeveledClient, offeredLevel, type VersionedClien
 import { type Host, type HostId, type Message, Refused } from '../host.ts';
 import { kvClientOf, LogClient, type LogWire } from './client.ts';
 import type { KvOperation } from './kv.ts';
+import { followLeaders, type LeaderClient, type LeaderWatchWire } from './leader-watch.ts';
 import { LeaderRoute, type NotLeader, type Relayed, type RouteOptions } from './route.ts';
-import { followLeaders, type LeaderClient, type SuccessionWire } from './succession.ts';
 import type { tokenAfter } from './token.ts';
 
 export interface ReadRequest extends Relayed {
@@ -23,7 +23,7 @@ export type ReadReply<V extends Message = Value> =
   | { readonly status: 'behind' };
 
 /** The messages of a replicated map. */
-export type MapWire = LogWire & SuccessionWire & { read(request: ReadRequest): ReadReply };
+export type MapWire = LogWire & LeaderWatchWire & { read(request: ReadRequest): ReadReply };
 
 interface Settings {
   /** The levels that operations may choose. */

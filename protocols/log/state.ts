@@ -44,7 +44,7 @@ export interface StateMachine<O = Operation, Q = Query> {
   load(saved: Message): void;
   /** Present if the machine has leases or timeouts; its log entries then carry the cluster time. */
   readonly time?: MachineTime;
-  /** What claims, reports and operators may see. */
+  /** What invariants, reports and operators may see. */
   view?(): object;
 }
 

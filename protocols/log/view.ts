@@ -1,4 +1,4 @@
-/** What claims, reports and operators may see of a replica. */
+/** What invariants, reports and operators may see of a replica. */
 import type { Log } from './log.ts';
 import type { Replica } from './replica.ts';
 

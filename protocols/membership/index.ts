@@ -23,7 +23,7 @@ export function swimWith(rules: Partial<Rules>) {
   return {
     name: 'membership/swim',
     about: 'Group membership and failure detection: members probe each other, and gossip what they find out.',
-    promise:
+    guarantee:
       'What a member knows about another one is never replaced by something older. Every member detects the failure of any ' +
       'other one within 2n periods and the time for suspicion, even if it is cut off. Members that respond are eventually ' +
       'considered alive, and all members learn who joins, leaves or returns. Servers that are gone are remembered and ' +

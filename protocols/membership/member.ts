@@ -2,9 +2,10 @@
  * A server that can be a member of a group. It probes the others in turn (§3.1, §4.3) and suspects before it condemns
  * (§4.2).
  */
+
+import { AtomicFile } from '../atomic-file.ts';
 import { inBackground } from '../background.ts';
 import { answerOf } from '../calls.ts';
-import { Cell } from '../cell.ts';
 import { type Host, type HostId, Refused, type Shapes, TimedOut } from '../host.ts';
 import { decodeJson, encodeJson } from '../json.ts';
 import { count, list, nothing, object, oneOf, text } from '../shape.ts';
@@ -81,7 +82,7 @@ interface Saved {
 export const swimMember =
   (options: SwimOptions, rules: Rules) =>
   async (host: Host<SwimWire>): Promise<void> => {
-    const cell = new Cell(host.disk, 'member');
+    const cell = new AtomicFile(host.disk, 'member');
     const bytes = await cell.read();
     const saved = bytes === null ? undefined : decodeJson<Saved>(bytes);
     const isMember = saved?.isMember ?? host.peers.includes(host.id);

@@ -5,7 +5,7 @@ import type { KvClient, Value } from '../clients.ts';
 import { type Host, type HostId, type Message, TimedOut } from '../host.ts';
 import { kvClientOf, LogClient, type LogRoute } from '../log/client.ts';
 import type { Operation, Query, Result } from '../log/entry.ts';
-import type { LeaderClient } from '../log/succession.ts';
+import type { LeaderClient } from '../log/leader-watch.ts';
 import { type StatusClient, type StatusWire, statusOf } from '../status.ts';
 import type { Answer, Command, PbftStatus, PbftWire } from './messages.ts';
 import type { PbftOptions } from './options.ts';

@@ -15,7 +15,7 @@ export function pbftWith(replaced: Partial<Rules>) {
     name: 'pbft',
     about:
       'A replicated map that tolerates Byzantine servers: with 3f + 1 servers, f of them may send whatever they like.',
-    promise:
+    guarantee:
       'Linearizable and durable, with exactly-once operations, as long as at most f of 3f + 1 servers are ever Byzantine. Crashed servers ' +
       'do not count if their disks keep what was synced. Available while 2f + 1 correct servers are up and connected. No signatures: ' +
       'hosts must know reliably who sent a message, as with the option provesName of nodeHost. Castro and Liskov, Practical Byzantine ' +

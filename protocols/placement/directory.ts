@@ -2,9 +2,10 @@
  * The directory is the one host that decides who the members are. It keeps all views durably, and other hosts fetch
  * them.
  */
+
+import { AtomicFile } from '../atomic-file.ts';
 import { inBackground } from '../background.ts';
 import { answerOf } from '../calls.ts';
-import { Cell } from '../cell.ts';
 import type { MembersClient } from '../clients.ts';
 import { type Host, type HostId, Refused } from '../host.ts';
 import { decodeJson, encodeJson } from '../json.ts';
@@ -52,7 +53,7 @@ export async function directory(
   weightOf: WeightOf,
 ): Promise<void> {
   const host = directoryHost(parent);
-  const cell = new Cell(host.disk, 'views');
+  const cell = new AtomicFile(host.disk, 'views');
   const saved = await cell.read();
   let views = saved === null ? [firstView(initial, weightOf)] : decodeJson<readonly View[]>(saved);
   host.expose((): DirectoryView => {

@@ -38,7 +38,7 @@ const protocolOf = <Options extends PlacementOptions>(kind: Kind<Options>, rules
   ({
     name: kind.name,
     about: kind.about,
-    promise: promise + kind.source,
+    guarantee: promise + kind.source,
     options: kind.options,
     roles: {
       server: {

@@ -3,9 +3,9 @@ import { type Consistency, offeredLevel, type VersionedClient } from '../consist
 import type { Host, HostId, Message } from '../host.ts';
 import { LogClient } from '../log/client.ts';
 import type { Operation, Query, Result } from '../log/entry.ts';
+import { followLeaders, type LeaderClient } from '../log/leader-watch.ts';
 import { leveledClient, type MapWire } from '../log/leveled.ts';
 import { LeaderRoute, type RouteOptions } from '../log/route.ts';
-import { followLeaders, type LeaderClient } from '../log/succession.ts';
 import { tokenAfter } from '../log/token.ts';
 import { type StatusClient, statusOf } from '../status.ts';
 import type { RaftWire } from './messages.ts';

@@ -13,7 +13,7 @@ export function raftWith(rules: Partial<Rules>) {
     about:
       'A replicated map with an elected leader, a replicated log, snapshots, exactly-once operations, linearizable reads, ' +
       'learners, and membership changes of one server at a time.',
-    promise:
+    guarantee:
       'Linearizable, and durable as long as disks keep what was synced. Available while a majority of the servers is up ' +
       'and connected. A leader that is slow, but not silent, is not replaced. Ongaro and Ousterhout, In Search of an ' +
       'Understandable Consensus Algorithm (extended version), §5, §7 and §8; Ongaro, Consensus: Bridging Theory and ' +

@@ -3,6 +3,7 @@ import type { Message, Shapes } from '../host.ts';
 import { type ChangeWire, learnerChangeShapes } from '../log/changes.ts';
 import type { LogWire } from '../log/client.ts';
 import type { Query } from '../log/entry.ts';
+import { type LeaderWatchWire, leaderWatchShapes } from '../log/leader-watch.ts';
 import type { ReadReply } from '../log/leveled.ts';
 import type { LogEnd } from '../log/log.ts';
 import type { Conflict, Stretch } from '../log/replication.ts';
@@ -10,7 +11,6 @@ import type { Relayed } from '../log/route.ts';
 import { logEnd, logShapes, relayed, snapshotPart, stretch } from '../log/shapes.ts';
 import type { SnapshotPart } from '../log/snapshot.ts';
 import { type StateMachine, shapesOf } from '../log/state.ts';
-import { type SuccessionWire, successionShapes } from '../log/succession.ts';
 import { both, count, flag, nothing, number, object, optional, type Shape } from '../shape.ts';
 import type { StatusWire } from '../status.ts';
 import type { RaftStatus } from './status.ts';
@@ -56,7 +56,7 @@ type SeenTo = {
 
 export type RaftWire = LogWire &
   ChangeWire &
-  SuccessionWire &
+  LeaderWatchWire &
   StatusWire<RaftStatus> & {
     requestVote(request: VoteRequest): VoteReply;
     appendEntries(request: AppendRequest): AppendReply;
@@ -81,7 +81,7 @@ export function raftShapes(machine: StateMachine): Shapes<RaftWire> {
       Query & Relayed & SeenTo
     >,
     ...learnerChangeShapes,
-    ...successionShapes,
+    ...leaderWatchShapes,
     status: nothing,
   };
 }

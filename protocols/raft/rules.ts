@@ -2,7 +2,7 @@
  * The decisions on which Raft's safety and progress depend, as a value. `paperRules` follows the papers, and is what ships;
  * tests replace single rules to show what they prevent (`raftWith({ … })`).
  */
-import type { Cell } from '../cell.ts';
+import type { AtomicFile } from '../atomic-file.ts';
 import { writeJson } from '../durable-value.ts';
 import { isQuorum, mayChange, reachedByQuorum } from '../log/configuration.ts';
 import type { Log, LogEnd } from '../log/log.ts';
@@ -19,7 +19,7 @@ export interface Rules extends LogRules {
   /** How a server answers a request for its vote (§5.2, §5.4.1). */
   readonly decideVote: typeof decideVote;
   /** Resolves when term and vote are durable; replies that depend on them wait for it (figure 2). */
-  readonly persistVote: (cell: Cell, vote: Vote) => Promise<void>;
+  readonly persistVote: (cell: AtomicFile, vote: Vote) => Promise<void>;
   /** The last entry that a quorum stores, learners not included (thesis §4.2.1). */
   readonly storedByQuorum: typeof reachedByQuorum;
   /** What a leader may commit (§5.4.2). */

@@ -5,16 +5,16 @@ import { DurableValue } from '../durable-value.ts';
 import type { VoteView } from '../election/vote.ts';
 import type { Host, HostId, Program, ReplyOf, RequestOf } from '../host.ts';
 import { isQuorum, mayCampaign } from '../log/configuration.ts';
-import { Currency } from '../log/currency.ts';
 import { keyValues } from '../log/kv.ts';
 import type { Lag } from '../log/lag.ts';
+import { LeaderWatch } from '../log/leader-watch.ts';
 import { Replica } from '../log/replica.ts';
 import { afterStart, type Conflict, conflictAt, noConflict } from '../log/replication.ts';
 import { Redirection } from '../log/route.ts';
 import { onSilence } from '../log/silence.ts';
 import { IncomingSnapshot } from '../log/snapshot.ts';
+import { Staleness } from '../log/staleness.ts';
 import type { Service } from '../log/state.ts';
-import { Succession } from '../log/succession.ts';
 import { recovering } from '../recovering.ts';
 import { HeardTime } from './cluster-time.ts';
 import { noVote, type Vote, type Voter } from './election.ts';
@@ -77,8 +77,8 @@ class Server implements Office {
   readonly #vote: DurableValue<Vote>;
   readonly #redirection: Redirection<RaftWire>;
   readonly #snapshot = new IncomingSnapshot();
-  readonly #currency = new Currency();
-  readonly #succession = new Succession();
+  readonly #currency = new Staleness();
+  readonly #succession = new LeaderWatch();
   /** `elapsed` time of the last message from a leader, or of anything else that postpones an election. */
   #quietSince: number;
   /** The reply to most messages of a term. */

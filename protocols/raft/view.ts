@@ -1,4 +1,4 @@
-/** What claims, reports and operators may see of a server. */
+/** What invariants, reports and operators may see of a server. */
 import type { VoteView } from '../election/vote.ts';
 import type { Host, HostId } from '../host.ts';
 import type { Configuration } from '../log/entry.ts';

@@ -32,7 +32,7 @@ export {
   versionedClients,
 } from '../consistency.ts';
 export type { Lag } from '../log/lag.ts';
-export { type LeaderClient, leaderClients } from '../log/succession.ts';
+export { type LeaderClient, leaderClients } from '../log/leader-watch.ts';
 export { type ServerReport, type StatusClient, type StoreStatus, statusClients } from '../status.ts';
 export { type CapView, cap, type Dated, type DatedClient, datedClients } from './cap/index.ts';
 export { type LeaderlessView, leaderless, type SiblingsClient, siblingsClients } from './leaderless/index.ts';

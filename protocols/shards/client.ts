@@ -11,7 +11,7 @@ import { inBackground } from '../background.ts';
 import { Attempts, answerOf, retryPauseMs } from '../calls.ts';
 import { clientKind, type KvClient, type Value } from '../clients.ts';
 import { type Host, type HostId, Refused } from '../host.ts';
-import { followLeaders, type LeaderClient } from '../log/succession.ts';
+import { followLeaders, type LeaderClient } from '../log/leader-watch.ts';
 import { ClientSessions } from '../placement/client-sessions.ts';
 import type { RaftClient, RaftWire } from '../raft/index.ts';
 import type { RaftStatus } from '../raft/status.ts';

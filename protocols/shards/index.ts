@@ -47,7 +47,7 @@ export function shardsWith(replaced: Partial<ShardRules>, replacedOfRaft: Partia
     name: 'shards',
     about:
       'A map that is divided among several Raft groups by hash or by range, with transactions across them, and shards that can be moved.',
-    promise:
+    guarantee:
       'Operations and transactions are linearizable (strictly serializable), and durable as long as disks keep what was synced, ' +
       'also while shards are split or move from one group to another, and while servers are replaced. A request takes effect once, provided that no more than sessionsMax ' +
       'others reach its shard before its last copy. A key is available while a majority of its group is up and connected and, while ' +

@@ -117,7 +117,7 @@ export function trafficWith(replaced: Partial<TrafficRules>) {
   return {
     name: 'traffic/service',
     about: 'Servers with limited capacity, and clients that balance, limit, retry and hedge their requests.',
-    promise:
+    guarantee:
       'Once a fault is over, as many requests succeed as before, provided that the servers can handle the usual load and a few ' +
       'retries. Beyer et al., Site Reliability Engineering (2016), chapters 21 and 22; Bronson et al., Metastable Failures ' +
       'in Distributed Systems, HotOS 2021.',

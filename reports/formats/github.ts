@@ -24,7 +24,7 @@ function annotation(result: Result): string {
   const status = statusOf(result);
   if (isGood(status)) return '';
   const { scenario, file } = result.sweep;
-  const level = status === 'unknown' ? 'warning' : 'error';
+  const level = status === 'inconclusive' ? 'warning' : 'error';
   const title = `${scenario}: ${titles[status]}`;
   return `::${level} file=${property(file)},title=${property(title)}::${data(resultText(result, plain))}`;
 }
@@ -33,7 +33,7 @@ const titles: Readonly<Record<Status, string>> = {
   passed: 'passed',
   found: 'failed as expected',
   failed: 'failed',
-  unknown: 'unknown',
+  inconclusive: 'inconclusive',
   nondeterministic: 'not deterministic',
 };
 
@@ -57,7 +57,7 @@ function markdownText(report: Report): string {
   const rows = report.results.map((result) => {
     const { sweep, wallMs } = result;
     const status = statusOf(result);
-    const sign = isGood(status) ? '✅' : status === 'unknown' ? '❔' : '❌';
+    const sign = isGood(status) ? '✅' : status === 'inconclusive' ? '❔' : '❌';
     return `| ${sign} ${titles[status]} | ${cell(sweep.scenario)} | ${counted(sweep.outcomes.length, 'seed')} | ${duration(wallMs)} |`;
   });
   return [

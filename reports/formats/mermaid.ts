@@ -18,7 +18,7 @@ export const mermaidReporter: Reporter = {
   },
 };
 
-/** Undefined if the run has no story. */
+/** Undefined if the run has no counterexample. */
 export function mermaidDiagram(run: ShownRun): string | undefined {
   const diagram = diagramOf(run);
   if (diagram === undefined) return undefined;

@@ -4,8 +4,8 @@
  */
 import type { TraceEvent } from '../../sim/index.ts';
 import type { Reporter } from '../style.ts';
+import { operationText } from '../words/counterexample.ts';
 import { faultBegan } from '../words/faults.ts';
-import { operationText } from '../words/story.ts';
 import { runsOf, type ShownRun } from './runs.ts';
 
 export const perfettoReporter: Reporter = {

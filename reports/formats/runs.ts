@@ -2,7 +2,7 @@
 import type { Finding } from '../../sim/index.ts';
 import type { Report, Result } from '../result.ts';
 
-export interface ShownRun extends Pick<Finding, 'story'> {
+export interface ShownRun extends Pick<Finding, 'counterexample'> {
   /** `raft/partition seed 17`. */
   readonly name: string;
   readonly run: NonNullable<Finding['run']>;
@@ -11,10 +11,10 @@ export interface ShownRun extends Pick<Finding, 'story'> {
 export const runsOf = ({ results }: Report): ShownRun[] => results.flatMap(runsIn);
 
 function runsIn({ sweep, findings, scenario }: Result): ShownRun[] {
-  const found = findings.flatMap(({ outcome, run, story }) =>
+  const found = findings.flatMap(({ outcome, run, counterexample }) =>
     run === undefined
       ? []
-      : [{ name: `${sweep.scenario} seed ${outcome.seed}`, run, ...(story && { story }) }],
+      : [{ name: `${sweep.scenario} seed ${outcome.seed}`, run, ...(counterexample && { counterexample }) }],
   );
   if (found.length > 0) return found;
   return sweep.outcomes.flatMap((outcome) =>

@@ -1,8 +1,8 @@
-/** The story of a run next to its space-time diagram: every sentence stands at the height of what it describes. */
+/** The counterexample of a run next to its space-time diagram: every sentence stands at the height of what it describes. */
 import { useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';
-import type { StoryStep } from '../../sim/index.ts';
+import type { CounterexampleStep } from '../../sim/index.ts';
+import { stepText } from '../words/counterexample.ts';
 import { plainOperation } from '../words/plain.ts';
-import { stepText } from '../words/story.ts';
 import type { PageRun } from './data.ts';
 import { Glyph, Lanes } from './lanes.tsx';
 import { modelOf } from './model.ts';
@@ -23,8 +23,8 @@ interface Layout {
 export function Board({ run, onOpen }: { readonly run: PageRun; readonly onOpen: (seq: number) => void }) {
   const recorded = run.run;
   const diagram = useMemo(
-    () => recorded && boardOf(modelOf(recorded), run.story?.steps ?? outlineOf(recorded)),
-    [recorded, run.story],
+    () => recorded && boardOf(modelOf(recorded), run.counterexample?.steps ?? outlineOf(recorded)),
+    [recorded, run.counterexample],
   );
   if (recorded === undefined || diagram === undefined) return null;
   return <Drawn {...{ diagram, onOpen }} hosts={recorded.hosts.map(({ host }) => host)} />;
@@ -120,10 +120,10 @@ function heightOf({ at, height }: Layout, moment: number): number {
   return (before + after) / 2;
 }
 
-const kindOf = (steps: readonly StoryStep[]): string =>
+const kindOf = (steps: readonly CounterexampleStep[]): string =>
   steps.some(({ type }) => type === 'violation') ? 'step violation' : 'step';
 
-function sentence(step: StoryStep): string {
+function sentence(step: CounterexampleStep): string {
   // The reader has just read how; see `Verdict`.
   if (step.type === 'violation') return 'This breaks the promise.';
   return capitalized(step.type === 'operation' ? plainOperation(step.operation) : stepText(step));

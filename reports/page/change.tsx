@@ -4,10 +4,10 @@ import type { Distribution, OptionTable, Scenario } from '../../sim/index.ts';
 import { duration } from '../numbers.ts';
 import { faultName } from '../words/faults.ts';
 import { Board } from './board.tsx';
+import { Verdict } from './counterexample.tsx';
 import type { PageRun } from './data.ts';
 import { failureText, offer } from './save.ts';
 import type { Simulated, Simulation } from './simulation.ts';
-import { Verdict } from './story.tsx';
 
 /** A run to try. */
 export interface Draft {

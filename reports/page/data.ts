@@ -27,7 +27,7 @@ export interface PageLesson extends Lesson {
 
 /** A run with everything that happened in it. */
 export interface PageRun extends JsonFinding {
-  readonly verdict: 'held' | 'broken' | 'unknown';
+  readonly verdict: 'passed' | 'failed' | 'inconclusive';
   readonly reasons: readonly (RunReason | SweepReason)[];
   /** How well the clients of the recorded run were served. */
   readonly availability?: Outcome['availability'];
@@ -35,7 +35,7 @@ export interface PageRun extends JsonFinding {
   readonly system?: string;
   /** The scenario of the smallest run, as a file writes it. */
   readonly file?: string;
-  /** Where the scenario and its program come from; see `sim/platform/failures.ts`. */
+  /** Where the scenario and its program come from; see `sim/runner/failure-file.ts`. */
   readonly source?: { readonly file: string; readonly program: string; readonly modules: readonly string[] };
   /** The number of all events, if the record has only those around faults and the violation. */
   readonly events?: number;
@@ -58,7 +58,7 @@ export interface PageSweep extends JsonSweep {
 
 export interface PageOutcome {
   readonly seed: string;
-  readonly verdict: 'held' | 'broken' | 'unknown';
+  readonly verdict: 'passed' | 'failed' | 'inconclusive';
   /** The first check that was violated. */
   readonly check?: string;
   /** The place of the run in `PageData.runs`, if the page explains it. */

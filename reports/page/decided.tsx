@@ -1,6 +1,6 @@
 /** When the failure was decided: how many runs fail if everything after some time is drawn afresh. */
-import type { DecisiveMoment } from '../../sim/index.ts';
-import { decisiveText } from '../words/decisive-moment.ts';
+import type { PointOfNoReturn } from '../../sim/index.ts';
+import { formatPointOfNoReturn } from '../words/point-of-no-return.ts';
 import { seconds } from './text.tsx';
 import { useWidth } from './width.ts';
 
@@ -8,7 +8,7 @@ const widthMax = 700;
 const height = 150;
 const [left, top, bottom] = [52, 10, height - 24];
 
-export function Decided({ moment }: { readonly moment: DecisiveMoment }) {
+export function Decided({ moment }: { readonly moment: PointOfNoReturn }) {
   const { samples, jump } = moment;
   const [frame, frameWidth] = useWidth<HTMLElement>(widthMax);
   const width = Math.min(frameWidth, widthMax);
@@ -27,7 +27,7 @@ export function Decided({ moment }: { readonly moment: DecisiveMoment }) {
         The run as it was found was kept up to some time, and everything after it was left to chance again.
         The curve shows how many of these runs broke the same promise.
       </p>
-      <p>{decisiveText(moment)}</p>
+      <p>{formatPointOfNoReturn(moment)}</p>
       <svg
         class="decided"
         width={width}

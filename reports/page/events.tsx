@@ -56,7 +56,7 @@ function Events({ run, event, onSelect, model }: EventsViewProps & { readonly mo
   const [isPinned, setPinned] = useState(false);
   const rows = useMemo(() => filtered(model, filter), [model, filter]);
   const violationSeq = useMemo(() => {
-    const last = run.story?.steps.at(-1);
+    const last = run.counterexample?.steps.at(-1);
     return last?.type === 'violation' ? model.index.lastAt(last.atUs) : model.trace.length - 1;
   }, [run, model]);
   const chosen = event ?? violationSeq;

@@ -7,13 +7,13 @@ import { Explanation, OperationBars } from './operations.tsx';
 const shownMax = 10;
 
 const titles = {
-  held: '✓ The history is correct',
-  broken: (
+  passed: '✓ The history is correct',
+  failed: (
     <>
       <span class="sign">✕</span> The history is not correct
     </>
   ),
-  unknown: '? Undecided',
+  inconclusive: '? Undecided',
 };
 
 export function HistoryView({ history }: { readonly history: PageHistory }) {

@@ -41,7 +41,7 @@ export function QuestionView({ lesson: { question, situation } }: { readonly les
       <p class="prose">{situation}</p>
       <p>What do you expect? Decide before you go on.</p>
       <p>
-        <a class="next" href={writeRoute({ run: 1, view: 'story' })}>
+        <a class="next" href={writeRoute({ run: 1, view: 'counterexample' })}>
           Show what happens
         </a>
       </p>
@@ -49,7 +49,7 @@ export function QuestionView({ lesson: { question, situation } }: { readonly les
   );
 }
 
-/** What comes before the story of the first run. */
+/** What comes before the counterexample of the first run. */
 export const AnswerView = ({ lesson: { question, answer } }: { readonly lesson: PageLesson }) => (
   <>
     <h1>{question}</h1>
@@ -70,7 +70,7 @@ export function LessonView({ lesson, data }: { readonly lesson: PageLesson; read
           {change.result !== undefined && <p class="prose">{change.result}</p>}
           <Comparison {...{ run, changed }} />
           <p>
-            <a href={writeRoute({ run: 2, view: 'story' })}>Show the changed run</a>
+            <a href={writeRoute({ run: 2, view: 'counterexample' })}>Show the changed run</a>
           </p>
         </section>
       )}
@@ -100,7 +100,7 @@ export function LessonView({ lesson, data }: { readonly lesson: PageLesson; read
 /** Introduces the run with the change. */
 export const ChangeNote = ({ lesson: { change } }: { readonly lesson: PageLesson }) => (
   <p>
-    {change.question} <a href={writeRoute({ run: 1, view: 'story' })}>Back to the lesson</a>
+    {change.question} <a href={writeRoute({ run: 1, view: 'counterexample' })}>Back to the lesson</a>
   </p>
 );
 
@@ -164,5 +164,5 @@ function Answer({ operation }: { readonly operation: Operation | undefined }) {
 
 function verdictText({ verdict, violations: [violation] }: PageRun): string {
   if (violation !== undefined) return `✕ promise broken: ${spoken(violation.check)}`;
-  return verdict === 'held' ? '✓ every promise kept' : '? nothing proved';
+  return verdict === 'passed' ? '✓ every promise kept' : '? nothing proved';
 }

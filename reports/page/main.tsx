@@ -2,6 +2,7 @@
 import { type ComponentChildren, render } from 'preact';
 import { useEffect, useMemo, useState } from 'preact/hooks';
 import { ChangeView, type Draft, draftOf } from './change.tsx';
+import { CounterexampleView } from './counterexample.tsx';
 import type { PageData, PageRun } from './data.ts';
 import { embedded } from './embedded.ts';
 import { EventsView } from './events.tsx';
@@ -10,12 +11,11 @@ import { AnswerView, ChangeNote, CourseView, courseTitle, LessonView, QuestionVi
 import { OperationsView } from './operations.tsx';
 import { type Route, readRoute, type View, writeRoute } from './route.ts';
 import { Simulation } from './simulation.ts';
-import { StoryView } from './story.tsx';
 import { SweepView } from './sweep.tsx';
 import { TimeView } from './time.tsx';
 
 const titles: Readonly<Record<View, string>> = {
-  story: 'What happened',
+  counterexample: 'What happened',
   events: 'Every event',
   operations: 'Operations',
   time: 'Over time',
@@ -84,7 +84,7 @@ function App({ data }: { readonly data: PageData }) {
     );
   }
   const shown = viewsOf(run);
-  const view = shown.includes(route.view) ? route.view : 'story';
+  const view = shown.includes(route.view) ? route.view : 'counterexample';
   const detailed = changed ?? run;
   const tryWithout = (fault: number) => {
     if (original !== undefined)
@@ -119,15 +119,15 @@ function App({ data }: { readonly data: PageData }) {
           </button>
         </p>
       )}
-      {view === 'story' && (
-        <StoryView
+      {view === 'counterexample' && (
+        <CounterexampleView
           run={run}
           intro={lesson && number === 1 && <AnswerView lesson={lesson} />}
           onOpen={(event) => go({ view: 'events', event })}
           onTry={data.obstacle === undefined ? tryWithout : undefined}
         >
           {lesson && (number === 1 ? <LessonView {...{ lesson, data }} /> : <ChangeNote lesson={lesson} />)}
-        </StoryView>
+        </CounterexampleView>
       )}
       {view === 'events' && (
         <EventsView run={detailed} event={route.event} onSelect={(event) => go({ view: 'events', event })} />
@@ -172,7 +172,7 @@ function Frame({
   return (
     <>
       <header class="top">
-        <a class="brand" href={writeRoute({ run: 0, view: 'story' })}>
+        <a class="brand" href={writeRoute({ run: 0, view: 'counterexample' })}>
           skerry
         </a>
         <span class="where">
@@ -188,7 +188,7 @@ function Frame({
 
 function viewsOf({ run, file }: PageRun): View[] {
   return [
-    'story',
+    'counterexample',
     ...(run === undefined ? [] : (['events', 'operations', 'time', 'change'] as const)),
     ...(file === undefined ? [] : (['scenario'] as const)),
   ];

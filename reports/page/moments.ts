@@ -1,5 +1,5 @@
 /** Arranges a small diagram in rows: everything that happened in one event of the loop is one moment. */
-import type { RunRecord, StoryStep } from '../../sim/index.ts';
+import type { CounterexampleStep, RunRecord } from '../../sim/index.ts';
 import { type Arrow, diagramOfSteps, hostsMax, type Mark } from '../diagram.ts';
 import type { RunModel } from './model.ts';
 import { type DiagramArrow, type DiagramMark, type DiagramStretch, marksOf, signOfEnd } from './trace.ts';
@@ -17,17 +17,17 @@ interface Moment {
   readonly atUs: number;
   /** One for each host. */
   readonly marks: readonly DiagramMark[];
-  /** The steps of the story that happened then. */
-  readonly steps: readonly StoryStep[];
+  /** The steps of the counterexample that happened then. */
+  readonly steps: readonly CounterexampleStep[];
 }
 
 /** Small clusters are shown whole: it matters who is missing from a majority. */
 const serversShown = 5;
 
-export function boardOf(model: RunModel, steps: readonly StoryStep[]): Board {
+export function boardOf(model: RunModel, steps: readonly CounterexampleStep[]): Board {
   const { run, index } = model;
   const { marks, arrows, lanes: involved } = diagramOfSteps(run, steps);
-  const moments = new Map<number, { atUs: number; marks: DiagramMark[]; steps: StoryStep[] }>();
+  const moments = new Map<number, { atUs: number; marks: DiagramMark[]; steps: CounterexampleStep[] }>();
   const at = (event: number, atUs: number) => {
     const moment = moments.get(event) ?? { atUs, marks: [], steps: [] };
     moments.set(event, moment);
@@ -112,7 +112,7 @@ function placedArrow(
 /** What lasted on the hosts, between the moments at which it began and ended. */
 function stretchesOf(
   { trace, stretches, index }: RunModel,
-  steps: readonly StoryStep[],
+  steps: readonly CounterexampleStep[],
   order: readonly number[],
 ): DiagramStretch[] {
   const place = (seq: number): number => {
@@ -137,8 +137,8 @@ function stretchesOf(
 const outlineMax = 14;
 
 /** The steps to draw of a run that violated nothing: its faults, and the last operations. */
-export function outlineOf({ trace, history }: Pick<RunRecord, 'trace' | 'history'>): StoryStep[] {
-  const events = trace.flatMap((event): StoryStep[] => {
+export function outlineOf({ trace, history }: Pick<RunRecord, 'trace' | 'history'>): CounterexampleStep[] {
+  const events = trace.flatMap((event): CounterexampleStep[] => {
     const isShown =
       event.type === 'kill' ||
       event.type === 'halt' ||
@@ -149,7 +149,7 @@ export function outlineOf({ trace, history }: Pick<RunRecord, 'trace' | 'history
   });
   const room = Math.max(4, outlineMax - events.length);
   const operations = history.slice(-room).map(
-    (operation): StoryStep => ({
+    (operation): CounterexampleStep => ({
       type: 'operation',
       atUs: operation.returnUs ?? operation.callUs ?? 0,
       operation,

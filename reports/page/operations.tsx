@@ -14,7 +14,7 @@ export function OperationsView({ run }: { readonly run: PageRun }) {
   const recorded = run.run;
   const [isWhole, setWhole] = useState(false);
   if (recorded === undefined) return null;
-  const last = run.story?.steps.at(-1);
+  const last = run.counterexample?.steps.at(-1);
   const violation = last?.type === 'violation' ? last.violation : undefined;
   const relevant = violation === undefined ? [] : relevantTo(violation);
   const all = recorded.history.filter(

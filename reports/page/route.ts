@@ -1,5 +1,5 @@
 /** The address of what is shown, after the `#`: run, view and event. */
-const views = ['story', 'events', 'operations', 'time', 'change', 'scenario'] as const;
+const views = ['counterexample', 'events', 'operations', 'time', 'change', 'scenario'] as const;
 export type View = (typeof views)[number];
 
 export interface Route {
@@ -13,7 +13,7 @@ export interface Route {
 /** Anything unknown leads to the first page. */
 export function readRoute(hash: string): Route {
   const [run = '', view = '', event = ''] = hash.replace(/^#/, '').split('/');
-  const known = views.find((name) => name === view) ?? 'story';
+  const known = views.find((name) => name === view) ?? 'counterexample';
   return {
     run: /^\d{1,6}$/.test(run) ? Number(run) : 0,
     view: known,

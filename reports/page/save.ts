@@ -2,7 +2,7 @@
 import type { Scenario } from '../../sim/index.ts';
 import type { PageRun } from './data.ts';
 
-/** The text of the file. `sim/platform/failures.ts` describes the format. */
+/** The text of the file. `sim/runner/failure-file.ts` describes the format. */
 export async function failureText(
   { scenario: name, source }: PageRun,
   version: string,
@@ -14,7 +14,7 @@ export async function failureText(
   const hash = [...digest].map((byte) => byte.toString(16).padStart(2, '0')).join('');
   const failure = {
     ...{ schema: 1, tool: 'skerry', version },
-    expect: verdict === 'broken' ? 'broken' : 'held',
+    expect: verdict === 'failed' ? 'failed' : 'passed',
     scenario: { name, file: source?.file ?? name, hash, value: scenario },
     ...{ seed, verdict, violations },
     program: { hash: source?.program ?? '', modules: source?.modules ?? [] },

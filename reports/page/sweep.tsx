@@ -1,4 +1,4 @@
-/** The overview of a sweep: every seed, the failures by check, and claims that were never true. */
+/** The overview of a sweep: every seed, the failures by check, and coverage points that were never reached. */
 import { counted, duration, grouped, percent, virtual } from '../numbers.ts';
 import { isGood, type Status } from '../result.ts';
 import { spoken } from '../style.ts';
@@ -14,7 +14,7 @@ const statusTexts: Readonly<Record<Status, string>> = {
   passed: '✓ every promise was kept',
   found: '✓ the expected failure was found',
   failed: '✕ not as expected',
-  unknown: '? nothing was proved',
+  inconclusive: '? nothing was proved',
   nondeterministic: '! not deterministic',
 };
 
@@ -67,7 +67,7 @@ function Sweep({ sweep }: { readonly sweep: PageSweep }) {
                 {shown?.run !== undefined && (
                   <>
                     :{' '}
-                    <a href={writeRoute({ run: shown.run + 1, view: 'story' })}>
+                    <a href={writeRoute({ run: shown.run + 1, view: 'counterexample' })}>
                       how it came about in seed {shown.seed}
                     </a>
                   </>
@@ -107,13 +107,13 @@ function Sweep({ sweep }: { readonly sweep: PageSweep }) {
 
 function Seed({ outcome: { seed, verdict, check, run } }: { readonly outcome: PageOutcome }) {
   const text = `seed ${seed}: ${check === undefined ? verdict : `${spoken(check)} was violated`}`;
-  const sign = { held: '', broken: '✕', unknown: '?' }[verdict];
+  const sign = { passed: '', failed: '✕', inconclusive: '?' }[verdict];
   return (
     <li class={verdict} title={text}>
       {run === undefined ? (
-        <span aria-hidden={verdict === 'held'}>{sign}</span>
+        <span aria-hidden={verdict === 'passed'}>{sign}</span>
       ) : (
-        <a href={writeRoute({ run: run + 1, view: 'story' })} aria-label={text}>
+        <a href={writeRoute({ run: run + 1, view: 'counterexample' })} aria-label={text}>
           {sign}
         </a>
       )}

@@ -2,7 +2,7 @@
 import type { Operation } from '../../sim/index.ts';
 import type { Arrow, Mark } from '../diagram.ts';
 import { span } from '../numbers.ts';
-import { questionText, stepText } from './story.ts';
+import { questionText, stepText } from './counterexample.ts';
 import { valueText } from './values.ts';
 
 export function markText(mark: Mark): string {

@@ -1,7 +1,7 @@
 /** Operations and violations for readers who know neither the protocol nor the names of its functions. */
 import type { Operation, Violation } from '../../sim/index.ts';
+import { operationText, questionText } from './counterexample.ts';
 import { listed } from './faults.ts';
-import { operationText, questionText } from './story.ts';
 import { valueText } from './values.ts';
 
 interface Verb {

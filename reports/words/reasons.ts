@@ -33,10 +33,10 @@ export function reasonText(reason: RunReason | SweepReason): string {
       const more = shards.length > 8 ? ` and ${shards.length - 8} more` : '';
       return `the results of shard ${named.join(', ')}${more} are missing`;
     }
-    case 'lost-seeds':
-    case 'unknown-seeds': {
+    case 'aborted-seeds':
+    case 'inconclusive-seeds': {
       const { unknown, seeds, first } = reason;
-      const what = reason.type === 'lost-seeds' ? 'ended without a result' : 'are unknown';
+      const what = reason.type === 'aborted-seeds' ? 'ended without a result' : 'are unknown';
       return `${unknown} of ${seeds} seeds ${what}; seed ${first.seed}: ${reasonsText(first.reasons)}`;
     }
     case 'too-few':

@@ -9,4 +9,4 @@ export const protocols: readonly Protocol[] = [caching, ...knownBad];
 
 export const workloads: readonly Workload[] = [cache];
 
-export { cachingChecks as checks } from './claims.ts';
+export { cachingChecks as checks } from './invariants.ts';

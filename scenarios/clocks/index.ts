@@ -9,4 +9,4 @@ export const protocols: readonly Protocol[] = [lamportClocks, vectorClocks, hybr
 
 export const workloads: readonly Workload[] = [stamps];
 
-export { clockChecks as checks } from './claims.ts';
+export { clockChecks as checks } from './invariants.ts';

@@ -1,7 +1,7 @@
 /** Clients that change a configuration, and look at their copies of it. */
 import { type Configuration, configurationClients } from '../../protocols/coordination/index.ts';
 import type { Host } from '../../protocols/host.ts';
-import { broken, held, type Operation, shownByOperations, unknown } from '../../sim/check/index.ts';
+import { failed, inconclusive, type Operation, passed, shownByOperations } from '../../sim/check/index.ts';
 import type { Check, Question, Reply, Workload, WorkloadContext } from '../../sim/index.ts';
 
 /** The answer to a `look`: the copy of a client, and the time since it was certainly the latest configuration. */
@@ -88,7 +88,8 @@ const whole: Check = {
   fits,
   judge({ history }) {
     const looks = looksIn(history);
-    if (looks.every(({ look }) => look.values.length === 0)) return unknown('no client saw a configuration');
+    if (looks.every(({ look }) => look.values.length === 0))
+      return inconclusive('no client saw a configuration');
     /** By the value of a change: the first look that shows it. */
     const first = new Map<string | number, (typeof looks)[number]>();
     const keysOf = ({ values }: Look) => JSON.stringify(values.map(([key]) => key).sort());
@@ -98,7 +99,7 @@ const whole: Check = {
       const seen = `at revision ${look.revision}, ${operation.client} saw`;
       if (values.size > 1) {
         const message = `${seen} parts of ${values.size} changes: ${JSON.stringify(look.values)}`;
-        return broken({ check: whole.name, message, ...shownByOperations([operation]) });
+        return failed({ check: whole.name, message, ...shownByOperations([operation]) });
       }
       const [value] = values;
       if (value === undefined) continue;
@@ -106,9 +107,9 @@ const whole: Check = {
       first.set(value, other);
       if (keysOf(other.look) === keysOf(look)) continue;
       const message = `${seen} ${value} at ${keysOf(look)}, and ${other.operation.client} saw it at ${keysOf(other.look)}`;
-      return broken({ check: whole.name, message, ...shownByOperations([other.operation, operation]) });
+      return failed({ check: whole.name, message, ...shownByOperations([other.operation, operation]) });
     }
-    return held;
+    return passed;
   },
 };
 
@@ -119,7 +120,7 @@ const age: Check = {
   fits,
   judge({ history }) {
     const changes = history.filter(({ f, type }) => f !== 'look' && type === 'ok');
-    if (changes.length === 0) return unknown('no configuration was changed');
+    if (changes.length === 0) return inconclusive('no configuration was changed');
     for (const { operation, look } of looksIn(history)) {
       const sinceUs = operation.callUs! - look.ageUs;
       const missed = changes.find(
@@ -129,9 +130,9 @@ const age: Check = {
       const message =
         `${operation.client} had revision ${look.revision} and said that it was at most ${look.ageUs / 1000} ms old, ` +
         `but revision ${missed.output} had been there for longer`;
-      return broken({ check: age.name, message, ...shownByOperations([missed, operation]) });
+      return failed({ check: age.name, message, ...shownByOperations([missed, operation]) });
     }
-    return held;
+    return passed;
   },
 };
 
@@ -143,7 +144,7 @@ const based: Check = {
   judge({ history }) {
     const done = history.filter(({ type }) => type === 'ok');
     const replacements = done.filter(({ f }) => f === 'replace');
-    if (replacements.length === 0) return unknown('no change based on a revision took effect');
+    if (replacements.length === 0) return inconclusive('no change based on a revision took effect');
     const changes = done.filter(({ f }) => f === 'change' || f === 'replace');
     for (const replacement of replacements) {
       const [basis, revision] = [replacement.value as number, replacement.output as number];
@@ -152,9 +153,9 @@ const based: Check = {
       );
       if (missed === undefined) continue;
       const message = `${replacement.client} replaced revision ${basis} at revision ${revision}, after the change at revision ${missed.output}`;
-      return broken({ check: based.name, message, ...shownByOperations([missed, replacement]) });
+      return failed({ check: based.name, message, ...shownByOperations([missed, replacement]) });
     }
-    return held;
+    return passed;
   },
 };
 

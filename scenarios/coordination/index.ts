@@ -2,8 +2,8 @@
 import { coordination } from '../../protocols/coordination/index.ts';
 import type { Protocol } from '../../protocols/protocol.ts';
 import type { Check, Workload } from '../../sim/index.ts';
-import { coordinationChecks } from './claims.ts';
 import { configurationChecks, configure } from './configure.ts';
+import { coordinationChecks } from './invariants.ts';
 import { knownBad } from './known-bad.ts';
 import { coordinate } from './workload.ts';
 

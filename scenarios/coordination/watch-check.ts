@@ -1,11 +1,11 @@
 /** Whether watches deliver every change exactly once and in order, judged by what clients saw alone. */
 import {
-  broken,
+  failed,
   type History,
-  held,
+  inconclusive,
   type Operation,
+  passed,
   shownByOperations,
-  unknown,
 } from '../../sim/check/index.ts';
 import type { Check } from '../../sim/index.ts';
 import type { Step, Transacted, Watched } from './workload.ts';
@@ -29,15 +29,15 @@ export const watchComplete: Check = {
     const watched = history.filter(({ f, type }) => f === 'watch' && type === 'ok');
     const changes = knownChanges(history);
     if (!watched.some((operation) => outputOf(operation).changes.length > 0)) {
-      return unknown('no watch delivered a change');
+      return inconclusive('no watch delivered a change');
     }
     for (const operation of watched) {
       const problem = problemOf(operation, changes);
       if (problem === undefined) continue;
       const [message, source] = problem;
-      return broken({ check: name, message, ...shownByOperations([source, operation]) });
+      return failed({ check: name, message, ...shownByOperations([source, operation]) });
     }
-    return held;
+    return passed;
   },
 };
 

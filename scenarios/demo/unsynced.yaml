@@ -15,4 +15,4 @@ faults:
 checks:
   - linearizable
 seeds: [2]
-expect: { verdict: broken, by: linearizable }
+expect: { verdict: failed, by: linearizable }

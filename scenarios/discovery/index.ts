@@ -9,4 +9,4 @@ export const protocols: readonly Protocol[] = [gossipDiscovery, coordinationDisc
 
 export const workloads: readonly Workload[] = [requests];
 
-export { discoveryChecks as checks } from './claims.ts';
+export { discoveryChecks as checks } from './invariants.ts';

@@ -9,14 +9,14 @@ import {
 import { type Host, Refused } from '../../protocols/host.ts';
 import type { Protocol } from '../../protocols/protocol.ts';
 import {
-  type AlwaysClaim,
   atMostOneHolder,
   holderReplaced,
+  type Invariant,
   type Office,
   shownByStates,
 } from '../../sim/check/index.ts';
 import type { Check, Question, Workload, WorkloadContext } from '../../sim/index.ts';
-import { leaderLasts, votesCount } from './claims.ts';
+import { leaderLasts, votesCount } from './invariants.ts';
 
 const byCoinFlip: Protocol = {
   ...electionWith({ grants: (_, __, random) => random.chance([7, 10], 'vote') }),
@@ -72,7 +72,7 @@ const leadership: Office = {
 };
 
 /** Clients may ask any server. */
-const sameLeader: AlwaysClaim = {
+const sameLeader: Invariant = {
   name: 'same-leader',
   about: 'Servers that know the leader of a term know the same one.',
   kind: 'always',

@@ -2,9 +2,9 @@
 import { eventLog, shipping } from '../../protocols/events/index.ts';
 import type { Protocol } from '../../protocols/protocol.ts';
 import type { Check, Workload } from '../../sim/index.ts';
-import { eventChecks } from './claims.ts';
+import { eventChecks } from './invariants.ts';
 import { knownBad } from './known-bad.ts';
-import { shippingChecks } from './shipping-claims.ts';
+import { shippingChecks } from './shipping-invariants.ts';
 import { shippedOrders } from './shipping-workload.ts';
 import { events } from './workload.ts';
 

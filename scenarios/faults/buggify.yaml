@@ -11,4 +11,4 @@ workload: { type: kv, clients: 4, rate: 80, keys: 2 }
 buggify: true
 checks: [linearizable]
 seeds: [2]
-expect: { verdict: broken, by: linearizable }
+expect: { verdict: failed, by: linearizable }

@@ -12,4 +12,4 @@ faults:
   - { at: 2s, byzantine: { targets: [n1] } }
 checks: [linearizable]
 seeds: [1]
-expect: { verdict: broken, by: linearizable }
+expect: { verdict: failed, by: linearizable }

@@ -13,4 +13,4 @@ faults:
   - { every: 3s, for: 1s, clock: { targets: one, offset: 5s, bound: broken } }
 checks: [linearizable]
 seeds: [1]
-expect: { verdict: broken, by: linearizable }
+expect: { verdict: failed, by: linearizable }

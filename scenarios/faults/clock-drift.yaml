@@ -12,4 +12,4 @@ faults:
   - { every: 3s, for: 2500ms, clock: { targets: one, drift: -300000ppm } }
 checks: [linearizable]
 seeds: [7]
-expect: { verdict: broken, by: linearizable }
+expect: { verdict: failed, by: linearizable }

@@ -12,4 +12,4 @@ faults:
   - { every: 4s, for: 3500ms, clock: { targets: one, freeze: true } }
 checks: [linearizable]
 seeds: [1]
-expect: { verdict: broken, by: linearizable }
+expect: { verdict: failed, by: linearizable }

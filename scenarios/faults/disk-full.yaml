@@ -12,4 +12,4 @@ faults:
   - { every: 2s, for: 1s, disk: { targets: all, full: true } }
 checks: [linearizable]
 seeds: [1]
-expect: { verdict: broken, by: linearizable }
+expect: { verdict: failed, by: linearizable }

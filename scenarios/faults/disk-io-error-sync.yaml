@@ -13,4 +13,4 @@ faults:
   - { every: 1s, kill: { targets: all, storage: lose-all }, restartAfter: 50ms }
 checks: [linearizable]
 seeds: [1]
-expect: { verdict: broken, by: linearizable }
+expect: { verdict: failed, by: linearizable }

@@ -12,4 +12,4 @@ faults:
   - { every: 2s, for: 1s, disk: { targets: all, io-error: { odds: 10%, on: write } } }
 checks: [linearizable]
 seeds: [1]
-expect: { verdict: broken, by: linearizable }
+expect: { verdict: failed, by: linearizable }

@@ -13,4 +13,4 @@ faults:
   - { every: 2s, for: 1s, disk: { targets: all, slow: { dist: exponential, mean: 40ms } } }
 checks: [linearizable]
 seeds: [1]
-expect: { verdict: broken, by: linearizable }
+expect: { verdict: failed, by: linearizable }

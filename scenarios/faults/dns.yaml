@@ -12,4 +12,4 @@ workload: { clients: 1, rate: 10, requests: { visit: GET http://api:8080/ } }
 faults:
   - { at: 0s, for: 1s, dns: { targets: [api] } }
 seeds: [1]
-expect: { verdict: broken, by: no-uncaught-error }
+expect: { verdict: failed, by: no-uncaught-error }

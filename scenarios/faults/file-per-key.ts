@@ -27,7 +27,7 @@ export const noChecksum = singleServerStore(
   {
     name: 'zoo/no-checksum',
     about: 'One server whose files have no checksums.',
-    promise: 'Linearizable and durable as long as the disk returns what was written.',
+    guarantee: 'Linearizable and durable as long as the disk returns what was written.',
   },
   async ({ disk }) => ({
     get: (key) => readValue(disk, key),
@@ -39,7 +39,7 @@ export const ignoresErrors = singleServerStore(
   {
     name: 'zoo/ignores-errors',
     about: 'One server that logs disk errors and acknowledges the write anyway.',
-    promise: 'Linearizable and durable as long as every write succeeds.',
+    guarantee: 'Linearizable and durable as long as every write succeeds.',
   },
   async (host) => ({
     get: (key) => readValue(host.disk, key),

@@ -47,7 +47,7 @@ function server(host: Host<Wire>): void {
 export const heartbeatPrimary: Protocol = {
   name: 'zoo/heartbeat-primary',
   about: 'A primary with replicas, which replace it after 300 ms without a heartbeat.',
-  promise:
+  guarantee:
     'Linearizable as long as servers without heartbeats are dead, and all servers receive the same heartbeats.',
   options: {},
   roles: { node: { prefix: 'n', count: 3, program: () => server } },

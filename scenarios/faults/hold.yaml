@@ -15,4 +15,4 @@ nemesis:
   targets: [one, minority, leader]
 checks: [linearizable]
 seeds: [2]
-expect: { verdict: broken, by: linearizable }
+expect: { verdict: failed, by: linearizable }

@@ -9,7 +9,7 @@ export const impatient = singleServerStore(
   {
     name: 'zoo/impatient',
     about: `One server that refuses a write if its disk takes longer than ${patienceMs} ms.`,
-    promise: `Linearizable as long as no write takes longer than ${patienceMs} ms.`,
+    guarantee: `Linearizable as long as no write takes longer than ${patienceMs} ms.`,
   },
   async ({ disk, clock }) => {
     const log = await LineLog.open(disk);

@@ -17,4 +17,4 @@ nemesis:
   storage: [lose-all]
 checks: [linearizable]
 seeds: [1]
-expect: { verdict: broken, by: linearizable }
+expect: { verdict: failed, by: linearizable }

@@ -19,4 +19,4 @@ nemesis:
   storage: [torn]
 checks: [linearizable]
 seeds: [2]
-expect: { verdict: broken, by: linearizable }
+expect: { verdict: failed, by: linearizable }

@@ -110,7 +110,7 @@ function refuse(error: unknown): never {
 export const leaseCache: Protocol = {
   name: 'zoo/lease-cache',
   about: 'Two caches that take turns by means of leases, and a store that accepts late writes.',
-  promise: 'Linearizable as long as all clocks run at the same rate and no host is slow or paused.',
+  guarantee: 'Linearizable as long as all clocks run at the same rate and no host is slow or paused.',
   options,
   roles: {
     node: {

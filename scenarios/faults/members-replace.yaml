@@ -14,4 +14,4 @@ faults:
   - { at: 2500ms, members: { replace: [n2] } }
 checks: [linearizable]
 seeds: [2]
-expect: { verdict: broken, by: linearizable }
+expect: { verdict: failed, by: linearizable }

@@ -45,7 +45,7 @@ function client(host: Host<Wire>, servers: readonly HostId[]) {
 export const memoryQuorum: Protocol = {
   name: 'zoo/memory-quorum',
   about: 'A majority register whose servers lose everything in a restart. It has no cas.',
-  promise: 'Linearizable as long as no server restarts.',
+  guarantee: 'Linearizable as long as no server restarts.',
   options: {},
   roles: { node: { prefix: 'n', count: 3, program: () => replica } },
   clients: { kv: (host, servers) => client(host, servers) },

@@ -89,7 +89,7 @@ function operator(host: Host<Wire>, all: readonly HostId[]): MembersClient {
 export const movedQuorum: Protocol = {
   name: 'zoo/moved-quorum',
   about: 'A majority register whose members change without moving any data. It has no cas.',
-  promise: 'Linearizable as long as the members stay the same.',
+  guarantee: 'Linearizable as long as the members stay the same.',
   options: {},
   roles: { node: { prefix: 'n', count: 3, program: () => replica } },
   clients: {

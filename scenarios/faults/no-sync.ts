@@ -6,7 +6,7 @@ export const noSync = singleServerStore(
   {
     name: 'zoo/no-sync',
     about: 'One server that never syncs its log.',
-    promise: 'Linearizable as long as the power does not fail.',
+    guarantee: 'Linearizable as long as the power does not fail.',
   },
   async ({ disk }) => {
     const log = await LineLog.open(disk);

@@ -7,7 +7,7 @@ export const oneCopy = singleServerStore(
   {
     name: 'zoo/one-copy',
     about: 'One server with a synced journal, the only copy of its data.',
-    promise: 'Linearizable and durable as long as its disk exists and keeps synced data.',
+    guarantee: 'Linearizable and durable as long as its disk exists and keeps synced data.',
   },
   async ({ disk }) => {
     const { journal, records } = await Journal.open(disk, 'journal');

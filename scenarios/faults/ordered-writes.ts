@@ -9,7 +9,7 @@ export const orderedWrites = singleServerStore(
   {
     name: 'zoo/ordered-writes',
     about: 'One server that relies on writes becoming durable in their order.',
-    promise: 'Linearizable and durable as long as the disk keeps that order.',
+    guarantee: 'Linearizable and durable as long as the disk keeps that order.',
   },
   async ({ disk }) => {
     const [first = 0] = await disk.read(file, 0, 1);

@@ -15,4 +15,4 @@ nemesis:
   targets: [one, one-client]
 checks: [linearizable]
 seeds: [1]
-expect: { verdict: broken, by: linearizable }
+expect: { verdict: failed, by: linearizable }

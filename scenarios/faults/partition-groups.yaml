@@ -12,4 +12,4 @@ faults:
   - { every: { dist: exponential, mean: 3s }, for: 1500ms, partition: { groups: [[n1, n2, c1, c2], [n3, n4, n5, c3, c4, c5]] } }
 checks: [linearizable]
 seeds: [1]
-expect: { verdict: broken, by: linearizable }
+expect: { verdict: failed, by: linearizable }

@@ -12,4 +12,4 @@ faults:
   - { at: 3s, restart: { targets: [n1, n2], how: crash, down: 100ms, gap: 50ms, rounds: 10 } }
 checks: [linearizable]
 seeds: [1]
-expect: { verdict: broken, by: linearizable }
+expect: { verdict: failed, by: linearizable }

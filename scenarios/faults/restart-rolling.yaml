@@ -13,4 +13,4 @@ faults:
   - { at: 3s, restart: { targets: all, how: stop, down: 100ms, gap: 100ms, rounds: 4 } }
 checks: [linearizable]
 seeds: [1]
-expect: { verdict: broken, by: linearizable }
+expect: { verdict: failed, by: linearizable }

@@ -7,7 +7,7 @@ export const retriesSync = singleServerStore(
   {
     name: 'zoo/retries-sync',
     about: 'One server that repeats a failed sync until it succeeds.',
-    promise:
+    guarantee:
       'Linearizable and durable as long as no sync fails, because a later one does not write the same data again.',
   },
   async ({ disk }) => {

@@ -12,7 +12,7 @@ interface Storage {
 export type OpenStorage = (host: Host<StoreWire>) => Promise<Storage>;
 
 export const singleServerStore = (
-  described: Pick<Protocol, 'name' | 'about' | 'promise'>,
+  described: Pick<Protocol, 'name' | 'about' | 'guarantee'>,
   open: OpenStorage,
 ): Protocol => ({
   ...described,

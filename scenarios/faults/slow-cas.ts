@@ -19,7 +19,7 @@ function server(host: Host<StoreWire>): void {
 export const slowCas: Protocol = {
   name: 'zoo/slow-cas',
   about: 'One server that sometimes waits between the comparison and the write of a compare-and-set.',
-  promise: 'Linearizable as long as it never waits.',
+  guarantee: 'Linearizable as long as it never waits.',
   options: {},
   roles: { node: { prefix: 'n', count: 1, program: () => server } },
   clients: {

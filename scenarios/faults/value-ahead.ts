@@ -36,7 +36,7 @@ function client(host: Host<Wire>, servers: readonly HostId[]) {
 export const valueAhead: Protocol = {
   name: 'zoo/value-ahead',
   about: 'One server that stores the last value from a client when the client tells it to.',
-  promise: 'Linearizable as long as every message arrives exactly once, unchanged and in order.',
+  guarantee: 'Linearizable as long as every message arrives exactly once, unchanged and in order.',
   options: {},
   roles: { node: { prefix: 'n', count: 1, program: () => server } },
   clients: { kv: (host, servers) => client(host, servers) },

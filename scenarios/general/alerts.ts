@@ -1,10 +1,10 @@
 /** Thresholds for numbers that servers expose, such as a monitoring system has. */
 import {
-  broken,
-  type FinallyClaim,
-  held,
+  type FinalInvariant,
+  failed,
+  inconclusive,
+  passed,
   shownByStates,
-  unknown,
   type Violation,
 } from '../../sim/check/index.ts';
 import type { Check, OptionValues } from '../../sim/index.ts';
@@ -64,7 +64,7 @@ function* numbersAt(
   }
 }
 
-function watch(options: OptionValues): ReturnType<FinallyClaim['start']> {
+function watch(options: OptionValues): ReturnType<FinalInvariant['start']> {
   const rules = Object.entries(options).map(ruleOf);
   const unseen = new Set(rules);
   const excesses = new Map<string, Excess>();
@@ -101,10 +101,10 @@ function watch(options: OptionValues): ReturnType<FinallyClaim['start']> {
       }
     },
     judge() {
-      if (violations.length > 0) return broken(...violations);
+      if (violations.length > 0) return failed(...violations);
       const [rule] = unseen;
-      if (rule !== undefined) return unknown(`no server exposes a number "${rule.number}"`);
-      return rules.length > 0 ? held : unknown('it has no thresholds');
+      if (rule !== undefined) return inconclusive(`no server exposes a number "${rule.number}"`);
+      return rules.length > 0 ? passed : inconclusive('it has no thresholds');
     },
   };
 }

@@ -3,9 +3,9 @@ import {
   available,
   type During,
   goodputRecovers,
+  inconclusive,
   linearizable,
   progress,
-  unknown,
 } from '../../sim/check/index.ts';
 import type { Check } from '../../sim/index.ts';
 
@@ -16,11 +16,11 @@ const isLinearizable: Check = {
   kind: 'history',
   fits: ({ model }) => model !== undefined,
   judge({ history, model, isScripted = false }) {
-    if (model === undefined) return unknown('the workload has no model to check its history against');
+    if (model === undefined) return inconclusive('the workload has no model to check its history against');
     const answered = history.filter(({ type }) => type === 'ok');
     // Such operations are legal in any order.
     if (!isScripted && answered.length > 0 && answered.every((operation) => model.isOverwrite(operation))) {
-      return unknown('every operation that succeeded was a write, so no answer could be wrong');
+      return inconclusive('every operation that succeeded was a write, so no answer could be wrong');
     }
     return linearizable(history, model);
   },
@@ -40,7 +40,7 @@ const makesProgress: Check = {
   },
   judge: ({ history, recoveryUs }, { within }) =>
     recoveryUs === undefined
-      ? unknown('the run ended before its recovery phase')
+      ? inconclusive('the run ended before its recovery phase')
       : progress({ withinUs: Number(within) * 1000 }).judge(history, recoveryUs),
 };
 
@@ -104,7 +104,7 @@ const recoversGoodput: Check = {
   },
   judge: ({ history, recoveryUs }, { calm, within, share }) =>
     recoveryUs === undefined
-      ? unknown('the run ended before its recovery phase')
+      ? inconclusive('the run ended before its recovery phase')
       : goodputRecovers({
           baselineUs: { from: 0, to: Number(calm) * 1000 },
           withinUs: Number(within) * 1000,
@@ -118,7 +118,7 @@ const everywhere = (name: string, about: string): Check => ({
   about,
   kind: 'history',
   everywhere: true,
-  judge: () => ({ verdict: 'held' }),
+  judge: () => ({ verdict: 'passed' }),
 });
 
 export const generalChecks: readonly Check[] = [

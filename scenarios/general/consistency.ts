@@ -1,5 +1,5 @@
 /** Consistency models weaker than linearizability as checks of finished histories. */
-import { checkers, kv, type Operation, unknown } from '../../sim/check/index.ts';
+import { checkers, inconclusive, kv, type Operation } from '../../sim/check/index.ts';
 import type { Check } from '../../sim/index.ts';
 
 export const consistencyChecks: readonly Check[] = [...checkers.values()]
@@ -28,7 +28,7 @@ export const consistencyChecks: readonly Check[] = [...checkers.values()]
         const operations = history.filter((one) => one.f !== 'invalidate' && !isEarlyRead(one));
         const isRead = ({ type, output }: Operation) => type === 'ok' && output !== undefined;
         if (!isScripted && !operations.some(isRead)) {
-          return unknown('no read succeeded');
+          return inconclusive('no read succeeded');
         }
         return judge(operations, values);
       },

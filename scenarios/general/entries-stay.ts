@@ -1,5 +1,5 @@
 import type { ReplicaView } from '../../protocols/log/view.ts';
-import { type AlwaysClaim, type ReplicatedLog, shownByStates } from '../../sim/check/index.ts';
+import { type Invariant, type ReplicatedLog, shownByStates } from '../../sim/check/index.ts';
 
 /** Entries that a server must have. */
 interface Kept {
@@ -23,7 +23,7 @@ export function entriesStay<View extends Pick<ReplicaView, 'savedTo' | 'log'>>(
   replicated: ReplicatedLog<View>,
   acknowledged: (view: View) => Iterable<readonly [server: string, index: number]> | null,
   areCommitsFinal = true,
-): AlwaysClaim {
+): Invariant {
   return {
     name,
     about,

@@ -1,4 +1,4 @@
-import type { AlwaysClaim } from '../../sim/check/index.ts';
+import type { Invariant } from '../../sim/check/index.ts';
 
 /** The term or epoch in which a host leads others; -1 if it does not. */
 function termOf(state: object): number {
@@ -7,14 +7,14 @@ function termOf(state: object): number {
 }
 
 /**
- * Hides deposed leaders from a claim: a leader may not know that another one has followed it, and its state is outdated.
+ * Hides deposed leaders from an invariant: a leader may not know that another one has followed it, and its state is outdated.
  * Other hosts are shown unchanged.
  */
-export function inOffice(claim: AlwaysClaim): AlwaysClaim {
+export function inOffice(invariant: Invariant): Invariant {
   return {
-    ...claim,
+    ...invariant,
     start() {
-      const fold = claim.start();
+      const fold = invariant.start();
       let latest = { host: '', term: 0 };
       return {
         observe(observation) {

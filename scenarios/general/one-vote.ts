@@ -1,7 +1,7 @@
 /** Votes in elections, for all protocols whose servers expose the last one. */
 import type { VoteView } from '../../protocols/election/vote.ts';
 import type { RaftView } from '../../protocols/raft/index.ts';
-import { type AlwaysClaim, shownByStates } from '../../sim/check/index.ts';
+import { type Invariant, shownByStates } from '../../sim/check/index.ts';
 
 const votedIn = (state: unknown): VoteView | null =>
   (state as { readonly voted?: VoteView | null } | undefined)?.voted ?? null;
@@ -10,7 +10,7 @@ const votedIn = (state: unknown): VoteView | null =>
  * Two leaders of one term need a second vote, and that it decides the election. The vote alone is much more frequent,
  * and if a server exposes what it has on disk, it is enough that it forgets the first one.
  */
-export const oneVote: AlwaysClaim = {
+export const oneVote: Invariant = {
   name: 'one-vote',
   about: 'No server votes for two candidates in one term, not even after a restart.',
   kind: 'always',

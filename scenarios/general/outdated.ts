@@ -1,11 +1,11 @@
 /** How much of what clients read was outdated, and how many acknowledged writes disappeared. */
 import {
-  broken,
+  failed,
   type History,
-  held,
+  inconclusive,
   type Operation,
+  passed,
   shownByOperations,
-  unknown,
 } from '../../sim/check/index.ts';
 import type { Check } from '../../sim/index.ts';
 import { settleOption, withQuietReads } from './quiet-reads.ts';
@@ -39,7 +39,7 @@ export const outdated: Check = {
     'Measures the percentage of reads that miss an acknowledged write (stale %), and of writes that the last read still misses (lost %).',
   kind: 'history',
   fits: ({ name }) => name === 'kv',
-  judge: () => ({ verdict: 'held' }),
+  judge: () => ({ verdict: 'passed' }),
   figures({ history }) {
     const keys = readsIn(history);
     const stale = keys.flat().filter(({ missed }) => missed.length > 0).length;
@@ -56,7 +56,8 @@ export const writesKept: Check = {
   fits: ({ name }) => name === 'kv' || name === 'versioned-kv',
   judge({ history }, { settle }) {
     const keys = readsIn(withQuietReads(history, ({ f }) => f === 'get', Number(settle)));
-    if (keys.every((reads) => reads.length === 0)) return unknown('no read succeeded after the last write');
+    if (keys.every((reads) => reads.length === 0))
+      return inconclusive('no read succeeded after the last write');
     for (const reads of keys) {
       const { read, missed } = reads.at(-1) ?? {};
       const [lost] = missed ?? [];
@@ -64,8 +65,8 @@ export const writesKept: Check = {
       const message =
         `${read.client} read ${JSON.stringify(read.output)} from "${read.key}" at the end, but ${lost.client} had written ` +
         `${JSON.stringify(lost.value)} after that value`;
-      return broken({ check: writesKept.name, message, ...shownByOperations([lost, read]) });
+      return failed({ check: writesKept.name, message, ...shownByOperations([lost, read]) });
     }
-    return held;
+    return passed;
   },
 };

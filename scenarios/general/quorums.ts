@@ -1,7 +1,7 @@
 /** Whether quorums overlap, for all protocols whose hosts expose them. */
 import type { QuorumSizes } from '../../protocols/quorum.ts';
 import {
-  type AlwaysClaim,
+  type Invariant,
   type NumberedConfiguration,
   quorumSizesMeet,
   successiveQuorumsMeet,
@@ -18,7 +18,7 @@ const about =
 const shownBy = (state: unknown) =>
   (state as { readonly quorums?: Partial<QuorumSizes & NumberedConfiguration> } | undefined)?.quorums;
 
-const rules: readonly AlwaysClaim[] = [
+const rules: readonly Invariant[] = [
   quorumSizesMeet(name, about, (state) => {
     const shown = shownBy(state);
     return shown?.replicas === undefined ? undefined : (shown as QuorumSizes);
@@ -30,7 +30,7 @@ const rules: readonly AlwaysClaim[] = [
   configurationsOverlap,
 ];
 
-const quorumsIntersect: AlwaysClaim = {
+const quorumsIntersect: Invariant = {
   name,
   about,
   kind: 'always',

@@ -1,15 +1,15 @@
-/** Claims about all protocols that are built on the replicated log of `protocols/log`. */
+/** Invariants about all protocols that are built on the replicated log of `protocols/log`. */
 import type { Configuration } from '../../protocols/log/entry.ts';
 import type { ReplicaView } from '../../protocols/log/view.ts';
 import {
-  type AlwaysClaim,
-  broken,
-  type FinallyClaim,
-  held,
+  type FinalInvariant,
+  failed,
+  type Invariant,
+  inconclusive,
+  passed,
   type ReplicatedLog,
   shownByStates,
   sometimes,
-  unknown,
 } from '../../sim/check/index.ts';
 import type { Check, OperatorView } from '../../sim/index.ts';
 
@@ -46,7 +46,7 @@ function serversChanged(before: Configuration, after: Configuration): string[] {
  * Quorums of different members may not share one, even if each server follows its own list correctly. If several servers change
  * at once, the majorities before and after may not share one either (Ongaro's thesis, §4.1).
  */
-const sameMembers: AlwaysClaim = {
+const sameMembers: Invariant = {
   name: 'same-members',
   about:
     'Servers that have applied the same entries of the log know the same members, which change one at a time.',
@@ -100,7 +100,7 @@ const sameMembers: AlwaysClaim = {
 };
 
 /** Operators must be able to replace servers, also after one has failed in the middle of a change. */
-const changesConfirmed: FinallyClaim = {
+const changesConfirmed: FinalInvariant = {
   name: 'changes-confirmed',
   about:
     'The cluster confirms each change of its members that an operator has begun, once the faults are over.',
@@ -120,18 +120,18 @@ const changesConfirmed: FinallyClaim = {
         if (view?.unconfirmed !== undefined) [host, unconfirmed] = [observed.host, view.unconfirmed];
       },
       judge() {
-        if (unconfirmed === undefined) return unknown('no operator changes the members');
+        if (unconfirmed === undefined) return inconclusive('no operator changes the members');
         if (unconfirmed === null)
-          return unknown('the operator gave up, because not everything is healed; set core: all');
-        if (unconfirmed.length === 0) return held;
+          return inconclusive('the operator gave up, because not everything is healed; set core: all');
+        if (unconfirmed.length === 0) return passed;
         // Its disk may be damaged for good, and then the cluster is right to refuse.
         const dead = unconfirmed.find(({ change, server }) => change !== 'remove' && absent.has(server));
         if (dead !== undefined)
-          return unknown(`the operator wants to add ${dead.server}, which does not boot`);
+          return inconclusive(`the operator wants to add ${dead.server}, which does not boot`);
         const wanted = unconfirmed.map(({ change, server }) => `${change} ${server}`).join(' and ');
         const message = `at the end the cluster still had not confirmed the request of the ${host} to ${wanted}`;
         const shown = shownByStates([{ host, sinceUs: nowUs, shows: { unconfirmed } }]);
-        return broken({ check: changesConfirmed.name, message, atUs: nowUs, ...shown });
+        return failed({ check: changesConfirmed.name, message, atUs: nowUs, ...shown });
       },
     };
   },
@@ -193,11 +193,11 @@ export function replicasCatchUp<View>(name: string, about: string, replicated: R
           steps.push({ atUs, index });
         },
         judge(healed) {
-          if (leader !== '' && healed?.has(leader) === false) return held;
+          if (leader !== '' && healed?.has(leader) === false) return passed;
           const due = steps.findLast(({ atUs }) => atUs <= nowUs - withinUs);
-          if (term === 0) return unknown('there was no leader');
+          if (term === 0) return inconclusive('there was no leader');
           // A new leader has not had time to send what it has committed.
-          if (due === undefined) return held;
+          if (due === undefined) return passed;
           for (const [host, { index, hash }] of lastOf) {
             if (healed?.has(host) === false || members?.includes(host) === false) continue;
             const isBehind = index < due.index;
@@ -208,7 +208,7 @@ export function replicasCatchUp<View>(name: string, about: string, replicated: R
               : `at the end the log of ${host} differs from the leader's, in the first ${index} entries`;
             const shows = { committed: index, due: due.index };
             const shown = shownByStates([{ host, sinceUs: nowUs, shows }], { epoch: term });
-            return broken({ check: name, message, atUs: nowUs, ...shown });
+            return failed({ check: name, message, atUs: nowUs, ...shown });
           }
           const states = new Map<number, { readonly host: string; readonly stateHash: number }>();
           for (const [host, { applied, stateHash }] of lastOf) {
@@ -224,9 +224,9 @@ export function replicasCatchUp<View>(name: string, about: string, replicated: R
               },
               { host, sinceUs: nowUs, shows: { lastApplied: applied, stateHash } },
             ]);
-            return broken({ check: name, message, atUs: nowUs, ...shown });
+            return failed({ check: name, message, atUs: nowUs, ...shown });
           }
-          return held;
+          return passed;
         },
       };
     },

@@ -9,4 +9,4 @@ export const protocols: readonly Protocol[] = [gossip, ...knownBad];
 
 export const workloads: readonly Workload[] = [entries];
 
-export { gossipChecks as checks } from './claims.ts';
+export { gossipChecks as checks } from './invariants.ts';

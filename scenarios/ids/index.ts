@@ -16,4 +16,4 @@ export const protocols: readonly Protocol[] = [
 
 export const workloads: readonly Workload[] = [ids];
 
-export { idChecks as checks } from './claims.ts';
+export { idChecks as checks } from './invariants.ts';

@@ -1,6 +1,6 @@
 /** Generators of ids with one bug each, all of which lead to duplicate ids. */
 
-import type { Cell } from '../../protocols/cell.ts';
+import type { AtomicFile } from '../../protocols/atomic-file.ts';
 import {
   beginning,
   counterWith,
@@ -64,7 +64,7 @@ const sameEntropy: Protocol = {
 };
 
 /** The promise to persist is not waited for. */
-const early = { persist: async (cell: Cell, next: number) => void cell.write(encodeJson(next)) };
+const early = { persist: async (cell: AtomicFile, next: number) => void cell.write(encodeJson(next)) };
 
 const countsInMemory: Protocol = {
   ...counterWith(early),

@@ -27,4 +27,4 @@ faults:
   - { at: 1150ms, restartAfter: 2s, kill: { targets: primaries, storage: keep } }
 checks: [one-primary-an-epoch, epoch-fencing, secondaries-catch-up, linearizable]
 seeds: [1]
-expect: { verdict: broken, by: linearizable }
+expect: { verdict: failed, by: linearizable }

@@ -24,4 +24,4 @@ checks:
   - in-doubt: { within: 3s }
   - money-conserved
 seeds: [1]
-expect: { verdict: broken, by: in-doubt }
+expect: { verdict: failed, by: in-doubt }

@@ -26,4 +26,4 @@ faults:
 checks:
   - dead-not-called: { within: 1100ms }
 seeds: [1]
-expect: { verdict: broken, by: dead-not-called }
+expect: { verdict: failed, by: dead-not-called }

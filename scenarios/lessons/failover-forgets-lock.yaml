@@ -23,4 +23,4 @@ faults:
   - { at: 1100ms, for: 2s, kill: { targets: [n1] } }
 checks: [mutual-exclusion]
 seeds: [1]
-expect: { verdict: broken, by: mutual-exclusion }
+expect: { verdict: failed, by: mutual-exclusion }

@@ -32,4 +32,4 @@ faults:
   - { at: 900ms, for: 2s, disk: { targets: [n2, n3], slow: 400ms } }
 checks: [linearizable]
 seeds: [1]
-expect: { verdict: broken, by: linearizable }
+expect: { verdict: failed, by: linearizable }

@@ -22,4 +22,4 @@ workload:
     - { client: c2, at: 1350ms, f: acquire, key: a }
 checks: [mutual-exclusion]
 seeds: [1]
-expect: { verdict: broken, by: mutual-exclusion }
+expect: { verdict: failed, by: mutual-exclusion }

@@ -22,4 +22,4 @@ faults:
   - { when: { event: leader elected }, times: 100, for: 600ms, hold: leader }
 checks: [linearizable, available]
 seeds: [1]
-expect: { verdict: broken, by: available }
+expect: { verdict: failed, by: available }

@@ -24,4 +24,4 @@ faults:
   - { at: 2s, members: { add: [n3] } }
 checks: [linearizable]
 seeds: [1]
-expect: { verdict: broken, by: linearizable }
+expect: { verdict: failed, by: linearizable }

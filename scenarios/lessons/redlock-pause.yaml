@@ -25,4 +25,4 @@ faults:
   - { at: 1201ms, for: 1200ms, pause: { targets: [c1] } }
 checks: [mutual-exclusion, fencing]
 seeds: [1]
-expect: { verdict: broken, by: fencing }
+expect: { verdict: failed, by: fencing }

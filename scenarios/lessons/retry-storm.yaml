@@ -22,4 +22,4 @@ faults:
 checks:
   - goodput-recovers: { calm: 3s, within: 4s, share: 80% }
 seeds: [1]
-expect: { verdict: broken, by: goodput-recovers }
+expect: { verdict: failed, by: goodput-recovers }

@@ -25,4 +25,4 @@ faults:
   - { at: 1555ms, for: 500ms, pause: { targets: [c1] } }
 checks: [cache-coherent]
 seeds: [1]
-expect: { verdict: broken, by: cache-coherent }
+expect: { verdict: failed, by: cache-coherent }

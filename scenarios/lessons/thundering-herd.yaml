@@ -61,4 +61,4 @@ checks:
   - mutual-exclusion
   - available: { within: 1s, share: 100% }
 seeds: [1]
-expect: { verdict: broken, by: available }
+expect: { verdict: failed, by: available }

@@ -21,4 +21,4 @@ faults:
   - { at: 500ms, byzantine: { targets: [n1, n2], deceived: [c2], fields: [value] } }
 checks: [linearizable]
 seeds: [4]
-expect: { verdict: broken, by: linearizable }
+expect: { verdict: failed, by: linearizable }

@@ -10,10 +10,10 @@ import {
 } from '../../protocols/locks/index.ts';
 import type { Protocol } from '../../protocols/protocol.ts';
 import type { Check, Workload } from '../../sim/index.ts';
-import { lockChecks } from './claims.ts';
-import { deadlockChecks } from './deadlock-claims.ts';
+import { deadlockChecks } from './deadlock-invariants.ts';
+import { lockChecks } from './invariants.ts';
 import { knownBad } from './known-bad.ts';
-import { sectionChecks } from './section-claims.ts';
+import { sectionChecks } from './section-invariants.ts';
 import { sections } from './section-workload.ts';
 import { lock } from './workload.ts';
 

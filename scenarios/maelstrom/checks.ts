@@ -1,17 +1,17 @@
 /** Checks of Maelstrom's workloads. */
 import {
-  broken,
+  failed,
   type History,
   HistoryError,
-  held,
+  inconclusive,
   isolated,
   isolationLevelNamed,
   isolationLevels,
   type MicroOperation,
   type Operation,
+  passed,
   setFull,
   shownByOperations,
-  unknown,
   type Verdict,
 } from '../../sim/check/index.ts';
 import { same } from '../../sim/check/plain.ts';
@@ -30,9 +30,9 @@ const echoed: Check = {
   judge({ history }) {
     const answers = history.filter(({ type }) => type === 'ok');
     const wrong = answers.find(({ value, output }) => !same(value, output));
-    if (wrong === undefined) return answers.length > 0 ? held : unknown('no message was sent back');
+    if (wrong === undefined) return answers.length > 0 ? passed : inconclusive('no message was sent back');
     const message = `${JSON.stringify(wrong.value)} was sent back as ${JSON.stringify(wrong.output)}`;
-    return broken({ ...shownByOperations([wrong]), check: 'echoed', message });
+    return failed({ ...shownByOperations([wrong]), check: 'echoed', message });
   },
 };
 
@@ -49,14 +49,14 @@ const afterRecovery = (
     within: { type: 'duration', default: 5000, min: 1, about: 'How long the nodes may take to agree.' },
   },
   judge({ history, recoveryUs }, { within }) {
-    if (recoveryUs === undefined) return unknown('the run ended before its recovery phase');
+    if (recoveryUs === undefined) return inconclusive('the run ended before its recovery phase');
     const fromUs = recoveryUs.from + Number(within) * 1000;
     const reads = history.filter(
       ({ f, type, callUs = 0 }) => f === 'read' && type === 'ok' && callUs >= fromUs,
     );
-    if (reads.length === 0) return unknown('no client read anything after the nodes had time to agree');
+    if (reads.length === 0) return inconclusive('no client read anything after the nodes had time to agree');
     if (history.some(({ f, callUs = 0 }) => f === 'add' && callUs >= recoveryUs.from)) {
-      return unknown('clients still wrote in the recovery phase; writesUntil ends that');
+      return inconclusive('clients still wrote in the recovery phase; writesUntil ends that');
     }
     return judge(history, reads);
   },
@@ -86,11 +86,11 @@ function sumsRead(history: History, reads: readonly Operation[]): Verdict {
     sums = new Set(type === 'ok' ? after : [...sums, ...after]);
   }
   const first = reads.find(({ output }) => !sums.has(Number(output)));
-  if (first === undefined) return held;
+  if (first === undefined) return passed;
   const range = [Math.min(...sums), Math.max(...sums)];
   const expected = range[0] === range[1] ? `${range[0]}` : `between ${range[0]} and ${range[1]}`;
   const message = `${first.client} finally reads ${JSON.stringify(first.output)}, but the sum of all additions is ${expected}`;
-  return broken({ ...shownByOperations([first]), check: 'counters-agree', message });
+  return failed({ ...shownByOperations([first]), check: 'counters-agree', message });
 }
 
 /** Typed programs answer 0 for a register that was never written. Clients never write 0, and Elle accepts it, too. */
@@ -128,7 +128,7 @@ const transactionsIsolated: Check = {
     } catch (error) {
       // The requests are well-formed, so an answer is not.
       if (!(error instanceof HistoryError) || error.at === undefined) throw error;
-      return broken({
+      return failed({
         ...shownByOperations([history[error.at]!]),
         check: 'transactions-isolated',
         message: error.message,
@@ -136,7 +136,7 @@ const transactionsIsolated: Check = {
     }
     // Registers rarely show in which order they were written, and this level promises nothing else. Elle accepts that, too.
     const showsLittle = level === 'read-uncommitted' && verdict.inference.strength === 'partial';
-    return verdict.verdict === 'unknown' && showsLittle ? held : verdict;
+    return verdict.verdict === 'inconclusive' && showsLittle ? passed : verdict;
   },
 };
 

@@ -26,7 +26,7 @@ const options = {
 export const maelstromProtocol = (start: StartNode): Protocol => ({
   name: 'maelstrom',
   about: 'A program for Maelstrom, which exchanges JSON messages on its standard input and output.',
-  promise: 'What the program promises.',
+  guarantee: 'What the program promises.',
   options,
   roles: {
     node: {

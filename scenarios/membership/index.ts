@@ -9,4 +9,4 @@ export const protocols: readonly Protocol[] = [swim, ...knownBad];
 
 export const workloads: readonly Workload[] = [membership];
 
-export { membershipChecks as checks } from './claims.ts';
+export { membershipChecks as checks } from './invariants.ts';

@@ -5,4 +5,4 @@ import { knownBad } from './known-bad.ts';
 
 export const protocols: readonly Protocol[] = [ringPlacement, rendezvousPlacement, ...knownBad];
 
-export { placementChecks as checks } from './claims.ts';
+export { placementChecks as checks } from './invariants.ts';

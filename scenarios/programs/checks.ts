@@ -41,7 +41,7 @@ export const answersRequests: Check = {
             return [{ check: 'requests-answered', message, about: { hosts: [host] } }];
           }),
         );
-        return violations.length === 0 ? { verdict: 'held' } : { verdict: 'broken', violations };
+        return violations.length === 0 ? { verdict: 'passed' } : { verdict: 'failed', violations };
       },
     };
   },

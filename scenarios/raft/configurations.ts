@@ -2,7 +2,7 @@
 
 import type { RaftView } from '../../protocols/raft/index.ts';
 import type { PrimarySecondaryView } from '../../protocols/replication/index.ts';
-import { type AlwaysClaim, shownByStates } from '../../sim/check/index.ts';
+import { type Invariant, shownByStates } from '../../sim/check/index.ts';
 
 type View = Pick<RaftView, 'configuration' | 'commitIndex'> & {
   readonly leads: boolean;
@@ -23,7 +23,7 @@ function viewOf(state: unknown): View | undefined {
  * A change of the configuration adds or removes one server, so that quorums before and after it overlap (thesis §4.1). The
  * configuration of every leader must therefore overlap with the last one that was committed before its term.
  */
-export const configurationsOverlap: AlwaysClaim = {
+export const configurationsOverlap: Invariant = {
   name: 'quorums-intersect',
   about: 'Each quorum of a leader shares a server with each quorum of the last committed configuration.',
   kind: 'always',

@@ -5,4 +5,4 @@ import { knownBad } from './known-bad.ts';
 
 export const protocols: readonly Protocol[] = [raft, ...knownBad];
 
-export { raftChecks as checks } from './claims.ts';
+export { raftChecks as checks } from './invariants.ts';

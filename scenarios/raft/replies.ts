@@ -1,15 +1,15 @@
 import { reachedByQuorum } from '../../protocols/log/configuration.ts';
 import type { RaftView } from '../../protocols/raft/index.ts';
-import { type AlwaysClaim, shownByStates } from '../../sim/check/index.ts';
+import { type Invariant, shownByStates } from '../../sim/check/index.ts';
 import { viewOf } from './view.ts';
 
 const name = 'replies-current';
 
 /**
  * A late reply says nothing about the present (figure 2 of the paper; thesis §6.4). A leader that counts one seldom does harm,
- * because that also takes another leader at the right moment. This claim notices the mistake itself.
+ * because that also takes another leader at the right moment. This invariant notices the mistake itself.
  */
-export const repliesCurrent: AlwaysClaim = {
+export const repliesCurrent: Invariant = {
   name,
   about:
     'A leader counts only replies that were sent after its election, and for a read only those that were sent after the read.',
@@ -59,7 +59,7 @@ export const repliesCurrent: AlwaysClaim = {
  * Only a quorum of the voters rules out a later leader (thesis §6.4). Clients hardly ever notice if fewer confirm a read, because a
  * leader without a quorum steps down at about the time at which the others replace it.
  */
-export const readsConfirmed: AlwaysClaim = {
+export const readsConfirmed: Invariant = {
   name: 'reads-confirmed',
   about: 'A leader answers reads only after a quorum of the voters has confirmed that it still leads.',
   kind: 'always',

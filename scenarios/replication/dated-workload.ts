@@ -1,7 +1,7 @@
 /** Clients that ask how old a value may be, and whether the answers are true. */
 import type { Host } from '../../protocols/host.ts';
 import { type Dated, type DatedClient, datedClients } from '../../protocols/replication/index.ts';
-import { broken, held, type Operation, shownByOperations, unknown } from '../../sim/check/index.ts';
+import { failed, inconclusive, type Operation, passed, shownByOperations } from '../../sim/check/index.ts';
 import type { Check, Question, Workload, WorkloadContext } from '../../sim/index.ts';
 
 export const dated: Workload<DatedClient> = {
@@ -58,7 +58,7 @@ export const ageCoversMissing: Check = {
   fits: ({ name }) => name === 'dated',
   judge({ history }, { within }) {
     const reads = history.filter(({ f, type }) => f === 'read' && type === 'ok');
-    if (reads.length === 0) return unknown('no read succeeded');
+    if (reads.length === 0) return inconclusive('no read succeeded');
     for (const read of reads) {
       const { value, ageMs } = read.output as Pick<Dated, 'value' | 'ageMs'>;
       const sinceUs = (read.callUs ?? 0) - (ageMs + Number(within)) * 1000;
@@ -69,8 +69,8 @@ export const ageCoversMissing: Check = {
       const message =
         `${read.client} read nothing from "${read.key}", and at most the writes of the last ${Math.round(ageMs)} ms should ` +
         `have been missing; ${missed.client} had written ${missed.value} before`;
-      return broken({ check: 'age-covers-missing', message, ...shownByOperations([missed, read]) });
+      return failed({ check: 'age-covers-missing', message, ...shownByOperations([missed, read]) });
     }
-    return held;
+    return passed;
   },
 };

@@ -1,11 +1,11 @@
 /** Whether counters, sets and maps have lost an update, or made one up. */
 import {
-  broken,
+  failed,
   type History,
-  held,
+  inconclusive,
   type Operation,
+  passed,
   shownByOperations,
-  unknown,
   type Verdict,
 } from '../../sim/check/index.ts';
 import type { Check } from '../../sim/index.ts';
@@ -31,7 +31,7 @@ interface Problem {
 
 function judged(history: History): Verdict {
   const answers = history.filter((operation) => isRead(operation) && operation.type === 'ok');
-  if (answers.length === 0) return unknown('no read succeeded after the last write');
+  if (answers.length === 0) return inconclusive('no read succeeded after the last write');
   const writes = history.filter((operation) => !isRead(operation) && operation.type !== 'fail');
   for (const read of answers) {
     const same = writes.filter(({ key }) => key === read.key);
@@ -39,13 +39,13 @@ function judged(history: History): Verdict {
     if (problem === undefined) continue;
     const { message, operations } = problem;
     const place = `${read.client ?? `process ${read.process}`} read ${JSON.stringify(read.output)} from "${read.key}"`;
-    return broken({
+    return failed({
       check: updatesKept.name,
       message: `${place}, ${message}`,
       ...shownByOperations([...operations, read]),
     });
   }
-  return held;
+  return passed;
 }
 
 function problemOf(read: Operation, writes: readonly Operation[]): Problem | undefined {

@@ -2,7 +2,7 @@
 import type { Host } from '../../protocols/host.ts';
 import type { Protocol } from '../../protocols/protocol.ts';
 import { traffic, trafficWith, type WorkClient, workClients } from '../../protocols/traffic/index.ts';
-import { broken, held, type Operation, shownByOperations, unknown } from '../../sim/check/index.ts';
+import { failed, inconclusive, type Operation, passed, shownByOperations } from '../../sim/check/index.ts';
 import type { Check, Question, Workload, WorkloadContext } from '../../sim/index.ts';
 
 const work: Workload<WorkClient> = {
@@ -67,7 +67,7 @@ export const limitKept: Check = {
       if (made === undefined) bySession.set(session, [operation]);
       else made.push(operation);
     }
-    if (bySession.size === 0) return unknown('no request succeeded');
+    if (bySession.size === 0) return inconclusive('no request succeeded');
     for (const made of bySession.values()) {
       made.sort((left, right) => (left.callUs ?? 0) - (right.callUs ?? 0));
       // The period with the most requests too many begins where this level is lowest.
@@ -77,14 +77,14 @@ export const limitKept: Check = {
         if (level < least) [first, least] = [at, level];
         if (level - least <= Number(burst) - 1 + 1e-6) continue;
         const ms = Math.ceil((callUs - (made[first]!.callUs ?? 0)) / 1000);
-        return broken({
+        return failed({
           check: limitKept.name,
           message: `a client made ${at - first + 1} requests in ${ms} ms; its limit is ${rate} per second, and ${burst} at once`,
           ...shownByOperations(made.slice(first, at + 1)),
         });
       }
     }
-    return held;
+    return passed;
   },
 };
 

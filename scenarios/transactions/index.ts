@@ -13,15 +13,15 @@ import {
 } from '../../protocols/transactions/index.ts';
 import type { Check, Workload } from '../../sim/index.ts';
 import { book } from './booking-workload.ts';
-import { commitmentChecks } from './commit-claims.ts';
+import { commitmentChecks } from './commit-invariants.ts';
 import { knownBadCommits } from './commit-known-bad.ts';
-import { orderChecks } from './order-claims.ts';
+import { orderChecks } from './order-invariants.ts';
 import { knownBadOrders } from './order-known-bad.ts';
 import { order } from './order-workload.ts';
-import { reservationChecks } from './reservation-claims.ts';
-import { sagaChecks } from './saga-claims.ts';
+import { reservationChecks } from './reservation-invariants.ts';
+import { sagaChecks } from './saga-invariants.ts';
 import { knownBadSagas } from './saga-known-bad.ts';
-import { shopChecks } from './shop-claims.ts';
+import { shopChecks } from './shop-invariants.ts';
 import { transfer } from './transfer-workload.ts';
 
 export const protocols: readonly Protocol[] = [

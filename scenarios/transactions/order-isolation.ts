@@ -1,6 +1,6 @@
 /** How much the orders of a shop get in each other's way. */
 import type { HoldingsView } from '../../protocols/transactions/index.ts';
-import { type FinallyClaim, held, unknown } from '../../sim/check/index.ts';
+import { type FinalInvariant, inconclusive, passed } from '../../sim/check/index.ts';
 
 /** Inventory, payments, orders and notifications. */
 const serviceCount = 4;
@@ -18,7 +18,7 @@ interface Sight {
  * Measures for how long orders lock data that others need (`locked ms`), and for how long others see them half done (`half
  * done ms`). Hosts that are down count with what they showed last.
  */
-export const orderIsolation: FinallyClaim = {
+export const orderIsolation: FinalInvariant = {
   name: 'order-isolation',
   about: 'Measures for how long orders lock data, and for how long others see them half done.',
   kind: 'finally',
@@ -61,7 +61,7 @@ export const orderIsolation: FinallyClaim = {
         sizes.set(host, size);
         update(host, state as HoldingsView, atUs);
       },
-      judge: () => (sights.size > 0 ? held : unknown('nothing was ordered')),
+      judge: () => (sights.size > 0 ? passed : inconclusive('nothing was ordered')),
       figures() {
         for (const sight of sights.values()) {
           if (sight.halfSinceUs !== null) halfUs += lastUs - sight.halfSinceUs;

@@ -32,4 +32,4 @@ checks:
   - progress: { within: 2s }
 atLeast: { operations: 100, overlapping: 30%, faults: 3 }
 seeds: [26]
-expect: { verdict: broken, by: bounded-staleness }
+expect: { verdict: failed, by: bounded-staleness }

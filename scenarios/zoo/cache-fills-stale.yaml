@@ -36,4 +36,4 @@ checks:
   - progress: { within: 2s }
 atLeast: { operations: 100, overlapping: 30%, faults: 3 }
 seeds: [12]
-expect: { verdict: broken, by: feed-applied }
+expect: { verdict: failed, by: feed-applied }

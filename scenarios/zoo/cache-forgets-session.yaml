@@ -35,4 +35,4 @@ checks:
   - progress: { within: 2500ms }
 atLeast: { operations: 100, overlapping: 30%, faults: 3 }
 seeds: [4]
-expect: { verdict: broken, by: monotonic-reads }
+expect: { verdict: failed, by: monotonic-reads }

@@ -32,4 +32,4 @@ checks:
   - progress: { within: 1500ms }
 atLeast: { operations: 100, overlapping: 30%, faults: 3 }
 seeds: [1]
-expect: { verdict: broken, by: single-flight }
+expect: { verdict: failed, by: single-flight }

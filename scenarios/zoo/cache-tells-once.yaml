@@ -33,4 +33,4 @@ checks:
   - progress: { within: 2500ms }
 atLeast: { operations: 100, overlapping: 30%, faults: 3 }
 seeds: [2+events]
-expect: { verdict: broken, by: cache-coherent }
+expect: { verdict: failed, by: cache-coherent }

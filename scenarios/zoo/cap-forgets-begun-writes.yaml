@@ -33,4 +33,4 @@ checks:
   - progress: { within: 4s }
 atLeast: { operations: 50, faults: 1 }
 seeds: [13]
-expect: { verdict: broken, by: linearizable }
+expect: { verdict: failed, by: linearizable }

@@ -58,4 +58,4 @@ checks:
   - progress: { within: 3s }
 atLeast: { operations: 50, overlapping: 30%, faults: 3 }
 seeds: [5]
-expect: { verdict: broken, by: session-lasts }
+expect: { verdict: failed, by: session-lasts }

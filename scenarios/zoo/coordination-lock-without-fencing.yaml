@@ -21,4 +21,4 @@ nemesis:
 checks: [mutual-exclusion, fencing, tokens-unique, lock-passed-on, stale-write-refused]
 atLeast: { operations: 100, overlapping: 30%, faults: 3 }
 seeds: [3]
-expect: { verdict: broken, by: fencing }
+expect: { verdict: failed, by: fencing }

@@ -58,4 +58,4 @@ checks:
   - progress: { within: 3s }
 atLeast: { operations: 50, overlapping: 30%, faults: 3 }
 seeds: [4]
-expect: { verdict: broken, by: watch-complete }
+expect: { verdict: failed, by: watch-complete }

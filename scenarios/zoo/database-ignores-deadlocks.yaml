@@ -26,4 +26,4 @@ checks:
   - progress: { within: 3s }
 atLeast: { operations: 100, overlapping: 30%, faults: 3 }
 seeds: [1]
-expect: { verdict: broken, by: no-deadlock }
+expect: { verdict: failed, by: no-deadlock }

@@ -47,4 +47,4 @@ checks:
   - progress: { within: 3s }
 atLeast: { operations: 100, overlapping: 30%, faults: 3 }
 seeds: [1]
-expect: { verdict: broken, by: dead-not-called }
+expect: { verdict: failed, by: dead-not-called }

@@ -39,4 +39,4 @@ checks:
   - progress: { within: 3s }
 atLeast: { operations: 100, overlapping: 30%, faults: 3 }
 seeds: [2]
-expect: broken
+expect: failed

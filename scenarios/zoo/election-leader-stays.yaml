@@ -39,4 +39,4 @@ checks:
   - progress: { within: 3s }
 atLeast: { operations: 100, overlapping: 30%, faults: 3 }
 seeds: [3]
-expect: { verdict: broken, by: one-leader-per-term }
+expect: { verdict: failed, by: one-leader-per-term }

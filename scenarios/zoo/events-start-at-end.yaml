@@ -50,4 +50,4 @@ checks:
   - progress: { within: 5s }
 atLeast: { operations: 100, overlapping: 30%, faults: 3 }
 seeds: [1]
-expect: { verdict: broken, by: event-log }
+expect: { verdict: failed, by: event-log }

@@ -56,4 +56,4 @@ checks:
   - progress: { within: 3s }
 atLeast: { operations: 100, overlapping: 30%, faults: 3 }
 seeds: [1]
-expect: broken
+expect: failed

@@ -26,4 +26,4 @@ checks:
   - progress: { within: 3s }
 atLeast: { operations: 100, overlapping: 30%, faults: 3 }
 seeds: [4, 5]
-expect: { verdict: broken, by: hybrid-clock-sound }
+expect: { verdict: failed, by: hybrid-clock-sound }

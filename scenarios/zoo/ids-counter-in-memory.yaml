@@ -25,4 +25,4 @@ checks:
   - progress: { within: 2s }
 atLeast: { operations: 100, overlapping: 30%, faults: 3 }
 seeds: [1]
-expect: { verdict: broken, by: rising-ids }
+expect: { verdict: failed, by: rising-ids }

@@ -25,4 +25,4 @@ checks:
   - progress: { within: 3s }
 atLeast: { operations: 500, overlapping: 30%, faults: 5 }
 seeds: [1]
-expect: { verdict: broken, by: unique-ids }
+expect: { verdict: failed, by: unique-ids }

@@ -46,4 +46,4 @@ checks:
   - progress: { within: 3s }
 atLeast: { operations: 100, overlapping: 30%, faults: 5 }
 seeds: [5]
-expect: { verdict: broken, by: worker-number-exclusive }
+expect: { verdict: failed, by: worker-number-exclusive }

@@ -27,4 +27,4 @@ checks:
   - progress: { within: 2s }
 atLeast: { operations: 100, overlapping: 30%, faults: 3 }
 seeds: [1]
-expect: { verdict: broken, by: unique-ids }
+expect: { verdict: failed, by: unique-ids }

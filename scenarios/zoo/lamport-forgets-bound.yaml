@@ -23,4 +23,4 @@ checks:
   - progress: { within: 3s }
 atLeast: { operations: 100, overlapping: 30%, faults: 3 }
 seeds: [1]
-expect: { verdict: broken, by: clock-condition }
+expect: { verdict: failed, by: clock-condition }

@@ -29,4 +29,4 @@ checks:
   - progress: { within: 3s }
 atLeast: { operations: 100, overlapping: 30%, faults: 3 }
 seeds: [2]
-expect: { verdict: broken }
+expect: { verdict: failed }

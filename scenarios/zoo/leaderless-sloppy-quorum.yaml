@@ -33,4 +33,4 @@ checks:
   - progress: { within: 2s }
 atLeast: { operations: 100, overlapping: 30%, faults: 3 }
 seeds: [5]
-expect: { verdict: broken, by: linearizable }
+expect: { verdict: failed, by: linearizable }

@@ -48,4 +48,4 @@ checks:
   - progress: { within: 3s }
 atLeast: { operations: 100, overlapping: 20%, faults: 3 }
 seeds: [12]
-expect: { verdict: broken, by: linearizable }
+expect: { verdict: failed, by: linearizable }

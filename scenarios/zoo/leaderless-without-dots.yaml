@@ -31,4 +31,4 @@ checks:
   - progress: { within: 3s }
 atLeast: { operations: 100, overlapping: 30%, faults: 3 }
 seeds: [1]
-expect: { verdict: broken, by: siblings-kept }
+expect: { verdict: failed, by: siblings-kept }

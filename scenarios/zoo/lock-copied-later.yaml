@@ -49,4 +49,4 @@ checks:
   - progress: { within: 4s }
 atLeast: { operations: 30, overlapping: 30%, faults: 3 }
 seeds: [1]
-expect: { verdict: broken, by: changes-stored }
+expect: { verdict: failed, by: changes-stored }

@@ -36,4 +36,4 @@ checks:
   - progress: { within: 4s }
 atLeast: { operations: 100, overlapping: 30%, faults: 3 }
 seeds: [2]
-expect: { verdict: broken, by: lock-freed }
+expect: { verdict: failed, by: lock-freed }

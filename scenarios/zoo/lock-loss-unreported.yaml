@@ -31,4 +31,4 @@ checks:
   - progress: { within: 5s }
 atLeast: { operations: 50, overlapping: 30%, faults: 3 }
 seeds: [5]
-expect: { verdict: broken, by: work-stops }
+expect: { verdict: failed, by: work-stops }

@@ -31,4 +31,4 @@ checks:
   - progress: { within: 4s }
 atLeast: { operations: 100, overlapping: 30%, faults: 3 }
 seeds: [3]
-expect: { verdict: broken, by: no-overtaking }
+expect: { verdict: failed, by: no-overtaking }

@@ -60,4 +60,4 @@ checks:
   - lock-shared
 atLeast: { operations: 50, overlapping: 30%, faults: 3 }
 seeds: [4]
-expect: broken
+expect: failed

@@ -36,4 +36,4 @@ checks:
   - progress: { within: 4s }
 atLeast: { operations: 100, overlapping: 30%, faults: 3 }
 seeds: [1]
-expect: { verdict: broken, by: fencing }
+expect: { verdict: failed, by: fencing }

@@ -56,4 +56,4 @@ checks:
   - progress: { within: 3s }
 atLeast: { operations: 100, overlapping: 30%, faults: 1 }
 seeds: [9]
-expect: { verdict: broken, by: updates-kept }
+expect: { verdict: failed, by: updates-kept }

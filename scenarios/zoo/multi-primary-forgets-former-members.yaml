@@ -44,4 +44,4 @@ checks:
   - progress: { within: 3s }
 atLeast: { operations: 100, overlapping: 30%, faults: 3 }
 seeds: [119]
-expect: { verdict: broken, by: updates-kept }
+expect: { verdict: failed, by: updates-kept }

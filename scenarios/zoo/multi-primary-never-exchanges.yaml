@@ -33,4 +33,4 @@ checks:
   - progress: { within: 3s }
 atLeast: { operations: 100, overlapping: 30%, faults: 1 }
 seeds: [1]
-expect: { verdict: broken, by: siblings-kept }
+expect: { verdict: failed, by: siblings-kept }

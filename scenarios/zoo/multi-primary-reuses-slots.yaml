@@ -56,4 +56,4 @@ checks:
   - progress: { within: 3s }
 atLeast: { operations: 100, overlapping: 30%, faults: 1 }
 seeds: [5]
-expect: { verdict: broken, by: same-writes-same-state }
+expect: { verdict: failed, by: same-writes-same-state }

@@ -44,4 +44,4 @@ checks:
   - progress: { within: 5s }
 atLeast: { operations: 100, overlapping: 30%, faults: 3 }
 seeds: [2]
-expect: { verdict: broken, by: no-double-order }
+expect: { verdict: failed, by: no-double-order }

@@ -22,4 +22,4 @@ nemesis:
 checks: [same-requests, linearizable, view-changed]
 atLeast: { operations: 50, faults: 3 }
 seeds: [1]
-expect: { verdict: broken, by: same-requests }
+expect: { verdict: failed, by: same-requests }

@@ -30,4 +30,4 @@ checks:
   - progress: { within: 5s }
 atLeast: { operations: 50, faults: 3 }
 seeds: [21]
-expect: { verdict: broken, by: same-requests }
+expect: { verdict: failed, by: same-requests }

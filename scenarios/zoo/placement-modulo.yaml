@@ -35,4 +35,4 @@ checks:
   - progress: { within: 2s }
 atLeast: { operations: 100, overlapping: 30%, faults: 3 }
 seeds: [1]
-expect: { verdict: broken, by: moves-only-where-needed }
+expect: { verdict: failed, by: moves-only-where-needed }

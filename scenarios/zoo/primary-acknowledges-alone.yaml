@@ -68,4 +68,4 @@ checks:
   - progress: { within: 5s }
 atLeast: { operations: 50, faults: 1 }
 seeds: [6]
-expect: broken
+expect: failed

@@ -40,4 +40,4 @@ checks:
   - progress: { within: 5s }
 atLeast: { operations: 50, overlapping: 10%, faults: 3 }
 seeds: [67]
-expect: { verdict: broken, by: acknowledged-kept }
+expect: { verdict: failed, by: acknowledged-kept }

@@ -44,4 +44,4 @@ checks:
   - progress: { within: 4s }
 atLeast: { operations: 50, faults: 1 }
 seeds: [8]
-expect: { verdict: broken, by: acknowledged-kept }
+expect: { verdict: failed, by: acknowledged-kept }

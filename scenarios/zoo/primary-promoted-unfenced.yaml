@@ -43,4 +43,4 @@ checks:
   - progress: { within: 5s }
 atLeast: { operations: 50, faults: 1 }
 seeds: [3+priorities]
-expect: broken
+expect: failed

@@ -68,4 +68,4 @@ checks:
   - progress: { within: 5s }
 atLeast: { operations: 50, faults: 1 }
 seeds: [9]
-expect: { verdict: broken, by: acknowledged-kept }
+expect: { verdict: failed, by: acknowledged-kept }

@@ -36,4 +36,4 @@ checks:
   - progress: { within: 4s }
 atLeast: { operations: 100, overlapping: 30%, faults: 3 }
 seeds: [34]
-expect: { verdict: broken, by: monotonic-reads }
+expect: { verdict: failed, by: monotonic-reads }

@@ -36,4 +36,4 @@ checks:
   - progress: { within: 4s }
 atLeast: { operations: 100, overlapping: 30%, faults: 3 }
 seeds: [5]
-expect: { verdict: broken, by: read-your-writes }
+expect: { verdict: failed, by: read-your-writes }

@@ -37,4 +37,4 @@ checks:
   - progress: { within: 4s }
 atLeast: { operations: 100, overlapping: 30%, faults: 3 }
 seeds: [11]
-expect: { verdict: broken, by: epoch-fencing }
+expect: { verdict: failed, by: epoch-fencing }

@@ -24,4 +24,4 @@ checks:
   - progress: { within: 3s }
 atLeast: { operations: 200, overlapping: 20%, faults: 3 }
 seeds: [27]
-expect: { verdict: broken, by: bounded-staleness }
+expect: { verdict: failed, by: bounded-staleness }

@@ -26,4 +26,4 @@ checks:
   - members-changed
 atLeast: { operations: 100, overlapping: 30%, faults: 3 }
 seeds: [4]
-expect: { verdict: broken, by: quorums-intersect }
+expect: { verdict: failed, by: quorums-intersect }

@@ -43,4 +43,4 @@ checks:
   - progress: { within: 5s }
 atLeast: { operations: 100, overlapping: 20%, faults: 3 }
 seeds: [7]
-expect: { verdict: broken, by: leader-completeness }
+expect: { verdict: failed, by: leader-completeness }

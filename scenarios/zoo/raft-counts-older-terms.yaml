@@ -40,4 +40,4 @@ checks:
   - progress: { within: 5s }
 atLeast: { operations: 100, overlapping: 30%, faults: 3 }
 seeds: [18+events]
-expect: { verdict: broken, by: leader-completeness }
+expect: { verdict: failed, by: leader-completeness }

@@ -38,4 +38,4 @@ checks:
   - progress: { within: 5s }
 atLeast: { operations: 100, overlapping: 30%, faults: 3 }
 seeds: [111]
-expect: broken
+expect: failed

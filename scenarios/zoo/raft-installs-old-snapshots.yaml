@@ -41,4 +41,4 @@ checks:
   - progress: { within: 4s }
 atLeast: { operations: 100, overlapping: 30%, faults: 3 }
 seeds: [2]
-expect: { verdict: broken, by: entries-stay }
+expect: { verdict: failed, by: entries-stay }

@@ -39,4 +39,4 @@ checks:
   - progress: { within: 5s }
 atLeast: { operations: 100, overlapping: 30%, faults: 3 }
 seeds: [52+firsts]
-expect: { verdict: broken, by: progress }
+expect: { verdict: failed, by: progress }

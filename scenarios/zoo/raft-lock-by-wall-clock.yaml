@@ -70,4 +70,4 @@ checks:
   - stale-write-refused
 atLeast: { operations: 50, overlapping: 30%, faults: 3 }
 seeds: [1]
-expect: { verdict: broken }
+expect: { verdict: failed }

@@ -39,4 +39,4 @@ checks:
   - progress: { within: 5s }
 atLeast: { operations: 100, overlapping: 30%, faults: 3 }
 seeds: [2]
-expect: { verdict: broken, by: terms-bounded }
+expect: { verdict: failed, by: terms-bounded }

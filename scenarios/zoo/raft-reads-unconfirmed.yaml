@@ -39,4 +39,4 @@ checks:
   - progress: { within: 5s }
 atLeast: { operations: 100, overlapping: 30%, faults: 3 }
 seeds: [53]
-expect: { verdict: broken, by: linearizable }
+expect: { verdict: failed, by: linearizable }

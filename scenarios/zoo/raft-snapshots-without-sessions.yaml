@@ -41,4 +41,4 @@ checks:
   - progress: { within: 4s }
 atLeast: { operations: 100, overlapping: 30%, faults: 3 }
 seeds: [1]
-expect: { verdict: broken, by: state-machine-safety }
+expect: { verdict: failed, by: state-machine-safety }

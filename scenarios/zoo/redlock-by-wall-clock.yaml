@@ -34,4 +34,4 @@ checks:
   - progress: { within: 4s }
 atLeast: { operations: 100, overlapping: 30%, faults: 3 }
 seeds: [3]
-expect: { verdict: broken, by: mutual-exclusion }
+expect: { verdict: failed, by: mutual-exclusion }

@@ -28,4 +28,4 @@ checks:
   - progress: { within: 4s }
 atLeast: { operations: 100, overlapping: 30%, faults: 3 }
 seeds: [1]
-expect: { verdict: broken, by: saga-order }
+expect: { verdict: failed, by: saga-order }

@@ -28,4 +28,4 @@ checks:
   - progress: { within: 4s }
 atLeast: { operations: 100, overlapping: 30%, faults: 3 }
 seeds: [2]
-expect: { verdict: broken, by: sagas-end }
+expect: { verdict: failed, by: sagas-end }

@@ -49,4 +49,4 @@ checks:
   - progress: { within: 3s }
 atLeast: { operations: 50, overlapping: 30%, faults: 3 }
 seeds: [4]
-expect: { verdict: broken }
+expect: { verdict: failed }

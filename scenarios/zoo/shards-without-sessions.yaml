@@ -48,4 +48,4 @@ checks:
   - progress: { within: 3s }
 atLeast: { operations: 50, overlapping: 30%, faults: 3 }
 seeds: [18]
-expect: { verdict: broken, by: transactions-linearizable }
+expect: { verdict: failed, by: transactions-linearizable }

@@ -40,4 +40,4 @@ checks:
   - progress: { within: 4s }
 atLeast: { operations: 100, overlapping: 30%, faults: 3 }
 seeds: [1]
-expect: { verdict: broken, by: orders-shipped-once }
+expect: { verdict: failed, by: orders-shipped-once }

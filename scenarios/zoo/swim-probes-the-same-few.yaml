@@ -30,4 +30,4 @@ checks:
   - progress: { within: 3s }
 atLeast: { operations: 100, overlapping: 30%, faults: 3 }
 seeds: [1, 2]
-expect: { verdict: broken, by: deaths-found }
+expect: { verdict: failed, by: deaths-found }

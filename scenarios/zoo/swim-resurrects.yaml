@@ -30,4 +30,4 @@ checks:
   - progress: { within: 3s }
 atLeast: { operations: 100, overlapping: 30%, faults: 3 }
 seeds: [6, 7]
-expect: { verdict: broken, by: standing-never-goes-back }
+expect: { verdict: failed, by: standing-never-goes-back }

@@ -35,4 +35,4 @@ checks:
   - progress: { within: 3s }
 atLeast: { operations: 100, faults: 3 }
 seeds: [1]
-expect: { verdict: broken, by: standing-never-goes-back }
+expect: { verdict: failed, by: standing-never-goes-back }

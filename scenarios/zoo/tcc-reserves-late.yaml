@@ -39,4 +39,4 @@ checks:
   - progress: { within: 4s }
 atLeast: { operations: 100, overlapping: 30%, faults: 3 }
 seeds: [1]
-expect: { verdict: broken, by: cancelled-for-good }
+expect: { verdict: failed, by: cancelled-for-good }

@@ -20,4 +20,4 @@ checks:
   - progress: { within: 2s }
 atLeast: { operations: 500, overlapping: 30%, faults: 3 }
 seeds: [1]
-expect: { verdict: broken, by: goodput-recovers }
+expect: { verdict: failed, by: goodput-recovers }

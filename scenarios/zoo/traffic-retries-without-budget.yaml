@@ -19,4 +19,4 @@ checks:
   - goodput-recovers: { calm: 3s, within: 4s, share: 80% }
 atLeast: { operations: 500, overlapping: 30%, faults: 3 }
 seeds: [1]
-expect: { verdict: broken, by: goodput-recovers }
+expect: { verdict: failed, by: goodput-recovers }

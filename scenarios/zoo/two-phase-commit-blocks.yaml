@@ -30,4 +30,4 @@ checks:
   - progress: { within: 4s }
 atLeast: { operations: 100, overlapping: 30%, faults: 3 }
 seeds: [1]
-expect: { verdict: broken, by: in-doubt }
+expect: { verdict: failed, by: in-doubt }

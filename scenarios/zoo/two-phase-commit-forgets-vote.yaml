@@ -30,4 +30,4 @@ checks:
   - progress: { within: 4s }
 atLeast: { operations: 100, overlapping: 30%, faults: 3 }
 seeds: [28]
-expect: { verdict: broken, by: atomic-commitment }
+expect: { verdict: failed, by: atomic-commitment }

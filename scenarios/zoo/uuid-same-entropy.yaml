@@ -23,4 +23,4 @@ checks:
   - unique-ids
 atLeast: { operations: 500, overlapping: 30%, faults: 3 }
 seeds: [1]
-expect: { verdict: broken, by: unique-ids }
+expect: { verdict: failed, by: unique-ids }

@@ -27,7 +27,7 @@ export interface ShownState {
   readonly shows: Readonly<Record<string, unknown>>;
 }
 
-/** Of claims over exposed state: the states in conflict, in the order in which they were seen. */
+/** Of invariants over exposed state: the states in conflict, in the order in which they were seen. */
 interface StatesEvidence {
   readonly type: 'states';
   readonly states: readonly ShownState[];

@@ -1,5 +1,5 @@
 /**
- * Checkers: whether a history is linearizable, serializable or causally consistent, and whether claims about the
+ * Checkers: whether a history is linearizable, serializable or causally consistent, and whether invariants about the
  * state of hosts hold during a run. They know nothing of the simulator, so they can also judge histories and clusters
  * of other systems.
  */
@@ -20,68 +20,6 @@ export type {
   CheckerOption,
 } from './checker.ts';
 export { checkers } from './checkers.ts';
-export {
-  type CacheView,
-  cacheCoherent,
-  type ReplicaView,
-  sameUpdatesSameState,
-  sumConserved,
-  viewsConverge,
-} from './claims/agreement.ts';
-export { available } from './claims/available.ts';
-export {
-  eventuallyWithin,
-  type GoodputOptions,
-  goodputRecovers,
-  growsAtMost,
-  type Pending,
-  pendingAtMost,
-} from './claims/bounds.ts';
-export {
-  type AlwaysClaim,
-  alwaysOver,
-  changes,
-  type FinallyClaim,
-  hasAny,
-  type Observation,
-  type SometimesClaim,
-  sometimes,
-} from './claims/claim.ts';
-export {
-  clockConditionProblem,
-  type HybridReading,
-  hybridClockSound,
-  type StampedEvent,
-  vectorClockProblem,
-} from './claims/clocks.ts';
-export { atomicCommitment, type Ballot } from './claims/commitment.ts';
-export { leaderCompleteness } from './claims/completeness.ts';
-export { failuresDetected } from './claims/detection.ts';
-export { atMostOneInFlight, type Holding, mutualExclusion } from './claims/exclusion.ts';
-export {
-  atMostOneHolder,
-  holderReplaced,
-  neverGoesBack,
-  type Office,
-} from './claims/holders.ts';
-export {
-  leaderAppendOnly,
-  logMatching,
-  type ReplicatedLog,
-  stateMachineSafety,
-} from './claims/logs.ts';
-export { imbalance, needlessMove } from './claims/placement.ts';
-export { progress } from './claims/progress.ts';
-export {
-  type Configuration,
-  disjointQuorums,
-  type NumberedConfiguration,
-  quorumSizesMeet,
-  quorumSizesProblem,
-  successiveQuorumsMeet,
-} from './claims/quorums.ts';
-export { type Effect, type Sagas, sagaOrder, sagasEnd } from './claims/saga.ts';
-export { deletedStaysDeleted, type Entry, tableNeverGoesBack } from './claims/tables.ts';
 export { type CausalOptions, causal } from './consistency/causal.ts';
 export { convergence } from './consistency/convergence.ts';
 export {
@@ -98,9 +36,7 @@ export type {
   Evidence,
   LinearizabilityEvidence,
 } from './evidence.ts';
-
 export { formatFinding, type HistoryProblem } from './formats/findings.ts';
-
 export { HistoryReader, type ReadOptions, type RecordedHistory, readHistory } from './formats/read.ts';
 export { operationLine } from './formats/write.ts';
 export {
@@ -111,6 +47,68 @@ export {
   type Operation,
   overlap,
 } from './history.ts';
+export {
+  type CacheView,
+  cacheCoherent,
+  type ReplicaView,
+  sameUpdatesSameState,
+  sumConserved,
+  viewsConverge,
+} from './invariants/agreement.ts';
+export { available } from './invariants/available.ts';
+export {
+  eventuallyWithin,
+  type GoodputOptions,
+  goodputRecovers,
+  growsAtMost,
+  type Pending,
+  pendingAtMost,
+} from './invariants/bounds.ts';
+export {
+  clockConditionProblem,
+  type HybridReading,
+  hybridClockSound,
+  type StampedEvent,
+  vectorClockProblem,
+} from './invariants/clocks.ts';
+export { atomicCommitment, type Ballot } from './invariants/commitment.ts';
+export { leaderCompleteness } from './invariants/completeness.ts';
+export { failuresDetected } from './invariants/detection.ts';
+export { atMostOneInFlight, type Holding, mutualExclusion } from './invariants/exclusion.ts';
+export {
+  atMostOneHolder,
+  holderReplaced,
+  neverGoesBack,
+  type Office,
+} from './invariants/holders.ts';
+export {
+  alwaysOver,
+  type CoveragePoint,
+  changes,
+  type FinalInvariant,
+  hasAny,
+  type Invariant,
+  type Observation,
+  sometimes,
+} from './invariants/invariant.ts';
+export {
+  leaderAppendOnly,
+  logMatching,
+  type ReplicatedLog,
+  stateMachineSafety,
+} from './invariants/logs.ts';
+export { imbalance, needlessMove } from './invariants/placement.ts';
+export { progress } from './invariants/progress.ts';
+export {
+  type Configuration,
+  disjointQuorums,
+  type NumberedConfiguration,
+  quorumSizesMeet,
+  quorumSizesProblem,
+  successiveQuorumsMeet,
+} from './invariants/quorums.ts';
+export { type Effect, type Sagas, sagaOrder, sagasEnd } from './invariants/saga.ts';
+export { deletedStaysDeleted, type Entry, tableNeverGoesBack } from './invariants/tables.ts';
 export { bank } from './jepsen/bank.ts';
 export { eventLog } from './jepsen/event-log.ts';
 export { longFork } from './jepsen/long-fork.ts';
@@ -132,13 +130,13 @@ export {
 export type { MicroOperation, TransactionWorkload } from './transactions/transaction.ts';
 export {
   type Budget,
-  broken,
   combined,
-  held,
+  failed,
+  inconclusive,
+  passed,
   type Subject,
   shownByOperations,
   shownByStates,
-  unknown,
   type Verdict,
   type Violation,
 } from './verdict.ts';

@@ -4,7 +4,7 @@
  * @example
  * const { operations } = readHistory(await readFile('history.jsonl', 'utf8'));
  * const result = checkers.get('kv')!.judge(operations);
- * if (result.verdict === 'broken') console.log(result.violations[0].message);
+ * if (result.verdict === 'failed') console.log(result.violations[0].message);
  *
  * @module skerry/check
  */
@@ -20,4 +20,4 @@ export {
 } from './linearizable/linearizable.ts';
 export { illegal, type Model } from './models/model.ts';
 export { defineModel } from './models/own.ts';
-export type { Broken, Held, Subject, Unknown, Verdict, Violation } from './verdict.ts';
+export type { Failed, Inconclusive, Passed, Subject, Verdict, Violation } from './verdict.ts';

@@ -6,7 +6,7 @@ import type { Evidence, ShownState } from './evidence.ts';
 import type { Operation } from './history.ts';
 
 /**
- * What a violation is about, as data. Stories, shrinking and reports select from the trace and the history by these
+ * What a violation is about, as data. Counterexamples, shrinking and reports select from the trace and the history by these
  * fields; they never read `Violation.message`. Every built-in check fills in at least one operation, host or id.
  */
 export interface Subject {
@@ -50,12 +50,12 @@ export interface Violation {
   readonly evidence?: Evidence;
 }
 
-export interface Held {
-  readonly verdict: 'held';
+export interface Passed {
+  readonly verdict: 'passed';
 }
 
-export interface Broken {
-  readonly verdict: 'broken';
+export interface Failed {
+  readonly verdict: 'failed';
   /** At least one. */
   readonly violations: readonly Violation[];
 }
@@ -63,18 +63,18 @@ export interface Broken {
 /** The budgets of checkers. */
 export type Budget = 'steps' | 'memory' | 'time';
 
-export interface Unknown {
-  readonly verdict: 'unknown';
+export interface Inconclusive {
+  readonly verdict: 'inconclusive';
   /** An English sentence: why nothing can be said, and how far the checker got. */
   readonly reason: string;
   /** The budget that ran out: a larger one may decide it. Without one, the history or run does not show enough. */
   readonly budget?: Budget;
 }
 
-export type Verdict = Held | Broken | Unknown;
+export type Verdict = Passed | Failed | Inconclusive;
 
-/** See `broken` for an example. */
-export const held: Held = { verdict: 'held' };
+/** See `failed` for an example. */
+export const passed: Passed = { verdict: 'passed' };
 
 /**
  * A verdict with its violations.
@@ -95,13 +95,13 @@ export const held: Held = { verdict: 'held' };
  *
  * @throws RangeError if there is no violation
  */
-export function broken(...violations: readonly Violation[]): Broken {
+export function failed(...violations: readonly Violation[]): Failed {
   if (violations.length === 0) throw new RangeError('a broken verdict needs at least one violation');
-  return { verdict: 'broken', violations };
+  return { verdict: 'failed', violations };
 }
 
-export function unknown(reason: string, budget?: Budget): Unknown {
-  return { verdict: 'unknown', reason, ...(budget !== undefined && { budget }) };
+export function inconclusive(reason: string, budget?: Budget): Inconclusive {
+  return { verdict: 'inconclusive', reason, ...(budget !== undefined && { budget }) };
 }
 
 /**
@@ -114,12 +114,12 @@ export function combined(verdicts: Iterable<Verdict>): Verdict {
   let budget: Budget | undefined;
   for (const verdict of verdicts) {
     switch (verdict.verdict) {
-      case 'held':
+      case 'passed':
         break;
-      case 'broken':
+      case 'failed':
         violations.push(...verdict.violations);
         break;
-      case 'unknown':
+      case 'inconclusive':
         reasons.push(verdict.reason);
         budget ??= verdict.budget;
         break;
@@ -127,8 +127,8 @@ export function combined(verdicts: Iterable<Verdict>): Verdict {
         unreachable(verdict);
     }
   }
-  if (violations.length > 0) return broken(...violations);
-  return reasons.length > 0 ? unknown(reasons.join('; '), budget) : held;
+  if (violations.length > 0) return failed(...violations);
+  return reasons.length > 0 ? inconclusive(reasons.join('; '), budget) : passed;
 }
 
 /** The subject and time of a violation that operations show: each once, by call, with the key that they share. */

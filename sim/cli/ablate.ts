@@ -1,14 +1,14 @@
 /** `skerry ablate`: finds out which kinds of faults ever change a verdict. */
 import { type Ablation, ablationJson, ablationText } from '../../reports/index.ts';
 import { ablationRow, variantsOf } from '../index.ts';
-import { version } from '../platform/installation.ts';
+import { version } from '../loader/installation.ts';
 import { sweep } from '../runner/engine.ts';
 import type { Loaded } from '../runner/load.ts';
 import { WorkerPool } from '../runner/worker-pool.ts';
 import { seedsOf } from '../search/seeds.ts';
 import { jobCount, seedChoice, wantsJson } from './arguments.ts';
 import { blamed } from './blame.ts';
-import type { Command, Given, Session } from './command.ts';
+import type { Command, ParsedArgs, Session } from './command.ts';
 import { type ExitCode, exitCodes } from './exit.ts';
 import { Progress } from './progress.ts';
 import { loadScenarios, scenarioNames, setOption } from './targets.ts';
@@ -31,7 +31,7 @@ export const ablate: Command = {
   run: ablateCommand,
 };
 
-async function ablateCommand(given: Given, session: Session): Promise<ExitCode> {
+async function ablateCommand(given: ParsedArgs, session: Session): Promise<ExitCode> {
   const isJson = wantsJson(given.text('reporter'));
   const choice = seedChoice(undefined, given.text('seeds'));
   const jobs = jobCount(given.text('jobs'));
@@ -82,14 +82,14 @@ async function ablated(
       onOutcome: (outcome) => {
         done += 1;
         events += outcome.events;
-        if (outcome.verdict === 'broken') failures += 1;
+        if (outcome.verdict === 'failed') failures += 1;
       },
     });
     return swept.outcomes;
   };
   try {
     const baseline = await run(loaded);
-    const broken = baseline.filter(({ verdict }) => verdict === 'broken');
+    const broken = baseline.filter(({ verdict }) => verdict === 'failed');
     const rows: Ablation['rows'][number][] = [];
     for (const { without, scenario } of variants) {
       title = `${loaded.name} without ${without}`;

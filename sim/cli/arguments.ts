@@ -1,12 +1,12 @@
 /** Parses option values. Errors say what was expected. */
 import { cpus } from 'node:os';
-import { commitVariables, currentCommit } from '../platform/commit.ts';
-import { hintFor, nearest } from '../search/scenario/nearest.ts';
-import { parseDuration } from '../search/scenario/units.ts';
+import { hintFor, nearest } from '../scenario/nearest.ts';
+import { parseDuration } from '../scenario/units.ts';
 import type { SeedChoice, Shard } from '../search/seeds.ts';
-import { Mistake } from './mistake.ts';
+import { commitVariables, currentCommit } from './commit.ts';
+import { UsageError } from './usage-error.ts';
 
-export { shellWord } from '../platform/shell.ts';
+export { shellWord } from '../runner/shell.ts';
 
 /** The number of seeds without --seed and --seeds, besides the pinned ones. */
 export const seedsDefault = 20;
@@ -16,7 +16,7 @@ const jobsMax = 1024;
 
 export function seedChoice(seed: string | undefined, seeds: string | undefined): SeedChoice {
   if (seed !== undefined && seeds !== undefined) {
-    throw new Mistake(
+    throw new UsageError(
       '--seed and --seeds exclude each other',
       'Give --seed 42 for one seed or --seeds 1..500 for many.',
     );
@@ -30,23 +30,27 @@ function seedRange(text: string): SeedChoice {
   const ofCommit = /^commit:(\d{1,15})$/.exec(text);
   if (ofCommit !== null) return commitSeeds(Number(ofCommit[1]), text);
   const parts = /^(?:(\d{1,15})\.\.)?(\d{1,15})$/.exec(text);
-  if (parts === null) throw new Mistake(`--seeds ${quoted(text)} is neither a count nor a range`, hint);
+  if (parts === null) throw new UsageError(`--seeds ${quoted(text)} is neither a count nor a range`, hint);
   const from = parts[1] === undefined ? 1 : Number(parts[1]);
   const to = Number(parts[2]);
-  if (parts[1] === undefined && to === 0) throw new Mistake('--seeds 0 would run nothing', hint);
+  if (parts[1] === undefined && to === 0) throw new UsageError('--seeds 0 would run nothing', hint);
   if (from > to)
-    throw new Mistake(`--seeds ${text} is empty: ${from} comes after ${to}`, `Write --seeds ${to}..${from}.`);
+    throw new UsageError(
+      `--seeds ${text} is empty: ${from} comes after ${to}`,
+      `Write --seeds ${to}..${from}.`,
+    );
   mustBeFew(to - from + 1, text);
   return { kind: 'range', from, to };
 }
 
 /** The same seeds on every machine that tests the commit, and others for every other commit. */
 function commitSeeds(count: number, text: string): SeedChoice {
-  if (count === 0) throw new Mistake(`--seeds ${text} would run nothing`, 'For example: --seeds commit:1000');
+  if (count === 0)
+    throw new UsageError(`--seeds ${text} would run nothing`, 'For example: --seeds commit:1000');
   mustBeFew(count, text);
   const commit = currentCommit();
   if (commit === undefined) {
-    throw new Mistake(
+    throw new UsageError(
       `--seeds ${text} needs a commit, and this folder is not in a git repository that has one`,
       `Without a checkout, set ${commitVariables.slice(0, -1).join(', ')} or ${commitVariables.at(-1)} to its hash.`,
     );
@@ -58,7 +62,7 @@ function commitSeeds(count: number, text: string): SeedChoice {
 
 function mustBeFew(count: number, text: string): void {
   if (count <= seedsMax) return;
-  throw new Mistake(`--seeds ${text} are more than ${seedsMax} seeds`, 'Run them in several ranges.');
+  throw new UsageError(`--seeds ${text} are more than ${seedsMax} seeds`, 'Run them in several ranges.');
 }
 
 /** Reads `3/20`. */
@@ -71,7 +75,7 @@ export function shardOf(text: string | undefined): Shard | undefined {
     count === undefined || shard.count === 0
       ? 'is not a part of a sweep'
       : `does not exist: the parts are 1/${count} to ${count}/${count}`;
-  throw new Mistake(`--shard ${quoted(text)} ${what}`, 'For the third of twenty machines: --shard 3/20');
+  throw new UsageError(`--shard ${quoted(text)} ${what}`, 'For the third of twenty machines: --shard 3/20');
 }
 
 /** How many runs at a time. Default: one per processor. */
@@ -79,7 +83,7 @@ export function jobCount(text: string | undefined): number {
   if (text === undefined) return Math.max(1, cpus().length);
   const count = /^\d{1,9}$/.test(text) ? Number(text) : 0;
   if (count >= 1 && count <= jobsMax) return count;
-  throw new Mistake(
+  throw new UsageError(
     `--jobs ${quoted(text)} is not a whole number from 1 to ${jobsMax}`,
     `Leave it out to use one per processor (${cpus().length} here).`,
   );
@@ -91,10 +95,10 @@ export function milliseconds(option: string, text: string | undefined): number |
   const read = parseDuration(text);
   if (!read.ok) {
     const { message, hint } = read.problem;
-    throw new Mistake(`--${option}: ${message}`, hint && sentence(hint));
+    throw new UsageError(`--${option}: ${message}`, hint && sentence(hint));
   }
   if (read.value === 0)
-    throw new Mistake(`--${option} ${text} leaves no time`, `For example: --${option} 60s`);
+    throw new UsageError(`--${option} ${text} leaves no time`, `For example: --${option} 60s`);
   return read.value / 1000;
 }
 
@@ -116,7 +120,7 @@ export function reporting(asked: readonly string[], known: readonly string[]): R
     const typed = (colon < 0 ? word : word.slice(0, colon)).trim();
     const reporter = typed === 'text' ? 'default' : typed;
     if (!known.includes(reporter)) {
-      throw new Mistake(
+      throw new UsageError(
         `there is no reporter ${quoted(typed)}`,
         near(typed, known),
         `Reporters: ${known.join(', ')}. To write to a file: --reporter ${known.at(-1)}:PATH`,
@@ -124,7 +128,7 @@ export function reporting(asked: readonly string[], known: readonly string[]): R
     }
     if (colon < 0) printed.add(reporter);
     else if (colon === word.length - 1)
-      throw new Mistake(`--reporter ${word} lacks the path after the colon`);
+      throw new UsageError(`--reporter ${word} lacks the path after the colon`);
     else files.push({ reporter, path: word.slice(colon + 1) });
   }
   return { printed: printed.size === 0 ? ['default'] : [...printed], files };
@@ -139,7 +143,7 @@ export function named<T extends { readonly name: string }>(
   const chosen = scenarios.filter(({ name }) => name.toLowerCase().includes(filter.toLowerCase()));
   if (chosen.length > 0) return chosen;
   const names = scenarios.map(({ name }) => name);
-  throw new Mistake(
+  throw new UsageError(
     `-t ${quoted(filter)} matches none of ${names.length} scenarios`,
     sentence(hintFor(filter, names) ?? ''),
   );
@@ -163,7 +167,7 @@ export const quoted = (text: string): string => JSON.stringify(text);
 export function wantsJson(reporter = 'default'): boolean {
   const known = ['default', 'json'];
   if (known.includes(reporter)) return reporter === 'json';
-  throw new Mistake(
+  throw new UsageError(
     `there is no reporter ${quoted(reporter)} for this command`,
     near(reporter, known),
     `Reporters: ${known.join(', ')}.`,

@@ -4,13 +4,13 @@ import { existsSync, mkdtempSync, rmSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, relative, resolve } from 'node:path';
 import { promisify } from 'node:util';
-import { readFailure } from '../platform/failures.ts';
-import { isModulePath } from '../search/catalogue.ts';
+import { readFailure } from '../runner/failure-file.ts';
+import { isModulePath } from '../scenario/catalogue.ts';
 import { quoted } from './arguments.ts';
-import type { Command, Given, Session } from './command.ts';
+import type { Command, ParsedArgs, Session } from './command.ts';
 import { type ExitCode, exitCodes } from './exit.ts';
-import { asMistake } from './failure.ts';
-import { Mistake } from './mistake.ts';
+import { asUsageError } from './failure.ts';
+import { UsageError } from './usage-error.ts';
 
 const seedsDefault = '20';
 
@@ -33,23 +33,23 @@ Exit codes: 0 found, 1 not found, 64 bad arguments, 130 interrupted.`,
   run: bisectCommand,
 };
 
-async function bisectCommand(given: Given, { terminal, signal }: Session): Promise<ExitCode> {
+async function bisectCommand(given: ParsedArgs, { terminal, signal }: Session): Promise<ExitCode> {
   given.atMost(1);
   const [file] = given.positional;
   const good = given.text('good');
   if (file === undefined || good === undefined) {
     const what =
       file === undefined ? 'no failure file was named' : '--good is missing: a commit without the bug';
-    throw new Mistake(what, 'For example: skerry bisect regressions/lost-vote.json --good v1');
+    throw new UsageError(what, 'For example: skerry bisect regressions/lost-vote.json --good v1');
   }
-  const { scenario } = await readFailure(file).catch(asMistake);
+  const { scenario } = await readFailure(file).catch(asUsageError);
   if (scenario.value.machines === undefined && !isModulePath(scenario.value.protocol)) {
-    throw new Mistake(
+    throw new UsageError(
       `${scenario.value.protocol} is a part of skerry, so none of your commits has changed it`,
     );
   }
   const top = await git('.', 'rev-parse', '--show-toplevel').catch(() => {
-    throw new Mistake('this folder is not in a git repository');
+    throw new UsageError('this folder is not in a git repository');
   });
   const [from, to] = [await commitOf(good, 'good'), await commitOf(given.text('bad') ?? 'HEAD', 'bad')];
   const worktree = join(mkdtempSync(join(tmpdir(), 'skerry-bisect-')), 'worktree');
@@ -92,7 +92,7 @@ const git = async (folder: string, ...words: readonly string[]): Promise<string>
 
 const commitOf = (name: string, option: string): Promise<string> =>
   git('.', 'rev-parse', '--verify', '--quiet', `${name}^{commit}`).catch(() => {
-    throw new Mistake(`--${option} ${quoted(name)} is not a commit of this repository`);
+    throw new UsageError(`--${option} ${quoted(name)} is not a commit of this repository`);
   });
 
 /** Packages are not in the repository. */
@@ -116,7 +116,7 @@ async function mustBe(
     code === 0
       ? 'With more --seeds it may. The protocol must be committed as it was when the failure was found.'
       : 'Name an earlier or a later commit.';
-  throw new Mistake(`the failure ${what} ${commit.slice(0, 12)}`, hint);
+  throw new UsageError(`the failure ${what} ${commit.slice(0, 12)}`, hint);
 }
 
 /** The exit code of a command whose output does not matter. */

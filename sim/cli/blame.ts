@@ -1,9 +1,9 @@
 /** Tells errors of users' modules from errors of skerry. */
 import { dirname, resolve } from 'node:path';
-import { framesOf } from '../platform/escape.ts';
-import { WorkerError } from '../platform/workers.ts';
+import { framesOf } from '../guards/nondeterminism.ts';
 import type { Loaded } from '../runner/load.ts';
-import { Mistake } from './mistake.ts';
+import { WorkerError } from '../threads/workers.ts';
+import { UsageError } from './usage-error.ts';
 
 /**
  * The error to throw after a sweep failed: a `Mistake` if the user's module threw it outside a run,
@@ -15,7 +15,7 @@ export function blamed(error: unknown, { module, modules, file }: Loaded): unkno
   const files = [module, ...modules.map((path) => resolve(dirname(module), path))];
   if (innermost === undefined || !files.some((path) => innermost.startsWith(`${path}:`))) return error;
   const thrown = error.message.replace(/^a job of a worker threw: /, '');
-  return new Mistake(
+  return new UsageError(
     `${file}: its protocol threw before the run began, at ${innermost}: ${thrown}`,
     'A role makes its program from the options; whatever may fail belongs in the program.',
   );

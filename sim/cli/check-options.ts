@@ -1,10 +1,10 @@
 /** Turns the options of all checkers into options of `skerry check`. */
 import { checkerOptionText } from '../../reports/check.ts';
 import { type Checker, type CheckerOption, checkers } from '../check/checkers.ts';
-import { parseDuration } from '../search/scenario/units.ts';
+import { parseDuration } from '../scenario/units.ts';
 import { near, quoted, sentence, shellWord } from './arguments.ts';
-import type { Given, OptionSpec } from './command.ts';
-import { Mistake } from './mistake.ts';
+import type { OptionSpec, ParsedArgs } from './command.ts';
+import { UsageError } from './usage-error.ts';
 
 /** `writeOrder` as an option: `write-order`. */
 export const dashed = (name: string): string =>
@@ -45,7 +45,10 @@ function takersOf(name: string): string {
  * The given options of a checker, by name.
  * @throws Mistake if an option belongs to other checkers, or has an invalid value
  */
-export function givenOptions(given: Given, { name: checker, options }: Checker): Record<string, unknown> {
+export function givenOptions(
+  given: ParsedArgs,
+  { name: checker, options }: Checker,
+): Record<string, unknown> {
   const values: Record<string, unknown> = {};
   const known = new Set([...checkers.values()].flatMap((one) => Object.keys(one.options)));
   for (const name of known) {
@@ -56,7 +59,7 @@ export function givenOptions(given: Given, { name: checker, options }: Checker):
     if (option === undefined) {
       const own = Object.keys(options).map((one) => `--${dashed(one)}`);
       const hint = own.length === 0 ? 'It has no options.' : `Its options: ${own.join(', ')}`;
-      throw new Mistake(`--${flag} is not an option of ${checker}, but of ${takersOf(name)}`, hint);
+      throw new UsageError(`--${flag} is not an option of ${checker}, but of ${takersOf(name)}`, hint);
     }
     values[name] = option.type === 'flag' ? true : valueFrom(flag, option, given.text(flag) ?? '');
   }
@@ -69,11 +72,11 @@ function valueFrom(flag: string, option: CheckerOption, text: string): unknown {
       const read = parseDuration(text);
       if (read.ok) return read.value / 1000;
       const { message, hint } = read.problem;
-      throw new Mistake(`--${flag}: ${message}`, hint && sentence(hint));
+      throw new UsageError(`--${flag}: ${message}`, hint && sentence(hint));
     }
     case 'choice':
       if (option.of.includes(text)) return text;
-      throw new Mistake(
+      throw new UsageError(
         `--${flag} must be one of ${option.of.join(', ')}, not ${quoted(text)}`,
         near(text, option.of),
       );
@@ -81,19 +84,19 @@ function valueFrom(flag: string, option: CheckerOption, text: string): unknown {
       try {
         return JSON.parse(text);
       } catch {
-        throw new Mistake(
+        throw new UsageError(
           `--${flag} ${quoted(text)} is not JSON`,
           `Strings need quotation marks: --${flag} '"a"'`,
         );
       }
     default:
       if (/^-?\d+$/.test(text)) return Number(text);
-      throw new Mistake(`--${flag} must be a whole number, not ${quoted(text)}`);
+      throw new UsageError(`--${flag} must be a whole number, not ${quoted(text)}`);
   }
 }
 
 /** The options that repeat the check. The format is not among them, because the core has its own. */
-export function sameSettings(given: Given, isCore = false): string[] {
+export function sameSettings(given: ParsedArgs, isCore = false): string[] {
   const words: string[] = [];
   const options = checkerOptions();
   const names = ['model', ...Object.keys(options)];

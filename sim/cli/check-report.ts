@@ -1,13 +1,13 @@
 /** Turns the result of `skerry check` into a report or an error. */
 import { type CheckReport, findingLines } from '../../reports/check.ts';
 import { type Checker, checkers } from '../check/checkers.ts';
-import { version } from '../platform/installation.ts';
-import { ModuleError } from '../platform/module-error.ts';
+import { version } from '../loader/installation.ts';
+import { ModuleError } from '../loader/module-error.ts';
 import { checkerFrom, isModelFile } from '../runner/checkers.ts';
 import type { Judged } from '../runner/judging.ts';
-import { formatProblem } from '../search/scenario/problem.ts';
+import { formatProblem } from '../scenario/problem.ts';
 import { near, quoted } from './arguments.ts';
-import { Mistake } from './mistake.ts';
+import { UsageError } from './usage-error.ts';
 
 /**
  * A checker by name, or one for the model in a module.
@@ -17,7 +17,7 @@ export async function checkerGiven(name: string): Promise<Checker> {
   if (checkers.has(name) || !isModelFile(name)) return checkerNamed(name);
   return checkerFrom(name).catch((error) => {
     if (!(error instanceof ModuleError)) throw error;
-    throw new Mistake(error.problems.map(formatProblem).join('\n'));
+    throw new UsageError(error.problems.map(formatProblem).join('\n'));
   });
 }
 
@@ -26,7 +26,7 @@ export function checkerNamed(name: string): Checker {
   const checker = checkers.get(name);
   if (checker !== undefined) return checker;
   const names = [...checkers.keys()];
-  throw new Mistake(`there is no model ${quoted(name)}`, near(name, names), `Models: ${names.join(', ')}`);
+  throw new UsageError(`there is no model ${quoted(name)}`, near(name, names), `Models: ${names.join(', ')}`);
 }
 
 /** @throws Mistake the history is invalid, or the checker does not understand it */
@@ -38,7 +38,7 @@ export function refuse({ file, findings, findingCount, complaints }: Judged): vo
   if (lines.length === 0) return;
   const count = Math.max(findingCount, complaints.length);
   const what = count === 1 ? 'a problem' : count > 10 ? 'more than 10 problems' : `${count} problems`;
-  throw new Mistake(`${what} in ${file}; nothing was judged`, ...lines);
+  throw new UsageError(`${what} in ${file}; nothing was judged`, ...lines);
 }
 
 /** @param format as given; undefined if it was detected */

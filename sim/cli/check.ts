@@ -5,16 +5,16 @@ import { printable } from '../../reports/printable.ts';
 import { checkers, checkersFor } from '../check/checkers.ts';
 import { formats } from '../check/formats/detect.ts';
 import { operationLine } from '../check/formats/write.ts';
-import { HistoryFileError } from '../platform/histories.ts';
-import { writeWhole } from '../platform/whole-file.ts';
+import { writeWhole } from '../loader/whole-file.ts';
+import { HistoryFileError } from '../runner/history-files.ts';
 import { type Judged, judgeFile } from '../runner/judging.ts';
 import { milliseconds, near, quoted, reporting, sentence, shellWord } from './arguments.ts';
 import { checkerOptions, givenOptions, sameSettings } from './check-options.ts';
 import { CheckProgress } from './check-progress.ts';
 import { checkerGiven, refuse, reportOf } from './check-report.ts';
-import type { Command, Given, Session } from './command.ts';
+import type { Command, ParsedArgs, Session } from './command.ts';
 import { codeOfVerdict, type ExitCode } from './exit.ts';
-import { fileTrouble, Mistake } from './mistake.ts';
+import { fileTrouble, UsageError } from './usage-error.ts';
 
 const reporterNames = ['default', 'json'];
 
@@ -75,11 +75,11 @@ function checkerList(): string {
   return [...checkers.values()].map(({ name, about }) => `  ${name.padEnd(width)}  ${about}`).join('\n');
 }
 
-async function checkCommand(given: Given, session: Session): Promise<ExitCode> {
+async function checkCommand(given: ParsedArgs, session: Session): Promise<ExitCode> {
   given.atMost(1);
   const [path] = given.positional;
   if (path === undefined) {
-    throw new Mistake('no history was named', 'For example: skerry check history.jsonl --model kv');
+    throw new UsageError('no history was named', 'For example: skerry check history.jsonl --model kv');
   }
   const model = given.text('model');
   const checker = model === undefined ? undefined : await checkerGiven(model);
@@ -101,8 +101,8 @@ async function checkCommand(given: Given, session: Session): Promise<ExitCode> {
     },
   })
     .catch((error) => {
-      if (error instanceof HistoryFileError) throw new Mistake(error.message, error.hint);
-      if (error instanceof RangeError) throw new Mistake(error.message);
+      if (error instanceof HistoryFileError) throw new UsageError(error.message, error.hint);
+      if (error instanceof RangeError) throw new UsageError(error.message);
       throw error;
     })
     .finally(() => progress?.stop());
@@ -133,13 +133,17 @@ function formatNamed(name: string | undefined): string | undefined {
   if (name === undefined || name === 'auto') return undefined;
   if (formats.has(name)) return name;
   const names = ['auto', ...formats.keys()];
-  throw new Mistake(`there is no format ${quoted(name)}`, near(name, names), `Formats: ${names.join(', ')}`);
+  throw new UsageError(
+    `there is no format ${quoted(name)}`,
+    near(name, names),
+    `Formats: ${names.join(', ')}`,
+  );
 }
 
-function isIndependent(given: Given): boolean | undefined {
+function isIndependent(given: ParsedArgs): boolean | undefined {
   const [yes, no] = [given.flag('independent'), given.flag('no-independent')];
   if (yes && no)
-    throw new Mistake('--independent and --no-independent exclude each other', 'Give one of them.');
+    throw new UsageError('--independent and --no-independent exclude each other', 'Give one of them.');
   return yes ? true : no ? false : undefined;
 }
 
@@ -148,20 +152,20 @@ function budgetOf(text: string | undefined): { steps?: number; budgetMs?: number
   if (!/^\d+$/.test(text)) return { budgetMs: milliseconds('budget', text) };
   const steps = Number(text);
   if (steps > 0 && Number.isSafeInteger(steps)) return { steps };
-  throw new Mistake(
+  throw new UsageError(
     `--budget ${text} leaves no work to be done`,
     'For example: --budget 60s, or --budget 50000000',
   );
 }
 
-function missingModel({ functions, operations }: Judged): Mistake {
+function missingModel({ functions, operations }: Judged): UsageError {
   const fitting = checkersFor(functions);
   const its = `its ${operations === 1 ? 'operation is' : 'operations are'} ${functions.join(', ')}`;
   const hint =
     fitting.length === 0
       ? `Models: ${[...checkers.keys()].join(', ')}`
       : `${sentence(`${its}: that may be ${fitting.join(', ')}`)}`;
-  return new Mistake(
+  return new UsageError(
     '--model is missing: what should the history be checked against?',
     hint,
     'skerry check --help explains them.',
@@ -171,17 +175,17 @@ function missingModel({ functions, operations }: Judged): Mistake {
 /** The next command after a verdict other than *held*. */
 function nextOf(
   { verdict, budget, violations }: CheckReport,
-  given: Given,
+  given: ParsedArgs,
   path: string,
   initial: Judged['initial'],
 ): CheckReport['next'] {
   const words = ['skerry check', shellWord(path), ...sameSettings(given)];
-  if (verdict === 'unknown') {
+  if (verdict === 'inconclusive') {
     // The memory of a search is limited; more steps would not help.
     if (budget === undefined || budget === 'memory' || given.text('budget') !== undefined) return undefined;
     return { command: [...words, '--budget 1000000000'].join(' '), about: 'more work' };
   }
-  if (verdict === 'held' || violations[0]?.witnesses.length === 0) return undefined;
+  if (verdict === 'passed' || violations[0]?.witnesses.length === 0) return undefined;
   const core = given.text('core');
   if (initial !== undefined && core === undefined) {
     const value = JSON.stringify(initial.value);
@@ -216,6 +220,6 @@ async function writeCore(
 
 async function writeInto(path: string, text: string, what: string): Promise<void> {
   await writeWhole(path, text).catch((error) => {
-    throw new Mistake(`${what} could not be written to ${path}: ${fileTrouble(error)}`);
+    throw new UsageError(`${what} could not be written to ${path}: ${fileTrouble(error)}`);
   });
 }

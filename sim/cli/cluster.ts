@@ -1,10 +1,10 @@
 /** Parses the addresses, names and options of real servers. */
 
 import { type OptionTable, type OptionValues, type Protocol, roleOf } from '../index.ts';
-import { ModuleError } from '../platform/module-error.ts';
+import { ModuleError } from '../loader/module-error.ts';
 import { type Chosen, chooseProtocol, optionValues } from '../real/protocol.ts';
 import { quoted, sentence } from './arguments.ts';
-import { badScenarios, Mistake } from './mistake.ts';
+import { badScenarios, UsageError } from './usage-error.ts';
 
 export interface Address {
   readonly host: string;
@@ -21,7 +21,7 @@ export function addressOf(text: string, what: string): Address {
   if (parts !== null && port <= 65_535) return { host: parts[1] ?? parts[2]!, port };
   const reason = parts === null ? 'is not an address' : 'has a port above 65535';
   const example = /^\d{1,5}$/.test(text) && Number(text) <= 65_535 ? `127.0.0.1:${text}` : '127.0.0.1:7001';
-  throw new Mistake(`${what}: ${quoted(text)} ${reason}`, `Write host:port, such as ${example}`);
+  throw new UsageError(`${what}: ${quoted(text)} ${reason}`, `Write host:port, such as ${example}`);
 }
 
 /** `n1, n2 … (node)`: the names that the servers of a protocol may have. */
@@ -45,17 +45,17 @@ export function addressesOf(words: readonly string[], option: string): Record<st
     if (part.trim() === '') continue;
     const [, id, text] = /^\s*([\w.-]+)=(\S+)\s*$/.exec(part) ?? [];
     if (id === undefined || text === undefined) {
-      throw new Mistake(
+      throw new UsageError(
         `${option}: ${quoted(part)} is not a name and an address`,
         `Write name=host:port, separated by commas: ${option} n1=127.0.0.1:7001,n2=127.0.0.1:7002`,
       );
     }
     const address = addressText(addressOf(text, `${option} ${id}`));
     if (Object.hasOwn(addresses, id)) {
-      throw new Mistake(`${option}: ${id} is there twice, at ${addresses[id]} and ${address}`);
+      throw new UsageError(`${option}: ${id} is there twice, at ${addresses[id]} and ${address}`);
     }
     const owner = owners.get(address);
-    if (owner !== undefined) throw new Mistake(`${option}: ${owner} and ${id} are both at ${address}`);
+    if (owner !== undefined) throw new UsageError(`${option}: ${owner} and ${id} are both at ${address}`);
     owners.set(address, id);
     addresses[id] = address;
   }
@@ -66,7 +66,7 @@ export function addressesOf(words: readonly string[], option: string): Record<st
 export function checkNames(protocol: Protocol, ids: readonly string[], option: string): void {
   const stranger = ids.find((id) => roleOf(protocol, id) === undefined);
   if (stranger === undefined) return;
-  throw new Mistake(
+  throw new UsageError(
     `${option}: no role of ${protocol.name} has a host called ${quoted(stranger)}`,
     `Its hosts are called ${namesOfRoles(protocol)}.`,
   );
@@ -75,7 +75,7 @@ export function checkNames(protocol: Protocol, ids: readonly string[], option: s
 /** @throws Mistake there is no such protocol, or its module cannot be loaded */
 export async function protocolNamed(name: string | undefined, usage: string): Promise<Chosen> {
   if (name === undefined) {
-    throw new Mistake(
+    throw new UsageError(
       'no protocol was named',
       `For example: ${usage}`,
       'skerry list shows the built-in ones.',
@@ -85,7 +85,7 @@ export async function protocolNamed(name: string | undefined, usage: string): Pr
     throw error instanceof ModuleError ? badScenarios(error.problems) : error;
   });
   if (choice.ok) return choice.chosen;
-  throw new Mistake(
+  throw new UsageError(
     choice.message,
     choice.hint && sentence(choice.hint),
     'skerry list shows the built-in ones.',
@@ -102,7 +102,7 @@ export function valuesOf(
 ): OptionValues {
   const read = optionValues(words, table, defaults);
   if (read.ok) return read.values;
-  throw new Mistake(
+  throw new UsageError(
     `${option}: ${read.message}`,
     read.hint && sentence(read.hint),
     `${about} explains them.`,

@@ -1,7 +1,7 @@
 /** What a command is, and the arguments it receives. */
 import type { ExitCode } from './exit.ts';
-import { Mistake } from './mistake.ts';
 import type { Terminal } from './terminal.ts';
+import { UsageError } from './usage-error.ts';
 
 export interface Command {
   readonly name: string;
@@ -13,7 +13,7 @@ export interface Command {
   readonly details?: string;
   /** Names that its operands may have, besides files; for shell completion. */
   operands?(): Promise<readonly string[]>;
-  run(given: Given, session: Session): Promise<ExitCode>;
+  run(given: ParsedArgs, session: Session): Promise<ExitCode>;
 }
 
 export interface OptionSpec {
@@ -35,7 +35,7 @@ export interface Session {
 }
 
 /** The arguments of a command, as typed. */
-export class Given {
+export class ParsedArgs {
   readonly positional: readonly string[];
   readonly #command: Command;
   readonly #values: ReadonlyMap<string, readonly string[]>;
@@ -66,7 +66,10 @@ export class Given {
   text(name: string): string | undefined {
     const values = this.list(name);
     if (values.length > 1) {
-      throw new Mistake(`--${name} was given ${values.length} times: ${values.join(', ')}`, 'Give it once.');
+      throw new UsageError(
+        `--${name} was given ${values.length} times: ${values.join(', ')}`,
+        'Give it once.',
+      );
     }
     return values[0];
   }
@@ -76,7 +79,7 @@ export class Given {
     const extra = this.positional[most];
     if (extra === undefined) return;
     const { name, takes } = this.#command;
-    throw new Mistake(
+    throw new UsageError(
       `"${extra}" is one argument too many`,
       `Type skerry ${name}${takes && ` ${takes}`}, or skerry ${name} --help.`,
     );
@@ -90,17 +93,17 @@ export class Given {
     command: Command,
     positional: readonly string[],
     aliases: Readonly<Record<string, string>> = {},
-  ): Given {
+  ): ParsedArgs {
     const values = [...this.#values].map(([name, all]) => [aliases[name] ?? name, all] as const);
-    return new Given(
+    return new ParsedArgs(
       command,
       positional,
       new Map(values.filter(([name]) => Object.hasOwn(command.options, name))),
     );
   }
 
-  #empty(name: string): Mistake {
+  #empty(name: string): UsageError {
     const { value = 'a value', example } = this.#command.options[name] ?? {};
-    return new Mistake(`--${name} needs ${value}`, example && `For example: --${name} ${example}`);
+    return new UsageError(`--${name} needs ${value}`, example && `For example: --${name} ${example}`);
   }
 }

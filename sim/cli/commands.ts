@@ -26,7 +26,7 @@ export const commands: ReadonlyMap<string, CommandEntry> = new Map<string, Comma
       load: async () => (await import('./work.ts')).work,
     },
     replay: {
-      about: 'Repeat one run: the same events, the same story',
+      about: 'Repeat one run: the same events, the same counterexample',
       load: async () => (await import('./replay.ts')).replay,
     },
     shrink: {

@@ -1,18 +1,18 @@
 /** `skerry compare`: how protocols, or the values of an option, do with each kind of fault. */
 import { comparisonText } from '../../reports/index.ts';
 import { byFault, type ComparisonRow, comparisonRow } from '../index.ts';
-import { version } from '../platform/installation.ts';
+import { version } from '../loader/installation.ts';
 import { sweep } from '../runner/engine.ts';
 import type { Loaded } from '../runner/load.ts';
 import { WorkerPool } from '../runner/worker-pool.ts';
 import { seedsOf } from '../search/seeds.ts';
 import { jobCount, seedChoice, seedsDefault, wantsJson } from './arguments.ts';
 import { blamed } from './blame.ts';
-import type { Command, Given, Session } from './command.ts';
+import type { Command, ParsedArgs, Session } from './command.ts';
 import { type ExitCode, exitCodes } from './exit.ts';
-import { Mistake } from './mistake.ts';
 import { Progress } from './progress.ts';
 import { loadScenarios, scenarioNames, setOption } from './targets.ts';
+import { UsageError } from './usage-error.ts';
 
 export const compare: Command = {
   name: 'compare',
@@ -59,7 +59,7 @@ interface Subject {
   readonly loaded: Loaded;
 }
 
-async function compareCommand(given: Given, session: Session): Promise<ExitCode> {
+async function compareCommand(given: ParsedArgs, session: Session): Promise<ExitCode> {
   const isJson = wantsJson(given.text('reporter'));
   const choice = seedChoice(undefined, given.text('seeds'));
   const jobs = jobCount(given.text('jobs'));
@@ -96,7 +96,7 @@ async function compareCommand(given: Given, session: Session): Promise<ExitCode>
         onOutcome: (outcome) => {
           done += 1;
           events += outcome.events;
-          if (outcome.verdict === 'broken') failures += 1;
+          if (outcome.verdict === 'failed') failures += 1;
         },
       }).catch((error) => {
         throw blamed(error, loaded);
@@ -117,7 +117,7 @@ async function compareCommand(given: Given, session: Session): Promise<ExitCode>
 }
 
 /** What the compared values of options mean, as far as their protocols explain them. */
-function meaningsOf(given: Given, subjects: readonly Subject[]): Readonly<Record<string, string>> {
+function meaningsOf(given: ParsedArgs, subjects: readonly Subject[]): Readonly<Record<string, string>> {
   const options = given.list('by').flatMap((text) => /^options\.([^=]+)=/.exec(text)?.[1] ?? []);
   const meanings: Record<string, string> = {};
   for (const { scenario, catalogue } of subjects.map(({ loaded }) => loaded)) {
@@ -132,12 +132,12 @@ function meaningsOf(given: Given, subjects: readonly Subject[]): Readonly<Record
 }
 
 /** One for each scenario and combination of values. A protocol need not offer each value, as long as another one does. */
-async function subjectsOf(given: Given): Promise<readonly Subject[]> {
+async function subjectsOf(given: ParsedArgs): Promise<readonly Subject[]> {
   const combinations = given.list('by').reduce<readonly (readonly string[])[]>(
     (shorter, text) => {
       const [, key, values] = /^([^=]+)=(.+)$/.exec(text) ?? [];
       if (key === undefined || values === undefined) {
-        throw new Mistake(
+        throw new UsageError(
           `--by ${JSON.stringify(text)} is not a key with values`,
           'For example: --by protocol=raft,primary',
         );

@@ -1,5 +1,5 @@
 /** `skerry completion`: a shell script that asks `skerry completion -- WORDS` for suggestions. */
-import type { Command, Given, Session } from './command.ts';
+import type { Command, ParsedArgs, Session } from './command.ts';
 import { commands } from './commands.ts';
 import { type ExitCode, exitCodes } from './exit.ts';
 
@@ -19,7 +19,7 @@ export const completion: Command = {
   run: completionCommand,
 };
 
-async function completionCommand({ positional }: Given, { terminal }: Session): Promise<ExitCode> {
+async function completionCommand({ positional }: ParsedArgs, { terminal }: Session): Promise<ExitCode> {
   if (positional.length === 0) terminal.printText(script);
   else for (const candidate of await candidates(positional)) terminal.print(candidate);
   return exitCodes.ok;

@@ -10,20 +10,20 @@ import {
 } from '../../reports/index.ts';
 import { catalogue } from '../../scenarios/catalogue.ts';
 import { type Checker, checkers, type HistoryEvent, hintFor, listed, type Workload } from '../index.ts';
-import { version } from '../platform/installation.ts';
-import { LineFile } from '../platform/line-file.ts';
+import { version } from '../loader/installation.ts';
 import { type Abouts, type Driven, drive as start } from '../real/drive.ts';
+import { LineFile } from '../real/line-file.ts';
 import type { LoadFigures } from '../real/load.ts';
 import type { Chosen } from '../real/protocol.ts';
 import { judgeFile } from '../runner/judging.ts';
 import { milliseconds, quoted, reporting, sentence, shellWord } from './arguments.ts';
 import { checkerNamed, refuse, reportOf } from './check-report.ts';
 import { addressesOf, checkNames, protocolNamed, valuesOf } from './cluster.ts';
-import type { Command, Given, Session } from './command.ts';
+import type { Command, ParsedArgs, Session } from './command.ts';
 import { codeOfVerdict, type ExitCode, exitCodes, worst } from './exit.ts';
-import { fileTrouble, Mistake } from './mistake.ts';
 import { securityOf, securityOptions } from './security.ts';
 import type { Terminal } from './terminal.ts';
+import { fileTrouble, UsageError } from './usage-error.ts';
 
 const usage = 'skerry drive raft --servers n1=127.0.0.1:7001,n2=127.0.0.1:7002,n3=127.0.0.1:7003';
 const historyDefault = '.skerry/history.jsonl';
@@ -122,19 +122,19 @@ interface Plan {
   readonly checker: Checker | undefined;
 }
 
-async function driveCommand(given: Given, session: Session): Promise<ExitCode> {
+async function driveCommand(given: ParsedArgs, session: Session): Promise<ExitCode> {
   given.atMost(1);
   const plan = await planOf(given);
   const [reporter = 'default'] = reporting(given.list('reporter'), ['default', 'json']).printed;
   const file = await LineFile.open(plan.history).catch((error) => {
-    throw new Mistake(`the history cannot be written to ${plan.history}: ${fileTrouble(error)}`);
+    throw new UsageError(`the history cannot be written to ${plan.history}: ${fileTrouble(error)}`);
   });
   let driven: Driven;
   try {
     driven = await driveServers(given, plan, session, (event) => file.add(eventLine(event)));
   } finally {
     await file.close().catch((error) => {
-      throw new Mistake(`the history could not be written to ${plan.history}: ${fileTrouble(error)}`);
+      throw new UsageError(`the history could not be written to ${plan.history}: ${fileTrouble(error)}`);
     });
   }
   const report = driveReport(plan, given, driven);
@@ -162,11 +162,11 @@ function eventLine({ process, client, type, f, key, value, ok, atUs }: HistoryEv
   return JSON.stringify({ process, client, type, f, key, value, ok, atUs });
 }
 
-async function planOf(given: Given): Promise<Plan> {
+async function planOf(given: ParsedArgs): Promise<Plan> {
   const chosen = await protocolNamed(given.positional[0], usage);
   const servers = addressesOf(given.list('servers'), '--servers');
   if (Object.keys(servers).length === 0) {
-    throw new Mistake('--servers is missing: which servers are there?', `For example: ${usage}`);
+    throw new UsageError('--servers is missing: which servers are there?', `For example: ${usage}`);
   }
   checkNames(chosen.protocol, Object.keys(servers), '--servers');
   const workload = workloadNamed(chosen, given.text('workload'));
@@ -185,7 +185,7 @@ function checkerOf({ catalogue }: Chosen, workload: Workload, name: string | und
   const names = workload.model !== undefined && isJudged(workload) ? [workload.model] : workload.checks;
   const checker = names.map((one) => checkers.get(one)).find((one) => one !== undefined);
   if (checker !== undefined) return checker;
-  throw new Mistake(
+  throw new UsageError(
     `--check: the workload ${quoted(workload.name)} has no default model`,
     'Choose one, such as --model causal; skerry check --help lists them all.',
     'Without --check, the history is still recorded.',
@@ -202,7 +202,7 @@ function workloadNamed({ protocol, catalogue }: Chosen, name: string | undefined
       : `${protocol.name} can serve ${listed(served.map((workload) => workload.name))}.`;
   if (name === undefined) {
     if (served[0] !== undefined) return served[0];
-    throw new Mistake(has);
+    throw new UsageError(has);
   }
   const workload = catalogue.workloads.get(name);
   if (workload === undefined) {
@@ -210,21 +210,21 @@ function workloadNamed({ protocol, catalogue }: Chosen, name: string | undefined
       name,
       served.map((one) => one.name),
     );
-    throw new Mistake(
+    throw new UsageError(
       `there is no workload ${quoted(name)}`,
       hint?.startsWith('did') ? sentence(hint) : undefined,
       has,
     );
   }
   if (served.includes(workload)) return workload;
-  throw new Mistake(
+  throw new UsageError(
     `${protocol.name} has no ${workload.needs.name} client, which the workload ${quoted(name)} needs`,
     has,
   );
 }
 
 function count(
-  given: Given,
+  given: ParsedArgs,
   name: string,
   otherwise: number | undefined,
   max = countMax,
@@ -233,11 +233,11 @@ function count(
   if (text === undefined) return otherwise;
   const value = /^\d{1,10}$/.test(text) ? Number(text) : 0;
   if (value >= 1 && value <= max) return value;
-  throw new Mistake(`--${name} ${quoted(text)} is not a whole number from 1 to ${grouped(max)}`);
+  throw new UsageError(`--${name} ${quoted(text)} is not a whole number from 1 to ${grouped(max)}`);
 }
 
 async function driveServers(
-  given: Given,
+  given: ParsedArgs,
   { chosen, workload, servers }: Plan,
   { terminal, signal }: Session,
   onEvent: (event: HistoryEvent) => void,
@@ -291,11 +291,14 @@ function checkAbouts(protocol: string, servers: Plan['servers'], abouts: Abouts)
   for (const [id, about] of abouts) {
     if (about === undefined) continue;
     if (about.protocol !== protocol) {
-      throw new Mistake(`${id} runs ${about.protocol}, not ${protocol}`, 'Check the protocol and --servers.');
+      throw new UsageError(
+        `${id} runs ${about.protocol}, not ${protocol}`,
+        'Check the protocol and --servers.',
+      );
     }
     const missing = about.peers.filter((peer) => !Object.hasOwn(servers, peer));
     if (missing.length === 0) continue;
-    throw new Mistake(
+    throw new UsageError(
       `--servers must name all servers, and ${id} knows ${listed(about.peers)}: ${listed(missing)} ${missing.length === 1 ? 'is' : 'are'} missing`,
       'Clients count majorities, and find keys, by this list.',
     );
@@ -315,7 +318,7 @@ function shown(terminal: Terminal, standing: () => LoadFigures, operations: numb
   }, redrawMs);
 }
 
-function driveReport({ chosen, workload, history }: Plan, given: Given, driven: Driven): DriveReport {
+function driveReport({ chosen, workload, history }: Plan, given: ParsedArgs, driven: Driven): DriveReport {
   const { begun, ok, fail, info, ...rest } = driven;
   return {
     ...rest,
@@ -331,7 +334,7 @@ function driveReport({ chosen, workload, history }: Plan, given: Given, driven: 
 function codeOfDrive({ end, ok, uncaught }: Driven): ExitCode {
   if (uncaught.length > 0) return exitCodes.violation;
   if (end === 'interrupted') return exitCodes.interrupted;
-  return ok === 0 || end === 'stalled' ? exitCodes.unknown : exitCodes.ok;
+  return ok === 0 || end === 'stalled' ? exitCodes.inconclusive : exitCodes.ok;
 }
 
 /** Undefined after an interrupt. */
@@ -342,7 +345,7 @@ async function judgedHistory(checker: Checker, history: string, { signal }: Sess
   if (judged === undefined) return undefined;
   refuse(judged);
   const report = reportOf(judged, checker, undefined, performance.now() - startMs);
-  if (report.verdict !== 'broken') return report;
+  if (report.verdict !== 'failed') return report;
   const command = `skerry check ${shellWord(history)} --model ${checker.name} --core core.jsonl`;
   return { ...report, next: { command, about: 'keep these operations alone' } };
 }

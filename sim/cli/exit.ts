@@ -7,7 +7,7 @@ export const exitCodes = {
   /** A violation, or an expected failure that did not happen. */
   violation: 1,
   /** A checker reached its limit, or nothing was proved. */
-  unknown: 2,
+  inconclusive: 2,
   nondeterminism: 3,
   /** Bad arguments or a bad scenario file. */
   usage: 64,
@@ -33,16 +33,16 @@ export function codeOf(status: Status): ExitCode {
       return exitCodes.ok;
     case 'failed':
       return exitCodes.violation;
-    case 'unknown':
-      return exitCodes.unknown;
+    case 'inconclusive':
+      return exitCodes.inconclusive;
     case 'nondeterministic':
       return exitCodes.nondeterminism;
   }
 }
 
 /** The code for a checked history. */
-export const codeOfVerdict = (verdict: 'held' | 'broken' | 'unknown'): ExitCode =>
-  ({ held: exitCodes.ok, broken: exitCodes.violation, unknown: exitCodes.unknown })[verdict];
+export const codeOfVerdict = (verdict: 'passed' | 'failed' | 'inconclusive'): ExitCode =>
+  ({ passed: exitCodes.ok, failed: exitCodes.violation, inconclusive: exitCodes.inconclusive })[verdict];
 
 /** The same as text, for `--help`. */
 export const exitCodesHelp = `Exit codes: 0 as expected, 1 a violation or an expected one that did not happen, 2 unknown, \

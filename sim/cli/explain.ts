@@ -6,26 +6,26 @@ import {
   notShrunkLines,
   type ReportedFinding,
 } from '../../reports/index.ts';
-import { asRegression, type DecisiveMoment, findingOf, withoutRecord } from '../index.ts';
-import { readFailure } from '../platform/failures.ts';
-import { writeWhole } from '../platform/whole-file.ts';
-import { decisiveMomentOf } from '../runner/decisive-moment.ts';
+import { asRegression, findingOf, type PointOfNoReturn, withoutRecord } from '../index.ts';
+import { writeWhole } from '../loader/whole-file.ts';
 import { runFully } from '../runner/engine.ts';
 import { examine, shrinkFailure } from '../runner/examine.ts';
+import { readFailure } from '../runner/failure-file.ts';
 import type { Loaded } from '../runner/load.ts';
 import { findingPage } from '../runner/page.ts';
+import { findPointOfNoReturn } from '../runner/point-of-no-return.ts';
 import { quoted, shellWord } from './arguments.ts';
 import { blamed } from './blame.ts';
-import type { Command, Given, Session } from './command.ts';
+import type { Command, ParsedArgs, Session } from './command.ts';
 import { type ExitCode, exitCodes } from './exit.ts';
-import { asMistake, scenarioOf } from './failure.ts';
-import { fileTrouble, Mistake } from './mistake.ts';
+import { asUsageError, scenarioOf } from './failure.ts';
 import { asciiOption } from './output.ts';
 import { shrinkBudget, shrinkingLine } from './shrinking.ts';
 import { oneScenario, scenarioNames, seedFor, setOption } from './targets.ts';
+import { fileTrouble, UsageError } from './usage-error.ts';
 
 const eventsDefault = 3_000_000;
-/** Failures that would need more events are explained without their decisive moment. */
+/** Failures that would need more events are explained without their point of no return. */
 const decisiveEvents = 3_000_000;
 
 export const explain: Command = {
@@ -46,7 +46,7 @@ export const explain: Command = {
       example: '30s',
     },
     ascii: asciiOption,
-    reporter: { value: 'NAME', about: 'default: text; json: the story as data', example: 'json' },
+    reporter: { value: 'NAME', about: 'default: text; json: the counterexample as data', example: 'json' },
     'no-moment': { about: 'Do not look for the moment that decided the failure' },
     html: { value: 'PATH', about: 'Write a page to look at in a browser', example: 'page.html' },
   },
@@ -59,15 +59,18 @@ Exit codes: 0 explained, 1 nothing fails, 64 bad arguments, 130 interrupted.`,
   run: explainCommand,
 };
 
-async function explainCommand(given: Given, session: Session): Promise<ExitCode> {
+async function explainCommand(given: ParsedArgs, session: Session): Promise<ExitCode> {
   given.atMost(1);
   const reporter = given.text('reporter') ?? 'default';
   if (!['default', 'json'].includes(reporter)) {
-    throw new Mistake(`there is no reporter ${quoted(reporter)} for explain`, 'There are default and json.');
+    throw new UsageError(
+      `there is no reporter ${quoted(reporter)} for explain`,
+      'There are default and json.',
+    );
   }
   const [target] = given.positional;
   if (target === undefined) {
-    throw new Mistake(
+    throw new UsageError(
       'nothing was named to explain',
       'Name a failure file (skerry explain .skerry/failures/….json) or a scenario with a seed.',
     );
@@ -104,12 +107,14 @@ async function explainCommand(given: Given, session: Session): Promise<ExitCode>
 async function whenDecided(
   { loaded, finding }: Explained,
   { terminal, signal }: Session,
-): Promise<DecisiveMoment | undefined> {
+): Promise<PointOfNoReturn | undefined> {
   const show = (runs: number): void =>
-    terminal.rewrite(terminal.sayPalette.faint(`looking for the decisive moment   ${counted(runs, 'run')}`));
+    terminal.rewrite(
+      terminal.sayPalette.faint(`looking for the point of no return   ${counted(runs, 'run')}`),
+    );
   try {
     const outcome = await runFully(loaded, finding.outcome.seed);
-    return await decisiveMomentOf(loaded, outcome, { events: decisiveEvents, signal, onRun: show });
+    return await findPointOfNoReturn(loaded, outcome, { events: decisiveEvents, signal, onRun: show });
   } finally {
     terminal.rewrite('');
   }
@@ -117,7 +122,7 @@ async function whenDecided(
 
 async function writePage(path: string, { loaded, finding }: Explained): Promise<void> {
   await writeWhole(path, await findingPage(loaded, finding)).catch((error) => {
-    throw new Mistake(`the page could not be written to ${path}: ${fileTrouble(error)}`);
+    throw new UsageError(`the page could not be written to ${path}: ${fileTrouble(error)}`);
   });
 }
 
@@ -127,12 +132,12 @@ interface Explained {
 }
 
 /** Repeats the failure in a file: the smallest one, unless the whole run is asked for. */
-async function fromFile(file: string, given: Given): Promise<Explained | undefined> {
+async function fromFile(file: string, given: ParsedArgs): Promise<Explained | undefined> {
   for (const option of ['seed', 'set', 'budget']) {
     if (given.list(option).length === 0) continue;
-    throw new Mistake(`--${option} goes with a scenario, not with a failure file`, 'Leave it out.');
+    throw new UsageError(`--${option} goes with a scenario, not with a failure file`, 'Leave it out.');
   }
-  const failure = await readFailure(file).catch(asMistake);
+  const failure = await readFailure(file).catch(asUsageError);
   const loaded = await scenarioOf(failure, file);
   const { seed, violations } = failure;
   const shrunk = given.flag('no-shrink') ? undefined : failure.shrunk;
@@ -141,7 +146,7 @@ async function fromFile(file: string, given: Given): Promise<Explained | undefin
   const outcome = await runFully({ ...loaded, scenario }, shrunk?.seed ?? seed).catch((error) => {
     throw blamed(error, loaded);
   });
-  if (outcome.verdict !== 'broken') return undefined;
+  if (outcome.verdict !== 'failed') return undefined;
   const finding = findingOf(scenario, outcome, loaded.catalogue.checks, shrunk && { ...shrunk, outcome });
   return {
     loaded,
@@ -156,7 +161,7 @@ async function fromFile(file: string, given: Given): Promise<Explained | undefin
 /** Runs a seed and shrinks its failure. */
 async function fromScenario(
   target: string,
-  given: Given,
+  given: ParsedArgs,
   { terminal, signal }: Session,
 ): Promise<Explained | undefined> {
   const budget = shrinkBudget('budget', given.text('budget'), eventsDefault);
@@ -165,7 +170,7 @@ async function fromScenario(
   const outcome = await runFully(loaded, seed).catch((error) => {
     throw blamed(error, loaded);
   });
-  if (outcome.verdict !== 'broken') return undefined;
+  if (outcome.verdict !== 'failed') return undefined;
   const line = shrinkingLine(terminal, loaded.name, seed);
   const shrink = async () => {
     const result = await shrinkFailure(loaded, seed, { budget, onProgress: line.show, signal });

@@ -1,13 +1,14 @@
 /** Loads failure files for commands. */
-import { type Failure, FailureFileError } from '../platform/failures.ts';
-import { ModuleError } from '../platform/module-error.ts';
+
+import { ModuleError } from '../loader/module-error.ts';
+import { type Failure, FailureFileError } from '../runner/failure-file.ts';
 import { type Loaded, loadedOf, mustBeKnown } from '../runner/load.ts';
 import { shellWord } from './arguments.ts';
-import { badScenarios, Mistake } from './mistake.ts';
+import { badScenarios, UsageError } from './usage-error.ts';
 
-export function asMistake(error: unknown): never {
+export function asUsageError(error: unknown): never {
   if (!(error instanceof FailureFileError)) throw error;
-  throw new Mistake(
+  throw new UsageError(
     `${error.message}`,
     'skerry run writes failure files to .skerry/failures. To replay a scenario: skerry replay <scenario> --seed S.',
   );
@@ -21,11 +22,11 @@ export async function scenarioOf(failure: Failure, file: string): Promise<Loaded
     loaded = await loadedOf(scenario.name, scenario.file, scenario.value);
   } catch (error) {
     if (error instanceof ModuleError) throw badScenarios(error.problems);
-    if (error instanceof TypeError) throw new Mistake(`${file}: the scenario in it is damaged`);
+    if (error instanceof TypeError) throw new UsageError(`${file}: the scenario in it is damaged`);
     throw error;
   }
   if (loaded.hash !== scenario.hash) {
-    throw new Mistake(
+    throw new UsageError(
       `${file}: the scenario in it was edited or damaged: it does not match its hash`,
       `Its seed may still show the failure: skerry replay ${shellWord(scenario.file)} --seed ${shellWord(failure.seed)}`,
     );

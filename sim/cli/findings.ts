@@ -3,18 +3,18 @@ import { mkdir } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { notShrunkLines, type ReportedFinding } from '../../reports/index.ts';
 import type { Finding, Outcome, Shrunk } from '../index.ts';
-import { failurePath, type KeptShrunk, writeFailure } from '../platform/failures.ts';
-import { writeWhole } from '../platform/whole-file.ts';
+import { writeWhole } from '../loader/whole-file.ts';
 import { runFully } from '../runner/engine.ts';
 import { examine, shrinkFailure } from '../runner/examine.ts';
+import { failurePath, type KeptShrunk, writeFailure } from '../runner/failure-file.ts';
 import type { Loaded } from '../runner/load.ts';
 import { findingPage } from '../runner/page.ts';
 import type { WorkerPool } from '../runner/worker-pool.ts';
 import { shellWord } from './arguments.ts';
-import { fileTrouble } from './mistake.ts';
 import { type Regressions, regressionFor } from './regressions.ts';
 import { type ShrinkCost, shrinkingLine } from './shrinking.ts';
 import type { Terminal } from './terminal.ts';
+import { fileTrouble } from './usage-error.ts';
 
 /** At most this many different checks of one scenario are examined. */
 const findingsMax = 3;
@@ -26,7 +26,7 @@ function worthExamining(outcomes: readonly Outcome[]): Outcome[] {
     const check = outcome.violations[0]?.check;
     if (check !== undefined && !first.has(check)) first.set(check, outcome);
   }
-  const lost = outcomes.find(({ isLost, verdict }) => isLost && verdict === 'unknown');
+  const lost = outcomes.find(({ isLost, verdict }) => isLost && verdict === 'inconclusive');
   return [...[...first.values()].slice(0, findingsMax), ...(lost === undefined ? [] : [lost])];
 }
 
@@ -84,7 +84,7 @@ function isWorthShrinking(loaded: Loaded, { violations }: Outcome, { what }: Shr
   if (what !== 'unexpected') return what === 'all';
   // A regression was shrunk when it was found.
   if (loaded.regression !== undefined) return false;
-  return expect.verdict === 'held' || (expect.by !== undefined && violations[0]?.check !== expect.by);
+  return expect.verdict === 'passed' || (expect.by !== undefined && violations[0]?.check !== expect.by);
 }
 
 async function shrunkFailure(loaded: Loaded, { seed }: Outcome, options: ExamineOptions) {
@@ -111,7 +111,7 @@ async function kept(
 ): Promise<Pick<ReportedFinding, 'replay' | 'page'>> {
   const { seed, verdict } = finding.outcome;
   const command = seedCommand(loaded, seed, set);
-  const isRepeatable = verdict === 'broken' && finding.repeatedAs === undefined;
+  const isRepeatable = verdict === 'failed' && finding.repeatedAs === undefined;
   if (loaded.regression !== undefined || !isRepeatable) return { replay: command };
   try {
     const file = loaded.isRealTime ? failurePath(loaded.name, seed) : await keepFailure(loaded, finding);

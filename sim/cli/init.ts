@@ -2,11 +2,11 @@
 import { mkdir, readFile, stat, writeFile } from 'node:fs/promises';
 import { basename, dirname, extname, join, relative } from 'node:path';
 import { quoted } from './arguments.ts';
-import type { Command, Given, Session } from './command.ts';
+import type { Command, ParsedArgs, Session } from './command.ts';
 import { type ExitCode, exitCodes } from './exit.ts';
-import { fileTrouble, Mistake } from './mistake.ts';
 import { portIn, serviceScenario, serviceTest } from './service-starter.ts';
 import { starterProtocol, starterScenario, starterTest } from './starter.ts';
+import { fileTrouble, UsageError } from './usage-error.ts';
 
 const nameDefault = 'my-protocol';
 
@@ -31,14 +31,14 @@ export const init: Command = {
   run: initCommand,
 };
 
-async function initCommand(given: Given, { terminal }: Session): Promise<ExitCode> {
+async function initCommand(given: ParsedArgs, { terminal }: Session): Promise<ExitCode> {
   given.atMost(1);
   const service = given.text('service');
   const path =
     given.positional[0] ?? (service === undefined ? nameDefault : basename(service, extname(service)));
   const name = basename(path);
   if (!/^[A-Za-z][\w-]*$/.test(name)) {
-    throw new Mistake(
+    throw new UsageError(
       `${quoted(path)} cannot be the name of a ${service === undefined ? 'protocol' : 'service'}`,
       'A name has letters, digits, - and _, and starts with a letter: skerry init my-protocol',
     );
@@ -52,7 +52,7 @@ async function initCommand(given: Given, { terminal }: Session): Promise<ExitCod
       await mkdir(folder, { recursive: true });
       await writeFile(path, text, { flag: 'wx' });
     } catch (error) {
-      throw new Mistake(`${path} could not be written: ${fileTrouble(error)}`);
+      throw new UsageError(`${path} could not be written: ${fileTrouble(error)}`);
     }
   }
   const { palette, print } = terminal;
@@ -69,19 +69,19 @@ type Texts = readonly (readonly [name: string, text: string, about: string])[];
 const protocolTexts = (name: string): Texts => [
   [`${name}.yaml`, starterScenario(name), 'what happens: nodes, clients, faults, checks'],
   [`${name}.ts`, starterProtocol(name), 'the protocol: a key-value store on one server'],
-  [`${name}.test.ts`, starterTest(name), 'a vitest test: a story in code, and the scenario'],
+  [`${name}.test.ts`, starterTest(name), 'a vitest test: a test body, and the scenario'],
 ];
 
 async function serviceTexts(name: string, service: string, folder: string): Promise<Texts> {
   const program = await readFile(service, 'utf8').catch((error) => {
-    throw new Mistake(`${service} could not be read: ${fileTrouble(error)}`);
+    throw new UsageError(`${service} could not be read: ${fileTrouble(error)}`);
   });
   const path = relative(folder, service);
   const run = path.startsWith('.') ? path : `./${path}`;
   const port = portIn(program);
   return [
     [`${name}.yaml`, serviceScenario(name, run, port), 'what happens: programs, requests, faults'],
-    [`${name}.test.ts`, serviceTest(name, run, port), 'a vitest test: a story in code'],
+    [`${name}.test.ts`, serviceTest(name, run, port), 'a vitest test: a test body'],
   ];
 }
 
@@ -92,7 +92,7 @@ async function refuseToOverwrite(files: readonly string[]): Promise<void> {
       () => false,
     );
     if (exists)
-      throw new Mistake(
+      throw new UsageError(
         `${file} exists already, and is left alone`,
         'Choose another name: skerry init <name>',
       );

@@ -2,17 +2,17 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { kindOfSmallest, notShrunkLines, titleOf } from '../../reports/index.ts';
-import { type Failure, readFailure, writeFailure } from '../platform/failures.ts';
 import { shrinkFailure } from '../runner/examine.ts';
+import { type Failure, readFailure, writeFailure } from '../runner/failure-file.ts';
 import { quoted, shellWord } from './arguments.ts';
 import { blamed } from './blame.ts';
-import type { Command, Given, Session } from './command.ts';
+import type { Command, ParsedArgs, Session } from './command.ts';
 import { type ExitCode, exitCodes } from './exit.ts';
-import { asMistake, scenarioOf } from './failure.ts';
+import { asUsageError, scenarioOf } from './failure.ts';
 import { keptOf } from './findings.ts';
-import { fileTrouble, Mistake } from './mistake.ts';
 import { knownRegressions, regressionFolder } from './regressions.ts';
 import { shrinkBudget, shrinkingLine } from './shrinking.ts';
+import { fileTrouble, UsageError } from './usage-error.ts';
 
 const eventsDefault = 10_000_000;
 
@@ -24,7 +24,7 @@ export const keep: Command = {
       value: 'held|broken',
       about:
         'held (the default): the test fails until the bug is fixed. broken: it passes until then, for a known bug',
-      example: 'broken',
+      example: 'failed',
     },
   },
   examples: [
@@ -35,32 +35,35 @@ folder called scenarios. skerry run and skerry merge then report failures of thi
   run: keepCommand,
 };
 
-async function keepCommand(given: Given, session: Session): Promise<ExitCode> {
+async function keepCommand(given: ParsedArgs, session: Session): Promise<ExitCode> {
   given.atMost(2);
   const [file, name] = given.positional;
   if (file === undefined) {
-    throw new Mistake('no failure file was named', 'skerry run writes them to .skerry/failures.');
+    throw new UsageError('no failure file was named', 'skerry run writes them to .skerry/failures.');
   }
-  const expect = given.text('expect') ?? 'held';
-  if (expect !== 'held' && expect !== 'broken') {
-    throw new Mistake(`--expect ${quoted(expect)} is neither held nor broken`);
+  const expect = given.text('expect') ?? 'passed';
+  if (expect !== 'passed' && expect !== 'failed') {
+    throw new UsageError(`--expect ${quoted(expect)} is neither held nor broken`);
   }
   if (name !== undefined && !/^[\w][\w.-]*$/.test(name)) {
-    throw new Mistake(`${quoted(name)} cannot be the name of a file`, 'Use letters, digits and hyphens.');
+    throw new UsageError(`${quoted(name)} cannot be the name of a file`, 'Use letters, digits and hyphens.');
   }
-  const failure = await shrunken(await readFailure(file).catch(asMistake), file, session);
+  const failure = await shrunken(await readFailure(file).catch(asUsageError), file, session);
   const { scenario, violations, shrunk } = failure;
   const kind = kindOfSmallest(scenario.value.protocol, shrunk?.violations ?? violations, shrunk?.scenario);
-  if (kind === undefined) throw new Mistake(`${file} violates no check, so there is nothing to keep`);
+  if (kind === undefined) throw new UsageError(`${file} violates no check, so there is nothing to keep`);
   const path = join(regressionFolder(), `${name ?? slugOf(titleOf(kind))}.json`);
   if (existsSync(path)) {
-    throw new Mistake(`${path} exists already`, `Choose another name: skerry keep ${shellWord(file)} NAME`);
+    throw new UsageError(
+      `${path} exists already`,
+      `Choose another name: skerry keep ${shellWord(file)} NAME`,
+    );
   }
   const { terminal } = session;
   const known = (await knownRegressions()).get(titleOf(kind));
   if (known !== undefined) terminal.say(terminal.sayPalette.doubt(`${known} is a failure of the same kind`));
   await writeFailure({ ...failure, expect }, '.', path).catch((error) => {
-    throw new Mistake(`${path} could not be written: ${fileTrouble(error)}`);
+    throw new UsageError(`${path} could not be written: ${fileTrouble(error)}`);
   });
   terminal.print(path);
   return exitCodes.ok;

@@ -5,16 +5,16 @@ import { join } from 'node:path';
 import { wrapped } from '../../reports/index.ts';
 import { course, type Lesson } from '../../scenarios/lessons/course.ts';
 import { findingOf } from '../index.ts';
-import { writeWhole } from '../platform/whole-file.ts';
+import { writeWhole } from '../loader/whole-file.ts';
 import { runFully } from '../runner/engine.ts';
 import { coursePage, type LoadedFinding, lessonPage } from '../runner/page.ts';
 import { WorkerPool } from '../runner/worker-pool.ts';
 import { near, quoted, shellWord } from './arguments.ts';
-import type { Command, Given, Session } from './command.ts';
+import type { Command, ParsedArgs, Session } from './command.ts';
 import { type ExitCode, exitCodes } from './exit.ts';
-import { fileTrouble, Mistake } from './mistake.ts';
 import { oneScenario } from './targets.ts';
 import type { Terminal } from './terminal.ts';
+import { fileTrouble, UsageError } from './usage-error.ts';
 
 const names = course.map(({ name }) => name);
 
@@ -40,20 +40,20 @@ export const lesson: Command = {
   run: lessonCommand,
 };
 
-async function lessonCommand(given: Given, session: Session): Promise<ExitCode> {
+async function lessonCommand(given: ParsedArgs, session: Session): Promise<ExitCode> {
   given.atMost(1);
   const { terminal } = session;
   const [wanted] = given.positional;
   const site = given.text('site');
   if (wanted !== undefined && site !== undefined) {
-    throw new Mistake('--site writes all lessons', `Leave out --site, or ${quoted(wanted)}.`);
+    throw new UsageError('--site writes all lessons', `Leave out --site, or ${quoted(wanted)}.`);
   }
   if (site !== undefined) {
     await writeSite(site, session);
     return finish(join(site, 'index.html'), given, terminal);
   }
   if (wanted === undefined) {
-    if (given.flag('open')) throw new Mistake('no lesson was named to open', 'skerry lesson 1 --open');
+    if (given.flag('open')) throw new UsageError('no lesson was named to open', 'skerry lesson 1 --open');
     printCourse(terminal);
     return exitCodes.ok;
   }
@@ -85,7 +85,7 @@ function lessonNamed(wanted: string): Lesson {
     : course.find(({ name }) => name === wanted.replace(/^lessons\//, ''));
   if (found !== undefined) return found;
   const hint = near(wanted, names) ?? `There are lessons 1 to ${course.length}. skerry lesson lists them.`;
-  throw new Mistake(`there is no lesson ${quoted(wanted)}`, hint);
+  throw new UsageError(`there is no lesson ${quoted(wanted)}`, hint);
 }
 
 async function writeSite(folder: string, { terminal, signal }: Session): Promise<void> {
@@ -104,7 +104,7 @@ async function writeSite(folder: string, { terminal, signal }: Session): Promise
 }
 
 /** Prints the path of a page that was written, and opens it if asked to. */
-async function finish(path: string, given: Given, terminal: Terminal): Promise<ExitCode> {
+async function finish(path: string, given: ParsedArgs, terminal: Terminal): Promise<ExitCode> {
   terminal.print(path);
   if (!given.flag('open')) terminal.say('This is a page for your browser. With --open, it opens at once.');
   else if (!(await isOpened(path))) terminal.say('No browser could be started. Open the file yourself.');
@@ -141,7 +141,7 @@ async function write(folder: string, name: string, text: string): Promise<string
     await mkdir(folder, { recursive: true });
     await writeWhole(path, text);
   } catch (error) {
-    throw new Mistake(`the page could not be written to ${path}: ${fileTrouble(error)}`);
+    throw new UsageError(`the page could not be written to ${path}: ${fileTrouble(error)}`);
   }
   return path;
 }

@@ -3,10 +3,10 @@ import { wrapped } from '../../reports/index.ts';
 import { catalogue } from '../../scenarios/catalogue.ts';
 import { checkers, faultPages, nearest } from '../index.ts';
 import { shellWord } from './arguments.ts';
-import type { Command, Given, Session } from './command.ts';
+import type { Command, ParsedArgs, Session } from './command.ts';
 import { type ExitCode, exitCodes } from './exit.ts';
-import { Mistake } from './mistake.ts';
 import { builtInScenarios, titleOf } from './targets.ts';
+import { UsageError } from './usage-error.ts';
 
 export const list: Command = {
   name: 'list',
@@ -54,7 +54,7 @@ const sections: Readonly<Record<string, Section>> = {
   faults: { title: 'Faults', rows: () => rowsOf(faultPages) },
 };
 
-async function listCommand(given: Given, { terminal }: Session): Promise<ExitCode> {
+async function listCommand(given: ParsedArgs, { terminal }: Session): Promise<ExitCode> {
   given.atMost(1);
   const wanted = await Promise.all(
     (await wantedOf(given)).map(async ({ title, rows }) => ({ title, rows: await rows() })),
@@ -76,7 +76,7 @@ async function listCommand(given: Given, { terminal }: Session): Promise<ExitCod
   return exitCodes.ok;
 }
 
-async function wantedOf({ positional: [part] }: Given): Promise<readonly Section[]> {
+async function wantedOf({ positional: [part] }: ParsedArgs): Promise<readonly Section[]> {
   if (part === undefined) return Object.values(sections);
   const names = Object.keys(sections);
   const section = Object.hasOwn(sections, part) ? sections[part] : undefined;
@@ -84,7 +84,7 @@ async function wantedOf({ positional: [part] }: Given): Promise<readonly Section
   const rows = await scenarioRows(`${part}/`);
   if (rows.length > 0) return [{ title: `Scenarios in ${part}`, rows: () => rows }];
   const near = nearest(part, names);
-  throw new Mistake(
+  throw new UsageError(
     `there is no list of "${part}"`,
     near === undefined ? undefined : `Did you mean "${near}"?`,
     `There are ${names.join(', ')}. For one thing: skerry show ${shellWord(part)}`,

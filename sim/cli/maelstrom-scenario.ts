@@ -2,10 +2,10 @@
 import { dirname, relative } from 'node:path';
 import { catalogue } from '../../scenarios/catalogue.ts';
 import { isolationLevels } from '../check/index.ts';
-import { faultKinds } from '../search/scenario/faults/kinds.ts';
+import { faultKinds } from '../scenario/faults/kinds.ts';
 import { near, quoted } from './arguments.ts';
-import type { Given } from './command.ts';
-import { Mistake } from './mistake.ts';
+import type { ParsedArgs } from './command.ts';
+import { UsageError } from './usage-error.ts';
 
 /** The workloads by their names in Maelstrom, with what their scenarios say besides. */
 const workloads: Readonly<
@@ -31,14 +31,15 @@ export const topologies = ['grid', 'line', 'total', 'tree2', 'tree3', 'tree4'];
 /** Partitions that separate nodes from each other. In Maelstrom, clients always reach their nodes. */
 const partitions = ['isolate', 'one-way', 'ring', 'random'];
 
-export const workloadOf = (given: Given): string => nameOf('workload', given.text('workload'), workloadNames);
+export const workloadOf = (given: ParsedArgs): string =>
+  nameOf('workload', given.text('workload'), workloadNames);
 
 /** @param file where the scenario will be written; the path of the program is relative to it */
-export function scenarioOf(workload: string, bin: string, file: string, given: Given): string {
+export function scenarioOf(workload: string, bin: string, file: string, given: ParsedArgs): string {
   const number = (name: string, standard: number): number => {
     const text = given.text(name);
     if (text === undefined) return standard;
-    if (!/^\d{1,9}(\.\d+)?$/.test(text)) throw new Mistake(`--${name} ${quoted(text)} is not a number`);
+    if (!/^\d{1,9}(\.\d+)?$/.test(text)) throw new UsageError(`--${name} ${quoted(text)} is not a number`);
     return Number(text);
   };
   const nodes = number('node-count', given.text('nodes')?.split(',').length ?? 5);
@@ -46,7 +47,7 @@ export function scenarioOf(workload: string, bin: string, file: string, given: G
   const { type = workload, options, topology } = workloads[workload]!;
   const concurrency = /^(\d{1,4})(n?)$/.exec(given.text('concurrency') ?? '1n');
   if (concurrency === null)
-    throw new Mistake('--concurrency must be a number, or one with an n', 'Write 10 or 2n.');
+    throw new UsageError('--concurrency must be a number, or one with an n', 'Write 10 or 2n.');
   const clients = Number(concurrency[1]) * (concurrency[2] === 'n' ? nodes : 1);
   const path = relative(dirname(file), bin).replaceAll('\\', '/');
   const settings = [
@@ -59,7 +60,7 @@ export function scenarioOf(workload: string, bin: string, file: string, given: G
     ...Object.entries(transactionFlags).flatMap(([flag, option]) => {
       if (given.text(flag) === undefined) return [];
       if (workload.startsWith('txn-')) return [`${option}: ${number(flag, 0)}`];
-      throw new Mistake(`--${flag} is only for transactions, and ${workload} has none`);
+      throw new UsageError(`--${flag} is only for transactions, and ${workload} has none`);
     }),
   ];
   const lines = [
@@ -100,7 +101,7 @@ export function scenarioOf(workload: string, bin: string, file: string, given: G
 }
 
 /** The checks of the workload, if the flags change or add any. */
-function checksOf(type: string, given: Given): string[] {
+function checksOf(type: string, given: ParsedArgs): string[] {
   const level = given.text('consistency-models');
   const availability = given.text('availability');
   if (level === undefined && availability === undefined) return [];
@@ -113,7 +114,7 @@ function checksOf(type: string, given: Given): string[] {
   if (availability !== undefined) {
     const share = availability === 'total' ? 1 : Number(availability);
     if (!(share >= 0 && share <= 1)) {
-      throw new Mistake(
+      throw new UsageError(
         `--availability ${quoted(availability)} is no share`,
         'Write total, or a number from 0 to 1.',
       );
@@ -134,7 +135,7 @@ function latencyOf(ms: number, shape = 'exponential'): string {
 function nameOf(option: string, name: string | undefined, known: readonly string[]): string {
   if (name !== undefined && known.includes(name)) return name;
   const message = name === undefined ? `--${option} is missing` : `--${option} has no ${quoted(name)}`;
-  throw new Mistake(
+  throw new UsageError(
     message,
     name === undefined ? undefined : near(name, known),
     `Write one of ${known.join(', ')}.`,

@@ -3,14 +3,14 @@ import { existsSync } from 'node:fs';
 import { mkdir } from 'node:fs/promises';
 import { basename } from 'node:path';
 import { createInterface } from 'node:readline';
-import { writeWhole } from '../platform/whole-file.ts';
-import { faultKinds } from '../search/scenario/faults/kinds.ts';
+import { writeWhole } from '../loader/whole-file.ts';
+import { faultKinds } from '../scenario/faults/kinds.ts';
 import { protocolNamed, valuesOf } from './cluster.ts';
-import type { Command, Given, Session } from './command.ts';
+import type { Command, ParsedArgs, Session } from './command.ts';
 import { type ExitCode, exitCodes } from './exit.ts';
 import { scenarioOf, topologies, workloadNames, workloadOf } from './maelstrom-scenario.ts';
-import { fileTrouble, Mistake } from './mistake.ts';
 import { run } from './run.ts';
+import { fileTrouble, UsageError } from './usage-error.ts';
 
 const folder = '.skerry/maelstrom';
 
@@ -121,39 +121,39 @@ to ${folder}, where you can change it and run it again.`,
   run: maelstromCommand,
 };
 
-async function maelstromCommand(given: Given, session: Session): Promise<ExitCode> {
+async function maelstromCommand(given: ParsedArgs, session: Session): Promise<ExitCode> {
   if (given.positional[0] === 'node') {
     given.atMost(2);
     return nodeCommand(given, session);
   }
   given.atMost(1);
   if (given.positional[0] !== 'test') {
-    throw new Mistake('the subcommand is missing', `Write skerry maelstrom test -w echo --bin node.js`);
+    throw new UsageError('the subcommand is missing', `Write skerry maelstrom test -w echo --bin node.js`);
   }
   const workload = workloadOf(given);
   const bin = given.text('bin');
   if (bin === undefined)
-    throw new Mistake('--bin is missing', 'Name the program of the nodes: --bin node.js');
-  if (!existsSync(bin)) throw new Mistake(`there is no program ${bin}`);
+    throw new UsageError('--bin is missing', 'Name the program of the nodes: --bin node.js');
+  if (!existsSync(bin)) throw new UsageError(`there is no program ${bin}`);
   const program = basename(bin).replace(/\.\w+$/, '');
   const file = `${folder}/${program === workload ? '' : `${program}-`}${workload}.yaml`;
   try {
     await mkdir(folder, { recursive: true });
     await writeWhole(file, scenarioOf(workload, bin, file, given));
   } catch (error) {
-    if (error instanceof Mistake) throw error;
-    throw new Mistake(`${file} cannot be written: ${fileTrouble(error)}`);
+    if (error instanceof UsageError) throw error;
+    throw new UsageError(`${file} cannot be written: ${fileTrouble(error)}`);
   }
   return run.run(given.for(run, [file], { 'test-count': 'seeds' }), session);
 }
 
 /** Runs until Maelstrom closes the standard input. */
-async function nodeCommand(given: Given, { terminal, signal }: Session): Promise<ExitCode> {
+async function nodeCommand(given: ParsedArgs, { terminal, signal }: Session): Promise<ExitCode> {
   const { runMaelstromNode } = await import('../real/maelstrom.ts');
   const usage = 'skerry maelstrom node raft';
   const { protocol } = await protocolNamed(given.positional[1], usage);
   if (protocol.clients.kv === undefined) {
-    throw new Mistake(`${protocol.name} stores no keys and values, as the workload lin-kv needs`);
+    throw new UsageError(`${protocol.name} stores no keys and values, as the workload lin-kv needs`);
   }
   const input = createInterface({ input: process.stdin });
   signal.addEventListener('abort', () => input.close(), { once: true });

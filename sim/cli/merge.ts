@@ -1,16 +1,16 @@
 /** `skerry merge`: one report of many. */
 import { type JsonReport, type ReportedFinding, type Result, statusOf } from '../../reports/index.ts';
-import { ModuleError } from '../platform/module-error.ts';
+import { ModuleError } from '../loader/module-error.ts';
 import { type Loaded, loadedOf } from '../runner/load.ts';
 import { MergeConflict, Merger } from '../runner/merge.ts';
 import { readReport } from '../runner/report-file.ts';
 import { shellWord } from './arguments.ts';
-import type { Command, Given, Session } from './command.ts';
+import type { Command, ParsedArgs, Session } from './command.ts';
 import { codeOf, type ExitCode, exitCodes, exitCodesHelp, worst } from './exit.ts';
 import { keepFailure } from './findings.ts';
-import { badScenarios, fileTrouble, Mistake } from './mistake.ts';
 import { Output, outputOptions } from './output.ts';
 import { knownRegressions, regressionFor } from './regressions.ts';
+import { badScenarios, fileTrouble, UsageError } from './usage-error.ts';
 
 export const merge: Command = {
   name: 'merge',
@@ -28,9 +28,9 @@ counts once. Of every group of failures, the smallest is reported and saved in .
   run: mergeCommand,
 };
 
-async function mergeCommand(given: Given, { terminal }: Session): Promise<ExitCode> {
+async function mergeCommand(given: ParsedArgs, { terminal }: Session): Promise<ExitCode> {
   if (given.positional.length === 0) {
-    throw new Mistake(
+    throw new UsageError(
       'no report was named',
       'For example: skerry merge reports/*.json',
       'skerry run … --reporter json:reports/1.json writes a report.',
@@ -60,26 +60,26 @@ async function mergeCommand(given: Given, { terminal }: Session): Promise<ExitCo
   const isCutShort = results.some(({ stopped }) => stopped === 'interrupt');
   return worst([
     ...results.map((result) => codeOf(statusOf(result))),
-    ...(isCutShort ? [exitCodes.unknown] : []),
+    ...(isCutShort ? [exitCodes.inconclusive] : []),
   ]);
 }
 
 async function reportIn(path: string): Promise<JsonReport> {
   const report = await readReport(path).catch((error) => {
     if (!(error instanceof SyntaxError)) {
-      throw new Mistake(`the report ${path} cannot be read: ${fileTrouble(error)}`);
+      throw new UsageError(`the report ${path} cannot be read: ${fileTrouble(error)}`);
     }
     const hint = 'Run its part of the sweep again, or leave it out.';
-    throw new Mistake(`the report ${path} is not JSON, or was cut off`, hint);
+    throw new UsageError(`the report ${path} is not JSON, or was cut off`, hint);
   });
   if (report?.tool !== 'skerry' || !Array.isArray(report.sweeps) || !Array.isArray(report.results)) {
-    throw new Mistake(
+    throw new UsageError(
       `${path} is not a report of skerry run`,
       'skerry run … --reporter json:PATH writes one.',
     );
   }
   if (report.sweeps.every(({ origin }) => origin !== undefined)) return report as JsonReport;
-  throw new Mistake(
+  throw new UsageError(
     `${path} does not say what was run, so it cannot be merged`,
     `Use reports of skerry run; this one was written by another command, or by skerry ${report.version}.`,
   );
@@ -96,7 +96,7 @@ function add(merger: Merger, path: string, report: JsonReport): void {
       program: `ran ${scenario} with different versions of its program`,
       scenario: `ran ${scenario} with different values`,
     }[differs];
-    throw new Mistake(
+    throw new UsageError(
       `${reports.join(' and ')} ${what}`,
       'Merge only reports of the same commit and command.',
     );
@@ -109,7 +109,7 @@ async function keptHere(
   finding: ReportedFinding,
 ): Promise<ReportedFinding> {
   const isRegression = sweep.file.endsWith('.json');
-  if (isRegression || finding.outcome.verdict !== 'broken' || finding.repeatedAs !== undefined)
+  if (isRegression || finding.outcome.verdict !== 'failed' || finding.repeatedAs !== undefined)
     return finding;
   const { hash, program } = origin!;
   const source = { name: sweep.scenario, file: sweep.file, hash, scenario };

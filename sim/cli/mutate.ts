@@ -1,15 +1,15 @@
 /** `skerry mutate`: finds out which bugs the scenarios of a protocol would miss. */
 import { mutationText } from '../../reports/index.ts';
-import { version } from '../platform/installation.ts';
+import { version } from '../loader/installation.ts';
 import type { Loaded } from '../runner/load.ts';
 import { type MutationProgress, mutateModule } from '../runner/mutation.ts';
 import { seedsOf } from '../search/seeds.ts';
 import { jobCount, milliseconds, seedChoice, shellWord, wantsJson } from './arguments.ts';
-import type { Command, Given, Session } from './command.ts';
+import type { Command, ParsedArgs, Session } from './command.ts';
 import { codeOfVerdict, type ExitCode, exitCodes } from './exit.ts';
-import { Mistake } from './mistake.ts';
 import { Progress } from './progress.ts';
 import { loadScenarios, setOption } from './targets.ts';
+import { UsageError } from './usage-error.ts';
 
 /** Many bugs show only after a crash at the right moment. The budget limits what that costs. */
 const mutationSeeds = '100';
@@ -57,7 +57,7 @@ export const mutate: Command = {
   run: mutateCommand,
 };
 
-async function mutateCommand(given: Given, session: Session): Promise<ExitCode> {
+async function mutateCommand(given: ParsedArgs, session: Session): Promise<ExitCode> {
   const isJson = wantsJson(given.text('reporter'));
   const seeds = given.text('seeds') ?? mutationSeeds;
   const choice = seedChoice(undefined, seeds);
@@ -70,9 +70,9 @@ async function mutateCommand(given: Given, session: Session): Promise<ExitCode> 
   for (const loaded of await loadScenarios(given.positional, { set: given.list('set') })) {
     const { module, file, scenario } = loaded;
     if (scenario.machines !== undefined)
-      throw new Mistake(`${file}: bugs are planted only in protocols, not in the programs of machines`);
+      throw new UsageError(`${file}: bugs are planted only in protocols, not in the programs of machines`);
     if (module === undefined) {
-      throw new Mistake(
+      throw new UsageError(
         `${file}: its protocol "${scenario.protocol}" is built in, and bugs are planted only in your own modules`,
         'skerry init writes a protocol and a scenario to start with.',
       );
@@ -103,7 +103,7 @@ async function mutateCommand(given: Given, session: Session): Promise<ExitCode> 
       },
     }).finally(() => progress.stop());
     if (result === undefined) {
-      throw new Mistake(
+      throw new UsageError(
         `${module} cannot be mutated: it is too large, or uses await outside of functions`,
         'Name a scenario whose protocol is a smaller module.',
       );

@@ -13,14 +13,14 @@ import {
   statusOf,
   withoutLineBreaks,
 } from '../../reports/index.ts';
-import { version } from '../platform/installation.ts';
-import { writeWhole } from '../platform/whole-file.ts';
+import { version } from '../loader/installation.ts';
+import { writeWhole } from '../loader/whole-file.ts';
 import type { Loaded } from '../runner/load.ts';
 import type { LoadedResult } from '../runner/page.ts';
 import { reporting } from './arguments.ts';
-import type { Given, OptionSpec } from './command.ts';
-import { fileTrouble, Mistake } from './mistake.ts';
+import type { OptionSpec, ParsedArgs } from './command.ts';
 import type { Terminal } from './terminal.ts';
+import { fileTrouble, UsageError } from './usage-error.ts';
 
 /** Written to a file, never printed. */
 const html = { name: 'html', about: `a page for browsers, in ${join('.skerry', 'report.html')}` };
@@ -60,7 +60,7 @@ export class Output {
   readonly #startMs = performance.now();
 
   /** @throws Mistake there is no such reporter */
-  constructor(given: Given, terminal: Terminal, scenarios: readonly { readonly name: string }[]) {
+  constructor(given: ParsedArgs, terminal: Terminal, scenarios: readonly { readonly name: string }[]) {
     const chosen = reporting(given.list('reporter'), names);
     const isPageAsked = chosen.printed.includes(html.name);
     const page = chosen.files.find(({ reporter }) => reporter === html.name);
@@ -127,7 +127,7 @@ export class Output {
 
   async #write(path: string, text: string | Iterable<string>): Promise<void> {
     await writeWhole(path, text).catch((error) => {
-      throw new Mistake(`the report could not be written to ${path}: ${fileTrouble(error)}`);
+      throw new UsageError(`the report could not be written to ${path}: ${fileTrouble(error)}`);
     });
   }
 

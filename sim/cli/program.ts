@@ -1,14 +1,14 @@
 /** From argv to an exit code: finds the command, parses its options, and explains errors. */
 import { type ParseArgsConfig, parseArgs } from 'node:util';
-import { version } from '../platform/installation.ts';
-import { hintFor, nearest } from '../search/scenario/nearest.ts';
+import { version } from '../loader/installation.ts';
+import { hintFor, nearest } from '../scenario/nearest.ts';
 import { quoted, sentence } from './arguments.ts';
-import { type Command, Given, type Session } from './command.ts';
+import { type Command, ParsedArgs, type Session } from './command.ts';
 import { commands } from './commands.ts';
 import { type ExitCode, exitCodes, worst } from './exit.ts';
 import { sayInternalError } from './internal-error.ts';
-import { Mistake } from './mistake.ts';
 import type { Terminal } from './terminal.ts';
+import { UsageError } from './usage-error.ts';
 
 /** Runs the command line. Never throws: an error becomes an explanation and an exit code. */
 export async function program(argv: readonly string[], session: Session): Promise<ExitCode> {
@@ -57,7 +57,7 @@ function commandNamed(name: string): Promise<Command> {
   const reason = name.startsWith('-')
     ? 'the first word is a command, not an option'
     : 'there is no such command';
-  throw new Mistake(
+  throw new UsageError(
     `${quoted(name)}: ${reason}`,
     hint && sentence(hint),
     /\.(ya?ml|json)$/.test(name) ? `To run a scenario: skerry run ${name}` : 'skerry --help explains them.',
@@ -65,7 +65,7 @@ function commandNamed(name: string): Promise<Command> {
 }
 
 /** Splits words into options and operands. Values stay text: each command interprets its own. */
-function parse(command: Command, words: readonly string[]): { given: Given; wantsHelp: boolean } {
+function parse(command: Command, words: readonly string[]): { given: ParsedArgs; wantsHelp: boolean } {
   const options: ParseArgsConfig['options'] = { help: { type: 'boolean', short: 'h' } };
   for (const [name, { value, short }] of Object.entries(command.options)) {
     options[name] = {
@@ -88,20 +88,20 @@ function parse(command: Command, words: readonly string[]): { given: Given; want
     }
     const spec = Object.hasOwn(command.options, name) ? command.options[name] : undefined;
     if (spec === undefined) throw unknownOption(command, words[token.index]!);
-    if (spec.value === undefined && inlineValue) throw new Mistake(`--${name} takes no value`);
+    if (spec.value === undefined && inlineValue) throw new UsageError(`--${name} takes no value`);
     // In `--seed --bail` the seed is missing.
     const isMissing = !inlineValue && value.startsWith('--');
     values.set(name, [...(values.get(name) ?? []), isMissing ? '' : value]);
   }
-  return { given: new Given(command, positional, values), wantsHelp };
+  return { given: new ParsedArgs(command, positional, values), wantsHelp };
 }
 
 /** @param word as typed: `--sede=5` */
-function unknownOption({ name, options }: Command, word: string): Mistake {
+function unknownOption({ name, options }: Command, word: string): UsageError {
   const typed = word.replace(/=.*$/s, '');
   const shown = Object.keys(options).filter((option) => options[option]?.hidden !== true);
   const near = typed.length > 2 ? nearest(typed.replace(/^-+/, ''), shown) : undefined;
-  return new Mistake(
+  return new UsageError(
     `skerry ${name} has no option ${typed}`,
     near && `Did you mean "--${near}"?`,
     `skerry ${name} --help lists them.`,
@@ -111,7 +111,7 @@ function unknownOption({ name, options }: Command, word: string): Mistake {
 /** Explains a user's mistake; an error of skerry's own gets a stack trace and a request to report it. */
 export function explain(error: unknown, argv: readonly string[], terminal: Terminal): ExitCode {
   const { bad } = terminal.sayPalette;
-  if (error instanceof Mistake) {
+  if (error instanceof UsageError) {
     terminal.say(`${bad('error:')} ${error.message}`);
     for (const hint of error.hints) terminal.say(`  ${hint}`);
     return exitCodes.usage;

@@ -78,7 +78,7 @@ export class Tally {
     // Branches come on top of the seeds.
     this.#total = Math.max(this.#total, this.#done);
     this.#events += events;
-    if (verdict === 'broken') this.#failures += 1;
+    if (verdict === 'failed') this.#failures += 1;
   }
 
   standing(): Counted {

@@ -1,26 +1,26 @@
 /** The options and errors of commands that use a queue. */
 import { QueueError } from '../runner/queue/redis.ts';
 import { quoted } from './arguments.ts';
-import { Mistake } from './mistake.ts';
+import { UsageError } from './usage-error.ts';
 
 /** @param before what precedes the address on the command line */
 export function queueUrl(text: string, before: string): string {
   if (URL.canParse(text) && /^rediss?:$/.test(new URL(text).protocol)) return text;
   const what = text === '' ? 'the address of Redis is missing' : `${quoted(text)} is not an address of Redis`;
-  throw new Mistake(what, `For example: ${before} redis://localhost`);
+  throw new UsageError(what, `For example: ${before} redis://localhost`);
 }
 
 /** Explains why a queue cannot be used. */
 export function queueTrouble(error: unknown, url: string): unknown {
   if (!(error instanceof QueueError)) return error;
   if (error.code === 'package') {
-    return new Mistake(
+    return new UsageError(
       'queues need the packages bullmq and ioredis',
       'npm install --save-dev bullmq ioredis',
     );
   }
   const { host } = new URL(url);
-  return new Mistake(
+  return new UsageError(
     `Redis at ${host} cannot be used: ${error.message}`,
     'Is it running, and can this machine reach it? redis-cli -h HOST ping answers PONG.',
   );

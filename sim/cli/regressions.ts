@@ -3,8 +3,8 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { kindOf, kindOfSmallest, type ReportedFinding, titleOf } from '../../reports/index.ts';
 import type { Scenario } from '../index.ts';
-import { readFailure } from '../platform/failures.ts';
-import { findScenarios } from '../platform/files.ts';
+import { readFailure } from '../runner/failure-file.ts';
+import { findScenarios } from '../runner/scenario-files.ts';
 
 /** Where `skerry keep` writes: next to the other scenarios, so that `skerry run scenarios` includes them. */
 export const regressionFolder = (): string =>

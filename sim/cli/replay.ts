@@ -2,20 +2,20 @@
 import { readFile } from 'node:fs/promises';
 import { logLines, type Result, stateText, statusOf } from '../../reports/index.ts';
 import { asRegression, findingOf, judgeSweep, type Outcome, operationLine } from '../index.ts';
-import { type Failure, readFailure } from '../platform/failures.ts';
-import { version } from '../platform/installation.ts';
-import { writeWhole } from '../platform/whole-file.ts';
+import { version } from '../loader/installation.ts';
+import { writeWhole } from '../loader/whole-file.ts';
 import { runFully } from '../runner/engine.ts';
+import { type Failure, readFailure } from '../runner/failure-file.ts';
 import { type Loaded, loadScenario } from '../runner/load.ts';
 import { milliseconds, shellWord } from './arguments.ts';
 import { blamed } from './blame.ts';
-import type { Command, Given, Session } from './command.ts';
+import type { Command, ParsedArgs, Session } from './command.ts';
 import { codeOf, type ExitCode, exitCodes, exitCodesHelp } from './exit.ts';
-import { asMistake, scenarioOf } from './failure.ts';
-import { fileTrouble, Mistake } from './mistake.ts';
+import { asUsageError, scenarioOf } from './failure.ts';
 import { Output, outputOptions } from './output.ts';
 import { oneScenario, scenarioNames, seedFor, setOption } from './targets.ts';
 import type { Terminal } from './terminal.ts';
+import { fileTrouble, UsageError } from './usage-error.ts';
 
 export const replay: Command = {
   name: 'replay',
@@ -68,11 +68,11 @@ code is 0.\n${exitCodesHelp}`,
   run: replayCommand,
 };
 
-async function replayCommand(given: Given, session: Session): Promise<ExitCode> {
+async function replayCommand(given: ParsedArgs, session: Session): Promise<ExitCode> {
   given.atMost(1);
   const [target] = given.positional;
   if (target === undefined) {
-    throw new Mistake(
+    throw new UsageError(
       'nothing was named to replay',
       'Name a failure file (skerry replay .skerry/failures/….json) or a scenario with a seed.',
     );
@@ -111,9 +111,9 @@ interface Chosen {
   readonly before?: Pick<Failure, 'fingerprint' | 'violations'> & { readonly isChanged: boolean };
 }
 
-async function fromFile(file: string, given: Given, session: Session): Promise<Chosen> {
+async function fromFile(file: string, given: ParsedArgs, session: Session): Promise<Chosen> {
   refuseWithFile(given);
-  const failure = await readFailure(file).catch(asMistake);
+  const failure = await readFailure(file).catch(asUsageError);
   const loaded = await scenarioOf(failure, file);
   const isChanged = await warnOfChanges(failure, loaded, session);
   const what = shellWord(file);
@@ -122,7 +122,7 @@ async function fromFile(file: string, given: Given, session: Session): Promise<C
   }
   const { shrunk } = failure;
   if (shrunk === undefined) {
-    throw new Mistake(`${file} has no shrunk failure`, `To make one: skerry shrink ${what}`);
+    throw new UsageError(`${file} has no shrunk failure`, `To make one: skerry shrink ${what}`);
   }
   return {
     loaded: { ...loaded, scenario: asRegression(shrunk.scenario, shrunk.check, loaded.catalogue) },
@@ -132,9 +132,9 @@ async function fromFile(file: string, given: Given, session: Session): Promise<C
   };
 }
 
-async function fromScenario(target: string, given: Given): Promise<Chosen> {
+async function fromScenario(target: string, given: ParsedArgs): Promise<Chosen> {
   if (given.flag('shrunk')) {
-    throw new Mistake('--shrunk needs a failure file, not a scenario', 'Leave it out.');
+    throw new UsageError('--shrunk needs a failure file, not a scenario', 'Leave it out.');
   }
   const loaded = await oneScenario(target, given.list('set'), 'replayed');
   const seed = seedFor(loaded, target, given);
@@ -164,7 +164,7 @@ async function writeHistory(path: string | undefined, { record }: Outcome): Prom
   if (path === undefined) return;
   const lines = (record?.history ?? []).map((operation) => `${operationLine(operation)}\n`);
   await writeWhole(path, lines.join('')).catch((error) => {
-    throw new Mistake(`the history could not be written to ${path}: ${fileTrouble(error)}`);
+    throw new UsageError(`the history could not be written to ${path}: ${fileTrouble(error)}`);
   });
 }
 
@@ -172,7 +172,7 @@ async function writeTrace(path: string | undefined, { record }: Outcome): Promis
   if (path === undefined) return;
   const lines = (record?.trace ?? []).map((event) => `${JSON.stringify(event)}\n`);
   await writeWhole(path, lines.join('')).catch((error) => {
-    throw new Mistake(`the trace could not be written to ${path}: ${fileTrouble(error)}`);
+    throw new UsageError(`the trace could not be written to ${path}: ${fileTrouble(error)}`);
   });
 }
 
@@ -186,7 +186,7 @@ async function writePage(
   const { findingPage } = await import('../runner/page.ts');
   const finding = { ...findingOf(loaded.scenario, outcome, loaded.catalogue.checks), replay: command };
   await writeWhole(path, await findingPage(loaded, finding)).catch((error) => {
-    throw new Mistake(`the page could not be written to ${path}: ${fileTrouble(error)}`);
+    throw new UsageError(`the page could not be written to ${path}: ${fileTrouble(error)}`);
   });
 }
 
@@ -195,16 +195,16 @@ function printLogs(hosts: readonly string[], { record }: Outcome, terminal: Term
   const known = record?.hosts.map(({ host }) => host) ?? [];
   for (const host of hosts) {
     if (known.includes(host)) continue;
-    throw new Mistake(`--log ${host}: there is no such host in this run`, `Hosts: ${known.join(', ')}.`);
+    throw new UsageError(`--log ${host}: there is no such host in this run`, `Hosts: ${known.join(', ')}.`);
   }
   for (const line of logLines(record?.trace ?? [], hosts)) terminal.print(line);
 }
 
 /** A failure file determines seed and values. */
-function refuseWithFile(given: Given): void {
+function refuseWithFile(given: ParsedArgs): void {
   for (const option of ['seed', 'set']) {
     if (given.list(option).length === 0) continue;
-    throw new Mistake(`--${option} goes with a scenario, not with a failure file`, `Leave it out.`);
+    throw new UsageError(`--${option} goes with a scenario, not with a failure file`, `Leave it out.`);
   }
 }
 
@@ -234,7 +234,7 @@ const isReadable = (file: string): Promise<boolean> =>
 
 function sentenceOnChange({ violations }: Pick<Failure, 'violations'>, outcome: Outcome): string {
   const check = violations[0]?.check ?? 'a check';
-  if (outcome.verdict !== 'broken')
+  if (outcome.verdict !== 'failed')
     return `it broke ${check} then, and does not with the program as it is now`;
   return outcome.violations[0]?.check === check
     ? 'the run has changed, and breaks the same check'
@@ -252,7 +252,7 @@ function resultOf(loaded: Loaded, outcome: Outcome, what: string, wallMs: number
     scenario,
     wallMs,
     seedsAsked: 1,
-    findings: outcome.verdict === 'broken' ? [finding] : [],
+    findings: outcome.verdict === 'failed' ? [finding] : [],
     nondeterministic: [],
   };
 }

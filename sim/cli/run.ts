@@ -12,17 +12,17 @@ import {
   shardOf,
   shellWord,
 } from './arguments.ts';
-import type { Command, Given, Session } from './command.ts';
+import type { Command, ParsedArgs, Session } from './command.ts';
 import { codeOf, type ExitCode, exitCodes, exitCodesHelp, worst } from './exit.ts';
 import type { Shrinking } from './findings.ts';
 import { sayInternalError } from './internal-error.ts';
-import { fileTrouble, Mistake } from './mistake.ts';
 import { Output, outputOptions } from './output.ts';
 import { knownRegressions } from './regressions.ts';
 import { shrinkBudget } from './shrinking.ts';
 import { type Plan, resultOf } from './sweep-scenario.ts';
-import { type Means, sweeps } from './sweeps.ts';
+import { type Context, sweeps } from './sweeps.ts';
 import { loadScenarios, scenarioNames, setOption } from './targets.ts';
+import { fileTrouble, UsageError } from './usage-error.ts';
 
 export const run: Command = {
   name: 'run',
@@ -93,20 +93,20 @@ export const run: Command = {
 unexpected failure of each scenario is shrunk before it is reported.
 With --reporter json:PATH, a run that was stopped or killed continues where it was when you repeat the command.
 A failure file that you keep among your scenarios is a regression test: it runs with its own seed, and "expect" in the \
-file says what should happen: "held" (the default) fails until the bug is fixed; "broken" marks a known bug.\n${exitCodesHelp}`,
+file says what should happen: "passed" (the default) fails until the bug is fixed; "failed" marks a known bug.\n${exitCodesHelp}`,
   run: runCommand,
 };
 
 const shrinkEventsDefault = 3_000_000;
 
-function shrinkingOf(given: Given): Shrinking {
+function shrinkingOf(given: ParsedArgs): Shrinking {
   const [all, none] = [given.flag('shrink'), given.flag('no-shrink')];
-  if (all && none) throw new Mistake('--shrink and --no-shrink exclude each other', 'Give one of them.');
+  if (all && none) throw new UsageError('--shrink and --no-shrink exclude each other', 'Give one of them.');
   const budget = shrinkBudget('shrink-budget', given.text('shrink-budget'), shrinkEventsDefault);
   return { what: all ? 'all' : none ? 'nothing' : 'unexpected', budget };
 }
 
-function planOf(given: Given): Plan {
+function planOf(given: ParsedArgs): Plan {
   const shard = shardOf(given.text('shard'));
   const seeds = seedChoice(given.text('seed'), given.text('seeds'));
   return {
@@ -127,21 +127,21 @@ function planOf(given: Given): Plan {
   };
 }
 
-function changesMax(given: Given): number | undefined {
+function changesMax(given: ParsedArgs): number | undefined {
   const text = given.text('exhaustive');
   if (text === undefined) return undefined;
   if (!/^\d$/.test(text)) {
-    throw new Mistake(
+    throw new UsageError(
       `--exhaustive ${quoted(text)} is not a number from 0 to 9`,
       'Start with --exhaustive 1.',
     );
   }
   const others = ['seed', 'seeds', 'shard', 'coverage'].filter((name) => given.flag(name));
   if (others.length === 0) return Number(text);
-  throw new Mistake(`--exhaustive and --${others[0]} exclude each other`, 'Give one of them.');
+  throw new UsageError(`--exhaustive and --${others[0]} exclude each other`, 'Give one of them.');
 }
 
-async function runCommand(given: Given, session: Session): Promise<ExitCode> {
+async function runCommand(given: ParsedArgs, session: Session): Promise<ExitCode> {
   const plan = planOf(given);
   const filter = given.text('filter');
   const scenarios = named(await loadScenarios(given.positional, plan), filter);
@@ -150,7 +150,7 @@ async function runCommand(given: Given, session: Session): Promise<ExitCode> {
   const pool = new WorkerPool();
   const queue = await openQueue(given.text('queue'), plan, session);
   const journal = await openJournal(output.jsonPath, session);
-  const means: Means = {
+  const means: Context = {
     pool,
     around: (own) => journal?.around(queue ?? own) ?? queue ?? own,
   };
@@ -180,7 +180,7 @@ async function openQueue(
   { terminal }: Session,
 ): Promise<(JobRunner & { close(): void }) | undefined> {
   if (text === undefined) return undefined;
-  if (coverage) throw new Mistake('coverage cannot be measured with --queue', 'Leave out one of them.');
+  if (coverage) throw new UsageError('coverage cannot be measured with --queue', 'Leave out one of them.');
   const [{ queueTrouble, queueUrl }, { QueueRunner }] = await Promise.all([
     import('./queue.ts'),
     import('../runner/queue/sender.ts'),
@@ -204,7 +204,7 @@ async function openJournal(report: string | undefined, { terminal }: Session): P
   if (report === undefined || report.startsWith('/dev/')) return undefined;
   const path = `${report}.journal`;
   const journal = await Journal.open(path).catch((error) => {
-    throw new Mistake(`the report could not be written to ${report}: ${fileTrouble(error)}`);
+    throw new UsageError(`the report could not be written to ${report}: ${fileTrouble(error)}`);
   });
   if (journal.size > 0) {
     terminal.say(`continuing after ${counted(journal.size, 'run')}; to start afresh, delete ${path}`);

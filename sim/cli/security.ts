@@ -3,8 +3,8 @@ import { readFile } from 'node:fs/promises';
 import { createSecureContext } from 'node:tls';
 import { secretLengthMin } from '../../protocols/node/handshake.ts';
 import type { TlsOptions } from '../../protocols/node-host.ts';
-import type { Command, Given } from './command.ts';
-import { fileTrouble, Mistake } from './mistake.ts';
+import type { Command, ParsedArgs } from './command.ts';
+import { fileTrouble, UsageError } from './usage-error.ts';
 
 export const securityOptions: Command['options'] = {
   'secret-file': {
@@ -27,19 +27,19 @@ export interface Security {
 }
 
 /** @throws Mistake a file cannot be read, or does not contain what it should */
-export async function securityOf(given: Given): Promise<Security> {
+export async function securityOf(given: ParsedArgs): Promise<Security> {
   const [ca, cert, key] = await Promise.all(
     ['tls-ca', 'tls-cert', 'tls-key'].map((name) => contentOf(given, name)),
   );
   const secret = (await contentOf(given, 'secret-file'))?.trim() ?? process.env.SKERRY_SECRET;
   if (secret !== undefined && secret.length < secretLengthMin) {
-    throw new Mistake(
+    throw new UsageError(
       `the secret has ${secret.length} characters; it needs at least ${secretLengthMin}`,
       'To make one: openssl rand -base64 32 > secret.txt',
     );
   }
   if ((cert === undefined) !== (key === undefined)) {
-    throw new Mistake('--tls-cert and --tls-key belong together', 'Give both, or neither.');
+    throw new UsageError('--tls-cert and --tls-key belong together', 'Give both, or neither.');
   }
   const tls = { ...(ca && { ca }), ...(cert && { cert }), ...(key && { key }) };
   const hasTls = Object.keys(tls).length > 0;
@@ -47,11 +47,11 @@ export async function securityOf(given: Given): Promise<Security> {
   return { ...(secret && { secret }), ...(hasTls && { tls }) };
 }
 
-async function contentOf(given: Given, name: string): Promise<string | undefined> {
+async function contentOf(given: ParsedArgs, name: string): Promise<string | undefined> {
   const file = given.text(name);
   if (file === undefined) return undefined;
   return await readFile(file, 'utf8').catch((error: unknown) => {
-    throw new Mistake(`--${name}: ${file} cannot be read: ${fileTrouble(error)}`);
+    throw new UsageError(`--${name}: ${file} cannot be read: ${fileTrouble(error)}`);
   });
 }
 
@@ -59,7 +59,7 @@ function assertUsable(tls: TlsOptions): void {
   try {
     createSecureContext(tls);
   } catch (error) {
-    throw new Mistake(
+    throw new UsageError(
       `the files for TLS cannot be used: ${(error as Error).message}`,
       'Certificates and keys must be in PEM format, and the key must belong to the certificate.',
     );

@@ -2,9 +2,9 @@
 
 import type { AnyProgram } from '../../protocols/host.ts';
 import { catalogue } from '../../scenarios/catalogue.ts';
+import { whereOf } from '../guards/nondeterminism.ts';
 import { isModulePath, type NamedRole, type OptionValues, type Protocol, roleOf } from '../index.ts';
-import { whereOf } from '../platform/escape.ts';
-import { FolderInUse } from '../platform/folder-lock.ts';
+import { FolderInUse } from '../real/folder-lock.ts';
 import { FolderTaken } from '../real/folder-owner.ts';
 import { isFatal, ListenError, type Served, serve as start } from '../real/serve.ts';
 import { near, quoted, shellWord } from './arguments.ts';
@@ -18,11 +18,11 @@ import {
   protocolNamed,
   valuesOf,
 } from './cluster.ts';
-import type { Command, Given, Session } from './command.ts';
+import type { Command, ParsedArgs, Session } from './command.ts';
 import { type ExitCode, exitCodes } from './exit.ts';
-import { fileTrouble, Mistake } from './mistake.ts';
 import { securityOf, securityOptions } from './security.ts';
 import { jsonLog, readableLog, type ServerLog } from './server-log.ts';
+import { fileTrouble, UsageError } from './usage-error.ts';
 
 const usage = 'skerry serve raft --id n1 --listen 127.0.0.1:7001 --data data/n1';
 
@@ -75,7 +75,7 @@ Exit codes: 0 shut down on request, 1 the protocol's program failed, 64 bad argu
   run: serveCommand,
 };
 
-async function serveCommand(given: Given, session: Session): Promise<ExitCode> {
+async function serveCommand(given: ParsedArgs, session: Session): Promise<ExitCode> {
   given.atMost(1);
   const { name, protocol } = await protocolNamed(given.positional[0], usage);
   const id = required(given, 'id', 'which server is this?');
@@ -96,7 +96,7 @@ async function serveCommand(given: Given, session: Session): Promise<ExitCode> {
   const { secret, tls } = await securityOf(given);
   const isMutual = given.flag('tls-mutual');
   if (tls?.cert === undefined && (tls !== undefined || isMutual)) {
-    throw new Mistake('a server with TLS needs --tls-cert and --tls-key');
+    throw new UsageError('a server with TLS needs --tls-cert and --tls-key');
   }
   if (session.signal.aborted) return exitCodes.ok;
   const rejected = rejection(log);
@@ -147,16 +147,16 @@ async function lifeOf(
   return failed === undefined ? exitCodes.ok : exitCodes.violation;
 }
 
-function required(given: Given, name: 'id' | 'data', question: string): string {
+function required(given: ParsedArgs, name: 'id' | 'data', question: string): string {
   const value = given.text(name);
   if (value !== undefined) return value;
-  throw new Mistake(`--${name} is missing: ${question}`, `For example: ${usage}`);
+  throw new UsageError(`--${name} is missing: ${question}`, `For example: ${usage}`);
 }
 
 function roleFor(protocol: Protocol, id: string, asked: string | undefined): NamedRole {
   if (asked !== undefined && !Object.hasOwn(protocol.roles, asked)) {
     const names = Object.keys(protocol.roles);
-    throw new Mistake(
+    throw new UsageError(
       `${protocol.name} has no role ${quoted(asked)}`,
       near(asked, names),
       `Its roles: ${names.join(', ')}`,
@@ -164,7 +164,7 @@ function roleFor(protocol: Protocol, id: string, asked: string | undefined): Nam
   }
   const own = roleOf(protocol, id);
   if (own === undefined) {
-    throw new Mistake(
+    throw new UsageError(
       `--id: no role of ${protocol.name} has a host called ${quoted(id)}`,
       `Its hosts are called ${namesOfRoles(protocol)}.`,
     );
@@ -172,7 +172,7 @@ function roleFor(protocol: Protocol, id: string, asked: string | undefined): Nam
   if (asked === undefined || asked === own.name) return own;
   const role = protocol.roles[asked]!;
   if (id.startsWith(role.prefix)) return { name: asked, role };
-  throw new Mistake(
+  throw new UsageError(
     `--id ${id} is the name of a ${own.name}, not of a ${asked}`,
     `Omit --role, or call it ${role.prefix}1.`,
   );
@@ -185,7 +185,7 @@ function programOf({ role }: NamedRole, options: OptionValues, name: string): An
   } catch (error) {
     if (!isModulePath(name)) throw error;
     const where = whereOf(error);
-    throw new Mistake(
+    throw new UsageError(
       `${name}: its protocol rejects the options: ${error instanceof Error ? error.message : String(error)}`,
       where && `That was at ${where}.`,
     );
@@ -196,7 +196,7 @@ function listenAddress(text: string | undefined, own: string | undefined): Addre
   const what = text === undefined ? '--peers' : '--listen';
   const address = text ?? own;
   if (address !== undefined) return addressOf(address, what);
-  throw new Mistake(
+  throw new UsageError(
     '--listen is missing: which address should it listen on?',
     'Give --listen 127.0.0.1:7001, or its own address among --peers.',
   );
@@ -215,7 +215,7 @@ const logs = { default: readableLog, json: jsonLog };
 function logNamed(name = 'default') {
   if (name === 'default' || name === 'json') return logs[name];
   const names = Object.keys(logs);
-  throw new Mistake(
+  throw new UsageError(
     `there is no reporter ${quoted(name)}`,
     near(name, names),
     `Reporters: ${names.join(', ')}`,
@@ -226,14 +226,14 @@ function logNamed(name = 'default') {
 function explained(error: unknown, listen: Address, folder: string, option: string): unknown {
   const at = addressText(listen);
   if (error instanceof FolderInUse) {
-    return new Mistake(
+    return new UsageError(
       `${folder} is in use by process ${error.pid}: two servers must not write to the same files`,
       'Stop that one, or give this one another folder with --data.',
     );
   }
   if (error instanceof FolderTaken) {
     const { protocol, id } = error.owner;
-    return new Mistake(
+    return new UsageError(
       `${folder} contains the files of ${id}, a server of ${protocol}`,
       'Give this one another folder with --data.',
     );
@@ -241,26 +241,26 @@ function explained(error: unknown, listen: Address, folder: string, option: stri
   if (error instanceof ListenError) {
     switch (error.code) {
       case 'EADDRINUSE':
-        return new Mistake(
+        return new UsageError(
           `${at} is taken: another process listens there`,
           `Choose another port with ${option}.`,
         );
       case 'EADDRNOTAVAIL':
       case 'ENOTFOUND':
       case 'EAI_AGAIN':
-        return new Mistake(
+        return new UsageError(
           `${at} is not an address of this machine (${error.code})`,
           `To listen on all of its addresses: ${option} 0.0.0.0:${listen.port}`,
         );
       case 'EACCES':
-        return new Mistake(`${at} may not be listened on: ports below 1024 need privileges`);
+        return new UsageError(`${at} may not be listened on: ports below 1024 need privileges`);
       default:
-        return new Mistake(`${at} cannot be listened on (${error.code})`);
+        return new UsageError(`${at} cannot be listened on (${error.code})`);
     }
   }
   const { code, syscall } = (error ?? {}) as NodeJS.ErrnoException;
   if (code !== undefined && syscall !== undefined) {
-    return new Mistake(`the folder ${folder} cannot be used: ${fileTrouble(error)}`);
+    return new UsageError(`the folder ${folder} cannot be used: ${fileTrouble(error)}`);
   }
   return error;
 }

@@ -1,5 +1,5 @@
 /** The log of a server: text or JSON lines. */
-import { jsonOf } from '../search/exposed.ts';
+import { jsonOf } from '../run/exposed.ts';
 import type { Terminal } from './terminal.ts';
 
 export interface ServerLog {

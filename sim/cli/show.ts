@@ -15,10 +15,10 @@ import {
 } from '../index.ts';
 import { near, quoted } from './arguments.ts';
 import { dashed } from './check-options.ts';
-import type { Command, Given, Session } from './command.ts';
+import type { Command, ParsedArgs, Session } from './command.ts';
 import { type ExitCode, exitCodes } from './exit.ts';
-import { Mistake } from './mistake.ts';
 import { builtInScenarios } from './targets.ts';
+import { UsageError } from './usage-error.ts';
 
 export const show: Command = {
   name: 'show',
@@ -38,10 +38,11 @@ const partsMax = 6;
 type Page = (style: Layout) => string[] | Promise<string[]>;
 type Layout = Pick<Style, 'palette' | 'columns'>;
 
-async function showCommand(given: Given, { terminal }: Session): Promise<ExitCode> {
+async function showCommand(given: ParsedArgs, { terminal }: Session): Promise<ExitCode> {
   given.atMost(1);
   const [name] = given.positional;
-  if (name === undefined) throw new Mistake('nothing was named to show', 'skerry list shows all there is.');
+  if (name === undefined)
+    throw new UsageError('nothing was named to show', 'skerry list shows all there is.');
   const pages = (await allPages()).filter(([known]) => known === name);
   if (pages.length === 0) throw await unknownName(name);
   const layout: Layout = {
@@ -55,9 +56,9 @@ async function showCommand(given: Given, { terminal }: Session): Promise<ExitCod
   return exitCodes.ok;
 }
 
-async function unknownName(name: string): Promise<Mistake> {
+async function unknownName(name: string): Promise<UsageError> {
   const names = [...new Set((await allPages()).map(([known]) => known))];
-  return new Mistake(
+  return new UsageError(
     `there is nothing called ${quoted(name)}`,
     inFull(name, names) ?? near(name, names),
     'skerry list shows all there is.',
@@ -84,7 +85,7 @@ async function allPages(): Promise<(readonly [name: string, page: Page])[]> {
       name,
       (layout) => [
         title(`protocol ${name}`, protocol.about, layout),
-        ...paragraph(`Promises: ${protocol.promise}`, layout),
+        ...paragraph(`Promises: ${protocol.guarantee}`, layout),
         ...section('Roles', rolesOf(protocol.roles), layout),
         ...section('Options', optionRows(protocol.options), layout),
         ...paragraph(`Clients: ${Object.keys(protocol.clients).join(', ')}`, layout),

@@ -1,18 +1,18 @@
 /** `skerry shrink`: shrinks a failure and writes it as a scenario file. */
 import { notShrunkLines, shrunkText } from '../../reports/index.ts';
 import { findingOf, type Shrunk } from '../index.ts';
-import { failurePath, readFailure } from '../platform/failures.ts';
 import { shrinkFailure } from '../runner/examine.ts';
+import { failurePath, readFailure } from '../runner/failure-file.ts';
 import type { Loaded } from '../runner/load.ts';
 import { saveScenario } from '../runner/save.ts';
 import { shellWord } from './arguments.ts';
 import { blamed } from './blame.ts';
-import type { Command, Given, Session } from './command.ts';
+import type { Command, ParsedArgs, Session } from './command.ts';
 import { type ExitCode, exitCodes } from './exit.ts';
-import { asMistake, scenarioOf } from './failure.ts';
-import { fileTrouble, Mistake } from './mistake.ts';
+import { asUsageError, scenarioOf } from './failure.ts';
 import { shrinkBudget, shrinkingLine } from './shrinking.ts';
 import { oneScenario, scenarioNames, seedFor, setOption } from './targets.ts';
+import { fileTrouble, UsageError } from './usage-error.ts';
 
 const eventsDefault = 10_000_000;
 
@@ -48,7 +48,7 @@ Exit codes: 0 done, 1 the seed does not fail, 64 bad arguments, 130 interrupted.
   run: shrinkCommand,
 };
 
-async function shrinkCommand(given: Given, session: Session): Promise<ExitCode> {
+async function shrinkCommand(given: ParsedArgs, session: Session): Promise<ExitCode> {
   given.atMost(1);
   const { terminal, signal } = session;
   const budget = shrinkBudget('budget', given.text('budget'), eventsDefault);
@@ -81,10 +81,10 @@ async function shrinkCommand(given: Given, session: Session): Promise<ExitCode> 
 }
 
 /** The scenario and seed to shrink. */
-async function failing(given: Given): Promise<{ loaded: Loaded; seed: string }> {
+async function failing(given: ParsedArgs): Promise<{ loaded: Loaded; seed: string }> {
   const [target] = given.positional;
   if (target === undefined) {
-    throw new Mistake(
+    throw new UsageError(
       'nothing was named to shrink',
       'Name a failure file (skerry shrink .skerry/failures/….json) or a scenario with a seed.',
     );
@@ -92,9 +92,9 @@ async function failing(given: Given): Promise<{ loaded: Loaded; seed: string }> 
   if (/\.json$/i.test(target)) {
     for (const option of ['seed', 'set']) {
       if (given.list(option).length === 0) continue;
-      throw new Mistake(`--${option} applies to a scenario, not to a failure file`, 'Leave it out.');
+      throw new UsageError(`--${option} applies to a scenario, not to a failure file`, 'Leave it out.');
     }
-    const failure = await readFailure(target).catch(asMistake);
+    const failure = await readFailure(target).catch(asUsageError);
     return { loaded: await scenarioOf(failure, target), seed: failure.seed };
   }
   const loaded = await oneScenario(target, given.list('set'), 'shrunk');
@@ -107,6 +107,6 @@ async function keep({ scenario, check }: Shrunk, loaded: Loaded, path: string): 
   try {
     await saveScenario(path, { ...scenario, name, about }, loaded);
   } catch (error) {
-    throw new Mistake(`the small scenario could not be written to ${path}: ${fileTrouble(error)}`);
+    throw new UsageError(`the small scenario could not be written to ${path}: ${fileTrouble(error)}`);
   }
 }

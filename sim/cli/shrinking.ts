@@ -5,8 +5,8 @@
 import { counted } from '../../reports/index.ts';
 import type { ShrinkBudget, ShrinkProgress } from '../index.ts';
 import { milliseconds, quoted } from './arguments.ts';
-import { Mistake } from './mistake.ts';
 import type { Terminal } from './terminal.ts';
+import { UsageError } from './usage-error.ts';
 
 const lineMs = 10_000;
 
@@ -23,7 +23,7 @@ export function shrinkBudget(option: string, text: string | undefined, events: n
   if (text === undefined) return { events, wallMs: wallMsDefault };
   if (!/^\d+$/.test(text))
     return { events: Number.POSITIVE_INFINITY, wallMs: milliseconds(option, text) as number };
-  if (/^0+$/.test(text)) throw new Mistake(`--${option} must be more than 0, not ${quoted(text)}`);
+  if (/^0+$/.test(text)) throw new UsageError(`--${option} must be more than 0, not ${quoted(text)}`);
   return { events: Number(text), wallMs: Number.POSITIVE_INFINITY };
 }
 

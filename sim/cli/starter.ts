@@ -106,7 +106,7 @@ function client(host: Host<Wire>, servers: readonly HostId[]) {
 export const protocol = {
   name: '${name}',
   about: 'A key-value store on one server.',
-  promise: 'Linearizable and durable; available while the first server is.',
+  guarantee: 'Linearizable and durable; available while the first server is.',
   options: {},
   roles: { node: { prefix: 'n', count: 3, program: () => server } },
   clients: { kv: client },

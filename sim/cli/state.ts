@@ -3,10 +3,10 @@ import { listed } from '../index.ts';
 import { stateOf } from '../real/state.ts';
 import { milliseconds } from './arguments.ts';
 import { addressesOf } from './cluster.ts';
-import type { Command, Given, Session } from './command.ts';
+import type { Command, ParsedArgs, Session } from './command.ts';
 import { type ExitCode, exitCodes } from './exit.ts';
-import { Mistake } from './mistake.ts';
 import { securityOf, securityOptions } from './security.ts';
+import { UsageError } from './usage-error.ts';
 
 const waitMsDefault = 2000;
 
@@ -28,11 +28,11 @@ export const state: Command = {
   run: stateCommand,
 };
 
-async function stateCommand(given: Given, { terminal, signal }: Session): Promise<ExitCode> {
+async function stateCommand(given: ParsedArgs, { terminal, signal }: Session): Promise<ExitCode> {
   const servers = addressesOf(given.positional, 'skerry state');
   const ids = Object.keys(servers);
   if (ids.length === 0) {
-    throw new Mistake('no server was named', 'For example: skerry state n1=127.0.0.1:7001');
+    throw new UsageError('no server was named', 'For example: skerry state n1=127.0.0.1:7001');
   }
   const timeoutMs = milliseconds('wait', given.text('wait')) ?? waitMsDefault;
   const onPeerFailed = (id: string, reason: string) => terminal.say(`no connection to ${id}: ${reason}`);
@@ -47,5 +47,5 @@ async function stateCommand(given: Given, { terminal, signal }: Session): Promis
   const strange = ids.filter((id) => states.get(id) === 'not served');
   if (silent.length > 0) terminal.say(`${listed(silent)} did not answer`);
   if (strange.length > 0) terminal.say(`${listed(strange)}: a host that skerry serve does not run`);
-  return silent.length + strange.length === 0 ? exitCodes.ok : exitCodes.unknown;
+  return silent.length + strange.length === 0 ? exitCodes.ok : exitCodes.inconclusive;
 }

@@ -2,13 +2,13 @@
 import { dirname, resolve } from 'node:path';
 import type { Origin, ReportedFinding, Result } from '../../reports/index.ts';
 import { judgeSweep, type Nondeterminism, type Outcome, type SeedRequest } from '../index.ts';
-import { errorAsData } from '../platform/job.ts';
+import { abortedOutcome } from '../runner/aborted.ts';
 import { runFully, type SweepResult, sweep } from '../runner/engine.ts';
 import { explore } from '../runner/explore.ts';
 import type { Loaded } from '../runner/load.ts';
-import { lostOutcome } from '../runner/lost.ts';
 import type { JobRunner, WorkerPool } from '../runner/worker-pool.ts';
 import { seedsOf } from '../search/seeds.ts';
+import { errorAsData } from '../threads/job.ts';
 import type { Session } from './command.ts';
 import { examineFailures, type Shrinking } from './findings.ts';
 import type { Regressions } from './regressions.ts';
@@ -103,11 +103,11 @@ export async function sweepScenario(
       host: -1,
       isInProgram: false,
     } as const;
-    const outcomes = [lostOutcome(seeds[0] ?? '1', loss, loaded)];
+    const outcomes = [abortedOutcome(seeds[0] ?? '1', loss, loaded)];
     const { name, file, scenario } = loaded;
     return { scenario: name, file, outcomes, ...judgeSweep(scenario, outcomes), nondeterministic: [] };
   });
-  const isBroken = result.outcomes.some(({ verdict }) => verdict === 'broken');
+  const isBroken = result.outcomes.some(({ verdict }) => verdict === 'failed');
   return {
     loaded,
     sweep: result,

@@ -7,7 +7,7 @@ import type { Session } from './command.ts';
 import { type Counted, Progress, type Standing, Tally } from './progress.ts';
 import { type Plan, type Swept, seedsFor, sweepScenario } from './sweep-scenario.ts';
 
-export interface Means {
+export interface Context {
   readonly pool: WorkerPool;
   /** See `SweepOptions`. */
   around(runner: JobRunner): JobRunner;
@@ -23,7 +23,7 @@ export async function* sweeps(
   scenarios: readonly Loaded[],
   plan: Plan,
   session: Session,
-  means: Means,
+  means: Context,
 ): AsyncGenerator<Swept> {
   const { budgetMs, coverage, changesMax } = plan;
   const count = scenarios.length;
@@ -42,7 +42,7 @@ export async function* sweeps(
     const progress = shown(session, tally, {
       scenario: loaded.name,
       position: [index + 1, count],
-      isFailureExpected: loaded.scenario.expect.verdict === 'broken',
+      isFailureExpected: loaded.scenario.expect.verdict === 'failed',
       ...(shareMs !== undefined && { limitMs: shareMs }),
     });
     const notes = { onOutcome: tally.note.bind(tally), onRound: tally.expect.bind(tally) };
@@ -59,7 +59,7 @@ async function inTurns(
   plan: Plan,
   budgetMs: number,
   session: Session,
-  { pool, around }: Means,
+  { pool, around }: Context,
 ): Promise<Swept[]> {
   const turnMs = Math.min(turnMsMax, Math.max(turnMsMin, budgetMs / scenarios.length / turnsPerScenario));
   const allocation = new Allocation(around(pool), turnMs);
@@ -81,7 +81,7 @@ async function inTurns(
     scenarios.map(async (loaded) => {
       const one = await sweepScenario(loaded, plan, { ...session, signal }, place);
       const { verdict, expected } = one.sweep;
-      const hasFailed = verdict === 'broken' && !expected;
+      const hasFailed = verdict === 'failed' && !expected;
       if (failure.signal.aborted && !hasFailed) return [];
       if (plan.bail && hasFailed) failure.abort();
       return [{ ...one, wallMs: allocation.spentMs(loaded) }];

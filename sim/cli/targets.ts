@@ -3,12 +3,12 @@ import { readdir } from 'node:fs/promises';
 import { dirname, join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { Problem } from '../index.ts';
-import { findScenarios } from '../platform/files.ts';
-import { packageRoot } from '../platform/installation.ts';
+import { packageRoot } from '../loader/installation.ts';
 import { type Loaded, loadScenario } from '../runner/load.ts';
+import { findScenarios } from '../runner/scenario-files.ts';
 import { near, shellWord } from './arguments.ts';
-import type { Given } from './command.ts';
-import { badScenarios, Mistake } from './mistake.ts';
+import type { ParsedArgs } from './command.ts';
+import { badScenarios, UsageError } from './usage-error.ts';
 
 /** `--set network.loss=5%`. */
 export const setOption = {
@@ -46,7 +46,7 @@ export async function oneScenario(target: string, set: readonly string[], deed: 
   const [loaded] = scenarios;
   if (loaded !== undefined && scenarios.length === 1) return loaded;
   const names = scenarios.map(({ file }) => file).join(', ');
-  throw new Mistake(
+  throw new UsageError(
     `${target} contains ${scenarios.length} scenarios, but only one can be ${deed} at a time`,
     names,
   );
@@ -60,7 +60,7 @@ function distinct(problems: readonly Problem[]): Problem[] {
 /** @throws Mistake nothing was named, or a name does not exist */
 export async function scenarioFiles(targets: readonly string[]): Promise<string[]> {
   if (targets.length === 0) {
-    throw new Mistake(
+    throw new UsageError(
       'no scenario was named',
       'Name files or folders: skerry run scenarios/raft',
       'skerry list shows the built-in ones; skerry init writes a new one.',
@@ -69,7 +69,7 @@ export async function scenarioFiles(targets: readonly string[]): Promise<string[
   const files = new Set<string>();
   const problems: Problem[] = [];
   for (const target of targets) {
-    if (target === '') throw new Mistake('an empty name is not a scenario');
+    if (target === '') throw new UsageError('an empty name is not a scenario');
     const found = await findScenarios([target]);
     const isMissing = found.missing.includes(target);
     const builtIn = isMissing ? await builtInNamed(target) : [];
@@ -101,10 +101,10 @@ async function explained(problem: Problem): Promise<Problem> {
  * The given seed, or else the first one that the scenario pins.
  * @throws Mistake there is neither
  */
-export function seedFor({ scenario }: Loaded, target: string, given: Given): string {
+export function seedFor({ scenario }: Loaded, target: string, given: ParsedArgs): string {
   const seed = given.text('seed') ?? scenario.seeds[0];
   if (seed !== undefined) return seed;
-  throw new Mistake(
+  throw new UsageError(
     `${target} needs a seed: it pins none`,
     `To find one that fails: skerry run ${shellWord(target)}`,
   );

@@ -2,8 +2,8 @@
 import { styleText } from 'node:util';
 import { type Palette, plainPalette } from '../../reports/palette.ts';
 import { onOneLine, printable } from '../../reports/printable.ts';
-import { terminalOf } from '../platform/terminal.ts';
 import { exitCodes } from './exit.ts';
+import { terminalOf } from './terminal-features.ts';
 
 /** Wider lines are hard to read. */
 const columnsMax = 110;
@@ -86,14 +86,14 @@ export function openTerminal({
  * Stands for the escape character in our own colours until the text is written. It cannot be guessed, so no other text can
  * contain it: every other escape character is shown instead of being interpreted.
  */
-const ownEscape = `\x1b${Math.random()}${Math.random()}`;
+const ownNondeterminism = `\x1b${Math.random()}${Math.random()}`;
 
-const rendered = (text: string): string => text.split(ownEscape).map(printable).join('\x1b');
+const rendered = (text: string): string => text.split(ownNondeterminism).map(printable).join('\x1b');
 
 /** `terminalOf` has decided about colour, so Node must not decide again. */
 function paint(format: Parameters<typeof styleText>[0]): (text: string) => string {
   const [begin = '', end = ''] = styleText(format, ' ', { validateStream: false })
-    .replaceAll('\x1b', ownEscape)
+    .replaceAll('\x1b', ownNondeterminism)
     .split(' ');
   return (text) => `${begin}${text}${end}`;
 }

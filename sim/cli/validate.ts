@@ -2,7 +2,7 @@
 import { counted } from '../../reports/index.ts';
 import { formatProblem } from '../index.ts';
 import { loadScenario } from '../runner/load.ts';
-import type { Command, Given, Session } from './command.ts';
+import type { Command, ParsedArgs, Session } from './command.ts';
 import { type ExitCode, exitCodes } from './exit.ts';
 import { scenarioFiles, scenarioNames, setOption } from './targets.ts';
 
@@ -19,7 +19,7 @@ export const validate: Command = {
   run: validateCommand,
 };
 
-async function validateCommand(given: Given, { terminal }: Session): Promise<ExitCode> {
+async function validateCommand(given: ParsedArgs, { terminal }: Session): Promise<ExitCode> {
   const { palette, print } = terminal;
   const files = await scenarioFiles(given.positional);
   let invalid = 0;

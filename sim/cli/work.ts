@@ -2,10 +2,10 @@
 import { counted } from '../../reports/index.ts';
 import { type Refusal, workForQueue } from '../runner/queue/worker.ts';
 import { jobCount } from './arguments.ts';
-import type { Command, Given, Session } from './command.ts';
+import type { Command, ParsedArgs, Session } from './command.ts';
 import { type ExitCode, exitCodes } from './exit.ts';
-import { badScenarios, Mistake } from './mistake.ts';
 import { queueTrouble, queueUrl } from './queue.ts';
+import { badScenarios, UsageError } from './usage-error.ts';
 
 export const work: Command = {
   name: 'work',
@@ -22,7 +22,7 @@ whose program is another one refuses to work. Workers may come and go at any tim
   run: workCommand,
 };
 
-async function workCommand(given: Given, { terminal, signal }: Session): Promise<ExitCode> {
+async function workCommand(given: ParsedArgs, { terminal, signal }: Session): Promise<ExitCode> {
   given.atMost(1);
   const url = queueUrl(given.positional[0] ?? '', 'skerry work');
   const jobs = jobCount(given.text('jobs'));
@@ -42,10 +42,10 @@ async function workCommand(given: Given, { terminal, signal }: Session): Promise
   return exitCodes.ok;
 }
 
-function refused({ scenario, version, error }: Refusal): Mistake {
+function refused({ scenario, version, error }: Refusal): UsageError {
   if (error !== undefined) return badScenarios(error.problems);
   const what = version === undefined ? 'its program differs from the one here' : `it needs skerry ${version}`;
-  return new Mistake(
+  return new UsageError(
     `this worker cannot run ${scenario}: ${what}`,
     'Check out the same commit and install the same packages as on the machine with skerry run.',
   );

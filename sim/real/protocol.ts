@@ -1,7 +1,7 @@
 /** Protocols and their options as command-line arguments. */
 import { type Catalogue, hintFor, type OptionTable, type OptionValues, type Protocol } from '../index.ts';
 import { catalogueFor } from '../runner/catalogue.ts';
-import { readOptions } from '../search/scenario/options.ts';
+import { readOptions } from '../scenario/options.ts';
 
 /** A protocol, with the catalogue that includes its module. */
 export interface Chosen {

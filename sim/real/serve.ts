@@ -2,7 +2,7 @@
 import { type AnyProgram, type Host, type HostId, isDiskError } from '../../protocols/host.ts';
 import { type NodeHostOptions, nodeHost, type UncaughtDuring } from '../../protocols/node-host.ts';
 import { inOrder, type OptionValues, type Protocol } from '../index.ts';
-import { lockFolder } from '../platform/folder-lock.ts';
+import { lockFolder } from './folder-lock.ts';
 import { claimFolder } from './folder-owner.ts';
 import { ServerMetrics, serveMetrics } from './metrics.ts';
 import { answerOperators } from './operator.ts';

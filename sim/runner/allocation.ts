@@ -32,7 +32,7 @@ const rareRuns = 100;
 
 /**
  * Runs the jobs of several sweeps in turns, one sweep at a time. Every sweep gets the same time, and up to several times as much
- * while it makes discoveries: runs that call functions which no run has called before, and violations, `sometimes` claims and
+ * while it makes discoveries: runs that call functions which no run has called before, and violations, coverage points and
  * effects of faults that are new or rare.
  */
 export class Allocation implements JobRunner {
@@ -128,6 +128,8 @@ const claimOf = ({ account: { spentMs, recent } }: Share): number => spentMs / (
 /** What a run has shown, apart from figures. */
 const factsOf = ({ outcome }: JobResult): string[] => [
   ...outcome.violations.map(({ check }) => `violates ${check}`),
-  ...Object.entries(outcome.sometimes).flatMap(([claim, isTrue]) => (isTrue ? [`sometimes ${claim}`] : [])),
+  ...Object.entries(outcome.sometimes).flatMap(([invariant, isTrue]) =>
+    isTrue ? [`sometimes ${invariant}`] : [],
+  ),
   ...Object.keys(outcome.faults).map((kind) => `fault ${kind}`),
 ];

@@ -4,11 +4,11 @@
  */
 import { readFile } from 'node:fs/promises';
 import { extname, resolve } from 'node:path';
-import type { LoadedProgram } from '../guest/process.ts';
-import { ModuleError, near } from '../platform/module-error.ts';
-import type { LoadedModule } from '../platform/modules.ts';
-import { type Catalogue, isModulePath, splitModulePath, withModule } from '../search/catalogue.ts';
-import type { Programs } from '../search/scenario/index.ts';
+import { ModuleError, near } from '../loader/module-error.ts';
+import type { LoadedModule } from '../loader/modules.ts';
+import type { LoadedProgram } from '../process/process.ts';
+import { type Catalogue, isModulePath, splitModulePath, withModule } from '../scenario/catalogue.ts';
+import type { Programs } from '../scenario/index.ts';
 import type { ProcessHost } from '../world/process-host.ts';
 import type { RealTime } from './real-time.ts';
 
@@ -59,7 +59,7 @@ async function nodeProgram(
     const { loadExecutable } = await import('./real-time.ts');
     return loadExecutable(path, from);
   }
-  const { loadProgram } = await import('../guest/process.ts');
+  const { loadProgram } = await import('../process/process.ts');
   return loadProgram(path, from);
 }
 
@@ -88,7 +88,7 @@ export async function catalogueFor(
   if (protocol === undefined || !isModulePath(protocol)) return { catalogue };
   const { path, protocol: part } = splitModulePath(protocol);
   if (part === maelstrom) return maelstromNode(catalogue, protocol, known ?? path, from);
-  const { loadModule } = await import('../platform/modules.ts');
+  const { loadModule } = await import('../loader/modules.ts');
   const { perIncarnation } = await import('./incarnations.ts');
   const module = await loadModule(known ?? path, { from, hasMutants });
   const added = withModule(catalogue, protocol, perIncarnation(module));

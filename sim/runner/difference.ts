@@ -1,6 +1,7 @@
 /** Finds out where two runs of one seed differ. */
+
+import { processFrames } from '../guards/nondeterminism.ts';
 import type { Difference, Moment, Outcome, Probe } from '../index.ts';
-import { guestFrames } from '../platform/escape.ts';
 
 /** Later differences are found, but not located. */
 const wordsMax = 5_000_000;
@@ -40,7 +41,7 @@ class Comparison {
       const same = this.#next >= wordsMax || this.#first[this.#next] === (word | 0);
       this.#next += 1;
       if (same || this.#found !== undefined) return;
-      this.#found = { ...moment(), stack: guestFrames(stackHere()) };
+      this.#found = { ...moment(), stack: processFrames(stackHere()) };
     };
   };
 

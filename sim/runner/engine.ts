@@ -10,13 +10,13 @@ import {
   type Shrunk,
   type Sweep,
 } from '../index.ts';
-import { WorkerError } from '../platform/workers.ts';
 import { Branches } from '../search/branching.ts';
 import { combinedCoverage } from '../search/coverage.ts';
+import { WorkerError } from '../threads/workers.ts';
+import { abortedOutcome } from './aborted.ts';
 import { type Job, type JobResult, shrinkIsStopped, shrinkProgressBytes } from './job-data.ts';
 import type { Loaded } from './load.ts';
-import { lostOutcome } from './lost.ts';
-import { Shelf } from './shelf.ts';
+import { SpillFile } from './spill-file.ts';
 import { type JobRunner, type WorkerPool, withWorkerPool } from './worker-pool.ts';
 
 /** `pool` is reused; without it, temporary workers are started. */
@@ -89,13 +89,13 @@ export async function sweep(loaded: Loaded, options: SweepOptions): Promise<Swee
   let last = Number.POSITIVE_INFINITY;
   let total = options.seeds.length;
   let done = 0;
-  const shelf = new Shelf();
+  const shelf = new SpillFile();
   const note = (index: number, result: JobResult) => {
     const { situations: _, ...outcome } = result.outcome;
     results[index] = { ...result, outcome: shelf.add(outcome) };
     done += 1;
     options.onOutcome?.(outcome, done, total);
-    if (options.bail && outcome.verdict === 'broken') last = Math.min(last, index);
+    if (options.bail && outcome.verdict === 'failed') last = Math.min(last, index);
     // Earlier seeds are still running: one of them may fail, too.
     if (last < total - 1 && results.slice(0, last + 1).every((known) => known !== undefined)) end();
   };
@@ -124,7 +124,7 @@ export async function sweep(loaded: Loaded, options: SweepOptions): Promise<Swee
             if (branches !== undefined) round[place] = result.outcome;
             note(first + place, result);
           },
-          onLost: (place, loss) => ({ outcome: lostOutcome(seeds[place]!, loss, loaded) }),
+          onLost: (place, loss) => ({ outcome: abortedOutcome(seeds[place]!, loss, loaded) }),
           signal: ending.signal,
           ...watched(options.watchdogMs),
         });
@@ -180,7 +180,7 @@ async function runOne(
       },
       onLost: (_, loss) => {
         if (loss.cause === 'error') throw new WorkerError('work', loss.error);
-        return { outcome: lostOutcome(job.seed, loss, loaded) };
+        return { outcome: abortedOutcome(job.seed, loss, loaded) };
       },
       ...watched(watchdogMs),
     }),
@@ -198,7 +198,7 @@ export interface Shrinking {
 }
 
 /** The number of runs of a search that may hang or run out of memory. */
-const lostRunsMax = 2;
+const abortedRunsMax = 2;
 
 /**
  * Shrinks the failure of a seed in a worker, as far as the budget allows. `signal` ends the search; the smallest failure so
@@ -224,18 +224,18 @@ export async function shrinkSeed(
     const [runs = 0, faults = 0, operations = 0, nodes = 0] = progress;
     options.onProgress?.({ runs, faults, operations, nodes });
   }, 100);
-  const lostRuns: number[] = [];
+  const abortedRuns: number[] = [];
   try {
     for (;;) {
       const { outcome, shrunk } = await runOne(
         loaded,
-        { seed, shrink: { budget, progress, lostRuns } },
+        { seed, shrink: { budget, progress, abortedRuns } },
         options,
       );
       const run = progress[0]!;
       // A smaller run hung or ran out of memory. The search is repeated without it.
-      if (!outcome.isLost || run <= 1 || lostRuns.length === lostRunsMax) return { outcome, shrunk };
-      lostRuns.push(run);
+      if (!outcome.isLost || run <= 1 || abortedRuns.length === abortedRunsMax) return { outcome, shrunk };
+      abortedRuns.push(run);
     }
   } finally {
     clearInterval(timer);

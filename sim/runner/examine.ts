@@ -51,7 +51,7 @@ export async function shrinkFailure(
   if (shrunk === undefined) {
     if (outcome.isLost) return { outcome, obstacle: 'lost' };
     if (loaded.isRealTime) return { outcome, obstacle: 'real-time' };
-    return { outcome, obstacle: outcome.verdict === 'broken' ? 'script-differs' : 'holds' };
+    return { outcome, obstacle: outcome.verdict === 'failed' ? 'script-differs' : 'holds' };
   }
   const again = await runFully({ ...loaded, scenario: shrunk.scenario }, shrunk.seed, {
     ...(options.pool && { pool: options.pool }),

@@ -39,7 +39,7 @@ export async function explore(
       break;
     }
     explored = { changes };
-    if (round.verdict === 'broken') break;
+    if (round.verdict === 'failed') break;
     seeds = outcomes.flatMap(({ fingerprint, alternatives = [] }) => {
       // The same run again: its changes made no difference, and would make none together with others.
       if (known.has(fingerprint)) return [];

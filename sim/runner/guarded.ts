@@ -1,10 +1,10 @@
 /** Runs simulations in this thread, guarded against real time, real randomness and the outside world. */
 
+import { holdGuards } from '../guards/guards.ts';
+import type { NondeterminismReport } from '../guards/nondeterminism.ts';
+import { makePump } from '../guards/pump.ts';
 import type { Catalogue, Outcome, RunOptions, Scenario } from '../index.ts';
-import type { EscapeReport } from '../platform/escape.ts';
-import { holdGuards } from '../platform/guards.ts';
-import { makePump } from '../platform/pump.ts';
-import { simulate } from '../search/run.ts';
+import { simulate } from '../run/run.ts';
 import type { RealTime } from './real-time.ts';
 
 /**
@@ -21,8 +21,8 @@ export async function runGuarded(
   beacon?: Float64Array,
   realTime?: RealTime,
 ): Promise<Outcome> {
-  let report: Parameters<NonNullable<RunOptions['watchEscapes']>>[0] = () => {};
-  let remedy: EscapeReport['remedy'];
+  let report: Parameters<NonNullable<RunOptions['watchNondeterminism']>>[0] = () => {};
+  let remedy: NondeterminismReport['remedy'];
   const isProgram = scenario.machines !== undefined;
   const guards = holdGuards(({ remedy: found, ...reached }) => {
     remedy = found;
@@ -30,12 +30,12 @@ export async function runGuarded(
   });
   try {
     const pump = await makePump({ guards, ...(beacon && { beacon }) });
-    const watchEscapes: RunOptions['watchEscapes'] = (to) => {
+    const watchNondeterminism: RunOptions['watchNondeterminism'] = (to) => {
       report = to;
     };
     const paced = realTime?.paced(pump) ?? pump;
     const own = typeof options === 'function' ? options() : options;
-    const outcome = await simulate(scenario, seed, catalogue, paced, { ...own, watchEscapes });
+    const outcome = await simulate(scenario, seed, catalogue, paced, { ...own, watchNondeterminism });
     if (remedy === undefined) return outcome;
     await remedy();
   } finally {

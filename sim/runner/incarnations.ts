@@ -1,8 +1,8 @@
 /** Gives every incarnation of a host an instance of the user's module, as if it ran in a process of its own. */
 import type { Host } from '../../protocols/host.ts';
 import type { Protocol, Workload } from '../index.ts';
-import type { LoadedModule } from '../platform/modules.ts';
-import { flawOfModule } from '../search/flaws.ts';
+import type { LoadedModule } from '../loader/modules.ts';
+import { flawOfModule } from '../scenario/validation.ts';
 
 type Exports = LoadedModule['exports'];
 

@@ -37,7 +37,7 @@ export interface Job {
     /** Shared memory: runs, faults, operations and servers so far, and whether to stop. */
     readonly progress: Int32Array;
     /** See `ShrinkOptions`. */
-    readonly lostRuns: readonly number[];
+    readonly abortedRuns: readonly number[];
   };
 }
 

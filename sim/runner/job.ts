@@ -1,9 +1,10 @@
 /** The job of a worker: one scenario with one seed. */
+
+import { holdGuards } from '../guards/guards.ts';
 import { type Catalogue, type Probe, type Scenario, type Trial, withoutRecord } from '../index.ts';
-import { FirstCalls } from '../platform/first-calls.ts';
-import { holdGuards } from '../platform/guards.ts';
-import { activeMutant, type JobContext } from '../platform/job.ts';
+import { FirstCalls } from '../loader/first-calls.ts';
 import { shrink } from '../search/shrink/shrink.ts';
+import { activeMutant, type JobContext } from '../threads/job.ts';
 import { catalogueFor, type Resolved } from './catalogue.ts';
 import type { CoverageMeter } from './coverage.ts';
 import { runTwice } from './difference.ts';
@@ -69,7 +70,7 @@ export async function work(job: Job, context: JobContext): Promise<JobResult> {
   if (realTime !== undefined && twice !== 'after another') {
     // No failure can be repeated, so each is recorded at once.
     const outcome = await run(seed, 'full');
-    const isKept = outcome.verdict === 'broken' || record === 'full';
+    const isKept = outcome.verdict === 'failed' || record === 'full';
     return { outcome: isKept ? outcome : withoutRecord(outcome) };
   }
   if (twice === undefined) return { outcome: await run(seed, record) };
@@ -99,7 +100,7 @@ async function shrunken(
     budget: how!.budget,
     onProgress: ({ runs, faults, operations, nodes }) => how!.progress.set([runs, faults, operations, nodes]),
     isStopped: () => how!.progress[shrinkIsStopped] === 1,
-    lostRuns: how!.lostRuns,
+    abortedRuns: how!.abortedRuns,
   });
   return { outcome, ...(shrunk !== undefined && { shrunk }) };
 }

@@ -4,7 +4,7 @@ import { closeSync, createReadStream, openSync, rmSync, writeSync } from 'node:f
 import { createInterface } from 'node:readline';
 import type { Job, JobResult } from './job-data.ts';
 import type { Loaded } from './load.ts';
-import { Shelf } from './shelf.ts';
+import { SpillFile } from './spill-file.ts';
 import type { JobRunner } from './worker-pool.ts';
 
 /**
@@ -78,7 +78,7 @@ export class Journal {
 
 async function resultsIn(path: string): Promise<Map<string, JobResult>> {
   const known = new Map<string, JobResult>();
-  const shelf = new Shelf();
+  const shelf = new SpillFile();
   try {
     for await (const line of createInterface({ input: createReadStream(path) })) {
       const entry = entryOf(line);

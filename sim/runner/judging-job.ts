@@ -5,10 +5,10 @@ import { HistoryReader, type RecordedHistory } from '../check/formats/read.ts';
 import { HistoryError, type Operation } from '../check/history.ts';
 import type { Violation } from '../check/verdict.ts';
 import { witnessesOf } from '../check/witnesses.ts';
-import { whereOf } from '../platform/escape.ts';
-import { HistoryFileError, readText } from '../platform/histories.ts';
-import type { JobContext } from '../platform/job.ts';
+import { whereOf } from '../guards/nondeterminism.ts';
+import type { JobContext } from '../threads/job.ts';
 import { checkerFrom, isModelFile } from './checkers.ts';
+import { HistoryFileError, readText } from './history-files.ts';
 import {
   type Complaint,
   type Judged,
@@ -76,7 +76,7 @@ async function judged(job: JudgingJob, progress: Float64Array): Promise<Judged> 
     const ended = isInterrupted ? 'interrupted' : 'time ran out';
     const reason = `${ended}: ${operations} operations were read, and none was judged`;
     const budget = isInterrupted ? {} : { budget: 'time' as const };
-    return { ...result, judgement: { verdict: 'unknown', reason, ...budget, operations, engines: [] } };
+    return { ...result, judgement: { verdict: 'inconclusive', reason, ...budget, operations, engines: [] } };
   }
   let verdict: CheckerVerdict;
   try {
@@ -95,7 +95,7 @@ async function judged(job: JudgingJob, progress: Float64Array): Promise<Judged> 
   const judgeMs = performance.now() - startMs - readMs;
   const availability = availabilityOf(history.operations);
   const measured = { ...result, ...(availability && { availability }), judgeMs };
-  if (verdict.verdict !== 'broken') return { ...measured, judgement: verdict };
+  if (verdict.verdict !== 'failed') return { ...measured, judgement: verdict };
   const { violations, ...rest } = verdict;
   return {
     ...measured,
@@ -130,7 +130,7 @@ function initialFor(
   const value = first.output;
   try {
     const { verdict } = checker.judge(suspects, { ...options, initial: value }, { steps });
-    return verdict === 'held' ? { initial: { value } } : {};
+    return verdict === 'passed' ? { initial: { value } } : {};
   } catch (error) {
     // The value is not a state of this model.
     if (error instanceof RangeError) return {};

@@ -4,9 +4,9 @@ import type { CheckerVerdict } from '../check/checkers.ts';
 import type { HistoryProblem } from '../check/formats/findings.ts';
 import type { Budget, Violation } from '../check/verdict.ts';
 import type { Witness } from '../check/witnesses.ts';
-import { findHistory, type HistoryPlace } from '../platform/histories.ts';
-import { runsFromSource } from '../platform/installation.ts';
+import { runsFromSource } from '../loader/installation.ts';
 import { checkerFrom, isModelFile } from './checkers.ts';
+import { findHistory, type HistoryPlace } from './history-files.ts';
 
 export interface JudgingOptions {
   /** A file, the folder of a Jepsen or Maelstrom test, or `-` for standard input. */
@@ -159,7 +159,7 @@ async function judgeInWorker(
   signal: AbortSignal | undefined,
 ): Promise<JudgingReply> {
   const { place, budgetMs } = job;
-  const { runJobs, WorkerError } = await import('../platform/workers.ts');
+  const { runJobs, WorkerError } = await import('../threads/workers.ts');
   const ending = new AbortController();
   const end = () => ending.abort();
   let timer = budgetMs === undefined ? undefined : setTimeout(end, budgetMs + graceMs);
@@ -231,11 +231,11 @@ function unfinishedAt(
     judgement:
       violations > 0
         ? {
-            verdict: 'broken',
+            verdict: 'failed',
             violations: [{ check: 'linearizability', message, about: {}, witnesses: [] }],
             ...cost,
           }
-        : { verdict: 'unknown', reason, ...(budget !== undefined && { budget }), ...cost },
+        : { verdict: 'inconclusive', reason, ...(budget !== undefined && { budget }), ...cost },
     violationCount: violations,
     readMs: wallMs,
     judgeMs: 0,

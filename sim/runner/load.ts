@@ -15,11 +15,11 @@ import {
   readScenario,
   type Scenario,
 } from '../index.ts';
-import { FailureFileError, readFailure } from '../platform/failures.ts';
-import { ModuleError } from '../platform/module-error.ts';
-import { loadModule } from '../platform/modules.ts';
-import { missingFrom } from '../search/catalogue.ts';
+import { ModuleError } from '../loader/module-error.ts';
+import { loadModule } from '../loader/modules.ts';
+import { missingFrom } from '../scenario/catalogue.ts';
 import { catalogueFor, type Resolved } from './catalogue.ts';
+import { FailureFileError, readFailure } from './failure-file.ts';
 import { ownProgramHash } from './program.ts';
 
 /** A scenario, ready to run. */
@@ -123,9 +123,9 @@ async function loadRegression(file: string, set: readonly string[]): Promise<Loa
     ...(check === undefined ? whole : asRegression(whole, check, resolved.catalogue)),
     seeds: [shrunk?.seed ?? seed],
     expect:
-      expect === 'held'
-        ? { verdict: 'held' }
-        : { verdict: 'broken', ...(check !== undefined && { by: check }) },
+      expect === 'passed'
+        ? { verdict: 'passed' }
+        : { verdict: 'failed', ...(check !== undefined && { by: check }) },
   };
   const loaded = await complete(nameOf(file), scenario.file, value, resolved);
   return { ok: true, loaded: { ...loaded, file, regression: shrunk === undefined ? 'whole' : 'shrunk' } };

@@ -4,10 +4,10 @@ import { dirname, join, relative } from 'node:path';
 import { programClients } from '../../protocols/clients.ts';
 import type { Host } from '../../protocols/host.ts';
 import type { Protocol, Role } from '../../protocols/protocol.ts';
-import { clientOn } from '../guest/net/client.ts';
-import { loadProgram } from '../guest/process.ts';
-import type { Catalogue } from '../search/catalogue.ts';
-import { type MachineSpec, type Machines, machinesProtocol } from '../search/scenario/scenario.ts';
+import { clientOn } from '../process/net/client.ts';
+import { loadProgram } from '../process/process.ts';
+import type { Catalogue } from '../scenario/catalogue.ts';
+import { type MachineSpec, type Machines, machinesProtocol } from '../scenario/scenario.ts';
 import type { ProcessHost } from '../world/process-host.ts';
 import type { Resolved } from './catalogue.ts';
 
@@ -39,7 +39,7 @@ export async function loadMachines(
   const protocol: Protocol = {
     name: machinesProtocol,
     about: `Node programs: ${Object.keys(machines).join(', ')}.`,
-    promise: 'What the programs promise.',
+    guarantee: 'What the programs promise.',
     options: {},
     roles: Object.fromEntries(roles),
     clients: { [programClients.name]: clientOn },

@@ -13,7 +13,7 @@ import {
 import { judgeSweep, type Nondeterminism, type Outcome, type Sweep, type SweepReason } from '../index.ts';
 import { combinedCoverage } from '../search/coverage.ts';
 import { seedsOf } from '../search/seeds.ts';
-import { Shelf } from './shelf.ts';
+import { SpillFile } from './spill-file.ts';
 
 /** Two reports that cannot be merged, because they describe different things. */
 export class MergeConflict extends Error {
@@ -35,7 +35,7 @@ export class MergeConflict extends Error {
 export class Merger {
   #first: { readonly name: string; readonly version: string } | undefined;
   readonly #sweeps = new Map<string, MergedSweep>();
-  readonly #shelf = new Shelf();
+  readonly #shelf = new SpillFile();
 
   /**
    * @param name of the report, for errors
@@ -152,7 +152,7 @@ type Judged = ReturnType<typeof judgeSweep>;
 /** Without all results, a sweep can be broken, but not held. */
 function withReasons(judged: Judged, missing: readonly SweepReason[]): Judged {
   if (missing.length === 0) return judged;
-  const verdict: Sweep['verdict'] = judged.verdict === 'held' ? 'unknown' : judged.verdict;
+  const verdict: Sweep['verdict'] = judged.verdict === 'passed' ? 'inconclusive' : judged.verdict;
   return {
     ...judged,
     verdict,

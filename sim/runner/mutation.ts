@@ -1,9 +1,9 @@
 /** Runs scenarios with bugs planted in their protocol, to find out which of them no check notices. */
 import { type JudgedMutant, judgeSweep, type Mutant, type Mutation, type Outcome } from '../index.ts';
-import { loadModule } from '../platform/modules.ts';
+import { loadModule } from '../loader/modules.ts';
+import { abortedOutcome } from './aborted.ts';
 import type { Job, JobResult, Shared } from './job-data.ts';
 import type { Loaded } from './load.ts';
-import { lostOutcome } from './lost.ts';
 import { startWorkers } from './worker-pool.ts';
 
 /** A scenario with a protocol in a user's module, and its seeds. */
@@ -35,7 +35,7 @@ export interface MutationProgress {
 /** A scenario that does not hold even without mutants. */
 interface Flawed {
   readonly flawed: Loaded;
-  readonly verdict: 'broken' | 'unknown';
+  readonly verdict: 'failed' | 'inconclusive';
 }
 
 /** Mutants that loop without an end are common. */
@@ -83,7 +83,7 @@ export async function mutateModule(
         events += outcome.events;
         onProgress({ done, total, events, caught: caught.size });
       },
-      onLost: (index, loss) => ({ outcome: lostOutcome(jobs[index]!.seed, loss, loaded) }),
+      onLost: (index, loss) => ({ outcome: abortedOutcome(jobs[index]!.seed, loss, loaded) }),
     });
   };
   try {
@@ -99,7 +99,7 @@ export async function mutateModule(
       await run(loaded, jobs, executed, (outcome, { seed }) => without.set(seed, outcome));
       if (signal.aborted) break;
       const { verdict } = judgeSweep(loaded.scenario, [...without.values()]);
-      if (verdict !== 'held') return { flawed: loaded, verdict };
+      if (verdict !== 'passed') return { flawed: loaded, verdict };
     }
     const isMeasured = !signal.aborted;
     const seedsMax = Math.max(...subjects.map(({ seeds }) => seeds.length));
@@ -141,13 +141,13 @@ export async function mutateModule(
       );
     const statusOf = (mutant: number): JudgedMutant['status'] => {
       if (caught.has(mutant)) return 'caught';
-      if (!isMeasured) return 'unknown';
+      if (!isMeasured) return 'inconclusive';
       const runs = plans.filter((_, at) => reached[at]![mutant]);
       if (runs.length === 0) return 'not executed';
-      if (runs.some(({ outcomes }) => outcomes[mutant]!.length === 0)) return 'unknown';
+      if (runs.some(({ outcomes }) => outcomes[mutant]!.length === 0)) return 'inconclusive';
       const isComplete = !isCutShort(mutant);
       const isHeld = ({ loaded, outcomes }: (typeof plans)[number]) =>
-        judgeSweep(loaded.scenario, outcomes[mutant]!).verdict === 'held';
+        judgeSweep(loaded.scenario, outcomes[mutant]!).verdict === 'passed';
       if (isComplete && !runs.every(isHeld)) return 'caught';
       const isSame = runs.every(({ without, outcomes }) =>
         outcomes[mutant]!.every(({ seed, fingerprint }) => without.get(seed)?.fingerprint === fingerprint),

@@ -14,9 +14,9 @@ import { excerptOf } from '../../reports/page/excerpt.ts';
 import { catalogue as builtIn } from '../../scenarios/catalogue.ts';
 import type { Lesson } from '../../scenarios/lessons/course.ts';
 import { formatScenario, type Sweep, splitModulePath } from '../index.ts';
-import { version } from '../platform/installation.ts';
-import { type PageSimulator, pageText, simulatorFor } from '../platform/page.ts';
+import { version } from '../loader/installation.ts';
 import type { Loaded } from './load.ts';
+import { type PageSimulator, pageText, simulatorFor } from './page-simulator.ts';
 
 /** More seeds are not drawn one by one. */
 const seedsDrawn = 2_000;
@@ -144,7 +144,7 @@ function pageRun({ name, file, catalogue, programHash, modules }: Loaded, findin
   const protocol = scenario && catalogue.protocols.get(scenario.protocol);
   const availability = finding.run?.outcome.availability;
   const { run, ...facts } = jsonFinding(name, finding);
-  const excerpt = run && excerptOf(run.trace, finding.story?.steps.map(({ atUs }) => atUs) ?? []);
+  const excerpt = run && excerptOf(run.trace, finding.counterexample?.steps.map(({ atUs }) => atUs) ?? []);
   return {
     ...facts,
     // The page has no use for random choices, which are half of a record.

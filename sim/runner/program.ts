@@ -1,9 +1,18 @@
 /** Identifies the code that affects a run, so that failure files can tell whether it has changed. */
 import { createHash } from 'node:crypto';
 import { readdir, readFile } from 'node:fs/promises';
-import { packageRoot, runsFromSource } from '../platform/installation.ts';
+import { packageRoot, runsFromSource } from '../loader/installation.ts';
 
-const sources = ['protocols/', 'scenarios/', 'sim/check/', 'sim/kernel/', 'sim/search/', 'sim/world/'];
+const sources = [
+  'protocols/',
+  'scenarios/',
+  'sim/check/',
+  'sim/kernel/',
+  'sim/run/',
+  'sim/scenario/',
+  'sim/search/',
+  'sim/world/',
+];
 
 let known: Promise<string> | undefined;
 

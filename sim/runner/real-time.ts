@@ -6,11 +6,11 @@ import { createHash } from 'node:crypto';
 import { constants } from 'node:fs';
 import { access, readFile } from 'node:fs/promises';
 import { basename, resolve } from 'node:path';
-import type { LoadedProgram, StartProcess } from '../guest/process.ts';
-import type { Surroundings } from '../guest/process-object.ts';
 import type { Pump } from '../kernel/loop.ts';
-import { Child } from '../platform/child.ts';
-import { ModuleError, near } from '../platform/module-error.ts';
+import { ModuleError, near } from '../loader/module-error.ts';
+import { Child } from '../process/child.ts';
+import type { LoadedProgram, StartProcess } from '../process/process.ts';
+import type { Surroundings } from '../process/process-object.ts';
 import type { ProcessHost } from '../world/process-host.ts';
 
 /** By then, all hosts have booted, so that their programs start together. */

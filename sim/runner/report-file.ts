@@ -4,7 +4,7 @@ import { createReadStream } from 'node:fs';
 import { readFile, stat } from 'node:fs/promises';
 import { createInterface } from 'node:readline';
 import type { JsonReport } from '../../reports/index.ts';
-import { Shelf } from './shelf.ts';
+import { SpillFile } from './spill-file.ts';
 
 /** Parsing a string takes much more memory than its length. */
 const stringMaxDefault = 50_000_000;
@@ -31,7 +31,7 @@ export async function readReport(
 /** Relies on the layout of `reports/json.ts`: every entry of a list is a line that begins with four spaces. */
 async function byLine(path: string): Promise<Partial<JsonReport>> {
   const report: Record<string, unknown> = {};
-  const shelf = new Shelf();
+  const shelf = new SpillFile();
   let list: object[] = [];
   let last = '';
   for await (const line of createInterface({ input: createReadStream(path) })) {

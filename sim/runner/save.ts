@@ -2,7 +2,7 @@
 import { mkdir } from 'node:fs/promises';
 import { dirname, relative, resolve } from 'node:path';
 import { formatScenario, type Machines, type Scenario, splitModulePath } from '../index.ts';
-import { writeWhole } from '../platform/whole-file.ts';
+import { writeWhole } from '../loader/whole-file.ts';
 import type { Loaded } from './load.ts';
 
 /**

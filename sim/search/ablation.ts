@@ -1,8 +1,9 @@
 /** Shows which faults and conditions of a scenario matter, by removing them one at a time. */
+
+import type { Outcome } from '../run/outcome.ts';
+import { type Condition, conditions } from '../scenario/conditions.ts';
+import type { Scenario } from '../scenario/index.ts';
 import type { FaultKind } from '../world/spec.ts';
-import { type Condition, conditions } from './conditions.ts';
-import type { Outcome } from './outcome.ts';
-import type { Scenario } from './scenario/index.ts';
 
 /** A scenario without a kind of fault or a condition. All other random choices stay the same. */
 export interface Variant {
@@ -45,7 +46,7 @@ export function ablationRow(
   outcomes: readonly Outcome[],
 ): AblationRow {
   const brokenIn = (swept: readonly Outcome[]) =>
-    new Set(swept.filter(({ verdict }) => verdict === 'broken').map(({ seed }) => seed));
+    new Set(swept.filter(({ verdict }) => verdict === 'failed').map(({ seed }) => seed));
   const [before, after] = [brokenIn(baseline), brokenIn(outcomes)];
   return {
     without,

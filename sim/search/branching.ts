@@ -3,17 +3,17 @@
  * one and draws the rest anew, so that only the second is left to chance.
  */
 import { combineHashes, hashText } from '../kernel/choices.ts';
+import type { Outcome } from '../run/outcome.ts';
+import { branchOf } from '../run/seed.ts';
 import type { Machine } from '../world/machine.ts';
 import type { World } from '../world/world.ts';
-import type { Outcome } from './outcome.ts';
-import { branchOf } from './seed.ts';
 
 /** Roles and phases are words. Ids and values would make every state a new one. */
 const word = /^[a-z -]{1,20}$/i;
 
 /**
  * Notes when a run first reaches each situation: a combination of the states that the servers expose, two consecutive events of a
- * server, a true `sometimes` claim, or a `buggify` site that fires. It does not change the run.
+ * server, a true coverage point, or a `buggify` site that fires. It does not change the run.
  */
 export class Situations {
   /** Times by the hash of the situation. */
@@ -84,7 +84,7 @@ export class Branches {
 
   /** Ignores runs that have not held: their branches would mostly repeat the result. */
   add({ seed, verdict, situations = [] }: Pick<Outcome, 'seed' | 'verdict' | 'situations'>): void {
-    if (verdict !== 'held') return;
+    if (verdict !== 'passed') return;
     this.#runs += 1;
     for (const [hash, atUs] of situations) {
       const known = this.#known.get(hash);

@@ -7,10 +7,11 @@
  * Events of one host change places if a packet or a file operation is late, or if a packet is postponed when it is due
  * (`world/order/postponements.ts`).
  */
+
+import { isEnvironment, type Seed } from '../run/seed.ts';
+import type { Scenario } from '../scenario/index.ts';
 import { readPacketLabel } from '../world/packet-draws.ts';
 import type { World } from '../world/world.ts';
-import type { Scenario } from './scenario/index.ts';
-import { isEnvironment, type Seed } from './seed.ts';
 
 const bits = 2 ** 32;
 /** Of the possible latencies: the median, so that other packets arrive first, and the longest, so that timeouts do. */

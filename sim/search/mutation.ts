@@ -47,7 +47,7 @@ export interface Mutant {
  * - `not executed`: no run without mutants executes this code.
  * - `unknown`: not tried, because the time ran out before, or after an interrupt.
  */
-type MutantStatus = 'caught' | 'survived' | 'unchanged' | 'not executed' | 'unknown';
+type MutantStatus = 'caught' | 'survived' | 'unchanged' | 'not executed' | 'inconclusive';
 
 export interface JudgedMutant extends Mutant {
   readonly status: MutantStatus;

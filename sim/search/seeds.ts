@@ -1,7 +1,7 @@
 /** Which seeds a sweep runs, and how machines share them. */
 
+import type { Scenario } from '../scenario/index.ts';
 import { allowsBareMajorities } from '../world/faults/bare-majorities.ts';
-import type { Scenario } from './scenario/index.ts';
 
 /** `range` comes after the seeds pinned in the scenario; `pinned` are those alone. */
 export type SeedChoice =
@@ -39,7 +39,7 @@ function allSeeds(choice: SeedChoice, scenario: Subject): ReadonlySet<string> {
   ]);
 }
 
-/** The strategies that a sweep takes turns with; `readSeed` explains them. A scenario without random faults tells one story. */
+/** The strategies that a sweep takes turns with; `readSeed` explains them. A scenario without random faults tells one counterexample. */
 function portfolioOf({ nemesis }: Pick<Subject, 'nemesis'>): readonly string[] {
   if (nemesis === undefined) return [''];
   return ['', '+events', '+priorities', '+firsts', ...(allowsBareMajorities(nemesis) ? ['+majorities'] : [])];

@@ -1,18 +1,19 @@
 /** Combines the runs of a scenario into one verdict. */
+
+import { combinedAvailability } from '../run/availability.ts';
+import { median } from '../run/median.ts';
+import { metricsOf } from '../run/metrics.ts';
+import type { Medians, Outcome, Sweep } from '../run/outcome.ts';
+import type { SweepReason } from '../run/reason.ts';
+import type { Scenario } from '../scenario/index.ts';
 import type { FaultKind } from '../world/spec.ts';
-import { combinedAvailability } from './availability.ts';
-import { median } from './median.ts';
-import { metricsOf } from './metrics.ts';
-import type { Medians, Outcome, Sweep } from './outcome.ts';
-import type { SweepReason } from './reason.ts';
-import type { Scenario } from './scenario/index.ts';
 
 /** The number of seeds of a default run. It is enough to expect that everything rare has happened at least once. */
 const rareSeedsMin = 20;
 
 /**
  * A sweep is broken if any run is. Otherwise it is unknown if a run ended without a result, if more than a tenth of the
- * runs are unknown, if the median run did less than the scenario requires, or if a `sometimes` claim was never true or a
+ * runs are unknown, if the median run did less than the scenario requires, or if a coverage point was never true or a
  * kind of fault never had an effect in as many seeds as a default run has. Otherwise it has held.
  * @param isPart whether other machines run the rest of the seeds: what all of them together must show is then not required
  */
@@ -24,12 +25,12 @@ export function judgeSweep(
   const medians = mediansOf(outcomes);
   const availability = combinedAvailability(outcomes);
   const sometimes = countSometimes(outcomes);
-  const broken = outcomes.filter(({ verdict }) => verdict === 'broken');
+  const broken = outcomes.filter(({ verdict }) => verdict === 'failed');
   const lost = lostReasons(outcomes);
   const isDecided = broken.length + lost.length > 0 || isPart;
   const unknown = isDecided ? lost : unknownReasons(scenario, outcomes, medians, sometimes);
-  const verdict = broken.length > 0 ? 'broken' : unknown.length > 0 ? 'unknown' : 'held';
-  const isStillMissing = isPart && verdict === 'held';
+  const verdict = broken.length > 0 ? 'failed' : unknown.length > 0 ? 'inconclusive' : 'passed';
+  const isStillMissing = isPart && verdict === 'passed';
   const unexpected = isStillMissing ? [] : unexpectedReasons(scenario, broken, verdict);
   return {
     verdict,
@@ -44,10 +45,10 @@ export function judgeSweep(
 }
 
 function lostReasons(outcomes: readonly Outcome[]): SweepReason[] {
-  const lost = outcomes.filter(({ isLost, verdict }) => isLost && verdict === 'unknown');
+  const lost = outcomes.filter(({ isLost, verdict }) => isLost && verdict === 'inconclusive');
   if (lost.length === 0) return [];
   const { seed, reasons } = lost[0]!;
-  return [{ type: 'lost-seeds', unknown: lost.length, seeds: outcomes.length, first: { seed, reasons } }];
+  return [{ type: 'aborted-seeds', unknown: lost.length, seeds: outcomes.length, first: { seed, reasons } }];
 }
 
 function unknownReasons(
@@ -58,10 +59,10 @@ function unknownReasons(
 ): SweepReason[] {
   const seeds = outcomes.length;
   if (seeds === 0) return [{ type: 'no-seeds' }];
-  const unknown = outcomes.filter((outcome) => outcome.verdict === 'unknown');
+  const unknown = outcomes.filter((outcome) => outcome.verdict === 'inconclusive');
   if (unknown.length * 10 > seeds) {
     const { seed, reasons } = unknown[0]!;
-    return [{ type: 'unknown-seeds', unknown: unknown.length, seeds, first: { seed, reasons } }];
+    return [{ type: 'inconclusive-seeds', unknown: unknown.length, seeds, first: { seed, reasons } }];
   }
   const { operations, overlapping, faults } = scenario.atLeast;
   const required = { operations, overlapping: overlapping[0] / overlapping[1], faults };
@@ -98,9 +99,9 @@ function unexpectedReasons(
   broken: readonly Outcome[],
   verdict: Sweep['verdict'],
 ): SweepReason[] {
-  if (expect.verdict === 'held') return [];
+  if (expect.verdict === 'passed') return [];
   const { by: expected } = expect;
-  if (verdict !== 'broken') return [{ type: 'not-broken', ...(expected !== undefined && { expected }) }];
+  if (verdict !== 'failed') return [{ type: 'not-broken', ...(expected !== undefined && { expected }) }];
   if (expected === undefined) return [];
   for (const { seed, violations } of broken) {
     const check = violations[0]!.check;

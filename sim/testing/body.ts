@@ -9,12 +9,12 @@ import {
 } from '../../reports/index.ts';
 import {
   BodyDriver,
+  type Counterexample,
+  type CounterexampleStep,
   type Finding,
   judgeSweep,
   type Operation,
   type Outcome,
-  type Story,
-  type StoryStep,
   type Sweep,
   type TestWorld,
   testHostId,
@@ -111,7 +111,7 @@ export async function assertBodyAt(
   if (!result.ok) throw errorOf(result, place);
 }
 
-/** Resembles the error that the body threw, so that test runners show its line and diff, and adds the story. */
+/** Resembles the error that the body threw, so that test runners show its line and diff, and adds the counterexample. */
 function errorOf({ text, commands, failure, thrown }: BodyResult, place: Place): SimulationError {
   const isError = thrown instanceof Error;
   const seed = failure && { seed: failure.outcome.seed };
@@ -147,7 +147,7 @@ async function checkBodyAt(
       break;
     const run = await runBody(input, seed, body, seeds.length === 1 ? 'full' : 'lean');
     outcomes.push(run.outcome);
-    if (run.outcome.verdict !== 'broken' && run.outcome.escape === undefined) continue;
+    if (run.outcome.verdict !== 'failed' && run.outcome.nondeterminismSource === undefined) continue;
     failed = run;
     break;
   }
@@ -185,7 +185,10 @@ async function failureOf(
   const finding = await examine(input.scenario, outcome, input.catalogue, () =>
     recorded(input, outcome.seed, body),
   );
-  const failure = { ...finding, ...(finding.story !== undefined && { story: withOperations(finding) }) };
+  const failure = {
+    ...finding,
+    ...(finding.counterexample !== undefined && { counterexample: withOperations(finding) }),
+  };
   if (seedInFocus() !== undefined && finding.run !== undefined) showTrace(input.name, finding.run.outcome);
   const text = testFailureText({
     name: input.name,
@@ -193,7 +196,7 @@ async function failureOf(
     seeds: seeds.length,
     commands,
     isStated: thrown?.error instanceof Error,
-    ...(outcome.escape?.host === testHostId && { instead: insteadInBody }),
+    ...(outcome.nondeterminismSource?.host === testHostId && { instead: insteadInBody }),
   });
   return {
     failure,
@@ -203,27 +206,29 @@ async function failureOf(
   };
 }
 
-/** The story of a body contains its last operations, up to this many. */
+/** The counterexample of a body contains its last operations, up to this many. */
 const operationsMax = 6;
 
-/** Adds the last operations of the body to the story. */
-function withOperations({ story, run }: Finding): Story | undefined {
-  if (story === undefined) return undefined;
+/** Adds the last operations of the body to the counterexample. */
+function withOperations({ counterexample, run }: Finding): Counterexample | undefined {
+  if (counterexample === undefined) return undefined;
   const isShown = ({ client, callUs }: Operation) =>
-    story.steps.some(
+    counterexample.steps.some(
       (step) =>
         step.type === 'operation' && step.operation.client === client && step.operation.callUs === callUs,
     );
   const operations = (run?.outcome.record?.history ?? [])
     .slice(-operationsMax)
     .filter((operation) => !isShown(operation))
-    .map((operation): StoryStep => {
+    .map((operation): CounterexampleStep => {
       const { returnUs, callUs = 0 } = operation;
       return { type: 'operation', atUs: returnUs ?? callUs, operation };
     });
   // A body takes its next step at the moment at which the previous one ends: operations come first.
-  const steps = [...operations, ...story.steps.slice(0, -1)].sort((left, right) => left.atUs - right.atUs);
-  return { ...story, steps: [...steps, ...story.steps.slice(-1)] };
+  const steps = [...operations, ...counterexample.steps.slice(0, -1)].sort(
+    (left, right) => left.atUs - right.atUs,
+  );
+  return { ...counterexample, steps: [...steps, ...counterexample.steps.slice(-1)] };
 }
 
 const insteadInBody = 'use world.sleep(…), world.now and world.random in the body of a test';

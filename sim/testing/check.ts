@@ -42,7 +42,7 @@ export interface CheckOptions extends SeedOptions, InputOptions {
 
 /** The result of a scenario. */
 export interface CheckResult extends Sweep {
-  /** The verdict is the expected one (`held` by default), and every run was deterministic. */
+  /** The verdict is the expected one (`passed` by default), and every run was deterministic. */
   readonly ok: boolean;
   /** Seeds that failed unexpectedly, or violated another check than expected. */
   readonly failing: readonly string[];
@@ -129,7 +129,7 @@ export async function checkAt(
   const seeds = seedsFor(options, input.scenario);
   const { outcomes, nondeterministic } = await runs(input, seeds, options);
   const judged = judgeSweep(input.scenario, outcomes);
-  const escaped = outcomes.filter((outcome) => outcome.escape !== undefined);
+  const escaped = outcomes.filter((outcome) => outcome.nondeterminismSource !== undefined);
   const swept: Sweep = { scenario: input.name, file: input.file ?? input.name, outcomes, ...judged };
   const failing = surprising(input, outcomes);
   const ok = judged.expected && nondeterministic.length + escaped.length === 0;
@@ -143,7 +143,7 @@ export async function checkAt(
   if (options.seed === undefined && seedInFocus() !== undefined) await look(input, seeds[0]!);
   if (ok) return { ...common, text: '', commands: [] };
   const doubtful =
-    swept.verdict === 'unknown' ? outcomes.find(({ verdict }) => verdict === 'unknown') : undefined;
+    swept.verdict === 'inconclusive' ? outcomes.find(({ verdict }) => verdict === 'inconclusive') : undefined;
   const differing = nondeterministic[0];
   const blamed =
     outcomes.find(({ seed }) => seed === differing?.seed) ?? escaped[0] ?? failing[0] ?? doubtful;
@@ -163,11 +163,11 @@ export async function checkAt(
     recorded(input, blamed.seed, options),
   );
   const text =
-    differing === undefined || blamed.escape !== undefined
+    differing === undefined || blamed.nondeterminismSource !== undefined
       ? testFailureText({ name: input.name, finding: failure, seeds: seeds.length, commands })
       : sweepFailureText(
           `${input.name}: seed ${blamed.seed}`,
-          'unknown',
+          'inconclusive',
           [`two runs of this seed differed: ${differenceText(differing)}`, ...causeLines(differing)],
           commands,
         );
@@ -176,8 +176,8 @@ export async function checkAt(
 
 const surprising = ({ scenario: { expect } }: Input, outcomes: readonly Outcome[]): Outcome[] =>
   outcomes.filter(({ verdict, violations }) => {
-    if (verdict !== 'broken') return false;
-    return expect.verdict === 'held' || (expect.by !== undefined && violations[0]?.check !== expect.by);
+    if (verdict !== 'failed') return false;
+    return expect.verdict === 'passed' || (expect.by !== undefined && violations[0]?.check !== expect.by);
   });
 
 /** Runs one seed and records everything. */
@@ -228,7 +228,7 @@ async function runs(
     );
     outcomes.push(outcome);
     if (difference !== undefined) nondeterministic.push({ seed, ...difference });
-    if (bail && (outcome.verdict === 'broken' || outcome.escape !== undefined)) break;
+    if (bail && (outcome.verdict === 'failed' || outcome.nondeterminismSource !== undefined)) break;
   }
   return { outcomes, nondeterministic };
 }

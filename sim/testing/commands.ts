@@ -1,10 +1,10 @@
 /** Commands that repeat a failing test, in the syntax of the current test runner. */
 import { join } from 'node:path';
 import { type Command, printableLines, traceLines } from '../../reports/index.ts';
+import { framesOf, whereIn } from '../guards/nondeterminism.ts';
 import type { Outcome, Scenario } from '../index.ts';
-import { framesOf, whereIn } from '../platform/escape.ts';
-import { shellWord } from '../platform/shell.ts';
 import { saveScenario } from '../runner/save.ts';
+import { shellWord } from '../runner/shell.ts';
 import type { Input } from './input.ts';
 import { seedsText } from './seeds.ts';
 

@@ -297,8 +297,9 @@ export function holds(options: CheckOptions = {}): (value: ScenarioValue) => Pro
   return async (value) => {
     const result = await checkAt(place, value, { seed: 1, bail: true, ...options });
     const isDoubtful =
-      result.nondeterministic.length > 0 || result.outcomes.some(({ escape: reached }) => reached);
-    fc.pre(result.verdict !== 'unknown' || isDoubtful);
+      result.nondeterministic.length > 0 ||
+      result.outcomes.some(({ nondeterminismSource: reached }) => reached);
+    fc.pre(result.verdict !== 'inconclusive' || isDoubtful);
     throwUnlessOk(place, result);
   };
 }

@@ -18,7 +18,7 @@ import {
   type Workload,
   withModule,
 } from '../index.ts';
-import { ModuleError } from '../platform/module-error.ts';
+import { ModuleError } from '../loader/module-error.ts';
 import { catalogueFor } from '../runner/catalogue.ts';
 import { type Loaded, loadedOf, loadScenario } from '../runner/load.ts';
 

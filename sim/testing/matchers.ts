@@ -33,7 +33,7 @@ export type HistoryInput = History | readonly HistoryEvent[] | string;
 export function matchLinearizable(received: unknown, model: string | Model): Match {
   const wanted = typeof model === 'string' ? modelNamed(model) : model;
   const verdict = linearizable(historyIn(received), wanted);
-  const evidence = verdict.verdict === 'broken' ? verdict.violations.flatMap(operationLines) : [];
+  const evidence = verdict.verdict === 'failed' ? verdict.violations.flatMap(operationLines) : [];
   return match(verdict, `linearizable as a ${wanted.name}`, evidence);
 }
 
@@ -95,12 +95,12 @@ function matchSweep(
     throw new TypeError(`"${check}" was not judged; the checks were ${checks.join(', ') || 'none'}`);
   }
   const verdicts = outcomes.map((outcome) => ({ seed: outcome.seed, verdict: verdictOf(outcome, check) }));
-  const broken = verdicts.find((one) => one.verdict.verdict === 'broken');
+  const broken = verdicts.find((one) => one.verdict.verdict === 'failed');
   if (broken !== undefined) {
     return match(broken.verdict, `${name(check)} in seed ${broken.seed}`, text === '' ? [] : ['', text]);
   }
   return match(
-    verdict === 'unknown' ? { verdict, reason: reasonsText(reasons) } : { verdict: 'held' },
+    verdict === 'inconclusive' ? { verdict, reason: reasonsText(reasons) } : { verdict: 'passed' },
     name(check),
   );
 }
@@ -111,11 +111,11 @@ const breaks = ({ violations }: Outcome, check: string): boolean =>
 /** A run ends at the first violation, so other checks of that run are unknown. */
 function verdictOf(outcome: Outcome, check: string | undefined): Verdict {
   const { verdict, violations, reasons } = outcome;
-  if (verdict === 'held') return { verdict };
-  if (verdict === 'unknown') return { verdict, reason: reasonsText(reasons) };
+  if (verdict === 'passed') return { verdict };
+  if (verdict === 'inconclusive') return { verdict, reason: reasonsText(reasons) };
   const own = check === undefined ? violations : violations.filter((violation) => violation.check === check);
   if (own.length > 0) return { verdict, violations: own };
-  return { verdict: 'unknown', reason: `the run ended when ${violations[0]?.check} broke` };
+  return { verdict: 'inconclusive', reason: `the run ended when ${violations[0]?.check} broke` };
 }
 
 /** Whether every run of a scenario is deterministic. */
@@ -134,7 +134,7 @@ export async function matchDeterministic(
   });
   const differences = [
     ...nondeterministic.map(({ seed, ...difference }) => `  seed ${seed}: ${differenceText(difference)}`),
-    ...outcomes.flatMap(({ seed, escape: reached }) =>
+    ...outcomes.flatMap(({ seed, nondeterminismSource: reached }) =>
       reached === undefined ? [] : [`  seed ${seed}: ${reached.host} used ${reached.what}`],
     ),
   ];
@@ -150,12 +150,12 @@ export async function matchDeterministic(
 
 function match(verdict: Verdict, what: string, more: readonly string[] = []): Match {
   const lines = {
-    held: () => [`${what} was expected not to hold, and held`],
-    broken: () => (verdict.verdict === 'broken' ? verdict.violations.map(({ message }) => message) : []),
-    unknown: () =>
-      verdict.verdict === 'unknown' ? [`${what}: the verdict is unknown: ${verdict.reason}`] : [],
+    passed: () => [`${what} was expected not to hold, and held`],
+    failed: () => (verdict.verdict === 'failed' ? verdict.violations.map(({ message }) => message) : []),
+    inconclusive: () =>
+      verdict.verdict === 'inconclusive' ? [`${what}: the verdict is inconclusive: ${verdict.reason}`] : [],
   }[verdict.verdict]();
-  return { pass: verdict.verdict === 'held', message: () => printable([...lines, ...more].join('\n')) };
+  return { pass: verdict.verdict === 'passed', message: () => printable([...lines, ...more].join('\n')) };
 }
 
 const name = (check: string | undefined): string => check ?? 'everything';

@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import type { Host } from '../../protocols/host.ts';
-import { loadProgram } from '../../sim/guest/process.ts';
+import { loadProgram } from '../../sim/process/process.ts';
 import type { ProcessHost } from '../../sim/world/process-host.ts';
 import { runFor } from './worlds.ts';
 

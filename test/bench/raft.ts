@@ -1,8 +1,8 @@
 /** Raft as in a scenario, with its checks. An RPC is two delivered messages. */
 import { readFileSync } from 'node:fs';
 import { catalogue } from '../../scenarios/catalogue.ts';
+import { makePump } from '../../sim/guards/pump.ts';
 import { parseScenario, type Scenario, simulate } from '../../sim/index.ts';
-import { makePump } from '../../sim/platform/pump.ts';
 import type { Subject } from './measure.ts';
 
 const file = 'scenarios/raft/partition.yaml';

@@ -28,7 +28,7 @@ export const transactionJudging: readonly Subject[] = (['list-append', 'rw-regis
         let edges = 0;
         while (count === 0 || performance.now() - startMs < ms) {
           const verdict = isolated(history, { workload });
-          if (verdict.verdict !== 'held') throw new Error(`a serial history was ${verdict.verdict}`);
+          if (verdict.verdict !== 'passed') throw new Error(`a serial history was ${verdict.verdict}`);
           count += history.length;
           edges = Object.values(verdict.edges).reduce((left, right) => left + right, 0);
         }

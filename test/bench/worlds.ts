@@ -1,8 +1,8 @@
 /** Runs a world for a short real time and counts the work it did. */
 import type { AnyProgram } from '../../protocols/host.ts';
+import { makePump } from '../../sim/guards/pump.ts';
 import { Choices } from '../../sim/kernel/choices.ts';
 import { limitsDefault } from '../../sim/kernel/loop.ts';
-import { makePump } from '../../sim/platform/pump.ts';
 import type { NetworkSpec } from '../../sim/world/spec.ts';
 import { World, type WorldHost } from '../../sim/world/world.ts';
 import type { Round } from './measure.ts';

@@ -1,7 +1,7 @@
 import { readdirSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { checkers, type Violation } from '../../sim/check/index.ts';
-import { violationOfChecker, violationsOfClaims } from './examples.ts';
+import { violationOfChecker, violationsOfInvariants } from './examples.ts';
 
 function expectSubject(violation: Violation | undefined): void {
   const { operations = [], hosts = [], ids = [] } = violation?.about ?? {};
@@ -13,14 +13,14 @@ test.each([...checkers.keys()])('a violation of %s is about an operation, a host
   expectSubject(violationOfChecker(name));
 });
 
-test.each(Object.entries(violationsOfClaims))(
+test.each(Object.entries(violationsOfInvariants))(
   'a violation of %s is about an operation, a host or an id',
   (_, violation) => {
     expectSubject(violation());
   },
 );
 
-/** Functions of `sim/check/claims` that do not make claims which can be violated. */
+/** Functions of `sim/check/invariants` that do not make invariants which can be violated. */
 const others = [
   'always',
   'alwaysOver',
@@ -39,8 +39,8 @@ const others = [
   'wordsOf',
 ];
 
-test('every claim has an example', async () => {
-  const folder = new URL('../../sim/check/claims/', import.meta.url);
+test('every invariant has an example', async () => {
+  const folder = new URL('../../sim/check/invariants/', import.meta.url);
   const modules = await Promise.all(
     readdirSync(folder).map((file) => import(/* @vite-ignore */ new URL(file, folder).href)),
   );
@@ -49,6 +49,6 @@ test('every claim has an example', async () => {
       typeof value === 'function' && /^[a-z]/.test(name) ? [name] : [],
     ),
   );
-  const claims = functions.filter((name) => !others.includes(name));
-  expect(Object.keys(violationsOfClaims)).toEqual(expect.arrayContaining(claims));
+  const invariants = functions.filter((name) => !others.includes(name));
+  expect(Object.keys(violationsOfInvariants)).toEqual(expect.arrayContaining(invariants));
 });

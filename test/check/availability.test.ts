@@ -130,33 +130,33 @@ describe('the check', () => {
     );
 
   test('holds if exactly the promised share succeeds', () => {
-    expect(judge({ share: 0.8 })).toEqual({ verdict: 'held' });
+    expect(judge({ share: 0.8 })).toEqual({ verdict: 'passed' });
     expect(judge({ share: 0.801 })).toMatchObject({
-      verdict: 'broken',
+      verdict: 'failed',
       violations: [{ check: 'available', about: { operations: [{ type: 'fail' }, { type: 'fail' }] } }],
     });
   });
 
   test('can be promised to each client', () => {
     expect(judge({ share: 0.7, clients: 'each' })).toMatchObject({
-      verdict: 'broken',
+      verdict: 'failed',
       violations: [{ about: { operations: [{ client: 'c1' }, { client: 'c1' }] } }],
     });
   });
 
   test('limits the time without a success', () => {
-    expect(judge({ gapUs: 20 * ms }).verdict).toBe('held');
+    expect(judge({ gapUs: 20 * ms }).verdict).toBe('passed');
     expect(judge({ gapUs: 20 * ms, clients: 'each' })).toMatchObject({
-      verdict: 'broken',
+      verdict: 'failed',
       violations: [{ atUs: columnOf('c1', 4, 'returnUs') }],
     });
   });
 
   test('can exclude or require operations during faults', () => {
     const whole = [0, 1000] as const;
-    expect(judge({ share: 1, during: 'calm' }, [18, 45]).verdict).toBe('held');
-    expect(judge({ share: 1, during: 'faults' }, [18, 45]).verdict).toBe('broken');
-    expect(judge({ during: 'calm' }, whole).verdict).toBe('unknown');
-    expect(judge({ during: 'faults' }).verdict).toBe('unknown');
+    expect(judge({ share: 1, during: 'calm' }, [18, 45]).verdict).toBe('passed');
+    expect(judge({ share: 1, during: 'faults' }, [18, 45]).verdict).toBe('failed');
+    expect(judge({ during: 'calm' }, whole).verdict).toBe('inconclusive');
+    expect(judge({ during: 'faults' }).verdict).toBe('inconclusive');
   });
 });

@@ -91,5 +91,5 @@ test.each<[model: string, what: string, Operation[]]>([
   ],
 ])('%s: %s', { timeout: 20_000 }, (model, _, history) => {
   const verdict = linearizable(history, modelNamed(model), { budget: { steps: 500_000 } });
-  expect(verdict.verdict).toBe('broken');
+  expect(verdict.verdict).toBe('failed');
 });

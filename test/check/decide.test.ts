@@ -95,8 +95,8 @@ test('300,000 operations on one key are searched, or the budget runs out', { tim
     isOverwrite: () => false,
     isReadOnly: ({ f }) => f === 'read',
   };
-  expect(linearizable(history, counter).verdict).toBe('held');
-  expect(linearizable(history, counter, { budget: { steps: 1e5 } }).verdict).toBe('unknown');
+  expect(linearizable(history, counter).verdict).toBe('passed');
+  expect(linearizable(history, counter, { budget: { steps: 1e5 } }).verdict).toBe('inconclusive');
 });
 
 test('large numbers as values take no more time than small ones', () => {

@@ -94,7 +94,7 @@ describe('the core has no linearization by brute force', () => {
     let compared = 0;
     for (let seed = 0; seed < 400; seed++) {
       const history = randomHistory(seed, shape);
-      if (linearizable(history, casRegister).verdict !== 'broken') continue;
+      if (linearizable(history, casRegister).verdict !== 'failed') continue;
       const { about, evidence } = violationIn(history, casRegister);
       const { operations = [] } = about;
       const { size, isMinimal, others, cut } = evidence.core;
@@ -117,7 +117,7 @@ describe('the core has no linearization by brute force', () => {
         wrongOneIn: 20,
         isDistinct: true,
       });
-      if (linearizable(history, kv).verdict !== 'broken') continue;
+      if (linearizable(history, kv).verdict !== 'failed') continue;
       const { about, evidence } = violationIn(history, kv);
       expect(evidence).toMatchObject({ engine: 'zones', core: { isVerified: true, isMinimal: true } });
       expect(evidence.rule).toMatch(/^[a-z-]{4,}$/);
@@ -158,12 +158,12 @@ describe('the verdict is unknown', () => {
   });
   test('if the steps run out', () => {
     const verdict = linearizable(crowded, own, { budget: { steps: 1000 } });
-    expect(verdict).toMatchObject({ verdict: 'unknown', budget: 'steps', operations: 400, keys: 1 });
+    expect(verdict).toMatchObject({ verdict: 'inconclusive', budget: 'steps', operations: 400, keys: 1 });
     expect(verdict.steps).toBeLessThan(1100);
   });
   test('if the memory runs out', () => {
     const verdict = linearizable(crowded, own, { budget: { words: 400 } });
-    expect(verdict).toMatchObject({ verdict: 'unknown', budget: 'memory' });
+    expect(verdict).toMatchObject({ verdict: 'inconclusive', budget: 'memory' });
   });
   test('each time, if it is once', () => {
     const verdict = linearizable(crowded, own, { budget: { steps: 50_000 } });
@@ -187,9 +187,9 @@ describe('the verdict is unknown', () => {
     expect(found.length).toBeLessThan(6);
   });
   test('if no operation succeeded', () => {
-    expect(linearizable([], register)).toMatchObject({ verdict: 'unknown', engines: [] });
+    expect(linearizable([], register)).toMatchObject({ verdict: 'inconclusive', engines: [] });
     const verdict = linearizable(timeline('c1: [write 1 ?]\nc2: [write 1 !]'), register);
-    expect(verdict.verdict).toBe('unknown');
+    expect(verdict.verdict).toBe('inconclusive');
     expect(verdict).not.toHaveProperty('budget');
   });
   test('if the watcher stops it', () => {
@@ -204,7 +204,7 @@ describe('the verdict is unknown', () => {
         return false;
       },
     });
-    expect(verdict).toMatchObject({ verdict: 'unknown', budget: 'time' });
+    expect(verdict).toMatchObject({ verdict: 'inconclusive', budget: 'time' });
     expect(calls).toEqual([20_000, 20_000]);
   });
 });

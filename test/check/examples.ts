@@ -1,4 +1,4 @@
-/** One violation of each checker and of each claim. */
+/** One violation of each checker and of each invariant. */
 import {
   atMostOneHolder,
   atMostOneInFlight,
@@ -125,8 +125,8 @@ const replicated: ReplicatedLog<Server> = {
 const sagas = { effects: (state: unknown) => ({ latest: state as Effect[], before: 0 }), steps: () => 2 };
 const bound = { withinUs: 3 * second };
 
-/** By the function that makes the claim. */
-export const violationsOfClaims: Readonly<Record<string, () => Violation | undefined>> = {
+/** By the function that makes the invariant. */
+export const violationsOfInvariants: Readonly<Record<string, () => Violation | undefined>> = {
   available: () =>
     violationOf(available(timeline('c1: [put x 1 ?]'), { endUs: 50_000 }, { withinUs: 10_000, share: 0.5 })),
   atMostOneHolder: () =>
@@ -189,12 +189,12 @@ export const violationsOfClaims: Readonly<Record<string, () => Violation | undef
   goodputRecovers: () => {
     const returns = [1, 2, 3, 4, 25].map((at) => ({ callUs: at * second, returnUs: at * second }));
     const history = returns.map((times, process) => operation(process, 'get', times));
-    const claim = goodputRecovers({
+    const invariant = goodputRecovers({
       baselineUs: { from: 0, to: 5 * second },
       withinUs: 2 * second,
       percent: 80,
     });
-    return violationOf(claim.judge(history, { from: 20 * second, to: 27 * second }));
+    return violationOf(invariant.judge(history, { from: 20 * second, to: 27 * second }));
   },
   growsAtMost: () =>
     violationsIn(

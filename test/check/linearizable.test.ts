@@ -62,21 +62,21 @@ describe('the search agrees with brute force', () => {
 
 describe('a register', () => {
   test('a read returns the last write', () => {
-    expect(verdictOf(register, 'c1: [write 1] [write 2] [read -> 2]')).toBe('held');
-    expect(verdictOf(register, 'c1: [write 1] [write 2] [read -> 1]')).toBe('broken');
+    expect(verdictOf(register, 'c1: [write 1] [write 2] [read -> 2]')).toBe('passed');
+    expect(verdictOf(register, 'c1: [write 1] [write 2] [read -> 1]')).toBe('failed');
   });
   test('the initial value is null, unless the model says otherwise', () => {
-    expect(verdictOf(register, 'c1: [read -> null] [write 1]')).toBe('held');
-    expect(verdictOf(register, 'c1: [read -> 1] [write 1]')).toBe('broken');
-    expect(linearizable(timeline('c1: [read -> 0]'), { ...register, initial: 0 }).verdict).toBe('held');
+    expect(verdictOf(register, 'c1: [read -> null] [write 1]')).toBe('passed');
+    expect(verdictOf(register, 'c1: [read -> 1] [write 1]')).toBe('failed');
+    expect(linearizable(timeline('c1: [read -> 0]'), { ...register, initial: 0 }).verdict).toBe('passed');
   });
   test('a read during a write may return the old value or the new one', () => {
     const during = (value: number) => `
       c1: [write 1] [write 2          ]
       c2:              [read -> ${value}]`;
-    expect(verdictOf(register, during(1))).toBe('held');
-    expect(verdictOf(register, during(2))).toBe('held');
-    expect(verdictOf(register, during(3))).toBe('broken');
+    expect(verdictOf(register, during(1))).toBe('passed');
+    expect(verdictOf(register, during(2))).toBe('passed');
+    expect(verdictOf(register, during(3))).toBe('failed');
   });
   test('after a read of the new value, no later read returns the old one', () => {
     expect(
@@ -86,86 +86,88 @@ describe('a register', () => {
         c1: [write 1] [write 2                       ]
         c2:            [read -> 2] [read -> 1]`,
       ),
-    ).toBe('broken');
+    ).toBe('failed');
   });
   test('an operation that returns at the same time as another is called is concurrent with it', () => {
     /** The second operation is called when the first one returns. */
     const touching = (history: readonly Operation[]): Operation[] =>
       history.map((one, at) => (at === 1 ? { ...one, call: history[0]?.return ?? 0 } : one));
     for (const picture of ['c1: [write 1] [read -> null]', 'c1: [write 1] [write 2] [read -> 1]']) {
-      expect(verdictOf(register, picture)).toBe('broken');
-      expect(linearizable(touching(timeline(picture)), register).verdict).toBe('held');
+      expect(verdictOf(register, picture)).toBe('failed');
+      expect(linearizable(touching(timeline(picture)), register).verdict).toBe('passed');
     }
   });
   test('a write of unknown outcome takes effect at any time after its call, or never', () => {
-    expect(verdictOf(register, 'c1: [write 1 ?]\nc2:              [read -> null] [read -> 1]')).toBe('held');
+    expect(verdictOf(register, 'c1: [write 1 ?]\nc2:              [read -> null] [read -> 1]')).toBe(
+      'passed',
+    );
     expect(verdictOf(register, 'c1: [write 1 ?]\nc2:              [read -> null] [read -> null]')).toBe(
-      'held',
+      'passed',
     );
     expect(verdictOf(register, 'c1: [write 1 ?]\nc2:              [read -> 1] [read -> null]')).toBe(
-      'broken',
+      'failed',
     );
-    expect(verdictOf(register, 'c1:                [write 1 ?]\nc2: [read -> 1]')).toBe('broken');
+    expect(verdictOf(register, 'c1:                [write 1 ?]\nc2: [read -> 1]')).toBe('failed');
   });
   test('a write that failed never takes effect', () => {
-    expect(verdictOf(register, 'c1: [write 1 !] [read -> null]')).toBe('held');
-    expect(verdictOf(register, 'c1: [write 1 !] [read -> 1]')).toBe('broken');
+    expect(verdictOf(register, 'c1: [write 1 !] [read -> null]')).toBe('passed');
+    expect(verdictOf(register, 'c1: [write 1 !] [read -> 1]')).toBe('failed');
   });
   test('each unknown write can take effect only once', () => {
     const reads = (writes: string) => `
       c1: ${writes}
       c2:                              [read -> 1] [write 2] [read -> 1] [write 3] [read -> 1]`;
-    expect(verdictOf(register, reads('[write 1 ?]'))).toBe('broken');
-    expect(verdictOf(register, reads('[write 1 ?]\n      c3: [write 1 ?]'))).toBe('broken');
+    expect(verdictOf(register, reads('[write 1 ?]'))).toBe('failed');
+    expect(verdictOf(register, reads('[write 1 ?]\n      c3: [write 1 ?]'))).toBe('failed');
     expect(verdictOf(register, reads('[write 1 ?]\n      c3: [write 1 ?]\n      c4: [write 1 ?]'))).toBe(
-      'held',
+      'passed',
     );
   });
   test('lists and objects are compared deeply', () => {
-    expect(verdictOf(register, 'c1: [write [1,{"a":2,"b":3}]] [read -> [1,{"b":3,"a":2}]]')).toBe('held');
-    expect(verdictOf(register, 'c1: [write [1,{"a":2,"b":3}]] [read -> [1,{"b":2,"a":2}]]')).toBe('broken');
-    expect(verdictOf(register, 'c1: [write "[1]"] [read -> [1]]')).toBe('broken');
+    expect(verdictOf(register, 'c1: [write [1,{"a":2,"b":3}]] [read -> [1,{"b":3,"a":2}]]')).toBe('passed');
+    expect(verdictOf(register, 'c1: [write [1,{"a":2,"b":3}]] [read -> [1,{"b":2,"a":2}]]')).toBe('failed');
+    expect(verdictOf(register, 'c1: [write "[1]"] [read -> [1]]')).toBe('failed');
   });
 });
 
 describe('a register with compare-and-set', () => {
   test('cas succeeds exactly if the expected value is stored', () => {
-    expect(verdictOf(casRegister, 'c1: [write 1] [cas 1 2 -> true] [read -> 2]')).toBe('held');
-    expect(verdictOf(casRegister, 'c1: [write 1] [cas 3 2 -> true]')).toBe('broken');
-    expect(verdictOf(casRegister, 'c1: [write 1] [cas 3 2 -> false] [read -> 1]')).toBe('held');
-    expect(verdictOf(casRegister, 'c1: [write 1] [cas 1 2 -> false]')).toBe('broken');
+    expect(verdictOf(casRegister, 'c1: [write 1] [cas 1 2 -> true] [read -> 2]')).toBe('passed');
+    expect(verdictOf(casRegister, 'c1: [write 1] [cas 3 2 -> true]')).toBe('failed');
+    expect(verdictOf(casRegister, 'c1: [write 1] [cas 3 2 -> false] [read -> 1]')).toBe('passed');
+    expect(verdictOf(casRegister, 'c1: [write 1] [cas 1 2 -> false]')).toBe('failed');
   });
   test('of two cas that expect the same value, only one succeeds', () => {
     const both = (second: boolean) => `
       c1: [write 1] [cas 1 2 -> true]
       c2:            [cas 1 3 -> ${second}]`;
-    expect(verdictOf(casRegister, both(false))).toBe('held');
-    expect(verdictOf(casRegister, both(true))).toBe('broken');
+    expect(verdictOf(casRegister, both(false))).toBe('passed');
+    expect(verdictOf(casRegister, both(true))).toBe('failed');
   });
   test('a cas of unknown outcome takes effect only if the expected value is stored', () => {
     const unknown = (value: number) => `
       c1: [write 1] [cas 1 2 ?]
       c2:                           [read -> ${value}]`;
-    expect(verdictOf(casRegister, unknown(1))).toBe('held');
-    expect(verdictOf(casRegister, unknown(2))).toBe('held');
+    expect(verdictOf(casRegister, unknown(1))).toBe('passed');
+    expect(verdictOf(casRegister, unknown(2))).toBe('passed');
     expect(verdictOf(casRegister, 'c1: [write 1] [cas 3 2 ?]\nc2:                     [read -> 2]')).toBe(
-      'broken',
+      'failed',
     );
   });
 });
 
 describe('a key-value store', () => {
   test('keys are independent', () => {
-    expect(verdictOf(kv, 'c1: [put x 1] [get y -> null] [get x -> 1]')).toBe('held');
-    expect(verdictOf(kv, 'c1: [put x 1] [get y -> 1]')).toBe('broken');
+    expect(verdictOf(kv, 'c1: [put x 1] [get y -> null] [get x -> 1]')).toBe('passed');
+    expect(verdictOf(kv, 'c1: [put x 1] [get y -> 1]')).toBe('failed');
   });
   test('keys that are missing or deleted read as null', () => {
     expect(
       verdictOf(kv, 'c1: [put x 1] [delete x] [get x -> null] [cas x null 2 -> true] [get x -> 2]'),
-    ).toBe('held');
-    expect(verdictOf(kv, 'c1: [put x 1] [delete x] [get x -> 1]')).toBe('broken');
+    ).toBe('passed');
+    expect(verdictOf(kv, 'c1: [put x 1] [delete x] [get x -> 1]')).toBe('failed');
     expect(verdictOf(kv, 'c1: [put x 1] [delete x ?]\nc2:                         [get x -> null]')).toBe(
-      'held',
+      'passed',
     );
   });
   test('there is one violation for each broken key', () => {
@@ -207,7 +209,7 @@ describe('the verdict does not depend on', () => {
       }),
       { seed: 1, numRuns: 300 },
     );
-    expect(seen).toEqual(new Set(['held', 'broken']));
+    expect(seen).toEqual(new Set(['passed', 'failed']));
   });
   test('the order in which operations are listed', () => {
     fc.assert(
@@ -225,7 +227,7 @@ describe('the verdict does not depend on', () => {
         const longer = history.map((one, at) =>
           at % 2 ? { ...one, call: one.call - 3 } : shifted(one, (position) => position),
         );
-        expect(verdict(longer)).toBe('held');
+        expect(verdict(longer)).toBe('passed');
       }),
       { seed: 3, numRuns: 300 },
     );

@@ -51,10 +51,10 @@ test('of many keys, only the others are judged one by one', () => {
   });
   const verdict = linearizable(history, modelNamed('kv'));
   expect(verdict).toMatchObject({
-    verdict: 'broken',
+    verdict: 'failed',
     keys: 500,
     operations: 3000,
     engines: ['replay', 'zones'],
   });
-  expect(verdict.verdict === 'broken' && verdict.violations.map(({ about }) => about.key)).toEqual(['k1']);
+  expect(verdict.verdict === 'failed' && verdict.violations.map(({ about }) => about.key)).toEqual(['k1']);
 });

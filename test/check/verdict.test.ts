@@ -1,30 +1,32 @@
 import { expect, test } from 'vitest';
 import {
-  broken,
   combined,
-  held,
+  failed,
+  inconclusive,
   type Operation,
+  passed,
   shownByOperations,
   shownByStates,
   timeline,
-  unknown,
   type Violation,
 } from '../../sim/check/index.ts';
 import { canonical, same, show, showUs } from '../../sim/check/plain.ts';
 
-const violation = (check: string): Violation => ({ check, message: 'broken', about: { hosts: ['n1'] } });
+const violation = (check: string): Violation => ({ check, message: 'failed', about: { hosts: ['n1'] } });
 
 test('combined verdicts: broken if any is, otherwise unknown if any is', () => {
-  expect(combined([])).toEqual(held);
-  expect(combined([held, held])).toEqual(held);
-  expect(combined([unknown('a'), held, unknown('b', 'steps')])).toEqual(unknown('a; b', 'steps'));
-  expect(combined([broken(violation('a')), unknown('b'), broken(violation('c'))])).toEqual(
-    broken(violation('a'), violation('c')),
+  expect(combined([])).toEqual(passed);
+  expect(combined([passed, passed])).toEqual(passed);
+  expect(combined([inconclusive('a'), passed, inconclusive('b', 'steps')])).toEqual(
+    inconclusive('a; b', 'steps'),
+  );
+  expect(combined([failed(violation('a')), inconclusive('b'), failed(violation('c'))])).toEqual(
+    failed(violation('a'), violation('c')),
   );
 });
 
 test('a broken verdict has at least one violation', () => {
-  expect(() => broken()).toThrow(RangeError);
+  expect(() => failed()).toThrow(RangeError);
 });
 
 test('operations as the subject: each once, by call, with the key that they share', () => {

@@ -4,7 +4,7 @@ import type { Evidence, Verdict, Violation } from '../../sim/check/index.ts';
 
 /** The violations of a verdict; none if it is not broken. */
 export const violationsOf = (verdict: Verdict): readonly Violation[] =>
-  verdict.verdict === 'broken' ? verdict.violations : [];
+  verdict.verdict === 'failed' ? verdict.violations : [];
 
 /** The first violation of a verdict, which must be broken. */
 export function violationOf(verdict: Verdict): Violation {
@@ -26,4 +26,4 @@ export function evidenceOf<Type extends Evidence['type']>(
 
 /** The rule that the first violation of reads breaks, or else the verdict. */
 export const ruleOf = (verdict: Verdict): string =>
-  verdict.verdict === 'broken' ? evidenceOf(violationOf(verdict), 'reads').rule : verdict.verdict;
+  verdict.verdict === 'failed' ? evidenceOf(violationOf(verdict), 'reads').rule : verdict.verdict;

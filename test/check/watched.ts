@@ -1,14 +1,14 @@
-/** Claims about exposed states, for tests: hosts show one state after another. */
+/** Invariants about exposed states, for tests: hosts show one state after another. */
 import type { OptionValues } from '../../protocols/options.ts';
 import type {
-  AlwaysClaim,
-  FinallyClaim,
+  CoveragePoint,
+  FinalInvariant,
+  Invariant,
   Observation,
-  SometimesClaim,
   Verdict,
   Violation,
 } from '../../sim/check/index.ts';
-import type { Check } from '../../sim/search/content.ts';
+import type { Check } from '../../sim/scenario/content.ts';
 import { violationsOf } from './violations.ts';
 
 /**
@@ -24,42 +24,42 @@ function* observations(shown: readonly Shown[]): Generator<Observation> {
   }
 }
 
-/** All violations of an *always* claim. */
-export function violationsIn(claim: AlwaysClaim, ...shown: readonly Shown[]): Violation[] {
-  const watcher = claim.start();
+/** All violations of an *always* invariant. */
+export function violationsIn(invariant: Invariant, ...shown: readonly Shown[]): Violation[] {
+  const watcher = invariant.start();
   return [...observations(shown)]
     .map((observation) => watcher.observe(observation))
     .filter((violation) => violation !== undefined);
 }
 
-/** The hosts of each violation of an *always* claim. */
-export const hostsIn = (claim: AlwaysClaim, ...shown: readonly Shown[]): (readonly string[])[] =>
-  violationsIn(claim, ...shown).map(({ about }) => about.hosts ?? []);
+/** The hosts of each violation of an *always* invariant. */
+export const hostsIn = (invariant: Invariant, ...shown: readonly Shown[]): (readonly string[])[] =>
+  violationsIn(invariant, ...shown).map(({ about }) => about.hosts ?? []);
 
-/** The verdict of a claim about the end. */
-export function verdictOf(claim: FinallyClaim, ...shown: readonly Shown[]): Verdict {
-  const watcher = claim.start();
+/** The verdict of an invariant about the end. */
+export function verdictOf(invariant: FinalInvariant, ...shown: readonly Shown[]): Verdict {
+  const watcher = invariant.start();
   for (const observation of observations(shown)) watcher.observe(observation);
   return watcher.judge();
 }
 
-/** The hosts of the first violation of a claim about the end, or else the verdict. */
-export function endOf(claim: FinallyClaim, ...shown: readonly Shown[]): readonly string[] | string {
-  const verdict = verdictOf(claim, ...shown);
+/** The hosts of the first violation of an invariant about the end, or else the verdict. */
+export function endOf(invariant: FinalInvariant, ...shown: readonly Shown[]): readonly string[] | string {
+  const verdict = verdictOf(invariant, ...shown);
   const [first] = violationsOf(verdict);
   return first === undefined ? verdict.verdict : (first.about.hosts ?? []);
 }
 
-/** Whether a *sometimes* claim came true. */
-export function cameIn(claim: SometimesClaim, ...shown: readonly Shown[]): boolean {
-  const watcher = claim.start();
+/** Whether a coverage point came true. */
+export function cameIn(invariant: CoveragePoint, ...shown: readonly Shown[]): boolean {
+  const watcher = invariant.start();
   return [...observations(shown)].map((observation) => watcher.observe(observation)).includes(true);
 }
 
 /** An *always* check with its options. */
-export function alwaysNamed(checks: readonly Check[], name: string, options: OptionValues = {}): AlwaysClaim {
+export function alwaysNamed(checks: readonly Check[], name: string, options: OptionValues = {}): Invariant {
   const check = checks.find((one) => one.name === name);
-  if (check?.kind !== 'always') throw new Error(`there is no always claim "${name}"`);
+  if (check?.kind !== 'always') throw new Error(`there is no always invariant "${name}"`);
   return { ...check, start: () => check.start(options) };
 }
 
@@ -68,14 +68,14 @@ export function finallyNamed(
   checks: readonly Check[],
   name: string,
   options: OptionValues = {},
-): FinallyClaim {
+): FinalInvariant {
   const check = checks.find((one) => one.name === name);
-  if (check?.kind !== 'finally') throw new Error(`there is no finally claim "${name}"`);
+  if (check?.kind !== 'finally') throw new Error(`there is no finally invariant "${name}"`);
   return { ...check, start: () => check.start(options) };
 }
 
-export function sometimesNamed(checks: readonly Check[], name: string): SometimesClaim {
+export function sometimesNamed(checks: readonly Check[], name: string): CoveragePoint {
   const check = checks.find((one) => one.name === name);
-  if (check?.kind !== 'sometimes') throw new Error(`there is no sometimes claim "${name}"`);
+  if (check?.kind !== 'sometimes') throw new Error(`there is no coverage point "${name}"`);
   return { ...check, start: () => check.start({}) };
 }

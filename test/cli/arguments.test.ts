@@ -8,10 +8,10 @@ import {
   shardOf,
   shellWord,
 } from '../../sim/cli/arguments.ts';
+import { currentCommit } from '../../sim/cli/commit.ts';
 import { exitCodes, worst } from '../../sim/cli/exit.ts';
-import { Mistake } from '../../sim/cli/mistake.ts';
 import { progressLine, type Standing, timeLeftMs } from '../../sim/cli/progress.ts';
-import { currentCommit } from '../../sim/platform/commit.ts';
+import { UsageError } from '../../sim/cli/usage-error.ts';
 import { seedsOf } from '../../sim/search/seeds.ts';
 
 describe('seeds', () => {
@@ -23,7 +23,7 @@ describe('seeds', () => {
 
   test.each(['0', '-5', 'ten', '1.5', '1...5', '5..', '5..1', '99999999999'])(
     '--seeds %s is refused',
-    (text) => expect(() => seedChoice(undefined, text)).toThrow(Mistake),
+    (text) => expect(() => seedChoice(undefined, text)).toThrow(UsageError),
   );
 
   test('--seed is one seed and no other, and any text', () => {
@@ -53,17 +53,17 @@ describe('seeds', () => {
   });
 
   test.each(['0/3', '4/3', '3', 'a/b', '1/0', '-1/3'])('--shard %s is refused', (text) =>
-    expect(() => shardOf(text)).toThrow(Mistake),
+    expect(() => shardOf(text)).toThrow(UsageError),
   );
 
   test('--seed and --seeds exclude each other', () => {
-    expect(() => seedChoice('1', '2')).toThrow(Mistake);
+    expect(() => seedChoice('1', '2')).toThrow(UsageError);
   });
 });
 
 describe('jobs and times', () => {
   test.each(['0', '-1', '1.5', 'many', '9999'])('--jobs %s is refused', (text) => {
-    expect(() => jobCount(text)).toThrow(Mistake);
+    expect(() => jobCount(text)).toThrow(UsageError);
   });
 
   test('--jobs 3', () => expect(jobCount('3')).toBe(3));
@@ -71,7 +71,7 @@ describe('jobs and times', () => {
   test('--budget 1.5s', () => expect(milliseconds('budget', '1.5s')).toBe(1500));
 
   test.each(['5', '0s', '-5s', '5 s', 'soon'])('--budget %s is refused', (text) =>
-    expect(() => milliseconds('budget', text)).toThrow(Mistake),
+    expect(() => milliseconds('budget', text)).toThrow(UsageError),
   );
 });
 
@@ -95,17 +95,17 @@ describe('reporters', () => {
       ],
     });
     expect(report('json:a.json').printed).toEqual(['default']);
-    expect(() => report('json:')).toThrow(Mistake);
+    expect(() => report('json:')).toThrow(UsageError);
   });
 
-  test('an unknown one is a mistake', () => expect(() => report('jsn')).toThrow(Mistake));
+  test('an unknown one is a mistake', () => expect(() => report('jsn')).toThrow(UsageError));
 });
 
 test('-t chooses by a part of the name, and says so if none has it', () => {
   const scenarios = [{ name: 'raft/partition' }, { name: 'raft/churn' }];
   expect(named(scenarios, 'PART')).toEqual([{ name: 'raft/partition' }]);
   expect(named(scenarios, undefined)).toEqual(scenarios);
-  expect(() => named(scenarios, 'paxos')).toThrow(Mistake);
+  expect(() => named(scenarios, 'paxos')).toThrow(UsageError);
 });
 
 test.each([

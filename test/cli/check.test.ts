@@ -29,14 +29,14 @@ describe('verdicts and exit codes', slow, () => {
   test('0: the history is correct', async () => {
     const { code, report } = await judged('held.jsonl', '--model', 'kv');
     expect(code).toBe(0);
-    expect(report).toMatchObject({ verdict: 'held', model: 'kv', operations: 4, keys: 2, evidence: null });
+    expect(report).toMatchObject({ verdict: 'passed', model: 'kv', operations: 4, keys: 2, evidence: null });
   });
 
   test('1: the history is not correct; the report names lines of the file and a command that extracts them', async () => {
     const { code, report } = await judged('broken.jsonl', '--model', 'kv');
     expect(code).toBe(1);
     expect(report).toMatchObject({
-      ...{ tool: 'skerry', verdict: 'broken', model: 'kv', format: 'json-lines', formatDetected: true },
+      ...{ tool: 'skerry', verdict: 'failed', model: 'kv', format: 'json-lines', formatDetected: true },
       ...{ operations: 4, keys: 2, engines: ['zones'], wallMs: expect.any(Number) },
       violations: [{ about: { key: 'x' }, operations: [{ line: 1 }, { line: 3 }, { line: 4 }] }],
     });
@@ -69,14 +69,14 @@ describe('verdicts and exit codes', slow, () => {
       lines(...open, ...reads, { process: 99, f: 'cas', value: [1, 2], call: 1, return: 100 }),
     );
     const { code, report } = await judged(file, '--model', 'kv', '--budget', '3');
-    expect(report).toMatchObject({ verdict: 'unknown', operations: 61, reason: expect.any(String) });
+    expect(report).toMatchObject({ verdict: 'inconclusive', operations: 61, reason: expect.any(String) });
     expect(code).toBe(2);
   });
 
   test('2: nothing to check', async () => {
     const file = write('open.jsonl', lines({ ...put, return: null }));
     const { code, report } = await judged(file, '--model', 'kv');
-    expect(report).toMatchObject({ verdict: 'unknown', operations: 1 });
+    expect(report).toMatchObject({ verdict: 'inconclusive', operations: 1 });
     expect(code).toBe(2);
   });
 
@@ -84,7 +84,7 @@ describe('verdicts and exit codes', slow, () => {
     const written = await skerry('check', 'held.jsonl', '--model', 'kv', '--reporter', 'json:report.json');
     expect(written.out).toContain('✓ held.jsonl');
     const report = JSON.parse(readFileSync(join(folder, 'report.json'), 'utf8'));
-    expect(report).toMatchObject({ verdict: 'held' });
+    expect(report).toMatchObject({ verdict: 'passed' });
   });
 
   test('every checker can be selected by name', async () => {
@@ -188,7 +188,7 @@ describe('input', slow, () => {
     const file = write('forgetful.yaml', scenario(fixture('sound'), change));
     const { report } = await reported('run', file, '--seeds', '5', '--no-shrink');
     await skerry('replay', failureIn(report), '--history', history);
-    expect(await judged(history, '--model', 'kv')).toMatchObject({ code: 1, report: { verdict: 'broken' } });
+    expect(await judged(history, '--model', 'kv')).toMatchObject({ code: 1, report: { verdict: 'failed' } });
   });
 });
 
@@ -233,7 +233,7 @@ test('130: interrupted while it reads, it reports how far it was', slow, async (
   await new Promise((resolve) => child.stdin!.write(much, resolve));
   child.kill('SIGTERM');
   const { code, out } = await ended;
-  expect(JSON.parse(out)).toMatchObject({ verdict: 'unknown', operations: expect.any(Number) });
+  expect(JSON.parse(out)).toMatchObject({ verdict: 'inconclusive', operations: expect.any(Number) });
   expect(code).toBe(130);
 });
 
@@ -253,7 +253,7 @@ test("a user's model that never returns is stopped when the time runs out", slow
     '1ms',
   );
   expect(code).toBe(2);
-  expect(report.verdict).toBe('unknown');
+  expect(report.verdict).toBe('inconclusive');
 });
 
 test('the verdict is unknown if the time runs out', slow, async () => {
@@ -261,6 +261,6 @@ test('the verdict is unknown if the time runs out', slow, async () => {
   const { child, ended } = start(words);
   child.stdin!.write(`${readFileSync(join(folder, 'held.jsonl'), 'utf8')}{"process":`);
   const { code, out } = await ended;
-  expect(JSON.parse(out)).toMatchObject({ verdict: 'unknown' });
+  expect(JSON.parse(out)).toMatchObject({ verdict: 'inconclusive' });
   expect(code).toBe(2);
 });

@@ -38,7 +38,7 @@ interface Kind {
 
 const asMap = (history: History) => {
   const judgement = checkers.get('kv')!.judge(history);
-  return judgement.verdict === 'held' ? undefined : judgement;
+  return judgement.verdict === 'passed' ? undefined : judgement;
 };
 const machine = ({ lastApplied, stateHash }: Record<string, unknown>) =>
   lastApplied === undefined ? undefined : [lastApplied, stateHash];

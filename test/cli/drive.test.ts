@@ -34,7 +34,7 @@ describe('0: done', slow, () => {
     expect({ code, error }).toEqual({ code: 0, error: '' });
     expect(report).toMatchObject({
       ...{ end: 'operations', operations: { begun: 200, ok: 200 } },
-      check: { verdict: 'held', model: 'kv', operations: 200, keys: 2 },
+      check: { verdict: 'passed', model: 'kv', operations: 200, keys: 2 },
     });
     expect(await skerry('check', 'deep/raft.jsonl', '--model', 'kv')).toMatchObject({ code: 0 });
     const clients = read('deep/raft.jsonl').match(/"client":"c\d/g);
@@ -45,7 +45,7 @@ describe('0: done', slow, () => {
     cluster = await Cluster.start(place, fixture('sound'), ['n1']);
     const operations = ['--operations', '100', ...brisk];
     const words = [fixture('sound'), '--servers', cluster.servers, ...operations, '--check'];
-    const check = { verdict: 'held', model: 'kv' };
+    const check = { verdict: 'passed', model: 'kv' };
     expect(await driven(...words)).toMatchObject({ code: 0, report: { check } });
     const unlike = ['--set', 'deletes=0', '--set', 'cas=0'];
     expect(await driven(...words, ...unlike, '--model', 'read-your-writes')).toMatchObject({
@@ -58,7 +58,7 @@ describe('0: done', slow, () => {
     const words = ['events/log', '--servers', cluster.servers, '--operations', '50', '--check'];
     expect(await driven(...words)).toMatchObject({
       code: 0,
-      report: { check: { verdict: 'held', model: 'event-log' } },
+      report: { check: { verdict: 'passed', model: 'event-log' } },
     });
   });
 
@@ -87,7 +87,7 @@ describe('0: done', slow, () => {
       );
       expect(error).toContain('n2');
       expect(report).toMatchObject({
-        ...{ silent: ['n2'], operations: { ok: 50 }, check: { verdict: 'held', operations: 50 } },
+        ...{ silent: ['n2'], operations: { ok: 50 }, check: { verdict: 'passed', operations: 50 } },
       });
       expect(code).toBe(0);
     } finally {
@@ -104,7 +104,7 @@ describe('0: done', slow, () => {
     expect(report).toMatchObject({
       ...{ tool: 'skerry', protocol: 'store', workload: 'kv', clients: 5, end: 'duration' },
       latenciesMs: { p50: expect.any(Number), p99: expect.any(Number), max: expect.any(Number) },
-      check: { verdict: 'held', model: 'kv' },
+      check: { verdict: 'passed', model: 'kv' },
     });
     expect(new Set(read('.skerry/history.jsonl').match(/"f":"\w+"/g))).toEqual(new Set(['"f":"put"']));
     expect(code).toBe(0);
@@ -167,7 +167,7 @@ describe('2: unknown', slow, () => {
     const { code, report } = await driven(
       ...['raft', '--servers', cluster.servers, '--operations', '10', '--wait', '300ms', '--check'],
     );
-    expect(report).toMatchObject({ silent: ['n2', 'n3'], check: { verdict: 'unknown' } });
+    expect(report).toMatchObject({ silent: ['n2', 'n3'], check: { verdict: 'inconclusive' } });
     expect(code).toBe(2);
   });
 });

@@ -11,7 +11,7 @@ write('sound.yaml', scenario(fixture('sound')));
 write('throwing-handler.yaml', scenario(fixture('throwing-handler')));
 write('real-time.yaml', scenario(fixture('real-time')));
 write('idle.yaml', scenario(fixture('sound'), { atLeast: '{ operations: 100000 }' }));
-write('unbroken.yaml', scenario(fixture('sound'), { expect: 'broken', seeds: '[1]' }));
+write('unbroken.yaml', scenario(fixture('sound'), { expect: 'failed', seeds: '[1]' }));
 write('long.yaml', scenario('raft', { nodes: '3', duration: '5s' }));
 
 describe('0: as expected', slow, () => {
@@ -21,13 +21,13 @@ describe('0: as expected', slow, () => {
     expect(report).toMatchObject({ tool: 'skerry', ok: true });
     expect(report.results).toHaveLength(2);
     expect(report.results[0]).toMatchObject({
-      ...{ seed: '1', verdict: 'held', expected: true, faults: {}, violations: [] },
+      ...{ seed: '1', verdict: 'passed', expected: true, faults: {}, violations: [] },
       fingerprint: expect.stringMatching(/^[0-9a-f]{16}$/),
     });
   });
 
   test('a scenario fails as expected', async () => {
-    const change = { expect: '{ verdict: broken, by: no-uncaught-error }', seeds: '[7]' };
+    const change = { expect: '{ verdict: failed, by: no-uncaught-error }', seeds: '[7]' };
     const file = write('expected.yaml', scenario(fixture('throwing-handler'), change));
     const { code, report } = await reported('run', file, '--seeds', '1');
     expect(report.findings).toMatchObject([{ seed: '7', violations: [{ check: 'no-uncaught-error' }] }]);
@@ -126,7 +126,7 @@ describe('2 and 3: no verdict', slow, () => {
   test('2: a run did too little', async () => {
     const { code, report } = await reported('run', 'idle.yaml', '--seeds', '2');
     expect(report.sweeps).toMatchObject([
-      { verdict: 'unknown', reasons: [{ type: 'too-few', of: 'operations', required: 100_000 }] },
+      { verdict: 'inconclusive', reasons: [{ type: 'too-few', of: 'operations', required: 100_000 }] },
     ]);
     expect(code).toBe(2);
   });
@@ -228,7 +228,7 @@ describe('replay', slow, () => {
     write('mine.ts', program.replace("throw new Error('the map is upside down');", ''));
     const { code, error, report } = await reported('replay', path);
     expect(error).toContain('no-uncaught-error');
-    expect(report.results).toMatchObject([{ verdict: 'held' }]);
+    expect(report.results).toMatchObject([{ verdict: 'passed' }]);
     expect(code).toBe(0);
   });
 });

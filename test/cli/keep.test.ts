@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, expect, test } from 'vitest';
-import { readFailure } from '../../sim/platform/failures.ts';
+import { readFailure } from '../../sim/runner/failure-file.ts';
 import { failureIn, readOnlyStore, scenario, workplace } from './skerry.ts';
 
 const { folder, write, skerry, reported } = workplace();
@@ -43,13 +43,13 @@ beforeAll(async () => {
 
 test('keep shrinks a failure; later reports know it', slow, async () => {
   const kept = join('scenarios', 'regressions', 'invented.json');
-  expect(await skerry('keep', failure, 'invented', '--expect', 'broken')).toMatchObject({
+  expect(await skerry('keep', failure, 'invented', '--expect', 'failed')).toMatchObject({
     code: 0,
     out: `${kept}\n`,
   });
   const { shrunk, expect: expected } = await readFailure(join(folder, kept));
   expect(shrunk!.after.operations).toBeLessThan(shrunk!.before.operations);
-  expect(expected).toBe('broken');
+  expect(expected).toBe('failed');
   expect(await skerry('keep', failure, 'invented')).toMatchObject({ code: 64 });
   const { report } = await reported('run', 'scenarios', '--seeds', '3', '--reporter', 'json:all.json');
   expect(report.sweeps).toMatchObject([

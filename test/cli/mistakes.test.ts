@@ -39,10 +39,10 @@ describe('scenario files', slow, () => {
     const { code, report } = await reported('run', 'bad.yaml', 'good.yaml', '--seed', '1');
     expect(report.results).toMatchObject([
       {
-        verdict: 'unknown',
+        verdict: 'inconclusive',
         reasons: [{ type: 'lost', where: expect.stringMatching(/throwing-factory\.ts:\d+/) }],
       },
-      { verdict: 'held' },
+      { verdict: 'passed' },
     ]);
     expect(code).toBe(64);
   });

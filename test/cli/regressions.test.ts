@@ -42,7 +42,7 @@ function kv(host, [n1]) {
   };
 }
 export const protocol = {
-  name: 'store', about: 'A store.', promise: 'Linearizable.', options: {},
+  name: 'store', about: 'A store.', guarantee: 'Linearizable.', options: {},
   roles: { node: { prefix: 'n', count: 1, program: () => server } },
   clients: { kv },
 };
@@ -69,7 +69,7 @@ describe('a failure file among scenarios', slow, () => {
   test('runs the shrunk failure with its own seed, and fails until the bug is fixed', async () => {
     const { code, report } = await reported('run', 'regressions');
     expect(code).toBe(1);
-    expect(report.sweeps).toMatchObject([{ scenario: 'regressions/forgotten', verdict: 'broken', seeds: 1 }]);
+    expect(report.sweeps).toMatchObject([{ scenario: 'regressions/forgotten', verdict: 'failed', seeds: 1 }]);
     const replay = `skerry replay ${regression} --shrunk`;
     expect(report.findings).toMatchObject([{ replay, violations: [{ check: 'linearizable' }] }]);
     expect(report.findings[0]!.shrunk).toBeUndefined();
@@ -77,7 +77,7 @@ describe('a failure file among scenarios', slow, () => {
     write('store.mjs', store(true));
     const fixed = await reported('run', regression);
     write('store.mjs', store(false));
-    expect(fixed.report.results).toMatchObject([{ verdict: 'held' }]);
+    expect(fixed.report.results).toMatchObject([{ verdict: 'passed' }]);
     expect(fixed.code).toBe(0);
   });
 
@@ -94,10 +94,10 @@ describe('a failure file among scenarios', slow, () => {
   });
 
   test('can expect to fail, for a known bug', async () => {
-    edited((text) => text.replace('"expect": "held"', '"expect": "broken"'));
+    edited((text) => text.replace('"expect": "passed"', '"expect": "failed"'));
     const { code, report } = await reported('run', 'regressions');
-    edited((text) => text.replace('"expect": "broken"', '"expect": "held"'));
-    expect(report.sweeps).toMatchObject([{ verdict: 'broken', expected: true }]);
+    edited((text) => text.replace('"expect": "failed"', '"expect": "passed"'));
+    expect(report.sweeps).toMatchObject([{ verdict: 'failed', expected: true }]);
     expect(code).toBe(0);
   });
 

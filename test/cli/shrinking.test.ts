@@ -14,7 +14,7 @@ const forgetful = {
     '[{ at: 1s, for: 300ms, pause: { targets: [c1] } }, { at: 2s, kill: { targets: [n1] }, restartAfter: 100ms }]',
 };
 write('forgetful.yaml', scenario(fixture('forgetful'), forgetful));
-const expected = { ...forgetful, expect: '{ verdict: broken, by: linearizable }', seeds: '[1]' };
+const expected = { ...forgetful, expect: '{ verdict: failed, by: linearizable }', seeds: '[1]' };
 write('expected.yaml', scenario(fixture('forgetful'), expected));
 
 const dataOf = (path: string) => JSON.parse(readFileSync(join(folder, path), 'utf8'));
@@ -44,7 +44,7 @@ describe('run shrinks the first unexpected failure', slow, () => {
     expect(run.trace.some(({ type }) => type === 'kill')).toBe(true);
     expect(run.states.length + Object.keys(run.choices).length).toBeGreaterThan(0);
     expect(run.scenario).toMatchObject({ schema: 1, seeds: [run.seed] });
-    expect(finding.story!.steps.at(-1)).toMatchObject({ type: 'violation' });
+    expect(finding.counterexample!.steps.at(-1)).toMatchObject({ type: 'violation' });
     expect(finding.decisions!.slice(0, 2)).toMatchObject([{ type: 'fault' }, { type: 'operation' }]);
   });
 
@@ -106,10 +106,10 @@ describe('explain', slow, () => {
     const path = failureIn((await reported('run', 'forgetful.yaml', '--seed', '1')).report);
     const { code, out } = await skerry('explain', path, '--reporter', 'json');
     expect(code).toBe(0);
-    const { shrunk, story, decisions } = JSON.parse(out);
+    const { shrunk, counterexample, decisions } = JSON.parse(out);
     expect(shrunk).toMatchObject({ after: { faults: 1 }, necessity: [{ isNeeded: true }] });
     expect(decisions.length).toBeLessThanOrEqual(6);
-    expect(story).toMatchObject({ check: 'linearizable', promise: expect.any(String) });
+    expect(counterexample).toMatchObject({ check: 'linearizable', promise: expect.any(String) });
     const whole = JSON.parse((await skerry('explain', path, '--no-shrink', '--reporter', 'json')).out);
     expect(whole.shrunk).toBeUndefined();
     expect(whole.run.history.length).toBeGreaterThan(10);

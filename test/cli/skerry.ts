@@ -98,7 +98,7 @@ export const fixture = (name: string): string =>
 /** The text of a protocol that answers every get with the same value; anything but `null` was never written. */
 export const readOnlyStore = (answer: string): string => `
 export const protocol = {
-  name: 'store', about: 'A store.', promise: 'Linearizable.', options: {},
+  name: 'store', about: 'A store.', guarantee: 'Linearizable.', options: {},
   roles: { node: { prefix: 'n', count: 1, program: () => (host) => { host.on('get', () => ${answer}); } } },
   clients: {
     kv: (host, [n1]) => ({

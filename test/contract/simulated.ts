@@ -1,7 +1,8 @@
 /** Runs the contract tests in the simulator, on a network that duplicates and reorders messages but loses none. */
+
+import { makePump } from '../../sim/guards/pump.ts';
 import { Choices } from '../../sim/kernel/choices.ts';
 import { limitsDefault } from '../../sim/kernel/loop.ts';
-import { makePump } from '../../sim/platform/pump.ts';
 import type { WorldHost, WorldSpec } from '../../sim/world/world.ts';
 import { World } from '../../sim/world/world.ts';
 import type { Control, Lab, LooseHost, Main, Pausables, Servers } from './lab.ts';

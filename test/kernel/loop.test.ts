@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { makePump } from '../../sim/guards/pump.ts';
 import type { EventQueue } from '../../sim/kernel/event-queue.ts';
 import {
   type EventHandler,
@@ -8,7 +9,6 @@ import {
   type Pump,
   type Stop,
 } from '../../sim/kernel/loop.ts';
-import { makePump } from '../../sim/platform/pump.ts';
 
 type Task = () => unknown;
 

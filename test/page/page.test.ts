@@ -9,6 +9,7 @@ import type { CheckReport, Result } from '../../reports/index.ts';
 import type { PageData, PageRun } from '../../reports/page/data.ts';
 import { course } from '../../scenarios/lessons/course.ts';
 import { scenarioOf } from '../../sim/cli/failure.ts';
+import { makePump } from '../../sim/guards/pump.ts';
 import {
   findingOf,
   historyOf,
@@ -18,11 +19,10 @@ import {
   type Scenario,
   simulate,
 } from '../../sim/index.ts';
-import { readFailure } from '../../sim/platform/failures.ts';
-import { pageText, simulatorFor } from '../../sim/platform/page.ts';
-import { makePump } from '../../sim/platform/pump.ts';
+import { readFailure } from '../../sim/runner/failure-file.ts';
 import { loadScenario } from '../../sim/runner/load.ts';
 import { coursePage, findingPage, historyPage, lessonPage, sweepPage } from '../../sim/runner/page.ts';
+import { pageText, simulatorFor } from '../../sim/runner/page-simulator.ts';
 import { fixture, scenario as scenarioText } from '../cli/skerry.ts';
 import { loadedNamed, outcomeOf, recorded } from '../determinism/runs.ts';
 import { browserPath, pages } from './browser.ts';
@@ -76,10 +76,10 @@ describe.skipIf(browserPath === undefined)('in a browser (skipped without Chromi
   test('the first screen says what was promised, what happened, and how to repeat it', async () => {
     const { page, complaints } = await open(address);
     const shown = await page.locator('main').innerText();
-    expect(shown).toContain(finding.story!.promise);
+    expect(shown).toContain(finding.counterexample!.guarantee);
     expect(shown).toContain(outcome.violations[0]!.message);
     expect(shown).toContain('skerry replay it');
-    expect(await page.locator('.board li p').count()).toBe(finding.story!.steps.length);
+    expect(await page.locator('.board li p').count()).toBe(finding.counterexample!.steps.length);
     expect(complaints).toEqual([]);
   });
 
@@ -236,7 +236,7 @@ describe.skipIf(browserPath === undefined)('in a browser (skipped without Chromi
     [1280, false],
     [390, true],
   ])('no view has accessibility problems (%i pixels wide, dark: %s)', async (width, isDark) => {
-    for (const view of ['story', 'events', 'operations', 'time', 'change', 'scenario']) {
+    for (const view of ['counterexample', 'events', 'operations', 'time', 'change', 'scenario']) {
       const { page } = await open(address, { at: `1/${view}`, width, isDark });
       if (view === 'change') await simulated(page);
       // The policy of the page allows no other scripts, so it comes through the debugger.
@@ -253,7 +253,7 @@ describe.skipIf(browserPath === undefined)('in a browser (skipped without Chromi
     const held = {
       ...findingOf(scenario, outcome, loaded.catalogue.checks).outcome,
       seed: '2',
-      verdict: 'held' as const,
+      verdict: 'passed' as const,
     };
     const outcomes = [finding.outcome, { ...held, violations: [] }];
     const result: Result = {
@@ -304,7 +304,7 @@ describe.skipIf(browserPath === undefined)('in a browser (skipped without Chromi
       { process: 1, type: 'ok', f: 'get', key: 'x', value: 2 },
     ]);
     const verdict = linearizable(history, kv);
-    if (verdict.verdict !== 'broken') throw new Error('the history is not linearizable');
+    if (verdict.verdict !== 'failed') throw new Error('the history is not linearizable');
     const report: CheckReport = {
       ...{
         version: '1',
@@ -312,7 +312,7 @@ describe.skipIf(browserPath === undefined)('in a browser (skipped without Chromi
         format: undefined,
         isFormatDetected: false,
         model: 'kv',
-        verdict: 'broken',
+        verdict: 'failed',
       },
       ...{
         violations: verdict.violations.map((violation) => ({ ...violation, witnesses: [] })),
@@ -342,7 +342,7 @@ describe.skipIf(browserPath === undefined)('in a browser (skipped without Chromi
     );
     const data = { version: hostile, runs: [{ ...run, file: hostile }] };
     const dangerous = save(pageText(data, { obstacle: '' }));
-    for (const view of ['story', 'events', 'operations', 'time', 'scenario']) {
+    for (const view of ['counterexample', 'events', 'operations', 'time', 'scenario']) {
       const { page } = await open(dangerous, { at: `1/${view}` });
       expect(await page.title()).not.toBe('hacked');
       expect(await page.locator('main img, main script').count()).toBe(0);

@@ -15,16 +15,16 @@ interface RaftView {
 
 export function probes(name: string, makeLab: () => Lab): void {
   describe(`protocols ${name}`, () => {
-    test('Raft keeps acknowledged commands when its leader crashes', () => raftStory(makeLab()));
+    test('Raft keeps acknowledged commands when its leader crashes', () => raftCounterexample(makeLab()));
     test('a coordinator that crashes between two sends leaves participants in doubt', () =>
-      commitStory(makeLab()));
+      commitCounterexample(makeLab()));
     test('a holder that was paused for longer than its lease still writes', () =>
-      leaseStory(makeLab(), false));
-    test('a fencing token rejects the late write', () => leaseStory(makeLab(), true));
+      leaseCounterexample(makeLab(), false));
+    test('a fencing token rejects the late write', () => leaseCounterexample(makeLab(), true));
   });
 }
 
-async function raftStory(lab: Lab): Promise<void> {
+async function raftCounterexample(lab: Lab): Promise<void> {
   const ids: HostId[] = ['n1', 'n2', 'n3'];
   const servers = Object.fromEntries(ids.map((id) => [id, raftServer]));
   await lab.play(servers, async (host, control) => {
@@ -60,7 +60,7 @@ async function raftStory(lab: Lab): Promise<void> {
   });
 }
 
-async function commitStory(lab: Lab): Promise<void> {
+async function commitCounterexample(lab: Lab): Promise<void> {
   let control: Control | undefined;
   let lives = 0;
   let hasDied = false;
@@ -94,7 +94,7 @@ async function commitStory(lab: Lab): Promise<void> {
   });
 }
 
-async function leaseStory(lab: Lab, isFenced: boolean): Promise<void> {
+async function leaseCounterexample(lab: Lab, isFenced: boolean): Promise<void> {
   const holder = { file: new URL('./lease-probe.ts', import.meta.url), name: 'holder' };
   const written = await lab.play<ReplyOf<LeaseWire, 'written'>>(
     { n1: lockServer, n2: store(isFenced) },

@@ -121,7 +121,7 @@ export async function endingOf({ servers, execute, checks }: Transaction, crash?
   await run(world);
   for (const fold of end) {
     const verdict = fold.judge();
-    if (verdict.verdict === 'broken') violations.push(...verdict.violations);
+    if (verdict.verdict === 'failed') violations.push(...verdict.violations);
   }
   const states = Object.fromEntries(Object.keys(servers).map((id) => [id, world.machine(id).state()]));
   return { result, violations, events: [...events], crashed, states };

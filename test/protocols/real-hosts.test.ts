@@ -118,13 +118,13 @@ test('duplicate ids of a known-bad protocol are found', {
     operations: 2000,
   };
   const { verdict } = await play({ ...plan, rate: 100_000, clients: 8 });
-  expect(verdict.verdict === 'broken' && verdict.violations[0]!.check).toBe('unique-ids');
+  expect(verdict.verdict === 'failed' && verdict.violations[0]!.check).toBe('unique-ids');
 });
 
 describe('one server crashes and restarts, on real sockets and files', { timeout: 120_000 }, () => {
   test.each(families)('$protocol', async ({ came = [], ...plan }) => {
     const result = await play(plan);
-    expect(result.verdict).toEqual({ verdict: 'held' });
+    expect(result.verdict).toEqual({ verdict: 'passed' });
     expect(result.came).toEqual(came);
     expect(result.history.length).toBe(plan.operations);
     expect(result.history.filter(({ type }) => type === 'ok').length).toBeGreaterThan(plan.operations / 10);

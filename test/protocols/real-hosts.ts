@@ -49,7 +49,7 @@ export interface Plan {
 export interface Result {
   readonly verdict: Verdict;
   readonly history: ReturnType<typeof historyOf>;
-  /** The *sometimes* claims that were satisfied. */
+  /** The coverage points that were satisfied. */
   readonly came: readonly string[];
 }
 
@@ -123,7 +123,7 @@ class RealHosts {
     const history = historyOf(events);
     const untilMs = performance.now() + patienceMs;
     const model = workload.model === undefined ? undefined : catalogue.models.get(workload.model);
-    // Give *eventually* claims time to be satisfied.
+    // Give *eventually* invariants time to be satisfied.
     while (!this.#judges.isSettled && performance.now() < untilMs) {
       await new Promise((resolve) => setTimeout(resolve, 20));
     }
@@ -246,7 +246,7 @@ class Judges {
 
   /** Whether the verdict can no longer change. */
   get isSettled(): boolean {
-    return this.#violations.length > 0 || this.#finally.every((fold) => fold.judge().verdict === 'held');
+    return this.#violations.length > 0 || this.#finally.every((fold) => fold.judge().verdict === 'passed');
   }
 
   observe(observation: Observation): void {
@@ -261,11 +261,11 @@ class Judges {
   }
 
   judge(run: FinishedRun): Verdict {
-    if (this.#violations.length > 0) return { verdict: 'broken', violations: this.#violations };
+    if (this.#violations.length > 0) return { verdict: 'failed', violations: this.#violations };
     const verdicts = this.#checks.map((check) =>
       check.kind === 'history'
         ? check.judge(run, valuesOf([], check.options ?? {}))
-        : ({ verdict: 'held' } as const),
+        : ({ verdict: 'passed' } as const),
     );
     return combined([...verdicts, ...this.#finally.map((fold) => fold.judge())]);
   }

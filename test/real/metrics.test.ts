@@ -27,7 +27,7 @@ test('a server reports its requests, events and exposed numbers', async () => {
     }
     given.expose(() => ({ guests, isOpen: true, role: 'hotel', rooms: new Map([[1, 2]]) }));
   };
-  const protocol = { name: 'hotel', about: '', promise: '', options: {}, roles: {}, clients: {} };
+  const protocol = { name: 'hotel', about: '', guarantee: '', options: {}, roles: {}, clients: {} };
   const served = await serve({
     ...{ id: 'n1', protocol, role: 'node', program, options: {}, listen: listen!, peers: {}, folder },
     metrics: metrics!,

@@ -7,7 +7,7 @@ const textOf = (lines: readonly object[]): string => lines.map((line) => JSON.st
 function reportOf(lines: readonly object[], model: string): CheckReport {
   const { operations, linesOf, skipped } = readHistory(textOf(lines));
   const verdict = checkers.get(model)!.judge(operations);
-  const violations = verdict.verdict === 'broken' ? verdict.violations : [];
+  const violations = verdict.verdict === 'failed' ? verdict.violations : [];
   return {
     version: '1.0.0',
     file: 'h.jsonl',
@@ -28,7 +28,7 @@ function reportOf(lines: readonly object[], model: string): CheckReport {
       };
     }),
     violationCount: violations.length,
-    ...(verdict.verdict === 'unknown' && { reason: verdict.reason }),
+    ...(verdict.verdict === 'inconclusive' && { reason: verdict.reason }),
     operations: operations.length,
     engines: verdict.engines,
     readMs: 3,

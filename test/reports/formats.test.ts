@@ -18,7 +18,7 @@ const text = (name: string, own = report): string => {
 beforeAll(async () => {
   const { scenario } = await loadedNamed('lessons/asynchronous-failover');
   const outcome = await recorded({ scenario }, scenario.seeds[0]!);
-  const expected = { ...scenario, expect: { verdict: 'held' } } as const;
+  const expected = { ...scenario, expect: { verdict: 'passed' } } as const;
   const finding = { ...findingOf(scenario, outcome, catalogue.checks), replay: 'skerry replay <&">' };
   report = {
     version: '1',

@@ -2,12 +2,12 @@
 import { type Report, type Result, reporters, type Style } from '../../reports/index.ts';
 import { plainPalette } from '../../reports/palette.ts';
 import {
+  type CounterexampleStep,
   judgeSweep,
   type Nondeterminism,
   type Outcome,
   parseOdds,
   type Scenario,
-  type StoryStep,
 } from '../../sim/index.ts';
 
 type Draft = {
@@ -15,7 +15,7 @@ type Draft = {
   expect: Scenario['expect'];
   atLeast: Scenario['atLeast'];
   outcomes: Outcome[];
-  stories: Map<string, StoryStep[]>;
+  counterexamples: Map<string, CounterexampleStep[]>;
   nondeterministic: Nondeterminism[];
   wallMs: number;
   asked?: number;
@@ -38,10 +38,10 @@ export function report(script: readonly string[]): string {
 
 const draft = (name: string): Draft => ({
   name,
-  expect: { verdict: 'held' },
+  expect: { verdict: 'passed' },
   atLeast: { operations: 1, overlapping: [0, 1], faults: 0 },
   outcomes: [],
-  stories: new Map(),
+  counterexamples: new Map(),
   nondeterministic: [],
   wallMs: 1000,
 });
@@ -50,7 +50,7 @@ function fact(to: Draft, word: string, rest: readonly string[], value: string): 
   const last = to.outcomes.at(-1);
   switch (word) {
     case 'expect':
-      to.expect = { verdict: 'broken', ...(rest[2] !== undefined && { by: rest[2] }) };
+      to.expect = { verdict: 'failed', ...(rest[2] !== undefined && { by: rest[2] }) };
       return;
     case 'at-least':
       to.atLeast = atLeast(to.atLeast, rest);
@@ -63,27 +63,27 @@ function fact(to: Draft, word: string, rest: readonly string[], value: string): 
       const [seed, check, atUs] = rest as [string, string, string];
       const message = value.split(' ').slice(3).join(' ');
       change(to, seed, {
-        verdict: 'broken',
+        verdict: 'failed',
         violations: [{ check, message, about: {}, atUs: Number(atUs) }],
       });
       return;
     }
     case 'doubt':
       change(to, rest[0]!, {
-        verdict: 'unknown',
+        verdict: 'inconclusive',
         reasons: [{ type: 'check', check: 'linearizable', text: rest.slice(1).join(' ') }],
       });
       return;
-    case 'story':
-      to.stories.set(rest[0]!, [
-        ...(to.stories.get(rest[0]!) ?? []),
+    case 'counterexample':
+      to.counterexamples.set(rest[0]!, [
+        ...(to.counterexamples.get(rest[0]!) ?? []),
         logStep(Number(rest[1]), rest.slice(2).join(' ')),
       ]);
       return;
     case 'violation': {
       const violation = to.outcomes.find(({ seed }) => seed === rest[0])!.violations[0]!;
-      const step: StoryStep = { type: 'violation', atUs: violation.atUs ?? 0, violation };
-      to.stories.set(rest[0]!, [...(to.stories.get(rest[0]!) ?? []), step]);
+      const step: CounterexampleStep = { type: 'violation', atUs: violation.atUs ?? 0, violation };
+      to.counterexamples.set(rest[0]!, [...(to.counterexamples.get(rest[0]!) ?? []), step]);
       return;
     }
     case 'sometimes':
@@ -95,8 +95,8 @@ function fact(to: Draft, word: string, rest: readonly string[], value: string): 
       return;
     case 'escape':
       change(to, rest[0]!, {
-        verdict: 'unknown',
-        escape: {
+        verdict: 'inconclusive',
+        nondeterminismSource: {
           what: rest[1]!,
           instead: 'use host.clock.now()',
           host: 'n2',
@@ -135,7 +135,7 @@ function outcomes([range = '1..1', ...pairs]: readonly string[]): Outcome[] {
   const operations = figure('operations', 100);
   return Array.from({ length: to - from + 1 }, (_, index) => ({
     seed: String(from + index),
-    verdict: 'held' as const,
+    verdict: 'passed' as const,
     violations: [],
     reasons: [],
     fingerprint: (from + index).toString(16).padStart(16, 'abcdef0123456789'),
@@ -162,7 +162,7 @@ function change(to: Draft, seed: string, part: Partial<Outcome>): void {
 }
 
 /** `n1: leader elected`. */
-function logStep(atUs: number, text: string): StoryStep {
+function logStep(atUs: number, text: string): CounterexampleStep {
   const [host = '', name = ''] = text.split(': ');
   const event = { seq: 0, event: 0, cause: -1, atUs, type: 'log', host, name, fields: {} } as const;
   return { type: 'event', atUs, event };
@@ -190,8 +190,11 @@ function resultOf(from: Draft): Result {
     findings: [...first.values()].map((outcome) => ({
       outcome,
       replay: `skerry replay .skerry/failures/${name.replace('/', '-')}-${outcome.seed}.json`,
-      ...(from.stories.has(outcome.seed) && {
-        story: { check: outcome.violations[0]!.check, steps: from.stories.get(outcome.seed)! },
+      ...(from.counterexamples.has(outcome.seed) && {
+        counterexample: {
+          check: outcome.violations[0]!.check,
+          steps: from.counterexamples.get(outcome.seed)!,
+        },
       }),
     })),
     nondeterministic,

@@ -11,7 +11,7 @@ import {
 } from '../../sim/check/index.ts';
 import { engines } from '../../sim/check/linearizable/engines/index.ts';
 import { lines } from '../check/engines/histories.ts';
-import { violationOfChecker, violationsOfClaims } from '../check/examples.ts';
+import { violationOfChecker, violationsOfInvariants } from '../check/examples.ts';
 import { lists, registers } from '../check/transactions/notation.ts';
 import { transcript } from '../transcripts/transcript.ts';
 
@@ -26,7 +26,7 @@ function execute([first = '', ...rest]: readonly string[]): string {
     case 'examples':
       return name === 'checkers'
         ? [...checkers.keys()].map((one) => `${one}: ${inWords(violationOfChecker(one))}`).join('\n')
-        : Object.entries(violationsOfClaims)
+        : Object.entries(violationsOfInvariants)
             .map(([one, violation]) => `${one}: ${inWords(violation()!)}`)
             .join('\n');
     case 'judge':
@@ -53,8 +53,8 @@ function historyFrom(script: readonly string[]): Operation[] {
 
 function judged(name: string, history: Operation[], options: object): string {
   const verdict = checkers.get(name)!.judge(history, { ...options });
-  if (verdict.verdict === 'broken') return verdict.violations.map(inWords).join('\n');
-  return verdict.verdict === 'unknown' ? `unknown: ${verdict.reason}` : verdict.verdict;
+  if (verdict.verdict === 'failed') return verdict.violations.map(inWords).join('\n');
+  return verdict.verdict === 'inconclusive' ? `unknown: ${verdict.reason}` : verdict.verdict;
 }
 
 function reasonOf(model: string, text: string): string {

@@ -6,7 +6,7 @@ import { plainContradiction, plainOperation } from '../../reports/words/plain.ts
 import { valueText } from '../../reports/words/values.ts';
 import type { Fault, Operation, TraceEvent } from '../../sim/index.ts';
 import { historyOf, kv, linearizable } from '../../sim/index.ts';
-import { faultKinds } from '../../sim/search/scenario/index.ts';
+import { faultKinds } from '../../sim/scenario/index.ts';
 
 const never = [0, 1] as const;
 const noDelay = { dist: 'constant', valueUs: 0 } as const;
@@ -145,11 +145,11 @@ test('a contradiction names the refused write whose value was read', () => {
     { process: 2, type: 'ok', f: 'get', key: 'x', value: 5 },
   ]);
   const judged = linearizable(history, kv);
-  const texts = judged.verdict === 'broken' ? judged.violations.map(plainContradiction) : [];
+  const texts = judged.verdict === 'failed' ? judged.violations.map(plainContradiction) : [];
   expect(texts).toEqual([expect.stringMatching(/got 5.*; .*tried to write 5 to "x", but was refused$/)]);
 });
 
-describe('steps of a story', () => {
+describe('steps of a counterexample', () => {
   const position = { seq: 0, event: 0, cause: -1, atUs: 0 };
 
   test.each<[TraceEvent & { type: 'kill' | 'boot' | 'halt' | 'log' }, string]>([

@@ -6,7 +6,7 @@ import type { Loaded } from '../../sim/runner/load.ts';
 interface Subject {
   readonly msPerRun: number;
   /** What the n-th run shows. */
-  claim(run: number): string;
+  invariant(run: number): string;
   /** A function that it calls. */
   code?(run: number): string;
 }
@@ -23,7 +23,7 @@ async function shares(...subjects: readonly Subject[]): Promise<number[]> {
         for (const index of jobs.keys()) {
           nowMs += own.subject.msPerRun;
           own.runs += 1;
-          const sometimes = { [own.subject.claim(own.runs)]: true };
+          const sometimes = { [own.subject.invariant(own.runs)]: true };
           const outcome = { violations: [], faults: {}, sometimes };
           const newCode = own.subject.code === undefined ? [] : [own.subject.code(own.runs)];
           onResult(index, { outcome, newCode } as unknown as JobResult);
@@ -52,32 +52,38 @@ async function shares(...subjects: readonly Subject[]): Promise<number[]> {
 }
 
 test('scenarios that show nothing new get the same time, however long their runs take', async () => {
-  const [slow, fast] = await shares({ msPerRun: 20, claim: () => 'a' }, { msPerRun: 1, claim: () => 'a' });
+  const [slow, fast] = await shares(
+    { msPerRun: 20, invariant: () => 'a' },
+    { msPerRun: 1, invariant: () => 'a' },
+  );
   expect(slow! / fast!).toBeGreaterThan(0.9);
   expect(slow! / fast!).toBeLessThan(1.1);
 });
 
 test('a scenario that shows something new gets more, and the others still get their turn', async () => {
-  const [dull, productive] = await shares({ msPerRun: 5, claim: () => 'a' }, { msPerRun: 5, claim: String });
+  const [dull, productive] = await shares(
+    { msPerRun: 5, invariant: () => 'a' },
+    { msPerRun: 5, invariant: String },
+  );
   expect(productive! / dull!).toBeGreaterThan(5);
   expect(dull).toBeGreaterThan(100);
 });
 
 test('new code counts once, whichever scenario reaches it', async () => {
-  const claim = () => 'a';
+  const invariant = () => 'a';
   const [late, first, dull] = await shares(
-    { msPerRun: 5, claim, code: (run) => String(Math.max(0, run - 100)) },
-    { msPerRun: 5, claim, code: String },
-    { msPerRun: 5, claim },
+    { msPerRun: 5, invariant, code: (run) => String(Math.max(0, run - 100)) },
+    { msPerRun: 5, invariant, code: String },
+    { msPerRun: 5, invariant },
   );
   expect(first! / dull!).toBeGreaterThan(3);
   expect(late! / dull!).toBeLessThan(1.5);
 });
 
-test('a rare claim is worth more time than a frequent one', async () => {
+test('a rare invariant is worth more time than a frequent one', async () => {
   const [frequent, rare] = await shares(
-    { msPerRun: 1, claim: () => 'a' },
-    { msPerRun: 1, claim: (run) => (run % 150 === 0 ? 'b' : 'a') },
+    { msPerRun: 1, invariant: () => 'a' },
+    { msPerRun: 1, invariant: (run) => (run % 150 === 0 ? 'b' : 'a') },
   );
   expect(rare! / frequent!).toBeGreaterThan(1.2);
 });

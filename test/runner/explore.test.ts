@@ -26,14 +26,14 @@ test('a bug that needs one crash is found, and not looked for with more changes'
     3,
     {},
   );
-  expect({ verdict, explored }).toEqual({ verdict: 'broken', explored: { changes: 1 } });
-  const broken = outcomes.filter((outcome) => outcome.verdict === 'broken');
+  expect({ verdict, explored }).toEqual({ verdict: 'failed', explored: { changes: 1 } });
+  const broken = outcomes.filter((outcome) => outcome.verdict === 'failed');
   expect(broken.every(({ seed }) => /^1\+calm~p\d crashes~\d+~1$/.test(seed))).toBe(true);
 });
 
 test('the correct protocol survives every single change', async () => {
   const { verdict, outcomes, explored } = await explore(await small('transactions/two-phase-commit'), 1, {});
-  expect({ verdict, explored }).toEqual({ verdict: 'held', explored: { changes: 1 } });
+  expect({ verdict, explored }).toEqual({ verdict: 'passed', explored: { changes: 1 } });
   expect(outcomes.length).toBeGreaterThan(30);
 });
 

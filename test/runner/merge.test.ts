@@ -6,19 +6,19 @@ import { seedsOf } from '../../sim/search/seeds.ts';
 import { essence, loadedNamed, outcomeOf } from '../determinism/runs.ts';
 
 const { name, file, catalogue, ...loaded } = await loadedNamed('faults/kill-lose-unsynced');
-const scenario = { ...loaded.scenario, expect: { verdict: 'held' } as const, seeds: ['17'] };
+const scenario = { ...loaded.scenario, expect: { verdict: 'passed' } as const, seeds: ['17'] };
 const range = { kind: 'range', from: 1, to: 12 } as const;
 
 const outcomes = new Map<string, Outcome>();
 for (const seed of seedsOf(range, scenario)) {
   outcomes.set(seed, { ...(await outcomeOf(scenario, seed)), wallMs: 1 });
 }
-const failing = [...outcomes.values()].filter(({ verdict }) => verdict === 'broken');
+const failing = [...outcomes.values()].filter(({ verdict }) => verdict === 'failed');
 
 /** The report of a command that ran these seeds. */
 async function reportOf(asked: SeedRequest, change: Partial<Result['origin']> = {}): Promise<JsonReport> {
   const own = seedsOf(asked.seeds, scenario, asked.shard).map((seed) => outcomes.get(seed)!);
-  const first = own.find(({ verdict }) => verdict === 'broken');
+  const first = own.find(({ verdict }) => verdict === 'failed');
   const recorded = first && (await outcomeOf(scenario, first.seed, { record: 'full' }));
   const result: Result = {
     sweep: { scenario: name, file, outcomes: own, ...judgeSweep(scenario, own, asked.shard !== undefined) },
@@ -60,7 +60,7 @@ describe('merging', async () => {
       [...outcomes.values()].map(essence).map(({ violations: _, ...rest }) => rest),
     );
     expect(seedsAsked).toBe(13);
-    expect(sweep).toMatchObject({ verdict: 'broken', expected: false });
+    expect(sweep).toMatchObject({ verdict: 'failed', expected: false });
   });
 
   test('keeps the branches of a sweep with a budget', () => {
@@ -80,10 +80,13 @@ describe('merging', async () => {
   test('one failure of a kind is reported, with its record', () => {
     const { findings } = merged(first, second, third);
     expect(findings).toHaveLength(1);
-    const { outcome, run, story } = findings[0]!;
+    const { outcome, run, counterexample } = findings[0]!;
     expect(run!.outcome.record!.trace.length).toBeGreaterThan(10);
     expect(run!.outcome.record!.tape.size).toBeGreaterThan(0);
-    expect(story!.steps.at(-1)).toMatchObject({ type: 'violation', violation: outcome.violations[0] });
+    expect(counterexample!.steps.at(-1)).toMatchObject({
+      type: 'violation',
+      violation: outcome.violations[0],
+    });
   });
 
   test('a missing shard is a reason, and nothing has held without it', () => {
@@ -91,10 +94,10 @@ describe('merging', async () => {
     expect(merged(first, third).sweep.reasons).toContainEqual(reason);
     const calm = {
       ...first,
-      results: first.results.filter(({ verdict }) => verdict === 'held'),
+      results: first.results.filter(({ verdict }) => verdict === 'passed'),
       findings: [],
     };
-    expect(merged(calm).sweep).toMatchObject({ verdict: 'unknown', expected: false });
+    expect(merged(calm).sweep).toMatchObject({ verdict: 'inconclusive', expected: false });
   });
 
   test('a seed with two fingerprints is not deterministic', () => {

@@ -35,7 +35,7 @@ test('an interrupted search returns the smallest failure so far', async () => {
 
 test('bail stops at the first failing seed, regardless of the number of workers', async () => {
   const all = await sweep(canary, { pool, seeds: ['a', 'b', pinned, 'c', 'd', 'e'], jobs: 2 });
-  const first = all.outcomes.findIndex(({ verdict }) => verdict === 'broken');
+  const first = all.outcomes.findIndex(({ verdict }) => verdict === 'failed');
   const expected = all.outcomes.slice(0, first + 1).map(({ seed }) => seed);
   expect(first).toBeGreaterThanOrEqual(0);
   for (const jobs of [1, 2]) {
@@ -58,12 +58,12 @@ test('an interrupted sweep reports the seeds that finished', async () => {
   });
   expect(swept.outcomes.length).toBeGreaterThanOrEqual(4);
   expect(swept.outcomes.length).toBeLessThan(500);
-  expect(swept.verdict).not.toBe('broken');
+  expect(swept.verdict).not.toBe('failed');
 });
 
 test('with a budget of no time, nothing runs and the verdict is unknown', async () => {
   const swept = await sweep(short, { seeds: ['1', '2', '3', '4'], jobs: 1, budgetMs: 1 });
-  expect(swept).toMatchObject({ outcomes: [], verdict: 'unknown', reasons: [{ type: 'no-seeds' }] });
+  expect(swept).toMatchObject({ outcomes: [], verdict: 'inconclusive', reasons: [{ type: 'no-seeds' }] });
 });
 
 test('workers report functions that were never called before', async () => {

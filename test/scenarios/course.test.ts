@@ -26,5 +26,5 @@ test.each(course.filter(({ name }) => name !== 'thousand-copies'))('$name', asyn
   const changed = await seen(name, change.set);
   const original = await seen(name, []);
   expect(changed).not.toEqual(original);
-  if (original.verdict === 'broken') expect(changed.verdict).toBe('held');
+  if (original.verdict === 'failed') expect(changed.verdict).toBe('passed');
 });

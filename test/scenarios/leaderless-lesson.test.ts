@@ -15,12 +15,12 @@ const readsOf = async (options: object, seed: string) => {
 
 test('with R + W > N alone, a reader may see the old value after another has seen the new one', async () => {
   for (const seed of seeds) {
-    expect(await readsOf({}, seed)).toEqual({ verdict: 'broken', reads: [2, 1, 2] });
+    expect(await readsOf({}, seed)).toEqual({ verdict: 'failed', reads: [2, 1, 2] });
   }
 });
 
 test('with write-back, a read first stores the new value where the next read will find it', async () => {
   for (const seed of seeds) {
-    expect(await readsOf({ writeBack: true }, seed)).toMatchObject({ verdict: 'held' });
+    expect(await readsOf({ writeBack: true }, seed)).toMatchObject({ verdict: 'passed' });
   }
 });

@@ -15,6 +15,6 @@ test('and continues when the coordinator is back: undecided transactions are pre
     check.name === 'in-doubt' ? { ...check, options: { within: 8000 } } : check,
   );
   const outcome = await recorded({ ...loaded, scenario: { ...scenario, checks } }, '1');
-  expect(outcome.verdict).toBe('held');
+  expect(outcome.verdict).toBe('passed');
   expect(outcome.record!.history.map(({ type }) => type)).toEqual(['info', 'ok']);
 });

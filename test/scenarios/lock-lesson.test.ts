@@ -26,7 +26,7 @@ test('with one node and fencing tokens, the late write is refused', async () => 
   };
   for (const seed of seeds) {
     const { verdict, operations } = await outcomeOf(fenced, seed);
-    expect({ verdict, refused: operations.fail }).toEqual({ verdict: 'held', refused: 1 });
+    expect({ verdict, refused: operations.fail }).toEqual({ verdict: 'passed', refused: 1 });
   }
 });
 
@@ -44,7 +44,7 @@ test('with asynchronous replication, a failover forgets the lock, and its token 
 test('with a reply only after a majority has a copy, the lock is not granted', async () => {
   const scenario = { ...failover.scenario, protocol: 'locks/replicated' };
   const outcome = await recorded({ scenario }, '1');
-  expect(outcome.verdict).toBe('held');
+  expect(outcome.verdict).toBe('passed');
   const granted = outcome.record!.history.map(({ client, type, output }) => [client, type, output]);
   // The first client retries until the next primary grants it the lock, too.
   expect(granted.filter(([, type]) => type === 'ok').map(([, , token]) => token)).not.toContain(undefined);
@@ -52,8 +52,8 @@ test('with a reply only after a majority has a copy, the lock is not granted', a
 });
 
 test.each([
-  ['zoo/lock-counted-from-answer', 'broken'],
-  ['locks/single-node', 'held'],
+  ['zoo/lock-counted-from-answer', 'failed'],
+  ['locks/single-node', 'passed'],
 ])('of a lock whose grant is slow, %s: %s', async (protocol, verdict) => {
   const { scenario } = await loadedNamed('lessons/lease-counted-late');
   for (const seed of seeds) expect((await outcomeOf({ ...scenario, protocol }, seed)).verdict).toBe(verdict);

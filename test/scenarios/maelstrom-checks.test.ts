@@ -31,10 +31,10 @@ test('echoed: every answer is the message', () => {
     output,
     type,
   });
-  expect(verdictOf('echoed', [echo('a'), echo('a')])).toBe('held');
-  expect(verdictOf('echoed', [echo('a'), echo('b')])).toBe('broken');
-  expect(verdictOf('echoed', [echo('a'), echo({ echo: 'a' })])).toBe('broken');
-  expect(verdictOf('echoed', [echo(undefined, 'info')])).toBe('unknown');
+  expect(verdictOf('echoed', [echo('a'), echo('a')])).toBe('passed');
+  expect(verdictOf('echoed', [echo('a'), echo('b')])).toBe('failed');
+  expect(verdictOf('echoed', [echo('a'), echo({ echo: 'a' })])).toBe('failed');
+  expect(verdictOf('echoed', [echo(undefined, 'info')])).toBe('inconclusive');
 });
 
 describe('counters-agree', () => {
@@ -44,17 +44,17 @@ describe('counters-agree', () => {
     verdictOf('counters-agree', before, outputs.map(read));
 
   test('everyone reads the sum in the end', () => {
-    expect(judged([add(2), read(0), add(-5)], -3, -3)).toBe('held');
-    expect(judged([add(2), add(-5)], -3, 2)).toBe('broken');
-    expect(judged([add(2)], null)).toBe('broken');
+    expect(judged([add(2), read(0), add(-5)], -3, -3)).toBe('passed');
+    expect(judged([add(2), add(-5)], -3, 2)).toBe('failed');
+    expect(judged([add(2)], null)).toBe('failed');
   });
 
   test('an addition that failed does not count, and one of unknown outcome may', () => {
-    expect(judged([add(2), add(3, 'fail')], 2)).toBe('held');
-    expect(judged([add(2), add(3, 'fail')], 5)).toBe('broken');
-    expect(judged([add(2), add(3, 'info')], 5)).toBe('held');
-    expect(judged([add(2), add(3, 'info')], 2)).toBe('held');
-    expect(judged([add(2), add(3, 'info')], 3)).toBe('broken');
+    expect(judged([add(2), add(3, 'fail')], 2)).toBe('passed');
+    expect(judged([add(2), add(3, 'fail')], 5)).toBe('failed');
+    expect(judged([add(2), add(3, 'info')], 5)).toBe('passed');
+    expect(judged([add(2), add(3, 'info')], 2)).toBe('passed');
+    expect(judged([add(2), add(3, 'info')], 3)).toBe('failed');
   });
 
   test('there must be a read after the last addition', () => {
@@ -72,10 +72,10 @@ describe('elements-kept', () => {
     );
 
   test('every element that was added is there in the end, and no other', () => {
-    expect(judged([add(1), add(2)], [1, 2], [2, 1])).toBe('held');
-    expect(judged([add(1), add(2)], [1])).toBe('broken');
-    expect(judged([add(1)], [1, 9])).toBe('broken');
-    expect(judged([add(1), add(2, 'info')], [1])).toBe('held');
+    expect(judged([add(1), add(2)], [1, 2], [2, 1])).toBe('passed');
+    expect(judged([add(1), add(2)], [1])).toBe('failed');
+    expect(judged([add(1)], [1, 9])).toBe('failed');
+    expect(judged([add(1), add(2, 'info')], [1])).toBe('passed');
   });
 });
 
@@ -92,42 +92,42 @@ describe('transactions-isolated', () => {
 
   test('lists grow in one order', () => {
     const writes = [txn(append('x', 1)), txn(append('x', 2))];
-    expect(verdictOf('transactions-isolated', [...writes, txn(r('x', [1, 2]))])).toBe('held');
+    expect(verdictOf('transactions-isolated', [...writes, txn(r('x', [1, 2]))])).toBe('passed');
     expect(verdictOf('transactions-isolated', [...writes, txn(r('x', [2, 1])), txn(r('x', [1, 2]))])).toBe(
-      'broken',
+      'failed',
     );
-    expect(verdictOf('transactions-isolated', [...writes, txn(r('x', [1]))]), 'a stale read').toBe('broken');
+    expect(verdictOf('transactions-isolated', [...writes, txn(r('x', [1]))]), 'a stale read').toBe('failed');
   });
 
   test('a weaker level allows a stale read', () => {
     const stale = [txn(append('x', 1)), txn(append('x', 2)), txn(r('x', [1])), txn(r('x', [1, 2]))];
-    expect(verdictOf('transactions-isolated', stale, [], { level: 'serializable' })).toBe('held');
+    expect(verdictOf('transactions-isolated', stale, [], { level: 'serializable' })).toBe('passed');
   });
 
   test('an answer must contain the operations of its request', () => {
     const answer: Entry = { f: 'txn', value: [['w', 'x', 1]], output: [] };
-    expect(verdictOf('transactions-isolated', [answer])).toBe('broken');
+    expect(verdictOf('transactions-isolated', [answer])).toBe('failed');
   });
 
   test('what was never written is null, or what a typed program has instead', () => {
     for (const nothing of [null, 0])
       expect(verdictOf('transactions-isolated', [txn(r('x', nothing)), txn(w('x', 1)), txn(r('x', 1))])).toBe(
-        'held',
+        'passed',
       );
     for (const nothing of [null, []])
       expect(
         verdictOf('transactions-isolated', [txn(r('x', nothing)), txn(append('x', 1)), txn(r('x', [1]))]),
-      ).toBe('held');
-    expect(verdictOf('transactions-isolated', [txn(w('x', 1)), txn(r('x', 0))])).toBe('broken');
+      ).toBe('passed');
+    expect(verdictOf('transactions-isolated', [txn(w('x', 1)), txn(r('x', 0))])).toBe('failed');
   });
 
   test('registers whose order of writes is unknown can be read-uncommitted', () => {
     const history = [txn(w('x', 1)), txn(w('x', 2)), txn(r('x', 1))];
-    expect(verdictOf('transactions-isolated', history, [], { level: 'read-uncommitted' })).toBe('held');
+    expect(verdictOf('transactions-isolated', history, [], { level: 'read-uncommitted' })).toBe('passed');
   });
 
   test('registers show values that were written', () => {
-    expect(verdictOf('transactions-isolated', [txn(w('x', 1)), txn(r('x', 1))])).toBe('held');
-    expect(verdictOf('transactions-isolated', [txn(w('x', 1)), txn(r('x', 7))])).toBe('broken');
+    expect(verdictOf('transactions-isolated', [txn(w('x', 1)), txn(r('x', 1))])).toBe('passed');
+    expect(verdictOf('transactions-isolated', [txn(w('x', 1)), txn(r('x', 7))])).toBe('failed');
   });
 });

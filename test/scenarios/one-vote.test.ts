@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { leaderLasts, votesCount } from '../../scenarios/election/claims.ts';
 import { checks as electionChecks } from '../../scenarios/election/index.ts';
+import { leaderLasts, votesCount } from '../../scenarios/election/invariants.ts';
 import { oneVote } from '../../scenarios/general/one-vote.ts';
 import { alwaysNamed, cameIn, hostsIn } from '../check/watched.ts';
 

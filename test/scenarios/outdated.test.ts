@@ -33,7 +33,7 @@ test('writes-kept: the last read returns a value that no later write has replace
   const verdictOf = (...steps: readonly Step[]) =>
     'judge' in writesKept &&
     writesKept.judge({ history: sequence(...steps) } as never, { settle: 0 }).verdict;
-  expect(verdictOf(1, { get: null }, 2, { get: 2 })).toBe('held');
-  expect(verdictOf(1, 2, { get: 2 }, { get: 1 })).toBe('broken');
-  expect(verdictOf(1, 2)).toBe('unknown');
+  expect(verdictOf(1, { get: null }, 2, { get: 2 })).toBe('passed');
+  expect(verdictOf(1, 2, { get: 2 }, { get: 1 })).toBe('failed');
+  expect(verdictOf(1, 2)).toBe('inconclusive');
 });

@@ -1,17 +1,17 @@
-/** A short notation for states of Raft servers, and the violations that claims find in them. */
+/** A short notation for states of Raft servers, and the violations that invariants find in them. */
 import { expect } from 'vitest';
 import type { RaftView } from '../../protocols/raft/index.ts';
 import { Progress } from '../../protocols/raft/progress.ts';
 import { Statistics } from '../../protocols/raft/status.ts';
-import { raftChecks } from '../../scenarios/raft/claims.ts';
+import { raftChecks } from '../../scenarios/raft/invariants.ts';
 import type { Check, Observation, Violation } from '../../sim/index.ts';
 
-type AlwaysClaim = Extract<Check, { kind: 'always' }>;
+type Invariant = Extract<Check, { kind: 'always' }>;
 
-export function claimNamed(name: string): AlwaysClaim {
-  const claim = raftChecks.find((check) => check.name === name);
-  if (claim?.kind !== 'always') throw new Error(`no claim ${name}`);
-  return claim;
+export function invariantNamed(name: string): Invariant {
+  const invariant = raftChecks.find((check) => check.name === name);
+  if (invariant?.kind !== 'always') throw new Error(`no invariant ${name}`);
+  return invariant;
 }
 
 export interface Shown {
@@ -97,9 +97,9 @@ export const booting = (host: string, incarnation: number): Shown & { booting: t
   booting: true,
 });
 
-/** Passes one observation after another to the claim, reusing one object, as a run does. */
-function watched(claim: AlwaysClaim, shown: readonly Shown[]): Violation[] {
-  const fold = claim.start({});
+/** Passes one observation after another to the invariant, reusing one object, as a run does. */
+function watched(invariant: Invariant, shown: readonly Shown[]): Violation[] {
+  const fold = invariant.start({});
   const violations: Violation[] = [];
   const observation: { -readonly [K in keyof Observation]: Observation[K] } = {
     seq: 0,
@@ -122,18 +122,18 @@ function watched(claim: AlwaysClaim, shown: readonly Shown[]): Violation[] {
   return violations;
 }
 
-export const holds = (claim: AlwaysClaim, ...shown: Shown[]): void => {
-  expect(watched(claim, shown)).toEqual([]);
-  expect(watched(claim, shown), 'a second run knows nothing of the first').toEqual([]);
+export const holds = (invariant: Invariant, ...shown: Shown[]): void => {
+  expect(watched(invariant, shown)).toEqual([]);
+  expect(watched(invariant, shown), 'a second run knows nothing of the first').toEqual([]);
 };
 
 /** @param hosts those that the violation names, sorted: `n1 n2` */
-export const breaks = (claim: AlwaysClaim, hosts: string, ...shown: Shown[]): void => {
-  const violations = watched(claim, shown);
+export const breaks = (invariant: Invariant, hosts: string, ...shown: Shown[]): void => {
+  const violations = watched(invariant, shown);
   expect(violations.map(({ about }) => about.hosts?.toSorted().join(' '))).toEqual([hosts]);
-  expect(violations[0]).toMatchObject({ check: claim.name, atUs: (shown.length - 1) * 1_000_000 });
+  expect(violations[0]).toMatchObject({ check: invariant.name, atUs: (shown.length - 1) * 1_000_000 });
   expect(JSON.parse(JSON.stringify(violations))).toEqual(violations);
-  expect(watched(claim, shown.slice(0, -1))).toEqual([]);
+  expect(watched(invariant, shown.slice(0, -1))).toEqual([]);
 };
 
 export const lead = (host: string, term: number, log = '', more: Partial<Shown> = {}): Shown => ({

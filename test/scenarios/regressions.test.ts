@@ -3,11 +3,11 @@ import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
 import type { AnyProgram, Host } from '../../protocols/host.ts';
 import { catalogue } from '../../scenarios/catalogue.ts';
+import { makePump } from '../../sim/guards/pump.ts';
 import { type Protocol, simulate } from '../../sim/index.ts';
-import { readFailure } from '../../sim/platform/failures.ts';
-import { findScenarios } from '../../sim/platform/files.ts';
-import { makePump } from '../../sim/platform/pump.ts';
+import { readFailure } from '../../sim/runner/failure-file.ts';
 import { type Loaded, loadScenario } from '../../sim/runner/load.ts';
+import { findScenarios } from '../../sim/runner/scenario-files.ts';
 import { logged } from '../determinism/runs.ts';
 
 const folder = fileURLToPath(new URL('../../scenarios/regressions', import.meta.url));
@@ -68,7 +68,7 @@ describe.each(kept)('%s', (_, loaded, file) => {
   test('violates the same check, as expected', async () => {
     const { shrunk } = await readFailure(file);
     const outcome = await outcomeWith(loaded, (protocol) => protocol);
-    expect(loaded.scenario.expect).toEqual({ verdict: 'broken', by: shrunk!.check });
+    expect(loaded.scenario.expect).toEqual({ verdict: 'failed', by: shrunk!.check });
     expect(outcome.violations[0]?.check).toBe(shrunk!.check);
   });
 

@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
 import { ablationRow, type Outcome, variantsOf } from '../../sim/index.ts';
-import { parseScenario } from '../../sim/search/scenario/index.ts';
+import { parseScenario } from '../../sim/scenario/index.ts';
 import { loadedNamed, outcomeOf } from '../determinism/runs.ts';
-import { catalogue, LEAST } from './scenario-fixture.ts';
+import { catalogue, LEAST } from '../scenario/fixture.ts';
 
 function scenario(lines: string) {
   const parsed = parseScenario(LEAST + lines, { file: 'x.yaml', catalogue });
@@ -60,9 +60,9 @@ test('a disabled kind of fault has no effect, while the others continue', async 
 });
 
 describe('a row of the table', () => {
-  const outcomes = (broken: readonly string[]): Outcome[] =>
+  const outcomes = (failed: readonly string[]): Outcome[] =>
     ['1', '2', '3', '4'].map(
-      (seed) => ({ seed, verdict: broken.includes(seed) ? 'broken' : 'held' }) as Outcome,
+      (seed) => ({ seed, verdict: failed.includes(seed) ? 'failed' : 'passed' }) as Outcome,
     );
 
   test('lists the seeds that fail only with the fault, and those that fail only without it', () => {

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { sometimes } from '../../protocols/assert.ts';
 import { Branches } from '../../sim/search/branching.ts';
-import { runOf, type Setup } from './run-fixture.ts';
+import { runOf, type Setup } from '../run/fixture.ts';
 
 type Server = Parameters<NonNullable<Setup['server']>>[0];
 const options = { notesSituations: true };
@@ -19,7 +19,7 @@ describe('situations', () => {
     return situations!.filter(([, atUs]) => atUs >= 1_000_000).length;
   };
 
-  test('are combinations of states, log events, claims and buggify sites, but not numbers', async () => {
+  test('are combinations of states, log events, invariants and buggify sites, but not numbers', async () => {
     expect(await reachedBy((_, state) => Object.assign(state, { role: 'leader' }))).toBe(2);
     expect(await reachedBy((host) => host.log('elected'))).toBe(1);
     expect(await reachedBy(() => sometimes(true, 'elected'))).toBe(1);
@@ -36,12 +36,12 @@ describe('branches', () => {
   test('begin right after the rarest situations, in runs that have held', () => {
     const branches = new Branches();
     for (let seed = 0; seed < 30; seed += 1)
-      branches.add({ seed: String(seed), verdict: 'held', situations: [[1, 10]] });
+      branches.add({ seed: String(seed), verdict: 'passed', situations: [[1, 10]] });
     expect(branches.take(5)).toEqual([]);
-    branches.add({ seed: 'late', verdict: 'held', situations: [[2, 900]] });
-    branches.add({ seed: 'early', verdict: 'held', situations: [[2, 100]] });
-    branches.add({ seed: 'unique', verdict: 'held', situations: [[3, 500]] });
-    branches.add({ seed: 'failed', verdict: 'broken', situations: [[4, 50]] });
+    branches.add({ seed: 'late', verdict: 'passed', situations: [[2, 900]] });
+    branches.add({ seed: 'early', verdict: 'passed', situations: [[2, 100]] });
+    branches.add({ seed: 'unique', verdict: 'passed', situations: [[3, 500]] });
+    branches.add({ seed: 'failed', verdict: 'failed', situations: [[4, 50]] });
     expect(branches.take(5)).toEqual(['unique~501.1', 'early~101.2']);
   });
 

@@ -17,7 +17,7 @@ test('a row separates what must never happen from what has to happen in time', a
   const outcome = await outcomeOf({ ...loaded.scenario, durationUs: 2_000_000, recoveryUs: 0 }, '1');
   const brokenBy = (check: string): Outcome => ({
     ...outcome,
-    verdict: 'broken',
+    verdict: 'failed',
     violations: [{ check, message: '', about: {}, atUs: 0 }],
   });
   const row = comparisonRow(

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import type { NemesisSpec } from '../../sim/world/spec.ts';
-import { runOf, type Setup } from './run-fixture.ts';
+import { runOf, type Setup } from '../run/fixture.ts';
 
 const nemesis: NemesisSpec = {
   faults: [{ kind: 'kill', weight: 1 }],

@@ -2,6 +2,7 @@ import { beforeAll, describe, expect, test } from 'vitest';
 import type { Host } from '../../protocols/host.ts';
 import { raftWith } from '../../protocols/raft/index.ts';
 import { catalogue } from '../../scenarios/catalogue.ts';
+import { makePump } from '../../sim/guards/pump.ts';
 import {
   asRegression,
   type Decision,
@@ -16,7 +17,6 @@ import {
   simulate,
   type Trial,
 } from '../../sim/index.ts';
-import { makePump } from '../../sim/platform/pump.ts';
 import { decisionsOf } from '../../sim/search/shrink/decisions.ts';
 import { minimal } from '../../sim/search/shrink/minimal.ts';
 import { nodes } from '../../sim/search/shrink/reductions.ts';
@@ -148,8 +148,9 @@ describe('a shrunk failure', () => {
     expect(new Set(types.slice(faults + operations))).not.toContain('fault');
   });
 
-  test('has a story with every necessary fault', () => {
-    const { steps, promise } = findingOf(scenario, shrunk.outcome, catalogue.checks, shrunk).story!;
+  test('has a counterexample with every necessary fault', () => {
+    const { steps, guarantee: promise } = findingOf(scenario, shrunk.outcome, catalogue.checks, shrunk)
+      .counterexample!;
     const faults = steps.filter(
       (step) => step.type === 'event' && ['fault', 'kill'].includes(step.event.type),
     );
@@ -165,7 +166,7 @@ describe('a shrunk failure', () => {
     if (!parsed.ok) throw new Error(JSON.stringify(parsed.problems));
     expect(parsed.scenario).toMatchObject({
       seeds: [shrunk.seed],
-      expect: { verdict: 'broken', by: 'election-safety' },
+      expect: { verdict: 'failed', by: 'election-safety' },
     });
     const again = await outcomeOf(parsed.scenario, shrunk.seed);
     expect(again.fingerprint).toBe(shrunk.outcome.fingerprint);
@@ -200,7 +201,7 @@ describe('a shrunk failure', () => {
   test('does not exist if the run violates nothing', async () => {
     const { scenario: calm } = await loadedNamed('raft/partition');
     const outcome = await trial({ ...calm, durationUs: 2_000_000 }, '1', 'full');
-    expect(outcome.verdict).not.toBe('broken');
+    expect(outcome.verdict).not.toBe('failed');
     expect(await shrink(calm, outcome, trial, fixed)).toBeUndefined();
   });
 
@@ -269,7 +270,7 @@ faults:
   expect(parseScenario(written, { file: 'x.yaml', catalogue })).toMatchObject({ ok: true });
 });
 
-test('a saved failure is judged by its check and the claims that hold at any time; missing hosts are ignored', async () => {
+test('a saved failure is judged by its check and the invariants that hold at any time; missing hosts are ignored', async () => {
   const { scenario } = await loadedNamed('transactions/bookings');
   const old = { ...scenario, core: ['o1', 's9'], nodes: { orchestrator: 1, service: 3 } };
   const saved = asRegression(old, 'progress', catalogue);

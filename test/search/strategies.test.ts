@@ -1,7 +1,7 @@
 /** The faults that strategies add to those of the nemesis. */
 import { describe, expect, test } from 'vitest';
 import { scriptOf } from '../../sim/search/shrink/script.ts';
-import { runOf, type Setup, scenarioOf } from './run-fixture.ts';
+import { runOf, type Setup, scenarioOf } from '../run/fixture.ts';
 
 /** @param nemesis its fields */
 const runsOf = async (strategy: string, nemesis: string, server?: Setup['server'], count = 20, nodes = 1) => {

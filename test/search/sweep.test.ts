@@ -1,22 +1,22 @@
 import { describe, expect, test } from 'vitest';
-import type { Outcome } from '../../sim/search/outcome.ts';
-import type { SweepReason } from '../../sim/search/reason.ts';
-import type { AtLeast, Expectation } from '../../sim/search/scenario/index.ts';
+import type { Outcome } from '../../sim/run/outcome.ts';
+import type { SweepReason } from '../../sim/run/reason.ts';
+import type { AtLeast, Expectation } from '../../sim/scenario/index.ts';
 import { judgeSweep } from '../../sim/search/sweep.ts';
 import type { NemesisSpec } from '../../sim/world/spec.ts';
-import { scenarioOf } from './run-fixture.ts';
+import { scenarioOf } from '../run/fixture.ts';
 
 const expecting = (expect: Expectation, atLeast: Partial<AtLeast> = {}) =>
   scenarioOf({
     change: (scenario) => ({ ...scenario, expect, atLeast: { ...scenario.atLeast, ...atLeast } }),
   });
 
-const scenario = expecting({ verdict: 'held' });
+const scenario = expecting({ verdict: 'passed' });
 
 function outcome(seed: number, change: Partial<Outcome> = {}): Outcome {
   return {
     seed: String(seed),
-    verdict: 'held',
+    verdict: 'passed',
     violations: [],
     reasons: [],
     fingerprint: '0'.repeat(16),
@@ -36,61 +36,66 @@ const held = (count: number, change: Partial<Outcome> = {}) =>
 
 const broken = (seed: number, ...checks: string[]) =>
   outcome(seed, {
-    verdict: 'broken',
+    verdict: 'failed',
     violations: checks.map((check) => ({ check, message: '', about: {} })),
   });
 
-const unknown = (seed: number) => outcome(seed, { verdict: 'unknown', reasons: [{ type: 'no-operations' }] });
+const unknown = (seed: number) =>
+  outcome(seed, { verdict: 'inconclusive', reasons: [{ type: 'no-operations' }] });
 
 test('one run that ended without a result makes a sweep unknown, and is never expected', () => {
   const reasons = [{ type: 'lost', cause: 'error', text: 'TypeError: no' }] as const;
-  const lost = outcome(100, { verdict: 'unknown', isLost: true, reasons });
+  const lost = outcome(100, { verdict: 'inconclusive', isLost: true, reasons });
   const first = { seed: '100', reasons };
-  const reason = { type: 'lost-seeds', unknown: 1, seeds: 100, first };
+  const reason = { type: 'aborted-seeds', unknown: 1, seeds: 100, first };
   expect(judgeSweep(scenario, [...held(99), lost])).toMatchObject({
-    verdict: 'unknown',
+    verdict: 'inconclusive',
     expected: false,
     reasons: [reason],
   });
-  const known = expecting({ verdict: 'broken' });
+  const known = expecting({ verdict: 'failed' });
   const swept = judgeSweep(known, [...held(98), broken(99, 'linearizable'), lost]);
-  expect(swept).toMatchObject({ verdict: 'broken', expected: false, reasons: [reason] });
+  expect(swept).toMatchObject({ verdict: 'failed', expected: false, reasons: [reason] });
 });
 
 test('a part of a sweep need not show what all parts together must', () => {
-  const known = expecting({ verdict: 'broken', by: 'linearizable' });
+  const known = expecting({ verdict: 'failed', by: 'linearizable' });
   const never = held(30, {
     sometimes: { 'leader-replaced': false },
     operations: { ...held(1)[0]!.operations, ok: 0 },
   });
-  expect(judgeSweep(known, never, true)).toMatchObject({ verdict: 'held', expected: true, reasons: [] });
-  expect(judgeSweep(scenario, [], true)).toMatchObject({ verdict: 'held', expected: true });
-  expect(judgeSweep(scenario, [broken(1, 'x')], true)).toMatchObject({ verdict: 'broken', expected: false });
-  expect(judgeSweep(known, [broken(1, 'x')], true)).toMatchObject({ verdict: 'broken', expected: false });
+  expect(judgeSweep(known, never, true)).toMatchObject({ verdict: 'passed', expected: true, reasons: [] });
+  expect(judgeSweep(scenario, [], true)).toMatchObject({ verdict: 'passed', expected: true });
+  expect(judgeSweep(scenario, [broken(1, 'x')], true)).toMatchObject({ verdict: 'failed', expected: false });
+  expect(judgeSweep(known, [broken(1, 'x')], true)).toMatchObject({ verdict: 'failed', expected: false });
 });
 
 test('a sweep has held if all runs have', () => {
-  expect(judgeSweep(scenario, held(10))).toMatchObject({ verdict: 'held', expected: true, reasons: [] });
+  expect(judgeSweep(scenario, held(10))).toMatchObject({ verdict: 'passed', expected: true, reasons: [] });
 });
 
 test('a sweep is broken if a single run is', () => {
   const swept = judgeSweep(scenario, [...held(98), unknown(99), broken(100, 'linearizable')]);
-  expect(swept).toMatchObject({ verdict: 'broken', expected: false });
+  expect(swept).toMatchObject({ verdict: 'failed', expected: false });
 });
 
 describe('a sweep is unknown', () => {
   test('without seeds', () => {
     const swept = judgeSweep(scenario, []);
-    expect(swept).toMatchObject({ verdict: 'unknown', expected: false, reasons: [{ type: 'no-seeds' }] });
+    expect(swept).toMatchObject({
+      verdict: 'inconclusive',
+      expected: false,
+      reasons: [{ type: 'no-seeds' }],
+    });
   });
 
   test('if more than a tenth of the runs are', () => {
     const tenth = [...held(18), unknown(19), unknown(20)];
-    expect(judgeSweep(scenario, tenth)).toMatchObject({ verdict: 'held', reasons: [] });
+    expect(judgeSweep(scenario, tenth)).toMatchObject({ verdict: 'passed', reasons: [] });
     const { verdict, expected, reasons } = judgeSweep(scenario, [...tenth, unknown(21)]);
-    expect({ verdict, expected }).toEqual({ verdict: 'unknown', expected: false });
+    expect({ verdict, expected }).toEqual({ verdict: 'inconclusive', expected: false });
     const first = { seed: '19', reasons: [{ type: 'no-operations' }] };
-    expect(reasons).toEqual([{ type: 'unknown-seeds', unknown: 3, seeds: 21, first }]);
+    expect(reasons).toEqual([{ type: 'inconclusive-seeds', unknown: 3, seeds: 21, first }]);
   });
 
   test.each<[Partial<AtLeast>, Partial<SweepReason>]>([
@@ -98,49 +103,49 @@ describe('a sweep is unknown', () => {
     [{ overlapping: [41, 100] }, { of: 'overlapping', median: 0.4, required: 0.41 }],
     [{ faults: 4 }, { of: 'faults', median: 3, required: 4 }],
   ])('if the median is below what the scenario requires: %j', (atLeast, reason) => {
-    const swept = judgeSweep(expecting({ verdict: 'held' }, atLeast), held(3));
-    expect(swept).toMatchObject({ verdict: 'unknown', reasons: [{ type: 'too-few', ...reason }] });
+    const swept = judgeSweep(expecting({ verdict: 'passed' }, atLeast), held(3));
+    expect(swept).toMatchObject({ verdict: 'inconclusive', reasons: [{ type: 'too-few', ...reason }] });
   });
 
   test('but not if the median is exactly what the scenario requires', () => {
     const atLeast = { operations: 10, overlapping: [40, 100], faults: 3 } as const;
-    const swept = judgeSweep(expecting({ verdict: 'held' }, atLeast), held(3));
-    expect(swept).toMatchObject({ verdict: 'held', reasons: [] });
+    const swept = judgeSweep(expecting({ verdict: 'passed' }, atLeast), held(3));
+    expect(swept).toMatchObject({ verdict: 'passed', reasons: [] });
   });
 
   test('if a kind of fault of the nemesis had an effect in none of at least 20 seeds', () => {
     const kinds = ['kill', 'pause'] as const;
     const nemesis = { faults: kinds.map((kind) => ({ kind, weight: 1 })) } as unknown as NemesisSpec;
     const changed = { ...scenario, nemesis };
-    expect(judgeSweep(changed, held(19))).toMatchObject({ verdict: 'held' });
+    expect(judgeSweep(changed, held(19))).toMatchObject({ verdict: 'passed' });
     const reasons = [{ type: 'idle-nemesis', kind: 'pause', seeds: 20 }];
-    expect(judgeSweep(changed, held(20))).toMatchObject({ verdict: 'unknown', reasons });
-    expect(judgeSweep({ ...changed, without: ['pause'] }, held(20))).toMatchObject({ verdict: 'held' });
+    expect(judgeSweep(changed, held(20))).toMatchObject({ verdict: 'inconclusive', reasons });
+    expect(judgeSweep({ ...changed, without: ['pause'] }, held(20))).toMatchObject({ verdict: 'passed' });
   });
 
-  test('if a `sometimes` claim was true in none of at least 20 seeds', () => {
+  test('if a coverage point was true in none of at least 20 seeds', () => {
     const never = { sometimes: { 'leader-replaced': false } };
-    expect(judgeSweep(scenario, held(19, never))).toMatchObject({ verdict: 'held' });
+    expect(judgeSweep(scenario, held(19, never))).toMatchObject({ verdict: 'passed' });
     expect(judgeSweep(scenario, held(20, never))).toMatchObject({
-      verdict: 'unknown',
+      verdict: 'inconclusive',
       reasons: [{ type: 'never-true', check: 'leader-replaced', seeds: 20 }],
       sometimes: { 'leader-replaced': 0 },
     });
     const once = [...held(19, never), outcome(20, { sometimes: { 'leader-replaced': true } })];
     expect(judgeSweep(scenario, once)).toMatchObject({
-      verdict: 'held',
+      verdict: 'passed',
       sometimes: { 'leader-replaced': 1 },
     });
   });
 });
 
 describe('a scenario that expects a violation', () => {
-  const knownBad = expecting({ verdict: 'broken', by: 'election-safety' });
+  const knownBad = expecting({ verdict: 'failed', by: 'election-safety' });
   const notBroken = { type: 'not-broken', expected: 'election-safety' };
 
   test('is satisfied by one broken run', () => {
     const swept = judgeSweep(knownBad, [...held(9), broken(10, 'election-safety')]);
-    expect(swept).toMatchObject({ verdict: 'broken', expected: true, reasons: [] });
+    expect(swept).toMatchObject({ verdict: 'failed', expected: true, reasons: [] });
   });
 
   test('allows other violations after the expected one', () => {
@@ -151,7 +156,7 @@ describe('a scenario that expects a violation', () => {
   test('does not allow another violation first, in any seed', () => {
     const other = broken(2, 'linearizable', 'election-safety');
     const swept = judgeSweep(knownBad, [broken(1, 'election-safety'), other]);
-    expect(swept).toMatchObject({ verdict: 'broken', expected: false });
+    expect(swept).toMatchObject({ verdict: 'failed', expected: false });
     expect(swept.reasons).toEqual([
       { type: 'other-check', seed: '2', check: 'linearizable', expected: 'election-safety' },
     ]);
@@ -159,17 +164,17 @@ describe('a scenario that expects a violation', () => {
 
   test('is not satisfied by a sweep that held', () => {
     const swept = judgeSweep(knownBad, held(5));
-    expect(swept).toMatchObject({ verdict: 'held', expected: false, reasons: [notBroken] });
+    expect(swept).toMatchObject({ verdict: 'passed', expected: false, reasons: [notBroken] });
   });
 
   test('is not satisfied by an unknown sweep', () => {
     const swept = judgeSweep(knownBad, [unknown(1)]);
-    expect(swept).toMatchObject({ verdict: 'unknown', expected: false });
-    expect(swept.reasons).toMatchObject([{ type: 'unknown-seeds' }, notBroken]);
+    expect(swept).toMatchObject({ verdict: 'inconclusive', expected: false });
+    expect(swept.reasons).toMatchObject([{ type: 'inconclusive-seeds' }, notBroken]);
   });
 
   test('accepts any check if it names none', () => {
-    const any = expecting({ verdict: 'broken' });
+    const any = expecting({ verdict: 'failed' });
     expect(judgeSweep(any, [broken(1, 'linearizable')])).toMatchObject({ expected: true, reasons: [] });
     expect(judgeSweep(any, held(1)).reasons).toEqual([{ type: 'not-broken' }]);
   });

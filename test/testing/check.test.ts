@@ -3,8 +3,8 @@ import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join, relative } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { violationText } from '../../reports/counterexample.ts';
 import { reasonText } from '../../reports/index.ts';
-import { violationText } from '../../reports/story.ts';
 import { kv } from '../../sim/check/index.ts';
 import { historyOf } from '../../sim/index.ts';
 import { assertHolds, type CheckResult, check, SimulationError } from '../../sim/testing/check.ts';
@@ -62,7 +62,7 @@ describe('check', () => {
     const result = await check(split, { seeds: 4 });
     expect(result).toMatchObject({
       ok: true,
-      verdict: 'held',
+      verdict: 'passed',
       failing: [],
       text: '',
       commands: [],
@@ -80,14 +80,14 @@ describe('check', () => {
   test('returns the failing seeds and explains the first one, without throwing', async () => {
     const { ok, verdict, failing, failure, text, checks } = await check(broken, { seeds: 3 });
     expect({ ok, verdict, failing, checks }).toEqual({
-      ...{ ok: false, verdict: 'broken', failing: ['1', '2', '3'], checks: ['linearizable'] },
+      ...{ ok: false, verdict: 'failed', failing: ['1', '2', '3'], checks: ['linearizable'] },
     });
     expect(failure?.run?.outcome.record?.history.map(({ f, output }) => [f, output])).toEqual([
       ['put', undefined],
       ['get', null],
     ]);
-    expect(failure?.story?.check).toBe('linearizable');
-    expect(failure?.story?.steps).toContainEqual(
+    expect(failure?.counterexample?.check).toBe('linearizable');
+    expect(failure?.counterexample?.steps).toContainEqual(
       expect.objectContaining({
         event: expect.objectContaining({ type: 'fault', hosts: ['n1', 'c1', 'n2', 'c2'] }),
       }),
@@ -111,7 +111,7 @@ describe('check', () => {
   test('an expected failure passes, and its absence does not', async () => {
     const expects: Partial<ScenarioValue> = {
       seeds: [17],
-      expect: { verdict: 'broken', by: 'linearizable' },
+      expect: { verdict: 'failed', by: 'linearizable' },
     };
     expect(await check({ ...broken, ...expects }, { seeds: 2 })).toMatchObject({ ok: true, failing: [] });
     const { ok, reasons } = await check({ ...split, ...expects }, { seeds: 2 });
@@ -122,7 +122,7 @@ describe('check', () => {
   test('a run that did too little does not pass', async () => {
     const idle = { ...split, workload: { type: 'kv', clients: 2, script: [] } };
     const { ok, verdict, text, outcomes } = await check(idle, { seeds: 1 });
-    expect({ ok, verdict }).toEqual({ ok: false, verdict: 'unknown' });
+    expect({ ok, verdict }).toEqual({ ok: false, verdict: 'inconclusive' });
     expect(outcomes[0]!.reasons).toHaveLength(1);
     expect(text).toContain(reasonText(outcomes[0]!.reasons[0]!));
   });
@@ -252,7 +252,7 @@ describe('toBeDeterministic', () => {
     };
     await expect(clockwatcher).not.toBeDeterministic();
     const { failure } = await check(clockwatcher);
-    expect(failure!.outcome.escape).toMatchObject({
+    expect(failure!.outcome.nondeterminismSource).toMatchObject({
       what: 'Date.now',
       where: expect.stringMatching(/^test\/testing\/check\.test\.ts:\d+:\d+$/),
     });

@@ -35,7 +35,7 @@ function client(host: Host<Wire>, servers: readonly HostId[]): KvClient {
 export const forgetfulPair: Protocol = {
   name: 'forgetful-pair',
   about: 'Two maps in the memory of two servers.',
-  promise: 'Linearizable, it says.',
+  guarantee: 'Linearizable, it says.',
   options: {},
   roles: { node: { prefix: 'n', count: 2, program: () => server } },
   clients: { kv: (host, servers) => client(host as unknown as Host<Wire>, servers) },

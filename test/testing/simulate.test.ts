@@ -148,9 +148,9 @@ describe('a failing test body', () => {
       expect(await world.client('c2').get('x')).toBe(1);
     });
     const { seed } = result.failure!.outcome;
-    expect(result).toMatchObject({ ok: false, verdict: 'broken' });
+    expect(result).toMatchObject({ ok: false, verdict: 'failed' });
     expect(result.outcomes.at(-1)!.seed).toBe(seed);
-    const { steps } = result.failure!.story!;
+    const { steps } = result.failure!.counterexample!;
     expect(steps.map(({ type }) => type)).toEqual(['operation', 'event', 'operation', 'violation']);
     expect(steps).toMatchObject([
       { operation: { client: 'c1', f: 'put' } },
@@ -211,7 +211,7 @@ describe('a failing test body', () => {
       await new Promise((resolve) => setTimeout(resolve, 1));
     });
     expect(ok).toBe(false);
-    expect(outcomes[0]!.escape).toMatchObject({
+    expect(outcomes[0]!.nondeterminismSource).toMatchObject({
       what: 'setTimeout',
       where: expect.stringMatching(/^test\/testing\/simulate\.test\.ts:\d+:\d+$/),
     });
@@ -229,7 +229,7 @@ describe('a failing test body', () => {
       for (let call = 0; call < calls; call += 1) await world.client().get('x');
     });
     expect(ok).toBe(false);
-    expect({ verdict, found }).toEqual({ verdict: 'held', found: undefined });
+    expect({ verdict, found }).toEqual({ verdict: 'passed', found: undefined });
   });
 });
 

@@ -20,7 +20,7 @@ test.prop({ faults: schedule, seed: fc.nat(99) }, { numRuns: 10 })(
   async ({ faults, seed }) => {
     const { verdict } = await check({ protocol: raft, nodes: 3, duration: '9s', faults }, { seed });
     // A fault without effect leaves the verdict unknown.
-    expect(verdict).not.toBe('broken');
+    expect(verdict).not.toBe('failed');
   },
 );
 

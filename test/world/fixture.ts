@@ -1,8 +1,8 @@
 /** Small worlds for tests: without faults, packet loss or skewed clocks unless a test asks for them. */
 import type { AnyProgram, Host, HostId } from '../../protocols/host.ts';
+import { makePump } from '../../sim/guards/pump.ts';
 import { Choices, type ChoicesOptions } from '../../sim/kernel/choices.ts';
 import { limitsDefault, type Stop } from '../../sim/kernel/loop.ts';
-import { makePump } from '../../sim/platform/pump.ts';
 import type { TraceEvent } from '../../sim/world/events.ts';
 import type { NetworkSpec } from '../../sim/world/spec.ts';
 import { World, type WorldObserver, type WorldSpec } from '../../sim/world/world.ts';

@@ -1,9 +1,9 @@
 /** Membership changes: what the operator requests, and what is known of the outcome. */
 import { expect, test } from 'vitest';
 import { type Host, Refused, TimedOut } from '../../protocols/host.ts';
+import { makePump } from '../../sim/guards/pump.ts';
 import { Choices } from '../../sim/kernel/choices.ts';
 import { limitsDefault } from '../../sim/kernel/loop.ts';
-import { makePump } from '../../sim/platform/pump.ts';
 import { chooseCore } from '../../sim/world/faults/core.ts';
 import { Faults } from '../../sim/world/faults/faults.ts';
 import { Membership } from '../../sim/world/membership.ts';

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
+import { isEnvironment, readSeed } from '../../sim/run/seed.ts';
 import { Alternatives } from '../../sim/search/exploration.ts';
-import { isEnvironment, readSeed } from '../../sim/search/seed.ts';
 import { samplerOf } from '../../sim/world/distribution.ts';
 import { longest } from '../../sim/world/order/event-order.ts';
 import { Postponements } from '../../sim/world/order/postponements.ts';

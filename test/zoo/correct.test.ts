@@ -6,7 +6,7 @@ import { correct, isLong, seedsOf as seedCount, sweepOver } from './zoo.ts';
 const seeds = seedCount(2000, 1);
 /** Its check judges reads of keys that a server lacks altogether. That takes many keys, on which operations rarely meet. */
 const withManyKeys = 'replication/cap-ages';
-/** Claims that leadership, or a lock, passed from one holder to another. */
+/** Invariants that leadership, or a lock, passed from one holder to another. */
 const turnovers = ['leader-replaced', 'lock-passed-on', 'primary-replaced'];
 
 describe.each(correct.map((loaded, at) => [loaded.name, loaded, at] as const))('%s', (_, loaded, at) => {
@@ -18,11 +18,11 @@ describe.each(correct.map((loaded, at) => [loaded.name, loaded, at] as const))('
       loaded,
       seedsOf({ kind: 'range', from, to: from + seeds - 1 }, loaded.scenario),
     );
-    const alarms = outcomes.filter((outcome) => outcome.verdict === 'broken');
+    const alarms = outcomes.filter((outcome) => outcome.verdict === 'failed');
     expect(alarms.map(({ seed, violations }) => `seed ${seed}: ${violations[0]?.message}`)).toEqual([]);
     // A few seeds prove nothing else.
     if (!isLong) return;
-    expect({ verdict, reasons }).toEqual({ verdict: 'held', reasons: [] });
+    expect({ verdict, reasons }).toEqual({ verdict: 'passed', reasons: [] });
     expect(medians.operations).toBeGreaterThanOrEqual(100);
     if (loaded.name !== withManyKeys) expect(medians.overlapping).toBeGreaterThanOrEqual(0.3);
     expect(medians.faults).toBeGreaterThanOrEqual(3);

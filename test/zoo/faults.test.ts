@@ -17,10 +17,10 @@ describe.each(scenarios.map((loaded) => [loaded.name, loaded] as const))('%s', (
   const { scenario, name } = loaded;
 
   test('fails at its pinned seeds, by the expected check', async () => {
-    expect(scenario.expect.verdict).toBe('broken');
+    expect(scenario.expect.verdict).toBe('failed');
     expect(scenario.seeds.length).toBeGreaterThan(0);
     const { expected, reasons, outcomes } = await sweepOver(loaded, scenario.seeds);
-    const held = outcomes.filter(({ verdict }) => verdict !== 'broken').map(({ seed }) => seed);
+    const held = outcomes.filter(({ verdict }) => verdict !== 'failed').map(({ seed }) => seed);
     expect({ expected, reasons, held }).toEqual({ expected: true, reasons: [], held: [] });
   });
 
@@ -52,10 +52,12 @@ test.each([...calm.values()])(`without faults, $name passes ${seedsWithout} seed
     await loadedOf(one.name, one.file, one.scenario),
     seedsTo(seedsWithout),
   );
-  const broken = outcomes.filter(({ verdict }) => verdict === 'broken');
+  const broken = outcomes.filter(({ verdict }) => verdict === 'failed');
   expect(broken.map(({ seed, violations }) => `seed ${seed}: ${violations[0]?.message}`)).toEqual([]);
   // A run in which nothing succeeded would not fail either.
-  expect(outcomes.filter(({ verdict }) => verdict === 'held').length).toBeGreaterThan(outcomes.length * 0.9);
+  expect(outcomes.filter(({ verdict }) => verdict === 'passed').length).toBeGreaterThan(
+    outcomes.length * 0.9,
+  );
 });
 
 function withoutFaults(scenario: Scenario): Scenario {
@@ -65,7 +67,7 @@ function withoutFaults(scenario: Scenario): Scenario {
     ...rest,
     faults: [],
     seeds: [],
-    expect: { verdict: 'held' },
+    expect: { verdict: 'passed' },
     atLeast: { ...least, faults: 0 },
   };
 }

@@ -1,7 +1,7 @@
 /** The bug of every known-bad protocol is found, by the expected check. */
 import { readFile } from 'node:fs/promises';
 import { describe, expect, test } from 'vitest';
-import { type Outcome, storyOf } from '../../sim/index.ts';
+import { buildCounterexample, type Outcome } from '../../sim/index.ts';
 import { recorded } from '../determinism/runs.ts';
 import { correct, environment, isSample, judged, knownBad, seedsOf, seedsTo, sweepOver } from './zoo.ts';
 
@@ -24,13 +24,13 @@ describe.each(knownBad.map((bad) => [bad.name, bad] as const))('%s', (_, bad) =>
     expect(ours, 'the other lines of the files are equal').toEqual(theirs);
     expect(protocol).toBe(bad.name);
     expect(original!.scenario.protocol).not.toMatch(/^zoo/);
-    expect(original!.scenario.expect.verdict).toBe('held');
+    expect(original!.scenario.expect.verdict).toBe('passed');
   });
 
   /** The run that is explained, without its record, which is large. */
   const first = once(async () => {
     const { record, ...outcome } = await recorded(bad, pinned[0]!);
-    return { outcome, story: storyOf({ ...outcome, record }) };
+    return { outcome, counterexample: buildCounterexample({ ...outcome, record }) };
   });
   const sampled = once(async () => {
     const seeds = seedsTo(seedCount);
@@ -43,18 +43,18 @@ describe.each(knownBad.map((bad) => [bad.name, bad] as const))('%s', (_, bad) =>
   test('is found at its pinned seeds', async () => {
     expect(pinned.length).toBeGreaterThan(0);
     const { outcomes } = await (isSample ? sampled() : sweepOver(bad, pinned));
-    const isMissed = ({ seed, verdict }: Outcome) => pinned.includes(seed) && verdict !== 'broken';
+    const isMissed = ({ seed, verdict }: Outcome) => pinned.includes(seed) && verdict !== 'failed';
     const missed = outcomes.filter(isMissed).map(({ seed }) => seed);
     if (missed.length === 0) return;
     const others = (await sweepOver(bad, seedsTo(100))).outcomes.filter(
-      ({ verdict }) => verdict === 'broken',
+      ({ verdict }) => verdict === 'failed',
     );
     expect.fail(`seeds ${missed.join(', ')} pass; pin one of ${others.map(({ seed }) => seed).join(', ')}`);
   });
 
   test('is always found by the expected check first', async () => {
     const { expected, reasons, verdict } = await sampled();
-    expect({ verdict, expected, reasons }).toEqual({ verdict: 'broken', expected: true, reasons: [] });
+    expect({ verdict, expected, reasons }).toEqual({ verdict: 'failed', expected: true, reasons: [] });
   });
 
   test('has violations that name an operation, a host or an id', async () => {
@@ -66,7 +66,7 @@ describe.each(knownBad.map((bad) => [bad.name, bad] as const))('%s', (_, bad) =>
   });
 
   test('is explained in at most twelve steps, in chronological order', async () => {
-    const { steps } = (await first()).story!;
+    const { steps } = (await first()).counterexample!;
     expect(steps.length).toBeGreaterThan(1);
     expect(steps.length).toBeLessThanOrEqual(12);
     const times = steps.map(({ atUs }) => atUs);

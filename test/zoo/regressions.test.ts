@@ -7,7 +7,7 @@ const regressions = await loadedIn('regressions');
 test.each(regressions.map((loaded) => [loaded.name, loaded] as const))('%s', async (_, loaded) => {
   const { seeds, expect: expected } = loaded.scenario;
   expect(seeds.length).toBeGreaterThan(0);
-  expect(expected.verdict).toBe('held');
+  expect(expected.verdict).toBe('passed');
   const { outcomes } = await sweepOver(loaded, seeds);
-  expect(outcomes.map(({ seed, verdict }) => [seed, verdict])).toEqual(seeds.map((seed) => [seed, 'held']));
+  expect(outcomes.map(({ seed, verdict }) => [seed, verdict])).toEqual(seeds.map((seed) => [seed, 'passed']));
 });

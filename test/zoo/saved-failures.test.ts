@@ -28,5 +28,5 @@ test.each(chosen.map((bad) => [bad.name, bad] as const))('%s', async (_, bad) =>
   const { violations } = await outcomeOf(scenario, seed);
   expect(violations[0]?.check).toBe(check);
   const fixed = await outcomeOf({ ...scenario, protocol: good.scenario.protocol }, seed);
-  expect(fixed).toMatchObject({ verdict: 'held', violations: [], reasons: [] });
+  expect(fixed).toMatchObject({ verdict: 'passed', violations: [], reasons: [] });
 });

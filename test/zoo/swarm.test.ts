@@ -17,9 +17,9 @@ test('every kind of fault can occur', () => {
 
 test(`over ${seeds} seeds nothing is lost, and a healed majority makes progress`, async () => {
   const { outcomes, verdict, reasons } = await sweepOver(swarm, seedsTo(seeds));
-  const alarms = outcomes.filter((outcome) => outcome.verdict === 'broken');
+  const alarms = outcomes.filter((outcome) => outcome.verdict === 'failed');
   expect(alarms.map(({ seed, violations }) => `seed ${seed}: ${violations[0]?.message}`)).toEqual([]);
-  expect({ verdict, reasons }).toEqual({ verdict: 'held', reasons: [] });
+  expect({ verdict, reasons }).toEqual({ verdict: 'passed', reasons: [] });
   const struck = new Set(outcomes.flatMap(({ faults }) => Object.keys(faults)));
   expect([...struck].sort(), 'every kind took effect in some seed').toEqual(tolerated.toSorted());
 });

@@ -7,14 +7,14 @@ import { cp, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import type { Cell } from '../../protocols/cell.ts';
+import type { AtomicFile } from '../../protocols/atomic-file.ts';
 import type { Host } from '../../protocols/host.ts';
 import type { Journal } from '../../protocols/journal.ts';
 import type { Protocol } from '../../protocols/protocol.ts';
 import { catalogue } from '../../scenarios/catalogue.ts';
+import { makePump } from '../../sim/guards/pump.ts';
 import { Choices, simulate, World } from '../../sim/index.ts';
-import { loadModule } from '../../sim/platform/modules.ts';
-import { makePump } from '../../sim/platform/pump.ts';
+import { loadModule } from '../../sim/loader/modules.ts';
 import { spec } from '../contract/simulated.ts';
 import { root } from '../determinism/runs.ts';
 import { correct, seedsTo } from './zoo.ts';
@@ -81,7 +81,7 @@ describe('data that a process found after a crash survives a power failure', () 
       return { found: records.length > 0, begin };
     },
     'cell.ts': async (module, { disk }) => {
-      const cell = new (module as { Cell: typeof Cell }).Cell(disk, 'vote');
+      const cell = new (module as { Cell: typeof AtomicFile }).Cell(disk, 'vote');
       return { found: (await cell.read()) !== null, begin: () => void cell.write(new Uint8Array(8)) };
     },
   };

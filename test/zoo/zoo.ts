@@ -1,7 +1,7 @@
 /** The scenarios of known-bad protocols and of correct ones, and sweeps over them. */
 import { readdirSync } from 'node:fs';
+import { makePump } from '../../sim/guards/pump.ts';
 import { judgeSweep, type Outcome, type Sweep, simulate } from '../../sim/index.ts';
-import { makePump } from '../../sim/platform/pump.ts';
 import { sweep } from '../../sim/runner/engine.ts';
 import type { Loaded } from '../../sim/runner/load.ts';
 import { WorkerPool } from '../../sim/runner/worker-pool.ts';

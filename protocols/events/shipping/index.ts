@@ -59,7 +59,7 @@ export function shippingWith(replaced: Partial<ShippingRules>) {
   return {
     name: 'events/shipping',
     about: 'A shop that announces its orders in an event log, and workers that have them shipped.',
-    promise:
+    guarantee:
       'Every order that the shop has stored is announced by exactly one event, and every event leads to exactly one ' +
       'shipment, or to a dead letter if the depot rejects it. All of this provided that disks keep what was synced. ' +
       'Richardson, Microservices Patterns, §3.3 (transactional outbox, idempotent consumer); Helland, Idempotence Is Not a ' +

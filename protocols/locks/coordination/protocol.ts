@@ -23,7 +23,7 @@ export function coordinationLockWith(replaced: Partial<LockRules & QueueRules>) 
   return {
     name: 'locks/coordination',
     about: 'Locks, read-write locks and semaphores in a coordination service, with fencing tokens.',
-    promise:
+    guarantee:
       'No two clients hold the same lock at the same time, unless both share it, provided that no clock runs faster than ' +
       'another by more than driftPpm. Wall clocks may jump, and hosts may pause or crash. Fencing tokens are revisions, which ' +
       'always increase, so that the guarded resource rejects writes from earlier holders once it has accepted one from a later ' +

@@ -57,7 +57,7 @@ export function databaseLockWith(replaced: Partial<DeadlockRules>) {
   return {
     name: 'locks/database',
     about: 'Row locks of a database on one server, which ends deadlocks.',
-    promise:
+    guarantee:
       'Transactions are serializable, because each one keeps the rows that it has locked until it ends (strict two-phase ' +
       'locking). A deadlock is found as soon as it arises, and the youngest transaction in it is rolled back. Available ' +
       'while the server is up. Bernstein, Hadzilacos & Goodman, Concurrency Control and Recovery in Database Systems ' +

@@ -9,7 +9,7 @@ export function localLockWith(replaced: Partial<LockRules>) {
   return {
     name: 'locks/local',
     about: 'Locks between the tasks of one host: reentrant, first come first served, and free of deadlocks.',
-    promise:
+    guarantee:
       'Only one task at a time is in a critical section of a key, provided that its work stops when it is ' +
       'notified that its lock is lost. Tasks get a key in the order in which they asked for it, and may ' +
       'acquire a key again that they hold. Keys must be acquired in a fixed order, which prevents ' +

@@ -27,7 +27,7 @@ export function raftLockWith(replaced: Partial<LockRules>, replacedOfRaft: Parti
   return {
     name: 'locks/raft',
     about: 'Locks as a replicated state machine on Raft, with fencing tokens.',
-    promise:
+    guarantee:
       'No two clients hold the same lock at the same time, unless both share it, provided that no clock runs ' +
       'faster than another by more than driftPpm. Wall clocks may jump, and hosts may pause or crash. Fencing tokens always ' +
       'increase, so that the guarded resource rejects writes from earlier holders once it has accepted one ' +

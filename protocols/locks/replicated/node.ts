@@ -2,9 +2,10 @@
  * A node of a replicated lock. The primary serves all requests; the others store copies of its whole table, which is
  * small because few keys are locked at a time.
  */
+
+import { AtomicFile } from '../../atomic-file.ts';
 import { inBackground } from '../../background.ts';
 import { answerOf } from '../../calls.ts';
-import { Cell } from '../../cell.ts';
 import { type Host, type HostId, isRefused, Refused, type ReplyOf, TimedOut } from '../../host.ts';
 import { decodeJson, encodeJson } from '../../json.ts';
 import { majority, type QuorumSizes } from '../../quorum.ts';
@@ -40,7 +41,7 @@ interface NodeState {
 
 export function replicatedNode(options: ReplicatedOptions, rules: LockRules) {
   return async (host: Host<ReplicatedWire>): Promise<void> => {
-    const cell = new Cell(host.disk, 'locks');
+    const cell = new AtomicFile(host.disk, 'locks');
     const saved = await cell.read();
     new ReplicatedNode(host, options, rules, cell, saved && decodeJson<NodeState>(saved));
   };
@@ -69,7 +70,7 @@ class ReplicatedNode {
     host: Host<ReplicatedWire>,
     options: ReplicatedOptions,
     rules: LockRules,
-    cell: Cell,
+    cell: AtomicFile,
     saved: NodeState | null,
   ) {
     this.#host = host;

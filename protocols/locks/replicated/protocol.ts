@@ -25,7 +25,7 @@ export function replicatedLockWith(replaced: Partial<LockRules>) {
     name: 'locks/replicated',
     about:
       'Locks on a primary that waits for a majority of its replicas; a sentinel replaces it when it fails.',
-    promise:
+    guarantee:
       'No two clients hold the same lock at the same time, and fencing tokens never go backwards, across ' +
       'any number of failovers, provided that disks keep synced data and no clock runs faster than another ' +
       'by more than driftPpm. This requires the primary to wait for a majority: one that answers first and ' +

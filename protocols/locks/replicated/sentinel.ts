@@ -4,8 +4,9 @@
  * single sentinel instead of several that vote: promotions never conflict, and there are none while the sentinel is
  * down.
  */
+
+import { AtomicFile } from '../../atomic-file.ts';
 import { answerOf } from '../../calls.ts';
-import { Cell } from '../../cell.ts';
 import type { Host, HostId } from '../../host.ts';
 import { decodeJson, encodeJson } from '../../json.ts';
 import { isNode, isSentinel, type ReplicatedOptions } from '../options.ts';
@@ -27,7 +28,7 @@ export function sentinel({ pingInterval, downAfter, callTimeout: timeoutMs }: Re
     const other = host.peers.find((peer) => isSentinel(peer) && peer !== host.id);
     if (other !== undefined)
       throw new RangeError(`there must be only one sentinel, not ${host.id} and ${other}`);
-    const cell = new Cell(host.disk, 'epoch');
+    const cell = new AtomicFile(host.disk, 'epoch');
     const saved = await cell.read();
     let epoch = saved === null ? 0 : decodeJson<number>(saved);
     let primary: HostId | null = null;

@@ -3,7 +3,7 @@ import { answerOf } from '../../calls.ts';
 import { clientKind, type MembersClient, type Value } from '../../clients.ts';
 import type { Version, VersionedClient, VersionedRead } from '../../consistency.ts';
 import { type Host, type HostId, Refused, TimedOut } from '../../host.ts';
-import type { LeaderClient } from '../../log/succession.ts';
+import type { LeaderClient } from '../../log/leader-watch.ts';
 import { reportsOf, type ServerReport, type StatusClient } from '../../status.ts';
 import type { SiblingsClient } from '../leaderless/client.ts';
 import type { ObjectsClient } from '../multi-primary/index.ts';

@@ -27,7 +27,7 @@ export function capWith(replaced: Partial<ClientRules>) {
     name: 'replication/cap',
     about:
       'A key-value store that is consistent or available during a partition, as its option strategy says.',
-    promise:
+    guarantee:
       'Servers notice partitions and say in which mode they are. cp: linearizable; the side with a majority goes on. ' +
       'ap: every server that is up goes on; afterwards, the copies become equal. ca: linearizable; every partition stops the ' +
       'store. If tooFew allows old data, get may return it: read says how old it may be. Gilbert and Lynch, Brewer’s ' +

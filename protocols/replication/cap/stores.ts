@@ -3,7 +3,7 @@ import { answerOf, type RetryOptions } from '../../calls.ts';
 import type { MembersClient } from '../../clients.ts';
 import type { VersionedClient, VersionedRead } from '../../consistency.ts';
 import type { AnyProgram, Host, HostId } from '../../host.ts';
-import type { LeaderClient } from '../../log/succession.ts';
+import type { LeaderClient } from '../../log/leader-watch.ts';
 import { defaultsOf } from '../../options.ts';
 import { majority } from '../../quorum.ts';
 import { raft } from '../../raft/index.ts';

@@ -51,7 +51,7 @@ export function leaderlessWith({
   return {
     name: 'replication/leaderless',
     about: 'A key-value store without a leader: each key has N replicas; reads ask R of them, writes W.',
-    promise:
+    guarantee:
       'With the default options, each key is a linearizable register (get, put, delete) while a majority ' +
       'of its replicas is up, independent of wall clocks. The same holds for all levels with R + W > N. With ' +
       'lower levels, replicas converge once writes have stopped and the replicas can reach each other. The ' +

@@ -31,7 +31,7 @@ export function multiPrimaryWith({
   return {
     name: 'replication/multi-primary',
     about: 'A store in which every server accepts writes, and conflicts are resolved afterwards.',
-    promise:
+    guarantee:
       'Available at every server that is up, even alone. Servers that have received the same writes have the same state ' +
       '(strong eventual consistency), and once they can reach each other, all of them receive every acknowledged write. ' +
       'A write replaces the versions that its server had seen; wall clocks only decide between concurrent ones. Reads may ' +

@@ -2,9 +2,9 @@
 import { clientKind } from '../../clients.ts';
 import type { VersionedClient } from '../../consistency.ts';
 import type { Host, HostId } from '../../host.ts';
+import type { LeaderClient } from '../../log/leader-watch.ts';
 import { leveledClient } from '../../log/leveled.ts';
 import { LeaderRoute } from '../../log/route.ts';
-import type { LeaderClient } from '../../log/succession.ts';
 import { type StoreStatus, statusOf } from '../../status.ts';
 import type { PrimarySecondaryWire } from './messages.ts';
 import { effective, offeredTo, type PrimarySecondaryOptions, usualLevel } from './options.ts';

@@ -21,7 +21,7 @@ export function primarySecondaryWith(replaced: Partial<Rules>) {
     about:
       'A map on one primary, copied to secondaries before or after a write is acknowledged; the freshest one takes ' +
       'over when enough of them miss the primary.',
-    promise:
+    guarantee:
       'At most one primary serves an epoch, and no server follows one of an earlier epoch than it has promised. ' +
       'Synchronous and semi-synchronous: what was acknowledged is in the log of every later primary, or in the ' +
       'snapshot before it, as long as disks keep what was synced, and the map is linearizable (leased reads rely ' +

@@ -3,12 +3,12 @@ import type { HostId, Shapes } from '../../host.ts';
 import { type ChangeWire, changeShapes } from '../../log/changes.ts';
 import type { LogWire } from '../../log/client.ts';
 import { keyValueShapes } from '../../log/kv.ts';
+import { type LeaderWatchWire, leaderWatchShapes } from '../../log/leader-watch.ts';
 import type { ReadReply, ReadRequest } from '../../log/leveled.ts';
 import type { LogEnd } from '../../log/log.ts';
 import type { Conflict, Stretch } from '../../log/replication.ts';
 import { logShapes, relayed, snapshotPart, stretch } from '../../log/shapes.ts';
 import type { SnapshotPart } from '../../log/snapshot.ts';
-import { type SuccessionWire, successionShapes } from '../../log/succession.ts';
 import { count, nothing, object, optional, text } from '../../shape.ts';
 import type { StatusWire } from '../../status.ts';
 import type { ServerStatus } from './statistics.ts';
@@ -76,7 +76,7 @@ export interface InstallReply {
 
 export type PrimarySecondaryWire = LogWire &
   ChangeWire &
-  SuccessionWire &
+  LeaderWatchWire &
   StatusWire<ServerStatus> & {
     /** Asks whether a failover should start; changes nothing. */
     suspect(request: EpochRequest): SuspectReply;
@@ -102,7 +102,7 @@ const epoch = object({ epoch: count, ended: optional(count) });
 export const primarySecondaryShapes: Shapes<PrimarySecondaryWire> = {
   ...logShapes(operation),
   ...changeShapes,
-  ...successionShapes,
+  ...leaderWatchShapes,
   suspect: epoch,
   promise: epoch,
   promote: epoch,

@@ -2,7 +2,7 @@
  * The decisions on which safety depends, as a value. `soundRules` is what ships; tests replace single rules to show what they
  * prevent (`primarySecondaryWith({ … })`).
  */
-import type { Cell } from '../../cell.ts';
+import type { AtomicFile } from '../../atomic-file.ts';
 import { writeJson } from '../../durable-value.ts';
 import { configurationsInForce, mayChange } from '../../log/configuration.ts';
 import type { Configuration } from '../../log/entry.ts';
@@ -29,7 +29,7 @@ export interface Rules extends LogRules {
   /** Whether a snapshot for one incarnation of a server may be installed by another. */
   readonly isForIncarnation: (sentTo: number, incarnation: number) => boolean;
   /** Resolves when a promise is durable; replies that depend on it wait for that. */
-  readonly persistPledge: (cell: Cell, pledge: Pledge) => Promise<void>;
+  readonly persistPledge: (cell: AtomicFile, pledge: Pledge) => Promise<void>;
   /** How long a primary may answer reads alone. */
   readonly leaseMs: typeof leaseMs;
   /** What the next reads of a session must show. */

@@ -7,10 +7,10 @@ import type { Host, HostId, Program, ReplyOf, RequestOf } from '../../host.ts';
 import { mayCampaign } from '../../log/configuration.ts';
 import { keyValues } from '../../log/kv.ts';
 import type { Lag } from '../../log/lag.ts';
+import { LeaderWatch, type Tenure } from '../../log/leader-watch.ts';
 import { Replica } from '../../log/replica.ts';
 import { Redirection } from '../../log/route.ts';
 import { onSilence } from '../../log/silence.ts';
-import { Succession, type Tenure } from '../../log/succession.ts';
 import type { QuorumSizes } from '../../quorum.ts';
 import { recovering } from '../../recovering.ts';
 import { type Candidate, takeOver } from './appointment.ts';
@@ -85,7 +85,7 @@ class Server implements Candidate, Post {
   voted: VoteView | null = null;
   /** The primaries of this epoch and of earlier ones have handed over. */
   ended = 0;
-  readonly #succession = new Succession();
+  readonly #succession = new LeaderWatch();
   readonly #pledge: DurableValue<Pledge>;
   readonly #redirection: Redirection<PrimarySecondaryWire>;
   readonly #secondary = new Secondary(this);

@@ -36,7 +36,7 @@ export const transactionClients = clientKind<TransactionClient>('transactions');
 export const coordinatorPrefix = 't';
 const isCoordinator = (id: HostId) => new RegExp(`^${coordinatorPrefix}\\d+$`).test(id);
 
-/** The client exposes the decisions that it receives, so that claims can compare them with those of the servers. */
+/** The client exposes the decisions that it receives, so that invariants can compare them with those of the servers. */
 export function transactionClient(
   host: Host<CommitWire>,
   servers: readonly HostId[],

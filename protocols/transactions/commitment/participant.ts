@@ -211,7 +211,7 @@ class Participant {
     const known = this.#table.decisions.get(transaction);
     if (known === undefined) {
       if (decision === 'commit' && this.#table.prepared(transaction) === undefined) {
-        // The coordinator cannot have had this participant's vote. Claims must be able to see that it did not commit.
+        // The coordinator cannot have had this participant's vote. Invariants must be able to see that it did not commit.
         this.#host.log('commit without a vote', { transaction });
         return this.#abortAlone(transaction);
       }

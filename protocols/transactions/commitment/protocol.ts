@@ -30,10 +30,10 @@ export interface TransactionsDefinition<
   readonly clients?: Kinds;
 }
 
-/** @param promise what the commit protocol guarantees, and the source */
+/** @param guarantee what the commit protocol guarantees, and the source */
 export function transactionsOf<Table extends OptionTable, Name extends string, Kinds extends Clients>(
   { name, about, participants, options, clients }: TransactionsDefinition<Table, Name, Kinds>,
-  promise: string,
+  guarantee: string,
   replaced: Partial<Rules>,
 ) {
   const rules = { ...paperRules, ...replaced };
@@ -47,7 +47,7 @@ export function transactionsOf<Table extends OptionTable, Name extends string, K
   return {
     name,
     about,
-    promise,
+    guarantee: guarantee,
     options: { ...commitOptions, ...(options as Table) },
     roles: {
       coordinator: {

@@ -23,6 +23,6 @@ export interface ParticipantState<Request = unknown, Saved = unknown> {
   save(): Saved;
   /** Restores a state that `save` returned. Called on a new instance only, before anything else. */
   load(saved: Saved): void;
-  /** What claims, reports and operators may see. */
+  /** What invariants, reports and operators may see. */
   view?(): object;
 }

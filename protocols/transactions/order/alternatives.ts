@@ -99,5 +99,5 @@ const naive = sagaOf({
 /** What many programs do. */
 export const orderNaively: Protocol = withLock({
   ...naive,
-  promise: 'None: if a service or the client fails, an order stays half done.',
+  guarantee: 'None: if a service or the client fails, an order stays half done.',
 });

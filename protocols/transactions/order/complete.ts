@@ -41,8 +41,8 @@ export const shop = {
   ...orders,
   name: 'transactions/shop',
   about: 'Orders as sagas, announced by events, and a storefront that caches the stock.',
-  promise:
-    `${orders.promise} Every order that is created is announced by exactly one event, and no other is. The storefront ` +
+  guarantee:
+    `${orders.guarantee} Every order that is created is announced by exactly one event, and no other is. The storefront ` +
     'shows no stock that is older than cacheTtl. Richardson, Microservices Patterns, §3.3 (transactional outbox).',
   options: { ...orders.options, ...orderOptions, ...own },
   roles: {

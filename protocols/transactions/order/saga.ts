@@ -68,7 +68,7 @@ export function ordersWith(replaced: Partial<OrderRules>) {
   });
   return {
     ...sagas,
-    promise:
+    guarantee:
       'In the end, an order is reserved, paid and created; or nothing of it remains; or it is parked and ' +
       'reported because a step could not be undone. No order of the same customer and number exists ' +
       'twice. Units are not reserved for longer than reservationTtl. At most one message is sent per order; it is only ' +

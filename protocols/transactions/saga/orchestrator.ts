@@ -129,7 +129,7 @@ class Orchestrator {
   }
 
   /**
-   * Returns an id that no other saga has or will have. It ends with the number of steps and the parallel ones, for claims
+   * Returns an id that no other saga has or will have. It ends with the number of steps and the parallel ones, for invariants
    * that only see the steps: `o1-1-7/4:3`.
    */
   begin(steps: number, parallel: readonly number[]): string {

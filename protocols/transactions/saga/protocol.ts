@@ -87,7 +87,7 @@ export function sagaOf<Table extends OptionTable, Name extends string, Kinds ext
   return {
     name,
     about,
-    promise:
+    guarantee:
       'Every saga ends as T1 … Tn, or as T1 … Tj, Cj … C1, with each step and compensation taking effect ' +
       'at most once, whatever crashes, provided that disks keep synced data. Sagas are not isolated: ' +
       'others may see one half done. Garcia-Molina & Salem, Sagas, SIGMOD 1987, §2 and §5.',

@@ -38,7 +38,7 @@ export interface ServiceState<Request = unknown, Result = unknown, Saved = unkno
   save(): Saved;
   /** Restores a state that `save` returned. Called on a new instance only, before anything else. */
   load(saved: Saved): void;
-  /** What claims, reports and operators may see, besides `StepsView`. */
+  /** What invariants, reports and operators may see, besides `StepsView`. */
   view?(): object;
   /**
    * Called when the service starts to make everything so far durable. The function that it returns is called when that is

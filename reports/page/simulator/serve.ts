@@ -1,12 +1,13 @@
 /** The simulator inside the page, in a worker: runs a scenario with a seed, and answers with everything that happened. */
-import type { Catalogue } from '../../../sim/search/catalogue.ts';
-import { findingOf } from '../../../sim/search/finding.ts';
-import { simulate } from '../../../sim/search/run.ts';
+
+import { findingOf } from '../../../sim/explain/finding.ts';
+import { simulate } from '../../../sim/run/run.ts';
+import type { Catalogue } from '../../../sim/scenario/catalogue.ts';
 import { jsonFinding } from '../../json.ts';
 import type { SimulationReply, SimulationRequest } from '../data.ts';
 import { browserPump } from './pump.ts';
 
-export { catalogueOf, withModule } from '../../../sim/search/catalogue.ts';
+export { catalogueOf, withModule } from '../../../sim/scenario/catalogue.ts';
 
 /** Answers requests, one after the other. */
 export function serve(catalogue: Catalogue): void {

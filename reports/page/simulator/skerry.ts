@@ -1,10 +1,10 @@
 /** What users' modules can import from `skerry` in a browser: everything that needs neither files nor workers. */
 export { clientKind, kvClients, memberClients } from '../../../protocols/clients.ts';
 export { catalogue } from '../../../scenarios/catalogue.ts';
-export { always, sometimes } from '../../../sim/check/claims/claim.ts';
+export { always, sometimes } from '../../../sim/check/invariants/invariant.ts';
 export { illegal } from '../../../sim/check/models/model.ts';
 export { defineModel } from '../../../sim/check/models/own.ts';
-export { broken, held, unknown } from '../../../sim/check/verdict.ts';
+export { failed, inconclusive, passed } from '../../../sim/check/verdict.ts';
 
 /** Scenarios next to a protocol are not run here. */
 export const defineScenario = <T>(scenario: T): T => scenario;

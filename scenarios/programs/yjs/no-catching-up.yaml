@@ -22,4 +22,4 @@ checks:
   - requests-answered
 atLeast: { operations: 50, faults: 1 }
 seeds: [2+events]
-expect: { verdict: broken, by: convergence }
+expect: { verdict: failed, by: convergence }

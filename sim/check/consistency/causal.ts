@@ -4,7 +4,7 @@
  */
 import type { History } from '../history.ts';
 import { counted } from '../plain.ts';
-import { broken, held, type Unknown, unknown, type Verdict, type Violation } from '../verdict.ts';
+import { failed, type Inconclusive, inconclusive, passed, type Verdict, type Violation } from '../verdict.ts';
 import { cycleViolation, missedNewer, violationOf, whyKnown } from './explain.ts';
 import { Precedence } from './order.ts';
 import { clockWords, clockWordsMax, Places, walk } from './past.ts';
@@ -47,17 +47,17 @@ export function causal(history: History, options: CausalOptions = {}): Verdict {
   const registers = registersOf(history, options.session ?? 'process', options.initial ?? null);
   if (clockWords(registers) > clockWordsMax) return tooLarge(registers);
   const violations = [...thinAirViolations(name, registers), ...causalViolations(registers)];
-  let undecided: Unknown | undefined;
+  let undecided: Inconclusive | undefined;
   if (violations.length === 0 && options.variant === 'convergence') violations.push(...conflicts(registers));
   if (violations.length === 0 && options.variant === 'memory') {
     const found = memoryViolation(registers, options.steps ?? stepsDefault);
     if (found !== undefined && 'verdict' in found) undecided = found;
     else if (found !== undefined) violations.push(found);
   }
-  if (violations.length > 0) return broken(...violations.slice(0, violationsMax));
+  if (violations.length > 0) return failed(...violations.slice(0, violationsMax));
   if (undecided !== undefined) return undecided;
   const reason = whyInconclusive(registers);
-  return reason === undefined ? held : unknown(reason);
+  return reason === undefined ? passed : inconclusive(reason);
 }
 
 const isWrite = (access: Access): boolean => access.isWrite;
@@ -164,7 +164,7 @@ interface Forced {
 }
 
 /** The patterns WriteHBInitRead and CyclicHB, session by session. Unknown if the steps run out. */
-function memoryViolation(registers: Registers, stepsMax: number): Violation | Unknown | undefined {
+function memoryViolation(registers: Registers, stepsMax: number): Violation | Inconclusive | undefined {
   const { sessions, accesses } = registers;
   const writes = new Places(registers, isWrite);
   let steps = 0;
@@ -179,7 +179,7 @@ function memoryViolation(registers: Registers, stepsMax: number): Violation | Un
         const reason =
           `the search for one order per session ran out of its budget of ${counted(stepsMax, 'step')} ` +
           `after ${at} of ${counted(sessions.length, 'session')}`;
-        return unknown(reason, 'steps');
+        return inconclusive(reason, 'steps');
       }
       let initialRead: StaleRead | undefined;
       const known: { write: Access; read: Access; writer: Access }[] = [];

@@ -4,7 +4,7 @@
 import { assertWellFormed, type History, type Operation, partitioned } from '../history.ts';
 import { assertUnderstood, kv } from '../models/index.ts';
 import { canonical, counted, show, showUs } from '../plain.ts';
-import { broken, held, shownByOperations, unknown, type Verdict, type Violation } from '../verdict.ts';
+import { failed, inconclusive, passed, shownByOperations, type Verdict, type Violation } from '../verdict.ts';
 import { calledAt, named, namedWithKey, returnedAt } from '../wording.ts';
 import { readBy, writtenBy } from './registers.ts';
 
@@ -44,10 +44,10 @@ export function convergence(history: History, { settleUs, initial = null }: Conv
     const violation = disagreement(first, others, last, settleUs) ?? wrongValue(first, part, initial);
     if (violation !== undefined) violations.push(violation);
   }
-  if (violations.length > 0) return broken(...violations);
-  if (judged > 0) return held;
+  if (violations.length > 0) return failed(...violations);
+  if (judged > 0) return passed;
   const settled = settleUs === 0 ? '' : ` and ${showUs(settleUs)} had passed`;
-  return unknown(
+  return inconclusive(
     `none of ${counted(parts.size, 'key')} was read twice after its last write had ended${settled}, so ` +
       'nothing shows whether reads converge',
   );

@@ -13,7 +13,7 @@ import { smallest } from '../linearizable/engines/smallest.ts';
 import { linearizable } from '../linearizable/linearizable.ts';
 import { assertUnderstood, kv } from '../models/index.ts';
 import { canonical, counted } from '../plain.ts';
-import { broken, held, shownByOperations, unknown, type Verdict, type Violation } from '../verdict.ts';
+import { failed, inconclusive, passed, shownByOperations, type Verdict, type Violation } from '../verdict.ts';
 import { namedWithKey } from '../wording.ts';
 import { causal } from './causal.ts';
 import { findOrder, type OrderBudget } from './interleaving.ts';
@@ -43,23 +43,23 @@ export function sequential(history: History, options: SequentialOptions = {}): V
   const { initial = null, steps = stepsDefault, watch } = options;
   const relevant = history.filter(({ type }) => type !== 'fail');
   if (!relevant.some(({ f, type }) => type === 'ok' && answering.has(f))) {
-    return unknown('no read succeeded, so there was nothing to judge');
+    return inconclusive('no read succeeded, so there was nothing to judge');
   }
   const isOver = (): boolean => watch?.(0, 0) === false;
   if (!touches(relevant)) {
     const model = { ...kv, initial };
     const limits = { budget: { steps: linearizableSteps }, coreSteps: 0, ...(watch && { watch }) };
-    if (linearizable(relevant, model, limits).verdict === 'held') return held;
+    if (linearizable(relevant, model, limits).verdict === 'passed') return passed;
   }
   const weaker = causal(history, { variant: 'convergence', session: 'process', initial });
-  if (weaker.verdict === 'broken') {
-    return broken(...weaker.violations.map((violation) => ({ ...violation, check: name })));
+  if (weaker.verdict === 'failed') {
+    return failed(...weaker.violations.map((violation) => ({ ...violation, check: name })));
   }
   const outcome = findOrder(relevant, initial, { steps, isOver });
-  if (outcome === 'found') return held;
-  if (outcome === 'none') return broken(violationBy(relevant, initial, isOver));
+  if (outcome === 'found') return passed;
+  if (outcome === 'none') return failed(violationBy(relevant, initial, isOver));
   const reason = `the search for one order of ${counted(relevant.length, 'operation')} ran out of ${outcome}`;
-  return unknown(reason, outcome);
+  return inconclusive(reason, outcome);
 }
 
 /** Whether a process begins an operation at the very time at which another one returns: linearizability may swap them. */

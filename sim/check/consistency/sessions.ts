@@ -13,7 +13,7 @@
  */
 import type { OrderReason } from '../evidence.ts';
 import { endOf, type History } from '../history.ts';
-import { broken, held, unknown, type Verdict } from '../verdict.ts';
+import { failed, inconclusive, passed, type Verdict } from '../verdict.ts';
 import { cycleViolation } from './explain.ts';
 import { Precedence } from './order.ts';
 import { clockWords, clockWordsMax, Knowledge, Places, walk } from './past.ts';
@@ -119,7 +119,7 @@ export function tooLarge(registers: Registers): Verdict {
     `vector clocks would take ${clockWords(registers)} words of memory, more than the ${clockWordsMax} ` +
     `allowed: there are too many sessions ` +
     'for so many writes';
-  return unknown(reason, 'memory');
+  return inconclusive(reason, 'memory');
 }
 
 /** Where a session last read each key. Everything that it knew by then has been ordered by that read. */
@@ -284,12 +284,12 @@ function judge(
   if (cycle !== undefined && cycle !== 'given') {
     violations.push(cycleViolation(check, 'cycle', registers, cycle));
   }
-  if (violations.length > 0) return broken(...violations);
+  if (violations.length > 0) return failed(...violations);
   if (cycle === 'given') {
-    return unknown(
+    return inconclusive(
       'some reads went back to older values (see monotonic-reads), so they reveal no order of the writes',
     );
   }
   const reason = whyInconclusive(registers);
-  return reason === undefined ? held : unknown(reason);
+  return reason === undefined ? passed : inconclusive(reason);
 }

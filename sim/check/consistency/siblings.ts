@@ -5,7 +5,7 @@
 import type { ReadRule } from '../evidence.ts';
 import { endOf, type History, type Operation, partitioned } from '../history.ts';
 import { canonical, show } from '../plain.ts';
-import { broken, held, shownByOperations, unknown, type Verdict, type Violation } from '../verdict.ts';
+import { failed, inconclusive, passed, shownByOperations, type Verdict, type Violation } from '../verdict.ts';
 import { calledAt, callerOf, returnedAt } from '../wording.ts';
 
 const name = 'siblings-kept';
@@ -50,11 +50,11 @@ export function siblingsKept(history: History): Verdict {
       hasGets = true;
       const violation = judgeGet(get, writes);
       if (violation !== undefined) violations.push(violation);
-      if (violations.length === violationsMax) return broken(...violations);
+      if (violations.length === violationsMax) return failed(...violations);
     }
   }
-  if (violations.length > 0) return broken(...violations);
-  return hasGets ? held : unknown('no get succeeded, so nothing shows whether siblings were kept');
+  if (violations.length > 0) return failed(...violations);
+  return hasGets ? passed : inconclusive('no get succeeded, so nothing shows whether siblings were kept');
 }
 
 function writesIn(part: readonly Operation[]): Write[] {

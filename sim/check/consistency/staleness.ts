@@ -5,7 +5,7 @@
 import { assertWellFormed, endOf, type History, type Operation, partitioned } from '../history.ts';
 import { assertUnderstood, kv } from '../models/index.ts';
 import { canonical, counted, show, showUs } from '../plain.ts';
-import { broken, held, shownByOperations, unknown, type Verdict, type Violation } from '../verdict.ts';
+import { failed, inconclusive, passed, shownByOperations, type Verdict, type Violation } from '../verdict.ts';
 import { named, namedWithKey } from '../wording.ts';
 import { readBy, thinAirViolation, writtenBy } from './registers.ts';
 
@@ -38,8 +38,8 @@ export function boundedStaleness(history: History, options: StalenessOptions): V
   for (const part of partitioned(history, (operation) => operation.key).values()) {
     reads += judgeKey(part, options, violations);
   }
-  if (violations.length > 0) return broken(...violations.slice(0, violationsMax));
-  return reads > 0 ? held : unknown('no read succeeded, so there was nothing to judge');
+  if (violations.length > 0) return failed(...violations.slice(0, violationsMax));
+  return reads > 0 ? passed : inconclusive('no read succeeded, so there was nothing to judge');
 }
 
 /** A write that a value may come from. */

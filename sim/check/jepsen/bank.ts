@@ -5,7 +5,7 @@
 import type { BankEvidence } from '../evidence.ts';
 import { assertWellFormed, endOf, type History, HistoryError, type Operation } from '../history.ts';
 import { show } from '../plain.ts';
-import { broken, held, shownByOperations, unknown, type Verdict, type Violation } from '../verdict.ts';
+import { failed, inconclusive, passed, shownByOperations, type Verdict, type Violation } from '../verdict.ts';
 import { callerOf, returnedAt } from '../wording.ts';
 
 export interface BankOptions {
@@ -75,16 +75,16 @@ export function bank(history: History, options: BankOptions = {}): BankVerdict {
           evidence,
         };
       });
-    return { ...broken(...violations), ...counts };
+    return { ...failed(...violations), ...counts };
   }
-  if (reads.length === 0) return { ...unknown('no read succeeded, so no total is known'), ...counts };
+  if (reads.length === 0) return { ...inconclusive('no read succeeded, so no total is known'), ...counts };
   if (reads.length === 1 && options.total === undefined) {
     return {
-      ...unknown('a single read has nothing to compare with: give the total, or read again'),
+      ...inconclusive('a single read has nothing to compare with: give the total, or read again'),
       ...counts,
     };
   }
-  return { ...held, ...counts };
+  return { ...passed, ...counts };
 }
 
 function balancesOf({ f, output }: Operation, at: number): Balances {

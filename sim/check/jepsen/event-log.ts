@@ -9,7 +9,7 @@
 import type { EventAnomaly } from '../evidence.ts';
 import { assertWellFormed, type History, HistoryError, type Operation } from '../history.ts';
 import { canonical, idOf, show } from '../plain.ts';
-import { broken, held, shownByOperations, unknown, type Verdict, type Violation } from '../verdict.ts';
+import { failed, inconclusive, passed, shownByOperations, type Verdict, type Violation } from '../verdict.ts';
 import { callerOf } from '../wording.ts';
 
 export interface EventLogOptions {
@@ -81,11 +81,11 @@ export function eventLog(history: History, { complete = false }: EventLogOptions
     sent: history.reduce((sum, operation) => sum + sent(operation).length, 0),
     polled: [...partitions.values()].reduce((sum, one) => sum + one.polled.size, 0),
   };
-  if (violations.length > 0) return { ...broken(...violations.slice(0, violationsMax)), ...counts };
+  if (violations.length > 0) return { ...failed(...violations.slice(0, violationsMax)), ...counts };
   if (counts.polled === 0 && !(complete && counts.sent > 0)) {
-    return { ...unknown('no consumer received an event'), ...counts };
+    return { ...inconclusive('no consumer received an event'), ...counts };
   }
-  return { ...held, ...counts };
+  return { ...passed, ...counts };
 }
 
 const stepsOf = (value: unknown): readonly (readonly unknown[])[] =>

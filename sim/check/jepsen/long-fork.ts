@@ -8,7 +8,7 @@ import type { ForkEvidence } from '../evidence.ts';
 import { assertWellFormed, type History, HistoryError, type Operation } from '../history.ts';
 import { canonical, idOf, show } from '../plain.ts';
 import { assertTransactions, type Key, microOperations, requested } from '../transactions/transaction.ts';
-import { broken, held, shownByOperations, unknown, type Verdict, type Violation } from '../verdict.ts';
+import { failed, inconclusive, passed, shownByOperations, type Verdict, type Violation } from '../verdict.ts';
 import { callerOf, returnedAt } from '../wording.ts';
 
 export interface LongForkOptions {
@@ -54,15 +54,15 @@ export function longFork(history: History, options: LongForkOptions = {}): LongF
     }
   }
   const counts = { operations: history.length, reads, pairs };
-  if (violations.length > 0) return { ...broken(...violations.slice(0, violationsMax)), ...counts };
+  if (violations.length > 0) return { ...failed(...violations.slice(0, violationsMax)), ...counts };
   if (pairs >= pairsMax) {
     const reason = `the budget of ${pairsMax} pairs of keys ran out after ${reads} reads`;
-    return { ...unknown(reason, 'steps'), ...counts };
+    return { ...inconclusive(reason, 'steps'), ...counts };
   }
   if (splits.size === 0) {
-    return { ...unknown('no read saw one of two keys written without the other'), ...counts };
+    return { ...inconclusive('no read saw one of two keys written without the other'), ...counts };
   }
-  return { ...held, ...counts };
+  return { ...passed, ...counts };
 }
 
 function writesIn(history: History): Map<Key, unknown> {

@@ -6,7 +6,7 @@
 import type { ElementEvidence } from '../evidence.ts';
 import { assertWellFormed, endOf, type History, HistoryError, type Operation } from '../history.ts';
 import { canonical, counted, idOf, show } from '../plain.ts';
-import { broken, held, shownByOperations, unknown, type Verdict, type Violation } from '../verdict.ts';
+import { failed, inconclusive, passed, shownByOperations, type Verdict, type Violation } from '../verdict.ts';
 import { calledAt, callerOf, returnedAt } from '../wording.ts';
 
 export interface SetFullOptions {
@@ -89,12 +89,12 @@ export function setFull(history: History, options: SetFullOptions = {}): SetFull
       violations.push(violationOf(fate, element, shownBy));
   }
   const counts = { operations: history.length, attempted, ...count, duplicated: duplicates.length };
-  if (violations.length > 0) return { ...broken(...violations.slice(0, violationsMax)), ...counts };
+  if (violations.length > 0) return { ...failed(...violations.slice(0, violationsMax)), ...counts };
   if (count.stable === 0) {
     const reason = `no read that began after an element was known returned any of the ${counted(attempted, 'element')}`;
-    return { ...unknown(reason), ...counts };
+    return { ...inconclusive(reason), ...counts };
   }
-  return { ...held, ...counts };
+  return { ...passed, ...counts };
 }
 
 function registerAdd(operation: Operation, at: number, elements: Map<string, Element>): void {

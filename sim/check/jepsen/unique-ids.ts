@@ -1,7 +1,7 @@
 /** Whether a generator of ids ever returned the same one twice, as in Maelstrom's `unique-ids` workload. */
 import { assertWellFormed, type History, HistoryError, type Operation } from '../history.ts';
 import { canonical, counted, idOf, show } from '../plain.ts';
-import { broken, held, shownByOperations, unknown, type Verdict, type Violation } from '../verdict.ts';
+import { failed, inconclusive, passed, shownByOperations, type Verdict, type Violation } from '../verdict.ts';
 import { callerOf, returnedAt } from '../wording.ts';
 
 export type UniqueIdsVerdict = Verdict & {
@@ -42,9 +42,9 @@ export function uniqueIds(history: History): UniqueIdsVerdict {
     if (violations.length < violationsMax) violations.push(violationOf(first, second, operations));
   }
   const counts = { operations: history.length, acknowledged, duplicated };
-  if (violations.length > 0) return { ...broken(...violations), ...counts };
-  if (acknowledged === 0) return { ...unknown('no id was issued'), ...counts };
-  return { ...held, ...counts };
+  if (violations.length > 0) return { ...failed(...violations), ...counts };
+  if (acknowledged === 0) return { ...inconclusive('no id was issued'), ...counts };
+  return { ...passed, ...counts };
 }
 
 function violationOf(first: Operation, second: Operation, operations: readonly Operation[]): Violation {

@@ -5,7 +5,7 @@
 import { assertWellFormed, type History, type Operation, partitioned } from '../history.ts';
 import { assertUnderstood, type Model } from '../models/index.ts';
 import { counted } from '../plain.ts';
-import { type Budget, broken, held, unknown, type Verdict, type Violation } from '../verdict.ts';
+import { type Budget, failed, inconclusive, passed, type Verdict, type Violation } from '../verdict.ts';
 import { calledAt, named } from '../wording.ts';
 import { coreAmong, coreOf } from './core.ts';
 import { type Decided, decide, type Refuted, type Undecided } from './decide.ts';
@@ -148,15 +148,15 @@ export function linearizable(
   watch?.(judged, violations.length);
 
   const cost = { operations: history.length, keys, steps, engines: [...engines].sort() };
-  if (violations.length > 0) return { ...broken(...violations), ...cost };
+  if (violations.length > 0) return { ...failed(...violations), ...cost };
   const [first] = undecided;
   if (first !== undefined) {
-    return { ...unknown(undecided.map(({ reason }) => reason).join('; '), first.budget), ...cost };
+    return { ...inconclusive(undecided.map(({ reason }) => reason).join('; '), first.budget), ...cost };
   }
   if (engines.size === 0) {
-    return { ...unknown('no operation succeeded, so there was nothing to judge'), ...cost };
+    return { ...inconclusive('no operation succeeded, so there was nothing to judge'), ...cost };
   }
-  return { ...held, ...cost };
+  return { ...passed, ...cost };
 }
 
 /** The operations on a key, and why they are not decided yet. */

@@ -58,9 +58,9 @@ export function describeCycle(
     return { ...dependency, key: versions.keyOf(version), before, after };
   });
   const sentences = cycle.map(({ from, to, because }, at) => {
-    const claim = `T${from + 1} < T${to + 1}, because ${because}`;
-    if (at === 0) return `Then ${claim}.`;
-    return at === cycle.length - 1 ? `However, ${claim}: a contradiction.` : `And ${claim}.`;
+    const invariant = `T${from + 1} < T${to + 1}, because ${because}`;
+    if (at === 0) return `Then ${invariant}.`;
+    return at === cycle.length - 1 ? `However, ${invariant}: a contradiction.` : `And ${invariant}.`;
   });
   return { message: [introduction(transactions), ...sentences].join(' '), transactions, cycle };
 }

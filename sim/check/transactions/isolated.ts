@@ -2,7 +2,7 @@
 import type { Anomaly } from '../evidence.ts';
 import { assertWellFormed, type History } from '../history.ts';
 import { counted, idOf } from '../plain.ts';
-import { broken, held, shownByOperations, unknown, type Verdict, type Violation } from '../verdict.ts';
+import { failed, inconclusive, passed, shownByOperations, type Verdict, type Violation } from '../verdict.ts';
 import { Anomalies } from './anomalies.ts';
 import { cyclesIn } from './cycles.ts';
 import { describeCycle } from './explain.ts';
@@ -103,16 +103,16 @@ export function isolated(history: History, options: IsolationOptions): Isolation
   };
   if (levels.ruledOut.includes(level)) {
     const violations = anomalies.list.filter(({ rulesOut }) => rulesOut.includes(level));
-    return { ...broken(...violations.map((anomaly) => violationOf(anomaly, level))), ...report };
+    return { ...failed(...violations.map((anomaly) => violationOf(anomaly, level))), ...report };
   }
   if (!isComplete) {
     const reason =
       `the budget of ${counted(work.limit, 'step')} ran out in a graph of ` +
       `${counted(history.length, 'transaction')}`;
-    return { ...unknown(reason, 'steps'), ...report };
+    return { ...inconclusive(reason, 'steps'), ...report };
   }
   const reason = whyInconclusive(level, strength, edges);
-  return { ...(reason === undefined ? held : unknown(reason)), ...report };
+  return { ...(reason === undefined ? passed : inconclusive(reason)), ...report };
 }
 
 type Edges = IsolationVerdict['edges'];

@@ -1,11 +1,11 @@
 /** Performs tasks from the queue; see `sender.ts`. */
 import type { Job as Entry, Queue } from 'bullmq';
-import { version } from '../../platform/installation.ts';
-import { errorAsData } from '../../platform/job.ts';
-import { ModuleError } from '../../platform/module-error.ts';
+import { version } from '../../loader/installation.ts';
+import { ModuleError } from '../../loader/module-error.ts';
+import { errorAsData } from '../../threads/job.ts';
+import { abortedOutcome } from '../aborted.ts';
 import type { JobResult } from '../job-data.ts';
 import { type Loaded, loadedOf } from '../load.ts';
-import { lostOutcome } from '../lost.ts';
 import { WorkerPool } from '../worker-pool.ts';
 import {
   type Answer,
@@ -126,7 +126,7 @@ async function resultsOf(
         results[place] = result;
       },
       onLost: (place, loss) => ({
-        outcome: lostOutcome(jobs[place]!.seed, loss, loaded),
+        outcome: abortedOutcome(jobs[place]!.seed, loss, loaded),
       }),
       ...(watchdogMs !== undefined && { watchdogMs }),
     });

@@ -1,5 +1,5 @@
 /** Limits the work of shrinking. */
-import type { Outcome } from '../outcome.ts';
+import type { Outcome } from '../../run/outcome.ts';
 
 /**
  * Limits for all runs together. If runs and events end the search, its result depends only on the scenario, the seed and

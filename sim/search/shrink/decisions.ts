@@ -1,9 +1,9 @@
 /** What makes a shrunk run different from a calm one: faults, operations and random choices. */
 import type { Tape } from '../../kernel/choices.ts';
+import type { Scenario, ScriptedOperation } from '../../scenario/index.ts';
 import { Sampler } from '../../world/distribution.ts';
 import { readPacketLabel } from '../../world/packet-draws.ts';
 import type { TimedFault } from '../../world/spec.ts';
-import type { Scenario, ScriptedOperation } from '../scenario/index.ts';
 
 export type Decision =
   | { readonly type: 'fault'; readonly line: TimedFault }

@@ -1,11 +1,11 @@
 /** Ways to make a scenario smaller or simpler. Each yields candidates, the most effective first. */
 import type { HostId } from '../../../protocols/host.ts';
 import type { Protocol } from '../../../protocols/protocol.ts';
+import { conditions } from '../../scenario/conditions.ts';
+import { clientIds } from '../../scenario/hosts.ts';
+import { hostsIn, restrictedTo, withExistingHosts } from '../../scenario/hosts-named.ts';
+import type { Scenario } from '../../scenario/index.ts';
 import type { Distribution, Fault, TimedFault } from '../../world/spec.ts';
-import { conditions } from '../conditions.ts';
-import { clientIds } from '../hosts.ts';
-import { hostsIn, restrictedTo, withExistingHosts } from '../hosts-named.ts';
-import type { Scenario } from '../scenario/index.ts';
 
 export interface ReductionContext {
   /** When the violation was found. */

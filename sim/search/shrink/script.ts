@@ -3,9 +3,9 @@
  * is the same run, because all other random choices keep their labels.
  */
 import type { History } from '../../check/index.ts';
-import type { Outcome } from '../outcome.ts';
-import type { Scenario, ScriptedOperation } from '../scenario/index.ts';
-import { type ChosenSetting, settingsOf, withSettings } from '../variation.ts';
+import type { Outcome } from '../../run/outcome.ts';
+import { type ChosenSetting, settingsOf, withSettings } from '../../run/variation.ts';
+import type { Scenario, ScriptedOperation } from '../../scenario/index.ts';
 
 /**
  * @param includesOperations false if the workload does not support scripts; its operations then stay random

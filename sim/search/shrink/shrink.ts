@@ -5,14 +5,14 @@
  */
 import type { Violation } from '../../check/index.ts';
 import type { ChoicesOptions, Tape } from '../../kernel/choices.ts';
+import { entryOf } from '../../run/check-runner.ts';
+import type { Outcome } from '../../run/outcome.ts';
+import { readSeed } from '../../run/seed.ts';
+import { type ChosenSetting, settingsOf } from '../../run/variation.ts';
+import type { Catalogue } from '../../scenario/catalogue.ts';
+import type { Scenario, ScriptedOperation } from '../../scenario/index.ts';
+import { asRegression } from '../../scenario/regression.ts';
 import type { TimedFault } from '../../world/spec.ts';
-import type { Catalogue } from '../catalogue.ts';
-import { entryOf } from '../check-runner.ts';
-import type { Outcome } from '../outcome.ts';
-import { asRegression } from '../regression.ts';
-import type { Scenario, ScriptedOperation } from '../scenario/index.ts';
-import { readSeed } from '../seed.ts';
-import { type ChosenSetting, settingsOf } from '../variation.ts';
 import { type ShrinkBudget, Spending, shrinkBudgetDefault } from './budget.ts';
 import { minimal } from './minimal.ts';
 import { endsEarlier, large, type Reduction, type ReductionContext, small } from './reductions.ts';
@@ -83,7 +83,7 @@ export interface ShrinkOptions {
   /** Ends the search as if the budget were spent. */
   readonly isStopped?: () => boolean;
   /** The numbers of runs to leave out, because they hung in an earlier search. */
-  readonly lostRuns?: readonly number[];
+  readonly abortedRuns?: readonly number[];
 }
 
 /**
@@ -186,7 +186,7 @@ class Search {
       scenario: {
         ...this.#best,
         seeds: [this.#seed],
-        expect: { verdict: 'broken', by: this.#check },
+        expect: { verdict: 'failed', by: this.#check },
       },
       seed: this.#seed,
       outcome,
@@ -318,7 +318,7 @@ class Search {
       operations: workload.script?.length ?? 0,
       nodes: sum(nodes),
     });
-    if (this.#options.lostRuns?.includes(this.#spending.runs)) return undefined;
+    if (this.#options.abortedRuns?.includes(this.#spending.runs)) return undefined;
     try {
       const outcome = await this.#trial(scenario, seed, 'lean', replay);
       this.#spending.add(outcome);

@@ -1,6 +1,6 @@
 /** Guesses which operations a violation needs, so that shrinking does not have to remove the others one by one. */
 import type { Violation } from '../../check/index.ts';
-import type { ScriptedOperation } from '../scenario/index.ts';
+import type { ScriptedOperation } from '../../scenario/index.ts';
 
 type Operations = readonly ScriptedOperation[];
 

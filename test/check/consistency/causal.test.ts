@@ -14,7 +14,7 @@ describe('Bouajjani et al. 2017, figure 3', () => {
     const picture = `
 c1: [put x 1] [get x -> 2]
 c2: [put x 2] [get x -> 1]`;
-    expect(verdictsOf(picture)).toEqual(['held', 'broken', 'held']);
+    expect(verdictsOf(picture)).toEqual(['passed', 'failed', 'passed']);
     const violation = violationOf(judged(picture, { variant: 'convergence' }));
     const [put1, put2, get2, get1] = timeline(picture);
     expect(evidenceOf(violation, 'reads')).toEqual({
@@ -30,28 +30,28 @@ c2: [put x 2] [get x -> 1]`;
     const picture = `
 c1: [put z 1] [put x 1] [put y 1]
 c2: [put x 2] [get z -> null] [get y -> 1] [get x -> 2]`;
-    expect(verdictsOf(picture)).toEqual(['held', 'held', 'broken']);
+    expect(verdictsOf(picture)).toEqual(['passed', 'passed', 'failed']);
     expect(ruleOf(judged(picture, { variant: 'memory' }))).toBe('WriteHBInitRead');
   });
   test('(c) only causal consistency', () => {
     const picture = `
 c1: [put x 1]
 c2: [put x 2] [get x -> 1] [get x -> 2]`;
-    expect(verdictsOf(picture)).toEqual(['held', 'broken', 'broken']);
+    expect(verdictsOf(picture)).toEqual(['passed', 'failed', 'failed']);
     expect(ruleOf(judged(picture, { variant: 'memory' }))).toBe('CyclicHB');
   });
   test('(d) all three, but not sequential consistency', () => {
     const picture = `
 c1: [put x 1] [get y -> null] [put y 1] [get x -> 1]
 c2: [put x 2] [get y -> null] [put y 2] [get x -> 2]`;
-    expect(verdictsOf(picture)).toEqual(['held', 'held', 'held']);
+    expect(verdictsOf(picture)).toEqual(['passed', 'passed', 'passed']);
   });
   test('(e) none', () => {
     const picture = `
 c1: [put x 1] [put y 1]
 c2: [get y -> 1] [put x 2]
 c3: [get x -> 2] [get x -> 1]`;
-    expect(verdictsOf(picture)).toEqual(['broken', 'broken', 'broken']);
+    expect(verdictsOf(picture)).toEqual(['failed', 'failed', 'failed']);
     expect(ruleOf(judged(picture))).toBe('WriteCORead');
     expect(violationOf(judged(picture)).about.operations).toHaveLength(6);
   });
@@ -74,13 +74,13 @@ describe('Bouajjani et al. 2017, table 2', () => {
   test('operations of unknown outcome took effect if their effects were read, directly or not', () => {
     const chain = 'c1: [put y 5] [put x 1 ?]\nc2: [cas x 1 2 ?]\nc3: [get x -> 2] [get y -> null]';
     expect(ruleOf(judged(chain))).toBe('WriteCOInitRead');
-    expect(judged(chain.replace('get x -> 2', 'get x -> null')).verdict).toBe('held');
+    expect(judged(chain.replace('get x -> 2', 'get x -> null')).verdict).toBe('passed');
   });
   test('a repeated read is stale only if the session learned of a newer write in between', () => {
     const repeated = (between: string) => `
 c1: [put x 1] [put x 2] [put y 1]
 c2: [get x -> 1] ${between} [get x -> 1]`;
-    expect(judged(repeated('[get y -> null]')).verdict).toBe('held');
+    expect(judged(repeated('[get y -> null]')).verdict).toBe('passed');
     expect(ruleOf(judged(repeated('[get y -> 1]')))).toBe('WriteCORead');
   });
 });
@@ -88,7 +88,7 @@ c2: [get x -> 1] ${between} [get x -> 1]`;
 test('causal memory is unknown if the budget runs out', () => {
   const picture = 'c1: [put x 1] [get x -> 1]\nc2: [get x -> 1]';
   expect(judged(picture, { variant: 'memory', steps: 3 })).toMatchObject({
-    verdict: 'unknown',
+    verdict: 'inconclusive',
     budget: 'steps',
   });
 });
@@ -100,7 +100,7 @@ test('the operations of a violation break the rule on their own', () => {
       const history = randomSessions(randomNumbers(seed), { operations: 12, processes: 3, keys: 2 });
       for (const { about } of violationsOf(causal(history, { variant })).slice(0, 1)) {
         broken++;
-        expect(causal(about.operations ?? [], { variant }).verdict, `seed ${seed}`).toBe('broken');
+        expect(causal(about.operations ?? [], { variant }).verdict, `seed ${seed}`).toBe('failed');
       }
     }
   }

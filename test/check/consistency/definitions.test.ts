@@ -38,7 +38,7 @@ function compare({
   definition,
   brokenMin = histories / 6,
 }: Comparison): void {
-  const seen = { held: 0, broken: 0, unknown: 0 };
+  const seen = { passed: 0, failed: 0, inconclusive: 0 };
   const count = casesOf(histories, 20);
   for (let seed = 0; seed < count; seed++) {
     const history = randomSessions(randomNumbers(seed), {
@@ -52,12 +52,12 @@ function compare({
     seen[verdict.verdict]++;
     if (verdict.verdict !== expected) expect({ seed, verdict, history }).toEqual({ seed, verdict: expected });
   }
-  const all = seen.held + seen.broken + seen.unknown;
-  expect(seen.broken).toBeGreaterThan((brokenMin * count) / histories);
-  expect(seen.held / all).toBeGreaterThan(0.3);
+  const all = seen.passed + seen.failed + seen.inconclusive;
+  expect(seen.failed).toBeGreaterThan((brokenMin * count) / histories);
+  expect(seen.passed / all).toBeGreaterThan(0.3);
 }
 
-const verdictIf = (isCorrect: boolean): Verdict['verdict'] => (isCorrect ? 'held' : 'broken');
+const verdictIf = (isCorrect: boolean): Verdict['verdict'] => (isCorrect ? 'passed' : 'failed');
 
 describe('session guarantees (Terry et al. 1994)', () => {
   describe.each(['any', 'session', 'real-time'] as const)('writes in %s order', (writeOrder) => {
@@ -84,10 +84,10 @@ describe('session guarantees (Terry et al. 1994)', () => {
       operations: 7,
       checker,
       definition(history) {
-        if (hasServers(history, [...premise, guarantee])) return 'held';
+        if (hasServers(history, [...premise, guarantee])) return 'passed';
         const { verdict } = checker(history);
-        // Without monotonic reads, the verdict may be unknown or broken, but not held.
-        return hasServers(history, premise) || verdict === 'held' ? 'broken' : verdict;
+        // Without monotonic reads, the verdict may be unknown or failed, but not passed.
+        return hasServers(history, premise) || verdict === 'passed' ? 'failed' : verdict;
       },
       brokenMin: 80,
     });

@@ -20,7 +20,7 @@ describe('accepts', () => {
     ],
     ['a write of unknown outcome', 'c1: [put x 1 ?]\nc2:                 [get x -> null] [get x -> 1]'],
   ])('%s', (_, picture) => {
-    expect(verdictOf(timeline(picture))).toBe('held');
+    expect(verdictOf(timeline(picture))).toBe('passed');
   });
 });
 
@@ -38,14 +38,14 @@ describe('rejects', () => {
        c4: [get y -> 1] [get x -> null]`,
     ],
   ])('%s', (_, picture) => {
-    expect(verdictOf(timeline(picture))).toBe('broken');
+    expect(verdictOf(timeline(picture))).toBe('failed');
   });
 });
 
 test('the initial value', () => {
   const history = timeline('c1: [get x -> 0] [put x 1]');
-  expect(verdictOf(history)).toBe('broken');
-  expect(verdictOf(history, { initial: 0 })).toBe('held');
+  expect(verdictOf(history)).toBe('failed');
+  expect(verdictOf(history, { initial: 0 })).toBe('passed');
 });
 
 /** All orders that keep those of the processes, with every choice of the operations of unknown outcome. */
@@ -70,7 +70,7 @@ function hasOrder(history: readonly Operation[]): boolean {
 
 test('agrees with the definition on small histories', () => {
   const count = casesOf(4000);
-  const seen = { held: 0, broken: 0, unknown: 0 };
+  const seen = { passed: 0, failed: 0, inconclusive: 0 };
   let onlySequential = 0;
   for (let seed = 0; seed < count; seed++) {
     const random = randomNumbers(seed);
@@ -93,14 +93,14 @@ test('agrees with the definition on small histories', () => {
     if (!history.some(({ f, type }) => f !== 'put' && type === 'ok')) continue;
     const verdict = checkers.get('sequential')!.judge(history);
     seen[verdict.verdict]++;
-    const expected = hasOrder(history) ? 'held' : 'broken';
+    const expected = hasOrder(history) ? 'passed' : 'failed';
     expect(verdict.verdict, `seed ${seed}: ${JSON.stringify(history)}`).toBe(expected);
-    if (verdict.verdict === 'broken') {
+    if (verdict.verdict === 'failed') {
       const { operations = [] } = verdict.violations[0]!.about;
       expect(operations.length).toBeGreaterThan(0);
-    } else if (checkers.get('kv')!.judge(history).verdict === 'broken') onlySequential++;
+    } else if (checkers.get('kv')!.judge(history).verdict === 'failed') onlySequential++;
   }
-  expect(seen.unknown).toBe(0);
-  expect(Math.min(seen.held, seen.broken)).toBeGreaterThan(count / 10);
+  expect(seen.inconclusive).toBe(0);
+  expect(Math.min(seen.passed, seen.failed)).toBeGreaterThan(count / 10);
   expect(onlySequential).toBeGreaterThan(count / 50);
 });

@@ -40,7 +40,7 @@ const rule = (...drafts: Draft[]): string => ruleOf(judged(...drafts));
 
 describe('an acknowledged put', () => {
   test('is returned, with its siblings', () => {
-    expect(rule(put(1, [], 0, 1), put(2, [], 0, 1), get([1, 2], 2, 3))).toBe('held');
+    expect(rule(put(1, [], 0, 1), put(2, [], 0, 1), get([1, 2], 2, 3))).toBe('passed');
   });
   test('is lost if neither it nor a descendant is returned', () => {
     const verdict = judged(put(1, [], 0, 1), put(2, [], 0, 1), get([2], 2, 3));
@@ -52,20 +52,20 @@ describe('an acknowledged put', () => {
     expect(rule(put(1, [], 0, 1), get([], 2, 3))).toBe('lost-write');
   });
   test('may have descendants', () => {
-    expect(rule(put(1, [], 0, 1), put(2, [1], 2, 3), put(3, [2], 4, 5), get([3], 6, 7))).toBe('held');
+    expect(rule(put(1, [], 0, 1), put(2, [1], 2, 3), put(3, [2], 4, 5), get([3], 6, 7))).toBe('passed');
   });
   test('may be overwritten by a put of unknown outcome, or not', () => {
-    expect(rule(put(1, [], 0, 1), put(2, [1], 2, null, 'info'), get([2], 6, 7))).toBe('held');
-    expect(rule(put(1, [], 0, 1), put(2, [1], 2, null, 'info'), get([1], 6, 7))).toBe('held');
+    expect(rule(put(1, [], 0, 1), put(2, [1], 2, null, 'info'), get([2], 6, 7))).toBe('passed');
+    expect(rule(put(1, [], 0, 1), put(2, [1], 2, null, 'info'), get([1], 6, 7))).toBe('passed');
   });
   test('may be deleted, if the delete was called before the get returned', () => {
-    expect(rule(put(1, [], 0, 1), remove([1], 2, null, 'info'), get([], 6, 7))).toBe('held');
+    expect(rule(put(1, [], 0, 1), remove([1], 2, null, 'info'), get([], 6, 7))).toBe('passed');
     expect(rule(put(1, [], 0, 1), get([], 6, 7), remove([1], 8, 9))).toBe('lost-write');
     expect(rule(put(1, [], 0, 1), remove([1], 2, 3, 'fail'), get([], 6, 7))).toBe('lost-write');
   });
   test('need not be returned before it is acknowledged', () => {
-    expect(rule(put(1, [], 0, 5), get([], 2, 3))).toBe('held');
-    expect(rule(put(1, [], 0, null, 'info'), get([], 2, 3))).toBe('held');
+    expect(rule(put(1, [], 0, 5), get([], 2, 3))).toBe('passed');
+    expect(rule(put(1, [], 0, null, 'info'), get([], 2, 3))).toBe('passed');
   });
 });
 
@@ -81,7 +81,7 @@ describe('an overwritten value', () => {
     expect(rule(...chain, get([1, 3], 6, 7))).toBe('overwritten-value');
   });
   test('may be returned before that', () => {
-    expect(rule(put(1, [], 0, 1), put(2, [1], 2, 6), get([1], 4, 5))).toBe('held');
+    expect(rule(put(1, [], 0, 1), put(2, [1], 2, 6), get([1], 4, 5))).toBe('passed');
   });
 });
 
@@ -89,5 +89,5 @@ test('a value that was never written', () => {
   expect(rule(put(1, [], 0, 1), get([1, 9], 2, 3))).toBe('thin-air-read');
 });
 test('a history without gets is unknown', () => {
-  expect(rule(put(1, [], 0, 1))).toBe('unknown');
+  expect(rule(put(1, [], 0, 1))).toBe('inconclusive');
 });

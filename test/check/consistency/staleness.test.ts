@@ -19,7 +19,7 @@ const judged = (
 /** The number of newer versions that a read missed, or else the rule or verdict. */
 function missed(picture: string, options?: Partial<StalenessOptions>): number | string {
   const verdict = judged(picture, options);
-  if (verdict.verdict !== 'broken') return verdict.verdict;
+  if (verdict.verdict !== 'failed') return verdict.verdict;
   const { rule, missed: count } = evidenceOf(violationOf(verdict), 'reads');
   return count ?? rule;
 }
@@ -31,22 +31,22 @@ c2:                       [get x -> 1]`;
   test('within one version, a read returns the newest value', () => {
     expect(missed(oneBehind)).toBe(1);
     expect(violationOf(judged(oneBehind)).about).toEqual({ operations: timeline(oneBehind), key: 'x' });
-    expect(missed(oneBehind.replace('-> 1', '-> 2'))).toBe('held');
+    expect(missed(oneBehind.replace('-> 1', '-> 2'))).toBe('passed');
   });
   test('within two versions, it may miss one', () => {
-    expect(missed(oneBehind, { versions: 2 })).toBe('held');
+    expect(missed(oneBehind, { versions: 2 })).toBe('passed');
     expect(missed(oneBehind.replace('-> 1', '-> null'), { versions: 2 })).toBe(2);
   });
   test('within a time, it may miss newer values', () => {
-    expect(missed(oneBehind, { withinUs: 4000 })).toBe('held');
+    expect(missed(oneBehind, { withinUs: 4000 })).toBe('passed');
     expect(missed(oneBehind, { withinUs: 3999 })).toBe(1);
   });
   test('a read during a write may return the old value or the new one', () => {
     const during = (value: string) => `
 c1: [put x 1] [put x 2           ]
 c2:              [get x -> ${value}]`;
-    expect(missed(during('1'))).toBe('held');
-    expect(missed(during('2'))).toBe('held');
+    expect(missed(during('1'))).toBe('passed');
+    expect(missed(during('2'))).toBe('passed');
     expect(missed(during('null'))).toBe(1);
   });
   test('two reads during a write may return the new value and then the old one, unlike in a linearizable register', () => {
@@ -54,33 +54,33 @@ c2:              [get x -> ${value}]`;
       missed(`
 c1: [put x 1] [put x 2                                    ]
 c2:             [get x -> 2] [get x -> 1]`),
-    ).toBe('held');
+    ).toBe('passed');
   });
   test('concurrent writes have no order', () => {
-    expect(missed('c1: [put x 1]\nc2:   [put x 2]\nc3:              [get x -> 1]')).toBe('held');
+    expect(missed('c1: [put x 1]\nc2:   [put x 2]\nc3:              [get x -> 1]')).toBe('passed');
   });
   test('a write of unknown outcome may be newer than any other, and need not be read', () => {
     expect(
       missed('c1: [put x 1 ?]\nc2:                [put x 2]\nc3:                          [get x -> 1]'),
-    ).toBe('held');
+    ).toBe('passed');
     expect(
       missed('c1: [put x 1]\nc2:             [put x 2 ?]\nc3:                          [get x -> 1]'),
-    ).toBe('held');
+    ).toBe('passed');
   });
   test('a repeated value is as fresh as its last write', () => {
     const repeated = `
 c1: [put x 1] [put x 2] [put x 1]
 c2:                                [get x -> 1]`;
-    expect(missed(repeated)).toBe('held');
+    expect(missed(repeated)).toBe('passed');
     expect(missed(repeated.replace('-> 1', '-> 2'))).toBe(1);
   });
   test('a delete writes the initial value', () => {
-    expect(missed('c1: [put x 1] [delete x]   [get x -> null]')).toBe('held');
+    expect(missed('c1: [put x 1] [delete x]   [get x -> null]')).toBe('passed');
     expect(missed('c1: [put x 1]   [get x -> null]')).toBe(1);
   });
   test('a successful cas has read the expected value', () => {
     expect(missed('c1: [put x 1] [put x 2]  [cas x 1 3]')).toBe(1);
-    expect(missed('c1: [put x 1] [put x 2]  [cas x 1 3 -> false]')).toBe('unknown');
+    expect(missed('c1: [put x 1] [put x 2]  [cas x 1 3 -> false]')).toBe('inconclusive');
   });
   test('a value must have been written before the read returned', () => {
     expect(missed('c1: [get x -> 7]')).toBe('thin-air-read');
@@ -88,10 +88,10 @@ c2:                                [get x -> 1]`;
     expect(missed('c1: [put x 7 !]  [get x -> 7]')).toBe('thin-air-read');
   });
   test('keys are judged separately', () => {
-    expect(missed('c1: [put x 1] [put y 2] [get x -> 1]')).toBe('held');
+    expect(missed('c1: [put x 1] [put y 2] [get x -> 1]')).toBe('passed');
   });
   test('a history without reads is unknown', () => {
-    expect(missed('c1: [put x 1]')).toBe('unknown');
+    expect(missed('c1: [put x 1]')).toBe('inconclusive');
     expect(() => judged('c1: [enqueue x 1]')).toThrow(HistoryError);
   });
 });
@@ -112,7 +112,7 @@ function isWithinBounds(history: readonly Operation[], versions: number, withinU
 }
 
 test('it agrees with the definition on random histories', () => {
-  const verdicts = { held: 0, broken: 0, unknown: 0 };
+  const verdicts = { passed: 0, failed: 0, inconclusive: 0 };
   const bounds = [
     { versions: 1, withinUs: 0 },
     { versions: 2, withinUs: 0 },
@@ -131,11 +131,11 @@ test('it agrees with the definition on random histories', () => {
     for (const { versions, withinUs } of bounds) {
       const { verdict } = boundedStaleness(history, { versions, withinUs });
       verdicts[verdict]++;
-      if (verdict === 'unknown') continue;
-      const expected = isWithinBounds(history, versions, withinUs) ? 'held' : 'broken';
+      if (verdict === 'inconclusive') continue;
+      const expected = isWithinBounds(history, versions, withinUs) ? 'passed' : 'failed';
       expect(verdict, `seed ${seed}, ${versions} versions, ${withinUs} µs`).toBe(expected);
     }
   }
-  expect(verdicts.broken).toBeGreaterThan(3000);
-  expect(verdicts.held).toBeGreaterThan(3000);
+  expect(verdicts.failed).toBeGreaterThan(3000);
+  expect(verdicts.passed).toBeGreaterThan(3000);
 });

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import type { Operation } from '../../../sim/check/history.ts';
 import { type Cells, cellsOf } from '../../../sim/check/linearizable/engines/cells.ts';
-import { sweepFront } from '../../../sim/check/linearizable/engines/front.ts';
+import { sweepFrontier } from '../../../sim/check/linearizable/engines/front.ts';
 import { judgeReadsAndWrites, lazy } from '../../../sim/check/linearizable/engines/lazy.ts';
 import { sweepOf } from '../../../sim/check/linearizable/engines/sweep.ts';
 import { kv } from '../../../sim/check/models/index.ts';
@@ -95,7 +95,7 @@ describe('compared with the definition', () => {
       const shape = { operations: 8, width: 12, unknownOneIn: 4, wrongOneIn: 2 };
       const history = smallHistory(random, repeatingRegister(random, ['get', 'put'], 3), shape);
       const cells = cellsIn(history);
-      const { outcome, isCut } = sweepFront(cells, sweepOf(cells), { steps: 1e6, width: 1 });
+      const { outcome, isCut } = sweepFrontier(cells, sweepOf(cells), { steps: 1e6, width: 1 });
       if (isCut) cut++;
       if (outcome === 'ordered' || !isCut) {
         expect(isLinearizable('register', history, null), `seed ${seed}`).toBe(outcome === 'ordered');
@@ -134,7 +134,7 @@ describe('compared with the definition', () => {
 
 test('a front without a budget is undecided', () => {
   const cells = cellsIn(lines('put 1 0-9 \n put 2 0-9 \n get → 1 1-2'));
-  expect(sweepFront(cells, sweepOf(cells), { steps: 0, width: 64 }).outcome).toBe('out of steps');
+  expect(sweepFrontier(cells, sweepOf(cells), { steps: 0, width: 64 }).outcome).toBe('out of steps');
 });
 
 describe('many operations on one key', () => {

@@ -91,7 +91,7 @@ describe('transactions as Elle and Knossos publish them', () => {
     const { operations, findings } = readHistory(text);
     expect(findings).toEqual([]);
     const judged = checkers.get('list-append')?.judge(operations);
-    expect(judged).toMatchObject({ verdict: 'broken', anomalies: [{ name: 'G1c' }] });
+    expect(judged).toMatchObject({ verdict: 'failed', anomalies: [{ name: 'G1c' }] });
     const [first] = operations;
     expect(operations.every(({ call }) => call < (first?.return ?? 0))).toBe(true);
     expect(mistakesIn(`${text}\n{:process 3, :type :invoke, :f :txn, :value [[:r :x nil]]}`)).toEqual(['4']);
@@ -105,9 +105,9 @@ describe('transactions as Elle and Knossos publish them', () => {
     ].join('\n');
     const verdictOf = (history: string, model: string) =>
       checkers.get(model)?.judge(readHistory(history).operations).verdict;
-    expect(verdictOf(text, 'multi-register')).toBe('broken');
-    expect(verdictOf(text.replace(':y 0', ':y 1'), 'multi-register')).toBe('held');
-    expect(verdictOf(text.replace(':y 0', ':y 1'), 'rw-register')).toBe('held');
+    expect(verdictOf(text, 'multi-register')).toBe('failed');
+    expect(verdictOf(text.replace(':y 0', ':y 1'), 'multi-register')).toBe('passed');
+    expect(verdictOf(text.replace(':y 0', ':y 1'), 'rw-register')).toBe('passed');
   });
 });
 
@@ -167,9 +167,9 @@ test('a key-value log as in the tests of Porcupine, for the model append-kv', ()
   const { format, operations } = readHistory(log.join('\n'));
   expect(format).toBe('porcupine-kv');
   const checker = checkers.get('append-kv');
-  expect(checker?.judge(operations)).toMatchObject({ verdict: 'held', operations: 4, keys: 2 });
+  expect(checker?.judge(operations)).toMatchObject({ verdict: 'passed', operations: 4, keys: 2 });
   const wrong = readHistory(log.join('\n').replace('"ab"', '"ba"')).operations;
-  expect(checker?.judge(wrong).verdict).toBe('broken');
+  expect(checker?.judge(wrong).verdict).toBe('failed');
 });
 
 describe('the log of a Jepsen test of etcd, as in the tests of Porcupine', () => {
@@ -197,7 +197,7 @@ describe('the log of a Jepsen test of etcd, as in the tests of Porcupine', () =>
       { process: 1, f: 'read', output: 3, type: 'ok', call: 6, return: 7 },
     ]);
     expect([...skipped.values()]).toEqual([1, 1]);
-    expect(checkers.get('cas-register')?.judge(operations).verdict).toBe('held');
+    expect(checkers.get('cas-register')?.judge(operations).verdict).toBe('passed');
   });
 
   test.each([

@@ -263,7 +263,7 @@ test('200,000 operations, in pieces that end anywhere', () => {
   expect(operations).toHaveLength(200_000);
   expect(operations[199_999]).toMatchObject({ process: 2, key: 'k99', value: 199_999 });
   expect(checkers.get('kv')?.judge(operations)).toMatchObject({
-    verdict: 'held',
+    verdict: 'passed',
     operations: 200_000,
     keys: 100,
   });

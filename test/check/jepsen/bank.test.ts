@@ -21,16 +21,16 @@ const transfer = (call: number): Operation => ({
 
 test('transfers keep the total', () => {
   const history = [read({ a: 7, b: 3 }, 0), transfer(2), read({ a: 4, b: 6 }, 4)];
-  expect(bank(history)).toMatchObject({ verdict: 'held', reads: 2, total: 10 });
-  expect(bank(history, { total: 10 }).verdict).toBe('held');
-  expect(bank(history, { total: 11 })).toMatchObject({ verdict: 'broken', wrong: 2 });
+  expect(bank(history)).toMatchObject({ verdict: 'passed', reads: 2, total: 10 });
+  expect(bank(history, { total: 10 }).verdict).toBe('passed');
+  expect(bank(history, { total: 11 })).toMatchObject({ verdict: 'failed', wrong: 2 });
 });
 test('a read of half a transfer is shown with the correct reads around it', () => {
   const before = read({ a: 7, b: 3 }, 2);
   const half = read({ a: 4, b: 3 }, 6);
   const after = read({ a: 4, b: 6 }, 8);
   const history = [read({ a: 7, b: 3 }, 0), before, transfer(4), half, after, read({ a: 4, b: 6 }, 10)];
-  expect(bank(history)).toMatchObject({ verdict: 'broken', wrong: 1 });
+  expect(bank(history)).toMatchObject({ verdict: 'failed', wrong: 1 });
   const violation = violationOf(bank(history));
   expect(violation.about).toEqual({ operations: [before, half, after] });
   expect(evidenceOf(violation, 'bank')).toEqual({
@@ -49,24 +49,24 @@ test('a total may also be too high', () => {
 });
 test('an overdraft is a violation only on request', () => {
   const history = [read({ a: 7, b: 3 }, 0), read({ a: -1, b: 11 }, 2)];
-  expect(bank(history).verdict).toBe('held');
-  expect(bank(history, { noOverdraft: true }).verdict).toBe('broken');
+  expect(bank(history).verdict).toBe('passed');
+  expect(bank(history, { noOverdraft: true }).verdict).toBe('failed');
   const empty = [read({ a: 7, b: 3 }, 0), read({ a: 0, b: 10 }, 2)];
-  expect(bank(empty, { noOverdraft: true }).verdict).toBe('held');
+  expect(bank(empty, { noOverdraft: true }).verdict).toBe('passed');
 });
 test('a read without one of the accounts is wrong, whatever its total', () => {
-  expect(bank([read({ a: 10, b: 0 }, 0), read({ a: 10 }, 2)])).toMatchObject({ verdict: 'broken', wrong: 1 });
-  expect(bank([read({ a: 10 }, 2)], { total: 10, accounts: ['a', 'c'] }).verdict).toBe('broken');
+  expect(bank([read({ a: 10, b: 0 }, 0), read({ a: 10 }, 2)])).toMatchObject({ verdict: 'failed', wrong: 1 });
+  expect(bank([read({ a: 10 }, 2)], { total: 10, accounts: ['a', 'c'] }).verdict).toBe('failed');
 });
 test('unknown without reads, or with a single one and no total', () => {
-  expect(bank([transfer(0)]).verdict).toBe('unknown');
-  expect(bank([read({ a: 7, b: 3 }, 0)]).verdict).toBe('unknown');
-  expect(bank([read({ a: 7, b: 3 }, 0)], { total: 10 }).verdict).toBe('held');
+  expect(bank([transfer(0)]).verdict).toBe('inconclusive');
+  expect(bank([read({ a: 7, b: 3 }, 0)]).verdict).toBe('inconclusive');
+  expect(bank([read({ a: 7, b: 3 }, 0)], { total: 10 }).verdict).toBe('passed');
 });
 test('reads that failed or have an unknown outcome are ignored', () => {
   const failed: Operation = { ...read({ a: 1 }, 2), type: 'fail' };
   const unknown: Operation = { ...read({ a: 1 }, 2), type: 'info' };
-  expect(bank([read({ a: 10 }, 0), failed, unknown, read({ a: 10 }, 4)]).verdict).toBe('held');
+  expect(bank([read({ a: 10 }, 0), failed, unknown, read({ a: 10 }, 4)]).verdict).toBe('passed');
 });
 test.each([{ a: 0.5 }, [1], undefined])('refused: balances of %j', (output) => {
   expect(() => bank([read(output, 0)])).toThrow(HistoryError);

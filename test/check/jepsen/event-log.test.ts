@@ -48,7 +48,7 @@ test.each([
   ['subscribers may be given another position at any time', 'p1+7@0 p1+8@1 c2~a c2:0=7,1=8 c2:0=7'],
   ['the last events have not been received yet', 'p1+7@0 p1+8@1 c2*a c2:0=7'],
 ])('accepted: %s', (_, words) => {
-  expect(eventLog(log(words)).verdict).toBe('held');
+  expect(eventLog(log(words)).verdict).toBe('passed');
 });
 
 test.each([
@@ -72,7 +72,7 @@ test('with "complete", every acknowledged event must have been received', () => 
 });
 
 test('unknown if no event was received; refused if an event is sent twice', () => {
-  expect(eventLog(log('p1+7@0 c2*a')).verdict).toBe('unknown');
+  expect(eventLog(log('p1+7@0 c2*a')).verdict).toBe('inconclusive');
   expect(() => eventLog(log('p1+7@0 p2+7@1'))).toThrow(HistoryError);
   expect(() => eventLog([{ ...log('p1+7@0')[0]!, f: 'read' }])).toThrow(HistoryError);
 });
@@ -87,7 +87,7 @@ test("histories of Maelstrom's Kafka workload", () => {
 {:process 1, :type :ok, :f :poll, :value [[:poll {"1" [[0 ${second}]]}]], :time 6}`;
   const verdictOf = (history: string) =>
     checkers.get('event-log')!.judge(readHistory(history, { format: 'jepsen' }).operations).verdict;
-  expect([verdictOf(text('9')), verdictOf(text('8'))]).toEqual(['held', 'broken']);
+  expect([verdictOf(text('9')), verdictOf(text('8'))]).toEqual(['passed', 'failed']);
 });
 
 const eventOf = (send: Operation): number => (send.value as [[string, string, number]])[0][2];
@@ -142,15 +142,15 @@ function explains(content: readonly (number | undefined)[], history: readonly Op
 }
 
 test('agrees with the definition on small histories', () => {
-  const tally = { held: 0, broken: 0, unknown: 0 };
+  const tally = { passed: 0, failed: 0, inconclusive: 0 };
   for (let seed = 0; seed < 1500; seed++) {
     const history = log(randomWords(randomNumbers(seed)));
     const { verdict } = eventLog(history);
     tally[verdict]++;
     const text = history.map((one) => JSON.stringify(one)).join('\n');
-    expect(isExplained(history, 4, [1, 2, 3]), `seed ${seed}\n${text}`).toBe(verdict !== 'broken');
+    expect(isExplained(history, 4, [1, 2, 3]), `seed ${seed}\n${text}`).toBe(verdict !== 'failed');
   }
-  expect(Math.min(tally.held, tally.broken)).toBeGreaterThan(200);
+  expect(Math.min(tally.passed, tally.failed)).toBeGreaterThan(200);
 });
 
 /** A log of up to three events whose answers are sometimes wrong. */

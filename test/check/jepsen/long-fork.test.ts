@@ -28,33 +28,37 @@ test('two transactions that see two writes in opposite orders (Sovran et al. 201
 });
 test('transactions that see the writes in one order, even if a later one sees an older state', () => {
   const agreeing = [reads(6, 1, null), reads(8, 1, 1), reads(10, null, null), reads(12, 1, null)];
-  expect(longFork([...writes, ...agreeing])).toMatchObject({ verdict: 'held', reads: 4, pairs: 4 });
+  expect(longFork([...writes, ...agreeing])).toMatchObject({ verdict: 'passed', reads: 4, pairs: 4 });
 });
 test('the order of the reads within a transaction does not matter', () => {
   const reversed = txn(8, ['r', 'y', 1], ['r', 'x', null]);
-  expect(longFork([...writes, reads(6, 1, null), reversed]).verdict).toBe('broken');
-  expect(longFork([...writes, reads(6, null, 1), reversed]).verdict).toBe('held');
+  expect(longFork([...writes, reads(6, 1, null), reversed]).verdict).toBe('failed');
+  expect(longFork([...writes, reads(6, null, 1), reversed]).verdict).toBe('passed');
 });
 test('of more than two keys, every pair is compared', () => {
   const three = (call: number, x: number | null, y: number | null, z: number | null) =>
     txn(call, ['r', 'x', x], ['r', 'y', y], ['r', 'z', z]);
-  expect(longFork([...writes, three(6, 1, 1, null), three(8, null, 1, 1)]).verdict).toBe('broken');
-  expect(longFork([...writes, three(6, 1, 1, null), three(8, null, 1, null)]).verdict).toBe('held');
+  expect(longFork([...writes, three(6, 1, 1, null), three(8, null, 1, 1)]).verdict).toBe('failed');
+  expect(longFork([...writes, three(6, 1, 1, null), three(8, null, 1, null)]).verdict).toBe('passed');
 });
 test('reads of own writes are ignored', () => {
   const own = txn(8, ['w', 'u', 1], ['r', 'u', 1], ['r', 'y', null]);
   const other = txn(10, ['r', 'u', null], ['r', 'y', 1]);
-  expect(longFork([...writes, own, other]).verdict).toBe('held');
+  expect(longFork([...writes, own, other]).verdict).toBe('passed');
 });
 test('a value that was never written', () => {
-  expect(longFork([...writes, reads(6, 2, null)]).verdict).toBe('broken');
+  expect(longFork([...writes, reads(6, 2, null)]).verdict).toBe('failed');
 });
 test('unknown if no transaction saw one write without the other', () => {
-  expect(longFork([...writes, reads(6, 1, 1), reads(8, null, null)]).verdict).toBe('unknown');
+  expect(longFork([...writes, reads(6, 1, 1), reads(8, null, null)]).verdict).toBe('inconclusive');
 });
 test('unknown if the budget runs out', () => {
   const history = [...writes, reads(6, 1, null), reads(8, 1, null)];
-  expect(longFork(history, { pairs: 1 })).toMatchObject({ verdict: 'unknown', budget: 'steps', pairs: 1 });
+  expect(longFork(history, { pairs: 1 })).toMatchObject({
+    verdict: 'inconclusive',
+    budget: 'steps',
+    pairs: 1,
+  });
 });
 test('refused: a key that is written twice', () => {
   expect(() => longFork([...writes, txn(6, ['w', 'x', 2])])).toThrow(HistoryError);

@@ -196,18 +196,18 @@ const definitions: Readonly<Record<string, Cases>> = {
 describe.each(Object.entries(definitions))('%s', (name, { accepts, rejects }) => {
   const model = modelNamed(name);
   test.each(Object.entries(accepts))('accepts %s', (_, picture) => {
-    expect(linearizable(timeline(picture), model).verdict).toBe('held');
+    expect(linearizable(timeline(picture), model).verdict).toBe('passed');
   });
   test.each(Object.entries(rejects))('rejects %s', (_, picture) => {
-    expect(linearizable(timeline(picture), model).verdict).toBe('broken');
+    expect(linearizable(timeline(picture), model).verdict).toBe('failed');
   });
 });
 
 test('a semaphore with three permits', () => {
   const three = { ...modelNamed('semaphore'), initial: [3, 0] };
-  expect(linearizable(timeline('c1: [acquire 2] [acquire]'), three).verdict).toBe('held');
-  expect(linearizable(timeline('c1: [acquire 2] [acquire 2]'), three).verdict).toBe('broken');
-  expect(linearizable(timeline('c1: [acquire 2] [acquire 2 -> false]'), three).verdict).toBe('held');
+  expect(linearizable(timeline('c1: [acquire 2] [acquire]'), three).verdict).toBe('passed');
+  expect(linearizable(timeline('c1: [acquire 2] [acquire 2]'), three).verdict).toBe('failed');
+  expect(linearizable(timeline('c1: [acquire 2] [acquire 2 -> false]'), three).verdict).toBe('passed');
 });
 
 describe('operations that a model does not understand', () => {

@@ -14,7 +14,7 @@ const judge = (step: Model['step']) =>
   );
 
 test('a model whose steps return new states judges a history', () => {
-  expect(judge((state, { value }) => [...(state as number[]), value]).verdict).toBe('held');
+  expect(judge((state, { value }) => [...(state as number[]), value]).verdict).toBe('passed');
 });
 
 test.each<[string, Model['step'], RegExp]>([

@@ -35,8 +35,8 @@ describe('models agree with their references on small histories', () => {
       });
       if (!history.some(isCertain)) continue;
       judged++;
-      const expected = isRunOf(reference, history) ? 'held' : 'broken';
-      if (expected === 'broken') broken++;
+      const expected = isRunOf(reference, history) ? 'passed' : 'failed';
+      if (expected === 'failed') broken++;
       if (history.some(({ type }) => type === 'info')) withUnknown++;
       const { verdict } = linearizable(history, model);
       if (verdict !== expected) {
@@ -48,7 +48,7 @@ describe('models agree with their references on small histories', () => {
         const part = history.filter((operation) => operation.type !== 'fail' && model.key(operation) === key);
         return search(part, model, budget).outcome;
       });
-      expect(outcomes.includes('illegal') ? 'broken' : 'held', `seed ${seed}`).toBe(expected);
+      expect(outcomes.includes('illegal') ? 'failed' : 'passed', `seed ${seed}`).toBe(expected);
     }
     expect(judged / count).toBeGreaterThan(0.7);
     expect(broken / judged).toBeGreaterThan(0.25);
@@ -66,12 +66,12 @@ describe('correct histories hold, and one illegal operation breaks them', () => 
     for (let seed = 0; seed < 20; seed++) {
       const history = historyFrom(reference, seed, { ...correct, unknownOneIn: 9 });
       if (!history.some(isCertain)) continue;
-      expect(linearizable(history, model).verdict, `seed ${seed}`).toBe('held');
+      expect(linearizable(history, model).verdict, `seed ${seed}`).toBe('passed');
       const certain = historyFrom(reference, seed, correct).filter(isCertain);
       expect(certain.length).toBeGreaterThan(0);
-      expect(linearizable(certain, model).verdict, `seed ${seed}`).toBe('held');
+      expect(linearizable(certain, model).verdict, `seed ${seed}`).toBe('passed');
       const violated = [...certain, ...after(certain, reference.violation)];
-      expect(linearizable(violated, model).verdict, `seed ${seed}`).toBe('broken');
+      expect(linearizable(violated, model).verdict, `seed ${seed}`).toBe('failed');
     }
   });
 });
@@ -113,7 +113,7 @@ describe('the verdict does not depend on names, units, the order of the list, or
       expect(verdictOf(history.toReversed()), 'the order of the list').toBe(verdict);
       expect(verdictOf([failed, ...history]), 'a failed operation').toBe(verdict);
     }
-    expect(seen).toEqual(new Set(['held', 'broken']));
+    expect(seen).toEqual(new Set(['passed', 'failed']));
   });
 });
 

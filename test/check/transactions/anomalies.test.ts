@@ -26,7 +26,7 @@ function breaks(
   );
   const strict = verdicts.get('strict-serializable')!;
   expect(names(strict)).toEqual([...found].sort());
-  const broken = isolationLevels.filter((level) => verdicts.get(level)!.verdict === 'broken');
+  const broken = isolationLevels.filter((level) => verdicts.get(level)!.verdict === 'failed');
   expect(strict.levels.ruledOut).toEqual(broken);
   expect(strict.levels.possible).toEqual(isolationLevels.filter((level) => !broken.includes(level)));
   const above: Record<IsolationLevel, IsolationLevel[]> = {
@@ -208,7 +208,7 @@ describe('elements that were never read', () => {
     const writers = Array.from({ length: 9 }, (_, at) => `ax${at + 1}`);
     const many = Array.from({ length: 50 }, (_, round) => writers.map((text) => `${text}${round}`)).flat();
     const { verdict, edges } = isolated(lists(...readers, ...many), { workload: 'list-append' });
-    expect(verdict).toBe('held');
+    expect(verdict).toBe('passed');
     expect(edges.rw).toBe(500);
     const late = lists(...readers, ...many.map((text) => `@0-1 ${text}`), '@2-3 ay1 rx_');
     const stale = isolated(late, { workload: 'list-append' });
@@ -222,7 +222,7 @@ describe('elements that were never read', () => {
     const readers = Array.from({ length: 100 }, () => 'rx_');
     const writers = Array.from({ length: 100 }, (_, at) => `ax${at + 100}`);
     const first = [...readers, ...updater, ...writers];
-    expect(isolated(lists(...first), { workload: 'list-append' }).verdict).toBe('held');
+    expect(isolated(lists(...first), { workload: 'list-append' }).verdict).toBe('passed');
     // It comes before every other writer, wherever that is in the history.
     for (const place of [0, 50, 99]) {
       const before = writers.with(place, `${writers[place]} ay1`);
@@ -281,9 +281,9 @@ describe('registers', () => {
   test('a stale read is found only if the version order is known or assumed', () => {
     const history = registers('@0-1 wx1', '@2-3 wx2', '@4-5 rx1');
     const judge = (options: object) => isolated(history, { workload: 'rw-register', ...options });
-    expect(judge({})).toMatchObject({ verdict: 'unknown', inference: { strength: 'partial' } });
+    expect(judge({})).toMatchObject({ verdict: 'inconclusive', inference: { strength: 'partial' } });
     expect(names(judge({ versionOrders: { x: [1, 2] } }))).toEqual(['G-single-realtime']);
-    expect(judge({ versionOrders: { x: [2, 1] } }).verdict).toBe('broken');
+    expect(judge({ versionOrders: { x: [2, 1] } }).verdict).toBe('failed');
     expect(names(judge({ assume: 'linearizable-keys' }))).toEqual(['cyclic-versions']);
   });
   test('sequential keys: a session sees and writes the versions of a key in order', () => {

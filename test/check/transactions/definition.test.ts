@@ -51,12 +51,12 @@ describe.each(levels)('%s, compared with the definition', (level, isSatisfied, o
     let complete = 0;
     for (let seed = 0; seed < count; seed++) {
       const { history } = small(seed, 'list-append', 3);
-      const expected = isSatisfied(history, { order }) ? 'held' : 'broken';
-      if (expected === 'broken') broken++;
+      const expected = isSatisfied(history, { order }) ? 'passed' : 'failed';
+      if (expected === 'failed') broken++;
       const { verdict, inference } = isolated(history, { workload: 'list-append', level });
       const isComplete = inference.strength === 'complete';
       if (isComplete) complete++;
-      const isWrong = verdict === 'broken' ? expected === 'held' : isComplete && expected === 'broken';
+      const isWrong = verdict === 'failed' ? expected === 'passed' : isComplete && expected === 'failed';
       if (isWrong) expect.fail(`seed ${seed}: ${verdict}, not ${expected}: ${JSON.stringify(history)}`);
     }
     expect(broken / count).toBeGreaterThan(0.25);
@@ -68,10 +68,10 @@ describe.each(levels)('%s, compared with the definition', (level, isSatisfied, o
     let broken = 0;
     for (let seed = 0; seed < count; seed++) {
       const { history, versionOrders } = small(seed, 'rw-register', 2);
-      const expected = isSatisfied(history, { order, versionOrders }) ? 'held' : 'broken';
-      if (expected === 'broken') broken++;
+      const expected = isSatisfied(history, { order, versionOrders }) ? 'passed' : 'failed';
+      if (expected === 'failed') broken++;
       const { verdict, inference } = isolated(history, { workload: 'rw-register', level, versionOrders });
-      if (inference.strength === 'nothing' && expected === 'held') continue;
+      if (inference.strength === 'nothing' && expected === 'passed') continue;
       if (verdict !== expected) {
         expect.fail(`seed ${seed}: ${verdict}, not ${expected}: ${JSON.stringify(history)}`);
       }
@@ -88,7 +88,7 @@ describe.each(levels)('%s, compared with the definition', (level, isSatisfied, o
       const isCorrect = isSatisfied(history, { order });
       if (!isCorrect) broken++;
       const { verdict } = isolated(history, { workload: 'rw-register', level });
-      if (verdict !== 'broken') continue;
+      if (verdict !== 'failed') continue;
       found++;
       if (isCorrect) expect.fail(`seed ${seed}: wrongly broken: ${JSON.stringify(history)}`);
     }

@@ -73,7 +73,11 @@ describe('a violation', () => {
 describe('a verdict', () => {
   test('has anomalies that the level allows, and the levels that remain possible', () => {
     const verdict = judged(lists('rx_ ay1', 'ry_ ax1', 'rx1 ry1'), { level: 'snapshot-isolation' });
-    expect(verdict).toMatchObject({ verdict: 'held', level: 'snapshot-isolation', counts: { 'G2-item': 1 } });
+    expect(verdict).toMatchObject({
+      verdict: 'passed',
+      level: 'snapshot-isolation',
+      counts: { 'G2-item': 1 },
+    });
     expect(verdict.levels.possible).toContain('strong-snapshot-isolation');
     expect(verdict.anomalies).toHaveLength(1);
   });
@@ -82,28 +86,28 @@ describe('a verdict', () => {
     expect([counts.G1a, anomalies.length]).toEqual([25, 10]);
   });
   test('is unknown if nothing can be inferred', () => {
-    expect(judged([])).toMatchObject({ verdict: 'unknown', inference: { strength: 'nothing' } });
-    expect(judged(lists('ax1', 'ay1')).verdict).toBe('unknown');
+    expect(judged([])).toMatchObject({ verdict: 'inconclusive', inference: { strength: 'nothing' } });
+    expect(judged(lists('ax1', 'ay1')).verdict).toBe('inconclusive');
     expect(judged(lists('ax1 ?', 'ax2 !'))).toMatchObject({
-      verdict: 'unknown',
+      verdict: 'inconclusive',
       inference: { transactions: 0 },
     });
   });
   test('of registers is unknown if a level depends on version orders that are not known', () => {
     const history = registers('wx1', 'wx2', 'rx1');
     const at = (level: IsolationOptions['level']) => judgedRegisters(history, { level }).verdict;
-    expect(at('read-committed')).toBe('held');
-    expect(at('read-uncommitted')).toBe('unknown');
-    expect(at('serializable')).toBe('unknown');
+    expect(at('read-committed')).toBe('passed');
+    expect(at('read-uncommitted')).toBe('inconclusive');
+    expect(at('serializable')).toBe('inconclusive');
     expect(judgedRegisters(history, { versionOrders: { x: [1, 2] } })).toMatchObject({
-      verdict: 'held',
+      verdict: 'passed',
       inference: { strength: 'complete', keys: 1, ordered: 1 },
     });
   });
   test('is held if all version orders are known, however few dependencies there are', () => {
     const history = lists('ax1', 'rx1');
-    expect(judged(history)).toMatchObject({ verdict: 'held', edges: { ww: 0, wr: 1, rw: 0 } });
-    expect(judged(history, { level: 'read-uncommitted' }).verdict).toBe('held');
+    expect(judged(history)).toMatchObject({ verdict: 'passed', edges: { ww: 0, wr: 1, rw: 0 } });
+    expect(judged(history, { level: 'read-uncommitted' }).verdict).toBe('passed');
   });
   test('says how many version orders are known', () => {
     const complete = { strength: 'complete', ordered: 1 };
@@ -118,8 +122,8 @@ describe('a verdict', () => {
     for (let steps = 0; steps < 500; steps += 7) {
       const verdict = judged(history, { budget: { steps } });
       expect(verdict.steps).toBeLessThanOrEqual(steps);
-      if (verdict.verdict === 'broken') return;
-      expect(verdict).toMatchObject({ verdict: 'unknown', budget: 'steps' });
+      if (verdict.verdict === 'failed') return;
+      expect(verdict).toMatchObject({ verdict: 'inconclusive', budget: 'steps' });
     }
     expect.fail('no budget was large enough');
   });
@@ -166,19 +170,19 @@ test('checkers pass their options on', () => {
   const verdictOf = (name: string, history: Operation[], options = {}): string | undefined =>
     checkers.get(name)?.judge(history, options).verdict;
   const skew = lists('rx_ ay1', 'ry_ ax1', 'rx1 ry1');
-  expect(verdictOf('list-append', skew)).toBe('broken');
-  expect(verdictOf('list-append', skew, { level: 'snapshot-isolation' })).toBe('held');
+  expect(verdictOf('list-append', skew)).toBe('failed');
+  expect(verdictOf('list-append', skew, { level: 'snapshot-isolation' })).toBe('passed');
   const stale = registers('@0-1 wx1', '@2-3 wx2', '@4-5 rx1');
-  expect(verdictOf('rw-register', stale)).toBe('unknown');
-  expect(verdictOf('rw-register', stale, { assume: 'linearizable-keys' })).toBe('broken');
-  expect(verdictOf('long-fork', registers('wx1', 'wy1', 'rx1 ry_', 'rx_ ry1'))).toBe('broken');
+  expect(verdictOf('rw-register', stale)).toBe('inconclusive');
+  expect(verdictOf('rw-register', stale, { assume: 'linearizable-keys' })).toBe('failed');
+  expect(verdictOf('long-fork', registers('wx1', 'wy1', 'rx1 ry_', 'rx_ ry1'))).toBe('failed');
   const read: Operation = { process: 0, f: 'read', output: { a: -1 }, type: 'ok', call: 0, return: 1 };
-  expect(verdictOf('bank', [read], { total: -1 })).toBe('held');
-  expect(verdictOf('bank', [read], { total: 2 })).toBe('broken');
-  expect(verdictOf('bank', [read], { total: -1, noOverdraft: true })).toBe('broken');
+  expect(verdictOf('bank', [read], { total: -1 })).toBe('passed');
+  expect(verdictOf('bank', [read], { total: 2 })).toBe('failed');
+  expect(verdictOf('bank', [read], { total: -1, noOverdraft: true })).toBe('failed');
   expect(() => verdictOf('bank', [read], { total: 'one' })).toThrow(RangeError);
-  expect(verdictOf('unique-ids', [])).toBe('unknown');
-  expect(verdictOf('set-full', [])).toBe('unknown');
+  expect(verdictOf('unique-ids', [])).toBe('inconclusive');
+  expect(verdictOf('set-full', [])).toBe('inconclusive');
 });
 
 test('the time is nearly linear: 20,000 transactions', () => {
@@ -194,6 +198,6 @@ test('the time is nearly linear: 20,000 transactions', () => {
     readsAll: true,
   });
   const verdict = judged(history);
-  expect(verdict.verdict).toBe('held');
+  expect(verdict.verdict).toBe('passed');
   expect(verdict.steps).toBeLessThan(20 * history.length);
 });

@@ -37,7 +37,7 @@ describe.each(['list-append', 'rw-register'] as const)('simulated stores: %s', (
       const { history, versionOrders } = recorded(seed, shape(workload, isolation));
       for (const options of [{}, { versionOrders }]) {
         const verdict = isolated(history, { workload, level, ...options });
-        expect(verdict, `seed ${seed}`).toMatchObject({ verdict: 'held' });
+        expect(verdict, `seed ${seed}`).toMatchObject({ verdict: 'passed' });
         expect(verdict.levels.ruledOut).not.toContain(level);
       }
     }
@@ -57,7 +57,7 @@ test('a serial store satisfies all assumptions about keys', () => {
     const { history } = recorded(seed, shape('rw-register', 'serial'));
     for (const assume of ['sequential-keys', 'linearizable-keys'] as const) {
       const verdict = isolated(history, { workload: 'rw-register', assume });
-      expect(verdict, `seed ${seed}`).toMatchObject({ verdict: 'held' });
+      expect(verdict, `seed ${seed}`).toMatchObject({ verdict: 'passed' });
       expect(verdict.edges.ww).toBeGreaterThan(0);
     }
   }
@@ -106,7 +106,7 @@ describe('a serial store with', () => {
       if (wrong === undefined) continue;
       broken++;
       const verdict = judged(wrong);
-      if (expected === undefined) expect(verdict.verdict, `seed ${seed}`).toBe('broken');
+      if (expected === undefined) expect(verdict.verdict, `seed ${seed}`).toBe('failed');
       else expect(names(verdict), `seed ${seed}`).toContain(expected);
     }
     expect(broken).toBeGreaterThan(seeds / 2);

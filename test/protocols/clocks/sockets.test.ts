@@ -7,7 +7,7 @@ import {
 } from '../../../protocols/clocks/index.ts';
 import type { AnyProgram, Host } from '../../../protocols/host.ts';
 import { defaultsOf } from '../../../protocols/options.ts';
-import { clockChecks } from '../../../scenarios/clocks/claims.ts';
+import { clockChecks } from '../../../scenarios/clocks/invariants.ts';
 import { until } from '../../contract/lab.ts';
 import { nodeLab } from '../../contract/node.ts';
 
@@ -22,7 +22,7 @@ test.each([
     const options = defaultsOf(protocol.options);
     const program = protocol.roles.node.program(options as never) as AnyProgram;
     const check = clockChecks.find(({ name }) => name === 'clock-condition');
-    if (check?.kind !== 'always') throw new Error('no claim');
+    if (check?.kind !== 'always') throw new Error('no invariant');
     const fold = check.start({});
     const ids = ['n1', 'n2', 'n3'];
     await nodeLab().play({ n1: program, n2: program, n3: program }, async (host, control) => {

@@ -9,7 +9,7 @@ import {
   shippingWith,
 } from '../../../protocols/events/index.ts';
 import { defaultsOf } from '../../../protocols/options.ts';
-import { shippingChecks } from '../../../scenarios/events/shipping-claims.ts';
+import { shippingChecks } from '../../../scenarios/events/shipping-invariants.ts';
 import { type Crash, type Ending, endingOf, serversOf, storages, type Transaction } from '../lab.ts';
 
 const isLong = process.env.SKERRY_LONG === '1';

@@ -7,9 +7,9 @@ import {
 } from '../../../protocols/gossip/index.ts';
 import type { AnyProgram, Host } from '../../../protocols/host.ts';
 import { defaultsOf } from '../../../protocols/options.ts';
+import { makePump } from '../../../sim/guards/pump.ts';
 import { Choices } from '../../../sim/kernel/choices.ts';
 import { limitsDefault } from '../../../sim/kernel/loop.ts';
-import { makePump } from '../../../sim/platform/pump.ts';
 import { World, type WorldHost } from '../../../sim/world/world.ts';
 
 const instant = { dist: 'constant', valueUs: 100 } as const;

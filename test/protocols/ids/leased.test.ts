@@ -64,7 +64,7 @@ describe('a worker that is paused for longer than its lease', () => {
   test('has lost its number, and the next holder has used other times', async () => {
     const { scenario } = await loadedNamed('lessons/number-outlived');
     const { verdict, violations, sometimes } = await outcomeOf(scenario, '1');
-    expect({ verdict, violations }).toEqual({ verdict: 'held', violations: [] });
+    expect({ verdict, violations }).toEqual({ verdict: 'passed', violations: [] });
     expect(sometimes).toEqual({ 'worker-number-passed-on': true });
   });
 

@@ -4,7 +4,7 @@ import type { Host } from '../../../protocols/host.ts';
 import { redlockLock, replicatedLock } from '../../../protocols/locks/index.ts';
 import { defaultsOf } from '../../../protocols/options.ts';
 import { catalogue } from '../../../scenarios/catalogue.ts';
-import { parseScenario } from '../../../sim/search/scenario/index.ts';
+import { parseScenario } from '../../../sim/scenario/index.ts';
 
 /** The positions of the problems in a scenario with these hosts. */
 const problemsOf = (protocol: string, nodes: string) => {

@@ -21,11 +21,11 @@ import {
 import { inventory } from '../../../protocols/transactions/order/services.ts';
 import { paperRules as sagaRules } from '../../../protocols/transactions/saga/rules.ts';
 import { service } from '../../../protocols/transactions/saga/service.ts';
-import { commitmentChecks } from '../../../scenarios/transactions/commit-claims.ts';
-import { orderChecks } from '../../../scenarios/transactions/order-claims.ts';
-import { reservationChecks } from '../../../scenarios/transactions/reservation-claims.ts';
-import { sagaChecks } from '../../../scenarios/transactions/saga-claims.ts';
-import { shopChecks } from '../../../scenarios/transactions/shop-claims.ts';
+import { commitmentChecks } from '../../../scenarios/transactions/commit-invariants.ts';
+import { orderChecks } from '../../../scenarios/transactions/order-invariants.ts';
+import { reservationChecks } from '../../../scenarios/transactions/reservation-invariants.ts';
+import { sagaChecks } from '../../../scenarios/transactions/saga-invariants.ts';
+import { shopChecks } from '../../../scenarios/transactions/shop-invariants.ts';
 import type { Check } from '../../../sim/index.ts';
 import { type LooseHost, seconds } from '../../world/fixture.ts';
 import { type Crash, type Ending, endingOf, serversOf, storages, type Transaction } from '../lab.ts';

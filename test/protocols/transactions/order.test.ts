@@ -99,7 +99,7 @@ test('the message is sent last, because it cannot be undone', () => {
 test('an order that cannot be undone is parked; after an operator has mended it, it can be placed once', async () => {
   const loaded = await loadedNamed('lessons/order-undone');
   const { verdict, record, sometimes } = await recorded(loaded, '1');
-  expect({ verdict, sometimes }).toEqual({ verdict: 'held', sometimes: { 'order-parked': true } });
+  expect({ verdict, sometimes }).toEqual({ verdict: 'passed', sometimes: { 'order-parked': true } });
   const ends = record!.history.map(({ f, type, output }) => [f, type, f === 'mend' ? output : null]);
   expect(ends).toEqual([
     ['place', 'info', null],

@@ -17,9 +17,9 @@
  * Soundness: every configuration is a linearization of the operations that returned or were used, so an accepted
  * history has one.
  *
- * Completeness: follow any linearization L. Claim: there is always a configuration c such that what L has done and c
+ * Completeness: follow any linearization L. Invariant: there is always a configuration c such that what L has done and c
  * has not consists of pending operations, each of which either was called before `since` and could be hidden there (a
- * read together with a write of its value), or comes in L after everything that c has done. Calls preserve the claim.
+ * read together with a write of its value), or comes in L after everything that c has done. Calls preserve the invariant.
  * When x returns, L has done it. If c has not, either it can be hidden, and c hides it; or c shows it, or the write
  * that x read from. What L has done before that write is pending, so it was called before now, which is the new
  * `since`, and can be hidden there from now on; reads of the old value were satisfied when they were called. If c
@@ -71,7 +71,7 @@ const storedField = 0;
 const sinceField = 1;
 const bitsField = 2;
 
-export function sweepFront(cells: Cells, sweep: Sweep, budget: FrontBudget): FrontResult {
+export function sweepFrontier(cells: Cells, sweep: Sweep, budget: FrontBudget): FrontResult {
   const { kind, from, to, returned } = cells;
   const { events, calledAt, slot, slots, tally, lastRead, unknownStart, unknownCalls } = sweep;
   const tallyField = bitsField + ((slots + 31) >>> 5);

@@ -8,7 +8,7 @@ import { counted, show } from '../../plain.ts';
 import { calledAt, named, returnedAt } from '../../wording.ts';
 import { type Decision, type Engine, type EngineLimits, type Illegal, illegalBecause } from '../engine.ts';
 import { type Cells, cellsOf, Kind, selected } from './cells.ts';
-import { sweepFront } from './front.ts';
+import { sweepFrontier } from './front.ts';
 import { shrunk } from './shrink.ts';
 import { sweepOf } from './sweep.ts';
 
@@ -43,9 +43,9 @@ export function judgeReadsAndWrites(
   const sweep = sweepOf(cells);
   const budget = { steps: stepsFor(cells.count), ...(isOver !== undefined && { isOver }) };
   // If a narrow front finds an order, there is one. If it was cut and gets stuck, a wide one decides.
-  let result = sweepFront(cells, sweep, { ...budget, width: widthFirst });
+  let result = sweepFrontier(cells, sweep, { ...budget, width: widthFirst });
   if (result.outcome === 'stuck' && result.isCut) {
-    result = sweepFront(cells, sweep, { ...budget, width: Number.POSITIVE_INFINITY });
+    result = sweepFrontier(cells, sweep, { ...budget, width: Number.POSITIVE_INFINITY });
   }
   if (result.outcome === 'ordered') return { verdict: 'linearizable' };
   if (result.outcome === 'stuck')
@@ -154,7 +154,7 @@ function staleRead({ operations, from, to, values }: Cells, at: number): Illegal
 
 function noOrder(cells: Cells, stuck: number): Illegal {
   const budget = { steps: stepsFor(0), width: Number.POSITIVE_INFINITY };
-  const hasNone = (some: Cells): boolean => sweepFront(some, sweepOf(some), budget).outcome === 'stuck';
+  const hasNone = (some: Cells): boolean => sweepFrontier(some, sweepOf(some), budget).outcome === 'stuck';
   const core = shrunk(cells, stuck, hasNone, shrinkOperations).map(
     (operation) => cells.operations[operation]!,
   );

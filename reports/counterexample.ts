@@ -1,0 +1,76 @@
+/** Violations, and the counterexamples that explain them, in lines. */
+import type { Counterexample, CounterexampleStep, Finding, Violation } from '../sim/index.ts';
+import { diagramOf } from './diagram.ts';
+import { diagramLines } from './diagram-text.ts';
+import { moment } from './numbers.ts';
+import { type Style, spoken, wrapped } from './style.ts';
+import { stepText } from './words/counterexample.ts';
+import { plainContradiction } from './words/plain.ts';
+
+type Look = Pick<Style, 'palette' | 'columns'>;
+
+/** `mutual exclusion: c2 and c5 both held "orders"`. */
+export const violationText = (violation: Violation): string =>
+  `${spoken(violation.check)}: ${plainContradiction(violation) ?? violation.message}`;
+
+/** Of the smallest run: the first violation of each check. */
+export function violationsOf({ outcome, run }: Pick<Finding, 'outcome' | 'run'>): Violation[] {
+  const { violations } = run?.outcome ?? outcome;
+  return [
+    ...new Map([...violations].reverse().map((violation) => [violation.check, violation])).values(),
+  ].reverse();
+}
+
+/** Whether the counterexample tells of something that happened during an operation. */
+const isOverlapping = (step: CounterexampleStep, steps: Counterexample['steps']): boolean =>
+  step.type === 'operation' &&
+  steps.some((other) => {
+    const { callUs = step.atUs } = step.operation;
+    const begins = other.type === 'operation' ? (other.operation.callUs ?? other.atUs) : other.atUs;
+    const isLog = other.type === 'event' && other.event.type === 'log';
+    return (
+      other !== step && !isLog && other.type !== 'violation' && begins < step.atUs && other.atUs > callUs
+    );
+  });
+
+/**
+ * The steps of a counterexample, one a line, each after its time.
+ * @param shown a violation that the reader has just seen: it is not repeated at the end
+ */
+export function counterexampleLines(
+  { steps }: Counterexample,
+  shown: Violation | undefined,
+  style: Style,
+): string[] {
+  const last = steps.at(-1);
+  const isKnown = last?.type === 'violation' && last.violation.message === shown?.message;
+  const told = isKnown ? steps.slice(0, -1) : steps;
+  const width = Math.max(0, ...told.map(({ atUs }) => moment(atUs).length));
+  return told.map((step) => {
+    const at = style.palette.faint(moment(step.atUs).padStart(width));
+    return `  ${at}  ${wrapped(stepText(step, isOverlapping(step, steps)), width + 4, width + 4, style.columns)}`;
+  });
+}
+
+/** How the settings of the run differ from those that the scenario file gives. */
+export function settingLines(
+  { settings = [] }: Pick<Finding, 'settings'>,
+  { palette, columns }: Look,
+): string[] {
+  if (settings.length === 0) return [];
+  const texts = settings.map(({ path, value }) => `${path} ${value}`);
+  return [`  ${palette.faint(wrapped(`with ${texts.join(', ')}`, 2, 2, columns))}`];
+}
+
+/** The counterexample as a space-time diagram, followed by the violation. Without a record of the run, its steps alone. */
+export function drawnCounterexample(finding: Finding, shown: Violation | undefined, style: Style): string[] {
+  const { counterexample } = finding;
+  if (counterexample === undefined) return [];
+  const diagram = diagramOf(finding);
+  const drawn = diagram === undefined ? [] : diagramLines(diagram, style);
+  if (drawn.length === 0) return counterexampleLines(counterexample, shown, style);
+  return [
+    ...drawn,
+    ...counterexampleLines({ ...counterexample, steps: counterexample.steps.slice(-1) }, shown, style),
+  ];
+}

@@ -1,0 +1,138 @@
+/** The first screen: what was promised, what happened instead, how it came about, and how to repeat it. */
+import type { ComponentChildren } from 'preact';
+import { violationText } from '../counterexample.ts';
+import { spoken } from '../style.ts';
+import { faultName } from '../words/faults.ts';
+import { plainViolation } from '../words/plain.ts';
+import { reasonText } from '../words/reasons.ts';
+import { Board } from './board.tsx';
+import type { PageRun } from './data.ts';
+import { Decided } from './decided.tsx';
+import { CommandLine, capitalized, Named } from './text.tsx';
+
+export function CounterexampleView({
+  run,
+  intro,
+  onOpen,
+  onTry,
+  children,
+}: {
+  readonly run: PageRun;
+  /** Replaces the verdict. */
+  readonly intro?: ComponentChildren;
+  readonly onOpen: (seq: number) => void;
+  /** Runs the scenario without one of its faults. Absent if the page cannot simulate. */
+  readonly onTry: ((fault: number) => void) | undefined;
+  /** What explains the run, instead of the description of its scenario. */
+  readonly children?: ComponentChildren;
+}) {
+  const hosts = run.run?.hosts.map(({ host }) => host) ?? [];
+  return (
+    <>
+      {intro ?? <Verdict {...{ run, hosts }} />}
+      <section aria-label="How it came about">
+        <h2>{run.verdict === 'failed' ? 'How it came about' : 'What happened'}</h2>
+        <p class="faint">
+          {run.shrunk !== undefined && 'This is the smallest run that breaks the promise. '}
+          Time runs downwards. Every column is a machine: clients on the left, servers on the right.
+        </p>
+        {run.settings !== undefined && (
+          <p class="faint">
+            This seed changes settings of the scenario:{' '}
+            {run.settings.map(({ path, value }) => `${path} ${value}`).join(', ')}.
+          </p>
+        )}
+        {intro !== undefined && run.counterexample?.guarantee !== undefined && (
+          <p class="prose">The promise is: {run.counterexample.guarantee}</p>
+        )}
+        <Board run={run} onOpen={onOpen} />
+      </section>
+      <Needs run={run} onTry={onTry} />
+      {children}
+      {children === undefined && (run.run?.scenario.about ?? '') !== '' && (
+        <section aria-label="The scenario">
+          <h2>The scenario</h2>
+          <p class="prose">{run.run?.scenario.about}</p>
+        </section>
+      )}
+      {run.decided !== undefined && <Decided moment={run.decided} />}
+      <section aria-label="Repeat it">
+        <h2>Run it again</h2>
+        <CommandLine text={run.replay} />
+      </section>
+    </>
+  );
+}
+
+export function Verdict({ run, hosts }: { readonly run: PageRun; readonly hosts: readonly string[] }) {
+  // The counterexample belongs to the smallest run, whose violation has other times and values.
+  const last = run.counterexample?.steps.at(-1);
+  const violation = last?.type === 'violation' ? last.violation : run.violations[0];
+  if (violation === undefined) {
+    return (
+      <section class={`verdict ${run.verdict}`}>
+        <h1>{run.verdict === 'passed' ? '✓ Every promise was kept' : '? This run proves nothing'}</h1>
+        {run.reasons.map((reason) => (
+          <p key={reasonText(reason)}>{reasonText(reason)}</p>
+        ))}
+        <p>{run.system}</p>
+      </section>
+    );
+  }
+  const promise = run.counterexample?.guarantee;
+  return (
+    <section class="verdict broken">
+      <h1>
+        <span class="sign">✕</span> A promise was broken: {spoken(violation.check)}
+      </h1>
+      <dl>
+        {run.system !== undefined && (
+          <div>
+            <dt>The system</dt>
+            <dd>{run.system}</dd>
+          </div>
+        )}
+        {promise !== undefined && (
+          <div>
+            <dt>Its promise</dt>
+            <dd>{promise}</dd>
+          </div>
+        )}
+        <div class="seen">
+          <dt>What happened</dt>
+          <dd>
+            <Named
+              text={capitalized(promise === undefined ? violationText(violation) : plainViolation(violation))}
+              names={hosts}
+            />
+          </dd>
+        </div>
+      </dl>
+    </section>
+  );
+}
+
+/** Faults without which the check holds. */
+function Needs({ run: { shrunk }, onTry }: Pick<Parameters<typeof CounterexampleView>[0], 'run' | 'onTry'>) {
+  const faults = shrunk?.necessity ?? [];
+  if (!faults.some(({ isNeeded }) => isNeeded)) return null;
+  return (
+    <section aria-label="Necessary faults">
+      <h2>Necessary faults</h2>
+      <ul class="needs">
+        {faults.map(({ line, isNeeded }, place) =>
+          isNeeded ? (
+            <li key={line.label ?? place}>
+              <Named text={`Without ${faultName(line)}, the promise holds.`} names={[]} />{' '}
+              {onTry !== undefined && (
+                <button type="button" class="plain" onClick={() => onTry(place)}>
+                  Try it
+                </button>
+              )}
+            </li>
+          ) : undefined,
+        )}
+      </ul>
+    </section>
+  );
+}

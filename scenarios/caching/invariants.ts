@@ -1,0 +1,164 @@
+/** Invariants about the content of caches and the store, and a check for invalidation. */
+import { type CacheNodeView, matches, type StoreView } from '../../protocols/caching/index.ts';
+import {
+  alwaysOver,
+  atMostOneInFlight,
+  type CacheView,
+  type CoveragePoint,
+  cacheCoherent,
+  type FinalInvariant,
+  failed,
+  type History,
+  inconclusive,
+  type Operation,
+  passed,
+  shownByOperations,
+  shownByStates,
+  sometimes,
+  type Verdict,
+} from '../../sim/check/index.ts';
+import type { Check } from '../../sim/index.ts';
+
+type Shown = Partial<Omit<CacheNodeView, 'version'> & Omit<StoreView, 'version'>> | undefined;
+
+/** Null and a missing key are the same: caches store null, the store does not. */
+const known = (pairs: Iterable<readonly [key: string, value: unknown]>): [string, unknown][] =>
+  [...pairs].map(([key, value]) => [key, value ?? undefined]);
+
+const coherent: FinalInvariant = cacheCoherent(
+  'cache-coherent',
+  'Finally, every cached value equals the stored one.',
+  (state): CacheView | undefined => {
+    const { stored, cached } = state as NonNullable<Shown>;
+    // Servers of other protocols have maps of this name.
+    if (Array.isArray(stored)) return { stored: known(stored) };
+    return cached === undefined ? undefined : { cached: known(cached) };
+  },
+);
+
+const singleFlight = atMostOneInFlight(
+  'single-flight',
+  'Only one client at a time loads a key.',
+  (state) => (state as NonNullable<Shown>).loading,
+);
+
+/** A cache that is ahead of the store misses the changes that reuse these numbers. Later writes usually hide that. */
+const feedDurable = alwaysOver(
+  'feed-durable',
+  'The store has every change that a cache has received from its feed, also after a restart.',
+  (state) => typeof (state as Shown)?.feedPosition === 'number',
+  () => {
+    let store: { readonly host: string; readonly sinceUs: number; readonly version: number } | undefined;
+    let cache = { host: '', sinceUs: 0, feedPosition: 0 };
+    return ({ host, up, state, atUs: sinceUs }) => {
+      const { stored, version, feedPosition } = ((up && state) || {}) as Partial<CacheNodeView & StoreView>;
+      if (Array.isArray(stored)) store = { host, sinceUs, version: version! };
+      else if (feedPosition && feedPosition > cache.feedPosition) cache = { host, sinceUs, feedPosition };
+      if (store === undefined || store.version >= cache.feedPosition) return undefined;
+      return {
+        message: `${cache.host} has received change ${cache.feedPosition}, and ${store.host} has only ${store.version} changes`,
+        ...shownByStates([cache, store].map(({ host, sinceUs, ...shows }) => ({ host, sinceUs, shows }))),
+      };
+    };
+  },
+);
+
+/** Finds at once what `cache-coherent` finds only if no later write replaces the value. All written values must differ. */
+const feedApplied = alwaysOver(
+  'feed-applied',
+  'A cache has no value that was replaced by a change which it has passed in the feed.',
+  (state) => typeof (state as Shown)?.feedPosition === 'number',
+  () => {
+    let latest: StoreView['stored'] = [];
+    /** By key and value: the version of the store when it was first seen without it. */
+    const replaced = new Map<string, number>();
+    return ({ host, up, state, atUs: sinceUs }) => {
+      const { stored, version, cached, feedPosition } = ((up && state) || {}) as Partial<
+        CacheNodeView & StoreView
+      >;
+      if (Array.isArray(stored) && stored !== latest) {
+        for (const [key, value] of latest) if (value !== null) replaced.set(`${key} ${value}`, version!);
+        // These have stayed, or have returned because a crash has undone a change.
+        for (const [key, value] of stored) replaced.delete(`${key} ${value}`);
+        latest = stored;
+      }
+      if (typeof feedPosition !== 'number') return undefined;
+      for (const [key, value] of cached ?? []) {
+        const change = replaced.get(`${key} ${value}`);
+        if (change === undefined || change > feedPosition) continue;
+        return {
+          message: `${host} has passed change ${change} in the feed, and still has the value ${value} of "${key}" from before it`,
+          ...shownByStates([{ host, sinceUs, shows: { key, value, feedPosition } }], { key }),
+        };
+      }
+      return undefined;
+    };
+  },
+);
+
+/**
+ * Reads that start after an invalidation return no value that was overwritten before it. All written values must
+ * differ; reads of unknown or deleted values are ignored.
+ */
+export function freshAfterInvalidation(history: History): Verdict {
+  const writes = history.filter(({ f, type }) => f === 'put' && type !== 'fail');
+  const changes = history.filter(({ f, type }) => (f === 'put' || f === 'delete') && type === 'ok');
+  const invalidations = history.filter(({ f, type }) => f === 'invalidate' && type === 'ok');
+  const reads = history.filter(({ f, type }) => f === 'get' && type === 'ok');
+  const writerOf = new Map(writes.map((write) => [JSON.stringify([write.key, write.value]), write]));
+  for (const read of reads) {
+    const writer = writerOf.get(JSON.stringify([read.key, read.output]));
+    if (writer === undefined || writer.type !== 'ok') continue;
+    for (const invalidation of invalidations) {
+      const isOver = (invalidation.return as number) < read.call;
+      if (!isOver || !matches(invalidation.value as string, read.key as string)) continue;
+      const newer = changes.find(
+        ({ key, call, return: end }) =>
+          key === read.key && (end as number) < invalidation.call && call > (writer.return as number),
+      );
+      if (newer !== undefined) return staleRead(read, newer, invalidation);
+    }
+  }
+  return reads.length > 0 && invalidations.length > 0
+    ? passed
+    : inconclusive('nothing was invalidated, or nothing read');
+}
+
+function staleRead(read: Operation, newer: Operation, invalidation: Operation): Verdict {
+  const message =
+    `${read.client ?? read.process}'s get → ${read.output} of key "${read.key}" is older than ` +
+    `${newer.client ?? newer.process}'s ${newer.f} ${newer.value ?? ''}, which had returned before "${invalidation.value}" was invalidated`;
+  return failed({
+    check: fresh.name,
+    message,
+    ...shownByOperations([newer, invalidation, read]),
+  });
+}
+
+const fresh: Check = {
+  name: 'fresh-after-invalidation',
+  about: 'After an invalidation, no client reads a value that was overwritten before it.',
+  kind: 'history',
+  fits: ({ operations = ['invalidate'] }) => operations.includes('invalidate'),
+  options: {},
+  judge: ({ history }) => freshAfterInvalidation(history),
+};
+
+const counted = (name: string, about: string, of: keyof CacheNodeView['statistics']): CoveragePoint =>
+  sometimes(name, about, ({ state }) => ((state as Shown)?.statistics?.[of] ?? 0) > 0);
+
+const rarities: readonly CoveragePoint[] = [
+  counted('cache-hit', 'A request is a cache hit.', 'hits'),
+  counted('stale-fill-refused', 'A cache refuses an outdated value.', 'refusedFills'),
+  counted('entry-evicted', 'An entry is evicted.', 'evictions'),
+  counted('entry-expired', 'An entry expires.', 'expirations'),
+];
+
+export const cachingChecks: readonly Check[] = [
+  coherent,
+  singleFlight,
+  feedDurable,
+  feedApplied,
+  fresh,
+  ...rarities,
+];

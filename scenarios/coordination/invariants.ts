@@ -1,0 +1,169 @@
+/** Checks of transactions and sessions. */
+import type { StoreView } from '../../protocols/coordination/index.ts';
+import type { RaftView } from '../../protocols/raft/index.ts';
+import {
+  hasAny,
+  type Invariant,
+  linearizable,
+  modelNamed,
+  type Operation,
+  type Pending,
+  pendingAtMost,
+  shownByStates,
+  sometimes,
+} from '../../sim/check/index.ts';
+import type { Check } from '../../sim/index.ts';
+import { inOffice } from '../general/in-office.ts';
+import { watchComplete } from './watch-check.ts';
+import type { Premise, SessionsView, Step, Transacted } from './workload.ts';
+
+const transactionsLinearizable: Check = {
+  name: 'transactions-linearizable',
+  about: 'Every transaction appears to take effect at one moment between its call and its return.',
+  kind: 'history',
+  fits: ({ operations = [] }) => operations.includes('transact'),
+  judge({ history }) {
+    const transactions = history.filter(({ f }) => f === 'transact' || f === 'get').map(asTransaction);
+    return linearizable(transactions, modelNamed('multi-register'));
+  },
+};
+
+/** An operation in the vocabulary of the model `multi-register`. */
+function asTransaction({ key, output, ...operation }: Operation): Operation {
+  const isRead = operation.f === 'get';
+  // What is unknown may also have happened without its premises: that allows more than the store does, and is simpler.
+  const steps = (operation.value as readonly (Step | Premise)[]) ?? [];
+  const value = isRead ? [['r', key, null]] : steps.filter(([what]) => what !== 'if');
+  const found = isRead ? [['r', key, output]] : (output as Transacted | undefined)?.steps;
+  return { ...operation, f: 'txn', value, ...(operation.type === 'ok' && { output: found }) };
+}
+
+/** The store that a server exposes. */
+const storeOf = (state: unknown): StoreView | undefined => {
+  const machine = (state as Partial<RaftView> | undefined)?.machine as Partial<StoreView> | undefined;
+  return machine?.sessions === undefined ? undefined : (machine as StoreView);
+};
+
+/** The sessions on which a client relies. */
+const reliedOn = (state: unknown): SessionsView['sessions'] =>
+  (state as Partial<SessionsView> | undefined)?.sessions ?? [];
+
+type Relied = SessionsView['sessions'][number] & { readonly sinceUs: number; readonly untilUs: number };
+
+/** A client that is paused does not rely on its session for longer than it said in its last exposed state. */
+const sessionLasts: Invariant = {
+  name: 'session-lasts',
+  about: 'Neither a session nor its key disappears while the client may still rely on it.',
+  kind: 'always',
+  reads: (state) => reliedOn(state).length > 0,
+  start() {
+    /** By client. */
+    const relied = new Map<string, Relied>();
+    /** By server. */
+    const open = new Map<string, ReadonlySet<string>>();
+    return {
+      observe({ host, up, state, atUs }) {
+        const [session] = up ? reliedOn(state) : [];
+        if (session !== undefined) {
+          const before = relied.get(host);
+          const sinceUs = before?.id === session.id ? before.sinceUs : atUs;
+          relied.set(host, { ...session, sinceUs, untilUs: atUs + Math.floor(session.remainingMs * 1000) });
+        } else relied.delete(host);
+        const store = up ? storeOf(state) : undefined;
+        const before = open.get(host);
+        if (store === undefined) open.delete(host);
+        else open.set(host, new Set(store.sessions.keys()));
+        if (store === undefined) return undefined;
+        for (const [client, { id, sinceUs, untilUs, key, revision }] of relied) {
+          if (untilUs <= atUs) continue;
+          const isLost = before?.has(id) === true && !store.sessions.has(id);
+          const hasKey =
+            key === undefined || revision! > store.revision || store.items.get(key)?.session === id;
+          if (!isLost && hasKey) continue;
+          const did = isLost
+            ? `ended session ${id}`
+            : `has lost the key ${JSON.stringify(key)} of session ${id}`;
+          const message = `${host} ${did}, on which ${client} may rely for another ${(untilUs - atUs) / 1000} ms`;
+          const states = [
+            { host: client, sinceUs, shows: { session: id, ...(key !== undefined && { key }) } },
+            { host, sinceUs: atUs, shows: { sessions: [...store.sessions.keys()] } },
+          ];
+          return { check: sessionLasts.name, message, atUs, ...shownByStates(states, { ids: [id] }) };
+        }
+        return undefined;
+      },
+    };
+  },
+};
+
+const sessionKeysDeleted: Invariant = {
+  name: 'session-keys-deleted',
+  about: 'The keys of a session are deleted when it ends.',
+  kind: 'always',
+  reads: (state) => hasAny(storeOf(state)?.items),
+  start: () => ({
+    observe({ host, up, state, atUs }) {
+      const store = up ? storeOf(state) : undefined;
+      for (const { key, session } of store?.items.values() ?? []) {
+        if (session === null || store!.sessions.has(session)) continue;
+        const message = `${host} has the key ${JSON.stringify(key)} of session ${session}, which has ended`;
+        const states = [{ host, sinceUs: atUs, shows: { sessions: [...store!.sessions.keys()] } }];
+        const about = { ids: [session] };
+        return { check: sessionKeysDeleted.name, message, atUs, ...shownByStates(states, about) };
+      }
+      return undefined;
+    },
+  }),
+};
+
+const pending = (state: unknown): Pending[] | undefined => {
+  const store = (state as Partial<RaftView>).role === 'leader' ? storeOf(state) : undefined;
+  if (store === undefined) return undefined;
+  return [...store.sessions.values()].map(({ id, renewals }) => ({
+    name: `${id}, renewal ${renewals}`,
+    about: { ids: [id] },
+  }));
+};
+
+const sessionEnds: Check = {
+  name: 'session-ends',
+  about: 'No session stays open for longer than a bound without a renewal.',
+  kind: 'always',
+  reads: (state) => hasAny(storeOf(state)?.sessions),
+  options: {
+    within: {
+      type: 'duration',
+      default: 6000,
+      min: 1,
+      about:
+        'The ttl plus the time to notice its end. Only time in which the leader runs and keeps up with its work counts, and ' +
+        'it starts again with each new leader.',
+    },
+  },
+  start: ({ within }) =>
+    inOffice(
+      pendingAtMost(
+        sessionEnds.name,
+        sessionEnds.about,
+        'session',
+        { withinUs: Number(within) * 1000 },
+        pending,
+      ),
+    ).start(),
+};
+
+/** Without this, a run says nothing about sessions that end by themselves. */
+const sessionOutlived = sometimes(
+  'session-outlived',
+  'A session ends because its client does not renew it.',
+  ({ up, state }) => (up ? (storeOf(state)?.expired ?? 0) : 0) > 0,
+);
+
+export const coordinationChecks: readonly Check[] = [
+  watchComplete,
+  transactionsLinearizable,
+  sessionLasts,
+  sessionEnds,
+  sessionKeysDeleted,
+  sessionOutlived,
+];

@@ -1,0 +1,133 @@
+/** Invariants about orders, the events that announce them, and their shipment. */
+import type { DepotView, EventView, Order, ShopView } from '../../protocols/events/index.ts';
+import { topic } from '../../protocols/events/index.ts';
+import {
+  type FinalInvariant,
+  failed,
+  inconclusive,
+  type Observation,
+  passed,
+  sometimes,
+} from '../../sim/check/index.ts';
+import type { Check } from '../../sim/index.ts';
+
+type Shown = Partial<ShopView | DepotView> & { readonly machine?: EventView };
+
+/** What is left of a run at its end. */
+class Ending {
+  readonly hosts: string[] = [];
+  /** When each order was first seen in the shop. */
+  readonly sinceUs = new Map<number, number>();
+  orders: ReadonlyMap<number, Order> = new Map();
+  shipped: ReadonlyMap<number, number> = new Map();
+  log: EventView | undefined;
+
+  observe({ host, state, atUs }: Observation): void {
+    const shown = (state ?? {}) as Shown;
+    if (shown.role !== undefined && !this.hosts.includes(host)) this.hosts.push(host);
+    if (shown.role === 'shop') {
+      this.orders = (shown as ShopView).orders;
+      if (this.orders.size > this.sinceUs.size) {
+        for (const id of this.orders.keys()) if (!this.sinceUs.has(id)) this.sinceUs.set(id, atUs);
+      }
+    }
+    if (shown.role === 'depot') this.shipped = (shown as DepotView).shipped;
+    // Servers may be behind, but never contain anything else.
+    const { machine } = shown;
+    if (machine?.partitions === undefined || machine === this.log) return;
+    if (sizeOf(machine) >= sizeOf(this.log)) this.log = machine;
+  }
+
+  /** The orders in events of a topic, each as often as it occurs. */
+  announced(name: string): number[] {
+    const partitions = [...(this.log?.partitions ?? [])].filter(([partition]) =>
+      partition.startsWith(`${name}/`),
+    );
+    return partitions.flatMap(([, { events }]) =>
+      events.map((event) => ((event as { event?: Order }).event ?? (event as Order)).id),
+    );
+  }
+}
+
+function sizeOf(view: EventView | undefined): number {
+  let size = 0;
+  for (const { events } of view?.partitions.values() ?? []) size += events.length;
+  return size;
+}
+
+const countsOf = (ids: readonly number[]): ReadonlyMap<number, number> => {
+  const counts = new Map<number, number>();
+  for (const id of ids) counts.set(id, (counts.get(id) ?? 0) + 1);
+  return counts;
+};
+
+/** `no event`, `1 event`, `2 events`. */
+const counted = (count: number, noun: string): string =>
+  `${count === 0 ? 'no' : count} ${noun}${count > 1 ? 's' : ''}`;
+
+function atTheEnd(
+  name: string,
+  about: string,
+  /** The first order that is wrong, and what is. */
+  problemIn: (ending: Ending) => readonly [order: number, problem: string] | undefined,
+): FinalInvariant {
+  return {
+    name,
+    about,
+    kind: 'finally',
+    start() {
+      const ending = new Ending();
+      return {
+        observe: (observation) => ending.observe(observation),
+        judge() {
+          if (ending.orders.size === 0) return inconclusive('nothing was ordered');
+          const [order, problem] = problemIn(ending) ?? [];
+          if (order === undefined) return passed;
+          const sinceUs = ending.sinceUs.get(order);
+          const about = {
+            ...{ hosts: ending.hosts, ids: [String(order)] },
+            ...(sinceUs !== undefined && { sinceUs: [sinceUs] }),
+          };
+          return failed({ check: name, message: `order ${order} ${problem}`, about });
+        },
+      };
+    },
+  };
+}
+
+const announced = atTheEnd(
+  'orders-announced',
+  'Finally, the event log contains one event for each order, and no others.',
+  (ending) => {
+    const counts = countsOf(ending.announced(topic));
+    for (const id of new Set([...ending.orders.keys(), ...counts.keys()])) {
+      const count = counts.get(id) ?? 0;
+      if (!ending.orders.has(id)) return [id, `has ${counted(count, 'event')}, but is not in the shop`];
+      if (count !== 1) return [id, `is in the shop, but has ${counted(count, 'event')}`];
+    }
+    return undefined;
+  },
+);
+
+const shipped = atTheEnd(
+  'orders-shipped-once',
+  'Finally, each order that was announced has been shipped once, or is a dead letter.',
+  (ending) => {
+    const dead = new Set(ending.announced(`${topic}.dead`));
+    for (const id of ending.announced(topic)) {
+      const count = ending.shipped.get(id) ?? 0;
+      const isDead = dead.has(id);
+      if (count === (isDead ? 0 : 1)) continue;
+      return [id, `has an event${isDead ? ' and is a dead letter' : ''}, but ${counted(count, 'shipment')}`];
+    }
+    return undefined;
+  },
+);
+
+const deadLetter = sometimes('dead-letter', 'An event that cannot be handled is set aside.', ({ state }) => {
+  const partitions = (state as Shown | undefined)?.machine?.partitions;
+  for (const name of partitions?.keys() ?? []) if (name.startsWith(`${topic}.dead/`)) return true;
+  return false;
+});
+
+export const shippingChecks: readonly Check[] = [announced, shipped, deadLetter];

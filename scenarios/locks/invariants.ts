@@ -1,0 +1,349 @@
+/** Invariants about locks, and about the resource that they protect. */
+import type { ResourceView, TableState } from '../../protocols/locks/index.ts';
+import {
+  type CoveragePoint,
+  type Holding,
+  hasAny,
+  type Invariant,
+  mutualExclusion,
+  type Pending,
+  pendingAtMost,
+  shownByStates,
+  sometimes,
+} from '../../sim/check/index.ts';
+import type { Check } from '../../sim/index.ts';
+import { inOffice } from '../general/in-office.ts';
+import { holderNamed, lockKept, lockTaken, lockUsable } from './kept-invariant.ts';
+import { changesStored } from './stored-invariant.ts';
+import { tableOf } from './table-of.ts';
+import type { LockHolderView } from './workload.ts';
+
+type Write = ResourceView['accepted'][number];
+
+/** The locks that a client holds. */
+function heldIn(state: unknown): LockHolderView['held'] {
+  const { role, held } = (state ?? {}) as Partial<LockHolderView>;
+  return role === 'client' ? (held ?? []) : [];
+}
+
+/** The writes that the resource has accepted in the last turn. */
+function acceptedIn(state: unknown): ResourceView['accepted'] {
+  const { role, accepted } = (state ?? {}) as Partial<ResourceView>;
+  return role === 'resource' ? (accepted ?? []) : [];
+}
+
+/**
+ * A lease lasts as long as its holder said in its last exposed state. A client that is paused for longer does not hold the
+ * lock any more, even if it still believes so when it continues: `fencing` checks what it does then.
+ */
+export const leasesDoNotOverlap: Invariant = {
+  name: 'mutual-exclusion',
+  about: 'No two clients hold the same lock at the same time, unless they share it.',
+  kind: 'always',
+  reads: (state) => heldIn(state).length > 0,
+  start() {
+    let nowUs = 0;
+    const holdings = (state: unknown): Holding[] =>
+      heldIn(state).map(({ key, isShared, limit, remainingMs }) => ({
+        resource: key,
+        isShared,
+        ...(limit > 0 && { limit }),
+        untilUs: nowUs + Math.floor(remainingMs * 1000),
+      }));
+    const { name, about } = leasesDoNotOverlap;
+    const fold = mutualExclusion(name, about, holdings).start();
+    return {
+      observe(observation) {
+        nowUs = observation.atUs;
+        return fold.observe(observation);
+      },
+    };
+  },
+};
+
+/**
+ * The holders of a lock write to the resource one after another (Kleppmann, *How to do distributed locking*, 2016): tokens
+ * never decrease, and no holder writes again after a later one, even if the lock has no tokens.
+ */
+export const fencing: Invariant = {
+  name: 'fencing',
+  about: 'The resource accepts no write of a holder after it has accepted one of a later holder.',
+  kind: 'always',
+  reads: (state) => hasAny(acceptedIn(state)),
+  start() {
+    const lastOf = new Map<string, Write>();
+    const followed = new Map<string, Write>();
+    const problem = (write: Write): { message: string; other: Write } | undefined => {
+      const { key, holder, token } = write;
+      const last = lastOf.get(key);
+      lastOf.set(key, write);
+      if (last === undefined || (last.holder === holder && last.token === token)) return undefined;
+      if (last.token !== null && (token === null || token < last.token)) {
+        const message = `token ${token} of ${holder} for "${key}" after token ${last.token} of ${last.holder}`;
+        return { message, other: last };
+      }
+      const follower = followed.get(`${key} ${holder}`);
+      if (follower !== undefined) {
+        const message = `${holder} for "${key}" again, although ${follower.holder} had followed it`;
+        return { message, other: follower };
+      }
+      followed.set(`${key} ${last.holder}`, write);
+      return undefined;
+    };
+    return {
+      observe({ host, up, state, atUs }) {
+        for (const write of up ? acceptedIn(state) : []) {
+          const found = problem(write);
+          if (found === undefined) continue;
+          const { message, other } = found;
+          return {
+            check: fencing.name,
+            message: `${host} accepted ${message}`,
+            atUs,
+            ...shownByStates([{ host, sinceUs: atUs, shows: { accepted: write, before: other } }], {
+              key: write.key,
+              ids: [other.holder, write.holder],
+            }),
+          };
+        }
+        return undefined;
+      },
+    };
+  },
+};
+
+const lockPassedOn: CoveragePoint = {
+  name: 'lock-passed-on',
+  about: 'Two holders of a lock write to the resource, one after the other.',
+  kind: 'sometimes',
+  start() {
+    const lastOf = new Map<string, string>();
+    let came = false;
+    return {
+      observe({ state }) {
+        for (const { key, holder } of acceptedIn(state)) {
+          came ||= lastOf.has(key) && lastOf.get(key) !== holder;
+          lastOf.set(key, holder);
+        }
+        return came;
+      },
+    };
+  },
+};
+
+/** Without this, locks might end only when their time is over, which makes everything slow and nothing wrong. */
+const lockReleased: CoveragePoint = {
+  name: 'lock-released',
+  about: 'A lock is free long before its time to live has ended, because its client has released it.',
+  kind: 'sometimes',
+  start() {
+    /** By owner. */
+    const granted = new Map<string, { readonly by: string; readonly halfUs: number }>();
+    let came = false;
+    return {
+      observe({ host, incarnation, up, state, atUs }) {
+        const { locked, waiting } = ((up && state) || {}) as Partial<TableState>;
+        if (locked === undefined || waiting === undefined) return came;
+        // A crash may lose a lock that was not durable.
+        const by = `${host} ${incarnation}`;
+        for (const [owner, lease] of granted) {
+          if (lease.by !== by || locked.some((one) => one.owner === owner)) continue;
+          came ||= atUs < lease.halfUs;
+          granted.delete(owner);
+        }
+        for (const { owner, ttlMs } of locked) {
+          if (ttlMs !== null && !granted.has(owner)) granted.set(owner, { by, halfUs: atUs + 500 * ttlMs });
+        }
+        return came;
+      },
+    };
+  },
+};
+
+/** Without this, a run says nothing about shared locks. */
+const lockShared: CoveragePoint = {
+  name: 'lock-shared',
+  about: 'Two clients share a lock.',
+  kind: 'sometimes',
+  start() {
+    const sharedBy = new Map<string, readonly string[]>();
+    let came = false;
+    return {
+      observe({ host, up, state }) {
+        const shared = up ? heldIn(state).filter(({ isShared }) => isShared) : [];
+        sharedBy.delete(host);
+        const others = [...sharedBy.values()].flat();
+        came ||= shared.some(({ key }) => others.includes(key));
+        if (shared.length > 0)
+          sharedBy.set(
+            host,
+            shared.map(({ key }) => key),
+          );
+        return came;
+      },
+    };
+  },
+};
+
+/** Without this, a run says nothing about fencing. */
+const staleWriteRefused: CoveragePoint = sometimes(
+  'stale-write-refused',
+  'The resource refuses a write of an earlier holder.',
+  ({ state }) => ((state as Partial<ResourceView> | undefined)?.refused ?? 0) > 0,
+);
+
+const pending = (state: unknown): Pending[] | undefined =>
+  tableOf(state)?.locked.map(({ key, owner, renewals, untilMs }) => ({
+    // A copy of the request may lock the key again when its lock has expired.
+    name: `${key} of ${owner}, ${untilMs === null ? `renewal ${renewals}` : `until ${untilMs} ms`}`,
+    about: { key, ids: [owner] },
+  }));
+
+/** First come, first served, in the order in which the requests reach the node. Clients that stop asking leave the queue. */
+export const noOvertaking: Invariant = {
+  name: 'no-overtaking',
+  about: 'No client gets a lock before one that came earlier and is still waiting.',
+  kind: 'always',
+  // Without fair requests, no client waits in the table.
+  reads: (state) => (tableOf(state)?.locked.length ?? 0) > 0,
+  start: () => ({
+    observe({ host, up, state, atUs }) {
+      const table = up && state !== undefined ? tableOf(state) : undefined;
+      if (table === undefined || table.waiting.length === 0) return undefined;
+      for (const { key, owner, ticket, shared } of table.locked) {
+        const passed = table.waiting.find(
+          // Readers that follow each other are served together.
+          (one) => one.key === key && ticket !== null && one.ticket < ticket && !(shared && one.shared),
+        );
+        if (passed === undefined) continue;
+        const message =
+          `at ${host} ${owner} got "${key}" with ticket ${ticket}, ` +
+          `while ${passed.owner} still waits with ticket ${passed.ticket}`;
+        const shown = { host, sinceUs: atUs, shows: { locked: { owner, ticket }, waiting: passed } };
+        const about = { key, ids: [owner, passed.owner] };
+        return { check: noOvertaking.name, message, atUs, ...shownByStates([shown], about) };
+      }
+      return undefined;
+    },
+  }),
+};
+
+/** Fencing depends on this. Only tokens that reached a client count, because a node may lose others in a crash and reissue them. */
+export const tokensUnique: Invariant = {
+  name: 'tokens-unique',
+  about: 'No fencing token is issued twice.',
+  kind: 'always',
+  reads: (state) => heldIn(state).some(({ token }) => token !== null),
+  start() {
+    const ownerOf = new Map<number, { owner: string; host: string; sinceUs: number }>();
+    return {
+      observe({ host, up, state, atUs }) {
+        for (const { key, owner, token } of up ? heldIn(state) : []) {
+          if (token === null) continue;
+          const other = ownerOf.get(token);
+          if (other?.owner === owner) continue;
+          ownerOf.set(token, { owner, host, sinceUs: atUs });
+          if (other === undefined) continue;
+          const message = `token ${token} was given to ${other.owner}, and for "${key}" to ${owner} at ${host}`;
+          const states = [
+            { host: other.host, sinceUs: other.sinceUs, shows: { token, owner: other.owner } },
+            { host, sinceUs: atUs, shows: { token, owner } },
+          ];
+          const about = { key, ids: [String(token), other.owner, owner] };
+          return { check: tokensUnique.name, message, atUs, ...shownByStates(states, about) };
+        }
+        return undefined;
+      },
+    };
+  },
+};
+
+/** Without this, a run says nothing about the queue. */
+const lineFormed: CoveragePoint = sometimes(
+  'line-formed',
+  'Several clients wait for one key.',
+  ({ up, state }) => {
+    const waiting = (up && state !== undefined ? tableOf(state)?.waiting : undefined) ?? [];
+    return waiting.some(({ key }, at) => waiting.findIndex((other) => other.key === key) < at);
+  },
+);
+
+/** Without this, a run says nothing about renewals. */
+const lockRenewed: CoveragePoint = sometimes(
+  'lock-renewed',
+  'A lock is renewed at least three times.',
+  ({ up, state }) =>
+    (up && state !== undefined ? (tableOf(state)?.locked ?? []) : []).some(({ renewals }) => renewals >= 3),
+);
+
+const workStops: Check = {
+  name: 'work-stops',
+  about: 'Work under a lock stops soon after the lock is lost.',
+  kind: 'always',
+  reads: (state) => hasAny((state as Partial<LockHolderView>).working),
+  options: {
+    within: { type: 'duration', default: 50, min: 1, about: 'The longest time that it may continue.' },
+  },
+  start: ({ within }) =>
+    pendingAtMost(
+      workStops.name,
+      workStops.about,
+      'work without a lock',
+      { withinUs: Number(within) * 1000 },
+      (state) => {
+        const { working, held } = state as Partial<LockHolderView>;
+        return working
+          ?.filter(({ owner }) => !held?.some((lock) => lock.owner === owner))
+          .map(({ key, owner }) => ({ name: `on ${key} as ${owner}`, about: { key, ids: [owner] } }));
+      },
+    ).start(),
+};
+
+/** Without this, a run says nothing about lost locks. */
+const workStopped: CoveragePoint = sometimes(
+  'work-stopped',
+  'Work stops because its lock is lost.',
+  ({ state }) => ((state as Partial<LockHolderView> | undefined)?.stopped ?? 0) > 0,
+);
+
+const lockFreed: Check = {
+  name: 'lock-freed',
+  about: 'No key stays locked for longer than a bound without a renewal.',
+  kind: 'always',
+  reads: (state) => (tableOf(state)?.locked.length ?? 0) > 0,
+  options: {
+    within: {
+      type: 'duration',
+      default: 11_000,
+      min: 1,
+      about:
+        'The longest ttl plus the time to notice its end. Only time in which the node runs and keeps up with its work ' +
+        'counts, and it starts again with each new leader.',
+    },
+  },
+  start: ({ within }) =>
+    inOffice(
+      pendingAtMost(lockFreed.name, lockFreed.about, 'lock', { withinUs: Number(within) * 1000 }, pending),
+    ).start(),
+};
+
+export const lockChecks: readonly Check[] = [
+  leasesDoNotOverlap,
+  lockKept,
+  lockUsable,
+  holderNamed,
+  fencing,
+  noOvertaking,
+  tokensUnique,
+  changesStored,
+  workStops,
+  lockFreed,
+  lockPassedOn,
+  lockReleased,
+  lockTaken,
+  lockShared,
+  staleWriteRefused,
+  lineFormed,
+  lockRenewed,
+  workStopped,
+];

@@ -1,0 +1,134 @@
+/** Invariants about what the members of a group know about each other. */
+import { rankOf, rankText, type SwimView } from '../../protocols/membership/index.ts';
+import {
+  failuresDetected,
+  type Invariant,
+  shownByStates,
+  sometimes,
+  tableNeverGoesBack,
+  viewsConverge,
+} from '../../sim/check/index.ts';
+import type { Check } from '../../sim/index.ts';
+
+const view = (state: unknown): SwimView | undefined => state as SwimView | undefined;
+
+const revision = (state: unknown): number | undefined => view(state)?.revision;
+
+const standings = tableNeverGoesBack(
+  'standing-never-goes-back',
+  'What a member knows about another one is never replaced by something older.',
+  {
+    noun: 'standing',
+    restarts: 'may take it back',
+    of: 'hosts',
+    *numbers(state) {
+      for (const [member, standing] of view(state)?.members ?? []) yield [member, rankOf(standing)] as const;
+    },
+    inWords: rankText,
+    revision,
+  },
+);
+
+/** Ignores suspicion, which lost messages can cause at any time. */
+const agreement = viewsConverge(
+  'members-agree',
+  'Finally, all members agree on the list of members, and on which of them are dead.',
+  'list of members',
+  (state) => {
+    const shown = view(state);
+    if (shown?.members === undefined) return undefined;
+    if (!shown.isMember) return null;
+    const members = [...shown.members].filter(([, { status }]) => status !== 'left').sort();
+    const dead = members.filter(([, { status }]) => status === 'dead');
+    return { members: members.map(([member]) => member), dead: dead.map(([member]) => member) };
+  },
+  revision,
+);
+
+/**
+ * Members may also agree because none of them has detected a failure. With probes in rounds, each member detects it by
+ * itself, even if it is cut off (§3: time-bounded completeness; §4.3: within 2n - 1 periods).
+ */
+const deathsFound: Check = {
+  name: 'deaths-found',
+  about: 'Every member detects the failure of any other one in bounded time, whatever the network does.',
+  kind: 'always',
+  reads: (state) => view(state)?.members !== undefined,
+  options: {
+    within: {
+      type: 'duration',
+      default: 3500,
+      min: 1,
+      about:
+        'Time to detect a failure while the other member runs: for a group of n, 2n periods and the time for suspicion, and ' +
+        'more if clocks are slow.',
+    },
+  },
+  start: ({ within }) =>
+    failuresDetected(deathsFound.name, deathsFound.about, {
+      withinUs: Number(within) * 1000,
+      *believed(state) {
+        const shown = view(state);
+        if (shown?.isMember !== true) return;
+        for (const [member, { status, incarnation }] of shown.members) {
+          if (status === 'alive' || status === 'suspect') yield [member, incarnation] as const;
+        }
+      },
+      revision,
+    }).start(),
+};
+
+/** Otherwise others ignore what the member says about itself, because they know something newer about an earlier life. */
+const returnsNewer: Invariant = {
+  name: 'returns-newer',
+  about: 'A member that restarts has a higher incarnation than any other member knows of.',
+  kind: 'always',
+  reads: (state) => view(state)?.members !== undefined,
+  start() {
+    const known = new Map<string, number>();
+    const lives = new Map<string, number>();
+    const revisions = new Map<string, number>();
+    return {
+      observe({ host, incarnation: life, up, state, atUs }) {
+        const shown = up ? view(state) : undefined;
+        const isSeen = lives.get(host) === life && revisions.get(host) === shown?.revision;
+        if (shown?.members === undefined || isSeen) return undefined;
+        revisions.set(host, shown.revision);
+        const hasRestarted = life > (lives.get(host) ?? life);
+        lives.set(host, life);
+        const before = known.get(host) ?? -1;
+        for (const [member, { incarnation }] of shown.members) {
+          if (incarnation > (known.get(member) ?? -1)) known.set(member, incarnation);
+        }
+        if (!hasRestarted || !shown.isMember || shown.incarnation > before) return undefined;
+        const message = `${host} restarted in incarnation ${shown.incarnation}, and others know incarnation ${before}`;
+        const states = [{ host, sinceUs: atUs, shows: { incarnation: shown.incarnation, known: before } }];
+        return { check: returnsNewer.name, message, atUs, ...shownByStates(states) };
+      },
+    };
+  },
+};
+
+const condemned = sometimes('member-condemned', 'A member is considered dead.', ({ state }) =>
+  [...(view(state)?.members?.values() ?? [])].some(({ status }) => status === 'dead'),
+);
+
+const joined = sometimes(
+  'member-joined',
+  'A server joins that was not among the initial members.',
+  ({ state }) => view(state)?.isMember === true && view(state)?.isNew === true,
+);
+
+const left = sometimes('member-left', 'A member leaves, and another one knows it.', ({ state }) =>
+  [...(view(state)?.members?.values() ?? [])].some(({ status }) => status === 'left'),
+);
+
+export const membershipChecks: readonly Check[] = [
+  standings,
+  agreement,
+  deathsFound,
+  returnsNewer,
+  condemned,
+  joined,
+  left,
+];

@@ -1,0 +1,292 @@
+/** Invariants about leaderless replication. */
+import { majority } from '../../protocols/quorum.ts';
+import type { LeaderlessView } from '../../protocols/replication/index.ts';
+import {
+  alwaysOver,
+  type CoveragePoint,
+  type FinalInvariant,
+  failed,
+  type Invariant,
+  inconclusive,
+  passed,
+  shownByStates,
+  siblingsKept,
+  sometimes,
+  tableNeverGoesBack,
+} from '../../sim/check/index.ts';
+import type { Check } from '../../sim/index.ts';
+import { settleOption, withQuietReads } from '../general/quiet-reads.ts';
+
+const viewOf = (state: unknown): LeaderlessView | undefined => {
+  const view = state as Partial<LeaderlessView> | undefined;
+  return view?.versions === undefined ? undefined : (view as LeaderlessView);
+};
+
+/** Some replicas may already have dropped a tombstone; otherwise all that are up store the same. */
+const replicasAgree: FinalInvariant = {
+  name: 'replicas-agree',
+  about: 'Finally, all replicas of a key are equal.',
+  kind: 'finally',
+  start() {
+    const views = new Map<string, LeaderlessView>();
+    let lastUs = 0;
+    return {
+      observe({ host, up, state, atUs }) {
+        lastUs = atUs;
+        const view = up ? viewOf(state) : undefined;
+        // The node keeps updating this object.
+        if (view !== undefined) views.set(host, view);
+        else if (!up) views.delete(host);
+      },
+      judge() {
+        const first = new Map<string, { host: string; version: number }>();
+        let compared = 0;
+        const differ = (message: string, key: string, hosts: readonly string[]) =>
+          failed({
+            check: replicasAgree.name,
+            message: `${message} in the end`,
+            about: { hosts, key },
+            atUs: lastUs,
+          });
+        for (const [host, { versions, deleted }] of views) {
+          for (const [key, version] of versions) {
+            for (const [lacking, { stores, versions: others }] of deleted.has(key) ? [] : views) {
+              if (others.has(key) || !stores(key)) continue;
+              return differ(`${lacking} stores nothing of "${key}", and ${host} does,`, key, [lacking, host]);
+            }
+            const other = first.get(key);
+            if (other === undefined) {
+              first.set(key, { host, version });
+              continue;
+            }
+            compared++;
+            if (other.version === version) continue;
+            return differ(`${other.host} and ${host} store different states of "${key}"`, key, [
+              other.host,
+              host,
+            ]);
+          }
+        }
+        return compared > 0 ? passed : inconclusive('no two nodes stored the same key in the end');
+      },
+    };
+  },
+};
+
+const storedNeverGoesBack = tableNeverGoesBack(
+  'stored-never-goes-back',
+  'A replica keeps every version that it has exposed, or a newer one, even after a crash.',
+  {
+    noun: 'time',
+    restarts: 'keep it',
+    of: 'keys',
+    numbers: (state) => viewOf(state)?.times,
+    // A node that becomes a replica again may receive an old hint before it has read from the others.
+    generation: (state, key) => viewOf(state)?.replicaSince?.(key),
+  },
+);
+
+/** `stored-never-goes-back` says nothing about a key that is gone. Read repair usually restores it before a client notices. */
+const valuesKept = alwaysOver(
+  'values-kept',
+  'A replica drops a key only after it has been deleted.',
+  (state) => viewOf(state)?.replicaSince !== undefined,
+  () => {
+    /** By node: its keys that are not deleted, and since when it has been their replica. */
+    const kept = new Map<string, Map<string, number | undefined>>();
+    return ({ host, up, state, atUs }) => {
+      const view = up ? viewOf(state) : undefined;
+      if (view?.replicaSince === undefined) return undefined;
+      const { versions, deleted, replicaSince } = view;
+      const own = kept.get(host) ?? new Map<string, number | undefined>();
+      kept.set(host, own);
+      for (const [key, since] of own) {
+        if (versions.has(key) && !deleted.has(key)) continue;
+        own.delete(key);
+        if (versions.has(key) || replicaSince(key) !== since) continue;
+        return {
+          message: `${host} has dropped "${key}", which was not deleted`,
+          ...shownByStates([{ host, sinceUs: atUs, shows: { keys: [...versions.keys()] } }], { key }),
+        };
+      }
+      for (const key of versions.keys())
+        if (!deleted.has(key) && !own.has(key)) own.set(key, replicaSince(key));
+      return undefined;
+    };
+  },
+);
+
+/** Replicas may converge without it, by read repair and anti-entropy, but only later. */
+const hintsDelivered: Invariant = {
+  name: 'hints-delivered',
+  about:
+    'A node that keeps a write for another one drops it only when that one has stored it, or a newer one. It survives restarts.',
+  kind: 'always',
+  reads: (state) => viewOf(state)?.owed !== undefined,
+  start() {
+    /** The latest time that each node has stored, by node and key. */
+    const stored = new Map<string, number>();
+    const last = new Map<string, ReadonlyMap<string, number>>();
+    return {
+      observe({ host, up, state, atUs }) {
+        const { times, owed } = (up && viewOf(state)) || {};
+        if (times === undefined || owed === undefined) return undefined;
+        for (const [key, time] of times) raise(stored, `${host} ${key}`, time);
+        const before = last.get(host);
+        if (before === owed) return undefined;
+        last.set(host, owed);
+        for (const [name, time] of before ?? []) {
+          // After a delivery, the node may keep an older write whose coordinator noticed only now that it was lost.
+          if (Math.max(owed.get(name) ?? -1, stored.get(name) ?? -1) >= time) continue;
+          const [target = '', key = ''] = name.split(' ');
+          const message = `${host} dropped a write of "${key}" that it kept for ${target}, which has not stored it`;
+          const states = [{ host, sinceUs: atUs, shows: { key, time } }];
+          return { check: hintsDelivered.name, message, atUs, ...shownByStates(states, { key }) };
+        }
+        return undefined;
+      },
+    };
+  },
+};
+
+/** A missing copy seldom shows: read repair, hints and the next write add it before a read depends on it. */
+const majoritiesStore = alwaysOver(
+  'majorities-store',
+  'With the level quorum, a version is reported to its writer or a reader only when a majority of its replicas has it, or a newer one. While they change, that holds for the old and the new ones.',
+  (state) => Boolean(viewOf(state)?.reported),
+  () => {
+    /** The latest time that each node has stored, by node and key. */
+    const stored = new Map<string, Map<string, number>>();
+    const last = new Map<string, LeaderlessView['reported']>();
+    return ({ host, up, state, atUs }) => {
+      const { times, reported } = (up && viewOf(state)) || {};
+      if (times === undefined) return undefined;
+      const own = stored.get(host) ?? new Map<string, number>();
+      stored.set(host, own);
+      for (const [key, time] of times) raise(own, key, time);
+      if (!reported || last.get(host) === reported) return undefined;
+      last.set(host, reported);
+      const { key, time, replicas } = reported;
+      const has = (node: string) => (stored.get(node)?.get(key) ?? -1) >= time;
+      const lacking = replicas.find((nodes) => nodes.filter(has).length < majority(nodes.length));
+      if (lacking === undefined) return undefined;
+      return {
+        message: `${host} has reported a version of "${key}" that no majority of ${lacking.join(', ')} has stored`,
+        ...shownByStates([{ host, sinceUs: atUs, shows: { key, time, storedBy: lacking.filter(has) } }], {
+          key,
+        }),
+      };
+    };
+  },
+);
+
+/** The condition under which RAMBO may retire a configuration (Lynch & Shvartsman, DISC 2002). */
+const takeoverComplete = alwaysOver(
+  'takeover-complete',
+  'With the level quorum, a new replica says that it is ready only when it has every version that was reported before the change began, or a newer one.',
+  (state) => Boolean(viewOf(state)?.reported),
+  () => {
+    /** By key: the latest time that has been reported, and that of the latest tombstone. */
+    const [latest, deletions] = [new Map<string, number>(), new Map<string, number>()];
+    /** What had been reported when the first node reached a stage. */
+    const before = new Map<number, ReadonlyMap<string, number>>();
+    return ({ host, up, state, atUs }) => {
+      const view = up ? viewOf(state) : undefined;
+      if (view?.replicaSince === undefined) return undefined;
+      const { stage, times, reported, deleted } = view;
+      if (!before.has(stage)) before.set(stage, new Map(latest));
+      if (reported) raise(latest, reported.key, reported.time);
+      for (const key of deleted) raise(deletions, key, times.get(key) ?? -1);
+      for (const [key, time] of before.get(stage)!) {
+        // All replicas may have dropped a tombstone.
+        if (Math.max(times.get(key) ?? -1, deletions.get(key) ?? -1) >= time || !view.hasTakenOver(key))
+          continue;
+        const shows = { key, time: times.get(key) ?? null, reported: time };
+        return {
+          message: `${host} has taken over "${key}" without a version that was reported before the members changed`,
+          ...shownByStates([{ host, sinceUs: atUs, shows }], { key }),
+        };
+      }
+      return undefined;
+    };
+  },
+);
+
+/** Otherwise a coordinator that has missed a change could use the old replicas alone. Not for sloppy quorums, where others answer for a replica. */
+const answersCurrent = alwaysOver(
+  'answers-current',
+  'A coordinator counts no answer of a replica that already knew later members when it was asked.',
+  (state) => viewOf(state)?.rounds !== undefined,
+  () => {
+    /** By incarnation of a coordinator. */
+    const begun = new Map<string, number>();
+    /** By node and stage: the rounds that had begun when the node reached that stage. */
+    const reached = new Map<string, Map<number, ReadonlyMap<string, number>>>();
+    return ({ host, incarnation, up, state, atUs }) => {
+      const { stage = 0, rounds } = (up && viewOf(state)) || {};
+      if (rounds === undefined) return undefined;
+      const coordinator = `${host} ${incarnation}`;
+      const own = reached.get(host) ?? new Map<number, ReadonlyMap<string, number>>();
+      if (!own.has(stage)) reached.set(host, own.set(stage, new Map(begun)));
+      begun.set(coordinator, rounds.begun);
+      const { complete } = rounds;
+      if (complete === null) return undefined;
+      for (const replica of complete.answered) {
+        for (const [later, before] of reached.get(replica) ?? []) {
+          if (later <= complete.stage || complete.number <= (before.get(coordinator) ?? 0)) continue;
+          return {
+            message: `${host} has counted an answer of ${replica}, which already knew later members`,
+            ...shownByStates([{ host, sinceUs: atUs, shows: { stage: complete.stage, replica, later } }], {
+              hosts: [host, replica],
+            }),
+          };
+        }
+      }
+      return undefined;
+    };
+  },
+);
+
+function raise(times: Map<string, number>, key: string, time: number): void {
+  if (time > (times.get(key) ?? -1)) times.set(key, time);
+}
+
+const did = (name: string, about: string, statistic: keyof LeaderlessView['statistics']): CoveragePoint =>
+  sometimes(name, about, ({ state }) => (viewOf(state)?.statistics[statistic] ?? 0) > 0);
+
+const happened: readonly CoveragePoint[] = [
+  did('read-written-back', 'A read writes back the version that it returns.', 'writeBacks'),
+  did('read-repaired', 'A read repairs an outdated replica.', 'readRepairs'),
+  did('hint-handed-over', 'A node receives writes that another one kept for it.', 'handoffs'),
+  did('replicas-exchanged', 'A comparison of replicas finds a missing write.', 'exchanged'),
+  did('siblings-read', 'A read returns siblings.', 'siblingReads'),
+  sometimes(
+    'replica-replaced',
+    'The members change twice, and keys get other replicas.',
+    ({ up, state }) => (up ? (viewOf(state)?.stage ?? 0) : 0) >= 4,
+  ),
+  did('deletion-forgotten', 'All replicas drop a tombstone.', 'forgotten'),
+];
+
+const keepsSiblings: Check = {
+  name: 'siblings-kept',
+  about:
+    'An acknowledged write is lost only if a client that had seen it overwrote it, and overwritten values do not return.',
+  kind: 'history',
+  options: { settle: settleOption },
+  fits: ({ name }) => name === 'siblings',
+  judge: ({ history }, { settle }) =>
+    siblingsKept(withQuietReads(history, ({ f }) => f === 'get', Number(settle))),
+};
+
+export const leaderlessChecks: readonly Check[] = [
+  replicasAgree,
+  storedNeverGoesBack,
+  valuesKept,
+  hintsDelivered,
+  majoritiesStore,
+  takeoverComplete,
+  answersCurrent,
+  keepsSiblings,
+  ...happened,
+];

@@ -1,0 +1,129 @@
+/** Invariants about reservations that expire: Try-Confirm/Cancel. */
+import type { AccountsView, CommitmentView } from '../../protocols/transactions/index.ts';
+import {
+  type FinalInvariant,
+  failed,
+  type Invariant,
+  inconclusive,
+  passed,
+  sumConserved,
+  type Violation,
+} from '../../sim/check/index.ts';
+import type { Check } from '../../sim/index.ts';
+
+const viewOf = (state: unknown) => state as Partial<CommitmentView> | undefined;
+
+const cancelledForGood: Invariant = {
+  name: 'cancelled-for-good',
+  about: 'No participant reserves anything for a transaction that it has cancelled.',
+  kind: 'always',
+  reads: (state) => viewOf(state)?.inDoubt !== undefined,
+  start() {
+    /** By host, since its last restart: a crash may lose a cancellation, and the reservation then expires. */
+    const cancelledAt = new Map<string, { incarnation: number; transactions: Set<string> }>();
+    return {
+      observe({ host, incarnation, state, atUs }) {
+        const { role, ballots = [], inDoubt = [] } = viewOf(state) ?? {};
+        if (role !== 'participant') return undefined;
+        let cancelled = cancelledAt.get(host);
+        if (cancelled?.incarnation !== incarnation) {
+          cancelled = { incarnation, transactions: new Set() };
+          cancelledAt.set(host, cancelled);
+        }
+        const { transactions } = cancelled;
+        for (const { transaction, decision } of ballots) {
+          if (decision === 'abort') transactions.add(transaction);
+        }
+        const again = inDoubt.find((transaction) => transactions.has(transaction));
+        if (again === undefined) return undefined;
+        const message = `${host} holds a reservation for transaction ${JSON.stringify(again)}, which it has cancelled`;
+        return { check: 'cancelled-for-good', message, about: { hosts: [host], ids: [again] }, atUs };
+      },
+    };
+  },
+};
+
+interface Parts {
+  participants: readonly string[];
+  readonly committed: Set<string>;
+  isReported: boolean;
+}
+
+const whole: FinalInvariant = {
+  name: 'transactions-whole',
+  about:
+    'Finally, every transaction is committed at all of its participants, at none, or reported as committed in part.',
+  kind: 'finally',
+  start() {
+    const transactions = new Map<string, Parts>();
+    let lastUs = 0;
+    return {
+      observe({ host, state, atUs }) {
+        lastUs = atUs;
+        const { role, ballots = [] } = viewOf(state) ?? {};
+        for (const { transaction, participants, decision, failure } of ballots) {
+          let parts = transactions.get(transaction);
+          if (parts === undefined) {
+            parts = { participants: [], committed: new Set(), isReported: false };
+            transactions.set(transaction, parts);
+          }
+          if (participants !== undefined && participants.length > 0) parts.participants = participants;
+          if (failure !== undefined) parts.isReported = true;
+          if (role === 'participant' && decision === 'commit') parts.committed.add(host);
+        }
+      },
+      judge() {
+        const violations: Violation[] = [];
+        let committed = 0;
+        for (const [transaction, { participants, committed: done, isReported }] of transactions) {
+          committed += done.size;
+          const missing = participants.filter((participant) => !done.has(participant));
+          if (done.size === 0 || missing.length === 0 || isReported) continue;
+          const message =
+            `transaction ${JSON.stringify(transaction)} is committed at ${[...done].join(', ')} and not at ` +
+            `${missing.join(', ')}, and this is not reported`;
+          const about = { hosts: missing, ids: [transaction] };
+          violations.push({ check: 'transactions-whole', message, about, atUs: lastUs });
+        }
+        if (violations.length > 0) return failed(...violations);
+        return committed > 0 ? passed : inconclusive('no transaction was committed');
+      },
+    };
+  },
+};
+
+const nothingReserved = sumConserved(
+  'nothing-reserved',
+  'Finally, every reservation has been confirmed or released, once.',
+  'reserved money',
+  0,
+  (state) => (state as Partial<AccountsView>).reserved,
+);
+
+const balanced = sumConserved(
+  'confirmed-once',
+  'Finally, no money has appeared or disappeared, unless a transaction is reported as committed in part.',
+  'money gained',
+  0,
+  (state) => (state as Partial<AccountsView>).gained,
+);
+
+/** Each participant of a transaction confirms its part once, however often it is asked to. */
+const confirmedOnce: FinalInvariant = {
+  ...balanced,
+  start() {
+    const sum = balanced.start();
+    let isReported = false;
+    return {
+      observe(observation) {
+        isReported ||= (viewOf(observation.state)?.ballots ?? []).some(
+          ({ failure }) => failure !== undefined,
+        );
+        sum.observe(observation);
+      },
+      judge: () => (isReported ? passed : sum.judge()),
+    };
+  },
+};
+
+export const reservationChecks: readonly Check[] = [cancelledForGood, whole, nothingReserved, confirmedOnce];

@@ -1,0 +1,33 @@
+/** Invariants about sagas. */
+import type { ServiceView } from '../../protocols/transactions/index.ts';
+import { type Sagas, sagaOrder, sagasEnd } from '../../sim/check/index.ts';
+import type { Check } from '../../sim/index.ts';
+
+const planOf = (saga: string) => saga.slice(saga.lastIndexOf('/') + 1).split(':');
+
+const sagas: Sagas = {
+  effects: (state) => {
+    const { effects: latest, effectsBefore: before } = state as Partial<ServiceView>;
+    return latest === undefined || before === undefined ? undefined : { latest, before };
+  },
+  // The name of a saga ends with the number of its steps, and which of them start together with the one before: /4:3.
+  steps: (saga) => Number(planOf(saga)[0]),
+  stage(saga, step) {
+    const parallel = planOf(saga)[1]?.split(',').map(Number) ?? [];
+    return step - parallel.filter((other) => other <= step).length;
+  },
+};
+
+const order = sagaOrder(
+  'saga-order',
+  'Steps and compensations take effect at most once, and only executed steps are compensated, in reverse order.',
+  sagas,
+);
+
+const ends = sagasEnd(
+  'sagas-end',
+  'Finally, either all steps of a saga are done, or all that were done are compensated.',
+  sagas,
+);
+
+export const sagaChecks: readonly Check[] = [order, ends];

@@ -1,0 +1,195 @@
+/** What hosts must agree on: at the end of a run, and whenever they have applied the same updates. */
+import type { ShownState } from '../evidence.ts';
+import { canonical, show, showUs } from '../plain.ts';
+import { failed, inconclusive, passed, shownByStates, type Verdict } from '../verdict.ts';
+import {
+  alwaysOver,
+  changes,
+  type FinalInvariant,
+  type Invariant,
+  type Observation,
+  type Revision,
+} from './invariant.ts';
+
+interface FinalView<View> {
+  /** Undefined: the host shows no view now, and its last one counts. Null: it has none any more. */
+  view(observation: Observation): View | null | undefined;
+  /** Whether the last view of a host that is down counts. */
+  readonly countsDown: boolean;
+  readonly revision?: Revision;
+  judge(views: ReadonlyMap<string, View>, atUs: number): Verdict;
+}
+
+/** An invariant about the last view of each host. */
+function atTheEnd<View>(name: string, about: string, final: FinalView<View>): FinalInvariant {
+  return {
+    name,
+    about,
+    kind: 'finally',
+    start() {
+      const views = new Map<string, View>();
+      let lastUs = 0;
+      const hasChanged = changes(final.revision);
+      return {
+        observe(observation) {
+          const { host, up, state, atUs } = observation;
+          lastUs = atUs;
+          if (up && !hasChanged(observation)) return;
+          const view = up && state !== undefined ? final.view(observation) : undefined;
+          if (view === null) views.delete(host);
+          else if (view !== undefined) views.set(host, view);
+          else if (!up && !final.countsDown) views.delete(host);
+        },
+        judge: () => final.judge(views, lastUs),
+      };
+    },
+  };
+}
+
+/**
+ * At the end, all hosts that are up and expose a view expose the same. Unknown if fewer than two do.
+ * @param noun what the view is called: `list of members`
+ * @param view plain data; `undefined` if the state has no such view, `null` if the host no longer has one
+ */
+export function viewsConverge(
+  name: string,
+  about: string,
+  noun: string,
+  view: (state: unknown) => unknown,
+  revision?: Revision,
+): FinalInvariant {
+  return atTheEnd<string>(name, about, {
+    view({ state }) {
+      const shown = view(state);
+      return shown === undefined || shown === null ? shown : canonical(shown);
+    },
+    countsDown: false,
+    revision,
+    judge(views, atUs) {
+      const [one, ...others] = views;
+      const other = others.find(([, text]) => text !== one?.[1]);
+      if (one === undefined || others.length === 0) {
+        return inconclusive(`fewer than two hosts exposed a ${noun} at the end`);
+      }
+      if (other === undefined) return passed;
+      const states = [one, other].map(([host, text]): ShownState => {
+        return { host, sinceUs: atUs, shows: { [noun]: JSON.parse(text) } };
+      });
+      const shown = states.map(({ host, shows }) => `${host} has ${show(shows[noun])}`).join(', and ');
+      const message = `the hosts do not agree on the ${noun} at the end, at ${showUs(atUs)}: ${shown}`;
+      return failed({ check: name, message, ...shownByStates(states), atUs });
+    },
+  });
+}
+
+/** The contents of a store, or of a cache in front of it. A host may expose both. */
+export interface CacheView {
+  readonly stored?: Iterable<readonly [key: string, value: unknown]>;
+  readonly cached?: Iterable<readonly [key: string, value: unknown]>;
+}
+
+/** At the end, every cached value equals the stored one. Unknown if nothing is cached, or no host exposes a store. */
+export function cacheCoherent(
+  name: string,
+  about: string,
+  view: (state: unknown) => CacheView | undefined,
+): FinalInvariant {
+  type Contents = { stored: Map<string, unknown> | undefined; cached: Map<string, unknown> };
+  return atTheEnd<Contents>(name, about, {
+    view({ state }) {
+      const shown = view(state);
+      if (shown === undefined) return undefined;
+      return { stored: shown.stored && new Map(shown.stored), cached: new Map(shown.cached) };
+    },
+    countsDown: false,
+    judge(contents, atUs) {
+      const stores = [...contents].flatMap(([host, { stored }]) => (stored ? [{ host, stored }] : []));
+      const [anyStore] = stores;
+      let compared = 0;
+      for (const [host, { cached }] of contents) {
+        for (const [key, value] of cached) {
+          const store = stores.find(({ stored }) => stored.has(key)) ?? anyStore;
+          if (store === undefined) continue;
+          compared++;
+          const stored = store.stored.get(key);
+          if (canonical(stored) === canonical(value)) continue;
+          const message =
+            `${host} still caches ${show(value)} for ${show(key)} at the end, at ${showUs(atUs)}, but ` +
+            `${store.host} stores ${show(stored)}`;
+          const states = [
+            { host: store.host, sinceUs: atUs, shows: { stored: stored ?? null } },
+            { host, sinceUs: atUs, shows: { cached: value } },
+          ];
+          return failed({ check: name, message, ...shownByStates(states, { key }), atUs });
+        }
+      }
+      return compared > 0 ? passed : inconclusive('at the end there was no store, or nothing was cached');
+    },
+  });
+}
+
+/**
+ * At the end, the amounts of all hosts add up to `expected`. Amounts are whole numbers. A host that is down counts
+ * with the amount that it exposed last. Unknown if no host exposes an amount.
+ */
+export function sumConserved(
+  name: string,
+  about: string,
+  noun: string,
+  expected: number,
+  amount: (state: unknown) => number | undefined,
+): FinalInvariant {
+  return atTheEnd<number>(name, about, {
+    view: ({ state }) => amount(state),
+    countsDown: true,
+    judge(amounts, atUs) {
+      if (amounts.size === 0) return inconclusive(`no host exposed its ${noun}`);
+      let sum = 0;
+      for (const one of amounts.values()) sum += one;
+      if (sum === expected) return passed;
+      const parts = [...amounts].map(([host, one]) => `${host} has ${one}`).join(', ');
+      const message = `the ${noun} adds up to ${sum} instead of ${expected} at the end, at ${showUs(atUs)}: ${parts}`;
+      const states = [...amounts].map(([host, one]) => ({ host, sinceUs: atUs, shows: { [noun]: one } }));
+      return failed({ check: name, message, ...shownByStates(states), atUs });
+    },
+  });
+}
+
+/** A replica of a data type whose updates may arrive in any order. */
+export interface ReplicaView {
+  /** Identifies the set of updates delivered: a version vector, or a hash of the set. */
+  readonly delivered: string;
+  /** Identifies the state that clients can see: its canonical text, or a hash of it. */
+  readonly state: string;
+}
+
+/**
+ * Strong eventual consistency (Shapiro et al., *Conflict-free Replicated Data Types*, SSS 2011, definition 2.3):
+ * replicas that have delivered the same updates, in any order, have the same state.
+ */
+export function sameUpdatesSameState(
+  name: string,
+  about: string,
+  replica: (state: unknown) => ReplicaView | undefined,
+): Invariant {
+  const reads = (state: unknown) => replica(state) !== undefined;
+  return alwaysOver(name, about, reads, () => {
+    const known = new Map<string, { host: string; state: string; sinceUs: number }>();
+    return ({ host, up, state, atUs }) => {
+      const own = up && state !== undefined ? replica(state) : undefined;
+      if (own === undefined) return undefined;
+      const other = known.get(own.delivered);
+      if (other === undefined) known.set(own.delivered, { host, state: own.state, sinceUs: atUs });
+      if (other === undefined || other.state === own.state) return undefined;
+      const message =
+        `${other.host} and ${host} have delivered the same updates, ${show(own.delivered)}, but have ` +
+        `different states: ${show(other.state)} at ${showUs(other.sinceUs)}, and ${show(own.state)} at ` +
+        `${showUs(atUs)}`;
+      const states = [
+        { host: other.host, sinceUs: other.sinceUs, shows: { delivered: own.delivered, state: other.state } },
+        { host, sinceUs: atUs, shows: { ...own } },
+      ];
+      return { message, ...shownByStates(states) };
+    };
+  });
+}

@@ -1,0 +1,95 @@
+/** Whether clients were served: often enough in time, and never without a success for too long. */
+import { type Attempt, type During, Measurement, type Service, type Surroundings } from '../availability.ts';
+import type { History } from '../history.ts';
+import { showUs } from '../plain.ts';
+import { failed, inconclusive, passed, shownByOperations, type Verdict, type Violation } from '../verdict.ts';
+
+export interface AvailableOptions {
+  /** An operation is in time if it succeeds within this time. */
+  readonly withinUs: number;
+  /** The proportion of operations that must succeed in time, from 0 to 1. */
+  readonly share: number;
+  /** The longest time without a success. Default: no limit. */
+  readonly gapUs?: number;
+  /** Which operations count: all, those during faults, or the others. Default: `all`. */
+  readonly during?: During;
+  /** Whether the promise holds for all clients together, or for each of them. Default: `together`. */
+  readonly clients?: 'together' | 'each';
+}
+
+const name = 'available';
+const operationsMax = 5;
+
+/**
+ * Enough operations succeed in time. A refused operation has not succeeded. Operations of a client that was down or paused
+ * are not judged, nor are those that had no time to end before the observation did. Unknown if there is nothing to judge.
+ */
+export function available(history: History, surroundings: Surroundings, options: AvailableOptions): Verdict {
+  const { withinUs, during = 'all', clients = 'together' } = options;
+  const measured = new Measurement(history, surroundings, withinUs);
+  const violations: Violation[] = [];
+  let isJudged = false;
+  for (const client of clients === 'each' ? measured.clients : [undefined]) {
+    const service = measured.service(during, client);
+    if (service === undefined) continue;
+    isJudged = true;
+    const attempts = measured.attempts(during, client);
+    violations.push(
+      ...tooFew(service, attempts, options, client),
+      ...tooLong(service, attempts, options, client),
+    );
+  }
+  if (violations.length > 0) return failed(...violations);
+  return isJudged ? passed : inconclusive(`${nothing[during]}, so nothing shows whether clients are served`);
+}
+
+const nothing = {
+  all: 'no operation was due',
+  calm: 'there was no operation without a fault',
+  faults: 'there was no operation during a fault',
+} as const;
+
+const periods = { all: '', calm: ' without a fault', faults: ' during faults' } as const;
+
+function tooFew(
+  { inTime, operations }: Service,
+  attempts: readonly Attempt[],
+  { withinUs, share, during = 'all' }: AvailableOptions,
+  client: string | undefined,
+): Violation[] {
+  if (inTime / operations >= share) return [];
+  const whose = client === undefined ? '' : ` of ${client}`;
+  const message =
+    `${inTime} of ${operations} operations${whose}${periods[during]} succeeded within ${showUs(withinUs)} ` +
+    `(${percent(inTime / operations)}); ${percent(share)} must`;
+  return [
+    violationOf(
+      message,
+      attempts.filter(({ result }) => result === 'late'),
+    ),
+  ];
+}
+
+function tooLong(
+  { gapUs, gapFromUs }: Service,
+  attempts: readonly Attempt[],
+  { gapUs: gapUsMax = Number.POSITIVE_INFINITY, during = 'all' }: AvailableOptions,
+  client: string | undefined,
+): Violation[] {
+  if (gapUs <= gapUsMax) return [];
+  const toUs = gapFromUs + gapUs;
+  const who = client === undefined ? 'no client had a' : `${client} had no`;
+  const message =
+    `${who} successful operation${periods[during]} from ${showUs(gapFromUs)} to ${showUs(toUs)}, which is longer than ` +
+    showUs(gapUsMax);
+  const own = attempts.filter((attempt) => attempt.toUs > gapFromUs && attempt.fromUs < toUs);
+  return [{ ...violationOf(message, own), atUs: toUs }];
+}
+
+function violationOf(message: string, attempts: readonly Attempt[]): Violation {
+  const operations = attempts.slice(0, operationsMax).map(({ operation }) => operation);
+  return { check: name, message, ...shownByOperations(operations) };
+}
+
+/** Rounded down, so that only everything is 100%. */
+const percent = (share: number): string => `${Math.floor(share * 100_000 + 1e-6) / 1000}%`;

@@ -1,0 +1,213 @@
+/** Invariants with a bound of virtual time: what must happen in time, and what must not happen too often. */
+import type { History } from '../history.ts';
+import { counted, show, showUs } from '../plain.ts';
+import { failed, inconclusive, passed, type Subject, shownByStates, type Verdict } from '../verdict.ts';
+import { callerOf } from '../wording.ts';
+import {
+  always,
+  alwaysOver,
+  type Invariant,
+  type LivenessCheck,
+  type Observation,
+  perHost,
+} from './invariant.ts';
+import { type Beginning, RunTime } from './run-time.ts';
+
+export interface Bound {
+  readonly withinUs: number;
+  /** When the clock starts at the earliest, such as the end of all faults. Default: 0. */
+  readonly fromUs?: number;
+}
+
+/** `isTrue` returns true for some observation within the bound. Judged by the first observation after the bound. */
+export function eventuallyWithin(
+  name: string,
+  about: string,
+  { withinUs, fromUs = 0 }: Bound,
+  isTrue: (observation: Observation) => boolean,
+): Invariant {
+  return always(name, about, () => {
+    let isDecided = false;
+    const hosts = new Set<string>();
+    return (observation) => {
+      const { host, atUs } = observation;
+      if (isDecided || atUs < fromUs) return undefined;
+      hosts.add(host);
+      if (atUs <= fromUs + withinUs) {
+        isDecided = isTrue(observation);
+        return undefined;
+      }
+      isDecided = true;
+      const message = `by ${showUs(fromUs + withinUs)}, this had not happened: ${about}`;
+      return { message, about: { hosts: [...hosts] } };
+    };
+  });
+}
+
+/** Something pending. It keeps its name for as long as it is the same. */
+export interface Pending {
+  readonly name: string;
+  /** What it concerns, besides the host; its name unless given. */
+  readonly about?: Pick<Subject, 'key' | 'ids'>;
+}
+
+/** What is pending at one host. */
+class Ledger {
+  readonly time = new RunTime();
+  /** By name: the last update that had it. */
+  readonly names = new Map<string, number>();
+  updates = 0;
+  /** Those that have not been reported, in the order of their deadlines. */
+  readonly open = new Map<string, Beginning & Pick<Pending, 'about'>>();
+}
+
+/**
+ * Nothing is pending at a host for longer than the bound: a transaction in doubt, an expired lock, a reservation.
+ * Time in which the host is down, paused or overloaded does not count, and a restart ends what was pending. Deadlines
+ * are checked with every observation of any host, so that a host that is stuck is noticed.
+ * @param noun what is pending: `transaction`
+ * @param pending the names of what is pending now; `undefined` if the state has no such list
+ */
+export function pendingAtMost(
+  name: string,
+  about: string,
+  noun: string,
+  { withinUs, fromUs = 0 }: Bound,
+  pending: (state: unknown) => Iterable<string | Pending> | undefined,
+): Invariant {
+  const reads = (state: unknown) => pending(state) !== undefined;
+  return alwaysOver(name, about, reads, () => {
+    const ledgerOf = perHost(() => new Ledger());
+    const busy = new Map<string, Ledger>();
+
+    function update(ledger: Ledger, now: Iterable<string | Pending>, atUs: number): void {
+      const { names, open } = ledger;
+      const update = ++ledger.updates;
+      let present = 0;
+      for (const one of now) {
+        const what = typeof one === 'string' ? one : one.name;
+        const last = names.get(what);
+        if (last === update) continue;
+        present++;
+        names.set(what, update);
+        if (last !== undefined) continue;
+        const subject = typeof one === 'string' ? undefined : one.about;
+        open.set(what, { ...ledger.time.begin(atUs, fromUs), about: subject });
+      }
+      if (present === names.size) return;
+      for (const [what, last] of names) {
+        if (last === update) continue;
+        names.delete(what);
+        open.delete(what);
+      }
+    }
+
+    return ({ host, up, stalled = false, state, atUs }) => {
+      const own = ledgerOf(host);
+      own.time.update(up && !stalled, atUs, fromUs);
+      update(own, (up && state !== undefined ? pending(state) : undefined) ?? [], atUs);
+      if (own.open.size > 0) busy.set(host, own);
+      else busy.delete(host);
+      for (const [at, ledger] of busy) {
+        for (const [what, beginning] of ledger.open) {
+          const missed = ledger.time.missed(beginning, withinUs, atUs, at);
+          if (missed === undefined) break;
+          ledger.open.delete(what);
+          const { sinceUs, about: subject = { ids: [what] } } = beginning;
+          const message =
+            `${noun} ${show(what)} has been pending at ${at} since ${showUs(sinceUs)} and still was at ` +
+            `${showUs(atUs)}; it should have ended by ${missed}`;
+          return { message, ...shownByStates([{ host: at, sinceUs, shows: { pending: what } }], subject) };
+        }
+      }
+      return undefined;
+    };
+  });
+}
+
+export interface Growth extends Bound {
+  /** The name of the value: `term`. */
+  readonly noun: string;
+  /** The most that it may grow within the bound. */
+  readonly by: number;
+  value(state: unknown): number | undefined;
+}
+
+/** The highest value that any host exposes grows by at most `by` in any period of `withinUs`. */
+export function growsAtMost(name: string, about: string, growth: Growth): Invariant {
+  const { noun, by, withinUs, fromUs = 0, value } = growth;
+  const reads = (state: unknown) => value(state) !== undefined;
+  return alwaysOver(name, about, reads, () => {
+    /** The highest value so far, and those that it replaced within the period, the oldest first. */
+    let highest: { readonly value: number; readonly host: string; readonly sinceUs: number } | undefined;
+    const replaced: { readonly atUs: number; readonly before: NonNullable<typeof highest> }[] = [];
+    return ({ host, up, state, atUs }) => {
+      const now = up && state !== undefined ? value(state) : undefined;
+      if (now === undefined || (highest !== undefined && now <= highest.value)) return undefined;
+      if (highest !== undefined) replaced.push({ atUs, before: highest });
+      highest = { value: now, host, sinceUs: atUs };
+      const startUs = Math.max(fromUs, atUs - withinUs);
+      while (replaced[0] !== undefined && replaced[0].atUs < startUs) replaced.shift();
+      const [oldest] = replaced;
+      if (oldest === undefined || now - oldest.before.value <= by) return undefined;
+      const period =
+        oldest.atUs === atUs ? `at ${showUs(atUs)}` : `between ${showUs(oldest.atUs)} and ${showUs(atUs)}`;
+      const message =
+        `the ${noun} grew from ${oldest.before.value} to ${now} ${period}, as seen on ${host}: by more than ` +
+        `${by} within ${showUs(withinUs)}`;
+      const states = [oldest.before, highest].map((one) => ({
+        host: one.host,
+        sinceUs: one.sinceUs,
+        shows: { [noun]: one.value },
+      }));
+      return { message, ...shownByStates(states) };
+    };
+  });
+}
+
+export interface GoodputOptions {
+  /** A period before the faults, in virtual microseconds. */
+  readonly baselineUs: { readonly from: number; readonly to: number };
+  /** How long recovery may take. */
+  readonly withinUs: number;
+  /** The share of the baseline that must be reached again. */
+  readonly percent: number;
+}
+
+/**
+ * After the faults, as many operations per second succeed as before, or `percent` of that (Bronson et al.,
+ * *Metastable Failures in Distributed Systems*, HotOS 2021). An operation counts when it returns.
+ */
+export function goodputRecovers({ baselineUs, withinUs, percent }: GoodputOptions): LivenessCheck {
+  const name = 'goodput-recovers';
+  const succeeded = (history: History, from: number, to: number): number =>
+    history.filter(({ type, returnUs }) => type === 'ok' && (returnUs ?? -1) >= from && (returnUs ?? -1) < to)
+      .length;
+  return {
+    name,
+    about: `Within ${showUs(withinUs)} after the faults, goodput is back to ${percent}% of what it was.`,
+    kind: 'eventually',
+    judge(history, recoveryUs): Verdict {
+      const from = recoveryUs.from + withinUs;
+      const beforeUs = baselineUs.to - baselineUs.from;
+      const afterUs = recoveryUs.to - from;
+      const before = succeeded(history, baselineUs.from, baselineUs.to);
+      if (before === 0)
+        return inconclusive('no operation succeeded before the faults, so there is no baseline');
+      if (afterUs <= 0) return inconclusive(`the recovery phase is no longer than ${showUs(withinUs)}`);
+      const after = succeeded(history, from, recoveryUs.to);
+      if (after * beforeUs * 100 >= before * afterUs * percent) return passed;
+      const message =
+        `only ${counted(after, 'operation')} succeeded in the ${showUs(afterUs)} from ${showUs(from)} on, ` +
+        `compared with ${before} in the ${showUs(beforeUs)} before the faults: less than ${percent}% of ` +
+        `the former goodput`;
+      return failed({
+        check: name,
+        message,
+        about: { hosts: [...new Set(history.map(callerOf))] },
+        atUs: recoveryUs.to,
+        evidence: { type: 'goodput', before, beforeUs, after, afterUs },
+      });
+    },
+  };
+}

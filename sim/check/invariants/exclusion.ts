@@ -1,0 +1,105 @@
+/** What only one host at a time may hold or do: locks and leases, and loads of a key. */
+import type { ShownState } from '../evidence.ts';
+import { show, showUs } from '../plain.ts';
+import { shownByStates } from '../verdict.ts';
+import { alwaysOver, hasAny, type Invariant } from './invariant.ts';
+
+/** A resource that a host believes it holds. */
+export interface Holding {
+  readonly resource: string;
+  /** When the lease ends, in virtual microseconds. Default: when the host stops showing it, or goes down. */
+  readonly untilUs?: number;
+  /** Shared holders do not exclude each other. */
+  readonly isShared?: boolean;
+  /** The most hosts that may hold it at the same time, if it is shared. Default: any number. */
+  readonly limit?: number;
+}
+
+interface Holder extends Holding {
+  readonly host: string;
+  readonly sinceUs: number;
+}
+
+/**
+ * Mutual exclusion: no two hosts hold a resource at the same time. A host holds it from the turn in which it first
+ * shows it until it no longer does, is down, or the lease that it showed last has ended. So leases never overlap.
+ */
+export function mutualExclusion(
+  name: string,
+  about: string,
+  holdings: (state: unknown) => Iterable<Holding> | undefined,
+): Invariant {
+  const reads = (state: unknown) => hasAny(holdings(state));
+  return alwaysOver(name, about, reads, () => {
+    const holdersOf = new Map<string, Map<string, Holder>>();
+    const heldBy = new Map<string, Set<string>>();
+    return ({ host, up, state, atUs }) => {
+      const now = up && state !== undefined ? [...(holdings(state) ?? [])] : [];
+      for (const resource of heldBy.get(host) ?? []) {
+        if (!now.some((one) => one.resource === resource)) holdersOf.get(resource)?.delete(host);
+      }
+      if (now.length === 0 && !heldBy.has(host)) return undefined;
+      heldBy.set(host, new Set(now.map(({ resource }) => resource)));
+      for (const holding of now) {
+        const { resource } = holding;
+        const holders = holdersOf.get(resource) ?? new Map<string, Holder>();
+        holdersOf.set(resource, holders);
+        const before = holders.get(host);
+        const sinceUs = before === undefined || isOver(before, atUs) ? atUs : before.sinceUs;
+        const own: Holder = { ...holding, host, sinceUs };
+        holders.set(host, own);
+        if (isOver(own, atUs)) continue;
+        let shared = 1;
+        for (const other of holders.values()) {
+          if (other.host === host || isOver(other, atUs)) continue;
+          if (other.isShared === true && own.isShared === true && ++shared <= (own.limit ?? shared)) continue;
+          const holding = shared > 1 ? `are two of ${shared} holders of` : 'both hold';
+          const message =
+            `${other.host} and ${host} ${holding} ${show(resource)} at ${showUs(atUs)}: ${other.host} ` +
+            `${periodOf(other)}, and ${host} ${periodOf(own)}`;
+          return { message, ...shownByStates([other, own].map(stateOf), { key: resource }) };
+        }
+      }
+      return undefined;
+    };
+  });
+}
+
+const isOver = ({ untilUs }: Holding, atUs: number): boolean => untilUs !== undefined && untilUs <= atUs;
+
+const periodOf = ({ sinceUs, untilUs }: Holder): string =>
+  `since ${showUs(sinceUs)}${untilUs === undefined ? '' : `, until ${showUs(untilUs)}`}`;
+
+const stateOf = ({ host, sinceUs, ...shows }: Holder): ShownState => ({ host, sinceUs, shows });
+
+/**
+ * At most one load of a key is in flight, over all hosts.
+ * @param loads the keys that a host is loading, each as often as it is being loaded
+ */
+export function atMostOneInFlight(
+  name: string,
+  about: string,
+  loads: (state: unknown) => Iterable<string> | undefined,
+): Invariant {
+  const reads = (state: unknown) => hasAny(loads(state));
+  return alwaysOver(name, about, reads, () => {
+    const keysOf = new Map<string, readonly string[]>();
+    return ({ host, up, state, atUs }) => {
+      const keys = up && state !== undefined ? [...(loads(state) ?? [])] : [];
+      if (keys.length === 0 && (keysOf.get(host) ?? []).length === 0) return undefined;
+      keysOf.set(host, keys);
+      for (const key of keys) {
+        const states = [...keysOf].flatMap(([at, others]) =>
+          others
+            .filter((other) => other === key)
+            .map(() => ({ host: at, sinceUs: atUs, shows: { loading: key } })),
+        );
+        if (states.length < 2) continue;
+        const places = states.map((one) => one.host).join(' and ');
+        const message = `${states.length} loads of ${show(key)} are in flight at ${showUs(atUs)}, on ${places}`;
+        return { message, ...shownByStates(states, { key }) };
+      }
+      return undefined;
+    };
+  });
+}

@@ -1,0 +1,237 @@
+/**
+ * Safety properties of replicated logs (Ongaro & Ousterhout, *In Search of an Understandable Consensus Algorithm*,
+ * figure 3). Logs expose hashes of their prefixes, so that two prefixes compare in constant time.
+ */
+import { showUs } from '../plain.ts';
+import { shownByStates } from '../verdict.ts';
+import { alwaysOver, type Invariant, type Observation, perHost } from './invariant.ts';
+
+export interface LogView {
+  /** The first entry that has not been compacted; 1 in a complete log. */
+  readonly firstIndex: number;
+  readonly lastIndex: number;
+  /** For `firstIndex - 1` to `lastIndex`; 0 before the first entry. */
+  termAt(index: number): number;
+  /** A hash of the entries 1 to `index`, for `firstIndex - 1` to `lastIndex`: equal exactly if the entries are. */
+  prefixHashAt(index: number): number;
+}
+
+/** How to read a replicated log from exposed states. */
+export interface ReplicatedLog<View> {
+  /** The names of leaders and terms in messages. Default: `leader` and `term`. */
+  readonly words?: { readonly leader: string; readonly term: string };
+  /** `undefined` for a state that belongs to no replica, such as that of a client. */
+  view(state: unknown): View | undefined;
+  leads(view: View): boolean;
+  term(view: View): number;
+  commitIndex(view: View): number;
+  lastApplied(view: View): number;
+  /** A hash of the state machine after `lastApplied`. */
+  stateHash(view: View): number;
+  log(view: View): LogView;
+}
+
+const none = -1;
+
+export const wordsOf = <View>({ words }: ReplicatedLog<View>) => words ?? { leader: 'leader', term: 'term' };
+
+function viewIn<View>(replicated: ReplicatedLog<View>, { up, state }: Observation): View | undefined {
+  return up && state !== undefined ? replicated.view(state) : undefined;
+}
+
+/** Whether a state is that of a leader. */
+export function leadsIn<View>(replicated: ReplicatedLog<View>, state: unknown): boolean {
+  const view = replicated.view(state);
+  return view !== undefined && replicated.leads(view);
+}
+
+/** A leader never overwrites or deletes entries in its log; it only appends (§5.3). */
+export function leaderAppendOnly<View>(
+  name: string,
+  about: string,
+  replicated: ReplicatedLog<View>,
+): Invariant {
+  const words = wordsOf(replicated);
+  const reads = (state: unknown) => leadsIn(replicated, state);
+  return alwaysOver(name, about, reads, () => {
+    const lastOf = perHost(() => ({ term: none, incarnation: none, lastIndex: 0, hash: 0, sinceUs: 0 }));
+    return (observation) => {
+      const { host, incarnation, atUs } = observation;
+      const last = lastOf(host);
+      const view = viewIn(replicated, observation);
+      if (view === undefined || !replicated.leads(view)) {
+        last.term = none;
+        return undefined;
+      }
+      const term = replicated.term(view);
+      const log = replicated.log(view);
+      const { lastIndex } = log;
+      const wasLeader = last.term === term && last.incarnation === incarnation;
+      const { lastIndex: before, hash, sinceUs } = last;
+      const isPrefix =
+        lastIndex >= before && (before < log.firstIndex - 1 || log.prefixHashAt(before) === hash);
+      last.term = term;
+      last.incarnation = incarnation;
+      last.lastIndex = lastIndex;
+      last.hash = log.prefixHashAt(lastIndex);
+      if (!wasLeader || lastIndex !== before) last.sinceUs = atUs;
+      if (!wasLeader || isPrefix) return undefined;
+      const what =
+        lastIndex < before
+          ? `deleted entries from its log: it ended at index ${before}, and ends at index ${lastIndex}`
+          : `overwrote entries of its log up to index ${before}: the change was seen`;
+      const message = `${host}, ${words.leader} of ${words.term} ${term}, ${what} at ${showUs(atUs)}`;
+      const states = [
+        { host, sinceUs, shows: { role: words.leader, lastIndex: before } },
+        { host, sinceUs: atUs, shows: { role: words.leader, lastIndex } },
+      ];
+      return { message, ...shownByStates(states, { epoch: term }) };
+    };
+  });
+}
+
+/** The first host that showed something, and when. */
+interface Sighting {
+  readonly hash: number;
+  readonly host: string;
+  readonly sinceUs: number;
+}
+
+interface EntrySighting extends Sighting {
+  readonly term: number;
+  /** An entry of another term that was seen at this index. */
+  readonly sibling: EntrySighting | undefined;
+}
+
+/** The first entry whose prefix hash is known: the last compacted one, if there is one. */
+const firstShown = (log: LogView): number => Math.max(1, log.firstIndex - 1);
+
+/**
+ * If two logs contain an entry with the same index and term, they are identical up to and including that entry
+ * (§5.3).
+ */
+export function logMatching<View>(name: string, about: string, replicated: ReplicatedLog<View>): Invariant {
+  const words = wordsOf(replicated);
+  const reads = (state: unknown) => replicated.view(state) !== undefined;
+  return alwaysOver(name, about, reads, () => {
+    const lastOf = perHost(() => ({ incarnation: none, lastIndex: 0, hash: 0 }));
+    // By index. Once an entry is known, so are all entries before it in the same log.
+    const known: (EntrySighting | undefined)[] = [];
+    return (observation) => {
+      const view = viewIn(replicated, observation);
+      if (view === undefined) return undefined;
+      const { host, incarnation, atUs } = observation;
+      const last = lastOf(host);
+      const log = replicated.log(view);
+      const { lastIndex } = log;
+      const hash = log.prefixHashAt(lastIndex);
+      if (last.lastIndex === lastIndex && last.hash === hash && last.incarnation === incarnation) {
+        return undefined;
+      }
+      last.incarnation = incarnation;
+      last.lastIndex = lastIndex;
+      last.hash = hash;
+      let conflict: { index: number; other: EntrySighting } | undefined;
+      for (let index = lastIndex; index >= firstShown(log); index--) {
+        const term = log.termAt(index);
+        const prefixHash = log.prefixHashAt(index);
+        let other = known[index];
+        while (other !== undefined && other.term !== term) other = other.sibling;
+        if (other === undefined) {
+          known[index] = { term, hash: prefixHash, host, sinceUs: atUs, sibling: known[index] };
+        } else if (other.hash === prefixHash) break;
+        else conflict = { index, other };
+      }
+      // Of a compacted entry a log remembers only the term and the hash; equal hashes mean equal terms.
+      const base = log.firstIndex - 1;
+      for (let other = known[base]; other !== undefined; other = other.sibling) {
+        const isSame = other.hash === log.prefixHashAt(base);
+        if (isSame && other.term !== log.termAt(base)) conflict = { index: base, other };
+      }
+      if (conflict === undefined) return undefined;
+      const { index, other } = conflict;
+      const message =
+        `${other.host} (at ${showUs(other.sinceUs)}) and ${host} (at ${showUs(atUs)}) both have an entry ` +
+        `${index} of ${words.term} ${other.term}, but their logs up to it differ`;
+      const shows = { index, [words.term]: other.term };
+      return { message, ...shownByStates(sightings(other, host, atUs, shows), { epoch: other.term }) };
+    };
+  });
+}
+
+/** Two hosts that show different things where they should show the same. */
+const sightings = (other: Sighting, host: string, atUs: number, shows: Readonly<Record<string, unknown>>) => [
+  { host: other.host, sinceUs: other.sinceUs, shows },
+  { host, sinceUs: atUs, shows },
+];
+
+/**
+ * No two replicas commit different entries at the same index, or apply different ones (§5.4.3), and no replica's
+ * committed entries ever change.
+ */
+export function stateMachineSafety<View>(
+  name: string,
+  about: string,
+  replicated: ReplicatedLog<View>,
+): Invariant {
+  const reads = (state: unknown) => replicated.view(state) !== undefined;
+  return alwaysOver(name, about, reads, () => {
+    const lastOf = perHost(() => ({ commitIndex: none, hash: 0, applied: none, stateHash: 0 }));
+    const committed: (Sighting | undefined)[] = [];
+    const applied: (Sighting | undefined)[] = [];
+
+    /** Compares a committed prefix with those known, and remembers entries that are new. */
+    function commitConflict(log: LogView, commitIndex: number, host: string, atUs: number) {
+      let conflict: { index: number; other: Sighting } | undefined;
+      for (let index = commitIndex; index >= firstShown(log); index--) {
+        const other = committed[index];
+        const hash = log.prefixHashAt(index);
+        if (other === undefined) committed[index] = { hash, host, sinceUs: atUs };
+        else if (other.hash === hash) break;
+        else conflict = { index, other };
+      }
+      return conflict;
+    }
+
+    return (observation) => {
+      const view = viewIn(replicated, observation);
+      if (view === undefined) return undefined;
+      const { host, atUs } = observation;
+      const last = lastOf(host);
+      const log = replicated.log(view);
+      const { lastIndex } = log;
+      const commitIndex = replicated.commitIndex(view);
+      if (commitIndex > lastIndex) {
+        const message =
+          `${host} has committed entries up to ${commitIndex}, but its log ends at ${lastIndex} at ` +
+          `${showUs(atUs)}`;
+        return { message, ...shownByStates([{ host, sinceUs: atUs, shows: { commitIndex, lastIndex } }]) };
+      }
+      const hash = commitIndex < log.firstIndex - 1 ? 0 : log.prefixHashAt(commitIndex);
+      if (commitIndex !== last.commitIndex || hash !== last.hash) {
+        last.commitIndex = commitIndex;
+        last.hash = hash;
+        const conflict = commitConflict(log, commitIndex, host, atUs);
+        if (conflict !== undefined) {
+          const { index, other } = conflict;
+          const message =
+            `${other.host} and ${host} committed different entries at index ${index}: ${other.host} at ` +
+            `${showUs(other.sinceUs)}, ${host} at ${showUs(atUs)}`;
+          return { message, ...shownByStates(sightings(other, host, atUs, { committed: index })) };
+        }
+      }
+      const index = replicated.lastApplied(view);
+      const stateHash = replicated.stateHash(view);
+      if (index === last.applied && stateHash === last.stateHash) return undefined;
+      last.applied = index;
+      last.stateHash = stateHash;
+      const other = applied[index];
+      if (other === undefined) applied[index] = { hash: stateHash, host, sinceUs: atUs };
+      if (other === undefined || other.hash === stateHash) return undefined;
+      const message =
+        `${other.host} and ${host} have different states after applying the entries up to ${index}: ` +
+        `${other.host} at ${showUs(other.sinceUs)}, ${host} at ${showUs(atUs)}`;
+      return { message, ...shownByStates(sightings(other, host, atUs, { applied: index })) };
+    };
+  });
+}

@@ -1,0 +1,160 @@
+/** Quorums: sizes that must overlap (Gifford, *Weighted Voting*, SOSP 1979), and successive configurations. */
+import type { ShownState } from '../evidence.ts';
+import { canonical, showUs } from '../plain.ts';
+import { shownByStates } from '../verdict.ts';
+import { alwaysOver, type Invariant } from './invariant.ts';
+
+/** Describes what is wrong with quorum sizes: R + W > N and W > N/2 are needed. Undefined if nothing is. */
+export function quorumSizesProblem(replicas: number, read: number, write: number): string | undefined {
+  if (read < 1 || write < 1 || read > replicas || write > replicas) {
+    return `quorums of ${read} and ${write} are impossible with ${replicas} replicas`;
+  }
+  if (read + write <= replicas) {
+    return (
+      `a read quorum of ${read} and a write quorum of ${write} may not overlap among ${replicas} replicas: ` +
+      `R + W > N is needed`
+    );
+  }
+  if (2 * write <= replicas) {
+    return `two write quorums of ${write} may not overlap among ${replicas} replicas: W > N/2 is needed`;
+  }
+  return undefined;
+}
+
+/** How many of the replicas of a value answer a read, and how many store a write. */
+export interface QuorumSizes {
+  readonly replicas: number;
+  readonly read: number;
+  readonly write: number;
+}
+
+/** All quorums that hosts use overlap: R + W > N, and W > N/2. */
+export function quorumSizesMeet(
+  name: string,
+  about: string,
+  sizes: (state: unknown) => QuorumSizes | undefined,
+): Invariant {
+  const reads = (state: unknown) => sizes(state) !== undefined;
+  return alwaysOver(name, about, reads, () => {
+    const lastOf = new Map<string, QuorumSizes>();
+    return ({ host, up, state, atUs }) => {
+      const shown = up && state !== undefined ? sizes(state) : undefined;
+      if (shown === undefined || lastOf.get(host) === shown) return undefined;
+      lastOf.set(host, shown);
+      const { replicas, read, write } = shown;
+      const problem = quorumSizesProblem(replicas, read, write);
+      if (problem === undefined) return undefined;
+      return {
+        message: `${host} uses quorums that need not overlap: ${problem}`,
+        ...shownByStates([{ host, sinceUs: atUs, shows: { replicas, read, write } }]),
+      };
+    };
+  });
+}
+
+/** Groups of members: a quorum has a majority of each. A joint configuration has two groups. */
+export type Configuration = readonly (readonly string[])[];
+
+const membersMax = 20;
+
+/**
+ * Two disjoint quorums, one of each configuration; undefined if every two overlap. Takes time exponential in the
+ * number of members.
+ * @throws RangeError if there are more than 20 members
+ */
+export function disjointQuorums(
+  first: Configuration,
+  second: Configuration,
+): readonly [string[], string[]] | undefined {
+  const members = [...new Set([...first, ...second].flat())].sort();
+  if (members.length > membersMax) {
+    throw new RangeError(
+      `${members.length} members are too many to compare; at most ${membersMax} are possible`,
+    );
+  }
+  const groupsOf = (configuration: Configuration): number[] =>
+    configuration.map((group) =>
+      members.reduce((bits, member, at) => (group.includes(member) ? bits | (1 << at) : bits), 0),
+    );
+  const [ours, theirs] = [groupsOf(first), groupsOf(second)];
+  const isQuorum = (groups: readonly number[], chosen: number): boolean =>
+    groups.every((group) => 2 * bitCount(group & chosen) > bitCount(group));
+  const all = (1 << members.length) - 1;
+  for (let chosen = 0; chosen <= all; chosen++) {
+    const rest = all & ~chosen;
+    if (!isQuorum(ours, chosen) || !isQuorum(theirs, rest)) continue;
+    const named = (bits: number): string[] => members.filter((_, at) => (bits >> at) & 1);
+    return [named(chosen), named(rest)];
+  }
+  return undefined;
+}
+
+function bitCount(bits: number): number {
+  let count = 0;
+  for (let left = bits; left !== 0; left &= left - 1) count++;
+  return count;
+}
+
+/** The configuration that a host uses, with its number in the sequence of configurations. */
+export interface NumberedConfiguration {
+  readonly number: number;
+  readonly groups: Configuration;
+}
+
+interface Known extends NumberedConfiguration {
+  readonly host: string;
+  readonly sinceUs: number;
+}
+
+/**
+ * The quorums of successive configurations overlap, as far as hosts were seen to use them, and no number has two
+ * configurations (Ongaro, *Consensus: Bridging Theory and Practice*, 2014, §4.1).
+ */
+export function successiveQuorumsMeet(
+  name: string,
+  about: string,
+  configuration: (state: unknown) => NumberedConfiguration | undefined,
+): Invariant {
+  const reads = (state: unknown) => configuration(state) !== undefined;
+  return alwaysOver(name, about, reads, () => {
+    /** By number, ascending. */
+    const known: Known[] = [];
+    const lastOf = new Map<string, Configuration>();
+    return ({ host, up, state, atUs }) => {
+      const shown = up && state !== undefined ? configuration(state) : undefined;
+      if (shown === undefined || lastOf.get(host) === shown.groups) return undefined;
+      lastOf.set(host, shown.groups);
+      const { number } = shown;
+      const own: Known = { number, groups: shown.groups.map((group) => [...group]), host, sinceUs: atUs };
+      const next = known.findIndex((one) => one.number >= number);
+      const place = next === -1 ? known.length : next;
+      const same = known[place];
+      if (same?.number === number) {
+        if (canonical(sorted(same.groups)) === canonical(sorted(own.groups))) return undefined;
+        const message =
+          `${same.host} and ${host} have different configurations ${number}: ${groupsText(same.groups)} at ` +
+          `${showUs(same.sinceUs)}, and ${groupsText(own.groups)} at ${showUs(atUs)}`;
+        return { message, ...shownByStates([same, own].map(stateOf), { epoch: number }) };
+      }
+      const neighbours = [known[place - 1], same];
+      known.splice(place, 0, own);
+      for (const other of neighbours) {
+        if (other === undefined) continue;
+        const disjoint = disjointQuorums(own.groups, other.groups);
+        if (disjoint === undefined) continue;
+        const [ours, theirs] = disjoint.map((quorum) => quorum.join(', '));
+        const message =
+          `configuration ${number} of ${host} (${groupsText(own.groups)}, at ${showUs(atUs)}) and ` +
+          `configuration ${other.number} of ${other.host} (${groupsText(other.groups)}, at ` +
+          `${showUs(other.sinceUs)}) have disjoint quorums: ${ours} and ${theirs}`;
+        return { message, ...shownByStates([other, own].map(stateOf), { epoch: number }) };
+      }
+      return undefined;
+    };
+  });
+}
+
+const stateOf = ({ host, sinceUs, ...shows }: Known): ShownState => ({ host, sinceUs, shows });
+const sorted = (groups: Configuration): string[] => groups.map((group) => [...group].sort().join()).sort();
+const groupsText = (groups: Configuration): string =>
+  groups.map((group) => `{${group.join(', ')}}`).join(' and ');

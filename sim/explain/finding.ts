@@ -1,0 +1,96 @@
+/** A failed run with everything that it takes to explain it: what every reporter, test runner and command starts from. */
+
+import type { Outcome } from '../run/outcome.ts';
+import type { Moment } from '../run/probe.ts';
+import { type ChosenSetting, hasSetting, settingsOf } from '../run/variation.ts';
+import type { Catalogue } from '../scenario/catalogue.ts';
+import type { Scenario } from '../scenario/index.ts';
+import { type Decision, decisionsOf } from '../search/shrink/decisions.ts';
+import type { Shrunk } from '../search/shrink/shrink.ts';
+import type { TraceEvent } from '../world/events.ts';
+import { buildCounterexample, type Counterexample } from './counterexample.ts';
+import type { PointOfNoReturn } from './point-of-no-return.ts';
+
+export interface Finding {
+  /** The run as it was found, without its record. */
+  readonly outcome: Outcome;
+  /**
+   * The smallest known run that violates the same check, with its record: `shrunk`, or else the run as it was found.
+   * Absent if that run could not be repeated.
+   */
+  readonly run?: RecordedRun;
+  /** What shrinking achieved; absent if it was not tried, or failed. */
+  readonly shrunk?: Shrunk;
+  /** Settings that vary between seeds, as `run` has them; only those that differ from the scenario's. */
+  readonly settings?: readonly ChosenSetting[];
+  /** Of a shrunk run: everything that would not happen in a calm world. */
+  readonly decisions?: readonly Decision[];
+  /** Explains `run`. Absent if nothing was violated. */
+  readonly counterexample?: Counterexample;
+  /** When `outcome` was decided; absent if that was not examined. */
+  readonly decided?: PointOfNoReturn;
+  /** The fingerprint of the repeated run, if it was a different run: then the program depends on more than its seed. */
+  readonly repeatedAs?: string;
+}
+
+/** Everything that is needed to repeat a run, and what happened in it, with `outcome.record`. */
+interface RecordedRun {
+  readonly scenario: Scenario;
+  readonly seed: string;
+  readonly outcome: Outcome;
+}
+
+/**
+ * @param outcome recorded in full
+ * @param checks the catalogue's, for what the violated check promises
+ */
+export function findingOf(
+  scenario: Scenario,
+  outcome: Outcome,
+  checks: Catalogue['checks'],
+  shrunk?: Shrunk,
+): Finding {
+  const run = shrunk ?? { scenario, seed: outcome.seed, outcome };
+  const check = checks.get(run.outcome.violations[0]?.check ?? '');
+  const counterexample = buildCounterexample(run.outcome, {
+    ...shrunk,
+    ...(check !== undefined && { guarantee: check.about, isMissing: check.kind === 'eventually' }),
+  });
+  const settings = settingsOf(scenario, outcome).filter(
+    (setting) => !shrunk || hasSetting(shrunk.scenario, setting),
+  );
+  return {
+    outcome: withoutRecord(outcome),
+    ...(settings.length > 0 && { settings }),
+    run: { scenario: run.scenario, seed: run.seed, outcome: run.outcome },
+    ...(shrunk !== undefined && { shrunk, decisions: decisionsOf(shrunk) }),
+    ...(counterexample !== undefined && { counterexample }),
+  };
+}
+
+export function withoutRecord({ record: _, ...outcome }: Outcome): Outcome {
+  return outcome;
+}
+
+/**
+ * Why a failure was not shrunk: the seed violates nothing, its script behaves differently, the small run varies, runs hang or
+ * run out of memory, or the program is a child process.
+ */
+export type ShrinkObstacle = 'holds' | 'script-differs' | 'not-deterministic' | 'lost' | 'real-time';
+
+/** How two runs of one seed differed. */
+export interface Difference {
+  readonly fingerprints: readonly [first: string, second: string];
+  /** The first event that differed, in either run; absent if the runs were not recorded, or only contents differed. */
+  readonly events?: readonly [first: TraceEvent | undefined, second: TraceEvent | undefined];
+  /** Where the program first behaved differently: at that event, or at one that led to it. */
+  readonly cause?: Moment & {
+    /** The program's own stack frames, innermost first: `at send (store.ts:12:7)`. */
+    readonly stack: readonly string[];
+  };
+}
+
+/** A seed whose runs differed. */
+export interface Nondeterminism extends Difference {
+  readonly seed: string;
+}

@@ -1,0 +1,311 @@
+/**
+ * Keeps protocol code from using real time, real randomness and the outside world. A *slice* is an uninterrupted piece of
+ *
+ * Invariants
+ * 1. Nothing is guarded outside a slice: globals are restored, and wrappers pass calls through.
+ * 2. A wrapper reports to `armed`, the guard of the current slice. It is never set after `off`.
+ * 3. Afterwards everything is as it was before, including fake timers of a test.
+ */
+import { createRequire, syncBuiltinESMExports } from 'node:module';
+import { allowed, type Forbidden, globals, modules, processFunctions } from './forbidden.ts';
+import {
+  framesOf,
+  isOwnFrame,
+  NondeterminismError,
+  type NondeterminismReport,
+  whereIn,
+} from './nondeterminism.ts';
+import type { Guards } from './pump.ts';
+
+/** Guards for one run, or for several runs in sequence. */
+export interface HeldGuards extends Guards {
+  /** Unwraps Node's modules unless other guards are held. Further calls do nothing. */
+  release(): void;
+}
+
+type AnyFunction = (...args: unknown[]) => unknown;
+type Owner = Record<PropertyKey, unknown>;
+
+/** Reports the first forbidden call in a slice, even if the program catches the error. */
+interface Sentry {
+  report(report: NondeterminismReport): void;
+}
+
+/** The guard of the current slice. */
+let armed: Sentry | undefined;
+/** The guards of open slices; more than one only if asynchronous runs overlap. */
+const onDuty: Sentry[] = [];
+let holders = 0;
+let swaps: readonly Swap[] | undefined;
+/** Counts open slices and modules that are being loaded. */
+let swappers = 0;
+let restoreGlobals = () => {};
+let restoreModules = () => {};
+
+/**
+ * Wraps the functions of Node's modules, including named imports such as `import { readFileSync } from 'node:fs'`, and
+ * returns the guards that a pump switches on and off around each slice.
+ * @param onNondeterminism hears of the first escape only; what it does itself is not guarded
+ */
+export function holdGuards(onNondeterminism: (report: NondeterminismReport) => void): HeldGuards {
+  // Streams that are created while `fs` is wrapped would keep the wrappers.
+  void process.stdout;
+  void process.stderr;
+  if (holders === 0) restoreModules = wrapModules();
+  holders += 1;
+  let held = true;
+  let escaped = false;
+  const sentry: Sentry = {
+    report(first) {
+      if (escaped) return;
+      escaped = true;
+      onNondeterminism(first);
+    },
+  };
+  return {
+    on() {
+      swapIn();
+      onDuty.push(sentry);
+      armed = sentry;
+    },
+    off() {
+      const index = onDuty.lastIndexOf(sentry);
+      if (index < 0) return;
+      onDuty.splice(index, 1);
+      armed = onDuty.at(-1);
+      swapOut();
+    },
+    release() {
+      if (!held) return;
+      held = false;
+      this.off();
+      holders -= 1;
+      if (holders === 0) restoreModules();
+    },
+  };
+}
+
+/**
+ * Loads a program so that copies it makes while loading (`const { now } = Date`) are guarded in its slices, too.
+ * Nothing is forbidden while it loads.
+ */
+export async function whileLoading<T>(load: () => Promise<T>): Promise<T> {
+  swapIn();
+  try {
+    return await load();
+  } finally {
+    swapOut();
+  }
+}
+
+/** The same for an instance of a program that is created in the middle of a slice. */
+export function whileInstantiating<T>(create: () => T): T {
+  swapIn();
+  try {
+    return unguarded(create);
+  } finally {
+    swapOut();
+  }
+}
+
+function swapIn(): void {
+  swaps ??= prepareSwaps();
+  if (swappers === 0) restoreGlobals = swapAll(swaps);
+  swappers += 1;
+}
+
+function swapOut(): void {
+  swappers -= 1;
+  if (swappers === 0) restoreGlobals();
+}
+
+/** Runs a task without guards. */
+export function unguarded<T>(task: () => T): T {
+  const sentry = armed;
+  armed = undefined;
+  try {
+    return task();
+  } finally {
+    armed = sentry;
+  }
+}
+
+/** Ends the run, because it must start again after `remedy`. */
+export function interrupt(remedy: () => Promise<void>): void {
+  if (armed === undefined) throw new Error('a module with a computed name needs a run with guards');
+  armed.report({ what: 'a module with a computed name', instead: 'the run starts again', remedy });
+}
+
+/** Reports a forbidden call and returns the error to throw; undefined if no slice is open, or if Node itself made the call. */
+function caught(what: string, instead: string): NondeterminismError | undefined {
+  const sentry = armed;
+  if (sentry === undefined) return undefined;
+  return unguarded(() => {
+    const frames = callers();
+    // For example, Node calls setImmediate through the public module when it handles an uncaught error.
+    const caller = frames.find((frame) => !isOwnFrame(frame));
+    if (caller?.startsWith('node:internal/process/')) return undefined;
+    const where = whereIn(frames);
+    const report = { what, instead, ...(where !== undefined && { where }) };
+    sentry.report(report);
+    return new NondeterminismError(report);
+  });
+}
+
+function callers(): string[] {
+  const limit = Error.stackTraceLimit;
+  Error.stackTraceLimit = 50;
+  try {
+    return framesOf(new Error('where').stack ?? '');
+  } finally {
+    Error.stackTraceLimit = limit;
+  }
+}
+
+const originals = new WeakMap<object, unknown>();
+
+/** The function behind a wrapper, for code that simulates what it replaces. */
+export const originalOf = <F>(wrapper: F): F =>
+  typeof wrapper === 'function' ? ((originals.get(wrapper) as F | undefined) ?? wrapper) : wrapper;
+
+/** A wrapper for a function or class: forbidden during a slice, transparent otherwise. */
+function forbid<F extends AnyFunction>(original: F, what: string, { instead, when }: Forbidden): F {
+  const wrapper = new Proxy(original, {
+    apply(target, self, args) {
+      if (armed !== undefined && (when === undefined || when(args, false))) {
+        const error = caught(what, instead);
+        if (error !== undefined) throw error;
+      }
+      return Reflect.apply(target, self, args);
+    },
+    construct(target, args, newTarget) {
+      if (armed !== undefined && (when === undefined || when(args, true))) {
+        const error = caught(`new ${what}`, instead);
+        if (error !== undefined) throw error;
+      }
+      return Reflect.construct(target, args, newTarget);
+    },
+  });
+  originals.set(wrapper, original);
+  return wrapper;
+}
+
+/** A property that is replaced during a slice. */
+interface Swap {
+  readonly owner: Owner;
+  readonly key: string;
+  /** Created once, or from the current value at the start of a slice, so that a test's spy keeps its calls. */
+  readonly guarded: PropertyDescriptor | (() => PropertyDescriptor | undefined);
+}
+
+function prepareSwaps(): Swap[] {
+  const prepared: Swap[] = [];
+  for (const [path, forbidden] of Object.entries(globals)) {
+    const place = placeOf(path);
+    const current = place && describe(place.owner, place.key);
+    if (place === undefined || current === undefined) continue;
+    prepared.push({ ...place, guarded: forbiddenProperty(current, path, forbidden) });
+  }
+  for (const path of allowed) {
+    const place = placeOf(path);
+    if (place !== undefined)
+      prepared.push({ ...place, guarded: () => allowedProperty(place.owner[place.key]) });
+  }
+  return prepared;
+}
+
+function allowedProperty(original: unknown): PropertyDescriptor | undefined {
+  if (typeof original !== 'function') return undefined;
+  const value = new Proxy(original, {
+    apply: (target, self, args) => unguarded(() => Reflect.apply(target, self, args)),
+  });
+  return { value, writable: true, configurable: true, enumerable: true };
+}
+
+function forbiddenProperty(
+  current: PropertyDescriptor,
+  path: string,
+  forbidden: Forbidden,
+): PropertyDescriptor {
+  const { configurable = true, enumerable = true } = current;
+  if (typeof current.value === 'function') {
+    return { value: forbid(current.value, path, forbidden), writable: true, configurable, enumerable };
+  }
+  const { get = () => current.value } = current;
+  return {
+    get(this: unknown) {
+      const value = Reflect.apply(get, this, []);
+      // `DateTimeFormat.format` is a getter that returns a function; reading `MessageChannel` initializes it.
+      if (typeof value === 'function') return forbid(value, path.replace('.prototype.', '().'), forbidden);
+      const error = caught(path, forbidden.instead);
+      if (error !== undefined) throw error;
+      return value;
+    },
+    configurable,
+    enumerable,
+  };
+}
+
+function placeOf(path: string): { owner: Owner; key: string } | undefined {
+  const steps = path.split('.');
+  const key = steps.pop()!;
+  let owner: unknown = globalThis;
+  for (const step of steps) owner = (owner as Owner | undefined)?.[step];
+  return owner === undefined ? undefined : { owner: owner as Owner, key };
+}
+
+/** The descriptor of an own or inherited property. */
+function describe(owner: object, key: string): PropertyDescriptor | undefined {
+  for (let object: object | null = owner; object !== null; object = Object.getPrototypeOf(object)) {
+    const descriptor = Object.getOwnPropertyDescriptor(object, key);
+    if (descriptor !== undefined) return descriptor;
+  }
+  return undefined;
+}
+
+/** Replaces all properties, and returns a function that restores them. */
+function swapAll(all: readonly Swap[]): () => void {
+  const before: (PropertyDescriptor | undefined)[] = [];
+  for (const { owner, key, guarded } of all) {
+    before.push(Object.getOwnPropertyDescriptor(owner, key));
+    const descriptor = typeof guarded === 'function' ? guarded() : guarded;
+    if (descriptor !== undefined) Reflect.defineProperty(owner, key, descriptor);
+  }
+  return () => {
+    for (const [index, { owner, key }] of all.entries()) {
+      const descriptor = before[index];
+      if (descriptor === undefined) Reflect.deleteProperty(owner, key);
+      else Reflect.defineProperty(owner, key, descriptor);
+    }
+  };
+}
+
+/** Wraps the functions of Node's modules, and returns a function that restores them. */
+function wrapModules(): () => void {
+  const require = createRequire(import.meta.url);
+  const undo: (() => void)[] = [];
+  const wrap = (owner: Owner, key: string, what: string, forbidden: Forbidden) => {
+    const before = Object.getOwnPropertyDescriptor(owner, key);
+    if (typeof before?.value !== 'function' || !before.writable) return;
+    const wrapped = forbid(before.value, what, forbidden);
+    owner[key] = wrapped;
+    undo.push(() => {
+      // If someone wrapped it in the meantime, our wrapper stays inside theirs and passes every call through.
+      if (owner[key] === wrapped) owner[key] = before.value;
+    });
+  };
+  for (const [name, forbidden] of Object.entries(modules)) {
+    const owner = require(`node:${name}`) as Owner;
+    const prefix = name.replace('/', '.');
+    for (const key of forbidden.only ?? Object.keys(owner)) wrap(owner, key, `${prefix}.${key}`, forbidden);
+  }
+  wrap(process.hrtime as unknown as Owner, 'bigint', 'process.hrtime.bigint', processFunctions.hrtime!);
+  for (const [key, forbidden] of Object.entries(processFunctions)) {
+    wrap(process as unknown as Owner, key, `process.${key}`, forbidden);
+  }
+  syncBuiltinESMExports();
+  return () => {
+    for (const step of undo.reverse()) step();
+    syncBuiltinESMExports();
+  };
+}

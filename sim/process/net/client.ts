@@ -1,0 +1,35 @@
+/** Reaches the programs of machines from hosts that run none, such as the clients of a test. */
+import type { Host } from '../../../protocols/host.ts';
+import { ActiveHandles } from '../active-handles.ts';
+import { timersOf } from '../timers.ts';
+import { networkOf } from './modules.ts';
+import type { Socket } from './socket.ts';
+
+export function clientOn(host: Host<never>) {
+  const work = new ActiveHandles();
+  const { modules, fetch } = networkOf(host, {
+    work,
+    setTimeout: timersOf(host.clock, work).setTimeout,
+    // Clients trust every certificate: scenarios name no authorities for them.
+    env: () => ({ NODE_TLS_REJECT_UNAUTHORIZED: '0' }),
+    readFile: () => '',
+  });
+  return {
+    /** Resolves when the whole response has arrived. */
+    async fetch(url: string, init?: RequestInit): Promise<Response> {
+      const response = await fetch(url, init);
+      const { status, statusText, headers } = response;
+      const body = await response.arrayBuffer();
+      return new Response(body.byteLength === 0 ? null : body, { status, statusText, headers });
+    },
+    connect(port: number, machine: string): Promise<Socket> {
+      return new Promise((resolve, reject) => {
+        const socket = (modules.net() as { connect(port: number, host: string): Socket }).connect(
+          port,
+          machine,
+        );
+        socket.once('connect', () => resolve(socket)).once('error', reject);
+      });
+    },
+  };
+}

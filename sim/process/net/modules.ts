@@ -1,0 +1,56 @@
+/** Everything with which a simulated process reaches others. */
+import type { Host } from '../../../protocols/host.ts';
+import type { ActiveHandles } from '../active-handles.ts';
+import { fetchOf } from './fetch.ts';
+import { httpOf } from './http.ts';
+import { dnsOf, netOf } from './net.ts';
+import { Network } from './network.ts';
+import { tlsOf } from './tls.ts';
+import type { TlsSurroundings } from './tls-socket.ts';
+import { Unanswered } from './unanswered.ts';
+
+/** What the network needs to know of a process. */
+interface Process extends Omit<TlsSurroundings, 'network'> {
+  readonly work: ActiveHandles;
+}
+
+/** Nothing is created before the program asks for it: many processes start in every run. */
+export function networkOf(host: Host<never>, { work, ...process }: Process) {
+  let network: Network | undefined;
+  const surroundings = once(() => {
+    network = new Network(host, work);
+    return { network, ...process };
+  });
+  const net = once(() => netOf(surroundings()));
+  const dns = once(() => dnsOf(surroundings().network));
+  const http = once(() => {
+    const own = host.mount<Record<string, never>>('http');
+    const unanswered = new Unanswered(own);
+    const of = (isEncrypted: boolean) => () => httpOf(surroundings(), own, unanswered, isEncrypted);
+    return { plain: once(of(false)), encrypted: once(of(true)) };
+  });
+  const tls = once(() => tlsOf(surroundings()));
+  const own = once(() => fetchOf({ 'http:': http().plain, 'https:': http().encrypted }));
+  const fetch: typeof globalThis.fetch = (...args) => own()(...args);
+  return {
+    modules: {
+      net,
+      dns,
+      'dns/promises': () => dns().promises,
+      tls,
+      http: () => http().plain(),
+      https: () => http().encrypted(),
+    },
+    fetch,
+    /** Ends all connections, as the system does when a process exits. */
+    close: () => network?.close(),
+  };
+}
+
+function once<T extends object>(create: () => T): () => T {
+  let value: T | undefined;
+  return () => {
+    value ??= create();
+    return value;
+  };
+}

@@ -1,0 +1,60 @@
+/** Runs ordinary Node programs on simulated hosts. */
+import { resolve } from 'node:path';
+import { whileLoading } from '../guards/guards.ts';
+import { hideOwnFrames } from '../guards/nondeterminism.ts';
+import type { LoadedModule } from '../loader/modules.ts';
+import type { ProcessHost } from '../world/process-host.ts';
+import { type Compiled, compile, type Start } from './compile.ts';
+import { ComputedNames } from './computed-names.ts';
+import { globalsOf } from './globals.ts';
+import type { Surroundings } from './process-object.ts';
+import { Project } from './project.ts';
+
+/** Starts a new process on a host. Returns a function that writes a line to its standard input. */
+export type StartProcess = (host: ProcessHost, surroundings: Surroundings) => (line: string) => void;
+
+export interface LoadedProgram {
+  readonly start: StartProcess;
+  readonly module: Omit<LoadedModule, 'exports' | 'instance'>;
+}
+
+/**
+ * Compiles a program, without running it.
+ * @param path relative to the folder `from`
+ * @throws ModuleError a file is missing or has a syntax error
+ */
+export async function loadProgram(path: string, from: string): Promise<LoadedProgram> {
+  const file = resolve(from, path);
+  const project = new Project(file);
+  let program!: Compiled;
+  let run!: Start;
+  const names = new ComputedNames(file, project, async () => {
+    program = await compile(file, project, names);
+    ({ default: run } = (await whileLoading(() => import(program.url))) as { default: Start });
+  });
+  process.setSourceMapsEnabled(true);
+  await names.begin();
+  const start: StartProcess = (host, surroundings) => {
+    const { globals, process, loaded, stdin } = globalsOf(host, project, names, {
+      ...surroundings,
+      argv: [project.pathOf(file), ...surroundings.argv],
+    });
+    host.onUncaught((error, isRejection) => {
+      const event =
+        isRejection && process.listenerCount('unhandledRejection') > 0
+          ? 'unhandledRejection'
+          : 'uncaughtException';
+      if (process.emit(event, error, event)) return true;
+      if (surroundings.mayCrash !== true) {
+        hideOwnFrames(error);
+        return false;
+      }
+      host.print('stderr', `Uncaught ${error instanceof Error ? `${error.name}: ${error.message}` : error}`);
+      host.exit(1, surroundings.restartMs);
+      return true;
+    });
+    void run(globals).finally(loaded);
+    return (line) => void stdin.push(`${line}\n`);
+  };
+  return { start, module: { file, ...program, mutants: [] } };
+}

@@ -1,0 +1,237 @@
+/** Applies the checks of a scenario: invariants after every turn of a host, all others to the finished run. */
+
+import type { OptionValues } from '../../protocols/options.ts';
+import {
+  type FinalInvariant,
+  failed,
+  HistoryError,
+  type Invariant,
+  inconclusive,
+  type Observation,
+  passed,
+  type Verdict,
+  type Violation,
+} from '../check/index.ts';
+import type { Catalogue } from '../scenario/catalogue.ts';
+import type { Check, FinishedRun } from '../scenario/content.ts';
+import type { Scenario } from '../scenario/index.ts';
+import type { Machine } from '../world/machine.ts';
+import type { World } from '../world/world.ts';
+import type { UndecidedCheck } from './reason.ts';
+
+/** An `always` invariant during a run. */
+interface WatchedInvariant extends Pick<Invariant, 'reads'> {
+  readonly name: string;
+  readonly fold: ReturnType<Invariant['start']>;
+  /** Whether it has seen a state that it judges. */
+  hasJudged: boolean;
+  /** Whether it has looked at the state of a host, even if there was none. */
+  readsState: boolean;
+}
+
+export class CheckRunner {
+  readonly #scenario: Scenario;
+  readonly #catalogue: Catalogue;
+  /** What was violated so far. */
+  readonly violations: Violation[] = [];
+  /** Called when a coverage point becomes true. */
+  onSometimes: ((name: string) => void) | undefined;
+  readonly #always: WatchedInvariant[] = [];
+  readonly #sometimes: {
+    readonly name: string;
+    readonly fold: { observe(observation: Observation): boolean };
+    isTrue: boolean;
+  }[] = [];
+  readonly #finally = new Map<string, ReturnType<FinalInvariant['start']>>();
+  /** Reused for all observations. Invariants may not keep it. */
+  readonly #observation = {
+    seq: 0,
+    atUs: 0,
+    host: '',
+    incarnation: 0,
+    up: false,
+    stalled: false,
+    state: undefined as unknown,
+  };
+  /** The same for invariants that have not judged anything yet, to learn whether they depend on the state. */
+  readonly #probe = Object.defineProperty({ ...this.#observation }, 'state', {
+    enumerable: true,
+    get: () => {
+      this.#isStateRead = true;
+      const { state } = this.#observation;
+      if (typeof state !== 'object' || state === null) return state;
+      return new Proxy(state, this.#fieldProbe);
+    },
+  });
+  #isStateRead = false;
+  /** Notices which fields an invariant looks at: one that looks only at misspelled fields judges nothing. */
+  readonly #fieldProbe: ProxyHandler<object> = {
+    get: (state, field) => {
+      this.#fields[field in state ? 'present' : 'missing'] = true;
+      return Reflect.get(state, field);
+    },
+  };
+  readonly #fields = { present: false, missing: false };
+
+  /** @throws TypeError if the catalogue lacks a check */
+  constructor(scenario: Scenario, catalogue: Catalogue) {
+    this.#scenario = scenario;
+    this.#catalogue = catalogue;
+    for (const { name, options } of scenario.checks) {
+      const check = this.#check(name);
+      if (check.kind === 'always') {
+        const { reads } = check;
+        this.#always.push({
+          name,
+          fold: check.start(options),
+          ...(reads && { reads }),
+          hasJudged: false,
+          readsState: false,
+        });
+      } else if (check.kind === 'finally') this.#finally.set(name, check.start(options));
+      else if (check.kind === 'sometimes') {
+        this.#sometimes.push({ name, fold: check.start(options), isTrue: false });
+      }
+    }
+  }
+
+  /** Shows a host to the invariants after its turn. Returns whether one was violated. */
+  observe(machine: Machine, world: World): boolean {
+    if (this.#always.length + this.#sometimes.length + this.#finally.size === 0) return false;
+    const observation = this.#observation;
+    observation.seq = world.loop.event;
+    observation.atUs = world.nowUs;
+    observation.host = machine.id;
+    observation.incarnation = machine.boots;
+    observation.up = machine.up;
+    observation.stalled = machine.stalled;
+    observation.state = machine.state();
+    const { state } = observation;
+    const before = this.violations.length;
+    for (const invariant of this.#always) {
+      const isKnown = invariant.hasJudged || invariant.reads !== undefined;
+      const violation = isKnown ? invariant.fold.observe(observation) : this.#probed(invariant);
+      if (violation !== undefined) this.violations.push(withSubject(violation));
+      if (!invariant.hasJudged && state !== undefined) {
+        invariant.hasJudged = invariant.reads?.(state) ?? (this.#fields.present || !this.#fields.missing);
+      }
+    }
+    for (const invariant of this.#sometimes) {
+      if (invariant.isTrue || !invariant.fold.observe(observation)) continue;
+      invariant.isTrue = true;
+      this.onSometimes?.(invariant.name);
+    }
+    for (const fold of this.#finally.values()) fold.observe(observation);
+    return this.violations.length > before;
+  }
+
+  /** The verdict of one check so far; undefined if the scenario does not apply it. */
+  verdictOf(name: string, run: FinishedRun): Verdict | undefined {
+    const spec = this.#scenario.checks.find((check) => check.name === name);
+    if (spec === undefined) return undefined;
+    const check = this.#check(name);
+    if (check.kind === 'always') {
+      return this.violations.length === 0 ? this.#unviolated(name) : failed(...this.violations);
+    }
+    if (check.kind === 'sometimes') {
+      const isTrue = this.#sometimes.some((invariant) => invariant.name === name && invariant.isTrue);
+      return isTrue
+        ? passed
+        : failed({ check: name, message: `this has not happened so far: ${check.about}`, about: {} });
+    }
+    return check.kind === 'finally' ? this.#final(name, run) : judged(check, run, spec.options);
+  }
+
+  /** Applies the checks that need the finished run, and adds their violations. Returns why checks could not decide. */
+  finish(run: FinishedRun): UndecidedCheck[] {
+    const reasons: UndecidedCheck[] = [];
+    for (const { name, options } of this.#scenario.checks) {
+      const check = this.#check(name);
+      if (check.kind === 'sometimes') continue;
+      // No protocol can promise progress after arbitrary data was destroyed.
+      if (check.kind === 'eventually' && this.#scenario.nemesis?.damage === 'any') continue;
+      const verdict =
+        check.kind === 'always'
+          ? this.#unviolated(name)
+          : check.kind === 'finally'
+            ? this.#final(name, run)
+            : judged(check, run, options);
+      if (verdict.verdict === 'inconclusive') {
+        const { reason: text, budget } = verdict;
+        reasons.push({ type: 'check', check: name, text, ...(budget !== undefined && { budget }) });
+      }
+      // Checkers use their own names in violations. A scenario knows the name of the check.
+      if (verdict.verdict === 'failed') {
+        this.violations.push(
+          ...verdict.violations.map((violation) => ({ ...withSubject(violation), check: name })),
+        );
+      }
+    }
+    return reasons;
+  }
+
+  /** Whether each coverage point was true, by name. */
+  sometimes(): Record<string, boolean> {
+    return Object.fromEntries(this.#sometimes.map(({ name, isTrue }) => [name, isTrue]));
+  }
+
+  /** What checks have measured, by name. */
+  figures(finished: () => FinishedRun): Record<string, number> {
+    const judges = this.#scenario.checks.flatMap(({ name }) => {
+      const check = this.#check(name);
+      return 'judge' in check && check.figures !== undefined ? [check.figures(finished())] : [];
+    });
+    return Object.assign({}, ...[...this.#finally.values()].map((fold) => fold.figures?.()), ...judges);
+  }
+
+  #probed(invariant: WatchedInvariant): Violation | undefined {
+    const { seq, atUs, host, incarnation, up, stalled } = this.#observation;
+    this.#isStateRead = false;
+    Object.assign(this.#fields, { present: false, missing: false });
+    const violation = invariant.fold.observe(
+      Object.assign(this.#probe, { seq, atUs, host, incarnation, up, stalled }),
+    );
+    invariant.readsState ||= this.#isStateRead;
+    return violation;
+  }
+
+  /** The verdict of an `always` invariant without a violation. */
+  #unviolated(name: string): Verdict {
+    const { workload, atLeast } = this.#scenario;
+    const invariant = this.#always.find((one) => one.name === name);
+    // A script that says so may test that nothing happens.
+    if (workload.script !== undefined && atLeast.operations === 0) return passed;
+    const hasSeenNothing =
+      invariant?.hasJudged === false && (invariant.readsState || invariant.reads !== undefined);
+    return hasSeenNothing ? inconclusive('no host exposed anything that it judges') : passed;
+  }
+
+  #final(name: string, { recoveryUs, healed }: FinishedRun): Verdict {
+    if (recoveryUs === undefined) return inconclusive('the run ended before its recovery phase');
+    return this.#finally.get(name)!.judge(healed);
+  }
+
+  #check(name: string): Check {
+    return entryOf('check', this.#catalogue.checks, name);
+  }
+}
+
+/** A check in plain JavaScript may leave out what its violation is about. */
+const withSubject = ({ about = {}, ...violation }: Violation): Violation => ({ ...violation, about });
+
+/** The verdict of a check that judges the finished run; unknown if it does not understand the operations. */
+function judged(check: Extract<Check, { judge: unknown }>, run: FinishedRun, options: OptionValues): Verdict {
+  try {
+    return check.judge(run, options);
+  } catch (error) {
+    if (error instanceof HistoryError) return inconclusive(`it cannot judge this workload: ${error.message}`);
+    throw error;
+  }
+}
+
+/** @throws TypeError if there is no such entry */
+export function entryOf<T>(noun: string, entries: ReadonlyMap<string, T>, name: string): T {
+  const entry = entries.get(name);
+  if (entry === undefined) throw new TypeError(`the catalogue has no ${noun} "${name}"`);
+  return entry;
+}

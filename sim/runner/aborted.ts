@@ -1,0 +1,73 @@
+/** The outcomes of runs that ended without one. */
+import type { HostId } from '../../protocols/host.ts';
+import { framesOf, whereIn } from '../guards/nondeterminism.ts';
+import type { Outcome, RunReason, Violation } from '../index.ts';
+import { hostsOf } from '../scenario/hosts.ts';
+import type { Loss } from '../threads/workers.ts';
+import type { Loaded } from './load.ts';
+
+/**
+ * A program that hangs, uses up the memory or ends its thread has violated a promise. Anything else is unknown: the run
+ * could not be prepared or judged.
+ */
+export function abortedOutcome(seed: string, loss: Loss, loaded: Loaded): Outcome {
+  const violation = loss.isInProgram ? violationOf(loss, hostIn(loaded, loss.host)) : undefined;
+  return {
+    seed,
+    verdict: violation === undefined ? 'inconclusive' : 'failed',
+    violations: violation === undefined ? [] : [violation],
+    reasons: violation === undefined ? [reasonOf(loss, loaded.module !== undefined)] : [],
+    fingerprint: '0'.repeat(16),
+    isLost: true,
+    events: loss.event,
+    virtualUs: 0,
+    wallMs: 0,
+    faults: {},
+    messages: { sent: 0, delivered: 0, lost: 0, duplicated: 0 },
+    operations: { invoked: 0, ok: 0, fail: 0, info: 0, overlapping: 0 },
+    sometimes: {},
+  };
+}
+
+/** The name of a server or client. */
+function hostIn({ scenario, catalogue }: Loaded, index: number): HostId | undefined {
+  const protocol = catalogue.protocols.get(scenario.protocol);
+  if (protocol === undefined) return undefined;
+  const { servers, clients } = hostsOf(protocol, { ...scenario, clients: scenario.workload.clients });
+  return [...servers.map(({ id }) => id), ...clients][index];
+}
+
+function violationOf({ cause, event, error }: Loss, host: HostId | undefined): Violation {
+  const where = whereIn(framesOf(error.stack ?? ''));
+  const place = where === undefined ? '' : ` (at ${where})`;
+  const moment = host === undefined ? `event ${event}` : `event ${event} on ${host}`;
+  const about = host === undefined ? {} : { hosts: [host] };
+  switch (cause) {
+    case 'hang': {
+      const message = `${moment} never ended: a program loops without an end, or awaits in an endless loop${place}`;
+      return { check: 'no-livelock', message, about };
+    }
+    case 'memory': {
+      const message = `the memory ran out at ${moment}: a program keeps too much, or allocates in an endless loop${place}`;
+      return { check: 'memory-bounded', message, about };
+    }
+    case 'exit':
+    case 'error': {
+      const message = `a program ended the worker thread at ${moment}: ${error.message}`;
+      return { check: 'no-uncaught-error', message, about };
+    }
+  }
+}
+
+function reasonOf({ cause, error }: Loss, isOwnProgram: boolean): RunReason {
+  const { name, message, stack } = error;
+  const [innermost] = framesOf(stack ?? '').filter((frame) => !frame.startsWith('node:'));
+  const where = isOwnProgram && innermost !== undefined ? whereIn([innermost]) : undefined;
+  return {
+    type: 'lost',
+    cause,
+    text: cause === 'error' ? `${name}: ${message}` : message,
+    ...(where !== undefined && { where }),
+    ...(stack !== undefined && { stack }),
+  };
+}

@@ -1,0 +1,266 @@
+/** Failure files: everything that it takes to repeat a failed run, as JSON. */
+import { createHash } from 'node:crypto';
+import { mkdir, open, readFile } from 'node:fs/promises';
+import { dirname, join, resolve } from 'node:path';
+import { z } from 'zod';
+import type { Tape } from '../kernel/choices.ts';
+import { version } from '../loader/installation.ts';
+import { near } from '../loader/module-error.ts';
+import { writeWhole } from '../loader/whole-file.ts';
+import type { Outcome } from '../run/outcome.ts';
+import type { Scenario } from '../scenario/scenario.ts';
+import type { Shrunk } from '../search/shrink/shrink.ts';
+
+export interface Failure {
+  /** The version of skerry that wrote it. */
+  readonly version: string;
+  readonly scenario: {
+    /** As in reports: `raft/partition`. */
+    readonly name: string;
+    readonly file: string;
+    /** `hashOf(value)` when it was written. */
+    readonly hash: string;
+    readonly value: Scenario;
+  };
+  /** The program that ran; see `LoadedModule` for a user's module. */
+  readonly program: { readonly hash: string; readonly modules: readonly string[] };
+  readonly seed: string;
+  readonly verdict: Outcome['verdict'];
+  readonly violations: Outcome['violations'];
+  readonly fingerprint: string;
+  readonly events: number;
+  /** The smallest failure found for the seed. */
+  readonly shrunk?: KeptShrunk;
+  /** The expected verdict when the file is run as a regression test; initially that of its scenario. */
+  readonly expect: 'passed' | 'failed';
+}
+
+/** A shrunk failure. Its scenario and seed reproduce the record of the run. */
+export interface KeptShrunk extends Omit<Shrunk, 'outcome'> {
+  readonly violations: Outcome['violations'];
+  readonly fingerprint: string;
+  readonly events: number;
+}
+
+/** The file is not a failure file, or this version cannot read it. */
+export class FailureFileError extends Error {
+  override readonly name = 'FailureFileError';
+  readonly file: string;
+  /** `other`: the file was written by another program or command. `damaged`: edited, cut off, or not JSON. */
+  readonly code: 'not-found' | 'unreadable' | 'empty' | 'damaged' | 'other' | 'newer-version';
+  /** What is wrong, without the file name. */
+  readonly reason: string;
+  constructor(file: string, code: FailureFileError['code'], reason: string) {
+    super(`${near(file)}: ${reason}`);
+    this.file = file;
+    this.code = code;
+    this.reason = reason;
+  }
+}
+
+const schemaNumber = 1;
+const word = z.string();
+const count = z.number().int().nonnegative();
+
+const StoredViolation = z.looseObject({
+  check: word,
+  message: word,
+  about: z.looseObject({}).default({}),
+  atUs: z.number().optional(),
+});
+
+const fingerprint = z.string().regex(/^[0-9a-f]{16}$/, 'it has 16 hexadecimal digits');
+const StoredSize = z.object({
+  faults: count,
+  operations: count,
+  nodes: count,
+  clients: count,
+  virtualUs: z.number(),
+});
+
+const StoredSmallest = z.object({
+  scenario: z.looseObject({ schema: z.number() }),
+  /** `hashOf(scenario)`. */
+  hash: word,
+  seed: word,
+  check: word,
+  violations: z.array(StoredViolation).min(1),
+  fingerprint,
+  events: count,
+  before: StoredSize,
+  after: StoredSize,
+  runs: count,
+  wallMs: z.number(),
+  isCutShort: z.boolean(),
+  ranOutOfTime: z.boolean().default(false),
+  /** `fault` is a line of the scenario's script, from 1. */
+  necessity: z.array(z.object({ fault: count, isNeeded: z.boolean() })),
+  /** By label and ordinal. */
+  draws: z.record(word, z.record(word, count)).optional(),
+});
+
+const Stored = z.object({
+  schema: z.literal(schemaNumber),
+  tool: z.literal('skerry'),
+  version: word,
+  scenario: z.object({ name: word, file: word, hash: word, value: z.looseObject({ schema: z.number() }) }),
+  program: z.object({ hash: word, modules: z.array(word) }),
+  seed: word,
+  expect: z.enum(['passed', 'failed']).default('passed'),
+  verdict: z.enum(['passed', 'failed', 'inconclusive']),
+  violations: z.array(StoredViolation),
+  fingerprint,
+  events: count,
+  shrunk: StoredSmallest.optional(),
+});
+
+/** SHA-256 of plain data in hexadecimal. The order of keys does not matter. */
+export function hashOf(value: unknown): string {
+  const sorted = JSON.stringify(value, (_, part: unknown) => {
+    if (typeof part !== 'object' || part === null || Array.isArray(part)) return part;
+    return Object.fromEntries(Object.entries(part).sort(([a], [b]) => (a < b ? -1 : 1)));
+  });
+  return createHash('sha256').update(sorted).digest('hex');
+}
+
+/** The path of a failure file: `.skerry/failures/raft-partition-42.json`. */
+export function failurePath(scenario: string, seed: string): string {
+  const name = `${scenario}-${seed}`;
+  let plain = name.replace(/[^\w.]+/g, '-').replace(/^[-.]+/, '');
+  // Seeds may be any text, so different names could become the same file name.
+  if (!/^[\w.-]{1,40}$/.test(seed) || plain.length > 120) {
+    plain = `${plain.slice(0, 100)}-${hashOf(name).slice(0, 8)}`;
+  }
+  return join('.skerry', 'failures', `${plain}.json`);
+}
+
+/**
+ * Writes a failure file atomically, and creates its folder if necessary.
+ * @param folder default: the working directory
+ * @param path in that folder. Default: `failurePath`
+ * @returns `path`
+ */
+export async function writeFailure(
+  failure: Omit<Failure, 'version'>,
+  folder = '.',
+  path = failurePath(failure.scenario.name, failure.seed),
+): Promise<string> {
+  const { scenario, seed, expect, shrunk, ...rest } = failure;
+  const stored = {
+    ...{ schema: schemaNumber, tool: 'skerry', version: version() },
+    // What people may want to change comes first.
+    ...{ expect, scenario, seed, ...rest },
+    ...(shrunk !== undefined && { shrunk: packShrunk(shrunk) }),
+  };
+  const file = resolve(folder, path);
+  await mkdir(dirname(file), { recursive: true });
+  await writeWhole(file, `${JSON.stringify(stored, undefined, 2)}\n`);
+  return path;
+}
+
+/** Whether a file looks like a failure file, judging by its first bytes. */
+export async function isFailureFile(file: string): Promise<boolean> {
+  const handle = await open(file).catch(() => undefined);
+  if (handle === undefined) return false;
+  try {
+    const { buffer, bytesRead } = await handle.read(Buffer.alloc(200), 0, 200, 0);
+    const head = buffer.toString('utf8', 0, bytesRead);
+    return /^\s*\{\s*"schema":\s*\d+,\s*"tool":\s*"skerry"/.test(head);
+  } catch {
+    return false;
+  } finally {
+    await handle.close();
+  }
+}
+
+/** @throws FailureFileError the file is missing, damaged, or was written by another tool or a newer version */
+export async function readFailure(file: string): Promise<Failure> {
+  const text = await readFile(file, 'utf8').catch((error: NodeJS.ErrnoException) => {
+    if (error.code === 'ENOENT') throw new FailureFileError(file, 'not-found', 'there is no such file');
+    const reason = error.code === 'EISDIR' ? 'it is a folder' : `it cannot be read (${error.code})`;
+    throw new FailureFileError(file, 'unreadable', reason);
+  });
+  return failureOf(text, file);
+}
+
+function failureOf(text: string, file: string): Failure {
+  const raw = parse(text, file);
+  if (typeof raw !== 'object' || raw === null || (raw as { tool?: unknown }).tool !== 'skerry') {
+    const reason = 'it is JSON, but not a failure file of skerry ("tool" is not "skerry")';
+    throw new FailureFileError(file, 'other', reason);
+  }
+  const { schema, version: writer } = raw as { schema?: unknown; version?: unknown };
+  if (typeof schema === 'number' && schema > schemaNumber) {
+    const reason = `it was written by skerry ${writer}, which is newer than this one (${version()})`;
+    throw new FailureFileError(file, 'newer-version', `${reason}; update skerry to replay it`);
+  }
+  if (schema === undefined) {
+    const reason = 'skerry wrote it, but it is not a failure file: it has no "schema"';
+    throw new FailureFileError(file, 'other', reason);
+  }
+  const parsed = Stored.safeParse(raw);
+  if (!parsed.success) {
+    const { path, message } = parsed.error.issues[0]!;
+    throw new FailureFileError(file, 'damaged', `it was edited or damaged: ${path.join('.')}: ${message}`);
+  }
+  const { scenario, shrunk, tool: _, schema: __, ...rest } = parsed.data;
+  const value = scenario.value as unknown as Scenario;
+  return {
+    ...rest,
+    scenario: { ...scenario, value },
+    ...(shrunk !== undefined && { shrunk: unpackShrunk(shrunk, file) }),
+  } as Failure;
+}
+
+function packShrunk({ draws, necessity, ...shrunk }: KeptShrunk): object {
+  return {
+    ...shrunk,
+    hash: hashOf(shrunk.scenario),
+    necessity: necessity.map(({ isNeeded }, index) => ({ fault: index + 1, isNeeded })),
+    ...(draws !== undefined && {
+      draws: Object.fromEntries([...draws].map(([label, values]) => [label, Object.fromEntries(values)])),
+    }),
+  };
+}
+
+function unpackShrunk(
+  { hash, draws, necessity, ...stored }: z.infer<typeof StoredSmallest>,
+  file: string,
+): KeptShrunk {
+  if (hashOf(stored.scenario) !== hash) {
+    const reason = 'its shrunk scenario was edited or damaged: it does not match its hash';
+    throw new FailureFileError(file, 'damaged', reason);
+  }
+  const scenario = stored.scenario as unknown as Scenario;
+  return {
+    ...(stored as Omit<KeptShrunk, 'scenario' | 'necessity' | 'draws'>),
+    scenario,
+    necessity: necessity.flatMap(({ fault, isNeeded }) => {
+      const line = scenario.faults[fault - 1];
+      return line === undefined ? [] : [{ line, isNeeded }];
+    }),
+    ...(draws !== undefined && { draws: tapeOf(draws) }),
+  };
+}
+
+function parse(text: string, file: string): unknown {
+  if (text.trim() === '') throw new FailureFileError(file, 'empty', 'it is empty');
+  try {
+    return JSON.parse(text);
+  } catch (error) {
+    // A complete file ends with a brace.
+    const isCut = text.trimStart().startsWith('{') && !text.trimEnd().endsWith('}');
+    const reason = isCut
+      ? `it was cut off after ${text.length} characters`
+      : `it is not JSON: ${(error as Error).message}`;
+    throw new FailureFileError(file, 'damaged', reason);
+  }
+}
+
+const tapeOf = (draws: Readonly<Record<string, Readonly<Record<string, number>>>>): Tape =>
+  new Map(
+    Object.entries(draws).map(([label, values]) => [
+      label,
+      new Map(Object.entries(values).map(([ordinal, value]) => [Number(ordinal), value])),
+    ]),
+  );

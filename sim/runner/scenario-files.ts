@@ -1,0 +1,83 @@
+/** Finds the scenario files that arguments refer to. */
+import { readdir, stat } from 'node:fs/promises';
+import { join, normalize } from 'node:path';
+import type { Problem, ProblemDetails } from '../scenario/problem.ts';
+import { isFailureFile } from './failure-file.ts';
+
+export interface FoundScenarios {
+  /** Without duplicates, in the order of the arguments, and sorted within a folder. */
+  readonly files: readonly string[];
+  /** One problem for each argument or folder that could not be found or read. */
+  readonly problems: readonly Problem[];
+  /** The arguments that do not exist; each has a problem, too. */
+  readonly missing: readonly string[];
+}
+
+const inFolder = /(\.ya?ml|\.scenario\.[cm]?[jt]s)$/;
+const byName = /\.(ya?ml|[cm]?[jt]s|json)$/;
+const kinds = 'scenarios end in .yaml, .yml or .scenario.ts, failure files in .json';
+
+/**
+ * Finds scenarios: files named by an argument, and in folders at any depth YAML files, modules called
+ * `*.scenario.ts` and failure files. Ignores `node_modules` and folders that start with a dot.
+ */
+export async function findScenarios(paths: readonly string[]): Promise<FoundScenarios> {
+  const files = new Set<string>();
+  const problems: Problem[] = [];
+  const missing: string[] = [];
+  for (const path of paths) {
+    const name = normalize(path).replace(/(.)[/\\]$/, '$1');
+    const found = await stat(path).catch((error: NodeJS.ErrnoException) => error);
+    if (found instanceof Error) {
+      if (found.code === 'ENOENT' || found.code === 'ENOTDIR') missing.push(path);
+      problems.push({ file: path, ...reasonOf(found) });
+    } else if (!found.isDirectory()) {
+      if (byName.test(path)) files.add(name);
+      else {
+        const message = 'it is not a scenario file';
+        problems.push({ file: path, code: 'invalid-file', message, hint: kinds });
+      }
+    } else {
+      const before = problems.length;
+      const inside = await walk(name, problems);
+      for (const file of inside) files.add(file);
+      if (inside.length === 0 && problems.length === before) {
+        const message = 'there is no scenario in this folder';
+        problems.push({ file: path, code: 'not-found', message, hint: kinds });
+      }
+    }
+  }
+  return { files: [...files], problems, missing };
+}
+
+async function walk(folder: string, problems: Problem[]): Promise<string[]> {
+  const entries = await readdir(folder, { withFileTypes: true }).catch((error: NodeJS.ErrnoException) => {
+    problems.push({ file: folder, ...reasonOf(error) });
+    return [];
+  });
+  entries.sort((a, b) => (a.name < b.name ? -1 : 1));
+  const files: string[] = [];
+  for (const entry of entries) {
+    const path = join(folder, entry.name);
+    if (entry.isDirectory()) {
+      const isLeftOut = entry.name === 'node_modules' || entry.name.startsWith('.');
+      if (!isLeftOut) files.push(...(await walk(path, problems)));
+    } else if (inFolder.test(entry.name) || (entry.name.endsWith('.json') && (await isFailureFile(path)))) {
+      files.push(path);
+    }
+  }
+  return files;
+}
+
+function reasonOf({ code }: NodeJS.ErrnoException): ProblemDetails {
+  switch (code) {
+    case 'ENOENT':
+    case 'ENOTDIR':
+      return { code: 'not-found', message: 'there is no such file or folder' };
+    case 'EACCES':
+    case 'EPERM':
+      return { code: 'unreadable', message: 'permission denied' };
+    default:
+      return { code: 'unreadable', message: `it cannot be read (${code})` };
+  }
+}

@@ -1,0 +1,140 @@
+/**
+ * Everything that scenario files can name. A catalogue is passed to whatever resolves names, so that the search knows no
+ * protocol and users can add their own.
+ */
+import type { Protocol } from '../../protocols/protocol.ts';
+import type { Model } from '../check/index.ts';
+import type { Check, Module, Workload } from './content.ts';
+import { unknownName } from './issues.ts';
+import { hintFor, listed } from './nearest.ts';
+import type { ProblemDetails } from './problem.ts';
+import type { Scenario } from './scenario.ts';
+import { flawOfModule, flawOfProtocol } from './validation.ts';
+
+export interface Catalogue {
+  readonly protocols: ReadonlyMap<string, Protocol>;
+  readonly workloads: ReadonlyMap<string, Workload>;
+  readonly checks: ReadonlyMap<string, Check>;
+  readonly models: ReadonlyMap<string, Model>;
+}
+
+/**
+ * Combines modules into a catalogue, in the given order.
+ * @throws TypeError if an entry is flawed, or two entries have the same name
+ */
+export function catalogueOf(...modules: readonly Module[]): Catalogue {
+  const catalogue = {
+    protocols: unique(modules.flatMap(({ protocols = [] }) => protocols)),
+    workloads: unique(modules.flatMap(({ workloads = [] }) => workloads)),
+    checks: unique(modules.flatMap(({ checks = [] }) => checks)),
+    models: unique(modules.flatMap(({ models = [] }) => models)),
+  };
+  const flaw = modules.map(flawOfModule).find((found) => found !== undefined) ?? unknownNameIn(catalogue);
+  if (flaw !== undefined) throw new TypeError(flaw);
+  return catalogue;
+}
+
+function unique<T extends { readonly name: string }>(entries: readonly T[]): Map<string, T> {
+  const map = new Map<string, T>();
+  for (const entry of entries) {
+    if (map.has(entry.name)) throw new TypeError(`the catalogue has two entries called "${entry.name}"`);
+    map.set(entry.name, entry);
+  }
+  return map;
+}
+
+const byName = <T extends { readonly name: string }>(entries: readonly T[]): [string, T][] =>
+  entries.map((entry) => [entry.name, entry]);
+
+/** Workloads name their model and default checks. */
+function unknownNameIn({ workloads, models, checks }: Catalogue): string | undefined {
+  for (const { name, model, checks: named } of workloads.values()) {
+    if (model !== undefined && !models.has(model))
+      return `workload "${name}" refers to an unknown model, "${model}"`;
+    const unknown = named.find((check) => !checks.has(check));
+    if (unknown !== undefined) return `workload "${name}" refers to an unknown check, "${unknown}"`;
+  }
+  return undefined;
+}
+
+/** An entry by its name, or a hint at similar names. */
+export function lookUp<T>(
+  entries: ReadonlyMap<string, T>,
+  name: string,
+): { readonly found: T } | { readonly found: undefined; readonly hint?: string } {
+  const found = entries.get(name);
+  if (found !== undefined) return { found };
+  const hint = hintFor(name, [...entries.keys()]);
+  return { found: undefined, ...(hint !== undefined && { hint }) };
+}
+
+/** Everything that a stored scenario names and the catalogue lacks, because it was renamed or removed. */
+export function missingFrom(catalogue: Catalogue, scenario: Scenario): ProblemDetails[] {
+  const missing = (noun: string, entries: ReadonlyMap<string, unknown>, names: readonly string[]) =>
+    names
+      .filter((name) => !entries.has(name))
+      .map((name): ProblemDetails => {
+        const { path: _, ...details } = unknownName(noun, name, [...entries.keys()], []);
+        return details;
+      });
+  const { protocols, workloads, checks } = catalogue;
+  return [
+    ...missing('protocol', protocols, [scenario.protocol]),
+    ...missing('workload', workloads, [scenario.workload.type]),
+    ...missing(
+      'check',
+      checks,
+      scenario.checks.map(({ name }) => name),
+    ),
+  ];
+}
+
+/** Whether a protocol is named by the path of a module (`./my-protocol.ts`) rather than by its name in a catalogue. */
+export const isModulePath = (name: string): boolean =>
+  /^(\.{1,2}[/\\]|[/\\]|file:)/.test(name) || /(\.[cm]?[jt]s(#[^#/\\]+)?|#maelstrom)$/.test(name);
+
+/**
+ * `./stores.ts#cached` is the protocol `cached` of the module `./stores.ts`. In `./node#maelstrom`, a program for Maelstrom, the
+ * file may have any name.
+ */
+export function splitModulePath(name: string): { readonly path: string; readonly protocol?: string } {
+  const [, path, protocol] = /^(.*\.[cm]?[jt]s|.*(?=#maelstrom$))#([^#/\\]+)$/.exec(name) ?? [];
+  return path === undefined || protocol === undefined ? { path: name } : { path, protocol };
+}
+
+/** A user's module may export a single protocol by itself. */
+type Exports = Module & { readonly protocol?: Protocol; readonly default?: Protocol };
+
+/**
+ * Adds the exports of a user's module to a catalogue: a protocol under `name`, as the scenario writes it, and its
+ * workloads, checks and models, which replace built-in ones of the same name. The protocol is the export `protocol`, the
+ * default export or an entry of `protocols`; if there are several, `name` says which: `./stores.ts#cached`.
+ */
+export function withModule(
+  catalogue: Catalogue,
+  name: string,
+  exports: unknown,
+): { readonly ok: true; readonly catalogue: Catalogue } | { readonly ok: false; readonly message: string } {
+  const { path, protocol: wanted } = splitModulePath(name);
+  const failed = (message: string) => ({ ok: false, message }) as const;
+  const { default: standard, protocol: single = standard, ...module } = (exports ?? {}) as Exports;
+  const flaw = flawOfModule(module) ?? (single === undefined ? undefined : flawOfProtocol(single));
+  if (flaw !== undefined) return failed(flaw);
+  const { protocols = [], workloads = [], checks = [], models = [] } = module;
+  const all = single === undefined ? protocols : [single, ...protocols];
+  if (all.length === 0) return failed('it exports no protocol');
+  const isNamed = wanted !== undefined || (single === undefined && all.length > 1);
+  const protocol = isNamed ? all.find((own) => own.name === wanted) : all[0];
+  if (protocol === undefined) {
+    const names = all.map((own) => `${path}#${own.name}`);
+    return failed(`it exports ${all.length} protocols: write ${listed(names, 'or')}`);
+  }
+  const merged = {
+    protocols: new Map(catalogue.protocols).set(name, protocol),
+    workloads: new Map([...catalogue.workloads, ...byName(workloads)]),
+    checks: new Map([...catalogue.checks, ...byName(checks)]),
+    models: new Map([...catalogue.models, ...byName(models)]),
+  };
+  const unknown = unknownNameIn(merged);
+  return unknown === undefined ? { ok: true, catalogue: merged } : failed(unknown);
+}

@@ -1,0 +1,56 @@
+/** Adverse conditions of a scenario that are not faults, and how to remove them. */
+import type { Ratio } from '../../protocols/host.ts';
+import type { LinkSpec } from '../world/spec.ts';
+import type { Scenario } from './index.ts';
+
+export interface Condition {
+  readonly name: string;
+  /** The scenario without the condition; undefined if it does not have it. */
+  remove(scenario: Scenario): Scenario | undefined;
+}
+
+const never: Ratio = [0, 1];
+
+const withLinks = (scenario: Scenario, change: Partial<LinkSpec>): Scenario => ({
+  ...scenario,
+  network: { ...scenario.network, ...change },
+});
+
+/** @param path what the condition is about; seeds no longer vary it, either */
+const condition = (name: string, path: string, remove: Condition['remove']): Condition => ({
+  name,
+  remove: (scenario) => {
+    const isAbout = (varied: string) => varied.startsWith(path) || path.startsWith(varied);
+    const vary = scenario.vary?.filter((variation) => !isAbout(variation.path));
+    const removed = remove(scenario);
+    return vary?.length === scenario.vary?.length ? removed : { ...(removed ?? scenario), vary: vary! };
+  },
+});
+
+export const conditions: readonly Condition[] = [
+  condition('network loss', 'network.loss', (scenario) =>
+    scenario.network.loss[0] === 0 ? undefined : withLinks(scenario, { loss: never }),
+  ),
+  condition('network duplicates', 'network.duplicate', (scenario) =>
+    scenario.network.duplicate[0] === 0 ? undefined : withLinks(scenario, { duplicate: never }),
+  ),
+  condition('network reordering', 'network.reorder', (scenario) => {
+    const { reorder } = scenario.network;
+    if (reorder.odds[0] === 0) return undefined;
+    return withLinks(scenario, { reorder: { ...reorder, odds: never } });
+  }),
+  condition('clock skew', 'clocks.skew', ({ clocks, ...scenario }) =>
+    clocks.skewUs === 0 ? undefined : { ...scenario, clocks: { ...clocks, skewUs: 0 } },
+  ),
+  condition('clock drift', 'clocks.drift', ({ clocks: { driftPpm = 0, ...clocks }, ...scenario }) =>
+    driftPpm === 0 ? undefined : { ...scenario, clocks },
+  ),
+  {
+    name: 'buggify',
+    remove: ({ buggify, ...scenario }) => (buggify === undefined ? undefined : scenario),
+  },
+  {
+    name: 'varied settings',
+    remove: ({ vary, ...scenario }) => (vary === undefined ? undefined : scenario),
+  },
+];

@@ -1,0 +1,117 @@
+/** What protocol families and users' modules add to a catalogue: protocols, workloads, checks and models. */
+import type { ClientKind } from '../../protocols/clients.ts';
+import type { AnyProgram, Host, HostId } from '../../protocols/host.ts';
+import type { Option, OptionTable, OptionValues } from '../../protocols/options.ts';
+import type { Protocol } from '../../protocols/protocol.ts';
+import type {
+  CoveragePoint,
+  FinalInvariant,
+  History,
+  Invariant,
+  Model,
+  Surroundings,
+  Verdict,
+} from '../check/index.ts';
+import type { Question, Session } from '../run/recorder.ts';
+
+/** The exports of such a module. */
+export interface Module {
+  readonly protocols?: readonly Protocol[];
+  readonly workloads?: readonly Workload[];
+  readonly checks?: readonly Check[];
+  readonly models?: readonly Model[];
+}
+
+/** What clients do. `Client` is the interface of the client library that they use. */
+export interface Workload<Client = unknown> {
+  readonly name: string;
+  /** One line. */
+  readonly about: string;
+  /** The protocol must have a client library of this kind. */
+  readonly needs: ClientKind<Client>;
+  /** The name of the model against which `linearizable` checks the history. */
+  readonly model?: string;
+  readonly options: OptionTable;
+  /** The functions of its operations, which are all that scripts may use. Scripts are not checked without it. */
+  readonly operations?: readonly string[];
+  /** The names of the checks that apply if a scenario lists none. */
+  readonly checks: readonly string[];
+  /** Its operations and model are those that the scenario gives as `requests` and `model`. */
+  readonly takesRequests?: boolean;
+  /** The program of each client. */
+  program(context: WorkloadContext<Client>): AnyProgram;
+  /**
+   * Performs given operations in one session of a client, as its program would. Each promise resolves when the operation
+   * has ended, whatever its result. Scripts and shrinking need it.
+   */
+  performer?(context: WorkloadContext<Client>, host: Host<never>): (question: Question) => Promise<unknown>;
+}
+
+/** What the clients of a workload work with. */
+export interface WorkloadContext<Client = unknown> {
+  readonly servers: readonly HostId[];
+  /** The number of clients. */
+  readonly clients: number;
+  /** Mean microseconds between two operations of one client. */
+  readonly thinkUs: number;
+  readonly keys: readonly string[];
+  /** The HTTP requests of the scenario, by operation. */
+  readonly requests?: Readonly<Record<string, string>>;
+  /** The options of the workload. */
+  readonly options: OptionValues;
+  /** Creates a client of the kind that the workload needs. */
+  connect(host: Host<never>): Client;
+  /** Starts a client session, whose operations are recorded in the history. */
+  session(host: Host<never>): Session;
+  /** A number that is unique within the run: a value to write. */
+  fresh(): number;
+  /** Milliseconds since the run started. Unlike `host.clock.elapsed()`, it does not start over when a client restarts. */
+  elapsedMs(): number;
+}
+
+interface CheckInfo {
+  readonly name: string;
+  /** What it promises, in one sentence. */
+  readonly about: string;
+  /** One called `within` is a bound of time; scenarios in which it cannot pass are rejected. */
+  readonly options?: OptionTable;
+  /** What options of any other name are. */
+  readonly anyOption?: Option;
+  /** Applies to every run, even if the scenario does not list it. */
+  readonly everywhere?: boolean;
+}
+
+/** An invariant about exposed state that may take options. */
+type Watched<Kind extends Invariant | CoveragePoint | FinalInvariant> = CheckInfo &
+  Omit<Kind, 'name' | 'about' | 'start'> & { start(options: OptionValues): ReturnType<Kind['start']> };
+
+/**
+ * A promise that scenarios can name. Any invariant about exposed state is one: `always` and coverage points are checked
+ * after every turn of a host, `finally` invariants at the end of the recovery phase. The others judge the finished run.
+ */
+export type Check =
+  | Watched<Invariant>
+  | Watched<CoveragePoint>
+  | Watched<FinalInvariant>
+  | (CheckInfo & {
+      readonly kind: 'eventually' | 'history';
+      /** Whether it can judge the operations of a workload. Default: those of any. */
+      fits?(workload: Workload): boolean;
+      judge(run: FinishedRun, options: OptionValues): Verdict;
+      /** What it has measured, by name: totals of the run, as for `finally` invariants. */
+      figures?(run: FinishedRun): Readonly<Record<string, number>>;
+    });
+
+export interface FinishedRun {
+  readonly history: History;
+  /** The end of the run, and when each fault was in force. */
+  readonly surroundings: Surroundings;
+  /** The model of the workload, if it has one. */
+  readonly model: Model | undefined;
+  /** The hosts for which all faults ended with the recovery phase. Default: all. */
+  readonly healed?: ReadonlySet<string>;
+  /** The start and end of the recovery phase; undefined if the run ended before. */
+  readonly recoveryUs: { readonly from: number; readonly to: number } | undefined;
+  /** The operations come from a script or the body of a test, which may be too short to show anything. */
+  readonly isScripted?: boolean;
+}

@@ -1,0 +1,24 @@
+import type { FaultOf } from '../../world/spec.ts';
+import { whenValid } from '../issues.ts';
+import { bandwidthKeys, bandwidthOf, map, targets } from '../values.ts';
+import { writeBandwidth } from '../write-values.ts';
+import { notation, writeTargets } from './notation.ts';
+
+export const bandwidth = notation({
+  kind: 'bandwidth',
+  about: 'links with little bandwidth',
+  text: 'Each direction of each link from and to the targets transmits one packet at a time, at this rate. Other packets wait in a queue, and are dropped if it is full. The size of a packet is roughly that of its message as JSON, plus 64 bytes. Packets that still wait when the fault ends are sent then.',
+  examples: ['{ at: 2s, for: 3s, bandwidth: { targets: leader, rate: 20KB/s, queue: 8KB } }'],
+  schema: map({ targets, ...bandwidthKeys })
+    .transform(
+      whenValid(
+        ({ targets, ...value }): FaultOf<'bandwidth'> => ({
+          kind: 'bandwidth',
+          targets,
+          ...bandwidthOf(value),
+        }),
+      ),
+    )
+    .describe('Limits the bandwidth of all links from and to the targets.'),
+  write: ({ targets, ...value }) => ({ targets: writeTargets(targets), ...writeBandwidth(value) }),
+});

@@ -1,0 +1,61 @@
+import { z } from 'zod';
+import type { FaultOf } from '../../world/spec.ts';
+import { reject, whenValid } from '../issues.ts';
+import { formatDuration, formatPpm } from '../units.ts';
+import { duration, map, nameOf, ppm, signedDuration, targets } from '../values.ts';
+import { exactlyOne, notation, writeTargets } from './notation.ts';
+
+const ways = ['offset', 'drift', 'freeze'] as const;
+
+/** Limits for the clock faults of a nemesis. */
+export const clockLimits = {
+  offset: duration.optional().describe('For `clock`: the largest jump, forward or back. Default `1m`.'),
+  drift: ppm.optional().describe('For `clock`: the largest drift, fast or slow. Default `200000ppm`.'),
+};
+
+export const clock = notation({
+  kind: 'clock',
+  about: 'clocks that jump, drift or stop',
+  text: 'With `offset`, the wall clock of the targets jumps, and jumps back when the fault ends (unless the scenario has a time service, which corrects it). With `drift`, the wall clock, the monotonic clock and with it all timers run faster or slower. With `freeze`, the wall clock stops, and jumps to the correct time when the fault ends. The monotonic clock never goes back. The interval clock widens its bounds so that they still contain the true time; with `bound: broken` it does not. To test a protocol that relies on roughly synchronized clocks, limit what a nemesis may do: `{ kind: clock, offset: 2s, drift: 500ppm }`. It then never applies two clock faults to a host at the same time. These limits do not apply to `freeze`, whose error is as large as the fault is long.',
+  examples: [
+    '{ at: 2s, for: 3s, clock: { targets: one, offset: -30s } }',
+    '{ at: 2s, for: 3s, clock: { targets: leader, drift: 200000ppm } }',
+    '{ at: 2s, for: 3s, clock: { targets: [n1], freeze: true } }',
+    '{ at: 2s, for: 3s, clock: { targets: one, offset: 5s, bound: broken } }',
+  ],
+  schema: map({
+    targets,
+    offset: signedDuration.optional().describe('How far the wall clock jumps.'),
+    drift: ppm.optional().describe('How much faster or slower the clocks run.'),
+    freeze: z.literal(true).optional().describe('Stops the wall clock.'),
+    bound: nameOf('value', ['kept', 'broken'])
+      .prefault('kept')
+      .describe(
+        'With `failed`, the interval clock does not account for the fault: its bounds may exclude the true time.',
+      ),
+  })
+    .transform(
+      whenValid((value, context): FaultOf<'clock'> => {
+        const way = exactlyOne(value, ways, 'clock error', context);
+        const { targets, offset, drift, bound } = value;
+        const common = { kind: 'clock', targets, ...(bound === 'broken' && { bound }) } as const;
+        if (way === undefined) return z.NEVER;
+        if (way === 'freeze') return { ...common, freeze: true };
+        if (value[way] === 0) {
+          return reject(context, { code: 'no-effect', message: 'this clock fault has no effect' }, [way]);
+        }
+        return way === 'offset' ? { ...common, offsetUs: offset! } : { ...common, driftPpm: drift! };
+      }),
+    )
+    .describe('Makes the clocks of the targets wrong until the fault ends.'),
+  write(fault) {
+    const common = {
+      targets: writeTargets(fault.targets),
+      ...(fault.bound === 'broken' && { bound: fault.bound }),
+    };
+    if ('offsetUs' in fault) return { ...common, offset: formatDuration(fault.offsetUs) };
+    return 'driftPpm' in fault
+      ? { ...common, drift: formatPpm(fault.driftPpm) }
+      : { ...common, freeze: true as const };
+  },
+});

@@ -1,0 +1,165 @@
+/** How the nemesis is written: what it may do, and how often. */
+import { z } from 'zod';
+import { faultInjectors } from '../../world/faults/injectors.ts';
+import type { FaultKind, NemesisKind, NemesisSpec } from '../../world/spec.ts';
+import { type Context, reject, report, unknownName, whenValid } from '../issues.ts';
+import type { ProblemDetails } from '../problem.ts';
+import { formatDuration, formatPpm } from '../units.ts';
+import { distribution, map, nameOf, storage, targets, text, whole } from '../values.ts';
+import { writeDistribution } from '../write-values.ts';
+import { clockLimits } from './clock.ts';
+import { faultKind } from './kinds.ts';
+import { writeTargets } from './notation.ts';
+
+/** Faults that every protocol must tolerate while a majority of its servers is up. */
+const kindsDefault = ['partition', 'packet', 'kill', 'pause', 'clock'] as const;
+
+const variantsOf = (kind: FaultKind): readonly string[] => faultInjectors[kind].variants ?? [];
+
+const weighted = z
+  .union([
+    faultKind,
+    map({
+      kind: faultKind,
+      weight: whole(1, 1_000).prefault(1).describe('A kind of weight 3 is chosen three times as often.'),
+      variants: z
+        .array(text(100))
+        .min(1)
+        .optional()
+        .describe('Only these variants of the kind, such as `[ring, bridge]` for `partition`.'),
+      ...clockLimits,
+    }),
+  ])
+  .transform(
+    whenValid((value, context): NemesisKind => {
+      if (typeof value === 'string') return { kind: value, weight: 1 };
+      const { offset, drift, ...kind } = value;
+      checkVariants(kind, context);
+      for (const way of ['offset', 'drift'] as const) {
+        const problem = value[way] === undefined ? undefined : limitProblem(kind, way, value[way]);
+        if (problem !== undefined) return reject(context, problem, [way]);
+      }
+      return {
+        ...kind,
+        ...(offset !== undefined && { offsetUsMax: offset }),
+        ...(drift !== undefined && { driftPpmMax: drift }),
+      };
+    }),
+  );
+
+function checkVariants({ kind, variants = [] }: NemesisKind, context: Context): void {
+  const known = variantsOf(kind);
+  for (const [index, variant] of variants.entries()) {
+    if (known.includes(variant)) continue;
+    const { path: _, ...problem } = unknownName('variant', variant, known, []);
+    const hint = known.length === 0 ? `${kind} has no variants` : problem.hint;
+    report(context, { ...problem, hint }, ['variants', index]);
+  }
+}
+
+/** Why the offsets or drifts that a nemesis draws cannot have this limit. */
+function limitProblem(
+  { kind, variants }: NemesisKind,
+  way: 'offset' | 'drift',
+  limit: number,
+): ProblemDetails | undefined {
+  if (kind !== 'clock') {
+    return {
+      code: 'conflict',
+      message: `${way} is a limit for clock faults, not for ${kind}`,
+      hint: 'remove it',
+    };
+  }
+  if (variants !== undefined && !variants.includes(way)) {
+    const hint = `add ${way} to the variants, or remove the limit`;
+    return { code: 'conflict', message: `${way} has a limit, but is not among the variants`, hint };
+  }
+  if (limit > 0) return undefined;
+  const others = variantsOf(kind).filter((variant) => variant !== way);
+  return {
+    code: 'out-of-range',
+    message: `the limit of ${way} must be more than 0`,
+    hint:
+      limit < 0
+        ? 'it applies in both directions'
+        : `to exclude ${way}, write variants: [${others.join(', ')}]`,
+  };
+}
+
+export const nemesis = map({
+  faults: z
+    .array(weighted)
+    .min(1)
+    .prefault([...kindsDefault])
+    .superRefine((value, context) => {
+      for (const [index, { kind }] of value.entries()) {
+        if (value.findIndex((other) => other.kind === kind) === index) continue;
+        const [message, hint] = [`${kind} is listed twice`, 'use a weight instead'];
+        report(context, { code: 'duplicate', name: kind, message, hint }, [index]);
+      }
+    })
+    .describe('The kinds of faults to choose from.'),
+  every: distribution
+    .prefault({ dist: 'exponential', mean: '2s' })
+    .describe('The time between the starts of two faults.'),
+  lasts: distribution
+    .prefault({ dist: 'uniform', min: '500ms', max: '3s' })
+    .describe('The duration of a fault.'),
+  targets: z
+    .array(targets)
+    .min(1)
+    .prefault(['one', 'minority', 'leader'])
+    .describe('The targets to choose from for each fault.'),
+  budget: map({
+    down: nameOf('budget', ['minority', 'none'])
+      .prefault('minority')
+      .describe('`minority`: a majority of the servers is up at all times. `none`: no limit.'),
+    damage: nameOf('damage', ['none', 'recoverable', 'any'])
+      .prefault('recoverable')
+      .describe(
+        'What may happen to synced data. `none`: nothing. `recoverable`: only damage that a reader can notice, and only on a minority of the servers. `any`: no limit; checks of the kind `eventually` are skipped then, since no protocol could promise to recover.',
+      ),
+  })
+    .prefault({})
+    .describe('Limits for all faults together.'),
+  storage: z
+    .array(storage)
+    .min(1)
+    .optional()
+    .describe(
+      'What kills may do to disks; one entry is chosen for each kill. Default: `lose-unsynced` in half of the kills, otherwise `torn` or `keep`.',
+    ),
+  swarm: z
+    .boolean()
+    .prefault(false)
+    .describe(
+      'Swarm testing: each seed disables some of the kinds, and varies how often faults occur and how long they last.',
+    ),
+})
+  .transform(
+    whenValid(
+      ({ budget, swarm, storage, ...value }): NemesisSpec => ({
+        ...value,
+        ...(storage !== undefined && { storage }),
+        down: budget.down,
+        damage: budget.damage,
+        swarm,
+      }),
+    ),
+  )
+  .describe('Injects random faults during the safety phase.');
+
+export const writeNemesis = (spec: NemesisSpec): z.input<typeof nemesis> => ({
+  faults: spec.faults.map(({ variants, offsetUsMax, driftPpmMax, ...kind }) => ({
+    ...kind,
+    ...(variants && { variants: [...variants] }),
+    ...(offsetUsMax !== undefined && { offset: formatDuration(offsetUsMax) }),
+    ...(driftPpmMax !== undefined && { drift: formatPpm(driftPpmMax) }),
+  })),
+  every: writeDistribution(spec.every),
+  lasts: writeDistribution(spec.lasts),
+  targets: spec.targets.map(writeTargets),
+  budget: { down: spec.down, damage: spec.damage ?? 'recoverable' },
+  ...(spec.storage !== undefined && { storage: [...spec.storage] }),
+  swarm: spec.swarm ?? false,
+});

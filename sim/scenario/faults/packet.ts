@@ -1,0 +1,55 @@
+import { z } from 'zod';
+import type { FaultOf } from '../../world/spec.ts';
+import { reject, whenValid } from '../issues.ts';
+import { formatOdds } from '../units.ts';
+import { distribution, map, odds, reorder, targets } from '../values.ts';
+import { writeDistribution, writeReorder } from '../write-values.ts';
+import { notation, writeTargets } from './notation.ts';
+
+export const packet = notation({
+  kind: 'packet',
+  about: 'links that lose, duplicate, delay, reorder or corrupt packets',
+  text: 'Affects all links from and to the targets, in addition to what `network` says. A host drops corrupt packets that it receives; with `network: { checksums: false }` the program gets them, with one value changed. With `rare: true`, all of this happens to the first message of each kind on a link, and less and less often to later ones: an election may suffer, but few heartbeats do.',
+  examples: [
+    '{ at: 2s, for: 3s, packet: { targets: minority, loss: 20%, duplicate: 5%, delay: 50ms } }',
+    '{ at: 2s, for: 3s, packet: { targets: one, reorder: { odds: 30%, by: 20ms } } }',
+    '{ at: 2s, for: 3s, packet: { targets: leader, corrupt: 5% } }',
+  ],
+  schema: map({
+    targets,
+    loss: odds.prefault('0%').describe('Probability that a packet is lost.'),
+    duplicate: odds.prefault('0%').describe('Probability that a packet arrives twice.'),
+    delay: distribution.prefault('0s').describe('Added to the latency of the link.'),
+    reorder: reorder.optional(),
+    corrupt: odds.optional().describe('Probability that a bit of a packet flips.'),
+    rare: z.boolean().optional().describe('Whether rare messages are affected most.'),
+    message: z
+      .string()
+      .min(1)
+      .optional()
+      .describe(
+        'The only kind of message that is affected, named as in traces: `append`, or `append answer` for its replies.',
+      ),
+  })
+    .transform(
+      whenValid((value, context): FaultOf<'packet'> => {
+        const { loss, duplicate, delay, reorder, corrupt } = value;
+        const chances = [loss, duplicate, reorder?.odds, corrupt];
+        const isIdle = chances.every((odds) => odds === undefined || odds[0] === 0);
+        if (!isIdle || delay.dist !== 'constant' || delay.valueUs > 0) return { kind: 'packet', ...value };
+        const hint = 'add loss, duplicate, delay, reorder or corrupt';
+        return reject(context, { code: 'no-effect', message: 'this packet fault has no effect', hint });
+      }),
+    )
+    .describe('Makes all links from and to the targets unreliable.'),
+  write: ({ targets, loss, duplicate, delay, reorder, corrupt, rare, message }) => ({
+    targets: writeTargets(targets),
+    loss: formatOdds(loss),
+    duplicate: formatOdds(duplicate),
+    delay: writeDistribution(delay),
+    ...(reorder && { reorder: writeReorder(reorder) }),
+    ...(corrupt && { corrupt: formatOdds(corrupt) }),
+    ...(rare && { rare }),
+    ...(message !== undefined && { message }),
+  }),
+});

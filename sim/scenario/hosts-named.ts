@@ -1,0 +1,58 @@
+/** The hosts that the sections of a scenario name. */
+import type { HostId } from '../../protocols/host.ts';
+import type { Protocol } from '../../protocols/protocol.ts';
+import type { Fault, FaultOf } from '../world/spec.ts';
+import { hostsOf } from './hosts.ts';
+import type { Scenario } from './index.ts';
+
+/** All servers and clients. */
+export function hostsIn(scenario: Scenario, protocol: Protocol): ReadonlySet<HostId> {
+  const { servers, clients } = hostsOf(protocol, { ...scenario, clients: scenario.workload.clients });
+  return new Set([...servers.map(({ id }) => id), ...clients]);
+}
+
+/** Removes the names of hosts that do not exist from all sections. */
+export function withExistingHosts(scenario: Scenario, protocol: Protocol): Scenario {
+  const ids = hostsIn(scenario, protocol);
+  const exists = (id: HostId): boolean => ids.has(id);
+  const { network, faults } = scenario;
+  const core = typeof scenario.core === 'string' ? scenario.core : scenario.core.filter(exists);
+  const regions = Object.entries(network.regions ?? {}).map(([name, hosts]) => [name, hosts.filter(exists)]);
+  return {
+    ...scenario,
+    core: core.length === 0 ? 'majority' : core,
+    network: {
+      ...network,
+      links: network.links.filter(({ from, to }) => exists(from) && exists(to)),
+      ...(network.regions && { regions: Object.fromEntries(regions) }),
+    },
+    faults: faults.flatMap((line) => {
+      const fault = restrictedTo(line.fault, exists);
+      const canStart = line.when?.host === undefined || exists(line.when.host);
+      return fault === undefined || !canStart ? [] : [{ ...line, fault }];
+    }),
+  };
+}
+
+/** The fault without some of its hosts; undefined if it would not affect any. */
+export function restrictedTo(fault: Fault, isKept: (id: HostId) => boolean): Fault | undefined {
+  if ('targets' in fault && Array.isArray(fault.targets)) {
+    const targets = fault.targets.filter(isKept);
+    if (targets.length === 0) return undefined;
+    const { afterEffects } = fault as FaultOf<'kill'>;
+    if (afterEffects === undefined) return { ...fault, targets } as Fault;
+    const kept = afterEffects.filter((_, index) => isKept(fault.targets[index] as HostId));
+    return { ...fault, targets, afterEffects: kept } as Fault;
+  }
+  if (fault.kind === 'partition' && fault.shape === 'groups') {
+    const groups = fault.groups.map((group) => group.filter(isKept)).filter((group) => group.length > 0);
+    return groups.length < 2 ? undefined : { ...fault, groups };
+  }
+  if (fault.kind === 'partition' && fault.shape === 'one-way') {
+    const [from, to] = [fault.from, fault.to].map((side) =>
+      Array.isArray(side) ? side.filter(isKept) : side,
+    );
+    return from!.length === 0 || to!.length === 0 ? undefined : { ...fault, from: from!, to: to! };
+  }
+  return fault;
+}

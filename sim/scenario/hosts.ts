@@ -1,0 +1,116 @@
+/** Names the hosts of a run, and tells the role of a server by its name. Nothing else does either. */
+import type { HostId } from '../../protocols/host.ts';
+import type { Protocol, Role } from '../../protocols/protocol.ts';
+import type { Scenario } from './scenario.ts';
+
+/** Clients are called c1, c2, c3 … */
+const clientPrefix = 'c';
+
+// The other names have no number, so that no server can be called the same.
+
+/** Adds and removes servers, in scenarios whose members change. */
+export const operatorId: HostId = 'operator';
+
+/** Whether the scenario has an operator. */
+export const changesMembers = ({ faults, nemesis }: Pick<Scenario, 'faults' | 'nemesis'>): boolean =>
+  faults.some(({ fault }) => fault.kind === 'members') ||
+  (nemesis?.faults ?? []).some(({ kind }) => kind === 'members');
+
+/** Runs the body of a test. */
+export const testHostId: HostId = 'test';
+
+interface Server {
+  readonly id: HostId;
+  readonly role: Role;
+  /** It is not a member at the start, but may join. */
+  readonly isSpare: boolean;
+}
+
+export interface Hosts {
+  /** Role by role, in the order of the protocol; spare ones come last. */
+  readonly servers: readonly Server[];
+  readonly clients: readonly HostId[];
+}
+
+/** How many hosts there are, as in a scenario. */
+export interface HostCounts {
+  /** By role; roles that are missing have their default number. */
+  readonly nodes?: Readonly<Record<string, number>>;
+  /** Further servers of the first role. */
+  readonly spares?: number;
+  readonly clients?: number;
+}
+
+export function hostsOf(protocol: Protocol, { nodes = {}, spares = 0, clients = 0 }: HostCounts): Hosts {
+  const members = Object.entries(protocol.roles).flatMap(([name, role]) =>
+    namesIn(role, nodes[name] ?? role.count).map((id) => ({ id, role, isSpare: false })),
+  );
+  const first = members[0]?.role;
+  const after = members.filter(({ role }) => role === first).length;
+  const joining =
+    first === undefined
+      ? []
+      : namesOf(first, spares, after).map((id) => ({ id, role: first, isSpare: true }));
+  return { servers: [...members, ...joining], clients: clientIds(clients) };
+}
+
+const namesIn = (role: Role, count: number): HostId[] =>
+  role.isNamed === true && count === 1 ? [role.prefix] : namesOf(role, count, 0);
+
+const namesOf = ({ prefix, firstNumber = 1 }: Role, count: number, after: number): HostId[] =>
+  numbered(prefix, count, after + firstNumber - 1);
+
+export const clientIds = (count: number): HostId[] => numbered(clientPrefix, count);
+
+/** `n1`, `n2`, `n3` … */
+export const numbered = (prefix: string, count: number, after = 0): HostId[] =>
+  Array.from({ length: count }, (_, index) => `${prefix}${after + index + 1}`);
+
+export interface NamedRole {
+  readonly name: string;
+  readonly role: Role;
+}
+
+/** The role of a server that is called like this (`n3`); undefined if there is none. */
+export function roleOf(protocol: Protocol, id: HostId): NamedRole | undefined {
+  const { prefix, number } = parsed(id);
+  const entry = Object.entries(protocol.roles).find(
+    ([, role]) => role.prefix === prefix && number >= (role.firstNumber ?? 1),
+  );
+  return entry && { name: entry[0], role: entry[1] };
+}
+
+/** The order of `hostsOf`, for servers whose names were given. Protocols rely on one order everywhere. */
+export function inOrder(protocol: Protocol, ids: Iterable<HostId>): HostId[] {
+  const prefixes = Object.values(protocol.roles).map(({ prefix }) => prefix);
+  const place = (id: HostId): readonly [role: number, number: number] => {
+    const { prefix, number } = parsed(id);
+    const role = prefixes.indexOf(prefix);
+    return role < 0 ? [prefixes.length, 0] : [role, number];
+  };
+  return [...ids].sort((a, b) => {
+    const [one, other] = [place(a), place(b)];
+    return one[0] - other[0] || one[1] - other[1] || (a < b ? -1 : 1);
+  });
+}
+
+function parsed(id: HostId): { readonly prefix: string; readonly number: number } {
+  const [, prefix = '', number = ''] = /^(.*\D)(0|[1-9]\d{0,8})$/.exec(id) ?? [];
+  return { prefix, number: Number(number) };
+}
+
+/** Why the hosts of some roles could not be told apart from each other, or from clients; undefined if they can. */
+export function flawOfPrefixes(roles: Protocol['roles']): string | undefined {
+  const names = new Map<string, string>();
+  for (const [name, { prefix }] of Object.entries(roles)) {
+    const prefixed = `role "${name}" has the prefix "${prefix}"`;
+    if (prefix === clientPrefix)
+      return `${prefixed}, which is reserved for clients: choose another, such as "n"`;
+    if (!/^[\w-]*[A-Za-z_-]$/.test(prefix)) return `${prefixed}: use letters, and no digit at the end`;
+    const other = names.get(prefix);
+    if (other !== undefined)
+      return `roles "${other}" and "${name}" have the same prefix, "${prefix}": change one of them`;
+    names.set(prefix, name);
+  }
+  return undefined;
+}

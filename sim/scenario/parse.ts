@@ -1,0 +1,167 @@
+/** Turns a text, or a value that a module exports, into a scenario, or into all its problems. */
+import type { Catalogue } from './catalogue.ts';
+import { check, unknownKey } from './issues.ts';
+import { machines } from './machines.ts';
+import { type Issue, type Problem, type ProblemDetails, parsePath } from './problem.ts';
+import { resolve } from './resolve.ts';
+import type { Scenario } from './scenario.ts';
+import { type ScenarioFile, type Sections, scenarioFile } from './schema.ts';
+import { isMap, readValue, reserved, Source } from './source.ts';
+import { shown } from './units.ts';
+import { variationsOf } from './variations.ts';
+import { readYaml } from './yaml.ts';
+
+export interface ParseOptions {
+  /** The name of the file in problems. */
+  readonly file: string;
+  readonly catalogue: Catalogue;
+  /** Values that replace those of the file: `network.loss=5%`, `faults[0].at=2s`. The last one wins. */
+  readonly set?: readonly string[];
+}
+
+/** A scenario, or at least one problem. */
+export type Parsed =
+  | { readonly ok: true; readonly scenario: Scenario }
+  | { readonly ok: false; readonly problems: readonly Problem[] };
+
+/** Reads the text of a scenario file. Never throws, whatever the text. */
+export function parseScenario(text: string, options: ParseOptions): Parsed {
+  return parse(readYaml(text, options.file), options);
+}
+
+/** Reads a value that a module exports, written like a file. Problems have paths instead of lines. */
+export function readScenario(value: unknown, options: ParseOptions): Parsed {
+  return parse(readValue(value, options.file), options);
+}
+
+/**
+ * Checks the type of a scenario in a module (`*.scenario.ts`).
+ *
+ * @example
+ * import { defineScenario } from 'skerry';
+ *
+ * export default defineScenario({
+ *   schema: 1,
+ *   name: 'raft with many clients',
+ *   protocol: 'raft',
+ *   duration: '10s',
+ *   workload: { type: 'kv', clients: 50 },
+ * });
+ */
+export const defineScenario = (scenario: ScenarioFile): ScenarioFile => scenario;
+
+/** What the servers of a scenario run. */
+export type Programs = Partial<Pick<Scenario, 'protocol' | 'machines'>>;
+
+/** The protocol or machines that a text names. Modules must be loaded before the text can be parsed. */
+export function programsOf(text: string, set: readonly string[] = []): Programs {
+  return programsIn(readYaml(text, '').source, set);
+}
+
+/** The same for a value that a module exports. */
+export function programsOfValue(value: unknown, set: readonly string[] = []): Programs {
+  return programsIn(readValue(value, '').source, set);
+}
+
+function programsIn(source: Source, set: readonly string[]): Programs {
+  for (const assignment of set) assign(source, assignment);
+  if (!isMap(source.root)) return {};
+  const { protocol } = source.root;
+  if (typeof protocol === 'string') return { protocol };
+  const { data } = check(machines, source.root.machines, ['machines']);
+  return data === undefined ? {} : { machines: data };
+}
+
+function parse(
+  read: { readonly source: Source; readonly problems: readonly Problem[] },
+  options: ParseOptions,
+): Parsed {
+  const { source } = read;
+  const problems = [...read.problems];
+  const isUnreadable = problems.length > 0 && isMap(source.root) && Object.keys(source.root).length === 0;
+  if (isUnreadable) return { ok: false, problems };
+  for (const assignment of options.set ?? []) problems.push(...assign(source, assignment));
+  const { scenario, issues } = checkAll(source, options.catalogue);
+  // A value that could not be read is missing from the source. That it is missing is not another problem.
+  const reported = new Set(problems.map(placeOf));
+  for (const problem of issues.map((issue) => source.locate(issue))) {
+    const hasPlace = problem.line !== undefined || problem.path !== undefined;
+    if (!hasPlace || !reported.has(placeOf(problem))) problems.push(problem);
+  }
+  if (scenario !== undefined && problems.length === 0) return { ok: true, scenario };
+  // An invalid value with several aliases is one problem.
+  const distinct = new Map(problems.map((problem) => [JSON.stringify(problem), problem]));
+  return { ok: false, problems: [...distinct.values()].sort(byPlace) };
+}
+
+function checkAll(
+  source: Source,
+  catalogue: Catalogue,
+): { scenario: Scenario | undefined; issues: readonly Issue[] } {
+  const { root } = source;
+  if (!isMap(root)) {
+    const message = `a scenario must be a map, not ${shown(root)}`;
+    const hint = 'it starts with schema: 1';
+    const issue: Issue = { path: [], code: 'invalid-value', expected: ['map'], message, hint };
+    return { scenario: undefined, issues: [issue] };
+  }
+  const sections: Record<string, unknown> = {};
+  const { shape } = scenarioFile;
+  const issues = Object.keys(root)
+    .filter((key) => !Object.hasOwn(shape, key))
+    .map((key) => unknownKey([], key, Object.keys(shape)));
+  // Each section is checked by itself, so that problems in one do not hide those of others.
+  for (const [key, schema] of Object.entries(shape)) {
+    const section = check(schema, root[key], [key]);
+    sections[key] = section.data;
+    issues.push(...section.issues);
+  }
+  const resolved = resolve(sections as Sections, root, catalogue);
+  issues.push(...resolved.issues);
+  if (issues.length > 0 || resolved.scenario === undefined) return { scenario: undefined, issues };
+  const { vary } = sections as Sections;
+  if (vary === undefined) return { scenario: resolved.scenario, issues };
+  const variations = variationsOf(vary, resolved.scenario, (path, value) => {
+    const { vary: _, ...rest } = root;
+    const other = new Source(source.file, structuredClone(rest));
+    const message = other.override(path, value);
+    if (message !== undefined)
+      return { scenario: undefined, issues: [{ path, code: 'invalid-path', message }] };
+    return checkAll(other, catalogue);
+  });
+  return {
+    scenario: variations.issues.length > 0 ? undefined : { ...resolved.scenario, vary: variations.vary },
+    issues: variations.issues,
+  };
+}
+
+/** Applies a `path=value` and returns its problems. */
+function assign(source: Source, assignment: string): Problem[] {
+  const equals = assignment.indexOf('=');
+  const written = equals < 0 ? assignment : assignment.slice(0, equals);
+  const rejected = (details: ProblemDetails): Problem[] => [{ file: `--set ${written}`, ...details }];
+  const hint = 'write --set network.loss=5%';
+  const path = parsePath(written);
+  if (equals < 0 || path === undefined) {
+    return rejected({ code: 'syntax', message: 'this is not a path and a value', hint });
+  }
+  const reservedKey = path.map((step) => reserved(String(step))).find((found) => found !== undefined);
+  if (reservedKey !== undefined) return rejected(reservedKey);
+  const text = assignment.slice(equals + 1);
+  if (text.trim() === '') return rejected({ code: 'missing', message: 'the value is missing', hint });
+  const value = readYaml(text, '');
+  const [problem] = value.problems;
+  if (problem !== undefined) {
+    return [{ ...problem, file: `--set ${written}`, line: undefined, column: undefined }];
+  }
+  const message = source.override(path, value.source.root);
+  return message === undefined ? [] : rejected({ code: 'invalid-path', message });
+}
+
+const placeOf = ({ file, line, column, path }: Problem): string => JSON.stringify([file, line, column, path]);
+
+/** In the order of the text. Problems without a line come last. */
+function byPlace(a: Problem, b: Problem): number {
+  const last = Number.MAX_SAFE_INTEGER;
+  return (a.line ?? last) - (b.line ?? last) || (a.column ?? 0) - (b.column ?? 0);
+}

@@ -1,0 +1,19 @@
+/** Saved failures as regression tests. */
+
+import { entryOf } from '../run/check-runner.ts';
+import type { Catalogue } from './catalogue.ts';
+import { withExistingHosts } from './hosts-named.ts';
+import type { Scenario } from './index.ts';
+
+/**
+ * The scenario as a regression test for a violation: it is judged by the check that was violated, and by the invariants that
+ * hold at any time. Other checks may need a phase or operations that a shrunk run no longer has.
+ */
+export function asRegression(scenario: Scenario, check: string, { checks, protocols }: Catalogue): Scenario {
+  return {
+    ...withExistingHosts(scenario, entryOf('protocol', protocols, scenario.protocol)),
+    checks: scenario.checks.filter(({ name }) => name === check || checks.get(name)?.kind === 'always'),
+    regression: check,
+    atLeast: { operations: 0, overlapping: [0, 1], faults: 0 },
+  };
+}

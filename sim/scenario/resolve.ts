@@ -1,0 +1,483 @@
+/**
+ * Turns valid sections into a scenario. It looks names up in the catalogue, and checks whether the sections fit together.
+ */
+import type { OptionValues } from '../../protocols/options.ts';
+import type { Protocol } from '../../protocols/protocol.ts';
+import { faultInjectors } from '../world/faults/injectors.ts';
+import { type Catalogue, isModulePath, lookUp } from './catalogue.ts';
+import type { Check, Workload } from './content.ts';
+import { hostIssues } from './host-mentions.ts';
+import { hostsOf } from './hosts.ts';
+import { unknownName } from './issues.ts';
+import { listed } from './nearest.ts';
+import { readOptions } from './options.ts';
+import type { Issue, Path, ProblemDetails } from './problem.ts';
+import { unknownHostsIn, withRequests } from './requests.ts';
+import { type CheckSpec, machinesProtocol, type Scenario, type WorkloadSpec } from './scenario.ts';
+import type { Sections } from './schema.ts';
+import { type DataMap, isMap } from './source.ts';
+import { formatDuration } from './units.ts';
+import { workloadKeys } from './validation.ts';
+
+/**
+ * @param written the file as data, which shows whether a value was given or is a default
+ * @returns no scenario if there are issues, or if a section is invalid
+ */
+export function resolve(
+  sections: Sections,
+  written: DataMap,
+  catalogue: Catalogue,
+): { scenario: Scenario | undefined; issues: readonly Issue[] } {
+  const resolver = new Resolver(withMachines(sections, written), catalogue);
+  const scenario = resolver.resolve(written);
+  return { scenario: resolver.issues.length > 0 ? undefined : scenario, issues: resolver.issues };
+}
+
+/** Fills in the sections of a scenario with machines: their programs are the protocol, and expect ordered connections. */
+function withMachines(sections: Sections, written: DataMap): Sections {
+  const { machines: own, network, nemesis, core, workload } = sections;
+  if (own === undefined || 'protocol' in written) return sections;
+  const isLimited = isMap(written.nemesis) && 'budget' in written.nemesis;
+  return {
+    ...sections,
+    protocol: machinesProtocol,
+    ...(network && { network: { ...network, transport: 'stream' } }),
+    // Services have no majority that must stay up, or that suffices.
+    ...(workload && { workload: Object.assign({ type: workload.requests ? 'http' : 'none' }, workload) }),
+    ...(core && !('core' in written) && { core: 'all' }),
+    ...(nemesis && !isLimited && { nemesis: { ...nemesis, down: 'none' } }),
+  };
+}
+
+class Resolver {
+  readonly issues: Issue[] = [];
+  readonly #sections: Sections;
+  readonly #catalogue: Catalogue;
+
+  constructor(sections: Sections, catalogue: Catalogue) {
+    this.#sections = sections;
+    this.#catalogue = catalogue;
+  }
+
+  resolve(written: DataMap): Scenario | undefined {
+    const protocol = this.#protocol(written);
+    const nodes = protocol && this.#nodes(protocol);
+    const options = protocol && this.#options(this.#sections.options, protocol.options, ['options']);
+    const workload = this.#workload(protocol);
+    const checks = this.#checks(workload);
+    this.#checkExpectation(checks, 'checks' in written);
+    this.#checkRegression();
+    this.#checkTimes();
+    this.#checkMembers(protocol);
+    this.#checkScript(workload?.info);
+    this.#checkDamage();
+    if (nodes !== undefined && isMap(written.nemesis) && 'faults' in written.nemesis)
+      this.#checkBudget(nodes);
+    this.#checkSeeds();
+    if (protocol !== undefined && nodes !== undefined && workload !== undefined) {
+      const { spares = 0 } = this.#sections;
+      const hosts = hostsOf(protocol, { nodes, spares, clients: workload.spec.clients });
+      this.issues.push(...hostIssues(hosts, this.#sections, written));
+    }
+    // A workload without operations shows nothing by them.
+    const isIdle = workload?.info.operations?.length === 0 && !('atLeast' in written);
+    return this.#scenario({ nodes, options, workload: workload?.spec, checks, isIdle });
+  }
+
+  /** Undefined if a section is invalid. */
+  #scenario(resolved: {
+    readonly nodes: Scenario['nodes'] | undefined;
+    readonly options: OptionValues | undefined;
+    readonly workload: WorkloadSpec | undefined;
+    readonly checks: readonly CheckSpec[] | undefined;
+    readonly isIdle: boolean;
+  }): Scenario | undefined {
+    const { nodes, options, workload, checks, isIdle } = resolved;
+    const { schema, name, about, protocol, duration, recovery, network, clocks, disk } = this.#sections;
+    const { faults, nemesis, seeds, expect, limits, ties, atLeast, core, buggify, without, spares } =
+      this.#sections;
+    const { regression, machines } = this.#sections;
+    if (schema === undefined || name === undefined || about === undefined || protocol === undefined)
+      return undefined;
+    if (nodes === undefined || options === undefined || workload === undefined || checks === undefined)
+      return undefined;
+    if (duration === undefined || recovery === undefined || faults === undefined || seeds === undefined)
+      return undefined;
+    if (network === undefined || clocks === undefined || disk === undefined || expect === undefined)
+      return undefined;
+    if (limits === undefined || ties === undefined || atLeast === undefined || core === undefined)
+      return undefined;
+    return {
+      schema,
+      name,
+      about,
+      protocol,
+      ...(machines && { machines }),
+      nodes,
+      ...(spares !== undefined && spares > 0 && { spares }),
+      options,
+      durationUs: duration,
+      recoveryUs: recovery,
+      core,
+      network,
+      clocks,
+      disk,
+      workload,
+      faults,
+      ...(nemesis && { nemesis }),
+      ...(buggify && { buggify }),
+      ...(without && { without }),
+      checks,
+      seeds,
+      expect,
+      limits,
+      ties,
+      atLeast: isIdle ? { ...atLeast, operations: 0 } : atLeast,
+      ...(regression !== undefined && { regression }),
+    };
+  }
+
+  #protocol(written: DataMap): Protocol | undefined {
+    const name = this.#sections.protocol;
+    if (name === undefined) {
+      if ('protocol' in written || 'machines' in written) return undefined;
+      return this.#reject(['protocol'], {
+        code: 'missing',
+        message: 'protocol or machines is missing',
+      });
+    }
+    if ('machines' in written && 'protocol' in written) {
+      const message = 'a scenario has either a protocol or machines';
+      return this.#reject(['protocol'], { code: 'conflict', message });
+    }
+    const { found } = lookUp(this.#catalogue.protocols, name);
+    if (found !== undefined) return found;
+    if (isModulePath(name)) {
+      const hint = 'load it and add it to the catalogue first';
+      return this.#reject(['protocol'], {
+        code: 'not-found',
+        message: `the module ${name} is not loaded`,
+        hint,
+      });
+    }
+    this.issues.push(unknownName('protocol', name, [...this.#catalogue.protocols.keys()], ['protocol']));
+    return undefined;
+  }
+
+  #nodes(protocol: Protocol): Scenario['nodes'] | undefined {
+    const written = this.#sections.nodes;
+    const roles = Object.keys(protocol.roles);
+    if (typeof written === 'number') {
+      if (roles.length === 1) {
+        this.#checkCount(protocol, roles[0]!, written, ['nodes']);
+        return { [roles[0]!]: written };
+      }
+      const counts = roles.map((role) => `${role}: ${protocol.roles[role]!.count}`).join(', ');
+      return this.#reject(['nodes'], {
+        code: 'invalid-value',
+        expected: ['map'],
+        message: `"${protocol.name}" has several roles`,
+        hint: `write nodes: { ${counts} }`,
+      });
+    }
+    const nodes: Record<string, number> = {};
+    for (const role of roles) nodes[role] = protocol.roles[role]!.count;
+    for (const [role, count] of Object.entries(written ?? {})) {
+      if (roles.includes(role)) {
+        nodes[role] = count;
+        this.#checkCount(protocol, role, count, ['nodes', role]);
+      } else this.issues.push({ ...unknownName('role', role, roles, ['nodes', role]), at: 'key' });
+    }
+    return nodes;
+  }
+
+  #checkCount(protocol: Protocol, role: string, count: number, path: Path): void {
+    const { countMin: min = 1, countMax: max = Number.POSITIVE_INFINITY } = protocol.roles[role]!;
+    if (count >= min && count <= max) return;
+    const [limit, side] = count < min ? [min, 'least'] : [max, 'most'];
+    const hosts = `${limit} ${limit === 1 ? 'host' : 'hosts'}`;
+    this.#reject(path, {
+      code: 'out-of-range',
+      ...(count < min ? { min } : { max }),
+      message: `the role ${role} of "${protocol.name}" must have at ${side} ${hosts}, not ${count}`,
+    });
+  }
+
+  #workload(protocol: Protocol | undefined): { spec: WorkloadSpec; info: Workload } | undefined {
+    const written = this.#sections.workload;
+    if (written === undefined) return undefined;
+    const found = this.#workloadInfo(written.type, protocol);
+    if (found === undefined) return undefined;
+    const { clients, rate, keys, script, requests, model } = written;
+    const { info, issues } = withRequests(found, { requests, model }, this.#catalogue);
+    this.issues.push(...issues);
+    if (requests && protocol?.name === machinesProtocol)
+      this.issues.push(...unknownHostsIn(requests, Object.keys(protocol.roles)));
+    const options = this.#options(written, info.options, ['workload'], workloadKeys);
+    return {
+      info,
+      spec: {
+        ...{ type: info.name, clients, rate, keys, options: options ?? {} },
+        ...(script && { script }),
+        ...(requests && { requests }),
+        ...(model !== undefined && { model }),
+      },
+    };
+  }
+
+  #workloadInfo(type: string | undefined, protocol: Protocol | undefined): Workload | undefined {
+    const { workloads } = this.#catalogue;
+    const serves = ({ needs }: Workload): boolean =>
+      protocol !== undefined && needs.of(protocol) !== undefined;
+    const served = [...workloads.values()].filter(serves);
+    if (type === undefined) {
+      if (protocol === undefined || served[0] !== undefined) return served[0];
+      const message = `no workload supports the clients of "${protocol.name}"`;
+      return this.#reject(['protocol'], { code: 'unsupported', message });
+    }
+    const path = ['workload', 'type'];
+    const { found } = lookUp(workloads, type);
+    if (found === undefined) {
+      const names = protocol === undefined ? [...workloads.keys()] : served.map(({ name }) => name);
+      this.issues.push(unknownName('workload', type, names, path));
+      return undefined;
+    }
+    if (protocol === undefined || serves(found)) return found;
+    return this.#reject(path, {
+      code: 'unsupported',
+      message: `"${type}" needs ${found.needs.name} clients, which "${protocol.name}" does not have`,
+      hint: served.length === 0 ? undefined : `it supports ${listed(served.map(({ name }) => name))}`,
+    });
+  }
+
+  #checks(workload: { readonly info: Workload } | undefined): CheckSpec[] | undefined {
+    const written = this.#sections.checks;
+    const info = workload?.info;
+    if (written === undefined) {
+      const specs = info?.checks.flatMap((name) => this.#check({ name, options: {} }, 0));
+      return specs?.filter(
+        ({ name, options }) => this.#excess(this.#catalogue.checks.get(name)!, options) === undefined,
+      );
+    }
+    for (const [index, { name }] of written.entries()) {
+      if (written.findIndex((check) => check.name === name) === index) continue;
+      const message = `check "${name}" is listed twice`;
+      this.#reject(['checks', index], { code: 'duplicate', name, message });
+    }
+    return written.flatMap((check, index) => this.#check(check, index, info));
+  }
+
+  #check(
+    check: { readonly name: string; readonly options: Record<string, unknown> },
+    index: number,
+    workload?: Workload,
+  ): CheckSpec[] {
+    const { checks } = this.#catalogue;
+    const { found } = lookUp(checks, check.name);
+    if (found === undefined) {
+      const path = ['checks', index, check.name];
+      this.issues.push({ ...unknownName('check', check.name, [...checks.keys()], path), at: 'key' });
+      return [];
+    }
+    const path = ['checks', index, check.name];
+    const { options: table = {}, anyOption } = found;
+    const others = anyOption ? Object.keys(check.options).map((name) => [name, anyOption] as const) : [];
+    const options = this.#options(check.options, { ...Object.fromEntries(others), ...table }, path) ?? {};
+    if (workload !== undefined) this.#checkFit(found, workload, path);
+    if (workload !== undefined) this.#checkBound(found, options, path);
+    return [{ name: check.name, options }];
+  }
+
+  #checkFit(check: Check, workload: Workload, path: Path): void {
+    const { checks, models } = this.#catalogue;
+    const { vocabulary } = models.get(workload.model ?? '') ?? {};
+    const { operations = vocabulary && Object.keys(vocabulary) } = workload;
+    const known: Workload = { ...workload, ...(operations && { operations }) };
+    const fits = (one: Check): boolean => !('judge' in one) || one.fits === undefined || one.fits(known);
+    if (fits(check)) return;
+    const others = [...checks.values()].filter((one) => 'judge' in one && !one.everywhere && fits(one));
+    this.#reject(path, {
+      code: 'unsupported',
+      message: `"${check.name}" cannot judge the operations of the workload "${workload.name}"`,
+      hint: `checks that fit: ${listed([...new Set([...workload.checks, ...others.map(({ name }) => name)])])}`,
+    });
+  }
+
+  /** The phase in which a check is judged, if its bound cannot pass in it, so that it cannot be violated. */
+  #excess({ kind }: Check, { within }: OptionValues): { phase: string; phaseUs: number } | undefined {
+    const { duration, recovery, regression } = this.#sections;
+    // A shrunk failure may have lost its recovery phase.
+    if (typeof within !== 'number' || regression !== undefined || kind === 'history') return undefined;
+    if (duration === undefined || recovery === undefined) return undefined;
+    const isLate = kind === 'eventually' || kind === 'finally';
+    const [phaseUs, phase] = isLate ? [recovery, 'recovery phase'] : [duration + recovery, 'run'];
+    return phaseUs === 0 || within * 1000 < phaseUs ? undefined : { phase, phaseUs };
+  }
+
+  #checkBound(check: Check, options: OptionValues, path: Path): void {
+    const excess = this.#excess(check, options);
+    if (excess === undefined) return;
+    const { phase, phaseUs } = excess;
+    const max = formatDuration(phaseUs);
+    const half = formatDuration(Math.ceil(phaseUs / 2000) * 1000);
+    this.#reject([...path, 'within'], {
+      code: 'out-of-range',
+      max,
+      message: `${check.name} allows ${formatDuration(Number(options.within) * 1000)}, but the ${phase} lasts only ${max}`,
+      hint: `make the ${phase} longer, or write ${check.name}: { within: ${half} }`,
+    });
+  }
+
+  /** @param isListed whether the scenario lists its checks */
+  #checkExpectation(checks: readonly CheckSpec[] | undefined, isListed: boolean): void {
+    const { expect, seeds } = this.#sections;
+    if (expect?.verdict !== 'failed') return;
+    if (seeds?.length === 0) {
+      this.#reject(['expect', 'verdict'], {
+        code: 'missing',
+        message: 'a scenario that expects a failure needs a seed that shows it',
+        hint: 'find one with skerry run, and write seeds: [17]',
+      });
+    }
+    if (expect.by === undefined || checks === undefined) return;
+    const known = this.#catalogue.checks;
+    const applied = checks.map(({ name }) => name);
+    if (applied.includes(expect.by) || known.get(expect.by)?.everywhere) return;
+    if (!known.has(expect.by)) {
+      this.issues.push(unknownName('check', expect.by, [...known.keys()], ['expect', 'by']));
+      return;
+    }
+    const hint = isListed ? 'add it to checks' : `write checks: [${[...applied, expect.by].join(', ')}]`;
+    const message = `this scenario does not apply the check "${expect.by}"`;
+    this.#reject(['expect', 'by'], { code: 'conflict', message, hint });
+  }
+
+  #checkRegression(): void {
+    const { regression } = this.#sections;
+    const { checks } = this.#catalogue;
+    if (regression === undefined || checks.has(regression)) return;
+    this.issues.push(unknownName('check', regression, [...checks.keys()], ['regression']));
+  }
+
+  #checkTimes(): void {
+    const { duration, faults = [] } = this.#sections;
+    for (const [index, { atUs = 0 }] of faults.entries()) {
+      if (duration === undefined || atUs < duration) continue;
+      const max = formatDuration(duration);
+      const message = `${formatDuration(atUs)} is not within the safety phase, which ends at ${max}`;
+      this.#reject(['faults', index, 'at'], { code: 'out-of-range', max, message });
+    }
+  }
+
+  /** Faults of the kind `members` need support by the protocol, and spare servers to add. */
+  #checkMembers(protocol: Protocol | undefined): void {
+    const { faults = [], nemesis, spares = 0 } = this.#sections;
+    if (protocol === undefined) return;
+    const places: { readonly path: Path; readonly adds: boolean; readonly learns?: boolean }[] = [
+      ...faults.flatMap(({ fault }, index) =>
+        fault.kind === 'members'
+          ? [
+              {
+                path: ['faults', index, 'members'],
+                adds: fault.change !== 'remove',
+                learns: fault.change === 'addLearner',
+              },
+            ]
+          : [],
+      ),
+      ...(nemesis?.faults ?? []).flatMap(({ kind }, index) =>
+        kind === 'members' ? [{ path: ['nemesis', 'faults', index], adds: true }] : [],
+      ),
+    ];
+    for (const { path, adds, learns } of places) {
+      if (protocol.clients.members === undefined) {
+        const message = `"${protocol.name}" does not support membership changes`;
+        this.#reject(path, { code: 'unsupported', message });
+      } else if (learns && protocol.clients.learners === undefined) {
+        this.#reject(path, { code: 'unsupported', message: `"${protocol.name}" has no learners` });
+      } else if (adds && spares === 0) {
+        const message = 'there are no spare servers to add';
+        this.#reject(path, { code: 'missing', message, hint: 'write spares: 2' });
+      }
+    }
+  }
+
+  #checkScript(workload: Workload | undefined): void {
+    const { operations } = workload ?? {};
+    for (const [index, { f }] of (this.#sections.workload?.script ?? []).entries()) {
+      if (operations === undefined || operations.includes(f)) continue;
+      this.issues.push(unknownName('operation', f, operations, ['workload', 'script', index, 'f']));
+    }
+  }
+
+  /** Kinds of faults that the budget never allows. */
+  #checkBudget(nodes: Scenario['nodes']): void {
+    const { nemesis } = this.#sections;
+    const servers = Object.values(nodes).reduce((sum, count) => sum + count, 0);
+    if (nemesis === undefined || nemesis.down !== 'minority' || servers > 2) return;
+    const clients = /^(one-client|c\d+)$/;
+    if (nemesis.targets.some((targets) => [targets].flat().some((target) => clients.test(target)))) return;
+    for (const [index, { kind, variants }] of nemesis.faults.entries()) {
+      if (!faultInjectors[kind].isDown?.(variants)) continue;
+      this.#reject(['nemesis', 'faults', index], {
+        code: 'no-effect',
+        message: `${kind} can never strike: a majority of ${servers === 1 ? 'one server' : 'two servers'} must stay up`,
+        hint: 'use at least three servers, or write budget: { down: none }',
+      });
+    }
+  }
+
+  /** Damage to synced data that the budget never allows. */
+  #checkDamage(): void {
+    const { nemesis, faults = [] } = this.#sections;
+    const hint = 'write damage: any';
+    if (nemesis !== undefined && nemesis.damage !== 'any') {
+      for (const [index, storage] of (nemesis.storage ?? []).entries()) {
+        if (storage !== 'wipe') continue;
+        const message = 'no disk is ever wiped: the budget allows no damage that a program cannot notice';
+        this.#reject(['nemesis', 'storage', index], {
+          code: 'no-effect',
+          message,
+          hint: `${hint} in the budget`,
+        });
+      }
+    }
+    for (const [index, { fault, damage = 'any' }] of faults.entries()) {
+      if (damage === 'any') continue;
+      const shape = fault.kind === 'disk' ? fault.shape : fault.kind === 'kill' ? fault.storage : undefined;
+      const never = damage === 'none' ? ['wipe', 'lie', 'corrupt', 'misdirect'] : ['wipe', 'lie'];
+      if (shape === undefined || !never.includes(shape)) continue;
+      const message = `damage: ${damage} does not allow this fault, so it never has an effect`;
+      this.#reject(['faults', index, 'damage'], { code: 'no-effect', message, hint });
+    }
+  }
+
+  #checkSeeds(): void {
+    const { seeds = [] } = this.#sections;
+    for (const [index, seed] of seeds.entries()) {
+      if (seeds.indexOf(seed) === index) continue;
+      this.#reject(['seeds', index], {
+        code: 'duplicate',
+        name: seed,
+        message: `seed ${seed} is listed twice`,
+      });
+    }
+  }
+
+  #options(
+    written: Readonly<Record<string, unknown>> | undefined,
+    table: Protocol['options'],
+    path: Path,
+    otherKeys?: readonly string[],
+  ): OptionValues | undefined {
+    if (written === undefined) return undefined;
+    const { values, issues } = readOptions(written, table, path, otherKeys);
+    this.issues.push(...issues);
+    return values;
+  }
+
+  #reject(path: Path, details: ProblemDetails): undefined {
+    this.issues.push({ path, ...details });
+    return undefined;
+  }
+}

@@ -1,0 +1,161 @@
+/** A scenario as plain data, with all defaults filled in. `schema.ts` describes how files write it. */
+import type { HostId, Ratio } from '../../protocols/host.ts';
+import type { OptionValues } from '../../protocols/options.ts';
+import type {
+  BuggifySpec,
+  ClockSpec,
+  Core,
+  DiskSpec,
+  FaultKind,
+  NemesisSpec,
+  NetworkSpec,
+  TimedFault,
+} from '../world/spec.ts';
+
+export interface Scenario {
+  readonly schema: 1;
+  readonly name: string;
+  /** A description in a few sentences; may be empty. */
+  readonly about: string;
+  /** A name in the catalogue, or the path of a user's module as the file writes it. */
+  readonly protocol: string;
+  /** Ordinary programs. The protocol is then `machines`, and each entry is one of its roles. */
+  readonly machines?: Machines;
+  /** The number of servers, by role. */
+  readonly nodes: Readonly<Record<string, number>>;
+  /** Additional servers of the first role that are not members at the start. Default: 0. */
+  readonly spares?: number;
+  readonly options: OptionValues;
+  /** The length of the safety phase, in which faults occur. */
+  readonly durationUs: number;
+  /** The length of the recovery phase after it, in which the core has no faults. */
+  readonly recoveryUs: number;
+  readonly core: Core;
+  readonly network: NetworkSpec;
+  readonly clocks: ClockSpec;
+  readonly disk: DiskSpec;
+  readonly workload: WorkloadSpec;
+  /** In the order of the file, which may differ from that of time. */
+  readonly faults: readonly TimedFault[];
+  readonly nemesis?: NemesisSpec;
+  /** Enables the rare code paths that programs mark with `host.buggify`. */
+  readonly buggify?: BuggifySpec;
+  /** Kinds of faults that have no effect. All other random choices stay the same. */
+  readonly without?: readonly FaultKind[];
+  /** Settings that vary between seeds. */
+  readonly vary?: readonly Variation[];
+  readonly checks: readonly CheckSpec[];
+  /** Seeds that run first, before any others. */
+  readonly seeds: readonly string[];
+  readonly expect: Expectation;
+  readonly limits: Limits;
+  /** The order of events at the same virtual time: random, or as they were scheduled. */
+  readonly ties: 'random' | 'fifo';
+  readonly atLeast: AtLeast;
+  /**
+   * The check that was violated when this scenario was saved. The run then passes unless a check is violated: it need not
+   * show anything else.
+   */
+  readonly regression?: string;
+}
+
+export interface MachineSpec {
+  /** The path of its program, as the file writes it. */
+  readonly run: string;
+  /** How many machines run it. One is called like its entry, several are numbered from 1. */
+  readonly count: number;
+  readonly args: readonly string[];
+  readonly env: Readonly<Record<string, string>>;
+  /** Whether it uses one disk together with all other machines that say so. */
+  readonly disk: 'own' | 'shared';
+  /** A supervisor starts the program again this long after it ended by itself. */
+  readonly restartUs?: number;
+  /** Uncaught errors end the process, and violate nothing. */
+  readonly mayCrash?: boolean;
+}
+
+export type Machines = Readonly<Record<string, MachineSpec>>;
+
+/** The name under which the catalogue has the programs of a scenario. */
+export const machinesProtocol = 'machines';
+
+/** A setting for which each seed chooses the value of the file or one of the others. */
+export interface Variation {
+  /** As for `--set`: `options.electionTimeout`. */
+  readonly path: string;
+  readonly others: readonly Setting[];
+}
+
+interface Setting {
+  /** As the file writes it. */
+  readonly value: unknown;
+  /** The parts of the scenario that have other values, by section. */
+  readonly changes: Changes;
+}
+
+export const variedSections = [
+  'nodes',
+  'options',
+  'network',
+  'clocks',
+  'disk',
+  'workload',
+  'nemesis',
+] as const;
+
+export type Changes = { readonly [Section in (typeof variedSections)[number]]?: Partial<Scenario[Section]> };
+
+export interface WorkloadSpec {
+  readonly type: string;
+  /** The number of clients. */
+  readonly clients: number;
+  /** Operations per second, of all clients together. */
+  readonly rate: number;
+  /** The number of different keys, such as locks or accounts. */
+  readonly keys: number;
+  readonly options: OptionValues;
+  /** The operations of the clients, instead of random ones. */
+  readonly script?: readonly ScriptedOperation[];
+  /** The HTTP request of each operation, as `requests.ts` describes it. */
+  readonly requests?: Readonly<Record<string, string>>;
+  /** The model for `requests`. */
+  readonly model?: string;
+}
+
+/** An operation of a client. It starts at its time, or later if the previous one is still running. */
+export interface ScriptedOperation {
+  readonly client: HostId;
+  readonly atUs: number;
+  /** The function, as the model names it. */
+  readonly f: string;
+  readonly key?: string;
+  readonly value?: unknown;
+}
+
+export interface CheckSpec {
+  readonly name: string;
+  readonly options: OptionValues;
+}
+
+/** The expected verdict over all seeds. `by`: the check that is violated first in every broken run. */
+export type Expectation =
+  | { readonly verdict: 'passed' }
+  | { readonly verdict: 'failed'; readonly by?: string };
+
+/** A run that exceeds one of these ends. */
+interface Limits {
+  /** The run is then unknown. */
+  readonly events: number;
+  /** Events at the same virtual time. The run then violates `no-livelock`. */
+  readonly instantEvents: number;
+}
+
+/** What the median run must do. Otherwise the sweep is unknown. */
+export interface AtLeast {
+  /** Successful operations. */
+  readonly operations: number;
+  /** The proportion of operations that overlap another one on the same key. */
+  readonly overlapping: Ratio;
+  /** Faults that had an effect. */
+  readonly faults: number;
+}

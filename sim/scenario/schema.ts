@@ -1,0 +1,296 @@
+/**
+ * The schema of a scenario file. It checks files, gives `ScenarioFile` its type, and becomes the JSON Schema for editors
+ * and the reference in docs/scenarios.md. `resolve.ts` checks what depends on the catalogue or on several sections.
+ */
+import { z } from 'zod';
+import type { BuggifySpec, ClockSpec, DiskSpec, TimeServiceSpec } from '../world/spec.ts';
+import { faultKind } from './faults/kinds.ts';
+import { nemesis } from './faults/nemesis.ts';
+import { timedFault } from './faults/timed-fault.ts';
+import { reject, whenValid } from './issues.ts';
+import { machines } from './machines.ts';
+import { network } from './network.ts';
+import { requests } from './requests.ts';
+import type { Expectation, ScriptedOperation } from './scenario.ts';
+import type { workloadKeys } from './validation.ts';
+import {
+  distribution,
+  duration,
+  hostId,
+  hostList,
+  map,
+  nameOf,
+  odds,
+  optionValue,
+  positiveDuration,
+  ppm,
+  size,
+  text,
+  whole,
+} from './values.ts';
+
+const notNegative = ppm.transform(
+  whenValid((value, context) => {
+    if (value >= 0) return value;
+    const hint = 'it applies in both directions';
+    return reject(context, { code: 'out-of-range', min: '0ppm', message: 'this rate is negative', hint });
+  }),
+);
+
+const timeService = map({
+  every: distribution.prefault('8s').describe('The time between two corrections.'),
+  error: duration.prefault('1ms').describe('The largest error of a measurement.'),
+  step: duration
+    .prefault('128ms')
+    .describe('A clock that is off by more than this jumps to the correct time. Others are slewed.'),
+  slew: notNegative.prefault('500ppm').describe('The largest rate at which a clock is slewed.'),
+})
+  .transform(
+    whenValid(
+      ({ every, error, step, slew }): TimeServiceSpec => ({
+        every,
+        errorUs: error,
+        stepUs: step,
+        slewPpm: slew,
+      }),
+    ),
+  )
+  .describe('Corrects the wall clocks, as NTP does. Without it, they stay wrong.');
+
+const clocks = map({
+  skew: duration.prefault('0s').describe('The largest initial error of a wall clock, fast or slow.'),
+  drift: notNegative
+    .optional()
+    .describe('The largest drift of a host’s clocks, fast or slow. It also affects timers. Default `0ppm`.'),
+  uncertainty: duration
+    .optional()
+    .describe(
+      'Half the width of the interval clock. It is wider if the clock is further off. Default `7ms`.',
+    ),
+  service: timeService.optional(),
+})
+  .transform(
+    whenValid(
+      ({ skew, drift, uncertainty, service }): ClockSpec => ({
+        skewUs: skew,
+        ...(drift !== undefined && { driftPpm: drift }),
+        ...(uncertainty !== undefined && { uncertaintyUs: uncertainty }),
+        ...(service !== undefined && { service }),
+      }),
+    ),
+  )
+  .describe('How accurate the clocks of the hosts are. By default they are exact.');
+
+const buggify = z
+  .union([
+    z.literal(true),
+    map({
+      active: odds.prefault('25%').describe('Probability that a call site is active in a run.'),
+      fires: odds.prefault('25%').describe('Probability that an active call site returns true.'),
+    }),
+  ])
+  .transform(whenValid((value): BuggifySpec => (value === true ? { active: [1, 4], fires: [1, 4] } : value)))
+  .describe('Enables the rare code paths that programs mark with `host.buggify`.');
+
+const disk = map({
+  read: distribution
+    .prefault({ dist: 'lognormal', median: '100us', p99: '1ms' })
+    .describe('How long reads take.'),
+  write: distribution
+    .prefault({ dist: 'lognormal', median: '20us', p99: '200us' })
+    .describe('How long writes take. They are not durable until the next sync.'),
+  sync: distribution
+    .prefault({ dist: 'lognormal', median: '1ms', p99: '10ms' })
+    .describe('How long syncs take.'),
+  capacity: size
+    .optional()
+    .describe('The space for all files of a host, such as `10MB`. Default: unlimited.'),
+  renames: nameOf('guarantee', ['atomic', 'torn'])
+    .prefault('atomic')
+    .describe(
+      'With `torn`, a power failure after an unsynced rename may leave both names, or a target that is empty or missing.',
+    ),
+})
+  .transform(
+    whenValid(
+      ({ capacity, renames, ...value }): DiskSpec => ({
+        ...value,
+        ...(capacity !== undefined && { capacityBytes: capacity }),
+        ...(renames !== 'atomic' && { renames }),
+      }),
+    ),
+  )
+  .describe('How the disks of the hosts behave. The defaults are those of a solid-state drive.');
+
+const scriptedOperation = map({
+  client: hostId,
+  at: duration.describe('When it starts, or later if the previous operation of the client is still running.'),
+  f: text(100).describe('The function, such as `get` or `put`.'),
+  key: text(1_000).optional(),
+  value: z.json().optional().describe('The argument: the value to write, or `[from, to]` for `cas`.'),
+}).transform(whenValid(({ at, ...value }): ScriptedOperation => ({ ...value, atUs: at })));
+
+const workload = z
+  .object({
+    type: text(100)
+      .optional()
+      .describe(
+        'The name of the workload (see `skerry list`). Default: the first one that the protocol supports.',
+      ),
+    clients: whole(1, 1_000).prefault(5).describe('The number of clients.'),
+    rate: whole(1, 1_000_000).prefault(50).describe('Operations per second, of all clients together.'),
+    keys: whole(1, 1_000_000).prefault(5).describe('The number of different keys.'),
+    script: z
+      .array(scriptedOperation)
+      .optional()
+      .describe('The operations of the clients, instead of random ones.'),
+    requests: requests.optional(),
+    model: text(100)
+      .optional()
+      .describe('With `requests`: the model for the check `linearizable` (see `skerry list`).'),
+  } satisfies Record<(typeof workloadKeys)[number], z.ZodType>)
+  .catchall(optionValue)
+  .describe('What the clients do. All other keys are options of the workload.');
+
+const check = z
+  .union([text(100), z.record(z.string(), z.record(z.string(), optionValue))])
+  .transform(
+    whenValid((value, context) => {
+      if (typeof value === 'string') return { name: value, options: {} };
+      const [entry, another] = Object.entries(value);
+      if (entry !== undefined && another === undefined) return { name: entry[0], options: entry[1] };
+      return reject(context, {
+        code: 'invalid-value',
+        expected: ['name', 'map'],
+        message: 'a check is a name, or a map with one name and its options',
+        hint: 'write progress: { within: 5s }',
+      });
+    }),
+  )
+  .meta({
+    id: 'Check',
+    description:
+      'The name of a check (see `skerry list`), or a name with options: `{ progress: { within: 5s } }`.',
+  });
+
+const seed = z.union([text(100), z.int().min(0)]).transform(whenValid((value) => String(value)));
+
+const verdict = nameOf('verdict', ['passed', 'failed']);
+const expectation = z
+  .union([
+    verdict,
+    map({
+      verdict,
+      by: text(100).optional().describe('The check that fails. No other check may fail first in any seed.'),
+    }),
+  ])
+  .transform(
+    whenValid((value, context): Expectation => {
+      if (typeof value === 'string') return { verdict: value };
+      if (value.by === undefined) return { verdict: value.verdict };
+      if (value.verdict === 'failed') return { verdict: 'failed', by: value.by };
+      return reject(context, { code: 'conflict', message: 'by requires verdict: failed' }, ['by']);
+    }),
+  )
+  .describe('The expected verdict over all seeds: `passed` if all checks pass, or `failed` if one fails.');
+
+const limits = map({
+  events: whole(1, 1_000_000_000).prefault(5_000_000).describe('Events of the run.'),
+  instantEvents: whole(1, 1_000_000_000)
+    .prefault(100_000)
+    .describe('Events at the same virtual time. A run that exceeds this has a livelock, and is broken.'),
+});
+
+const atLeast = map({
+  operations: whole(0, 1_000_000_000).prefault(1).describe('Successful operations.'),
+  overlapping: odds
+    .prefault('0%')
+    .describe('The proportion of operations that overlap another one on the same key.'),
+  faults: whole(0, 1_000_000).prefault(0).describe('Faults that had an effect.'),
+}).describe(
+  'What must happen in a typical run (the median over all seeds). Otherwise the verdict is unknown.',
+);
+
+const hostCount = whole(1, 1_000);
+
+export const scenarioFile = map({
+  schema: z.literal(1).describe('The version of the file format.'),
+  name: text(200).describe('A title for reports.'),
+  about: z.string().trim().max(10_000).prefault('').describe('A description in a few sentences.'),
+  protocol: text(1_000)
+    .optional()
+    .describe(
+      'The name of a protocol (see `skerry list`), or the path of a module: `./store.ts`, or `./stores.ts#cached` for one of several protocols. Required unless there are `machines`.',
+    ),
+  machines: machines.optional(),
+  nodes: z
+    .union([hostCount, z.record(z.string(), hostCount)])
+    .optional()
+    .describe('The number of servers, or the number for each role. Default: as the protocol suggests.'),
+  spares: whole(0, 100)
+    .prefault(0)
+    .describe('Additional servers that are not members of the cluster. A `members` fault can add them.'),
+  options: z
+    .record(z.string(), optionValue)
+    .prefault({})
+    .describe('Options of the protocol; `skerry show` lists them.'),
+  duration: positiveDuration
+    .prefault('10s')
+    .describe('The length of the safety phase, in virtual time. Faults occur only in this phase.'),
+  recovery: duration
+    .prefault('5s')
+    .describe('The length of the recovery phase after it, in which the system must make progress again.'),
+  core: z
+    .union([nameOf('core', ['majority', 'all'], 'a list of hosts: [n1, n2]'), hostList])
+    .prefault('majority')
+    .describe(
+      'The servers that are healed for the recovery phase: a random majority, all, or a list of hosts. Clients are always healed. Faults of all other servers persist, and in half of the runs with a nemesis these servers are down.',
+    ),
+  network: network.prefault({}),
+  clocks: clocks.prefault({}),
+  disk: disk.prefault({}),
+  workload: workload.prefault({}),
+  faults: z
+    .array(timedFault)
+    .prefault([])
+    .describe('Faults that occur at given times or after given events.'),
+  nemesis: nemesis.optional(),
+  buggify: buggify.optional(),
+  without: z
+    .array(faultKind)
+    .optional()
+    .describe(
+      'Kinds of faults to disable. All other random choices stay the same, so that runs can be compared.',
+    ),
+  vary: z
+    .record(z.string(), z.array(z.json()).min(1))
+    .optional()
+    .describe(
+      'Settings that vary between seeds, with their other values: `{ nodes: [4], network.duplicate: [1%, 20%] }`. Each seed uses the value of the file or one of these. Keys are written as for `--set`.',
+    ),
+  checks: z.array(check).optional().describe('The checks to apply. Default: those of the workload.'),
+  seeds: z.array(seed).prefault([]).describe('Seeds that run first, before any others.'),
+  expect: expectation.prefault('passed'),
+  limits: limits.prefault({}).describe('A run ends when it exceeds one of these limits.'),
+  ties: nameOf('order', ['random', 'fifo'])
+    .prefault('random')
+    .describe('The order of events at the same virtual time: random, or as they were scheduled.'),
+  atLeast: atLeast.prefault({}),
+  regression: text(100)
+    .optional()
+    .describe(
+      'The check that was violated when a shrunk failure was written to this file. It passes as soon as no check is violated, even if its faults and operations no longer have an effect.',
+    ),
+});
+
+/** A scenario as written in a file or module: with durations and odds as text, and only a few required keys. */
+export type ScenarioFile = z.input<typeof scenarioFile>;
+
+/** The valid sections of a file. Those with problems are undefined. */
+export type Sections = Partial<z.output<typeof scenarioFile>>;
+
+/** The JSON Schema of scenario files, for editors: `schema.json` of the package. */
+export function scenarioJsonSchema(): Record<string, unknown> {
+  const schema = z.toJSONSchema(scenarioFile, { io: 'input' });
+  return { ...schema, title: 'Skerry scenario' };
+}

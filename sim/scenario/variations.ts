@@ -1,0 +1,53 @@
+/** The section `vary`: checks every value by reading the whole scenario with it. */
+import { changesTo, fieldsOf } from '../run/variation.ts';
+import { unknownName } from './issues.ts';
+import { type Issue, type Path, parsePath } from './problem.ts';
+import { type Scenario, type Variation, variedSections } from './scenario.ts';
+import type { Data } from './source.ts';
+
+/**
+ * @param scenario with the values of the file
+ * @param read reads the file with another value
+ */
+export function variationsOf(
+  written: Readonly<Record<string, readonly unknown[]>>,
+  scenario: Scenario,
+  read: (path: Path, value: Data) => { scenario: Scenario | undefined; issues: readonly Issue[] },
+): { readonly vary: readonly Variation[]; readonly issues: readonly Issue[] } {
+  const issues: Issue[] = [];
+  const variedBy = new Map<string, string>();
+  const vary = Object.entries(written).map(([key, values]): Variation => {
+    const path = parsePath(key);
+    const section = variedSections.find((name) => name === path?.[0]);
+    if (path === undefined || section === undefined) {
+      const name = String(path?.[0] ?? key);
+      issues.push({
+        ...unknownName('section that can vary', name, variedSections, ['vary', key]),
+        at: 'key',
+      });
+      return { path: key, others: [] };
+    }
+    const others = values.flatMap((value, index) => {
+      const other = read(path, value as Data);
+      const place = ['vary', key, index];
+      issues.push(...other.issues.map((issue) => ({ ...issue, path: place })));
+      if (other.scenario === undefined) return [];
+      const changes = changesTo(other.scenario, scenario);
+      const fields = fieldsOf(changes);
+      if (fields.length === 0) {
+        const message = 'this is the value that the scenario has anyway';
+        issues.push({ path: place, code: 'no-effect', message, hint: 'remove it' });
+      }
+      for (const field of fields) {
+        const before = variedBy.get(field) ?? key;
+        variedBy.set(field, before);
+        if (before === key) continue;
+        const message = `${before} varies ${field}, too`;
+        issues.push({ path: place, code: 'conflict', message, hint: 'vary one of them' });
+      }
+      return [{ value, changes }];
+    });
+    return { path: key, others };
+  });
+  return { vary, issues };
+}

@@ -1,0 +1,410 @@
+/**
+ * A pool of worker threads that run simulations, with a watchdog.
+ *
+ * A program with an endless synchronous loop, or with `for (;;) await null`, never returns control. So jobs run
+ * in workers, which write the number of the current event to shared memory. A worker that spends too much processor time
+ * on one event is terminated and replaced, and so is one that runs out of memory or exits.
+ *
+ * Invariants
+ * 1. Every job is reported once (`onResult`), unless its batch is aborted or fails.
+ * 2. The result of a job does not depend on the number of workers, on which worker performed it, or on what that worker
+ *    had done before.
+ * 3. When the promise of `runJobs` or `close` settles, no worker and no timer is left.
+ */
+import { fileURLToPath } from 'node:url';
+import { Worker } from 'node:worker_threads';
+import { runsFromSource } from '../loader/installation.ts';
+import {
+  beaconJob,
+  beaconLength,
+  type ErrorData,
+  errorAsData,
+  type ToPool,
+  type ToWorker,
+  type WorkerSetup,
+} from './job.ts';
+import { stackOf } from './thread-stack.ts';
+
+/** Jobs that share data and options. */
+export interface Batch<Job, Result> {
+  /** Plain data. Each job should be one run, so that the watchdog can name the run that hangs. */
+  readonly jobs: readonly Job[];
+  /** Plain data for all jobs; sent once to each worker, even if several batches have the same object. */
+  readonly shared?: unknown;
+  readonly workers: number;
+  /**
+   * A worker hangs if it spends this much processor time on one event, in milliseconds. Default: five seconds. Outside of
+   * events, where checks run, it has twelve times as much.
+   */
+  readonly watchdogMs?: number;
+  /** Called as results come in, in any order. */
+  onResult(index: number, result: Result): void;
+  /** Returns the result of a job that ended without one. If it throws, the batch fails. */
+  onLost(index: number, loss: Loss): Result;
+  /** Ends the batch at once. Unfinished jobs are not reported. */
+  readonly signal?: AbortSignal;
+}
+
+/** Why a job ended without a result. */
+export interface Loss {
+  /** The worker hung, ran out of memory or exited, or the job threw an error. */
+  readonly cause: 'hang' | 'memory' | 'exit' | 'error';
+  readonly error: ErrorData;
+  /** The number of the simulation's last event. */
+  readonly event: number;
+  /** The index of the host to which that event belongs; -1 if it belongs to none. */
+  readonly host: number;
+  /** Whether the simulated program was running. */
+  readonly isInProgram: boolean;
+}
+
+export interface RunJobsOptions<Job, Result> extends Batch<Job, Result> {
+  /** The URL of the module that exports `work`. */
+  readonly module: URL;
+}
+
+/** The pool itself failed, not a simulated program. */
+export class WorkerError extends Error {
+  override readonly name = 'WorkerError';
+  /** The module did not load, `work` threw an error, or the thread exited. */
+  readonly phase: 'load' | 'work' | 'crash';
+  constructor(phase: WorkerError['phase'], error: ErrorData) {
+    super(`${phaseWords[phase]}: ${error.message}`);
+    this.phase = phase;
+    if (error.stack !== undefined) this.stack = error.stack;
+  }
+}
+
+const phaseWords = {
+  load: 'the module of a worker did not load',
+  work: 'a job of a worker threw',
+  crash: 'a worker exited',
+} as const;
+
+const watchdogMsDefault = 5_000;
+const observationsMs = 500;
+/** A program that uses up this much memory in one event may run out of it. */
+const growthBytes = 100 * 2 ** 20;
+/** How much longer a job may take where no event is processed: while it is prepared, and while checks run. */
+const outsideFactor = 12;
+/** After each job that hangs, the next ones get half the time, down to this part of it. */
+const patienceMin = 0.2;
+
+/**
+ * Runs `work(job)` for every job in temporary threads.
+ * @returns whether all jobs finished, or the signal aborted them
+ * @throws WorkerError the module does not load; all workers are terminated
+ */
+export async function runJobs<Job, Result>({
+  module,
+  ...batch
+}: RunJobsOptions<Job, Result>): Promise<'finished' | 'aborted'> {
+  const workers = new Workers(module);
+  try {
+    return await workers.run(batch);
+  } finally {
+    await workers.close();
+  }
+}
+
+interface Member {
+  readonly worker: Worker;
+  readonly beacon: Float64Array;
+  /** What it has received for all jobs. */
+  shared: unknown;
+  /** Jobs that were sent and not reported yet, in order. */
+  readonly jobs: number[];
+  /** Where the watchdog first saw the worker, and the processor time and memory of this process at that moment. */
+  seen: {
+    readonly job: number;
+    readonly slice: number;
+    readonly event: number;
+    readonly processorMs: number;
+    readonly residentBytes: number;
+    /** What it was doing when it had used up much memory in this event. */
+    readonly stack?: string;
+  };
+}
+
+const nowhere: Member['seen'] = { job: -1, slice: 0, event: 0, processorMs: 0, residentBytes: 0 };
+
+export interface WorkersOptions {
+  /** The memory limit of each thread. Default: that of Node. */
+  readonly memoryMb?: number;
+}
+
+/**
+ * Threads that load a module once and are reused for further batches. A batch that fails or is aborted terminates
+ * them. Batches run one at a time.
+ */
+export class Workers {
+  readonly #module: URL;
+  readonly #memoryMb: number | undefined;
+  readonly #members = new Set<Member>();
+  readonly #endings: Promise<unknown>[] = [];
+  #current: Run<unknown, unknown> | undefined;
+  #isBusy = false;
+
+  constructor(module: URL, { memoryMb }: WorkersOptions = {}) {
+    this.#module = module;
+    this.#memoryMb = memoryMb;
+  }
+
+  /**
+   * Runs `work(job)` for every job of a batch.
+   * @returns `finished`, or `aborted` by the signal
+   * @throws WorkerError as `runJobs` does; Error another batch is running
+   */
+  async run<Job, Result>(batch: Batch<Job, Result>): Promise<'finished' | 'aborted'> {
+    if (this.#isBusy) throw new Error('another batch of jobs is running');
+    if (batch.signal?.aborted) return 'aborted';
+    if (batch.jobs.length === 0) return 'finished';
+    this.#isBusy = true;
+    let end: 'finished' | 'aborted' | undefined;
+    try {
+      end = await this.#run(batch);
+      return end;
+    } finally {
+      this.#current = undefined;
+      // A busy worker would report its job to the next batch.
+      if (end !== 'finished') await this.close();
+      this.#isBusy = false;
+    }
+  }
+
+  async #run<Job, Result>(batch: Batch<Job, Result>): Promise<'finished' | 'aborted'> {
+    const entry = await importable(new URL(runsFromSource ? './worker.ts' : './worker.js', import.meta.url));
+    const module = await importable(this.#module);
+    const run = new Run(batch, this.#members, {
+      memoryMb: this.#memoryMb,
+      start: (first) => this.#start(new URL(entry), module, first),
+      terminate: (member) => this.#terminate(member),
+    });
+    this.#current = run as Run<unknown, unknown>;
+    return run.end();
+  }
+
+  /** Terminates all threads. */
+  async close(): Promise<void> {
+    for (const member of this.#members) this.#terminate(member);
+    await Promise.all(this.#endings.splice(0));
+  }
+
+  #start(entry: URL, module: string, shared: unknown): Member {
+    const beacon = new Float64Array(new SharedArrayBuffer(beaconLength * Float64Array.BYTES_PER_ELEMENT));
+    beacon[beaconJob] = -1;
+    const setup: WorkerSetup = { module, beacon, shared };
+    const worker = new Worker(entry, {
+      workerData: setup,
+      execArgv: runsFromSource ? ['--enable-source-maps'] : [],
+      name: 'skerry worker',
+      ...(this.#memoryMb !== undefined && { resourceLimits: { maxOldGenerationSizeMb: this.#memoryMb } }),
+    });
+    const member: Member = { worker, beacon, shared, jobs: [], seen: nowhere };
+    this.#members.add(member);
+    const exited = (error: unknown, cause: Loss['cause'] = 'error') => {
+      if (!this.#members.has(member)) return;
+      if (this.#current !== undefined) this.#current.exited(member, errorAsData(error), cause);
+      // The result is not needed.
+      else this.#terminate(member);
+    };
+    worker.on('message', (message: ToPool) => {
+      // Every worker gets a job at the start, so the batch ends only after each has reported once.
+      if (this.#members.has(member)) this.#current?.receive(member, message);
+    });
+    worker.on('messageerror', (error) => exited(error));
+    worker.on('error', (error) => exited(error));
+    worker.on('exit', (code) => exited(new Error(`it exited with code ${code}`), 'exit'));
+    return member;
+  }
+
+  /** Removes a worker and ignores its further messages. */
+  #terminate(member: Member): void {
+    this.#members.delete(member);
+    this.#endings.push(member.worker.terminate());
+  }
+}
+
+/** How a batch ended. `thrown` is a WorkerError, or an error from a callback of the caller. */
+type End = 'finished' | 'aborted' | { readonly thrown: unknown };
+
+interface Threads {
+  readonly memoryMb: number | undefined;
+  start(shared: unknown): Member;
+  terminate(member: Member): void;
+}
+
+/** One batch on the workers of a pool. */
+class Run<Job, Result> {
+  readonly #batch: Batch<Job, Result>;
+  readonly #members: ReadonlySet<Member>;
+  readonly #threads: Threads;
+  /** Jobs that were returned because their worker was terminated. */
+  readonly #returned: number[] = [];
+  #next = 0;
+  #unreported: number;
+  /** The part of the usual time after which a job hangs. */
+  #patience = 1;
+  #settle: (end: End) => void = () => {};
+
+  constructor(batch: Batch<Job, Result>, members: ReadonlySet<Member>, threads: Threads) {
+    this.#batch = batch;
+    this.#members = members;
+    this.#threads = threads;
+    this.#unreported = batch.jobs.length;
+  }
+
+  async end(): Promise<'finished' | 'aborted'> {
+    const { signal, watchdogMs = watchdogMsDefault } = this.#batch;
+    if (signal?.aborted) return 'aborted';
+    const abort = () => this.#settle('aborted');
+    signal?.addEventListener('abort', abort, { once: true });
+    const watchdog = setInterval(() => this.#observe(watchdogMs), Math.min(watchdogMs / 10, observationsMs));
+    try {
+      const end = await new Promise<End>((resolve) => {
+        this.#settle = resolve;
+        this.#begin();
+      });
+      if (typeof end !== 'string') throw end.thrown;
+      return end;
+    } finally {
+      clearInterval(watchdog);
+      signal?.removeEventListener('abort', abort);
+    }
+  }
+
+  #begin(): void {
+    const { workers, jobs, shared } = this.#batch;
+    const count = Math.max(1, Math.min(workers, jobs.length));
+    for (const member of [...this.#members].slice(0, count)) {
+      member.seen = nowhere;
+      member.beacon[beaconJob] = -1;
+      if (member.shared !== shared) member.worker.postMessage({ type: 'shared', shared } satisfies ToWorker);
+      member.shared = shared;
+      this.#feed(member);
+    }
+    while (this.#members.size < count) this.#feed(this.#threads.start(shared));
+  }
+
+  /** Sends a job, and a second one while there are many, so that the worker never waits. */
+  #feed(member: Member): void {
+    const { jobs, workers } = this.#batch;
+    while (true) {
+      const left = jobs.length - this.#next + this.#returned.length;
+      if (left === 0 || member.jobs.length >= (left > 2 * workers ? 2 : 1)) return;
+      const index = this.#returned.shift() ?? this.#next++;
+      member.jobs.push(index);
+      member.worker.postMessage({ type: 'job', index, job: jobs[index] } satisfies ToWorker);
+    }
+  }
+
+  receive(member: Member, message: ToPool): void {
+    if (message.type === 'unloaded') {
+      this.#settle({ thrown: new WorkerError('load', message.error) });
+      return;
+    }
+    const { index } = message;
+    member.jobs.splice(member.jobs.indexOf(index), 1);
+    this.#feed(member);
+    this.#report(index, () =>
+      message.type === 'done'
+        ? (message.result as Result)
+        : this.#batch.onLost(index, lossOf(member, 'error', message.error)),
+    );
+  }
+
+  exited(member: Member, error: ErrorData, cause: Loss['cause']): void {
+    const job = member.beacon[beaconJob]!;
+    // It has not begun a job, and neither would its successor.
+    if (job < 0) this.#settle({ thrown: new WorkerError('crash', error) });
+    else if (error.code !== 'ERR_WORKER_OUT_OF_MEMORY') this.#replace(member, job, cause, error);
+    else {
+      const { event, stack = '' } = member.seen;
+      this.#replace(member, job, 'memory', { ...error, stack: event === member.beacon[0] ? stack : '' });
+    }
+  }
+
+  #report(index: number, result: () => Result): void {
+    try {
+      this.#batch.onResult(index, result());
+    } catch (error) {
+      this.#settle({ thrown: error });
+      return;
+    }
+    this.#unreported -= 1;
+    if (this.#unreported === 0) this.#settle('finished');
+  }
+
+  #observe(watchdogMs: number): void {
+    const { user, system } = process.cpuUsage();
+    const processorMs = (user + system) / 1000;
+    const residentBytes = process.memoryUsage.rss();
+    const busy = [...this.#members].filter(({ jobs }) => jobs.length > 0);
+    for (const member of busy) {
+      const [event = 0, slice = 0, bytes = 0, job = -1] = member.beacon;
+      if (!member.jobs.includes(job)) continue;
+      const { seen } = member;
+      if (bytes > (this.#threads.memoryMb ?? Number.POSITIVE_INFINITY) * 2 ** 20) {
+        this.#replace(member, job, 'memory', {
+          name: 'Error',
+          message: 'its array buffers used up the memory',
+          ...whereIs(member),
+        });
+      } else if (job !== seen.job || slice !== seen.slice || event !== seen.event) {
+        member.seen = { job, slice, event, processorMs, residentBytes };
+      } else {
+        // When V8 has run out of memory, it is too late to ask where.
+        const isGrowing = slice % 2 === 1 && residentBytes > seen.residentBytes + growthBytes;
+        if (isGrowing && seen.stack === undefined) member.seen = { ...seen, ...whereIs(member) };
+        // Real time would blame a machine that is slow or was suspended. Workers that are busy share the processors equally.
+        const spentMs = (processorMs - seen.processorMs) / busy.length;
+        const limitMs = watchdogMs * this.#patience * (slice % 2 === 1 ? 1 : outsideFactor);
+        if (spentMs < limitMs) continue;
+        this.#patience = Math.max(patienceMin, this.#patience / 2);
+        this.#replace(member, job, 'hang', {
+          name: 'Error',
+          message: 'it did not end',
+          ...whereIs(member),
+        });
+      }
+    }
+  }
+
+  /** Replaces a worker that can do no more work, and reports its current job. */
+  #replace(member: Member, job: number, cause: Loss['cause'], error: ErrorData): void {
+    this.#threads.terminate(member);
+    this.#returned.push(...member.jobs.filter((index) => index !== job));
+    if (this.#returned.length > 0 || this.#next < this.#batch.jobs.length) {
+      this.#feed(this.#threads.start(this.#batch.shared));
+    }
+    if (member.jobs.includes(job))
+      this.#report(job, () => this.#batch.onLost(job, lossOf(member, cause, error)));
+  }
+}
+
+/** The stack of a thread that is about to be terminated. */
+function whereIs({ worker }: Member): Pick<ErrorData, 'stack'> {
+  const stack = stackOf(worker);
+  return stack === undefined ? {} : { stack };
+}
+
+function lossOf({ beacon }: Member, cause: Loss['cause'], error: ErrorData): Loss {
+  const [event = 0, slice = 0, , , host = -1] = beacon;
+  return { cause, error, event, host, isInProgram: slice % 2 === 1 };
+}
+
+/** Modules of the sources that were bundled for workers, by their URL. */
+const bundled = new Map<string, Promise<string>>();
+
+/** Not every supported version of Node can import TypeScript, so a module of the sources is bundled first, once. */
+function importable({ href, pathname }: URL): string | Promise<string> {
+  if (!pathname.endsWith('.ts')) return href;
+  const known = bundled.get(href) ?? bundledUrl(fileURLToPath(href));
+  bundled.set(href, known);
+  return known;
+}
+
+async function bundledUrl(file: string): Promise<string> {
+  const { bundle } = await import('../loader/bundle.ts');
+  return (await bundle(file)).url;
+}

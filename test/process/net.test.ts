@@ -1,0 +1,146 @@
+/** Programs that reach each other over `net`, `http` and `fetch`. */
+import { fileURLToPath } from 'node:url';
+import { describe, expect, test } from 'vitest';
+import { assertBody, type BodyOptions, check, type ScenarioValue, type TestWorld } from '../../sim/main.ts';
+
+const program = (name: string) => fileURLToPath(new URL(`fixtures/machines/${name}`, import.meta.url));
+const api = program('api.ts');
+const echo = program('echo.cjs');
+
+const simulated = (machines: BodyOptions['machines'], body: (world: TestWorld) => Promise<void>) =>
+  assertBody('programs', { machines, seeds: 2, network: { latency: '5ms' } }, async (world) => {
+    await world.sleep('50ms');
+    await body(world);
+  });
+
+describe('an HTTP server', () => {
+  test('answers requests', () =>
+    simulated({ api }, async (world) => {
+      const response = await world.fetch('http://api:8080/orders', { method: 'POST', body: 'one book' });
+      expect(response.status).toBe(201);
+      expect(await response.json()).toEqual({
+        requests: 1,
+        method: 'POST',
+        url: '/orders',
+        body: 'one book',
+      });
+      expect(response.headers.get('date')).toBe('Thu, 01 Jan 2026 00:00:00 GMT');
+      // A connection takes two round trips the first time, and none when it is used again.
+      const startMs = world.now;
+      await world.fetch('http://api:8080/');
+      expect(world.now - startMs).toBeLessThan(11);
+    }));
+
+  test('is reached by other programs, under its name or that of all instances', () =>
+    simulated({ api: { run: api, count: 2 }, front: api }, async (world) => {
+      const call = async (url: string) =>
+        (await world.fetch('http://front:8080/call', { method: 'POST', body: url })).text();
+      expect(JSON.parse(await call('http://api2:8080/x'))).toMatchObject({ url: '/x' });
+      expect(JSON.parse(await call('http://api:8080/y'))).toMatchObject({ url: '/y' });
+      expect(await call('http://api1:9')).toBe('fetch failed: ECONNREFUSED');
+      expect(await call('http://apo1:9')).toBe('fetch failed: ENOTFOUND');
+    }));
+
+  test('that is killed resets its connections, and refuses others', () =>
+    simulated({ api }, async (world) => {
+      const waiting = world.fetch('http://api:8080/never').catch(({ cause }) => cause.code);
+      await world.until(() => world.machine('api').stdout.includes('no answer'));
+      world.kill('api');
+      expect(await waiting).toBe('ECONNRESET');
+      await expect(world.fetch('http://api:8080/')).rejects.toThrow('fetch failed');
+      world.restart('api');
+      await world.sleep('1s');
+      expect(await (await world.fetch('http://api:8080/')).json()).toMatchObject({ requests: 1 });
+    }));
+});
+
+describe('a socket', () => {
+  test('can be half-open', () =>
+    simulated({ echo }, async (world) => {
+      const connection = await world.connect(7, 'echo');
+      await connection.write('hello');
+      expect(await connection.read()).toBe('HELLO');
+      await connection.end();
+      expect(await connection.read()).toBe('END');
+      expect(await connection.read()).toBe(null);
+      expect(world.machine('echo').stdout).toEqual(['from 10.1.0.1', 'closed']);
+    }));
+
+  test('that its peer has closed is reset by the next write', () =>
+    simulated({ echo }, async (world) => {
+      const connection = await world.connect(7, 'echo');
+      await connection.write('bye');
+      await connection.write('more');
+      expect(await connection.read()).toBe(null);
+    }));
+
+  test('is only delayed by a partition', () =>
+    simulated({ echo }, async (world) => {
+      const connection = await world.connect(7, 'echo');
+      const fault = world.partition([['echo'], ['c1']]);
+      await connection.write('hello');
+      const opening = world.connect(7, 'echo');
+      await world.sleep('2500ms');
+      fault.heal();
+      expect(await connection.read()).toBe('HELLO');
+      await opening;
+    }));
+
+  test('times out if nothing gets through for a quarter of an hour', () =>
+    assertBody('timeout', { machines: { echo }, seeds: 1, duration: '20m' }, async (world) => {
+      await world.sleep('50ms');
+      const connection = await world.connect(7, 'echo');
+      world.partition([['echo'], ['c1']]);
+      await connection.write('hello');
+      await expect(connection.read()).rejects.toMatchObject({ code: 'ETIMEDOUT' });
+      expect(world.now).toBeGreaterThan(900_000);
+    }));
+
+  test('ends normally when its process exits', () =>
+    simulated({ server: program('stops.cjs') }, async (world) => {
+      const connection = await world.connect(7, 'server');
+      await connection.write('please stop');
+      expect(await connection.read()).toBe('bye');
+      expect(await connection.read()).toBe(null);
+    }));
+});
+
+test('a port that is used twice is an error', async () => {
+  const body = simulated({ api: { run: program('twice.mjs') } }, (world) => world.sleep('1s'));
+  await expect(body).rejects.toThrow(/api .*EADDRINUSE.*8080.*twice\.mjs:3/);
+});
+
+describe('requests of the scenario', () => {
+  const notes = (name: string) =>
+    fileURLToPath(new URL(`../../scenarios/programs/${name}.yaml`, import.meta.url));
+
+  test('find the bug of a service that repeats writes, and none in one that does not', async () => {
+    const { outcomes } = await check(notes('notes-with-retries'), { seeds: ['15'], jobs: 0 });
+    expect(outcomes[0]?.violations[0]?.check).toBe('linearizable');
+    const correct = await check(notes('notes'), { seeds: ['15', '2+events'], jobs: 0 });
+    expect(correct.verdict).toBe('passed');
+  });
+
+  test('must belong to the model', async () => {
+    const workload = { model: 'kv', requests: { push: 'GET http://api:8080/' } };
+    const checking = check({ machines: { api }, workload } as unknown as ScenarioValue);
+    await expect(checking).rejects.toMatchObject({ problems: [{ code: 'unknown-name', name: 'push' }] });
+  });
+});
+
+test('copies of a Yjs document converge, unless they do not catch up', async () => {
+  const editors = (name: string) =>
+    fileURLToPath(new URL(`../../scenarios/programs/yjs/${name}.yaml`, import.meta.url));
+  expect((await check(editors('convergence'), { seeds: ['2+events'], jobs: 0 })).verdict).toBe('passed');
+  const { outcomes } = await check(editors('no-catching-up'), { seeds: ['2+events'], jobs: 0 });
+  expect(outcomes[0]?.violations[0]?.check).toBe('convergence');
+});
+
+test('a request that is never answered violates a check', async () => {
+  const machines = { api, front: { run: program('waits.mjs') } };
+  const { outcomes } = await check({ machines, duration: '2s' }, { seeds: 1 });
+  expect(outcomes[0]?.violations[0]).toMatchObject({
+    check: 'requests-answered',
+    about: { hosts: ['front'] },
+  });
+});

@@ -1,0 +1,59 @@
+/** Programs that use TLS. */
+import { execFile } from 'node:child_process';
+import { fileURLToPath } from 'node:url';
+import { promisify } from 'node:util';
+import { describe, expect, test } from 'vitest';
+import { assertBody, type BodyOptions, type TestWorld } from '../../sim/main.ts';
+
+const program = (name: string) => fileURLToPath(new URL(`fixtures/machines/${name}`, import.meta.url));
+const handshakes = program('tls/handshakes.mjs');
+
+const simulated = (machines: BodyOptions['machines'], body: (world: TestWorld) => Promise<void>) =>
+  assertBody('tls', { machines, seeds: 1, duration: '10m' }, async (world) => {
+    await world.sleep('100ms');
+    await body(world);
+  });
+
+test('handshakes succeed and fail as on a real machine', async () => {
+  const { stdout } = await promisify(execFile)(process.execPath, [handshakes], { env: {} });
+  await simulated({ client: handshakes }, async (world) => {
+    await world.until(() => !world.isUp('client'));
+    expect(world.machine('client').stdout).toEqual(stdout.split('\n').slice(0, -1));
+  });
+});
+
+describe('an HTTPS service', () => {
+  const service = (certificate: string) => ({ run: program('tls/service.mjs'), args: [certificate] });
+  const env = { NODE_EXTRA_CA_CERTS: '/test/process/fixtures/machines/tls/ca.pem' };
+  const front = { run: program('api.ts'), env };
+  const call = async (world: TestWorld, host: string, url: string) =>
+    (await world.fetch(`http://${host}:8080/call`, { method: 'POST', body: url })).text();
+
+  test('is reached with fetch, if the certificate is right', () =>
+    simulated(
+      { api: service('api.pem'), imposter: service('api.pem'), front, stranger: program('api.ts') },
+      async (world) => {
+        expect(await call(world, 'front', 'https://api/')).toBe('true api');
+        expect(await call(world, 'front', 'https://imposter/')).toContain('ERR_TLS_CERT_ALTNAME_INVALID');
+        expect(await call(world, 'stranger', 'https://api/')).toContain('UNABLE_TO_VERIFY_LEAF_SIGNATURE');
+        expect(await (await world.fetch('https://imposter/')).text()).toBe('true imposter');
+      },
+    ));
+
+  test('is refused when its certificate expires on the simulated clock', () =>
+    simulated({ api: service('old.pem'), front }, async (world) => {
+      expect(await call(world, 'front', 'https://api/')).toBe('true api');
+      await world.sleep('5m');
+      expect(await call(world, 'front', 'https://api/')).toBe('fetch failed: CERT_HAS_EXPIRED');
+    }));
+
+  test('that is killed during a handshake resets the connection', () =>
+    simulated({ api: service('api.pem'), front }, async (world) => {
+      const fault = world.partition([['api'], ['front']]);
+      const calling = call(world, 'front', 'https://api/');
+      await world.sleep('1s');
+      world.kill('api');
+      fault.heal();
+      expect(await calling).toMatch(/ECONN(RESET|REFUSED)/);
+    }));
+});

@@ -1,0 +1,202 @@
+/** Checks that see nothing relevant are unknown, and those that cannot judge a scenario are rejected. */
+import { describe, expect, test } from 'vitest';
+import { catalogue } from '../../scenarios/catalogue.ts';
+import type { Observation } from '../../sim/check/index.ts';
+import { makePump } from '../../sim/guards/pump.ts';
+import type { Check, Outcome, Protocol, Workload } from '../../sim/index.ts';
+import { parseScenario, simulate } from '../../sim/index.ts';
+import { checkOf, runOf } from './fixture.ts';
+
+const text = (protocol: string, lines: string): string =>
+  `schema: 1\nname: x\nprotocol: ${protocol}\nduration: 2s\nrecovery: 12s\n${lines}\n`;
+
+async function outcomeOf(protocol: string, lines: string): Promise<Outcome> {
+  const parsed = parseScenario(text(protocol, lines), { file: 'x.yaml', catalogue });
+  if (!parsed.ok) throw new Error(JSON.stringify(parsed.problems));
+  const scenario = { ...parsed.scenario, recoveryUs: 1_000_000 };
+  return simulate(scenario, '1', catalogue, await makePump());
+}
+
+const problemsOf = (protocol: string, lines: string): unknown[] => {
+  const parsed = parseScenario(text(protocol, lines), { file: 'x.yaml', catalogue });
+  return parsed.ok ? [] : parsed.problems.map(({ code, line, column }) => `${line}:${column} ${code}`);
+};
+
+const checks = [...catalogue.checks.values()];
+const always = checks.filter((check) => check.kind === 'always');
+
+describe('invariants about exposed state', () => {
+  test.each(always)('$name judges nothing in the state of another protocol', ({ reads }) => {
+    expect(
+      [{}, { role: 'leader', term: 1 }, { role: 'node', held: new Map() }].map((state) => reads!(state)),
+    ).toEqual([false, false, false]);
+  });
+
+  test('are unknown if no host exposes what they judge', async () => {
+    const { verdict, reasons } = await outcomeOf(
+      'replication/leaderless',
+      'checks: [election-safety, log-matching]',
+    );
+    expect(verdict).toBe('inconclusive');
+    expect(reasons).toMatchObject([
+      { type: 'check', check: 'election-safety' },
+      { type: 'check', check: 'log-matching' },
+    ]);
+  });
+
+  const own = (observe: (observation: Observation) => unknown): Check => ({
+    name: 'own',
+    about: '',
+    kind: 'always',
+    start: () => ({ observe: (observation) => void observe(observation) }),
+  });
+
+  test('of a user are unknown if no host exposes a state, unless they do not look at it', async () => {
+    const looking = own(({ state }) => state);
+    const counting = own(({ atUs }) => atUs);
+    expect(await runOf({ isSilent: true, checks: [looking] })).toMatchObject({
+      verdict: 'inconclusive',
+      reasons: [{ type: 'check', check: 'own' }],
+    });
+    expect(await runOf({ isSilent: true, checks: [counting] })).toMatchObject({ verdict: 'passed' });
+    expect(await runOf({ checks: [looking] })).toMatchObject({ verdict: 'passed' });
+  });
+
+  test('of a user are unknown if they look only at fields that no state has', async () => {
+    const field = (name: string) =>
+      own(({ state }) => (state as Record<string, unknown> | undefined)?.[name]);
+    expect((await runOf({ checks: [field('rolle')] })).verdict).toBe('inconclusive');
+    expect((await runOf({ checks: [field('keys')] })).verdict).toBe('passed');
+  });
+});
+
+test('a history without answers shows nothing', async () => {
+  const writes = 'workload: { type: kv, gets: 0, cas: 0, deletes: 0 }';
+  const { reasons } = await outcomeOf('raft', `${writes}\nchecks: [linearizable, monotonic-reads]`);
+  expect(reasons).toMatchObject([{ check: 'linearizable' }, { check: 'monotonic-reads' }]);
+});
+
+test('a check that does not understand the operations of a workload is unknown', async () => {
+  const { HistoryError } = await import('../../sim/check/index.ts');
+  const confused = checkOf('confused', () => {
+    throw new HistoryError('it knows only generate', { at: 0, f: 'get' });
+  });
+  expect((await runOf({ checks: [confused] })).reasons).toMatchObject([{ type: 'check', check: 'confused' }]);
+});
+
+test('a violation that a check in plain JavaScript returns has a subject', async () => {
+  const violations = JSON.parse('[{ "check": "plain", "message": "wrong" }]');
+  const plain = checkOf('plain', () => ({ verdict: 'failed', violations }));
+  expect((await runOf({ checks: [plain] })).violations).toEqual([
+    { check: 'plain', message: 'wrong', about: {} },
+  ]);
+});
+
+describe('quorums', () => {
+  const workload = 'workload: { type: kv, keys: 1 }\nchecks: [quorums-intersect]';
+  test.each([
+    ['replication/leaderless', 'options: { readReplicas: 1, writeReplicas: 1 }', 'failed'],
+    ['replication/leaderless', 'options: { sloppyQuorum: true }\nnodes: 5', 'failed'],
+    ['replication/leaderless', 'options: { readReplicas: 2, writeReplicas: 2 }', 'passed'],
+    ['replication/primary-secondary', 'options: { mode: asynchronous }', 'failed'],
+    ['replication/primary-secondary', 'options: { mode: synchronous }', 'passed'],
+    ['zoo/lock-copied-later', '', 'failed'],
+    ['locks/replicated', '', 'passed'],
+    ['locks/redlock', 'options: { ttl: 200ms, ttlMax: 200ms }', 'passed'],
+    ['raft', '', 'passed'],
+  ])('of %s with %s', async (protocol, options, verdict) => {
+    const isLock = catalogue.protocols.get(protocol)!.clients.kv === undefined;
+    const lines = isLock ? 'checks: [quorums-intersect]' : workload;
+    expect((await outcomeOf(protocol, `${options}\n${lines}`)).verdict).toBe(verdict);
+  });
+});
+
+/** The first correct protocol with clients for a workload. */
+const protocolFor = ({ needs }: Workload): Protocol | undefined =>
+  [...catalogue.protocols.values()].find(
+    (one) => needs.of(one) !== undefined && !one.name.startsWith('zoo/'),
+  );
+
+// Those of Maelstrom are for programs of users.
+const supported = [...catalogue.workloads.values()].filter((workload) => protocolFor(workload) !== undefined);
+
+describe.each(supported)('with the workload $name', (workload) => {
+  const protocol = protocolFor(workload)!;
+  const lines = (names: readonly string[]) =>
+    `workload: { type: ${workload.name} }\nchecks: [${names.join(', ')}]`;
+  const fitting = checks.filter(({ name }) => problemsOf(protocol.name, lines([name])).length === 0);
+
+  test('each check runs, or is rejected with its place', async () => {
+    for (const check of checks.filter((one) => !fitting.includes(one))) {
+      expect(problemsOf(protocol.name, lines([check.name]))).toEqual(['7:10 unsupported']);
+    }
+    expect(fitting.map(({ name }) => name)).toEqual(expect.arrayContaining([...workload.checks]));
+    // A violation would end the run before the others are judged.
+    const errors: unknown[] = [];
+    const everything = {
+      ...catalogue,
+      checks: new Map(fitting.map((check) => [check.name, harmless(check, errors)])),
+    };
+    const parsed = parseScenario(text(protocol.name, lines(fitting.map(({ name }) => name))), {
+      file: 'x.yaml',
+      catalogue: everything,
+    });
+    if (!parsed.ok) throw new Error(JSON.stringify(parsed.problems));
+    const scenario = { ...parsed.scenario, recoveryUs: 1_000_000 };
+    const { operations } = await simulate(scenario, '1', everything, await makePump());
+    expect(operations.ok).toBeGreaterThan(0);
+    expect(errors).toEqual([]);
+  });
+});
+
+/** The check without its violations. */
+function harmless(check: Check, errors: unknown[]): Check {
+  const noting = <T>(work: () => T): T | undefined => {
+    try {
+      return work();
+    } catch (error) {
+      errors.push([check.name, String(error)]);
+      return undefined;
+    }
+  };
+  if ('judge' in check) {
+    return {
+      ...check,
+      judge(run, options) {
+        noting(() => check.judge(run, options));
+        return { verdict: 'passed' };
+      },
+    };
+  }
+  if (check.kind !== 'always') return check;
+  return {
+    ...check,
+    start(options) {
+      const fold = check.start(options);
+      return { observe: (observation) => void noting(() => fold.observe(observation)) };
+    },
+  };
+}
+
+describe('what could never happen is rejected', () => {
+  test.each([
+    ['nodes: 2\nnemesis: { faults: [kill, packet] }', '7:21 no-effect'],
+    ['nodes: 1\nnemesis: { faults: [{ kind: partition, variants: [isolate] }] }', '7:21 no-effect'],
+    ['nemesis: { faults: [kill], storage: [keep, wipe] }', '6:44 no-effect'],
+    ['faults: [{ at: 1s, damage: none, disk: { targets: one, corrupt: 5% } }]', '6:28 no-effect'],
+    ['checks: [{ progress: { within: 12s } }]', '6:32 out-of-range'],
+    ['checks: [{ log-bounded: { records: 5 } }, { in-doubt: { within: 14s } }]', '6:65 out-of-range'],
+    ['workload: { script: [{ client: c1, at: 1s, f: gte }] }', '6:47 unknown-name'],
+  ])('%s', (lines, problem) => {
+    expect(problemsOf('raft', lines)).toEqual([problem]);
+  });
+
+  test.each([
+    'nodes: 2\nnemesis: { faults: [kill], budget: { down: none } }',
+    'nodes: 2\nnemesis: { faults: [pause], targets: [one-client] }',
+    'nodes: 2\nnemesis: {}',
+    'nemesis: { faults: [kill], storage: [wipe], budget: { damage: any } }',
+  ])('but not %s', (lines) => {
+    expect(problemsOf('raft', lines)).toEqual([]);
+  });
+});

@@ -1,0 +1,21 @@
+import { expect, test } from 'vitest';
+import type { Outcome } from '../../sim/index.ts';
+import { SpillFile } from '../../sim/runner/spill-file.ts';
+import { loadedNamed, outcomeOf } from '../determinism/runs.ts';
+
+test('outcomes remain what they were, however many there are', async () => {
+  const { scenario } = await loadedNamed('demo/unsynced');
+  const samples = await Promise.all(['1', '2', '3'].map((seed) => outcomeOf(scenario, seed)));
+  const outcomes = Array.from({ length: 300 }, (_, place): Outcome => {
+    const { halts: _own, ...sample } = samples[place % samples.length]!;
+    return { ...sample, seed: String(place), ...(place % 2 === 0 && { halts: place }) };
+  });
+  const shelf = new SpillFile(10);
+  const kept = outcomes.map((outcome) => shelf.add(outcome));
+  expect(kept[9]).toBe(outcomes[9]);
+  expect(kept[10]).not.toBe(outcomes[10]);
+  expect(kept).toEqual(outcomes);
+  expect(JSON.stringify(kept)).toBe(JSON.stringify(outcomes));
+  const { availability, seed } = { ...kept[100]! };
+  expect([seed, availability]).toEqual(['100', outcomes[100]!.availability]);
+});

@@ -1,0 +1,75 @@
+import { expect, test } from 'vitest';
+import { orderChecks } from '../../scenarios/transactions/order-invariants.ts';
+import type { Observation } from '../../sim/index.ts';
+
+const one = { customer: 1, number: 7, product: 2, quantity: 3 };
+const names = ['inventory', 'payments', 'orders', 'notifications'] as const;
+type Part = (typeof names)[number];
+
+let seq = 0;
+const shown = (host: string, state: object | undefined): Observation => {
+  seq += 1;
+  return { seq, atUs: 1_000_000, host, incarnation: 1, up: state !== undefined, state };
+};
+const part = (service: Part, sagas: Record<string, object>, more: object = {}) =>
+  shown(service, { service, held: new Map(Object.entries(sagas)), ...more });
+
+/** The ids of the first violation, or its hosts if it has none; without a violation, the verdict. */
+function verdictOf(
+  name: string,
+  observations: readonly Observation[],
+): readonly string[] | string | undefined {
+  const check = orderChecks.find((one) => one.name === name)!;
+  if (check.kind === 'finally') {
+    const fold = check.start({});
+    for (const observation of observations) fold.observe(observation);
+    const verdict = fold.judge();
+    return verdict.verdict === 'failed' ? verdict.violations[0]?.about.ids : verdict.verdict;
+  }
+  if (check.kind !== 'always') throw new Error(`${name} is judged otherwise`);
+  const fold = check.start({});
+  for (const observation of observations) {
+    const violation = fold.observe(observation);
+    if (violation !== undefined) return violation.about.ids ?? violation.about.hosts;
+  }
+  return undefined;
+}
+
+test('orders-whole: all services did their part, or none did, or the order is reported', () => {
+  const all = names.map((name) => part(name, { x: one }));
+  const none = names.map((name) => part(name, {}));
+  expect(verdictOf('orders-whole', all)).toBe('passed');
+  expect(verdictOf('orders-whole', none)).toBe('inconclusive');
+  const half = [...all.slice(0, 2), ...none.slice(2)];
+  expect(verdictOf('orders-whole', half)).toEqual(['x']);
+  expect(verdictOf('orders-whole', [...half, shown('o1', { parked: ['y'] })])).toEqual(['x']);
+  expect(verdictOf('orders-whole', [...half, shown('o1', { parked: ['x'] })])).toBe('passed');
+  const mended = [...half, shown('o1', { parked: ['x'] }), shown('o1', { parked: [] })];
+  expect(verdictOf('orders-whole', mended), 'it is not reported any more').toEqual(['x']);
+  expect(verdictOf('orders-whole', [...all, shown('payments', undefined)]), 'its disk keeps it').toBe(
+    'passed',
+  );
+});
+
+test('no-double-order: one customer and number, one order and one message', () => {
+  expect(
+    verdictOf('no-double-order', [part('orders', { x: one, y: { ...one, number: 8 } })]),
+  ).toBeUndefined();
+  expect(verdictOf('no-double-order', [part('orders', { x: one, y: { ...one, quantity: 1 } })])).toEqual([
+    'x',
+    'y',
+  ]);
+  expect(verdictOf('no-double-order', [part('notifications', { x: one, y: one })])).toEqual(['x', 'y']);
+  expect(verdictOf('no-double-order', [part('inventory', { x: one, y: one })]), 'one is undone yet').toBe(
+    undefined,
+  );
+});
+
+test('stock-and-money-conserved: what is left plus what orders took equals the initial amounts', () => {
+  const account = { opening: 100, left: 85, perUnit: 5 };
+  expect(verdictOf('stock-and-money-conserved', [part('payments', { x: one }, { account })])).toBeUndefined();
+  const undoneTwice = { ...account, left: 115 };
+  expect(verdictOf('stock-and-money-conserved', [part('payments', {}, { account: undoneTwice })])).toEqual([
+    'payments',
+  ]);
+});

@@ -1,0 +1,47 @@
+/** Jobs for the tests of the worker pool. */
+import { threadId } from 'node:worker_threads';
+import { makePump } from '../../sim/guards/pump.ts';
+import type { EventQueue } from '../../sim/kernel/event-queue.ts';
+import { Loop } from '../../sim/kernel/loop.ts';
+import type { JobContext } from '../../sim/threads/job.ts';
+
+export type Job =
+  | { double: number }
+  | { spinAt: number }
+  | { starveAt: number }
+  | { fail: string }
+  | { exit: number }
+  | { keep: 'objects' | 'buffers' }
+  | { thread: true };
+
+export async function work(job: Job, context: JobContext): Promise<number> {
+  if ('double' in job) return 2 * job.double + ((context.shared as { plus: number } | undefined)?.plus ?? 0);
+  if ('thread' in job) return threadId;
+  if ('fail' in job) throw new RangeError(job.fail);
+  if ('exit' in job) process.exit(job.exit);
+  return simulate(job, context.beacon);
+}
+
+const kept: unknown[] = [];
+
+/** A hundred events: one never ends, or all of them use up memory. */
+async function simulate(job: Job, beacon: Float64Array): Promise<number> {
+  const loop = new Loop({
+    dispatch(queue: EventQueue) {
+      if ('spinAt' in job && queue.payload === job.spinAt) for (;;);
+      if ('keep' in job)
+        kept.push(job.keep === 'buffers' ? new Uint8Array(8e6).fill(1) : new Array(1e6).fill(0.5));
+      if ('starveAt' in job && queue.payload === job.starveAt) void starve();
+      return true;
+    },
+    settle() {},
+    unhandled() {},
+  });
+  for (let event = 0; event < 100; event += 1) loop.schedule(event, 0, 0, 0, event);
+  await loop.run(await makePump({ beacon }));
+  return 0;
+}
+
+async function starve(): Promise<never> {
+  for (;;) await null;
+}

@@ -1,0 +1,209 @@
+import { describe, expect, test, vi } from 'vitest';
+import { type Loss, runJobs, WorkerError, Workers } from '../../sim/threads/workers.ts';
+import type { Job } from './jobs.ts';
+
+const module = new URL('./jobs.ts', import.meta.url);
+const unexpected = (index: number): never => {
+  throw new Error(`job ${index} is not stuck`);
+};
+
+/** All results, in order. */
+async function resultsOf(jobs: readonly Job[], workers: number, shared?: unknown): Promise<unknown[]> {
+  const results: unknown[] = [];
+  const onResult = (index: number, result: unknown) => {
+    expect(results[index]).toBeUndefined();
+    results[index] = result;
+  };
+  expect(await runJobs({ module, jobs, workers, shared, onResult, onLost: unexpected })).toBe('finished');
+  return results;
+}
+
+test('the number of workers does not change the results', async () => {
+  const jobs = Array.from({ length: 300 }, (_, index) => ({ double: index }));
+  const one = await resultsOf(jobs, 1, { plus: 1 });
+  expect(one).toEqual(jobs.map(({ double }) => 2 * double + 1));
+  expect(await resultsOf(jobs, 3, { plus: 1 })).toEqual(one);
+  expect(await resultsOf([], 2)).toEqual([]);
+});
+
+test('a job that hangs is reported with its event, and the other jobs continue', async () => {
+  const jobs: Job[] = Array.from({ length: 12 }, (_, index) => ({ double: index }));
+  jobs[3] = { spinAt: 41 };
+  jobs[7] = { starveAt: 99 };
+  const results: unknown[] = [];
+  const end = await runJobs<Job, unknown>({
+    module,
+    jobs,
+    workers: 2,
+    watchdogMs: 300,
+    onResult: (index, result) => {
+      results[index] = result;
+    },
+    onLost: (index, { cause, event }) => `job ${index}: ${cause} in event ${event}`,
+  });
+  expect(end).toBe('finished');
+  expect(results).toEqual([
+    ...[0, 2, 4, 'job 3: hang in event 41', 8, 10, 12, 'job 7: hang in event 99', 16, 18, 20, 22],
+  ]);
+});
+
+test('an abort ends all workers, even those that hang, and no more results arrive', async () => {
+  const controller = new AbortController();
+  const results: unknown[] = [];
+  const end = await runJobs<Job, unknown>({
+    module,
+    jobs: [{ double: 1 }, { spinAt: 5 }, { double: 2 }],
+    workers: 1,
+    signal: controller.signal,
+    onResult: (_, result) => {
+      results.push(result);
+      controller.abort();
+    },
+    onLost: unexpected,
+  });
+  expect(end).toBe('aborted');
+  expect(results).toEqual([2]);
+  const again = { module, jobs: [{ double: 1 }], workers: 1, signal: controller.signal };
+  expect(await runJobs({ ...again, onResult: unexpected, onLost: unexpected })).toBe('aborted');
+});
+
+test('a job that throws, exits or uses up the memory is lost, and the other jobs continue', async () => {
+  const workers = new Workers(module, { memoryMb: 100 });
+  const losses: Loss[] = [];
+  const results: unknown[] = [];
+  await workers.run<Job, unknown>({
+    jobs: [
+      { double: 1 },
+      { fail: 'out of range' },
+      { exit: 9 },
+      { keep: 'objects' },
+      { keep: 'buffers' },
+      { double: 2 },
+    ],
+    workers: 2,
+    watchdogMs: 1000,
+    onResult: (index, result) => {
+      results[index] = result;
+    },
+    onLost: (index, loss) => {
+      losses[index] = loss;
+      return loss.cause;
+    },
+  });
+  await workers.close();
+  expect(results).toEqual([2, 'error', 'exit', 'memory', 'memory', 4]);
+  expect(losses[1]!.error).toMatchObject({ name: 'RangeError', message: 'out of range' });
+  expect(losses[1]!.error.stack).toContain('jobs.ts:');
+  expect(losses[2]!.error.message).toContain('9');
+});
+
+test('only processor time counts: a slow or suspended machine is not taken for a job that hangs', async () => {
+  const lost: number[] = [];
+  const standstill = vi.spyOn(process, 'cpuUsage').mockReturnValue({ user: 0, system: 0 });
+  const running = runJobs<Job, unknown>({
+    module,
+    jobs: [{ spinAt: 5 }],
+    workers: 1,
+    watchdogMs: 100,
+    onResult: () => {},
+    onLost: (index) => lost.push(index),
+  });
+  await new Promise((resolve) => setTimeout(resolve, 1500));
+  expect(lost).toEqual([]);
+  standstill.mockRestore();
+  await running;
+  expect(lost).toEqual([0]);
+});
+
+test('a module that does not load fails the batch', async () => {
+  const url = new URL('./broken-jobs.ts', import.meta.url);
+  const failed = runJobs({
+    module: url,
+    jobs: [{ double: 1 }],
+    workers: 2,
+    onResult: () => {},
+    onLost: unexpected,
+  });
+  const error = await failed.then(unexpected as never, (error) => error);
+  expect(error).toBeInstanceOf(WorkerError);
+  expect(error).toMatchObject({ phase: 'load', message: expect.stringContaining('not today') });
+});
+
+test('an error in the caller’s callback is passed to the caller', async () => {
+  const onResult = () => {
+    throw new Error('mine');
+  };
+  const run = runJobs({ module, jobs: [{ double: 1 }], workers: 1, onResult, onLost: unexpected });
+  await expect(run).rejects.toThrow('mine');
+});
+
+describe('reused workers', () => {
+  /** The results of a batch, in order. */
+  async function batchOf(workers: Workers, jobs: readonly Job[], shared?: unknown): Promise<unknown[]> {
+    const results: unknown[] = [];
+    const onResult = (index: number, result: unknown) => {
+      results[index] = result;
+    };
+    await workers.run({
+      jobs,
+      workers: 2,
+      shared,
+      watchdogMs: 300,
+      onResult,
+      onLost: (index, { cause }) => `${cause} ${index}`,
+    });
+    return results;
+  }
+
+  test('keep their threads between batches, and get the shared data of each batch', async () => {
+    const workers = new Workers(module);
+    const threads = async () => new Set(await batchOf(workers, Array(20).fill({ thread: true })));
+    try {
+      const first = await threads();
+      expect(await batchOf(workers, [{ double: 1 }, { double: 2 }], { plus: 1 })).toEqual([3, 5]);
+      expect(await batchOf(workers, [{ double: 1 }, { double: 2 }], { plus: 7 })).toEqual([9, 11]);
+      expect(await batchOf(workers, [{ double: 1 }])).toEqual([2]);
+      const last = await threads();
+      expect([...last].filter((thread) => !first.has(thread))).toEqual([]);
+    } finally {
+      await workers.close();
+    }
+  });
+
+  test('are replaced if they hang, exit or throw, and later batches work', async () => {
+    const workers = new Workers(module);
+    try {
+      expect(await batchOf(workers, [{ double: 1 }, { spinAt: 5 }, { double: 3 }])).toEqual([2, 'hang 1', 6]);
+      expect(await batchOf(workers, [{ double: 1 }, { double: 2 }])).toEqual([2, 4]);
+      expect(await batchOf(workers, [{ double: 1 }, { exit: 3 }])).toEqual([2, 'exit 1']);
+      expect(await batchOf(workers, [{ double: 3 }])).toEqual([6]);
+      expect(await batchOf(workers, [{ fail: 'no' }, { double: 1 }])).toEqual(['error 0', 2]);
+      expect(await batchOf(workers, [{ double: 4 }])).toEqual([8]);
+    } finally {
+      await workers.close();
+    }
+  });
+
+  test('ignore late results of an aborted batch', async () => {
+    const workers = new Workers(module);
+    const controller = new AbortController();
+    const aborted = workers.run<Job, unknown>({
+      jobs: Array(50).fill({ double: 9 }),
+      workers: 2,
+      signal: controller.signal,
+      onResult: () => controller.abort(),
+      onLost: unexpected,
+    });
+    expect(await aborted).toBe('aborted');
+    expect(await batchOf(workers, [{ double: 1 }, { double: 2 }])).toEqual([2, 4]);
+    await workers.close();
+  });
+
+  test('run one batch at a time', async () => {
+    const workers = new Workers(module);
+    const first = batchOf(workers, [{ double: 1 }]);
+    await expect(batchOf(workers, [{ double: 2 }])).rejects.toThrow();
+    expect(await first).toEqual([2]);
+    await workers.close();
+  });
+});
