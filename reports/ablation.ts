@@ -44,16 +44,16 @@ function meaning({ without, needed, masked }: AblationRow, broken: number): stri
         ? broken === 1
           ? `needed in the one seed that broke (${needed[0]})`
           : `needed in all ${grouped(broken)} seeds that broke`
-        : `needed in ${grouped(needed.length)} of ${grouped(broken)}: ${seedsOf(needed)}`,
+        : `needed in ${grouped(needed.length)} of ${grouped(broken)}: ${formatSeeds(needed)}`,
     );
   }
-  if (masked.length > 0) parts.push(`breaks ${counted(masked.length, 'other seed')}: ${seedsOf(masked)}`);
+  if (masked.length > 0) parts.push(`breaks ${counted(masked.length, 'other seed')}: ${formatSeeds(masked)}`);
   if (parts.length > 0) return parts.join('; ');
   if (without === 'everything' && broken > 0) return 'the protocol breaks without any fault';
   return 'changed no verdict';
 }
 
-const seedsOf = (seeds: readonly string[]): string =>
+const formatSeeds = (seeds: readonly string[]): string =>
   seeds.slice(0, seedsShown).join(', ') + (seeds.length > seedsShown ? ' …' : '');
 
 export interface AblationJson extends Ablation {

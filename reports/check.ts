@@ -156,7 +156,7 @@ function table(witnesses: readonly CheckWitness[], { palette, columns = columnsD
       .filter((_, at) => isShown[at])
       .join('  ');
   const used = 4 + lay(heads).length;
-  const bars = barsOf(witnesses, Math.min(columns, 110) - used - 2);
+  const bars = drawBars(witnesses, Math.min(columns, 110) - used - 2);
   return [
     `    ${palette.faint(lay(heads).trimEnd())}`,
     ...rows.map((row, at) => `    ${lay(row)}  ${bars[at] ?? ''}`.trimEnd()),
@@ -173,7 +173,7 @@ const cut = (text: string, length: number): string =>
   text.length <= length ? text : `${text.slice(0, length - 1)}…`;
 
 /** `├───┤` from call to return, or `├╌╌` if the end is unknown. Empty if there is no room. */
-function barsOf(witnesses: readonly CheckWitness[], columns: number): string[] {
+function drawBars(witnesses: readonly CheckWitness[], columns: number): string[] {
   const lasts = ({ operation }: CheckWitness): number =>
     operation.type === 'ok' && operation.return !== null ? operation.return : Number.POSITIVE_INFINITY;
   const moments = [...new Set(witnesses.flatMap((witness) => [witness.operation.call, lasts(witness)]))];

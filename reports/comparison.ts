@@ -26,8 +26,8 @@ export function comparisonText(
     [
       row.fault === printable[index - 1]?.fault ? '' : row.fault,
       row.subject,
-      verdictOf(row, row.unsafe),
-      verdictOf(row, row.late),
+      formatVerdict(row, row.unsafe),
+      formatVerdict(row, row.late),
       share(row.served),
       ...[row.messages, row.syncs].map(amount),
       ...[row.latencyUsP50, row.latencyUsP99].map(latency),
@@ -62,7 +62,10 @@ const amount = (value: number | null): string =>
   value === null ? '-' : value.toFixed(value > 0 && value < 10 ? 1 : 0);
 
 /** `yes`, or what was violated in how many seeds. */
-function verdictOf({ seeds, unknown }: ComparisonRow, violated: Readonly<Record<string, number>>): string {
+function formatVerdict(
+  { seeds, unknown }: ComparisonRow,
+  violated: Readonly<Record<string, number>>,
+): string {
   const checks = Object.entries(violated).sort(([, left], [, right]) => right - left);
   if (checks.length > 0)
     return `no: ${checks.map(([check, count]) => `${spoken(check)} ${count}/${seeds}`).join(', ')}`;

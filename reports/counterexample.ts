@@ -1,6 +1,6 @@
 /** Violations, and the counterexamples that explain them, in lines. */
 import type { Counterexample, CounterexampleStep, Finding, Violation } from '../sim/index.ts';
-import { diagramOf } from './diagram.ts';
+import { buildDiagram } from './diagram.ts';
 import { diagramLines } from './diagram-text.ts';
 import { moment } from './numbers.ts';
 import { type Style, spoken, wrapped } from './style.ts';
@@ -66,7 +66,7 @@ export function settingLines(
 export function drawnCounterexample(finding: Finding, shown: Violation | undefined, style: Style): string[] {
   const { counterexample } = finding;
   if (counterexample === undefined) return [];
-  const diagram = diagramOf(finding);
+  const diagram = buildDiagram(finding);
   const drawn = diagram === undefined ? [] : diagramLines(diagram, style);
   if (drawn.length === 0) return counterexampleLines(counterexample, shown, style);
   return [

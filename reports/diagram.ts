@@ -85,7 +85,7 @@ const lostMax = 4;
 const lateFactor = 4;
 
 /** Undefined if the run was not recorded, or violated nothing. */
-export function diagramOf({
+export function buildDiagram({
   run,
   counterexample,
 }: Pick<Finding, 'run' | 'counterexample'>): Diagram | undefined {
@@ -146,7 +146,11 @@ class Flow {
       const { from, to, message, role, atUs } = event;
       const sent = this.#sentBy(event);
       const arrow: Arrow = {
-        ...{ from, to, message, sent, ended: { event: event.event, atUs } },
+        from,
+        to,
+        message,
+        sent,
+        ended: { event: event.event, atUs },
         ...(role !== 'send' && role !== 'call' && { answer: role }),
         ...(event.type === 'lost' && { lost: event.why }),
         ...(event.type === 'deliver' && atUs - sent.atUs > lateUs && { isLate: true }),

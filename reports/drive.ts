@@ -78,7 +78,9 @@ const reasons: Readonly<Record<DriveReport['end'], string | undefined>> = {
 export function driveData(report: DriveReport): object {
   const { version, latenciesMs: _, loadMs, ...rest } = report;
   return {
-    ...{ tool: 'skerry', version, ...rest },
+    tool: 'skerry',
+    version,
+    ...rest,
     loadMs: Math.round(loadMs),
     latenciesMs: latenciesOf(report) ?? null,
   };

@@ -27,7 +27,7 @@ export function explanationText(scenario: string, finding: ReportedFinding, styl
     row('promised', promised),
     ...(violation === undefined ? [] : [row('seen', violationText(violation))]),
     '',
-    `  ${wrapped(shrunk === undefined ? headOf(finding) : smallestRun(shrunk), 2, 2, style.columns)}`,
+    `  ${wrapped(shrunk === undefined ? formatHeading(finding) : smallestRun(shrunk), 2, 2, style.columns)}`,
     ...settingLines(shown, style),
     ...drawnCounterexample(shown, violation, style),
     ...(shrunk === undefined ? [] : needs(shrunk, finding, style)),
@@ -39,7 +39,7 @@ export function explanationText(scenario: string, finding: ReportedFinding, styl
   ].join('\n');
 }
 
-const headOf = ({ counterexample }: ReportedFinding): string =>
+const formatHeading = ({ counterexample }: ReportedFinding): string =>
   counterexample === undefined
     ? 'The run did not end by itself, so there is no record of its events.'
     : 'How it came about:';

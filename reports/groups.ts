@@ -50,7 +50,7 @@ export function kindOfSmallest(
   return { protocol, check, ...(faults && { faults }), ...(where && { where }) };
 }
 
-export function titleOf({ protocol, check, faults, where }: FailureKind): string {
+export function formatTitle({ protocol, check, faults, where }: FailureKind): string {
   const needs = faults === undefined ? '' : ` with ${faults.length === 0 ? 'no fault' : faults.join(', ')}`;
   return `${protocol} violates ${spoken(check)}${needs}${where === undefined ? '' : ` at ${where}`}`;
 }
@@ -71,7 +71,7 @@ const sizesOf = ({ shrunk, run, outcome }: ReportedFinding): number[] => [
 ];
 
 /** New groups first, each in the order in which they were found. */
-export function groupsOf(results: readonly Result[]): FailureGroup[] {
+export function groupFailures(results: readonly Result[]): FailureGroup[] {
   const groups = new Map<
     string,
     { kind: FailureKind; found: { result: Result; finding: ReportedFinding }[] }
@@ -81,7 +81,7 @@ export function groupsOf(results: readonly Result[]): FailureGroup[] {
     for (const finding of result.findings) {
       const kind = kindOf(result.scenario, finding);
       if (kind === undefined || isExpected(finding.outcome)) continue;
-      const title = titleOf(kind);
+      const title = formatTitle(kind);
       const group = groups.get(title) ?? { kind, found: [] };
       group.found.push({ result, finding });
       groups.set(title, group);

@@ -41,7 +41,7 @@ export {
 export { comparisonText } from './comparison.ts';
 export { type DriveReport, driveData, driveText } from './drive.ts';
 export { explanationJson, explanationText } from './explanation.ts';
-export { bySize, kindOf, kindOfSmallest, titleOf } from './groups.ts';
+export { bySize, formatTitle, kindOf, kindOfSmallest } from './groups.ts';
 export { type JsonReport, jsonFinding, jsonReport, jsonSweep } from './json.ts';
 export { mutationText } from './mutation.ts';
 export { compact, counted, duration, grouped, moment, percent, virtual } from './numbers.ts';

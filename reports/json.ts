@@ -10,7 +10,7 @@ import type {
   Sweep,
   SweepReason,
 } from '../sim/index.ts';
-import { type FailureGroup, groupsOf } from './groups.ts';
+import { type FailureGroup, groupFailures } from './groups.ts';
 import {
   expectedIn,
   isGood,
@@ -147,7 +147,7 @@ function withoutResults({ version, results }: Report): Omit<JsonReport, 'results
     findings: results.flatMap(({ sweep, findings }) =>
       findings.map((finding) => jsonFinding(sweep.scenario, finding)),
     ),
-    groups: groupsOf(results),
+    groups: groupFailures(results),
   };
 }
 

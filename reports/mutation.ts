@@ -32,7 +32,7 @@ export function mutationText(
     if (all.length === 0) return [];
     const shown = kinds.flatMap((kind) => all.filter((mutant) => mutant.kind === kind)).slice(0, shownMax);
     const lines = [...new Set(shown.map(hintFor))].flatMap((hint) => [
-      ...shown.filter((mutant) => hintFor(mutant) === hint).map((mutant) => `  ${lineOf(mutant)}`),
+      ...shown.filter((mutant) => hintFor(mutant) === hint).map((mutant) => `  ${formatLine(mutant)}`),
       palette.faint(`    ${wrapped(hint, 4, 4, columns)}`),
     ]);
     const rest = all.length - shown.length;
@@ -67,7 +67,7 @@ export function mutationText(
   ].join('\n');
 }
 
-function lineOf({ file, line, kind, code, replacement }: JudgedMutant): string {
+function formatLine({ file, line, kind, code, replacement }: JudgedMutant): string {
   const short = (text: string) => (text.length > codeMax ? `${text.slice(0, codeMax - 1)}…` : text);
   return `${file}:${line}  ${changes[kind]}: ${short(code)}${replacement === undefined ? '' : ` → ${short(replacement)}`}`;
 }

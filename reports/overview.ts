@@ -1,5 +1,5 @@
 /** What many sweeps say together: groups of failures, rare invariants and slow seeds. */
-import { groupsOf } from './groups.ts';
+import { groupFailures } from './groups.ts';
 import { counted, duration, grouped } from './numbers.ts';
 import type { Result } from './result.ts';
 import { type Style, spoken } from './style.ts';
@@ -15,7 +15,7 @@ export function overviewLines(results: readonly Result[], style: Style): string[
 /** New failures, and those for which there is a regression test. */
 function failures(results: readonly Result[], style: Style): string[] {
   const { palette } = style;
-  const groups = groupsOf(results);
+  const groups = groupFailures(results);
   const rows = (isKnown: boolean) =>
     groups
       .filter(({ known }) => (known !== undefined) === isKnown)
@@ -48,7 +48,8 @@ function slowest(results: readonly Result[], style: Style): string[] {
   const slow = results
     .flatMap(({ sweep }) => {
       const first = sweep.outcomes.reduce((worst, one) => (one.wallMs > worst.wallMs ? one : worst), {
-        ...{ seed: '', wallMs: 0 },
+        seed: '',
+        wallMs: 0,
       });
       return first.seed === '' ? [] : [{ scenario: sweep.scenario, ...first }];
     })

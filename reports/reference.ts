@@ -102,7 +102,7 @@ function entry(
   depth: number,
   above?: Schema['properties'],
 ): string[] {
-  const parts = [typeOf(schema)];
+  const parts = [formatType(schema)];
   if (isRequired && schema.default === undefined) parts.push('required');
   const fallback = schema.default;
   if (fallback !== undefined && !isEmpty(fallback)) parts.push(`default ${written(fallback)}`);
@@ -122,7 +122,7 @@ function fields(schema: Schema, depth: number, above: Schema['properties'] = {})
     return [...anyOf, ...oneOf].flatMap((form) => fields(form, depth, above));
   }
   const indent = '  '.repeat(depth);
-  if (properties.dist?.const !== undefined) return [`${indent}- ${shapeOf(properties, required)}`];
+  if (properties.dist?.const !== undefined) return [`${indent}- ${formatShape(properties, required)}`];
   const isKnown = ([key, { description }]: [string, Schema]) =>
     description !== undefined && description === above[key]?.description;
   const entries = Object.entries(properties).filter(([, value]) => !isPlaceholder(value));
@@ -136,7 +136,7 @@ function fields(schema: Schema, depth: number, above: Schema['properties'] = {})
 }
 
 /** `{ dist: uniform, min, max }`; optional keys have a question mark. */
-function shapeOf(properties: Readonly<Record<string, Schema>>, required: readonly string[]): string {
+function formatShape(properties: Readonly<Record<string, Schema>>, required: readonly string[]): string {
   const parts = Object.entries(properties).map(([key, value]) => {
     if (value.const !== undefined) return `${key}: ${String(value.const)}`;
     return required.includes(key) ? key : `${key}?`;
@@ -145,7 +145,7 @@ function shapeOf(properties: Readonly<Record<string, Schema>>, required: readonl
 }
 
 /** @param s the ending of nouns, for the entries of lists */
-function typeOf(schema: Schema, s: '' | 's' = ''): string {
+function formatType(schema: Schema, s: '' | 's' = ''): string {
   const { $ref, type, items, prefixItems, anyOf, oneOf, properties, additionalProperties } = schema;
   if ($ref !== undefined) {
     const name = $ref.split('/').at(-1)!;
@@ -156,13 +156,13 @@ function typeOf(schema: Schema, s: '' | 's' = ''): string {
   if (schema.enum !== undefined) return oneOfThese(schema.enum.map((value) => `\`${String(value)}\``));
   const forms = anyOf ?? oneOf;
   if (forms !== undefined && properties === undefined)
-    return oneOfThese(forms.map((form) => typeOf(form, s)));
+    return oneOfThese(forms.map((form) => formatType(form, s)));
   if (prefixItems !== undefined) return `list of ${prefixItems.length} names`;
-  if (items !== undefined) return `list${s} of ${typeOf(items, 's')}`;
+  if (items !== undefined) return `list${s} of ${formatType(items, 's')}`;
   if (properties !== undefined) return `map${s}`;
   if (typeof additionalProperties === 'object')
-    return `map${s} from names to ${typeOf(additionalProperties, 's')}`;
-  if (Array.isArray(type)) return oneOfThese(type.map((single: string) => typeOf({ type: single }, s)));
+    return `map${s} from names to ${formatType(additionalProperties, 's')}`;
+  if (Array.isArray(type)) return oneOfThese(type.map((single: string) => formatType({ type: single }, s)));
   switch (type) {
     case 'string':
       return 'text';

@@ -14,7 +14,7 @@ export function shrunkText(finding: Finding, style: Style): string {
   if (run === undefined || shrunk === undefined) return '';
   const { bad, faint } = style.palette;
   const { violations, fingerprint } = run.outcome;
-  const cost = `${counted(shrunk.runs, 'run')} in ${duration(shrunk.wallMs)}${stopOf(shrunk)}`;
+  const cost = `${counted(shrunk.runs, 'run')} in ${duration(shrunk.wallMs)}${formatStop(shrunk)}`;
   return [
     ...violations.map((violation) => `  ${bad(wrapped(violationText(violation), 2, 2, style.columns))}`),
     shrunkLine(shrunk),
@@ -25,7 +25,7 @@ export function shrunkText(finding: Finding, style: Style): string {
   ].join('\n');
 }
 
-function stopOf({ isCutShort, ranOutOfTime }: Shrunk): string {
+function formatStop({ isCutShort, ranOutOfTime }: Shrunk): string {
   if (ranOutOfTime) return ', until the time ran out: a faster machine may get further';
   return isCutShort ? ', until the budget ran out' : '';
 }

@@ -27,7 +27,7 @@ export function stateText(name: string, outcome: Outcome, style: Style): string 
   const silent = new Map<string, string[]>();
   for (const now of withoutLineBreaks(outcome.record?.hosts ?? [])) {
     const { host, state } = now;
-    if (state === undefined) addTo(silent, conditionOf(now), host);
+    if (state === undefined) addTo(silent, formatCondition(now), host);
     else {
       const kind = typeof state === 'object' && state !== null ? Object.keys(state).join() : '';
       tables.set(kind, (tables.get(kind) ?? new Map()).set(host, fieldsOf(now)));
@@ -36,7 +36,7 @@ export function stateText(name: string, outcome: Outcome, style: Style): string 
   const events = `${grouped(outcome.events)} events`;
   return [
     `${strong(name)}  seed ${outcome.seed} at ${moment(outcome.virtualUs)}  ${faint(events)}`,
-    ...[...tables.values()].flatMap((hosts) => tableOf(hosts, style)),
+    ...[...tables.values()].flatMap((hosts) => formatTable(hosts, style)),
     ...[...silent].map(([condition, hosts]) => {
       const what = condition === 'up' ? 'up, and expose nothing' : condition;
       return faint(`  ${wrapped(`${what}: ${hosts.join(', ')}`, 4, 2, style.columns)}`);
@@ -50,20 +50,20 @@ function addTo<T>(lists: Map<string, T[]>, name: string, item: T): void {
   else list.push(item);
 }
 
-const conditionOf = ({ isUp, isPaused }: HostNow): string => (isPaused ? 'paused' : isUp ? 'up' : 'down');
+const formatCondition = ({ isUp, isPaused }: HostNow): string => (isPaused ? 'paused' : isUp ? 'up' : 'down');
 
 function fieldsOf(now: HostNow): Fields {
   const { state, lives } = now;
-  const condition = conditionOf(now);
+  const condition = formatCondition(now);
   const fields = new Map([['status', lives > 1 ? `${condition}, boot ${lives}` : condition]]);
-  if (!isRecord(state)) return fields.set('state', cellOf(state));
+  if (!isRecord(state)) return fields.set('state', formatCell(state));
   const { role, ...others } = state;
-  if (role !== undefined) fields.set('role', cellOf(role));
+  if (role !== undefined) fields.set('role', formatCell(role));
   for (const [name, value] of Object.entries(others)) {
     const parts = isRecord(value) ? Object.entries(value) : [];
     const isFlat = parts.length > 0 && parts.length <= partsMax && parts.every(([, one]) => isScalar(one));
-    if (!isFlat) fields.set(name, cellOf(value));
-    else for (const [part, one] of parts) fields.set(`${name}.${part}`, cellOf(one));
+    if (!isFlat) fields.set(name, formatCell(value));
+    else for (const [part, one] of parts) fields.set(`${name}.${part}`, formatCell(one));
   }
   return fields;
 }
@@ -73,7 +73,7 @@ const isRecord = (value: unknown): value is Readonly<Record<string, unknown>> =>
   !isScalar(value) && !Array.isArray(value);
 
 /** Fields as rows, and hosts as columns. */
-function tableOf(hosts: ReadonlyMap<string, Fields>, style: Style): string[] {
+function formatTable(hosts: ReadonlyMap<string, Fields>, style: Style): string[] {
   const { strong, faint } = style.palette;
   const valuesOf = (name: string) => [...hosts.values()].map((fields) => fields.get(name) ?? nothing);
   const names = [...new Set([...hosts.values()].flatMap((fields) => [...fields.keys()]))].filter((name) =>
@@ -115,7 +115,7 @@ function longValues(name: string, hosts: ReadonlyMap<string, Fields>, style: Sty
   });
 }
 
-function cellOf(value: unknown): string {
+function formatCell(value: unknown): string {
   if (value === undefined || value === null || (typeof value === 'object' && Object.keys(value).length === 0))
     return nothing;
   if (typeof value === 'number') return String(Number(value.toFixed(3)));

@@ -108,7 +108,7 @@ function failed(result: Result, style: Style): string {
       ...next('known', finding.known, style),
     );
   });
-  return lines(...blocks, ...others(result, style), ...reasonsOf(result, style), cutShort(result, style));
+  return lines(...blocks, ...others(result, style), ...formatReasons(result, style), cutShort(result, style));
 }
 
 function unknown(result: Result, style: Style): string {
@@ -211,7 +211,7 @@ const next = (label: string, what: string | undefined, { palette }: Style): stri
   what === undefined ? [] : [`  ${palette.faint(`${label}:`)} ${palette.command(what)}`];
 
 /** Reasons that concern the sweep and not a single seed. */
-const reasonsOf = ({ sweep, scenario }: Result, style: Style): string[] =>
+const formatReasons = ({ sweep, scenario }: Result, style: Style): string[] =>
   sweep.reasons
     .filter(({ type }) => scenario.expect.verdict === 'failed' || type === 'missing-shards')
     .map((reason) => indented(reasonText(reason), same, style));

@@ -12,7 +12,7 @@ export function traceLines(
   { palette }: Pick<Style, 'palette'> = { palette: plainPalette },
 ): string[] {
   const lines = (outcome.record?.trace ?? []).flatMap((event) => {
-    const text = textOf(event);
+    const text = formatEvent(event);
     return text === undefined ? [] : [{ at: moment(event.atUs), host: event.host ?? '', text }];
   });
   const hostWidth = Math.max(0, ...lines.map(({ host }) => host.length));
@@ -22,7 +22,7 @@ export function traceLines(
   );
 }
 
-function textOf(event: TraceEvent): string | undefined {
+function formatEvent(event: TraceEvent): string | undefined {
   switch (event.type) {
     case 'operation': {
       const { stage, f, key, value } = event;

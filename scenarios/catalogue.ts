@@ -1,6 +1,6 @@
 /** Everything built in that scenario files can name. To add a protocol family, list its folder here. */
 import type { Catalogue } from '../sim/index.ts';
-import { catalogueOf } from '../sim/scenario/catalogue.ts';
+import { createCatalogue } from '../sim/scenario/catalogue.ts';
 import * as caching from './caching/index.ts';
 import * as clocks from './clocks/index.ts';
 import * as coordination from './coordination/index.ts';
@@ -23,7 +23,7 @@ import * as shards from './shards/index.ts';
 import * as traffic from './traffic/index.ts';
 import * as transactions from './transactions/index.ts';
 
-export const catalogue: Catalogue = catalogueOf(
+export const catalogue: Catalogue = createCatalogue(
   general,
   raft,
   pbft,

@@ -126,8 +126,14 @@ test('its types work in a strict project', async () => {
   `;
   await writeFile(join(project, 'consumer.ts'), source);
   const compilerOptions = {
-    ...{ target: 'ES2022', lib: ['ES2023', 'ESNext.Disposable'], module: 'NodeNext', types: ['node'] },
-    ...{ strict: true, skipLibCheck: false, noEmit: true, exactOptionalPropertyTypes: true },
+    target: 'ES2022',
+    lib: ['ES2023', 'ESNext.Disposable'],
+    module: 'NodeNext',
+    types: ['node'],
+    strict: true,
+    skipLibCheck: false,
+    noEmit: true,
+    exactOptionalPropertyTypes: true,
   };
   await writeFile(
     join(project, 'tsconfig.json'),

@@ -113,7 +113,9 @@ async function bundleSimulator() {
     entryPoints: {
       serve: 'reports/page/simulator/serve.ts',
       main: 'reports/page/simulator/skerry.ts',
-      ...{ assert, host, check },
+      assert,
+      host,
+      check,
       ...Object.fromEntries(protocols),
       ...Object.fromEntries(families.map((name) => [`families/${name}`, `scenarios/${name}/index.ts`])),
     },

@@ -72,7 +72,11 @@ async function programWith({ name, edits }) {
   await build({
     entryPoints: { skerry: 'sim/cli/main.ts', worker: 'sim/threads/worker.ts', job: 'sim/runner/job.ts' },
     outdir: `${folder}/dist`,
-    ...{ bundle: true, splitting: true, packages: 'external', platform: 'node', format: 'esm' },
+    bundle: true,
+    splitting: true,
+    packages: 'external',
+    platform: 'node',
+    format: 'esm',
     plugins: [{ name: 'plant', setup: (bundler) => bundler.onLoad({ filter: /protocols.*\.ts$/ }, edited) }],
   });
   copyFileSync('package.json', `${folder}/package.json`);

@@ -178,9 +178,15 @@ export class StoreClient implements Coordination {
   #sessionClient(): LeaseClient {
     const { sessionTtl: ttl, driftPpm, requestTimeout } = this.#options;
     const options = {
-      ...{ ttl, driftPpm, ttlMax: Number.MAX_SAFE_INTEGER, ordered: false },
+      ttl,
+      driftPpm,
+      ttlMax: Number.MAX_SAFE_INTEGER,
+      ordered: false,
       // Not used: nothing is retried here.
-      ...{ acquireTimeout: requestTimeout, retryCount: 0, retryDelay: 1, callTimeout: requestTimeout },
+      acquireTimeout: requestTimeout,
+      retryCount: 0,
+      retryDelay: 1,
+      callTimeout: requestTimeout,
     };
     const close = ({ owner }: Pick<Lock, 'owner'>) => this.#perform({ kind: 'close', session: owner });
     const backend = {

@@ -3,7 +3,13 @@ import type { Host, HostId } from '../host.ts';
 import { learnersClient, membersClient } from '../log/members.ts';
 import type { Service } from '../log/state.ts';
 import type { Protocol } from '../protocol.ts';
-import { paperRules, type Rules as RaftRules, type RaftWire, raftServer, serviceOf } from '../raft/index.ts';
+import {
+  createService,
+  paperRules,
+  type Rules as RaftRules,
+  type RaftWire,
+  raftServer,
+} from '../raft/index.ts';
 import { kvOf, StoreClient } from './client.ts';
 import { ConfigurationCopy } from './configuration.ts';
 import { type CoordinationOptions, coordinationOptions } from './options.ts';
@@ -20,7 +26,7 @@ export const coordinationServer = (
   raftServer(
     options,
     rules,
-    serviceOf(() => new Store(options.historyMax), voters, led),
+    createService(() => new Store(options.historyMax), voters, led),
   );
 
 /** A coordination service with some rules of its clients or of Raft replaced, for tests and known-bad protocols. */

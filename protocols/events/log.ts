@@ -2,7 +2,7 @@
 import type { Host, HostId } from '../host.ts';
 import { learnersClient, membersClient } from '../log/members.ts';
 import type { Protocol } from '../protocol.ts';
-import { paperRules, type RaftWire, type Rules, raftServer, serviceOf } from '../raft/index.ts';
+import { createService, paperRules, type RaftWire, type Rules, raftServer } from '../raft/index.ts';
 import { eventClient } from './client.ts';
 import { EventMachine } from './machine.ts';
 import { type EventOptions, eventOptions } from './options.ts';
@@ -16,7 +16,7 @@ export function eventLogWith(replaced: Partial<EventRules>, replacedOfRaft: Part
   const rules = { ...soundRules, ...replaced };
   const raftRules = { ...paperRules, ...replacedOfRaft };
   const service = (options: EventOptions) =>
-    serviceOf(
+    createService(
       () => new EventMachine(options, rules),
       (servers) => servers.filter(isNode),
     );

@@ -75,4 +75,4 @@ export { LeaseTable, trustedUntil } from './lease-table.ts';
 export type { LeasedIdView } from './leased-worker.ts';
 export { counter, counterWith, ranges, rangesWith } from './ranges.ts';
 export { beginning, encodeId, lastSlot, nextSlot, type Slot, timeText } from './snowflake.ts';
-export { nextTick, type Tick, uuid, uuidOf, uuidWith } from './uuid.ts';
+export { formatUuid, nextTick, type Tick, uuid, uuidWith } from './uuid.ts';

@@ -27,7 +27,7 @@ export function nextTick(last: Tick, nowMs: number, random: Host['random']): Tic
 }
 
 /** @param low and high random, 30 and 32 bits */
-export function uuidOf({ time, counter }: Tick, high: number, low: number): string {
+export function formatUuid({ time, counter }: Tick, high: number, low: number): string {
   const hex = (value: number, digits: number) => value.toString(16).padStart(digits, '0');
   const [timeText, highText] = [hex(time, 12), hex(0x80000000 + high, 8)];
   const variant = [highText.slice(0, 4), highText.slice(4) + hex(low, 8)];
@@ -46,7 +46,7 @@ export function uuidWith(replaced: { readonly entropy?: Entropy } = {}) {
     host.accept({ generate: nothing });
     host.on('generate', () => {
       last = nextTick(last, Math.floor(host.clock.now()), host.random);
-      return { id: uuidOf(last, ...draw(host.random)) };
+      return { id: formatUuid(last, ...draw(host.random)) };
     });
   };
   return {

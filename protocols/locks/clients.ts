@@ -7,7 +7,7 @@ import type { ClientOptions } from './options.ts';
 import type { LockRules } from './rules.ts';
 
 /** The client library of every lock protocol with a guarded resource. */
-export function clientsOf(
+export function createLockClients(
   host: Host<LockWire>,
   resource: HostId,
   backend: Backend,

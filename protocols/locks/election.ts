@@ -34,8 +34,11 @@ export const elect = <T>(
   lead: (signal: AbortSignal, term: number | null) => Promise<T>,
 ): Promise<T> =>
   locks.using(group, (signal, { token }) => lead(signal, token), {
-    ...{ fair: true, autoRenew: true, metadata: candidate },
-    ...{ acquireTimeout: forever, retryCount: forever },
+    fair: true,
+    autoRenew: true,
+    metadata: candidate,
+    acquireTimeout: forever,
+    retryCount: forever,
   });
 
 /** The leader of a group and its term, or null. By the time of the answer, there may be another one. */

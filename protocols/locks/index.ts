@@ -1,7 +1,7 @@
 /** Locks with a time to live, and a resource that they guard. */
 import type { Host, HostId } from '../host.ts';
 import type { Protocol } from '../protocol.ts';
-import { clientsOf } from './clients.ts';
+import { createLockClients } from './clients.ts';
 import type { LockWire } from './messages.ts';
 import { lockNode } from './node.ts';
 import {
@@ -18,7 +18,7 @@ import { guardedResource } from './resource.ts';
 import { type LockRules, soundRules } from './rules.ts';
 import { singleNode } from './single-node.ts';
 
-const rolesOf = (nodes: number, nodesMin: number, rules: LockRules) => ({
+const createRoles = (nodes: number, nodesMin: number, rules: LockRules) => ({
   node: {
     prefix: nodePrefix,
     count: nodes,
@@ -42,12 +42,12 @@ export function singleNodeLockWith(replaced: Partial<LockRules>) {
       'granted while the node is down. Distributed Locks with Redis (redis.io), "Correct implementation ' +
       'with a single instance"; Kleppmann, How to do distributed locking (2016).',
     options: singleNodeOptions,
-    roles: rolesOf(1, 1, rules),
+    roles: createRoles(1, 1, rules),
     clients: {
       lock: (host: Host<LockWire>, servers: readonly HostId[], options: NodeOptions) => {
         // Protocols that contain this one may call its node differently.
         const backend = singleNode(host, servers.find(isNode) ?? servers[0]!, options, rules);
-        return clientsOf(host, servers.find(isResource)!, backend, options, rules);
+        return createLockClients(host, servers.find(isResource)!, backend, options, rules);
       },
     },
   } satisfies Protocol;
@@ -58,7 +58,7 @@ export const singleNodeLock = singleNodeLockWith({});
 /** Redlock with some rules replaced, for tests and known-bad protocols. */
 export function redlockWith(replaced: Partial<LockRules>) {
   const rules = { ...soundRules, ...replaced };
-  const roles = rolesOf(5, redlockNodesMin, rules);
+  const roles = createRoles(5, redlockNodesMin, rules);
   const program = (options: NodeOptions) => lockNode(options, rules, redlockQuorums);
   return {
     name: 'locks/redlock',
@@ -75,7 +75,7 @@ export function redlockWith(replaced: Partial<LockRules>) {
     clients: {
       lock: (host: Host<LockWire>, servers: readonly HostId[], options: NodeOptions) => {
         const backend = redlock(host, servers.filter(isNode), options, rules);
-        return clientsOf(host, servers.find(isResource)!, backend, options, rules);
+        return createLockClients(host, servers.find(isResource)!, backend, options, rules);
       },
     },
   } satisfies Protocol;

@@ -54,8 +54,12 @@ const owned = { key: text, owner: text };
 /** The shapes of `LockRequests`. */
 export const lockRequests = {
   acquire: object({
-    ...{ ...owned, ttlMs: nullable(number), fair: flag },
-    ...{ shared: optional(flag), limit: optional(integer(1)), metadata: optional(text) },
+    ...owned,
+    ttlMs: nullable(number),
+    fair: flag,
+    shared: optional(flag),
+    limit: optional(integer(1)),
+    metadata: optional(text),
   }),
   release: object(owned),
   renew: object({ ...owned, ttlMs: number }),

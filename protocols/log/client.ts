@@ -77,7 +77,7 @@ export class LogClient {
 }
 
 /** A replicated map for clients, given how to read a key and how to execute an operation. */
-export const kvClientOf = (
+export const createKvClient = (
   get: (key: string) => Promise<Value>,
   submit: (operation: KvOperation) => Promise<Result>,
 ): KvClient => ({

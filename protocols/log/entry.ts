@@ -57,10 +57,10 @@ export const configurationOf = (
 });
 
 /** The text of an entry, the same on every server: it is stored, and hashed. */
-export const textOf = ({ term, command }: Entry): string => JSON.stringify([term, command]);
+export const encodeEntry = ({ term, command }: Entry): string => JSON.stringify([term, command]);
 
 /** @throws SyntaxError `text` is not the text of an entry */
-export function entryOf(text: string): Entry {
+export function decodeEntry(text: string): Entry {
   const [term, command] = JSON.parse(text) as [number, Command];
   return { term, command };
 }

@@ -3,7 +3,7 @@ import type { Value } from '../clients.ts';
 import { hashText, withMember, withoutMember } from '../hash.ts';
 import type { Message } from '../host.ts';
 import { object, scalar, text, variants } from '../shape.ts';
-import { type Service, type StateMachine, serviceOf } from './state.ts';
+import { createService, type Service, type StateMachine } from './state.ts';
 
 export type KvOperation =
   | { readonly kind: 'put'; readonly key: string; readonly value: Value }
@@ -79,4 +79,4 @@ export class KeyValues implements StateMachine<KvOperation, KvQuery> {
 }
 
 /** A replicated map on all servers. */
-export const keyValues: Service = serviceOf(() => new KeyValues());
+export const keyValues: Service = createService(() => new KeyValues());

@@ -2,7 +2,7 @@
 import type { Value } from '../clients.ts';
 import { type Consistency, type LeveledClient, offeredLevel, type VersionedClient } from '../consistency.ts';
 import { type Host, type HostId, type Message, Refused } from '../host.ts';
-import { kvClientOf, LogClient, type LogWire } from './client.ts';
+import { createKvClient, LogClient, type LogWire } from './client.ts';
 import type { KvOperation } from './kv.ts';
 import { followLeaders, type LeaderClient, type LeaderWatchWire } from './leader-watch.ts';
 import { LeaderRoute, type NotLeader, type Relayed, type RouteOptions } from './route.ts';
@@ -77,7 +77,7 @@ export function leveledClient(
   };
   const get: LeveledClient['get'] = async (key, own) => (await read(key, own)).value;
   return {
-    ...kvClientOf(get, async (operation) => (await submit(operation)).result),
+    ...createKvClient(get, async (operation) => (await submit(operation)).result),
     get,
     read,
     write,

@@ -10,18 +10,21 @@ const pauseMs = 20;
 type Connect<T> = (host: Host<ChangeWire>, servers: readonly HostId[], options: RouteOptions) => T;
 type CarryOut = (change: Change) => Promise<void>;
 
-const clientOf = (carryOut: CarryOut): MembersClient => ({
+const createMembersClient = (carryOut: CarryOut): MembersClient => ({
   add: (server) => carryOut({ change: 'add', server }),
   remove: (server) => carryOut({ change: 'remove', server }),
 });
 
 export const membersClient: Connect<MembersClient> = (host, servers, options) =>
-  clientOf(changesBy(host, servers, options));
+  createMembersClient(changesBy(host, servers, options));
 
 /** For protocols with learners. */
 export const learnersClient: Connect<LearnersClient> = (host, servers, options) => {
   const carryOut = changesBy(host, servers, options);
-  return { ...clientOf(carryOut), addLearner: (server) => carryOut({ change: 'addLearner', server }) };
+  return {
+    ...createMembersClient(carryOut),
+    addLearner: (server) => carryOut({ change: 'addLearner', server }),
+  };
 };
 
 function changesBy(host: Host<ChangeWire>, servers: readonly HostId[], options: RouteOptions): CarryOut {

@@ -1,7 +1,7 @@
 /** One copy of a replicated log, in memory and on disk, with the state that follows from it. */
 import { CompactedJournal } from '../compacted-journal.ts';
 import { type Disk, type HostId, Refused } from '../host.ts';
-import { type Configuration, type Entry, entryOf, textOf } from './entry.ts';
+import { type Configuration, decodeEntry, type Entry, encodeEntry } from './entry.ts';
 import { Log } from './log.ts';
 import type { LogOptions } from './options.ts';
 import type { LogRules } from './rules.ts';
@@ -71,7 +71,7 @@ export class Replica {
       const text = decoder.decode(record);
       // The text of an entry is an array.
       if (text.startsWith('{')) replica.#restore(parseSnapshot(text), text);
-      else replica.log.append(entryOf(text), text);
+      else replica.log.append(decodeEntry(text), text);
     }
     replica.#savedTo = replica.log.lastIndex;
     return replica;
@@ -106,7 +106,7 @@ export class Replica {
 
   /** Appends an entry, and returns its index. */
   append(entry: Entry): number {
-    const text = textOf(entry);
+    const text = encodeEntry(entry);
     this.log.append(entry, text);
     this.#journal.append(encoder.encode(text));
     return this.log.lastIndex;
@@ -201,7 +201,7 @@ export class Replica {
     });
     this.#journal.rewrite([encoder.encode(this.#snapshot.text)]);
     for (let index = lastIndex + 1; index <= log.lastIndex; index++) {
-      this.#journal.append(encoder.encode(textOf(log.at(index)!)));
+      this.#journal.append(encoder.encode(encodeEntry(log.at(index)!)));
     }
     this.snapshots.taken++;
   }

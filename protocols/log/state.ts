@@ -67,7 +67,7 @@ export interface Service {
 }
 
 /** A service whose operations and queries only its own clients know. */
-export const serviceOf = <O, Q>(
+export const createService = <O, Q>(
   machine: () => StateMachine<O, Q>,
   voters: Service['voters'] = (servers) => servers,
   led?: Service['led'],

@@ -2,7 +2,7 @@
 import type { Socket } from 'node:net';
 import type { HostId } from '../host.ts';
 import { encodeFrame, type Frame, FrameReader, frameVersion, MalformedFrame } from './frames.ts';
-import { type Handshake, isSameProof, newChallenge, proofOf } from './handshake.ts';
+import { computeProof, type Handshake, isSameProof, newChallenge } from './handshake.ts';
 
 /** Limits until the handshake is complete, because the peer is unknown. */
 const handshakeBytesMax = 4096;
@@ -156,15 +156,17 @@ export class Connection {
       case 'challenge':
         if (secret === undefined) return 'it requires a secret';
         this.#handshake = {
-          ...{ from: self, fromChallenge: this.#challenge },
-          ...{ to: this.peer, toChallenge: frame.challenge },
+          from: self,
+          fromChallenge: this.#challenge,
+          to: this.peer,
+          toChallenge: frame.challenge,
         };
-        this.write(encodeFrame({ type: 'proof', proof: proofOf(secret, 'from', this.#handshake) }));
+        this.write(encodeFrame({ type: 'proof', proof: computeProof(secret, 'from', this.#handshake) }));
         return undefined;
       case 'welcome':
         if (secret !== undefined) {
           if (this.#handshake === undefined) return 'it uses no secret';
-          const expected = proofOf(secret, 'to', this.#handshake);
+          const expected = computeProof(secret, 'to', this.#handshake);
           if (!isSameProof(frame.proof, expected)) return 'it has another secret';
         }
         this.#opened();
@@ -196,9 +198,9 @@ export class Connection {
     if (frame.type !== 'proof' || secret === undefined || this.#handshake === undefined) {
       throw new MalformedFrame('expected a hello');
     }
-    const expected = proofOf(secret, 'from', this.#handshake);
+    const expected = computeProof(secret, 'from', this.#handshake);
     if (!isSameProof(frame.proof, expected)) return 'it has another secret';
-    this.#welcome(this.#handshake.from, proofOf(secret, 'to', this.#handshake));
+    this.#welcome(this.#handshake.from, computeProof(secret, 'to', this.#handshake));
     return undefined;
   }
 

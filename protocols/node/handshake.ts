@@ -22,7 +22,7 @@ export interface Handshake {
 }
 
 /** @param by whose proof it is, so that no side can return the other's */
-export function proofOf(secret: string, by: 'from' | 'to', handshake: Handshake): string {
+export function computeProof(secret: string, by: 'from' | 'to', handshake: Handshake): string {
   const { from, fromChallenge, to, toChallenge } = handshake;
   const signed = JSON.stringify(['skerry', by, from, fromChallenge, to, toChallenge]);
   return createHmac('sha256', secret).update(signed).digest('base64');

@@ -3,7 +3,7 @@ import { inBackground } from '../background.ts';
 import { answerOf, retryPauseMs } from '../calls.ts';
 import type { KvClient, Value } from '../clients.ts';
 import { type Host, type HostId, type Message, TimedOut } from '../host.ts';
-import { kvClientOf, LogClient, type LogRoute } from '../log/client.ts';
+import { createKvClient, LogClient, type LogRoute } from '../log/client.ts';
 import type { Operation, Query, Result } from '../log/entry.ts';
 import type { LeaderClient } from '../log/leader-watch.ts';
 import { type StatusClient, type StatusWire, statusOf } from '../status.ts';
@@ -107,7 +107,7 @@ export function pbftClient(
   const status = () =>
     statusOf(host as unknown as Host<StatusWire<PbftStatus>>, servers, options.attemptTimeout);
   return {
-    ...kvClientOf(get, (operation) => client.submit(operation)),
+    ...createKvClient(get, (operation) => client.submit(operation)),
     status,
     onLeader(listener) {
       let isOver = false;

@@ -19,7 +19,7 @@ export interface Plan {
  * @param size the number of replicas
  * @returns undefined if these view changes leave a choice open; more of them decide it
  */
-export function planOf(changes: readonly ViewChange[], size: number): Plan | undefined {
+export function planNewView(changes: readonly ViewChange[], size: number): Plan | undefined {
   const isQuorum = (fits: (change: ViewChange) => boolean) => changes.filter(fits).length >= quorumOf(size);
   const isOneCorrect = (fits: (change: ViewChange) => boolean) =>
     changes.filter(fits).length > faultsOf(size);

@@ -1,6 +1,6 @@
 /** The decisions on which PBFT depends, as a value. `paperRules` is what ships; tests replace single rules to show what they prevent. */
 import { freshness } from '../log/sessions.ts';
-import { planOf } from './new-view.ts';
+import { planNewView } from './new-view.ts';
 import { faultsOf, quorumOf, votesFor } from './quorums.ts';
 
 export interface Rules {
@@ -9,7 +9,7 @@ export interface Rules {
   /** How many of the votes count for a request. */
   readonly votesFor: typeof votesFor<string>;
   /** The requests with which a new view begins. */
-  readonly planOf: typeof planOf;
+  readonly planOf: typeof planNewView;
   /** How many equal copies of a checkpoint a replica needs to trust it, given the number of replicas. */
   readonly copiesOf: (size: number) => number;
   /** How many equal answers a client needs to believe them, given the number of replicas. */
@@ -24,7 +24,7 @@ const oneCorrect = (size: number): number => faultsOf(size) + 1;
 export const paperRules: Rules = {
   quorumOf,
   votesFor,
-  planOf,
+  planOf: planNewView,
   copiesOf: oneCorrect,
   answersOf: oneCorrect,
   freshness,

@@ -34,7 +34,7 @@ interface Kind<Options extends PlacementOptions> {
   scheme(options: Options): PlacementScheme;
 }
 
-const protocolOf = <Options extends PlacementOptions>(kind: Kind<Options>, rules: PlacementRules) =>
+const createProtocol = <Options extends PlacementOptions>(kind: Kind<Options>, rules: PlacementRules) =>
   ({
     name: kind.name,
     about: kind.about,
@@ -65,7 +65,7 @@ const protocolOf = <Options extends PlacementOptions>(kind: Kind<Options>, rules
 export const ringPlacementWith = (
   replaced: Partial<PlacementRules & { readonly scheme: PlacementScheme }>,
 ): Protocol =>
-  protocolOf<RingOptions>(
+  createProtocol<RingOptions>(
     {
       name: 'placement/ring',
       about: 'A key-value store that assigns each key to a server by consistent hashing.',
@@ -78,7 +78,7 @@ export const ringPlacementWith = (
 
 export const ringPlacement: Protocol = ringPlacementWith({});
 
-export const rendezvousPlacement: Protocol = protocolOf<PlacementOptions>(
+export const rendezvousPlacement: Protocol = createProtocol<PlacementOptions>(
   {
     name: 'placement/rendezvous',
     about: 'A key-value store that assigns each key to a server by rendezvous hashing.',

@@ -72,7 +72,9 @@ export function raftClient(
   const usual = offeredLevel(offered, options.consistency as Consistency | undefined) ?? 'strong';
   // The map replies with values only.
   const settings = {
-    ...{ offered, usual, tokenAfter },
+    offered,
+    usual,
+    tokenAfter,
     ...(options.maxAge && { maxAgeMs: options.maxAge }),
   };
   return {

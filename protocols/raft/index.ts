@@ -33,7 +33,7 @@ export function raftWith(rules: Partial<Rules>) {
 export const raft = raftWith({});
 
 export type { Entry } from '../log/entry.ts';
-export { type MachineTime, type StateMachine, serviceOf } from '../log/state.ts';
+export { createService, type MachineTime, type StateMachine } from '../log/state.ts';
 export { RaftClient, raftClient } from './client.ts';
 export type { RaftWire } from './messages.ts';
 export { type RaftOptions, raftOptions } from './options.ts';

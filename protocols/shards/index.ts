@@ -3,7 +3,13 @@ import { inBackground } from '../background.ts';
 import { coordinationServer } from '../coordination/index.ts';
 import type { Host, HostId } from '../host.ts';
 import type { Protocol } from '../protocol.ts';
-import { paperRules, type Rules as RaftRules, type RaftWire, raftServer, serviceOf } from '../raft/index.ts';
+import {
+  createService,
+  paperRules,
+  type Rules as RaftRules,
+  type RaftWire,
+  raftServer,
+} from '../raft/index.ts';
 import { ShardClient } from './client.ts';
 import { Group } from './group.ts';
 import { firstOwner, firstPlacement, firstShards, mapGroup, nameOf } from './layout.ts';
@@ -25,7 +31,10 @@ async function server(
   const starting: unknown[] = [];
   for (let group = 0; group < options.groups; group++) {
     const owned = firstShards(options).filter((shard) => firstOwner(shard, options) === group);
-    const service = serviceOf(() => new Group(owned, options.sessionsMax, rules), foundersOf(nameOf(group)));
+    const service = createService(
+      () => new Group(owned, options.sessionsMax, rules),
+      foundersOf(nameOf(group)),
+    );
     starting.push(raftServer(options, raftRules, service)(host.mount<RaftWire>(nameOf(group))));
   }
   // Its first server may be this one, which is no peer if it was added later.

@@ -47,13 +47,13 @@ interface ServerView {
 }
 
 const limitName = 'work';
-const limitOf = ({ rateLimit }: TrafficOptions): RateLimit =>
+const createRateLimit = ({ rateLimit }: TrafficOptions): RateLimit =>
   tokenBucket(1000 / rateLimit, Math.ceil(rateLimit / 10));
 
 function server(options: TrafficOptions) {
   const { workers, waitingMax, workTime } = options;
   return (host: Host<WorkWire>): void => {
-    if (options.sharedLimit) keepLimits(host.mount('limits'), { [limitName]: limitOf(options) });
+    if (options.sharedLimit) keepLimits(host.mount('limits'), { [limitName]: createRateLimit(options) });
     const admission = new Admission(workers, waitingMax);
     let done = 0;
     host.expose((): ServerView => ({ ...admission.view, done }));
@@ -89,7 +89,7 @@ function client(
   });
   const policies: Policy[] = [];
   if (rateLimit > 0) {
-    const limit = limitOf(options);
+    const limit = createRateLimit(options);
     policies.push(
       options.sharedLimit
         ? sharedLimit(host.mount('limits'), servers[0]!, limitName, limit)

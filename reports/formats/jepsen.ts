@@ -21,9 +21,9 @@ function jepsenEdn(history: readonly Operation[]): string {
     const isRefused = f === 'cas' && output === false;
     const outcome = type === 'ok' && isRefused ? 'fail' : type;
     const answer = type === 'ok' && output !== undefined && typeof output !== 'boolean' ? output : value;
-    const invoke = { at: call, line: eventOf(operation, 'invoke', value, callUs) };
+    const invoke = { at: call, line: formatEvent(operation, 'invoke', value, callUs) };
     if (end === null) return [invoke];
-    return [invoke, { at: end, line: eventOf(operation, outcome, answer, returnUs ?? callUs) }];
+    return [invoke, { at: end, line: formatEvent(operation, outcome, answer, returnUs ?? callUs) }];
   });
   return events
     .sort((left, right) => left.at - right.at)
@@ -31,7 +31,7 @@ function jepsenEdn(history: readonly Operation[]): string {
     .join('\n');
 }
 
-function eventOf({ process, f, key }: Operation, type: string, value: unknown, atUs: number): string {
+function formatEvent({ process, f, key }: Operation, type: string, value: unknown, atUs: number): string {
   const shown = key === undefined ? edn(value) : `[${edn(key)} ${edn(value)}]`;
   return `{:process ${process}, :type :${type}, :f :${functions[f] ?? f}, :value ${shown}, :time ${Math.round(atUs * 1000)}`;
 }

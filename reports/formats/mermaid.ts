@@ -1,5 +1,5 @@
 /** A Mermaid sequence diagram (https://mermaid.js.org/syntax/sequenceDiagram.html), which GitHub draws in Markdown. */
-import { type Arrow, diagramOf, type Mark } from '../diagram.ts';
+import { type Arrow, buildDiagram, type Mark } from '../diagram.ts';
 import { moment } from '../numbers.ts';
 import type { Reporter } from '../style.ts';
 import { arrowText, markText } from '../words/diagram.ts';
@@ -20,7 +20,7 @@ export const mermaidReporter: Reporter = {
 
 /** Undefined if the run has no counterexample. */
 export function mermaidDiagram(run: ShownRun): string | undefined {
-  const diagram = diagramOf(run);
+  const diagram = buildDiagram(run);
   if (diagram === undefined) return undefined;
   const { lanes, marks, arrows } = diagram;
   if (lanes.length === 0) return undefined;

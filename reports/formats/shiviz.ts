@@ -17,12 +17,12 @@ export const shivizReporter: Reporter = {
     [
       '(?<event>.*)\\n(?<host>\\S*) (?<clock>{.*})',
       '^=== (?<trace>.*) ===$',
-      ...runsOf(report).flatMap(linesOf),
+      ...runsOf(report).flatMap(formatLines),
     ].join('\n'),
 };
 
 /** Events that happened in one step of a host are one event of the log. */
-function linesOf({ name, run }: ShownRun): string[] {
+function formatLines({ name, run }: ShownRun): string[] {
   const trace = run.outcome.record?.trace ?? [];
   const senders = new Set(trace.flatMap(({ type, cause }) => (type === 'deliver' ? [cause] : [])));
   const steps = new Map<number, TraceEvent[]>();
@@ -36,7 +36,7 @@ function linesOf({ name, run }: ShownRun): string[] {
   for (const [number, events] of steps) {
     const { host, cause, atUs } = events[0]!;
     if (host === undefined) continue;
-    const texts = events.flatMap((event) => textOf(event) ?? []);
+    const texts = events.flatMap((event) => formatEvent(event) ?? []);
     if (texts.length === 0 && !senders.has(number)) continue;
     const own = latest.get(host) ?? {};
     const received = events.some(({ type }) => type === 'deliver') ? (clocks.get(cause) ?? {}) : {};
@@ -50,7 +50,7 @@ function linesOf({ name, run }: ShownRun): string[] {
   return lines;
 }
 
-function textOf(event: TraceEvent): string | undefined {
+function formatEvent(event: TraceEvent): string | undefined {
   switch (event.type) {
     case 'deliver':
       return `${event.message} from ${event.from}`;

@@ -5,8 +5,8 @@ import { stepText } from '../words/counterexample.ts';
 import { plainOperation } from '../words/plain.ts';
 import type { PageRun } from './data.ts';
 import { Glyph, Lanes } from './lanes.tsx';
-import { modelOf } from './model.ts';
-import { type Board as BoardData, boardOf, outlineOf } from './moments.ts';
+import { buildModel } from './model.ts';
+import { type Board as BoardData, buildBoard, outlineOf } from './moments.ts';
 import { capitalized, Named, seconds } from './text.tsx';
 import type { Sign } from './trace.ts';
 
@@ -23,7 +23,7 @@ interface Layout {
 export function Board({ run, onOpen }: { readonly run: PageRun; readonly onOpen: (seq: number) => void }) {
   const recorded = run.run;
   const diagram = useMemo(
-    () => recorded && boardOf(modelOf(recorded), run.counterexample?.steps ?? outlineOf(recorded)),
+    () => recorded && buildBoard(buildModel(recorded), run.counterexample?.steps ?? outlineOf(recorded)),
     [recorded, run.counterexample],
   );
   if (recorded === undefined || diagram === undefined) return null;

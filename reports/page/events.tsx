@@ -6,7 +6,7 @@ import { traceEventText } from '../words/events.ts';
 import type { PageRun } from './data.ts';
 import { EventDetails } from './details.tsx';
 import { Lanes } from './lanes.tsx';
-import { modelOf, type RunModel } from './model.ts';
+import { buildModel, type RunModel } from './model.ts';
 import { Named, seconds } from './text.tsx';
 import { type DiagramArrow, fateOf, marksOf } from './trace.ts';
 
@@ -44,7 +44,7 @@ export interface EventsViewProps {
 export function EventsView({ run, event, onSelect }: EventsViewProps) {
   const recorded = run.run;
   if (recorded === undefined) return null;
-  return <Events key={recorded.fingerprint} {...{ run, event, onSelect }} model={modelOf(recorded)} />;
+  return <Events key={recorded.fingerprint} {...{ run, event, onSelect }} model={buildModel(recorded)} />;
 }
 
 function Events({ run, event, onSelect, model }: EventsViewProps & { readonly model: RunModel }) {
@@ -71,8 +71,14 @@ function Events({ run, event, onSelect, model }: EventsViewProps & { readonly mo
       return false;
     if (target instanceof HTMLSelectElement) return false;
     const steps: Readonly<Record<string, number>> = {
-      ...{ j: 1, ArrowDown: 1, k: -1, ArrowUp: -1, PageDown: 20, PageUp: -20 },
-      ...{ Home: -rows.length, End: rows.length },
+      j: 1,
+      ArrowDown: 1,
+      k: -1,
+      ArrowUp: -1,
+      PageDown: 20,
+      PageUp: -20,
+      Home: -rows.length,
+      End: rows.length,
     };
     const step = steps[key];
     if (step !== undefined) move(row + step);

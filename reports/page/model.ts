@@ -131,7 +131,7 @@ export class RunModel {
 const models = new WeakMap<Recorded, RunModel>();
 
 /** The model of a run, made once. */
-export function modelOf(run: Recorded): RunModel {
+export function buildModel(run: Recorded): RunModel {
   const known = models.get(run);
   if (known !== undefined) return known;
   const model = new RunModel(run);

@@ -24,7 +24,7 @@ interface Moment {
 /** Small clusters are shown whole: it matters who is missing from a majority. */
 const serversShown = 5;
 
-export function boardOf(model: RunModel, steps: readonly CounterexampleStep[]): Board {
+export function buildBoard(model: RunModel, steps: readonly CounterexampleStep[]): Board {
   const { run, index } = model;
   const { marks, arrows, lanes: involved } = diagramOfSteps(run, steps);
   const moments = new Map<number, { atUs: number; marks: DiagramMark[]; steps: CounterexampleStep[] }>();

@@ -13,10 +13,14 @@ export async function failureText(
   const digest = new Uint8Array(await crypto.subtle.digest('SHA-256', bytes));
   const hash = [...digest].map((byte) => byte.toString(16).padStart(2, '0')).join('');
   const failure = {
-    ...{ schema: 1, tool: 'skerry', version },
+    schema: 1,
+    tool: 'skerry',
+    version,
     expect: verdict === 'failed' ? 'failed' : 'passed',
     scenario: { name, file: source?.file ?? name, hash, value: scenario },
-    ...{ seed, verdict, violations },
+    seed,
+    verdict,
+    violations,
     program: { hash: source?.program ?? '', modules: source?.modules ?? [] },
     fingerprint: run?.fingerprint,
     events: (run?.trace.at(-1)?.event ?? 0) + 1,

@@ -4,7 +4,7 @@ import { span } from '../numbers.ts';
 import { availabilityTexts, clientText, gapText } from '../words/availability.ts';
 import { faultBegan } from '../words/faults.ts';
 import type { PageRun } from './data.ts';
-import { modelOf } from './model.ts';
+import { buildModel } from './model.ts';
 import { seconds } from './text.tsx';
 import { useWidth } from './width.ts';
 
@@ -16,7 +16,7 @@ export function TimeView({ run }: { readonly run: PageRun }) {
   const [chart, width] = useWidth<HTMLDivElement>(900);
   const recorded = run.run;
   if (recorded === undefined) return null;
-  const { endUs, trace } = modelOf(recorded);
+  const { endUs, trace } = buildModel(recorded);
   const x = (us: number) => left + (us / Math.max(1, endUs)) * (width - left - 10);
   const clients = [...new Set(recorded.history.map(({ client }) => client ?? ''))].sort(byNumber);
   const bands = trace.flatMap((event) =>

@@ -70,7 +70,7 @@ function verbWithoutKey({ f, value, output }: Operation): Verb | undefined {
     return { does: 'close its session', did: 'closed its session', noun: 'request' };
   }
   if (f === 'discover' && Array.isArray(output)) {
-    return { does: 'look for servers', did: `found ${listOf(output)}`, noun: 'search' };
+    return { does: 'look for servers', did: `found ${formatList(output)}`, noun: 'search' };
   }
   if (f === 'add' && typeof value === 'number') {
     return { does: `add ${value}`, did: `added ${value}`, noun: 'addition' };
@@ -87,7 +87,7 @@ function verbWithoutKey({ f, value, output }: Operation): Verb | undefined {
   return undefined;
 }
 
-const listOf = (names: unknown): string =>
+const formatList = (names: unknown): string =>
   Array.isArray(names) && names.length > 0 ? listed(names.map(String)) : 'nothing';
 
 /** What a client asked for, without its name: `write 9 to "a"`. */

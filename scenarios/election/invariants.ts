@@ -25,7 +25,9 @@ export const votesCount: Invariant = {
         if (voted !== null) own.votes.set(voted.term, voted.candidate);
         own.last = Math.max(own.last, voted?.term ?? 0);
         const violation = (message: string) => ({
-          ...{ check: votesCount.name, message, atUs },
+          check: votesCount.name,
+          message,
+          atUs,
           ...shownByStates([{ host, sinceUs: atUs, shows: { role, term } }], { epoch: term }),
         });
         if (term < own.last)

@@ -85,7 +85,8 @@ function atTheEnd(
           if (order === undefined) return passed;
           const sinceUs = ending.sinceUs.get(order);
           const about = {
-            ...{ hosts: ending.hosts, ids: [String(order)] },
+            hosts: ending.hosts,
+            ids: [String(order)],
             ...(sinceUs !== undefined && { sinceUs: [sinceUs] }),
           };
           return failed({ check: name, message: `order ${order} ${problem}`, about });

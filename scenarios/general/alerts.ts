@@ -31,7 +31,7 @@ interface Excess {
   hasFired: boolean;
 }
 
-function ruleOf([number, text]: readonly [string, unknown]): Rule {
+function parseRule([number, text]: readonly [string, unknown]): Rule {
   const [, side, limit, time = 0, unit = 's'] = new RegExp(threshold).exec(String(text))!;
   const isAlarming = (value: number) => (side === 'above' ? value > Number(limit) : value < Number(limit));
   return {
@@ -65,7 +65,7 @@ function* numbersAt(
 }
 
 function watch(options: OptionValues): ReturnType<FinalInvariant['start']> {
-  const rules = Object.entries(options).map(ruleOf);
+  const rules = Object.entries(options).map(parseRule);
   const unseen = new Set(rules);
   const excesses = new Map<string, Excess>();
   const violations: Violation[] = [];

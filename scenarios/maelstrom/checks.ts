@@ -43,7 +43,9 @@ const afterRecovery = (
   workloads: readonly string[],
   judge: (history: History, reads: readonly Operation[]) => Verdict,
 ): Check => ({
-  ...{ name, about, fits: of(...workloads) },
+  name,
+  about,
+  fits: of(...workloads),
   kind: 'eventually',
   options: {
     within: { type: 'duration', default: 5000, min: 1, about: 'How long the nodes may take to agree.' },

@@ -60,7 +60,7 @@ function runNode(host: Host<MaelstromWire>, start: StartNode, topology: string):
   let early: Envelope[] | undefined = [];
   const input = start(host as unknown as Host<never>, (line) => {
     try {
-      receive(envelopeIn(line));
+      receive(parseEnvelope(line));
     } catch (error) {
       // In a turn of its own, because `console.log` ignores errors of its stream.
       host.clock.after(0, () => {
@@ -96,7 +96,7 @@ function runNode(host: Host<MaelstromWire>, start: StartNode, topology: string):
 }
 
 /** @throws Error the line is not a message */
-function envelopeIn(line: string): Envelope {
+function parseEnvelope(line: string): Envelope {
   let value: Partial<Envelope> | null = null;
   try {
     value = JSON.parse(line);

@@ -108,7 +108,7 @@ const echo = defined({
 });
 
 /** Elements that are added on one node, and must reach all. */
-const setOf = (
+const createSetWorkload = (
   name: string,
   about: string,
   add: (request: Request, element: unknown) => Promise<unknown>,
@@ -131,21 +131,25 @@ const setOf = (
       },
   });
 
-const broadcast = setOf(
+const broadcast = createSetWorkload(
   'broadcast',
   'messages that must reach all nodes, and reads of those that a node has seen',
   (request, message) => request('broadcast', { message }),
   (request) => answered(request, 'read', 'messages'),
 );
 
-const growOnlySet = setOf(
+const growOnlySet = createSetWorkload(
   'g-set',
   'adding elements to a set, and reading it',
   (request, element) => request('add', { element }),
   (request) => answered(request, 'read', 'value'),
 );
 
-const counterOf = (name: string, about: string, deltaOf: (host: Host<never>) => number): Workload<Request> =>
+const createCounterWorkload = (
+  name: string,
+  about: string,
+  deltaOf: (host: Host<never>) => number,
+): Workload<Request> =>
   defined({
     name,
     about,
@@ -162,7 +166,7 @@ const counterOf = (name: string, about: string, deltaOf: (host: Host<never>) => 
       },
   });
 
-const transactionsOf = (name: string, about: string, write: 'append' | 'w'): Workload<Request> =>
+const createTransactionWorkload = (name: string, about: string, write: 'append' | 'w'): Workload<Request> =>
   defined({
     name,
     about,
@@ -250,13 +254,15 @@ export const workloads: readonly Workload[] = [
   echo,
   broadcast,
   growOnlySet,
-  counterOf('g-counter', 'adding to a counter, and reading it', (host) => host.random.below(5, 'delta')),
-  counterOf(
+  createCounterWorkload('g-counter', 'adding to a counter, and reading it', (host) =>
+    host.random.below(5, 'delta'),
+  ),
+  createCounterWorkload(
     'pn-counter',
     'adding to a counter and subtracting from it, and reading it',
     (host) => host.random.below(10, 'delta') - 5,
   ),
-  transactionsOf('txn-list-append', 'transactions that read lists and append to them', 'append'),
-  transactionsOf('txn-rw-register', 'transactions that read and write registers', 'w'),
+  createTransactionWorkload('txn-list-append', 'transactions that read lists and append to them', 'append'),
+  createTransactionWorkload('txn-rw-register', 'transactions that read and write registers', 'w'),
   kafka,
 ] as readonly Workload[];

@@ -4,7 +4,7 @@
  * of any system.
  */
 import type { History, Operation } from './history.ts';
-import { callerOf } from './wording.ts';
+import { formatCaller } from './wording.ts';
 
 /** A period of time in microseconds, on the clock of `Operation.callUs`. */
 export interface PeriodUs {
@@ -89,7 +89,7 @@ export type During = 'all' | 'calm' | 'faults';
 const withinUsDefault = 1_000_000;
 
 /** Undefined if no operation in the history has a time. */
-export function availabilityOf(
+export function measureAvailability(
   history: History,
   surroundings?: Surroundings,
   withinUs: number = withinUsDefault,
@@ -121,7 +121,7 @@ export class Measurement {
       .flatMap((operation) => this.#attempt(operation, lastUs, withinUs) ?? [])
       .sort((left, right) => left.fromUs - right.fromUs);
     for (const attempt of this.#attempts) {
-      const client = callerOf(attempt.operation);
+      const client = formatCaller(attempt.operation);
       const own = this.#byClient.get(client);
       if (own === undefined) this.#byClient.set(client, [attempt]);
       else own.push(attempt);
@@ -173,7 +173,7 @@ export class Measurement {
     const { callUs: fromUs, returnUs, type } = operation;
     if (fromUs === undefined) return undefined;
     const toUs = returnUs ?? Math.max(fromUs, lastUs);
-    const client = callerOf(operation);
+    const client = formatCaller(operation);
     if (this.#faults.some((fault) => stops(fault, client) && meet(fault, { fromUs, toUs }))) return undefined;
     const isLate = type !== 'ok' || toUs - fromUs > withinUs;
     const isOpen = typeof returnUs !== 'number' && toUs - fromUs <= withinUs;

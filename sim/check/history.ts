@@ -166,11 +166,11 @@ export function assertWellFormed(history: History): void {
 
 /** The same for one operation. */
 export function assertWellFormedOperation(operation: Operation, at: number): void {
-  const problem = problemOf(operation);
+  const problem = findProblem(operation);
   if (problem !== undefined) throw new HistoryError(problem, { at, f: operation.f });
 }
 
-function problemOf(operation: Operation): string | undefined {
+function findProblem(operation: Operation): string | undefined {
   if (!Number.isFinite(operation.call)) return `its call ${operation.call} is not a number`;
   if (operation.return === null) return operation.type === 'ok' ? 'it is ok but never returned' : undefined;
   if (!Number.isFinite(operation.return)) return `its return ${operation.return} is not a number`;

@@ -5,12 +5,12 @@
  */
 export {
   type Availability,
-  availabilityOf,
   type ClientGap,
   type ClientService,
   type During,
   type FaultPeriod,
   Measurement,
+  measureAvailability,
   type Service,
   type ServiceByPeriod,
   type Surroundings,

@@ -3,7 +3,7 @@ import type { Operation } from './history.ts';
 import { idOf, show } from './plain.ts';
 import type { MicroOperation } from './transactions/transaction.ts';
 import type { Violation } from './verdict.ts';
-import { actionOf, calledAt, callerOf, returnedAt } from './wording.ts';
+import { calledAt, formatAction, formatCaller, returnedAt } from './wording.ts';
 
 export interface Witness {
   readonly operation: Operation;
@@ -27,8 +27,8 @@ export function witnessesOf({ about: { operations = [] } }: Violation): Witness[
       return {
         operation,
         ...(isTransaction && { name: `T${at + 1}` }),
-        who: callerOf(operation),
-        what: `${isTransaction ? transactionText(operation) : actionOf(operation)}${operation.type === 'fail' ? ' (failed)' : ''}`,
+        who: formatCaller(operation),
+        what: `${isTransaction ? transactionText(operation) : formatAction(operation)}${operation.type === 'fail' ? ' (failed)' : ''}`,
         called: calledAt(operation),
         returned: returnedAt(operation),
       };

@@ -3,12 +3,12 @@ import type { Operation } from './history.ts';
 import { show, showUs } from './plain.ts';
 
 /** The client: `c1`, or `process 3` if it has no name. */
-export function callerOf(operation: Operation): string {
+export function formatCaller(operation: Operation): string {
   return operation.client ?? `process ${operation.process}`;
 }
 
 /** Function, argument and answer, without the key: `put 7`, `get → null`, `cas 1 2 → false`. */
-export function actionOf(operation: Operation): string {
+export function formatAction(operation: Operation): string {
   const { f, value, output, type } = operation;
   const words =
     f === 'cas' && Array.isArray(value)
@@ -27,7 +27,8 @@ function isInformative({ value, output }: Operation): boolean {
 }
 
 /** `c1's put 7`. */
-export const named = (operation: Operation): string => `${callerOf(operation)}'s ${actionOf(operation)}`;
+export const named = (operation: Operation): string =>
+  `${formatCaller(operation)}'s ${formatAction(operation)}`;
 
 /** `c1's put 7 of key "x"`. */
 export const namedWithKey = (operation: Operation): string =>

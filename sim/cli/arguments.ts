@@ -66,7 +66,7 @@ function mustBeFew(count: number, text: string): void {
 }
 
 /** Reads `3/20`. */
-export function shardOf(text: string | undefined): Shard | undefined {
+export function parseShard(text: string | undefined): Shard | undefined {
   if (text === undefined) return undefined;
   const [, index, count] = /^(\d{1,6})\/(\d{1,6})$/.exec(text) ?? [];
   const shard = { index: Number(index), count: Number(count) };

@@ -51,7 +51,10 @@ async function bisectCommand(given: ParsedArgs, { terminal, signal }: Session): 
   const top = await git('.', 'rev-parse', '--show-toplevel').catch(() => {
     throw new UsageError('this folder is not in a git repository');
   });
-  const [from, to] = [await commitOf(good, 'good'), await commitOf(given.text('bad') ?? 'HEAD', 'bad')];
+  const [from, to] = [
+    await resolveCommit(good, 'good'),
+    await resolveCommit(given.text('bad') ?? 'HEAD', 'bad'),
+  ];
   const worktree = join(mkdtempSync(join(tmpdir(), 'skerry-bisect-')), 'worktree');
   await git('.', 'worktree', 'add', '--detach', '--quiet', worktree, to);
   try {
@@ -90,7 +93,7 @@ async function bisectCommand(given: ParsedArgs, { terminal, signal }: Session): 
 const git = async (folder: string, ...words: readonly string[]): Promise<string> =>
   (await promisify(execFile)('git', ['-C', folder, ...words])).stdout.trimEnd();
 
-const commitOf = (name: string, option: string): Promise<string> =>
+const resolveCommit = (name: string, option: string): Promise<string> =>
   git('.', 'rev-parse', '--verify', '--quiet', `${name}^{commit}`).catch(() => {
     throw new UsageError(`--${option} ${quoted(name)} is not a commit of this repository`);
   });

@@ -42,7 +42,7 @@ export function refuse({ file, findings, findingCount, complaints }: Judged): vo
 }
 
 /** @param format as given; undefined if it was detected */
-export function reportOf(
+export function buildReport(
   judged: Judged,
   checker: Checker,
   format: string | undefined,

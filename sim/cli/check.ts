@@ -11,7 +11,7 @@ import { type Judged, judgeFile } from '../runner/judging.ts';
 import { milliseconds, near, quoted, reporting, sentence, shellWord } from './arguments.ts';
 import { checkerOptions, givenOptions, sameSettings } from './check-options.ts';
 import { CheckProgress } from './check-progress.ts';
-import { checkerGiven, refuse, reportOf } from './check-report.ts';
+import { buildReport, checkerGiven, refuse } from './check-report.ts';
 import type { Command, ParsedArgs, Session } from './command.ts';
 import { codeOfVerdict, type ExitCode } from './exit.ts';
 import { fileTrouble, UsageError } from './usage-error.ts';
@@ -94,7 +94,7 @@ async function checkCommand(given: ParsedArgs, session: Session): Promise<ExitCo
     options,
     ...(format !== undefined && { format }),
     ...(isIndependent(given) !== undefined && { independent: isIndependent(given) }),
-    ...budgetOf(given.text('budget')),
+    ...parseBudget(given.text('budget')),
     signal: session.signal,
     onStart: (current) => {
       progress = new CheckProgress(session.terminal, path, current);
@@ -108,7 +108,7 @@ async function checkCommand(given: ParsedArgs, session: Session): Promise<ExitCo
     .finally(() => progress?.stop());
   refuse(judged);
   if (checker === undefined) throw missingModel(judged);
-  const plain = reportOf(judged, checker, format, performance.now() - startMs);
+  const plain = buildReport(judged, checker, format, performance.now() - startMs);
   const next = nextOf(plain, given, path, judged.initial);
   const report = next === undefined ? plain : { ...plain, next };
   await writeCore(given.text('core'), report, session);
@@ -147,7 +147,7 @@ function isIndependent(given: ParsedArgs): boolean | undefined {
   return yes ? true : no ? false : undefined;
 }
 
-function budgetOf(text: string | undefined): { steps?: number; budgetMs?: number } {
+function parseBudget(text: string | undefined): { steps?: number; budgetMs?: number } {
   if (text === undefined) return {};
   if (!/^\d+$/.test(text)) return { budgetMs: milliseconds('budget', text) };
   const steps = Number(text);

@@ -15,7 +15,7 @@ export interface Address {
  * @param what the option: `--listen 7001`
  * @throws Mistake this is not an address
  */
-export function addressOf(text: string, what: string): Address {
+export function parseAddress(text: string, what: string): Address {
   const parts = /^(?:\[([\da-fA-F:.]+)\]|([^:\s[\]]+)):(\d{1,5})$/.exec(text);
   const port = Number(parts?.[3]);
   if (parts !== null && port <= 65_535) return { host: parts[1] ?? parts[2]!, port };
@@ -38,7 +38,7 @@ export const addressText = ({ host, port }: Address): string =>
  * Parses `n1=127.0.0.1:7001,n2=…`, in one or several arguments.
  * @throws Mistake a part is invalid, or a name or address occurs twice
  */
-export function addressesOf(words: readonly string[], option: string): Record<string, string> {
+export function parseAddresses(words: readonly string[], option: string): Record<string, string> {
   const addresses: Record<string, string> = {};
   const owners = new Map<string, string>();
   for (const part of words.flatMap((word) => word.split(','))) {
@@ -50,7 +50,7 @@ export function addressesOf(words: readonly string[], option: string): Record<st
         `Write name=host:port, separated by commas: ${option} n1=127.0.0.1:7001,n2=127.0.0.1:7002`,
       );
     }
-    const address = addressText(addressOf(text, `${option} ${id}`));
+    const address = addressText(parseAddress(text, `${option} ${id}`));
     if (Object.hasOwn(addresses, id)) {
       throw new UsageError(`${option}: ${id} is there twice, at ${addresses[id]} and ${address}`);
     }
@@ -93,7 +93,7 @@ export async function protocolNamed(name: string | undefined, usage: string): Pr
 }
 
 /** @throws Mistake there is no such option, or the value is invalid */
-export function valuesOf(
+export function parseOptionValues(
   words: readonly string[],
   table: OptionTable,
   option: string,

@@ -79,7 +79,10 @@ async function compareCommand(given: ParsedArgs, session: Session): Promise<Exit
   const progress = new Progress(terminal, () => ({
     scenario: title,
     position: [rows.length + 1, sweeps.length],
-    ...{ done, total, events, failures },
+    done,
+    total,
+    events,
+    failures,
     isFailureExpected: true,
     elapsedMs: performance.now() - startMs,
   }));
@@ -91,7 +94,10 @@ async function compareCommand(given: ParsedArgs, session: Session): Promise<Exit
       title = `${name}, ${fault}`;
       [done, total] = [0, seeds.length];
       const { outcomes } = await sweep(loaded, {
-        ...{ pool, jobs, seeds, signal },
+        pool,
+        jobs,
+        seeds,
+        signal,
         ...(operation !== undefined && { operation }),
         onOutcome: (outcome) => {
           done += 1;

@@ -17,11 +17,11 @@ import type { LoadFigures } from '../real/load.ts';
 import type { Chosen } from '../real/protocol.ts';
 import { judgeFile } from '../runner/judging.ts';
 import { milliseconds, quoted, reporting, sentence, shellWord } from './arguments.ts';
-import { checkerNamed, refuse, reportOf } from './check-report.ts';
-import { addressesOf, checkNames, protocolNamed, valuesOf } from './cluster.ts';
+import { buildReport, checkerNamed, refuse } from './check-report.ts';
+import { checkNames, parseAddresses, parseOptionValues, protocolNamed } from './cluster.ts';
 import type { Command, ParsedArgs, Session } from './command.ts';
 import { codeOfVerdict, type ExitCode, exitCodes, worst } from './exit.ts';
-import { securityOf, securityOptions } from './security.ts';
+import { loadSecurity, securityOptions } from './security.ts';
 import type { Terminal } from './terminal.ts';
 import { fileTrouble, UsageError } from './usage-error.ts';
 
@@ -124,7 +124,7 @@ interface Plan {
 
 async function driveCommand(given: ParsedArgs, session: Session): Promise<ExitCode> {
   given.atMost(1);
-  const plan = await planOf(given);
+  const plan = await buildPlan(given);
   const [reporter = 'default'] = reporting(given.list('reporter'), ['default', 'json']).printed;
   const file = await LineFile.open(plan.history).catch((error) => {
     throw new UsageError(`the history cannot be written to ${plan.history}: ${fileTrouble(error)}`);
@@ -162,15 +162,15 @@ function eventLine({ process, client, type, f, key, value, ok, atUs }: HistoryEv
   return JSON.stringify({ process, client, type, f, key, value, ok, atUs });
 }
 
-async function planOf(given: ParsedArgs): Promise<Plan> {
+async function buildPlan(given: ParsedArgs): Promise<Plan> {
   const chosen = await protocolNamed(given.positional[0], usage);
-  const servers = addressesOf(given.list('servers'), '--servers');
+  const servers = parseAddresses(given.list('servers'), '--servers');
   if (Object.keys(servers).length === 0) {
     throw new UsageError('--servers is missing: which servers are there?', `For example: ${usage}`);
   }
   checkNames(chosen.protocol, Object.keys(servers), '--servers');
   const workload = workloadNamed(chosen, given.text('workload'));
-  const checker = given.flag('check') ? checkerOf(chosen, workload, given.text('model')) : undefined;
+  const checker = given.flag('check') ? createChecker(chosen, workload, given.text('model')) : undefined;
   return { chosen, workload, servers, history: given.text('history') ?? historyDefault, checker };
 }
 
@@ -178,7 +178,7 @@ async function planOf(given: ParsedArgs): Promise<Plan> {
  * By default, the model of the workload, or the first of its checks that only needs a history.
  * @throws Mistake there is no such model, or none was named and the workload has none
  */
-function checkerOf({ catalogue }: Chosen, workload: Workload, name: string | undefined): Checker {
+function createChecker({ catalogue }: Chosen, workload: Workload, name: string | undefined): Checker {
   if (name !== undefined) return checkerNamed(name);
   const isJudged = ({ checks }: Workload) =>
     checks.some((one) => catalogue.checks.get(one)?.kind === 'history');
@@ -248,15 +248,27 @@ async function driveServers(
   // Report invalid options before waiting for the servers.
   const own = (abouts: Abouts) => {
     const theirs = [...abouts.values()].find((about) => about !== undefined)?.options;
-    return valuesOf(given.list('option'), protocol.options, '--option', show(protocol.name), theirs);
+    return parseOptionValues(given.list('option'), protocol.options, '--option', show(protocol.name), theirs);
   };
   own(new Map());
-  const security = await securityOf(given);
-  const workloadOptions = valuesOf(given.list('set'), workload.options, '--set', show(workload.name));
+  const security = await loadSecurity(given);
+  const workloadOptions = parseOptionValues(
+    given.list('set'),
+    workload.options,
+    '--set',
+    show(workload.name),
+  );
   let progress: NodeJS.Timeout | undefined;
   try {
     return await start({
-      ...{ protocol, workload, servers, workloadOptions, durationMs, operations, signal, onEvent },
+      protocol,
+      workload,
+      servers,
+      workloadOptions,
+      durationMs,
+      operations,
+      signal,
+      onEvent,
       ...security,
       onPeerFailed: (peer, reason) =>
         terminal.say(terminal.sayPalette.doubt(`no connection to ${peer}: ${reason}`)),
@@ -344,7 +356,7 @@ async function judgedHistory(checker: Checker, history: string, { signal }: Sess
   const judged = await judgeFile({ path: history, checker: checker.name, format: 'json-lines', signal });
   if (judged === undefined) return undefined;
   refuse(judged);
-  const report = reportOf(judged, checker, undefined, performance.now() - startMs);
+  const report = buildReport(judged, checker, undefined, performance.now() - startMs);
   if (report.verdict !== 'failed') return report;
   const command = `skerry check ${shellWord(history)} --model ${checker.name} --core core.jsonl`;
   return { ...report, next: { command, about: 'keep these operations alone' } };

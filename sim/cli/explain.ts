@@ -6,7 +6,7 @@ import {
   notShrunkLines,
   type ReportedFinding,
 } from '../../reports/index.ts';
-import { asRegression, findingOf, type PointOfNoReturn, withoutRecord } from '../index.ts';
+import { asRegression, buildFinding, type PointOfNoReturn, withoutRecord } from '../index.ts';
 import { writeWhole } from '../loader/whole-file.ts';
 import { runFully } from '../runner/engine.ts';
 import { examine, shrinkFailure } from '../runner/examine.ts';
@@ -147,7 +147,7 @@ async function fromFile(file: string, given: ParsedArgs): Promise<Explained | un
     throw blamed(error, loaded);
   });
   if (outcome.verdict !== 'failed') return undefined;
-  const finding = findingOf(scenario, outcome, loaded.catalogue.checks, shrunk && { ...shrunk, outcome });
+  const finding = buildFinding(scenario, outcome, loaded.catalogue.checks, shrunk && { ...shrunk, outcome });
   return {
     loaded,
     finding: {

@@ -2,7 +2,7 @@
 
 import { ModuleError } from '../loader/module-error.ts';
 import { type Failure, FailureFileError } from '../runner/failure-file.ts';
-import { type Loaded, loadedOf, mustBeKnown } from '../runner/load.ts';
+import { type Loaded, loadFromValue, mustBeKnown } from '../runner/load.ts';
 import { shellWord } from './arguments.ts';
 import { badScenarios, UsageError } from './usage-error.ts';
 
@@ -19,7 +19,7 @@ export async function scenarioOf(failure: Failure, file: string): Promise<Loaded
   const { scenario } = failure;
   let loaded: Loaded;
   try {
-    loaded = await loadedOf(scenario.name, scenario.file, scenario.value);
+    loaded = await loadFromValue(scenario.name, scenario.file, scenario.value);
   } catch (error) {
     if (error instanceof ModuleError) throw badScenarios(error.problems);
     if (error instanceof TypeError) throw new UsageError(`${file}: the scenario in it is damaged`);

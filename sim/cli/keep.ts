@@ -1,7 +1,7 @@
 /** `skerry keep`: turns a failure into a regression test. */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { kindOfSmallest, notShrunkLines, titleOf } from '../../reports/index.ts';
+import { formatTitle, kindOfSmallest, notShrunkLines } from '../../reports/index.ts';
 import { shrinkFailure } from '../runner/examine.ts';
 import { type Failure, readFailure, writeFailure } from '../runner/failure-file.ts';
 import { quoted, shellWord } from './arguments.ts';
@@ -52,7 +52,7 @@ async function keepCommand(given: ParsedArgs, session: Session): Promise<ExitCod
   const { scenario, violations, shrunk } = failure;
   const kind = kindOfSmallest(scenario.value.protocol, shrunk?.violations ?? violations, shrunk?.scenario);
   if (kind === undefined) throw new UsageError(`${file} violates no check, so there is nothing to keep`);
-  const path = join(regressionFolder(), `${name ?? slugOf(titleOf(kind))}.json`);
+  const path = join(regressionFolder(), `${name ?? slugify(formatTitle(kind))}.json`);
   if (existsSync(path)) {
     throw new UsageError(
       `${path} exists already`,
@@ -60,7 +60,7 @@ async function keepCommand(given: ParsedArgs, session: Session): Promise<ExitCod
     );
   }
   const { terminal } = session;
-  const known = (await knownRegressions()).get(titleOf(kind));
+  const known = (await knownRegressions()).get(formatTitle(kind));
   if (known !== undefined) terminal.say(terminal.sayPalette.doubt(`${known} is a failure of the same kind`));
   await writeFailure({ ...failure, expect }, '.', path).catch((error) => {
     throw new UsageError(`${path} could not be written: ${fileTrouble(error)}`);
@@ -87,7 +87,7 @@ async function shrunken(failure: Failure, file: string, { terminal, signal }: Se
   return failure;
 }
 
-const slugOf = (title: string): string =>
+const slugify = (title: string): string =>
   title
     .toLowerCase()
     .replace(/[^a-z0-9]+/g, '-')

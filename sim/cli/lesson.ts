@@ -4,7 +4,7 @@ import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { wrapped } from '../../reports/index.ts';
 import { course, type Lesson } from '../../scenarios/lessons/course.ts';
-import { findingOf } from '../index.ts';
+import { buildFinding } from '../index.ts';
 import { writeWhole } from '../loader/whole-file.ts';
 import { runFully } from '../runner/engine.ts';
 import { coursePage, type LoadedFinding, lessonPage } from '../runner/page.ts';
@@ -130,7 +130,7 @@ async function recorded({ name }: Lesson, set: readonly string[], pool: WorkerPo
   const outcome = await runFully(loaded, seed, { pool });
   const values = set.map((value) => ` --set ${shellWord(value)}`).join('');
   const replay = `skerry replay ${target} --seed ${seed}${values}`;
-  const finding = { ...findingOf(scenario, outcome, catalogue.checks), replay };
+  const finding = { ...buildFinding(scenario, outcome, catalogue.checks), replay };
   // Sites are published, and need not name folders of this machine.
   return { loaded: { ...loaded, file: target }, finding };
 }

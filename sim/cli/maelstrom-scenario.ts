@@ -35,7 +35,7 @@ export const workloadOf = (given: ParsedArgs): string =>
   nameOf('workload', given.text('workload'), workloadNames);
 
 /** @param file where the scenario will be written; the path of the program is relative to it */
-export function scenarioOf(workload: string, bin: string, file: string, given: ParsedArgs): string {
+export function formatScenario(workload: string, bin: string, file: string, given: ParsedArgs): string {
   const number = (name: string, standard: number): number => {
     const text = given.text(name);
     if (text === undefined) return standard;
@@ -71,7 +71,7 @@ export function scenarioOf(workload: string, bin: string, file: string, given: P
     `duration: ${seconds}s`,
     'recovery: 10s',
     'core: all',
-    `network: { latency: ${latencyOf(number('latency', 5), given.text('latency-dist'))} }`,
+    `network: { latency: ${formatLatency(number('latency', 5), given.text('latency-dist'))} }`,
     `workload: { ${settings.join(', ')} }`,
     ...checksOf(type, given),
   ];
@@ -124,7 +124,7 @@ function checksOf(type: string, given: ParsedArgs): string[] {
   return [`checks: [${checks.join(', ')}]`];
 }
 
-function latencyOf(ms: number, shape = 'exponential'): string {
+function formatLatency(ms: number, shape = 'exponential'): string {
   const known = nameOf('latency-dist', shape, ['constant', 'uniform', 'exponential']);
   if (known === 'constant' || ms === 0) return `${ms}ms`;
   return known === 'uniform'

@@ -5,10 +5,10 @@ import { basename } from 'node:path';
 import { createInterface } from 'node:readline';
 import { writeWhole } from '../loader/whole-file.ts';
 import { faultKinds } from '../scenario/faults/kinds.ts';
-import { protocolNamed, valuesOf } from './cluster.ts';
+import { parseOptionValues, protocolNamed } from './cluster.ts';
 import type { Command, ParsedArgs, Session } from './command.ts';
 import { type ExitCode, exitCodes } from './exit.ts';
-import { scenarioOf, topologies, workloadNames, workloadOf } from './maelstrom-scenario.ts';
+import { formatScenario, topologies, workloadNames, workloadOf } from './maelstrom-scenario.ts';
 import { run } from './run.ts';
 import { fileTrouble, UsageError } from './usage-error.ts';
 
@@ -104,8 +104,12 @@ export const maelstrom: Command = {
       example: 'electionTimeout=200ms',
       repeatable: true,
     },
-    ...{ seed: seed!, seeds: seeds!, jobs: jobs!, reporter: reporter! },
-    ...{ 'no-shrink': noShrink!, 'check-determinism': twice! },
+    seed: seed!,
+    seeds: seeds!,
+    jobs: jobs!,
+    reporter: reporter!,
+    'no-shrink': noShrink!,
+    'check-determinism': twice!,
   },
   examples: [
     ['skerry maelstrom test -w echo --bin echo.js --node-count 1', 'the first exercise'],
@@ -139,7 +143,7 @@ async function maelstromCommand(given: ParsedArgs, session: Session): Promise<Ex
   const file = `${folder}/${program === workload ? '' : `${program}-`}${workload}.yaml`;
   try {
     await mkdir(folder, { recursive: true });
-    await writeWhole(file, scenarioOf(workload, bin, file, given));
+    await writeWhole(file, formatScenario(workload, bin, file, given));
   } catch (error) {
     if (error instanceof UsageError) throw error;
     throw new UsageError(`${file} cannot be written: ${fileTrouble(error)}`);
@@ -158,8 +162,14 @@ async function nodeCommand(given: ParsedArgs, { terminal, signal }: Session): Pr
   const input = createInterface({ input: process.stdin });
   signal.addEventListener('abort', () => input.close(), { once: true });
   await runMaelstromNode({
-    ...{ protocol, input },
-    options: valuesOf(given.list('option'), protocol.options, '--option', `skerry show ${protocol.name}`),
+    protocol,
+    input,
+    options: parseOptionValues(
+      given.list('option'),
+      protocol.options,
+      '--option',
+      `skerry show ${protocol.name}`,
+    ),
     output: (line) => terminal.print(line),
     onLog: (event, detail) => terminal.say(`${event} ${JSON.stringify(detail ?? {})}`),
   });

@@ -1,7 +1,7 @@
 /** `skerry merge`: one report of many. */
 import { type JsonReport, type ReportedFinding, type Result, statusOf } from '../../reports/index.ts';
 import { ModuleError } from '../loader/module-error.ts';
-import { type Loaded, loadedOf } from '../runner/load.ts';
+import { type Loaded, loadFromValue } from '../runner/load.ts';
 import { MergeConflict, Merger } from '../runner/merge.ts';
 import { readReport } from '../runner/report-file.ts';
 import { shellWord } from './arguments.ts';
@@ -119,7 +119,7 @@ async function keptHere(
 
 /** The page contains the program, so that it can simulate. */
 async function programOf({ sweep, scenario }: Result): Promise<Loaded> {
-  return loadedOf(sweep.scenario, sweep.file, scenario).catch((error) => {
+  return loadFromValue(sweep.scenario, sweep.file, scenario).catch((error) => {
     if (!(error instanceof ModuleError)) throw error;
     throw badScenarios(error.problems);
   });

@@ -1,7 +1,7 @@
 /** The failures that a project keeps as regression tests. */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { kindOf, kindOfSmallest, type ReportedFinding, titleOf } from '../../reports/index.ts';
+import { formatTitle, kindOf, kindOfSmallest, type ReportedFinding } from '../../reports/index.ts';
 import type { Scenario } from '../index.ts';
 import { readFailure } from '../runner/failure-file.ts';
 import { findScenarios } from '../runner/scenario-files.ts';
@@ -22,7 +22,7 @@ export async function knownRegressions(): Promise<Regressions> {
     if (failure === undefined) continue;
     const { scenario, violations, shrunk } = failure;
     const kind = kindOfSmallest(scenario.value.protocol, shrunk?.violations ?? violations, shrunk?.scenario);
-    if (kind !== undefined && !known.has(titleOf(kind))) known.set(titleOf(kind), file);
+    if (kind !== undefined && !known.has(formatTitle(kind))) known.set(formatTitle(kind), file);
   }
   return known;
 }
@@ -33,6 +33,6 @@ export function regressionFor(
   regressions: Regressions,
 ): Pick<ReportedFinding, 'known'> {
   const kind = kindOf(scenario, finding);
-  const known = kind && regressions.get(titleOf(kind));
+  const known = kind && regressions.get(formatTitle(kind));
   return known === undefined ? {} : { known };
 }

@@ -1,7 +1,7 @@
 /** `skerry replay`: repeats one run, from a failure file or by its seed. */
 import { readFile } from 'node:fs/promises';
 import { logLines, type Result, stateText, statusOf } from '../../reports/index.ts';
-import { asRegression, findingOf, judgeSweep, type Outcome, operationLine } from '../index.ts';
+import { asRegression, buildFinding, judgeSweep, type Outcome, operationLine } from '../index.ts';
 import { version } from '../loader/installation.ts';
 import { writeWhole } from '../loader/whole-file.ts';
 import { runFully } from '../runner/engine.ts';
@@ -184,7 +184,7 @@ async function writePage(
 ): Promise<void> {
   if (path === undefined) return;
   const { findingPage } = await import('../runner/page.ts');
-  const finding = { ...findingOf(loaded.scenario, outcome, loaded.catalogue.checks), replay: command };
+  const finding = { ...buildFinding(loaded.scenario, outcome, loaded.catalogue.checks), replay: command };
   await writeWhole(path, await findingPage(loaded, finding)).catch((error) => {
     throw new UsageError(`the page could not be written to ${path}: ${fileTrouble(error)}`);
   });
@@ -244,7 +244,7 @@ function sentenceOnChange({ violations }: Pick<Failure, 'violations'>, outcome: 
 function resultOf(loaded: Loaded, outcome: Outcome, what: string, wallMs: number): Result {
   const { scenario, name, file } = loaded;
   const finding = {
-    ...findingOf(scenario, outcome, loaded.catalogue.checks),
+    ...buildFinding(scenario, outcome, loaded.catalogue.checks),
     replay: `skerry replay ${what}`,
   };
   return {

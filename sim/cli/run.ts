@@ -6,10 +6,10 @@ import {
   jobCount,
   milliseconds,
   named,
+  parseShard,
   quoted,
   seedChoice,
   seedsDefault,
-  shardOf,
   shellWord,
 } from './arguments.ts';
 import type { Command, ParsedArgs, Session } from './command.ts';
@@ -99,18 +99,18 @@ file says what should happen: "passed" (the default) fails until the bug is fixe
 
 const shrinkEventsDefault = 3_000_000;
 
-function shrinkingOf(given: ParsedArgs): Shrinking {
+function parseShrinking(given: ParsedArgs): Shrinking {
   const [all, none] = [given.flag('shrink'), given.flag('no-shrink')];
   if (all && none) throw new UsageError('--shrink and --no-shrink exclude each other', 'Give one of them.');
   const budget = shrinkBudget('shrink-budget', given.text('shrink-budget'), shrinkEventsDefault);
   return { what: all ? 'all' : none ? 'nothing' : 'unexpected', budget };
 }
 
-function planOf(given: ParsedArgs): Plan {
-  const shard = shardOf(given.text('shard'));
+function buildPlan(given: ParsedArgs): Plan {
+  const shard = parseShard(given.text('shard'));
   const seeds = seedChoice(given.text('seed'), given.text('seeds'));
   return {
-    shrink: shrinkingOf(given),
+    shrink: parseShrinking(given),
     asked: { seeds, ...(shard && { shard }) },
     hasSeeds: given.flag('seed') || given.flag('seeds'),
     named: given.positional,
@@ -142,7 +142,7 @@ function changesMax(given: ParsedArgs): number | undefined {
 }
 
 async function runCommand(given: ParsedArgs, session: Session): Promise<ExitCode> {
-  const plan = planOf(given);
+  const plan = buildPlan(given);
   const filter = given.text('filter');
   const scenarios = named(await loadScenarios(given.positional, plan), filter);
   const output = new Output(given, session.terminal, scenarios);

@@ -27,7 +27,7 @@ export interface Security {
 }
 
 /** @throws Mistake a file cannot be read, or does not contain what it should */
-export async function securityOf(given: ParsedArgs): Promise<Security> {
+export async function loadSecurity(given: ParsedArgs): Promise<Security> {
   const [ca, cert, key] = await Promise.all(
     ['tls-ca', 'tls-cert', 'tls-key'].map((name) => contentOf(given, name)),
   );

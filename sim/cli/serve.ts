@@ -10,17 +10,17 @@ import { isFatal, ListenError, type Served, serve as start } from '../real/serve
 import { near, quoted, shellWord } from './arguments.ts';
 import {
   type Address,
-  addressesOf,
-  addressOf,
   addressText,
   checkNames,
   namesOfRoles,
+  parseAddress,
+  parseAddresses,
+  parseOptionValues,
   protocolNamed,
-  valuesOf,
 } from './cluster.ts';
 import type { Command, ParsedArgs, Session } from './command.ts';
 import { type ExitCode, exitCodes } from './exit.ts';
-import { securityOf, securityOptions } from './security.ts';
+import { loadSecurity, securityOptions } from './security.ts';
 import { jsonLog, readableLog, type ServerLog } from './server-log.ts';
 import { fileTrouble, UsageError } from './usage-error.ts';
 
@@ -80,12 +80,12 @@ async function serveCommand(given: ParsedArgs, session: Session): Promise<ExitCo
   const { name, protocol } = await protocolNamed(given.positional[0], usage);
   const id = required(given, 'id', 'which server is this?');
   const role = roleFor(protocol, id, given.text('role'));
-  const peers = addressesOf(given.list('peers'), '--peers');
+  const peers = parseAddresses(given.list('peers'), '--peers');
   checkNames(protocol, Object.keys(peers), '--peers');
   const listen = listenAddress(given.text('listen'), peers[id]);
   const metrics = metricsAddress(given.text('metrics'), listen);
   const folder = required(given, 'data', 'where are its files?');
-  const options = valuesOf(
+  const options = parseOptionValues(
     given.list('option'),
     protocol.options,
     '--option',
@@ -93,7 +93,7 @@ async function serveCommand(given: ParsedArgs, session: Session): Promise<ExitCo
   );
   const log = logNamed(given.text('reporter'))(id, session.terminal);
   const program = programOf(role, options, name);
-  const { secret, tls } = await securityOf(given);
+  const { secret, tls } = await loadSecurity(given);
   const isMutual = given.flag('tls-mutual');
   if (tls?.cert === undefined && (tls !== undefined || isMutual)) {
     throw new UsageError('a server with TLS needs --tls-cert and --tls-key');
@@ -101,7 +101,14 @@ async function serveCommand(given: ParsedArgs, session: Session): Promise<ExitCo
   if (session.signal.aborted) return exitCodes.ok;
   const rejected = rejection(log);
   const served = await start({
-    ...{ id, protocol, role: role.name, program, options, listen, peers, folder },
+    id,
+    protocol,
+    role: role.name,
+    program,
+    options,
+    listen,
+    peers,
+    folder,
     ...(metrics && { metrics }),
     ...(secret && { secret }),
     ...(tls && { tls: { ...tls, isMutual } }),
@@ -195,7 +202,7 @@ function programOf({ role }: NamedRole, options: OptionValues, name: string): An
 function listenAddress(text: string | undefined, own: string | undefined): Address {
   const what = text === undefined ? '--peers' : '--listen';
   const address = text ?? own;
-  if (address !== undefined) return addressOf(address, what);
+  if (address !== undefined) return parseAddress(address, what);
   throw new UsageError(
     '--listen is missing: which address should it listen on?',
     'Give --listen 127.0.0.1:7001, or its own address among --peers.',
@@ -204,7 +211,7 @@ function listenAddress(text: string | undefined, own: string | undefined): Addre
 
 function metricsAddress(text: string | undefined, listen: Address): Address | undefined {
   if (text === undefined) return undefined;
-  return addressOf(
+  return parseAddress(
     /^\d+$/.test(text) ? addressText({ host: listen.host, port: Number(text) }) : text,
     '--metrics',
   );

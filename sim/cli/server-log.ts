@@ -1,5 +1,5 @@
 /** The log of a server: text or JSON lines. */
-import { jsonOf } from '../run/exposed.ts';
+import { toJson } from '../run/exposed.ts';
 import type { Terminal } from './terminal.ts';
 
 export interface ServerLog {
@@ -44,7 +44,7 @@ export function jsonLog(id: string, { print, say }: Terminal): ServerLog {
   return {
     listens: (address, about) => print(line('listens', { address, ...about })),
     event: (event, detail) =>
-      say(line(event, detail === undefined ? {} : { detail: JSON.parse(jsonOf(detail)) })),
+      say(line(event, detail === undefined ? {} : { detail: JSON.parse(toJson(detail)) })),
     uncaught: (error, during) =>
       say(line('uncaught error', { during, error: error instanceof Error ? error.stack : String(error) })),
     stopped: () => say(line('stopped', {})),
@@ -53,7 +53,7 @@ export function jsonLog(id: string, { print, say }: Terminal): ServerLog {
 
 /** `term 3, to n2`. */
 function inline(detail: object): string {
-  const value = JSON.parse(jsonOf(detail)) as object;
+  const value = JSON.parse(toJson(detail)) as object;
   if (Array.isArray(value)) return JSON.stringify(value);
   return Object.entries(value)
     .map(([key, part]) => `${key} ${typeof part === 'string' ? part : JSON.stringify(part)}`)

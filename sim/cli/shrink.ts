@@ -1,6 +1,6 @@
 /** `skerry shrink`: shrinks a failure and writes it as a scenario file. */
 import { notShrunkLines, shrunkText } from '../../reports/index.ts';
-import { findingOf, type Shrunk } from '../index.ts';
+import { buildFinding, type Shrunk } from '../index.ts';
 import { shrinkFailure } from '../runner/examine.ts';
 import { failurePath, readFailure } from '../runner/failure-file.ts';
 import type { Loaded } from '../runner/load.ts';
@@ -74,7 +74,7 @@ async function shrinkCommand(given: ParsedArgs, session: Session): Promise<ExitC
     given.text('output') ?? failurePath(loaded.name, seed).replace(/failures(.*)\.json$/, 'shrunk$1.yaml');
   await keep(shrunk, loaded, path);
   terminal.print(`${bad('✗')} ${strong(loaded.name)}  seed ${seed}`);
-  const finding = findingOf(loaded.scenario, outcome, loaded.catalogue.checks, shrunk);
+  const finding = buildFinding(loaded.scenario, outcome, loaded.catalogue.checks, shrunk);
   terminal.printText(shrunkText(finding, { ...terminal, nameWidth: loaded.name.length }));
   terminal.print(`  run it: ${terminal.palette.command(`skerry run ${shellWord(path)}`)}`);
   return exitCodes.ok;

@@ -2,10 +2,10 @@
 import { listed } from '../index.ts';
 import { stateOf } from '../real/state.ts';
 import { milliseconds } from './arguments.ts';
-import { addressesOf } from './cluster.ts';
+import { parseAddresses } from './cluster.ts';
 import type { Command, ParsedArgs, Session } from './command.ts';
 import { type ExitCode, exitCodes } from './exit.ts';
-import { securityOf, securityOptions } from './security.ts';
+import { loadSecurity, securityOptions } from './security.ts';
 import { UsageError } from './usage-error.ts';
 
 const waitMsDefault = 2000;
@@ -29,14 +29,14 @@ export const state: Command = {
 };
 
 async function stateCommand(given: ParsedArgs, { terminal, signal }: Session): Promise<ExitCode> {
-  const servers = addressesOf(given.positional, 'skerry state');
+  const servers = parseAddresses(given.positional, 'skerry state');
   const ids = Object.keys(servers);
   if (ids.length === 0) {
     throw new UsageError('no server was named', 'For example: skerry state n1=127.0.0.1:7001');
   }
   const timeoutMs = milliseconds('wait', given.text('wait')) ?? waitMsDefault;
   const onPeerFailed = (id: string, reason: string) => terminal.say(`no connection to ${id}: ${reason}`);
-  const states = await stateOf(servers, timeoutMs, { ...(await securityOf(given)), onPeerFailed }, signal);
+  const states = await stateOf(servers, timeoutMs, { ...(await loadSecurity(given)), onPeerFailed }, signal);
   if (signal.aborted) return exitCodes.interrupted;
   const shown = ids.map((id): [string, unknown] => {
     const answer = states.get(id)!;

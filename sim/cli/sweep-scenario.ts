@@ -84,7 +84,10 @@ export async function sweepScenario(
   const startMs = performance.now();
   const options = {
     ...place,
-    ...{ signal, bail, jobs: plan.jobs, isPart: plan.asked.shard !== undefined },
+    signal,
+    bail,
+    jobs: plan.jobs,
+    isPart: plan.asked.shard !== undefined,
     checkDeterminism: plan.checkDeterminism,
     ...(budgetMs !== undefined && { budgetMs }),
     ...(watchdogMs !== undefined && { watchdogMs }),
@@ -133,7 +136,12 @@ export async function resultOf(
   pool: WorkerPool,
 ): Promise<Result> {
   const findings = await examineFailures(loaded, sweep.outcomes, {
-    ...{ pool, set, terminal, signal, shrink, regressions },
+    pool,
+    set,
+    terminal,
+    signal,
+    shrink,
+    regressions,
     ...(watchdogMs !== undefined && { watchdogMs }),
   });
   const [first, ...others] = sweep.outcomes;

@@ -71,7 +71,9 @@ async function inTurns(
     limitMs: budgetMs,
   });
   const place = {
-    ...{ pool, budgetMs, findsCode: true },
+    pool,
+    budgetMs,
+    findsCode: true,
     around: () => allocation,
     onOutcome: tally.note.bind(tally),
   };

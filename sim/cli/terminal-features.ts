@@ -16,7 +16,7 @@ const columnsDefault = 80;
 type Environment = Readonly<Record<string, string | undefined>>;
 type Stream = Partial<Pick<WriteStream, 'isTTY' | 'columns'>>;
 
-export function terminalOf(stream: Stream, environment: Environment = process.env): Terminal {
+export function detectTerminal(stream: Stream, environment: Environment = process.env): Terminal {
   const isTerminal = stream.isTTY === true && environment.TERM !== 'dumb';
   const isCi = isSet(environment.CI);
   return {

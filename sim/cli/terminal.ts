@@ -3,7 +3,7 @@ import { styleText } from 'node:util';
 import { type Palette, plainPalette } from '../../reports/palette.ts';
 import { onOneLine, printable } from '../../reports/printable.ts';
 import { exitCodes } from './exit.ts';
-import { terminalOf } from './terminal-features.ts';
+import { detectTerminal } from './terminal-features.ts';
 
 /** Wider lines are hard to read. */
 const columnsMax = 110;
@@ -42,8 +42,8 @@ export function openTerminal({
   stdout,
   stderr,
 }: Readonly<Record<'stdout' | 'stderr', Stream>> = process): Terminal {
-  const out = terminalOf(stdout);
-  const error = terminalOf(stderr);
+  const out = detectTerminal(stdout);
+  const error = detectTerminal(stderr);
   let isRewritten = false;
   const endRewriting = (): void => {
     if (isRewritten) stderr.write(clearLine);

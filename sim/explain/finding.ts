@@ -44,7 +44,7 @@ interface RecordedRun {
  * @param outcome recorded in full
  * @param checks the catalogue's, for what the violated check promises
  */
-export function findingOf(
+export function buildFinding(
   scenario: Scenario,
   outcome: Outcome,
   checks: Catalogue['checks'],

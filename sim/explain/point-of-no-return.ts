@@ -3,7 +3,7 @@
  * again. Where the share of runs that fail jumps, something happened that mattered.
  */
 
-import { branchOf } from '../run/seed.ts';
+import { branchSeed } from '../run/seed.ts';
 import type { TraceEvent } from '../world/events.ts';
 
 /** Runs that are equal up to `atUs`. */
@@ -53,7 +53,7 @@ export async function pointOfNoReturn(
   const sample = async (times: readonly number[], count: number): Promise<boolean> => {
     const seeds = times.flatMap((atUs) => {
       const from = samples.get(atUs)?.runs ?? 0;
-      return Array.from({ length: count }, (_, index) => branchOf(seed, atUs, from + index + 1));
+      return Array.from({ length: count }, (_, index) => branchSeed(seed, atUs, from + index + 1));
     });
     const failures = await failuresOf(seeds);
     if (failures === undefined) return false;

@@ -8,7 +8,7 @@ const RealMath = Math;
 const { AbortController, AbortSignal, DOMException } = globalThis;
 
 /** A `Date` that tells the time of a host. Its instances are ordinary dates. */
-export const dateOf = (now: () => number): DateConstructor =>
+export const createDate = (now: () => number): DateConstructor =>
   new Proxy(RealDate, {
     apply: () => new RealDate(now()).toString(),
     construct: (target, args, newTarget) =>
@@ -17,7 +17,7 @@ export const dateOf = (now: () => number): DateConstructor =>
   });
 
 /** `AbortSignal` with a `timeout` that takes virtual time. */
-export const abortSignalOf = (
+export const createAbortSignal = (
   setTimeout: (task: () => void, ms: number) => { unref(): unknown },
 ): typeof AbortSignal => {
   const timeout = (ms: number): AbortSignal => {
@@ -33,7 +33,7 @@ export const abortSignalOf = (
 };
 
 /** Measures virtual time, and records nothing. */
-export function performanceOf(clock: Clock): object {
+export function createPerformance(clock: Clock): object {
   const elapsed = () => clock.elapsed();
   const none = () => {};
   const mark = (name: string) => ({
@@ -44,13 +44,20 @@ export function performanceOf(clock: Clock): object {
     detail: null,
   });
   return {
-    ...{ now: elapsed, timeOrigin: clock.now(), mark, measure: mark, toJSON: () => ({}) },
-    ...{ markResourceTiming: none, clearMarks: none, clearMeasures: none, clearResourceTimings: none },
-    ...{ getEntries: () => [], getEntriesByName: () => [], getEntriesByType: () => [] },
-    ...{
-      timerify: (task: unknown) => task,
-      eventLoopUtilization: () => ({ idle: 0, active: 0, utilization: 0 }),
-    },
+    now: elapsed,
+    timeOrigin: clock.now(),
+    mark,
+    measure: mark,
+    toJSON: () => ({}),
+    markResourceTiming: none,
+    clearMarks: none,
+    clearMeasures: none,
+    clearResourceTimings: none,
+    getEntries: () => [],
+    getEntriesByName: () => [],
+    getEntriesByType: () => [],
+    timerify: (task: unknown) => task,
+    eventLoopUtilization: () => ({ idle: 0, active: 0, utilization: 0 }),
   };
 }
 

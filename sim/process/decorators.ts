@@ -35,7 +35,10 @@ export function withDecoratedTypes(text: string, file: string): string {
   const compilerOptions = {
     ...options,
     module: ts.ModuleKind.ESNext,
-    ...{ moduleResolution: undefined, sourceMap: false, inlineSourceMap: true, inlineSources: true },
+    moduleResolution: undefined,
+    sourceMap: false,
+    inlineSourceMap: true,
+    inlineSources: true,
   };
   return ts.transpileModule(text, { fileName: file, compilerOptions }).outputText;
 }

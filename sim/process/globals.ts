@@ -7,15 +7,22 @@ import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import type { ProcessHost } from '../world/process-host.ts';
 import { ActiveHandles } from './active-handles.ts';
-import { abortSignalOf, dateOf, IdleRegistry, performanceOf, StrongRef, webAssembly } from './builtins.ts';
+import {
+  createAbortSignal,
+  createDate,
+  createPerformance,
+  IdleRegistry,
+  StrongRef,
+  webAssembly,
+} from './builtins.ts';
 import type { ComputedNames } from './computed-names.ts';
-import { fileSystemOf } from './files/fs.ts';
-import { networkOf } from './net/modules.ts';
-import { processOf, type Surroundings } from './process-object.ts';
+import { createFileSystem } from './files/fs.ts';
+import { createNetwork } from './net/modules.ts';
+import { createProcess, type Surroundings } from './process-object.ts';
 import type { Project } from './project.ts';
 import { randomnessOf } from './randomness.ts';
-import { osOf, path } from './system.ts';
-import { timersOf } from './timers.ts';
+import { createOs, path } from './system.ts';
+import { createTimers } from './timers.ts';
 
 // Captured at load, because guards replace them during a run.
 const RealMath = Math;
@@ -25,7 +32,7 @@ const realRequire = createRequire(import.meta.url);
 const subtle = new Proxy({}, { get: (_, name) => () => Reflect.get(globalThis.crypto.subtle, name) });
 
 /** What a program receives as parameters. */
-export interface Globals extends ReturnType<typeof timersOf> {
+export interface Globals extends ReturnType<typeof createTimers> {
   readonly require: (name: string) => unknown;
   readonly module: { exports: unknown };
   readonly exports: unknown;
@@ -45,7 +52,7 @@ export interface Globals extends ReturnType<typeof timersOf> {
 }
 
 /** The globals of a new process, its standard input, and a function that notes that the program has run to its end. */
-export function globalsOf(
+export function createGlobals(
   host: ProcessHost,
   project: Project,
   names: ComputedNames,
@@ -56,18 +63,21 @@ export function globalsOf(
   const stdout = lines(surroundings.onLine ?? ((line) => host.print('stdout', line)));
   const stderr = lines((line) => host.print('stderr', line));
   const console = new Console({ stdout, stderr, ignoreErrors: false });
-  const performance = performanceOf(clock);
+  const performance = createPerformance(clock);
   const work = new ActiveHandles();
-  const timers = timersOf(clock, work);
+  const timers = createTimers(clock, work);
   const random = randomnessOf(host.random);
-  const net = networkOf(host, {
+  const net = createNetwork(host, {
     work,
     setTimeout: timers.setTimeout,
     env: () => process.env,
     readFile: (path) => String((fs() as { readFileSync(path: string): unknown }).readFileSync(path)),
   });
-  const { process, loaded } = processOf(host, surroundings, {
-    ...{ stdin, stdout, stderr, work },
+  const { process, loaded } = createProcess(host, surroundings, {
+    stdin,
+    stdout,
+    stderr,
+    work,
     closeConnections: net.close,
   });
   const crypto = Object.create(RealCrypto, {
@@ -78,7 +88,7 @@ export function globalsOf(
   });
   let files: object | undefined;
   const fs = () => {
-    files ??= fileSystemOf(
+    files ??= createFileSystem(
       host,
       project,
       new Map([
@@ -101,7 +111,7 @@ export function globalsOf(
     }),
     perf_hooks: () => ({ performance }),
     crypto: () => derived('node:crypto', { ...random.functions, webcrypto: crypto }),
-    os: () => osOf(host),
+    os: () => createOs(host),
     path: () => path,
     'path/posix': () => path,
     module: () =>
@@ -116,10 +126,16 @@ export function globalsOf(
   });
   const own = {
     ...timers,
-    ...{ console, process, performance, crypto },
-    ...{ fetch: net.fetch, AbortSignal: abortSignalOf(timers.setTimeout) },
-    ...{ WeakRef: StrongRef, FinalizationRegistry: IdleRegistry, WebAssembly: webAssembly },
-    Date: dateOf(() => clock.now()),
+    console,
+    process,
+    performance,
+    crypto,
+    fetch: net.fetch,
+    AbortSignal: createAbortSignal(timers.setTimeout),
+    WeakRef: StrongRef,
+    FinalizationRegistry: IdleRegistry,
+    WebAssembly: webAssembly,
+    Date: createDate(() => clock.now()),
     Math: Object.create(RealMath, { random: { value: random.fraction } }) as Math,
   };
   const global: object = Object.create(globalThis, Object.getOwnPropertyDescriptors(own));

@@ -44,7 +44,7 @@ export interface Process extends EventEmitter {
 }
 
 /** @returns the process, and a function that notes that the program has run to its end */
-export function processOf(
+export function createProcess(
   host: ProcessHost,
   { argv, env, restartMs, mayCrash = false }: Surroundings,
   { stdin, stdout, stderr, work, closeConnections }: Parts,
@@ -134,8 +134,14 @@ export function processOf(
     ppid: 0,
     platform: 'linux',
     arch: 'x64',
-    ...{ version, versions, release, hrtime, ...usage },
-    ...{ getuid: () => 0, getgid: () => 0, umask: () => 0o022 },
+    version,
+    versions,
+    release,
+    hrtime,
+    ...usage,
+    getuid: () => 0,
+    getgid: () => 0,
+    umask: () => 0o022,
     // The one in force, which passes errors on to the simulation.
     nextTick: (...args: Parameters<typeof realProcess.nextTick>) => realProcess.nextTick(...args),
     cwd: () => '/',
@@ -150,7 +156,9 @@ export function processOf(
       decide(code, own.exit);
       throw end();
     },
-    ...{ stdin, stdout, stderr },
+    stdin,
+    stdout,
+    stderr,
   };
   const setExitCode = (code?: number): void => decide(code, setExitCode);
   const process: Process = Object.defineProperty(Object.assign(new EventEmitter(), own), 'exitCode', {

@@ -6,7 +6,7 @@ import type { LoadedModule } from '../loader/modules.ts';
 import type { ProcessHost } from '../world/process-host.ts';
 import { type Compiled, compile, type Start } from './compile.ts';
 import { ComputedNames } from './computed-names.ts';
-import { globalsOf } from './globals.ts';
+import { createGlobals } from './globals.ts';
 import type { Surroundings } from './process-object.ts';
 import { Project } from './project.ts';
 
@@ -35,7 +35,7 @@ export async function loadProgram(path: string, from: string): Promise<LoadedPro
   process.setSourceMapsEnabled(true);
   await names.begin();
   const start: StartProcess = (host, surroundings) => {
-    const { globals, process, loaded, stdin } = globalsOf(host, project, names, {
+    const { globals, process, loaded, stdin } = createGlobals(host, project, names, {
       ...surroundings,
       argv: [project.pathOf(file), ...surroundings.argv],
     });

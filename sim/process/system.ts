@@ -14,16 +14,31 @@ Object.assign(path, { posix: path });
 
 const memoryBytes = 4 * 2 ** 30;
 
-export function osOf({ id, clock }: Host<never>): object {
+export function createOs({ id, clock }: Host<never>): object {
   const cpu = { model: 'simulated', speed: 2000, times: { user: 0, nice: 0, sys: 0, idle: 0, irq: 0 } };
   return {
-    ...{ EOL: '\n', constants: os.constants, devNull: '/dev/null' },
-    ...{ hostname: () => id, homedir: () => '/root', tmpdir: () => '/tmp' },
-    ...{ platform: () => 'linux', type: () => 'Linux', release: () => '6.1.0', version: () => '#1 SMP' },
-    ...{ arch: () => 'x64', machine: () => 'x86_64', endianness: () => 'LE' },
-    ...{ cpus: () => [cpu], availableParallelism: () => 1, loadavg: () => [0, 0, 0] },
-    ...{ totalmem: () => memoryBytes, freemem: () => memoryBytes / 2, uptime: () => clock.elapsed() / 1000 },
-    ...{ networkInterfaces: () => ({}), getPriority: () => 0, setPriority: () => {} },
+    EOL: '\n',
+    constants: os.constants,
+    devNull: '/dev/null',
+    hostname: () => id,
+    homedir: () => '/root',
+    tmpdir: () => '/tmp',
+    platform: () => 'linux',
+    type: () => 'Linux',
+    release: () => '6.1.0',
+    version: () => '#1 SMP',
+    arch: () => 'x64',
+    machine: () => 'x86_64',
+    endianness: () => 'LE',
+    cpus: () => [cpu],
+    availableParallelism: () => 1,
+    loadavg: () => [0, 0, 0],
+    totalmem: () => memoryBytes,
+    freemem: () => memoryBytes / 2,
+    uptime: () => clock.elapsed() / 1000,
+    networkInterfaces: () => ({}),
+    getPriority: () => 0,
+    setPriority: () => {},
     userInfo: () => ({ username: 'root', uid: 0, gid: 0, shell: '/bin/sh', homedir: '/root' }),
   };
 }

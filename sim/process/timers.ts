@@ -72,7 +72,7 @@ interface Options {
   readonly signal?: AbortSignal;
 }
 
-export function timersOf(clock: Clock, work: ActiveHandles) {
+export function createTimers(clock: Clock, work: ActiveHandles) {
   const timers: Timers = { clock, work, running: new Map() };
   let count = 0;
   const start = (task: Task, ms: number, repeats: boolean, args: readonly unknown[]) => {

@@ -79,7 +79,14 @@ export async function drive(options: DriveOptions): Promise<Driven> {
     const peerIds = inOrder(protocol, Object.keys(servers));
     const own = join(folder, id);
     const node = await nodeHost({
-      ...{ id, peers: servers, peerIds, folder: own, limits, onUncaught, secret, tls },
+      id,
+      peers: servers,
+      peerIds,
+      folder: own,
+      limits,
+      onUncaught,
+      secret,
+      tls,
       // The clients would repeat what the operator reports.
       ...(nodes.length === 0 && { onPeerFailed }),
     });
@@ -118,7 +125,7 @@ class Drive {
     const load = new Load({ operations, durationMs, signal, onEvent });
     const ids = Object.keys(servers);
     const operator = await this.#boot(`operator-${this.#tag}`, (error) => this.#note('the operator', error));
-    const host = hostOf(operator);
+    const host = createHost(operator);
     const abouts = await this.#meet(host, ids);
     const silent = ids.filter((id) => !abouts.has(id));
     const outcome = (end: Driven['end'], still: readonly HostId[]): Driven => {
@@ -211,7 +218,7 @@ class Drive {
 }
 
 /** A host whose program does nothing. */
-function hostOf(node: NodeHost): Host<never> {
+function createHost(node: NodeHost): Host<never> {
   let host: Host<never> | undefined;
   void node.run((given: Host<never>) => {
     host = given;

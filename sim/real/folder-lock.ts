@@ -57,11 +57,11 @@ async function expectDead(folder: string, name: string): Promise<void> {
   const text = await readFile(file, 'utf8').catch(() => undefined);
   if (text === undefined) return; // released in the meantime
   const pid = Number(/^~lock-(\d+)/.exec(name)?.[1] ?? 0);
-  if (isAlive(markIn(text) ?? { pid, life: undefined })) throw new FolderInUse(folder, pid);
+  if (isAlive(readMark(text) ?? { pid, life: undefined })) throw new FolderInUse(folder, pid);
   await rm(file, { force: true });
 }
 
-function markIn(text: string): Mark | undefined {
+function readMark(text: string): Mark | undefined {
   try {
     return Mark.parse(JSON.parse(text));
   } catch {

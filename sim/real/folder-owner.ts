@@ -25,13 +25,13 @@ export class FolderTaken extends Error {
  */
 export async function claimFolder(folder: string, owner: Owner): Promise<void> {
   const file = join(folder, fileName);
-  const known = ownerIn(await readFile(file, 'utf8').catch(() => ''));
+  const known = readOwner(await readFile(file, 'utf8').catch(() => ''));
   if (known === undefined) await writeFile(file, JSON.stringify(owner));
   else if (known.protocol !== owner.protocol || known.id !== owner.id) throw new FolderTaken(known);
 }
 
 /** Undefined if there is no file, or if a crash left an incomplete one. */
-function ownerIn(text: string): Owner | undefined {
+function readOwner(text: string): Owner | undefined {
   try {
     return Owner.parse(JSON.parse(text));
   } catch {

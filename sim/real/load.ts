@@ -1,6 +1,6 @@
 /** Counts the operations of real clients, limits them, and knows when they are finished. */
 import type { Host, HostId } from '../../protocols/host.ts';
-import { availabilityOf } from '../check/availability.ts';
+import { measureAvailability } from '../check/availability.ts';
 import type { Availability, HistoryEvent, Question, Reply, Session } from '../index.ts';
 import { Recorder } from '../run/recorder.ts';
 
@@ -67,7 +67,7 @@ export class Load {
 
   /** Undefined before the first operation. */
   availability(): Availability | undefined {
-    return availabilityOf(this.#recorder.history());
+    return measureAvailability(this.#recorder.history());
   }
 
   #elapsedMs(): number {

@@ -152,7 +152,7 @@ export async function runMaelstromNode({
 
   try {
     for await (const line of input) {
-      const envelope = envelopeIn(line);
+      const envelope = parseEnvelope(line);
       if (envelope !== undefined) void handle(envelope);
       else if (line.trim() !== '') onLog('no message of Maelstrom', { line });
     }
@@ -162,7 +162,7 @@ export async function runMaelstromNode({
   }
 }
 
-function envelopeIn(line: string): Envelope | undefined {
+function parseEnvelope(line: string): Envelope | undefined {
   try {
     const envelope = JSON.parse(line) as Envelope | null;
     return typeof envelope?.body?.type === 'string' ? envelope : undefined;

@@ -2,7 +2,7 @@
 import { type CallOptions, type Host, type HostId, shape } from '../../protocols/host.ts';
 import { Unhandled } from '../../protocols/node/calls.ts';
 import type { OptionValues } from '../index.ts';
-import { jsonOf } from '../run/exposed.ts';
+import { toJson } from '../run/exposed.ts';
 
 /** What a server runs. */
 export interface ServerAbout {
@@ -31,7 +31,7 @@ export function answerOperators(
   const own = host.mount<OperatorWire>(prefix);
   own.accept({ about: shape.nothing, state: shape.nothing });
   own.on('about', () => ({ ...about, peers: host.peers }));
-  own.on('state', () => ({ json: jsonOf(view()) }));
+  own.on('state', () => ({ json: toJson(view()) }));
 }
 
 /** Why there is no reply: the server did not answer, or it was not started by `serve`. */

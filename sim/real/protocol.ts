@@ -1,6 +1,6 @@
 /** Protocols and their options as command-line arguments. */
 import { type Catalogue, hintFor, type OptionTable, type OptionValues, type Protocol } from '../index.ts';
-import { catalogueFor } from '../runner/catalogue.ts';
+import { loadCatalogue } from '../runner/catalogue.ts';
 import { readOptions } from '../scenario/options.ts';
 
 /** A protocol, with the catalogue that includes its module. */
@@ -25,7 +25,7 @@ export interface Wrong {
 export async function chooseProtocol(
   name: string,
 ): Promise<{ readonly ok: true; readonly chosen: Chosen } | Wrong> {
-  const { catalogue } = await catalogueFor({ protocol: name });
+  const { catalogue } = await loadCatalogue({ protocol: name });
   const protocol = catalogue.protocols.get(name);
   if (protocol !== undefined) return { ok: true, chosen: { name, protocol, catalogue } };
   const hint = hintFor(name, [...catalogue.protocols.keys()]);

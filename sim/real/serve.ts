@@ -62,7 +62,9 @@ export async function serve(options: ServeOptions): Promise<Served> {
   try {
     await claimFolder(folder, { protocol: protocol.name, id });
     const node = await nodeHost({
-      ...{ secret, tls, onPeerFailed },
+      secret,
+      tls,
+      onPeerFailed,
       id,
       peers,
       peerIds: inOrder(protocol, Object.keys(peers)),

@@ -1,8 +1,8 @@
 /** How well clients were served in a run, and in all runs of a sweep. */
 import {
-  availabilityOf,
   type FaultPeriod,
   type History,
+  measureAvailability,
   type Service,
   type ServiceByPeriod,
   type Surroundings,
@@ -38,13 +38,13 @@ function periodOf(
 }
 
 /** Undefined if the clients called nothing. */
-export function availabilityIn(
+export function measureRunAvailability(
   history: History,
   started: readonly StartedFault[],
   endUs: number,
 ): RunAvailability | undefined {
   const surroundings = surroundingsOf(started, endUs);
-  const availability = availabilityOf(history, surroundings);
+  const availability = measureAvailability(history, surroundings);
   if (availability === undefined) return undefined;
   const { longestGap } = availability;
   let most: StartedFault | undefined;

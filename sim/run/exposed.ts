@@ -34,10 +34,10 @@ export const textsIn = (view: object): (readonly [name: string, text: string])[]
   );
 
 /** JSON with maps as objects, sets as lists and bytes as hexadecimal. Functions are left out. */
-export function jsonOf(value: object): string;
+export function toJson(value: object): string;
 /** Undefined for what JSON leaves out. */
-export function jsonOf(value: unknown): string | undefined;
-export function jsonOf(value: unknown): string | undefined {
+export function toJson(value: unknown): string | undefined;
+export function toJson(value: unknown): string | undefined {
   return JSON.stringify(value, (_, part: unknown) => {
     if (typeof part === 'bigint') return String(part);
     if (typeof part !== 'object' || part === null) return part;

@@ -23,16 +23,16 @@ import { Postponements } from '../world/order/postponements.ts';
 import { Priorities } from '../world/order/priorities.ts';
 import { World, type WorldHost, type WorldSpec } from '../world/world.ts';
 import { Assertions } from './assertions.ts';
-import { availabilityIn, surroundingsOf } from './availability.ts';
+import { measureRunAvailability, surroundingsOf } from './availability.ts';
 import { CheckRunner, entryOf } from './check-runner.ts';
 import { clientProgram } from './client-program.ts';
-import { jsonOf } from './exposed.ts';
+import { toJson } from './exposed.ts';
 import { exposedNumbers } from './metrics.ts';
 import type { HostNow, NondeterminismSource, Outcome } from './outcome.ts';
 import { listen, type Probe } from './probe.ts';
 import type { RunReason } from './reason.ts';
 import { Recorder } from './recorder.ts';
-import { choicesOf, readSeed, type Seed } from './seed.ts';
+import { createChoices, parseSeed, type Seed } from './seed.ts';
 import { StateLog } from './state-log.ts';
 import { type Driver, type DriverContext, driverHosts, testCheck } from './test-body/driver.ts';
 import { chooseSettings, withSettings } from './variation.ts';
@@ -101,8 +101,8 @@ class Run {
 
   constructor(given: Scenario, seed: string, catalogue: Catalogue, options: RunOptions) {
     const isRecorded = options.record === 'full';
-    const plan = readSeed(seed);
-    const choices = choicesOf(plan, {
+    const plan = parseSeed(seed);
+    const choices = createChoices(plan, {
       record: isRecorded,
       ...(options.replay && { replay: options.replay }),
     });
@@ -315,7 +315,7 @@ class Run {
     const { violations, reasons } = this.#judge(stop);
     const history = this.#recorder.history();
     const measured = history.filter(({ f }) => this.#operation === undefined || f === this.#operation);
-    const availability = availabilityIn(measured, this.#faults.started, world.nowUs);
+    const availability = measureRunAvailability(measured, this.#faults.started, world.nowUs);
     const { sent, delivered, duplicated } = world.network.counters;
     return {
       seed: this.#seed,
@@ -463,7 +463,7 @@ function hostNow(machine: Machine, { serverMachines }: World): HostNow {
     isUp: up,
     isPaused: paused,
     lives: boots,
-    ...(state !== undefined && { state: JSON.parse(jsonOf(state)) }),
+    ...(state !== undefined && { state: JSON.parse(toJson(state)) }),
   };
 }
 

@@ -25,7 +25,7 @@ export interface Seed {
   readonly redraws: readonly { readonly atUs: number; readonly seed: string }[];
 }
 
-export function readSeed(seed: string): Seed {
+export function parseSeed(seed: string): Seed {
   const [, choices = seed, strategy = 'random', written = '', branches = ''] =
     /^(.*?)(?:\+(events|firsts|priorities|majorities|calm)((?:~[^~]+~\d+~\d+)*))?((?:~\d+\.\d+)*)$/s.exec(
       seed,
@@ -46,14 +46,14 @@ export function readSeed(seed: string): Seed {
 }
 
 /** The seed of a run that is equal to that of `seed` before this time. */
-export const branchOf = (seed: string, atUs: number, number: number): string => `${seed}~${atUs}.${number}`;
+export const branchSeed = (seed: string, atUs: number, number: number): string => `${seed}~${atUs}.${number}`;
 
 /** Network, disks and crashes, where 0 is the calm outcome. The choices of programs and clients have no such outcome. */
 export const isEnvironment = (label: string): boolean =>
   /^\S+ (crashes|disk (read|write|sync))$/.test(label) || readPacketLabel(label) !== undefined;
 
 /** The random choices of a run. `options.replay` takes precedence over the changes that the seed names. */
-export const choicesOf = ({ choices, strategy, changes }: Seed, options: ChoicesOptions = {}): Choices =>
+export const createChoices = ({ choices, strategy, changes }: Seed, options: ChoicesOptions = {}): Choices =>
   new Choices(choices, {
     ...(strategy === 'calm' && { replay: { tape: changes, fallback: 'seeded' }, isCalm: isEnvironment }),
     ...options,

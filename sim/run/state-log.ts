@@ -3,7 +3,7 @@ import type { HostId } from '../../protocols/host.ts';
 import type { StoredFiles } from '../world/disk.ts';
 import type { Machine } from '../world/machine.ts';
 import type { World } from '../world/world.ts';
-import { jsonOf } from './exposed.ts';
+import { toJson } from './exposed.ts';
 import type { FileNow, StateChange } from './outcome.ts';
 
 /** How many bytes at the end of a file are recorded. */
@@ -30,7 +30,7 @@ export class StateLog {
     let fields: Record<string, unknown> | undefined;
     for (const [name, value] of Object.entries(state)) {
       // A state is a live object: only its JSON can be compared, and kept.
-      const json = jsonOf(value);
+      const json = toJson(value);
       if (json === undefined) continue;
       now.set(name, json);
       if (last?.get(name) === json) continue;

@@ -5,7 +5,7 @@
 import type { Choices } from '../kernel/choices.ts';
 import { type Changes, type Scenario, variedSections } from '../scenario/scenario.ts';
 import type { Outcome } from './outcome.ts';
-import { choicesOf, readSeed } from './seed.ts';
+import { createChoices, parseSeed } from './seed.ts';
 
 /** A setting that a seed has changed. */
 export interface ChosenSetting {
@@ -38,7 +38,7 @@ export function chooseSettings({ vary = [] }: Scenario, choices: Choices): Chose
 export const settingsOf = (scenario: Scenario, { seed, record }: Outcome): ChosenSetting[] =>
   chooseSettings(
     scenario,
-    choicesOf(readSeed(seed), record && { replay: { tape: record.tape, fallback: 'seeded' } }),
+    createChoices(parseSeed(seed), record && { replay: { tape: record.tape, fallback: 'seeded' } }),
   );
 
 /** The scenario with these settings, which no longer vary. */

@@ -11,7 +11,7 @@ import type { Loaded } from './load.ts';
  * could not be prepared or judged.
  */
 export function abortedOutcome(seed: string, loss: Loss, loaded: Loaded): Outcome {
-  const violation = loss.isInProgram ? violationOf(loss, hostIn(loaded, loss.host)) : undefined;
+  const violation = loss.isInProgram ? buildViolation(loss, hostIn(loaded, loss.host)) : undefined;
   return {
     seed,
     verdict: violation === undefined ? 'inconclusive' : 'failed',
@@ -37,7 +37,7 @@ function hostIn({ scenario, catalogue }: Loaded, index: number): HostId | undefi
   return [...servers.map(({ id }) => id), ...clients][index];
 }
 
-function violationOf({ cause, event, error }: Loss, host: HostId | undefined): Violation {
+function buildViolation({ cause, event, error }: Loss, host: HostId | undefined): Violation {
   const where = whereIn(framesOf(error.stack ?? ''));
   const place = where === undefined ? '' : ` (at ${where})`;
   const moment = host === undefined ? `event ${event}` : `event ${event} on ${host}`;

@@ -76,7 +76,7 @@ async function isScript(file: string): Promise<boolean> {
  * @param programs a name in the built-in catalogue, the path of a module, or machines
  * @throws ModuleError if there is no such module, or it does not contain the protocol
  */
-export async function catalogueFor(
+export async function loadCatalogue(
   { protocol, machines }: Programs,
   { from = '.', module: known, hasMutants = false }: ModulePlace = {},
 ): Promise<Resolved> {

@@ -1,8 +1,8 @@
 /** Repeats failed runs with everything recorded, and shrinks them. Every `Finding` is made here. */
 import {
+  buildFinding,
   type Catalogue,
   type Finding,
-  findingOf,
   type Outcome,
   type Scenario,
   type ShrinkObstacle,
@@ -31,7 +31,7 @@ export async function examine(
   if (recorded.fingerprint !== outcome.fingerprint) {
     return { outcome: withoutRecord(outcome), repeatedAs: recorded.fingerprint };
   }
-  return findingOf(scenario, recorded, checks, await shrink?.());
+  return buildFinding(scenario, recorded, checks, await shrink?.());
 }
 
 export type ShrinkResult =

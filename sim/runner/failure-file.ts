@@ -147,9 +147,14 @@ export async function writeFailure(
 ): Promise<string> {
   const { scenario, seed, expect, shrunk, ...rest } = failure;
   const stored = {
-    ...{ schema: schemaNumber, tool: 'skerry', version: version() },
+    schema: schemaNumber,
+    tool: 'skerry',
+    version: version(),
     // What people may want to change comes first.
-    ...{ expect, scenario, seed, ...rest },
+    expect,
+    scenario,
+    seed,
+    ...rest,
     ...(shrunk !== undefined && { shrunk: packShrunk(shrunk) }),
   };
   const file = resolve(folder, path);
@@ -180,10 +185,10 @@ export async function readFailure(file: string): Promise<Failure> {
     const reason = error.code === 'EISDIR' ? 'it is a folder' : `it cannot be read (${error.code})`;
     throw new FailureFileError(file, 'unreadable', reason);
   });
-  return failureOf(text, file);
+  return parseFailure(text, file);
 }
 
-function failureOf(text: string, file: string): Failure {
+function parseFailure(text: string, file: string): Failure {
   const raw = parse(text, file);
   if (typeof raw !== 'object' || raw === null || (raw as { tool?: unknown }).tool !== 'skerry') {
     const reason = 'it is JSON, but not a failure file of skerry ("tool" is not "skerry")';
@@ -239,7 +244,7 @@ function unpackShrunk(
       const line = scenario.faults[fault - 1];
       return line === undefined ? [] : [{ line, isNeeded }];
     }),
-    ...(draws !== undefined && { draws: tapeOf(draws) }),
+    ...(draws !== undefined && { draws: parseTape(draws) }),
   };
 }
 
@@ -257,7 +262,7 @@ function parse(text: string, file: string): unknown {
   }
 }
 
-const tapeOf = (draws: Readonly<Record<string, Readonly<Record<string, number>>>>): Tape =>
+const parseTape = (draws: Readonly<Record<string, Readonly<Record<string, number>>>>): Tape =>
   new Map(
     Object.entries(draws).map(([label, values]) => [
       label,

@@ -5,7 +5,7 @@ import { type Catalogue, type Probe, type Scenario, type Trial, withoutRecord } 
 import { FirstCalls } from '../loader/first-calls.ts';
 import { shrink } from '../search/shrink/shrink.ts';
 import { activeMutant, type JobContext } from '../threads/job.ts';
-import { catalogueFor, type Resolved } from './catalogue.ts';
+import { loadCatalogue, type Resolved } from './catalogue.ts';
 import type { CoverageMeter } from './coverage.ts';
 import { runTwice } from './difference.ts';
 import { runGuarded } from './guarded.ts';
@@ -83,7 +83,7 @@ export async function work(job: Job, context: JobContext): Promise<JobResult> {
 }
 
 const resolvedOf = ({ scenario, module, executed }: Shared): Promise<Resolved> =>
-  catalogueFor(scenario, { module, hasMutants: executed !== undefined });
+  loadCatalogue(scenario, { module, hasMutants: executed !== undefined });
 
 async function shrunken(
   { seed, shrink: how }: Job,

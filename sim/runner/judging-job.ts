@@ -1,5 +1,5 @@
 /** Reads a history and judges it: the job of the worker in `judging.ts`. */
-import { availabilityOf } from '../check/availability.ts';
+import { measureAvailability } from '../check/availability.ts';
 import type { Checker, CheckerVerdict } from '../check/checkers.ts';
 import { HistoryReader, type RecordedHistory } from '../check/formats/read.ts';
 import { HistoryError, type Operation } from '../check/history.ts';
@@ -93,7 +93,7 @@ async function judged(job: JudgingJob, progress: Float64Array): Promise<Judged> 
     return { ...result, complaints: [complaintOf(error, history)] };
   }
   const judgeMs = performance.now() - startMs - readMs;
-  const availability = availabilityOf(history.operations);
+  const availability = measureAvailability(history.operations);
   const measured = { ...result, ...(availability && { availability }), judgeMs };
   if (verdict.verdict !== 'failed') return { ...measured, judgement: verdict };
   const { violations, ...rest } = verdict;

@@ -18,7 +18,7 @@ import {
 import { ModuleError } from '../loader/module-error.ts';
 import { loadModule } from '../loader/modules.ts';
 import { missingFrom } from '../scenario/catalogue.ts';
-import { catalogueFor, type Resolved } from './catalogue.ts';
+import { loadCatalogue, type Resolved } from './catalogue.ts';
 import { FailureFileError, readFailure } from './failure-file.ts';
 import { ownProgramHash } from './program.ts';
 
@@ -92,7 +92,7 @@ export async function loadScenario(file: string, { set = [] }: LoadOptions = {})
  * scenario file from which that failure file comes.
  * @throws ModuleError if that module cannot be loaded
  */
-export async function loadedOf(name: string, file: string, scenario: Scenario): Promise<Loaded> {
+export async function loadFromValue(name: string, file: string, scenario: Scenario): Promise<Loaded> {
   const isFailure = /\.json$/i.test(file);
   const home = isFailure
     ? await readFailure(file).then(
@@ -100,7 +100,7 @@ export async function loadedOf(name: string, file: string, scenario: Scenario): 
         () => file,
       )
     : file;
-  const resolved = await catalogueFor(scenario, { from: dirname(home) });
+  const resolved = await loadCatalogue(scenario, { from: dirname(home) });
   return complete(name, file, scenario, resolved);
 }
 
@@ -116,7 +116,7 @@ async function loadRegression(file: string, set: readonly string[]): Promise<Loa
     return { ok: false, problems: [{ file, code: 'invalid-file', message }] };
   }
   const check = shrunk?.check ?? violations[0]?.check;
-  const resolved = await catalogueFor(scenario.value, { from: dirname(scenario.file) });
+  const resolved = await loadCatalogue(scenario.value, { from: dirname(scenario.file) });
   const whole = shrunk?.scenario ?? scenario.value;
   mustBeKnown(whole, file, resolved.catalogue);
   const value: Scenario = {
@@ -142,7 +142,7 @@ async function parsed(
   programs: Programs,
   parse: (catalogue: Catalogue) => Parsed,
 ): Promise<Loading> {
-  const resolved = await catalogueFor(programs, { from: dirname(file) });
+  const resolved = await loadCatalogue(programs, { from: dirname(file) });
   const result = parse(resolved.catalogue);
   if (!result.ok) return result;
   return { ok: true, loaded: await complete(nameOf(file), file, result.scenario, resolved) };

@@ -1,6 +1,7 @@
 /** Combines the results of several sweeps of the same scenarios into one. */
 import {
   bySize,
+  formatTitle,
   type JsonReport,
   kindOf,
   type Origin,
@@ -8,7 +9,6 @@ import {
   type Result,
   type StoredSweep,
   storedSweeps,
-  titleOf,
 } from '../../reports/index.ts';
 import { judgeSweep, type Nondeterminism, type Outcome, type Sweep, type SweepReason } from '../index.ts';
 import { combinedCoverage } from '../search/coverage.ts';
@@ -86,7 +86,7 @@ class MergedSweep {
     for (const outcome of outcomes) this.#note(outcome);
     for (const finding of findings) {
       const kind = kindOf(origin.value, finding);
-      const title = kind === undefined ? 'no violation' : titleOf(kind);
+      const title = kind === undefined ? 'no violation' : formatTitle(kind);
       const other = this.#findings.get(title);
       if (other === undefined || bySize(finding, other) < 0) this.#findings.set(title, finding);
     }
@@ -119,7 +119,9 @@ class MergedSweep {
     const stopped = sweeps.find((sweep) => sweep.stopped !== undefined)?.stopped;
     return {
       sweep: {
-        ...{ scenario: name, file, outcomes },
+        scenario: name,
+        file,
+        outcomes,
         ...withReasons(judgeSweep(scenario, outcomes), missingShards(asked)),
         ...(coverages.length > 0 && { coverage: combinedCoverage(coverages) }),
       },

@@ -35,7 +35,7 @@ const bundled = new Map<string, Promise<PageSimulator>>();
  * @param names the protocols, workloads, checks and models that scenarios use
  * @param modules the absolute paths of the modules, by the names of their protocols in scenarios
  */
-export function simulatorFor(
+export function bundleSimulator(
   names: Iterable<string>,
   modules: ReadonlyMap<string, string> = new Map(),
 ): Promise<PageSimulator> {

@@ -16,7 +16,7 @@ import type { Lesson } from '../../scenarios/lessons/course.ts';
 import { formatScenario, type Sweep, splitModulePath } from '../index.ts';
 import { version } from '../loader/installation.ts';
 import type { Loaded } from './load.ts';
-import { type PageSimulator, pageText, simulatorFor } from './page-simulator.ts';
+import { bundleSimulator, type PageSimulator, pageText } from './page-simulator.ts';
 
 /** More seeds are not drawn one by one. */
 const seedsDrawn = 2_000;
@@ -50,7 +50,8 @@ export async function sweepPage(results: readonly LoadedResult[]): Promise<strin
       outcomes: result.sweep.outcomes
         .filter(({ seed }, place) => place < seedsDrawn || places.has(seed))
         .map(({ seed, verdict, violations }) => ({
-          ...{ seed, verdict },
+          seed,
+          verdict,
           ...(violations[0] !== undefined && { check: violations[0].check }),
           ...(places.has(seed) && { run: places.get(seed)! }),
         })),
@@ -135,7 +136,7 @@ async function simulatorOf(loaded: readonly Loaded[]): Promise<PageSimulator> {
   const modules = loaded.flatMap(({ scenario, module }): [string, string][] =>
     module === undefined ? [] : [[scenario.protocol, module]],
   );
-  return simulatorFor(names, new Map(modules));
+  return bundleSimulator(names, new Map(modules));
 }
 
 function pageRun({ name, file, catalogue, programHash, modules }: Loaded, finding: ReportedFinding): PageRun {

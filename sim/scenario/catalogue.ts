@@ -22,7 +22,7 @@ export interface Catalogue {
  * Combines modules into a catalogue, in the given order.
  * @throws TypeError if an entry is flawed, or two entries have the same name
  */
-export function catalogueOf(...modules: readonly Module[]): Catalogue {
+export function createCatalogue(...modules: readonly Module[]): Catalogue {
   const catalogue = {
     protocols: unique(modules.flatMap(({ protocols = [] }) => protocols)),
     workloads: unique(modules.flatMap(({ workloads = [] }) => workloads)),

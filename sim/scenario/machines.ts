@@ -82,7 +82,9 @@ export const writeMachines = (own: Machines): z.input<typeof machines> =>
     Object.entries(own).map(([name, { args, env, restartUs, ...spec }]) => [
       name,
       {
-        ...{ ...spec, args: [...args], env: { ...env } },
+        ...spec,
+        args: [...args],
+        env: { ...env },
         ...(restartUs !== undefined && { restart: formatDuration(restartUs) }),
       },
     ]),

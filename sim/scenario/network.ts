@@ -4,13 +4,13 @@ import type { NetworkSpec } from '../world/spec.ts';
 import { whenValid } from './issues.ts';
 import {
   bandwidthKeys,
-  bandwidthOf,
   distribution,
   hostId,
   hostList,
   map,
   nameOf,
   odds,
+  parseBandwidth,
   reorder,
   text,
 } from './values.ts';
@@ -22,7 +22,7 @@ const loss = odds.describe('Probability that a packet is lost.');
 const duplicate = odds.describe('Probability that a packet arrives twice. Each copy has its own latency.');
 const corrupt = odds.describe('Probability that a bit of a packet flips. Default `0%`. See `checksums`.');
 const bandwidth = map(bandwidthKeys)
-  .transform(whenValid(bandwidthOf))
+  .transform(whenValid(parseBandwidth))
   .describe('The capacity of each direction of a link. Default: unlimited.');
 
 const linkKeys = {

@@ -8,7 +8,7 @@ import type { Scenario } from './scenario.ts';
 import { type ScenarioFile, type Sections, scenarioFile } from './schema.ts';
 import { isMap, readValue, reserved, Source } from './source.ts';
 import { shown } from './units.ts';
-import { variationsOf } from './variations.ts';
+import { parseVariations } from './variations.ts';
 import { readYaml } from './yaml.ts';
 
 export interface ParseOptions {
@@ -121,7 +121,7 @@ function checkAll(
   if (issues.length > 0 || resolved.scenario === undefined) return { scenario: undefined, issues };
   const { vary } = sections as Sections;
   if (vary === undefined) return { scenario: resolved.scenario, issues };
-  const variations = variationsOf(vary, resolved.scenario, (path, value) => {
+  const variations = parseVariations(vary, resolved.scenario, (path, value) => {
     const { vary: _, ...rest } = root;
     const other = new Source(source.file, structuredClone(rest));
     const message = other.override(path, value);

@@ -217,7 +217,11 @@ class Resolver {
     return {
       info,
       spec: {
-        ...{ type: info.name, clients, rate, keys, options: options ?? {} },
+        type: info.name,
+        clients,
+        rate,
+        keys,
+        options: options ?? {},
         ...(script && { script }),
         ...(requests && { requests }),
         ...(model !== undefined && { model }),

@@ -171,7 +171,7 @@ export const distribution = z
           [max === undefined ? 'the default max' : 'max', max ?? sampleUsMax],
         );
       }
-      return specOf(written);
+      return parseDistribution(written);
     }),
   )
   .meta({
@@ -196,7 +196,7 @@ function typicalOf(written: WrittenDistribution): [key: string, us: number] {
   }
 }
 
-function specOf(written: WrittenDistribution): Distribution {
+function parseDistribution(written: WrittenDistribution): Distribution {
   if (written.dist === 'constant') return { dist: 'constant', valueUs: written.value };
   if (written.dist === 'uniform') return { dist: 'uniform', minUs: written.min, maxUs: written.max };
   const { min, max } = written;
@@ -235,7 +235,7 @@ export const bandwidthKeys = {
     .describe('How much can wait for the link. Packets that exceed it are dropped.'),
 };
 
-export const bandwidthOf = ({ rate, queue }: { rate: number; queue: number }): Bandwidth => ({
+export const parseBandwidth = ({ rate, queue }: { rate: number; queue: number }): Bandwidth => ({
   bytesPerSecond: rate,
   queueBytes: queue,
 });

@@ -9,7 +9,7 @@ import type { Data } from './source.ts';
  * @param scenario with the values of the file
  * @param read reads the file with another value
  */
-export function variationsOf(
+export function parseVariations(
   written: Readonly<Record<string, readonly unknown[]>>,
   scenario: Scenario,
   read: (path: Path, value: Data) => { scenario: Scenario | undefined; issues: readonly Issue[] },

@@ -88,7 +88,11 @@ function writeWorkload(
   const own = writeOptions(options, catalogue.workloads.get(type)?.options ?? {});
   // In the type of a map with arbitrary keys, all values would be options.
   return {
-    ...{ type, clients, rate, keys, ...own },
+    type,
+    clients,
+    rate,
+    keys,
+    ...own,
     ...(script && { script: script.map(writeOperation) }),
     ...(requests && { requests: { ...requests } }),
     ...(model !== undefined && { model }),

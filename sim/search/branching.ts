@@ -4,7 +4,7 @@
  */
 import { combineHashes, hashText } from '../kernel/choices.ts';
 import type { Outcome } from '../run/outcome.ts';
-import { branchOf } from '../run/seed.ts';
+import { branchSeed } from '../run/seed.ts';
 import type { Machine } from '../world/machine.ts';
 import type { World } from '../world/world.ts';
 
@@ -105,7 +105,7 @@ export class Branches {
       // Even if its branch fails, other situations must get their turn.
       known.runs += 1;
       this.#made += 1;
-      byParent.set(known.seed, branchOf(known.seed, known.atUs + 1, this.#made));
+      byParent.set(known.seed, branchSeed(known.seed, known.atUs + 1, this.#made));
     }
     return [...byParent.values()];
   }

@@ -24,7 +24,7 @@ import { examine } from '../runner/examine.ts';
 import { runGuarded } from '../runner/guarded.ts';
 import { SimulationError } from './check.ts';
 import { callingPlace, foreignFrames, type Place, showTrace, testCommands } from './commands.ts';
-import { type Input, type InputOptions, inputOf, ScenarioError, type ScenarioValue } from './input.ts';
+import { type Input, type InputOptions, loadInput, ScenarioError, type ScenarioValue } from './input.ts';
 import { type SeedOptions, seedInFocus, seedsFor } from './seeds.ts';
 
 /**
@@ -108,11 +108,11 @@ export async function assertBodyAt(
   body: (world: TestWorld) => unknown,
 ): Promise<void> {
   const result = await checkBodyAt(place, options, body);
-  if (!result.ok) throw errorOf(result, place);
+  if (!result.ok) throw createError(result, place);
 }
 
 /** Resembles the error that the body threw, so that test runners show its line and diff, and adds the counterexample. */
-function errorOf({ text, commands, failure, thrown }: BodyResult, place: Place): SimulationError {
+function createError({ text, commands, failure, thrown }: BodyResult, place: Place): SimulationError {
   const isError = thrown instanceof Error;
   const seed = failure && { seed: failure.outcome.seed };
   if (!isError) return new SimulationError(text, { commands, frames: place.frames ?? [], ...seed });
@@ -282,10 +282,15 @@ async function worldOf(name: string, options: BodyOptions): Promise<Input> {
     checks: [],
     program: () => () => {},
   };
-  const input = await inputOf(
+  const input = await loadInput(
     {
-      ...{ duration: '10m', checks: [], ...file, name },
-      ...{ recovery: '0s', atLeast: { operations: 0 }, workload: { type: 'body', clients } },
+      duration: '10m',
+      checks: [],
+      ...file,
+      name,
+      recovery: '0s',
+      atLeast: { operations: 0 },
+      workload: { type: 'body', clients },
       protocol,
     },
     { workloads: [...workloads, body], checks: ownChecks, models },

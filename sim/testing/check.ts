@@ -23,7 +23,7 @@ import { examine } from '../runner/examine.ts';
 import { runGuarded } from '../runner/guarded.ts';
 import type { Job } from '../runner/job-data.ts';
 import { callingPlace, type Place, scenarioCommand, showTrace, testCommands } from './commands.ts';
-import { type Input, type InputOptions, inputOf, type ScenarioValue } from './input.ts';
+import { type Input, type InputOptions, loadInput, type ScenarioValue } from './input.ts';
 import { type SeedOptions, seedInFocus, seedsFor } from './seeds.ts';
 
 export interface CheckOptions extends SeedOptions, InputOptions {
@@ -125,7 +125,7 @@ export async function checkAt(
   scenario: string | ScenarioValue,
   options: CheckOptions,
 ): Promise<CheckResult> {
-  const input = await inputOf(scenario, options);
+  const input = await loadInput(scenario, options);
   const seeds = seedsFor(options, input.scenario);
   const { outcomes, nondeterministic } = await runs(input, seeds, options);
   const judged = judgeSweep(input.scenario, outcomes);

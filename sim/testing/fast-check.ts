@@ -175,7 +175,9 @@ export function workload(name: string, options: WorkloadOptions = {}): fc.Arbitr
   const client = fc.constantFrom(...clientIds(clients));
   const operation = fc.record({ client, at: milliseconds(0, millisecondsIn(duration) - 1), question });
   return fc.array(operation, { maxLength: maxOperations, size: 'max' }).map((drawn) => ({
-    ...{ type: name, clients, keys },
+    type: name,
+    clients,
+    keys,
     script: [...drawn].sort(byTime).map(({ question: ask, ...when }, index) => ({
       ...when,
       ...ask(index + 1),
@@ -226,7 +228,10 @@ export function scenario(given: ScenarioOptions): fc.Arbitrary<ScenarioValue & {
   const { servers, nodes } = placesOf(given);
   const guests = clientIds(clients);
   const script = workload(given.workload ?? workloadFor(protocol), {
-    ...{ clients, duration, keys: given.keys ?? 2, maxOperations: given.maxOperations ?? 20 },
+    clients,
+    duration,
+    keys: given.keys ?? 2,
+    maxOperations: given.maxOperations ?? 20,
     ...(given.operations && { operations: given.operations }),
   });
   const parts = fc.record({
@@ -238,17 +243,25 @@ export function scenario(given: ScenarioOptions): fc.Arbitrary<ScenarioValue & {
   const called = typeof protocol === 'string' ? protocol : protocol.name;
   // Faults affect only the servers that always exist, so they stay valid when the number of servers shrinks.
   const faults = faultSchedule({
-    ...{ nodes: servers(0), clients: guests, duration },
+    nodes: servers(0),
+    clients: guests,
+    duration,
     ...(kinds && { kinds }),
     ...(maxFaults !== undefined && { maxFaults }),
   });
   return fc.tuple(parts, faults).map(([{ size, network, ...rest }, lines]) =>
     printed({
-      ...{ schema: 1 as const, name: `a scenario of ${called}`, protocol },
+      schema: 1 as const,
+      name: `a scenario of ${called}`,
+      protocol,
       ...(size !== undefined && { nodes: size }),
-      ...{ duration, recovery, network: networkOf(network, servers(size ?? 0), guests), disk: calmDisk },
+      duration,
+      recovery,
+      network: networkOf(network, servers(size ?? 0), guests),
+      disk: calmDisk,
       ...rest,
-      ...{ faults: lines, ...(checks && { checks }) },
+      faults: lines,
+      ...(checks && { checks }),
     }),
   );
 }

@@ -19,8 +19,8 @@ import {
   withModule,
 } from '../index.ts';
 import { ModuleError } from '../loader/module-error.ts';
-import { catalogueFor } from '../runner/catalogue.ts';
-import { type Loaded, loadedOf, loadScenario } from '../runner/load.ts';
+import { loadCatalogue } from '../runner/catalogue.ts';
+import { type Loaded, loadFromValue, loadScenario } from '../runner/load.ts';
 
 /** One operation of a client, as a scenario file writes it. */
 export interface ScriptLine {
@@ -94,7 +94,7 @@ export class ScenarioError extends TypeError {
 }
 
 /** @throws ScenarioError the scenario is invalid */
-export async function inputOf(given: string | ScenarioValue, options: InputOptions): Promise<Input> {
+export async function loadInput(given: string | ScenarioValue, options: InputOptions): Promise<Input> {
   const { set = [] } = options;
   if (typeof given === 'string') {
     const loading = await loadScenario(given, { set });
@@ -126,7 +126,7 @@ export async function inputOf(given: string | ScenarioValue, options: InputOptio
   if (!parsed.ok) throw new ScenarioError(parsed.problems);
   const { scenario } = parsed;
   if (isOwn) return { name, scenario, catalogue, set };
-  return { name, scenario, catalogue, loaded: await loadedOf(name, resolve('scenario'), scenario), set };
+  return { name, scenario, catalogue, loaded: await loadFromValue(name, resolve('scenario'), scenario), set };
 }
 
 /** @throws ScenarioError the protocol's module, or an entry, is flawed */
@@ -136,7 +136,7 @@ async function catalogueWith(
   own: Module,
 ): Promise<Catalogue> {
   const isOwn = typeof protocol === 'object';
-  const { catalogue } = await catalogueFor(isOwn ? {} : programsOfValue(value)).catch((error) => {
+  const { catalogue } = await loadCatalogue(isOwn ? {} : programsOfValue(value)).catch((error) => {
     throw error instanceof ModuleError ? new ScenarioError(error.problems) : error;
   });
   const called = isOwn ? protocol.name : (protocol ?? machinesProtocol);

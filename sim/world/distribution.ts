@@ -13,7 +13,7 @@ const maxUsDefault = 10_000_000;
 const known = new WeakMap<Distribution, Sampler>();
 
 /** The sampler of a distribution, which must not be changed afterwards. */
-export function samplerOf(distribution: Distribution): Sampler {
+export function createSampler(distribution: Distribution): Sampler {
   let sampler = known.get(distribution);
   if (sampler === undefined) {
     sampler = new Sampler(distribution);

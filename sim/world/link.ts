@@ -1,6 +1,6 @@
 /** What each link does to packets, compiled from the specification of the network. */
 import type { HostId, Ratio } from '../../protocols/host.ts';
-import { type Sampler, samplerOf } from './distribution.ts';
+import { createSampler, type Sampler } from './distribution.ts';
 import type { Bandwidth, LinkSpec, NetworkSpec } from './spec.ts';
 
 const never: Ratio = [0, 1];
@@ -99,11 +99,11 @@ export class Links {
 function compiled(spec: LinkSpec): CompiledLink {
   const { latency, loss, duplicate, reorder, corrupt = never, bandwidth } = spec;
   const link = {
-    latency: samplerOf(latency),
+    latency: createSampler(latency),
     loss,
     duplicate,
     reorder: reorder.odds,
-    reorderBy: samplerOf(reorder.by),
+    reorderBy: createSampler(reorder.by),
     corrupt,
     bandwidth,
   };

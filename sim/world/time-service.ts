@@ -6,7 +6,7 @@
  */
 import type { Choices, RandomStream } from '../kernel/choices.ts';
 import type { MachineClock } from './clock.ts';
-import { type Sampler, samplerOf } from './distribution.ts';
+import { createSampler, type Sampler } from './distribution.ts';
 import type { TimeServiceSpec } from './spec.ts';
 
 const million = 1_000_000;
@@ -21,7 +21,7 @@ export class TimeService {
   constructor(spec: TimeServiceSpec, clock: MachineClock, choices: Choices, id: string) {
     this.#spec = spec;
     this.#clock = clock;
-    this.#every = samplerOf(spec.every);
+    this.#every = createSampler(spec.every);
     this.#gaps = choices.stream(`${id} time service every`);
     this.#errors = choices.stream(`${id} time service error`);
   }

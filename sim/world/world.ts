@@ -14,7 +14,7 @@ import type { LostConnection } from './connection.ts';
 import { type DiskSamplers, eventKind, type WorldContext } from './context.ts';
 import { DamageLedger } from './damage-ledger.ts';
 import { type DiskTraits, StoredFiles } from './disk.ts';
-import { samplerOf } from './distribution.ts';
+import { createSampler } from './distribution.ts';
 import type {
   HostEventFields,
   HostEventType,
@@ -142,9 +142,9 @@ export class World implements WorldContext, NetworkContext, EventHandler {
     this.buggify = spec.buggify === undefined ? undefined : new Buggify(spec.buggify, choices);
     this.hasTimeService = spec.clocks.service !== undefined;
     this.disk = {
-      read: samplerOf(spec.disk.read),
-      write: samplerOf(spec.disk.write),
-      sync: samplerOf(spec.disk.sync),
+      read: createSampler(spec.disk.read),
+      write: createSampler(spec.disk.write),
+      sync: createSampler(spec.disk.sync),
     };
     this.diskTraits = {
       capacityBytes: spec.disk.capacityBytes ?? Number.POSITIVE_INFINITY,

@@ -1,9 +1,9 @@
 import { describe, expect, test } from 'vitest';
 import {
-  availabilityOf,
   available,
   type History,
   Measurement,
+  measureAvailability,
   type Operation,
   timeline,
 } from '../../sim/check/index.ts';
@@ -23,7 +23,7 @@ describe('the service of a client', () => {
   test('a gap begins with the first attempt after a success, and ends with the next success', () => {
     const from = columnOf('c1', 2, 'callUs');
     const to = columnOf('c1', 4, 'returnUs');
-    expect(availabilityOf(outage)).toMatchObject({
+    expect(measureAvailability(outage)).toMatchObject({
       longestGap: { client: 'c1', fromUs: from, toUs: to },
       clients: [
         { client: 'c1', calm: { operations: 5, inTime: 3, gapUs: to - from, gapFromUs: from } },
@@ -31,12 +31,12 @@ describe('the service of a client', () => {
       ],
       overall: { calm: { operations: 10, inTime: 8 } },
     });
-    expect(availabilityOf(outage)?.overall).not.toHaveProperty('faults');
+    expect(measureAvailability(outage)?.overall).not.toHaveProperty('faults');
   });
 
   test('an operation that a fault touched belongs to the faults', () => {
     const fault = { fromUs: columnOf('c1', 1, 'returnUs') + 1, toUs: columnOf('c1', 2, 'callUs') + 1 };
-    const { clients } = availabilityOf(outage, { faults: [fault] })!;
+    const { clients } = measureAvailability(outage, { faults: [fault] })!;
     expect(clients).toMatchObject([
       { calm: { operations: 4 }, faults: { operations: 1, inTime: 0 } },
       { calm: { operations: 4 }, faults: { operations: 1, inTime: 1 } },
@@ -45,7 +45,7 @@ describe('the service of a client', () => {
 
   test('a client that is down or paused misses nothing', () => {
     const fault = { fromUs: columnOf('c1', 2, 'callUs'), toUs: columnOf('c1', 4, 'callUs') };
-    const { longestGap, clients } = availabilityOf(outage, { faults: [{ ...fault, stopped: ['c1'] }] })!;
+    const { longestGap, clients } = measureAvailability(outage, { faults: [{ ...fault, stopped: ['c1'] }] })!;
     expect(clients[0]).toMatchObject({ calm: { operations: 3, inTime: 3 } });
     expect(clients[0]).not.toHaveProperty('faults');
     expect(longestGap.toUs - longestGap.fromUs).toBeLessThan(10 * ms);
@@ -61,8 +61,8 @@ describe('the service of a client', () => {
   });
 
   test('a history without times has no availability', () => {
-    expect(availabilityOf(outage.map(({ callUs: _, returnUs: __, ...rest }) => rest))).toBeUndefined();
-    expect(availabilityOf([])).toBeUndefined();
+    expect(measureAvailability(outage.map(({ callUs: _, returnUs: __, ...rest }) => rest))).toBeUndefined();
+    expect(measureAvailability([])).toBeUndefined();
   });
 });
 

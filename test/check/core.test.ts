@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { type Operation, register, timeline } from '../../sim/check/index.ts';
-import { type Core, coreOf } from '../../sim/check/linearizable/core.ts';
+import { type Core, findCore } from '../../sim/check/linearizable/core.ts';
 import { search } from '../../sim/check/linearizable/search.ts';
 import { hasLinearization, randomHistory, type Shape } from './brute-force.ts';
 
@@ -9,7 +9,7 @@ const budget = { steps: 1e6, words: 1e6 };
 /** The core of a history; undefined if it has a linearization. */
 function coreIn(history: readonly Operation[]): Core | undefined {
   const result = search(history, register, budget);
-  return result.outcome === 'illegal' ? coreOf(history, register, result, budget) : undefined;
+  return result.outcome === 'illegal' ? findCore(history, register, result, budget) : undefined;
 }
 
 const inShort = (core: Core | undefined): string[] | undefined =>

@@ -3,9 +3,9 @@ import {
   jobCount,
   milliseconds,
   named,
+  parseShard,
   reporting,
   seedChoice,
-  shardOf,
   shellWord,
 } from '../../sim/cli/arguments.ts';
 import { currentCommit } from '../../sim/cli/commit.ts';
@@ -53,7 +53,7 @@ describe('seeds', () => {
   });
 
   test.each(['0/3', '4/3', '3', 'a/b', '1/0', '-1/3'])('--shard %s is refused', (text) =>
-    expect(() => shardOf(text)).toThrow(UsageError),
+    expect(() => parseShard(text)).toThrow(UsageError),
   );
 
   test('--seed and --seeds exclude each other', () => {

@@ -36,8 +36,15 @@ describe('verdicts and exit codes', slow, () => {
     const { code, report } = await judged('broken.jsonl', '--model', 'kv');
     expect(code).toBe(1);
     expect(report).toMatchObject({
-      ...{ tool: 'skerry', verdict: 'failed', model: 'kv', format: 'json-lines', formatDetected: true },
-      ...{ operations: 4, keys: 2, engines: ['zones'], wallMs: expect.any(Number) },
+      tool: 'skerry',
+      verdict: 'failed',
+      model: 'kv',
+      format: 'json-lines',
+      formatDetected: true,
+      operations: 4,
+      keys: 2,
+      engines: ['zones'],
+      wallMs: expect.any(Number),
       violations: [{ about: { key: 'x' }, operations: [{ line: 1 }, { line: 3 }, { line: 4 }] }],
     });
     const { out } = await skerry('check', 'broken.jsonl', '--model', 'kv');
@@ -149,7 +156,8 @@ describe('input', slow, () => {
     write('store/lin-kv/20260101/history.edn', edn);
     const asked = ['check', 'store/lin-kv/20260101', '--model', 'cas-register'];
     expect(await judged(...asked.slice(1), '--independent')).toMatchObject({
-      ...{ code: 0, report: { format: 'maelstrom', formatDetected: true } },
+      code: 0,
+      report: { format: 'maelstrom', formatDetected: true },
     });
     const ambiguous = await skerry(...asked);
     expect(ambiguous).toMatchObject({ code: 64, out: '', error: expect.stringContaining('history.edn:1: ') });

@@ -33,7 +33,8 @@ describe('0: done', slow, () => {
     );
     expect({ code, error }).toEqual({ code: 0, error: '' });
     expect(report).toMatchObject({
-      ...{ end: 'operations', operations: { begun: 200, ok: 200 } },
+      end: 'operations',
+      operations: { begun: 200, ok: 200 },
       check: { verdict: 'passed', model: 'kv', operations: 200, keys: 2 },
     });
     expect(await skerry('check', 'deep/raft.jsonl', '--model', 'kv')).toMatchObject({ code: 0 });
@@ -49,7 +50,8 @@ describe('0: done', slow, () => {
     expect(await driven(...words)).toMatchObject({ code: 0, report: { check } });
     const unlike = ['--set', 'deletes=0', '--set', 'cas=0'];
     expect(await driven(...words, ...unlike, '--model', 'read-your-writes')).toMatchObject({
-      ...{ code: 0, report: { check: { ...check, model: 'read-your-writes' } } },
+      code: 0,
+      report: { check: { ...check, model: 'read-your-writes' } },
     });
   });
 
@@ -74,7 +76,9 @@ describe('0: done', slow, () => {
 
   test('a server that is down or not run by skerry serve is reported, but is not a failure', async () => {
     const node = await nodeHost({
-      ...{ id: 'n1', peers: {}, folder: join(folder, 'by-hand') },
+      id: 'n1',
+      peers: {},
+      folder: join(folder, 'by-hand'),
       listen: { host: '127.0.0.1', port: 0 },
     });
     try {
@@ -87,7 +91,9 @@ describe('0: done', slow, () => {
       );
       expect(error).toContain('n2');
       expect(report).toMatchObject({
-        ...{ silent: ['n2'], operations: { ok: 50 }, check: { verdict: 'passed', operations: 50 } },
+        silent: ['n2'],
+        operations: { ok: 50 },
+        check: { verdict: 'passed', operations: 50 },
       });
       expect(code).toBe(0);
     } finally {
@@ -102,7 +108,11 @@ describe('0: done', slow, () => {
       ...['--set', 'gets=0', '--set', 'cas=0', '--set', 'deletes=0'],
     );
     expect(report).toMatchObject({
-      ...{ tool: 'skerry', protocol: 'store', workload: 'kv', clients: 5, end: 'duration' },
+      tool: 'skerry',
+      protocol: 'store',
+      workload: 'kv',
+      clients: 5,
+      end: 'duration',
       latenciesMs: { p50: expect.any(Number), p99: expect.any(Number), max: expect.any(Number) },
       check: { verdict: 'passed', model: 'kv' },
     });

@@ -21,7 +21,11 @@ describe('0: as expected', slow, () => {
     expect(report).toMatchObject({ tool: 'skerry', ok: true });
     expect(report.results).toHaveLength(2);
     expect(report.results[0]).toMatchObject({
-      ...{ seed: '1', verdict: 'passed', expected: true, faults: {}, violations: [] },
+      seed: '1',
+      verdict: 'passed',
+      expected: true,
+      faults: {},
+      violations: [],
       fingerprint: expect.stringMatching(/^[0-9a-f]{16}$/),
     });
   });
@@ -134,7 +138,9 @@ describe('2 and 3: no verdict', slow, () => {
   test('3: a program reads the real clock', async () => {
     const { code, report } = await reported('run', 'real-time.yaml', '--seeds', '2');
     expect(report.results[0]!.escape).toMatchObject({
-      ...{ what: 'Date.now', host: 'n1', instead: expect.stringContaining('host.clock.now()') },
+      what: 'Date.now',
+      host: 'n1',
+      instead: expect.stringContaining('host.clock.now()'),
       where: expect.stringMatching(/real-time\.ts:\d+:\d+$/),
     });
     expect(code).toBe(3);

@@ -19,8 +19,14 @@ test('a counterexample leaves out what cannot have influenced the violation', as
   const last = trace.at(-1)!;
   const { atUs, cause } = last;
   const late: TraceEvent = {
-    ...{ seq: last.seq + 1, event: last.event + 1, cause, atUs },
-    ...{ type: 'log', host: 'n9', name: 'late', fields: {} },
+    seq: last.seq + 1,
+    event: last.event + 1,
+    cause,
+    atUs,
+    type: 'log',
+    host: 'n9',
+    name: 'late',
+    fields: {},
   };
   const longer = { ...outcome, record: { ...outcome.record!, trace: [...trace.slice(0, -1), late, last] } };
   expect(logsIn(buildCounterexample(longer)!).map(({ name }) => name)).not.toContain('late');
@@ -131,8 +137,15 @@ describe('a stall', () => {
     label: 'cut',
   };
   const operation = (client: string, callMs: number, returnMs: number | null, type: Operation['type']) => ({
-    ...{ process: 1, client, f: 'get', key: 'a', type, call: callMs, return: returnMs },
-    ...{ callUs: callMs * 1000, returnUs: returnMs === null ? null : returnMs * 1000 },
+    process: 1,
+    client,
+    f: 'get',
+    key: 'a',
+    type,
+    call: callMs,
+    return: returnMs,
+    callUs: callMs * 1000,
+    returnUs: returnMs === null ? null : returnMs * 1000,
   });
   const served = operation('c1', 900, 910, 'ok');
   const waiting = operation('c1', 9000, null, 'info');

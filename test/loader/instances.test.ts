@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { loadModule } from '../../sim/loader/modules.ts';
-import { catalogueFor } from '../../sim/runner/catalogue.ts';
+import { loadCatalogue } from '../../sim/runner/catalogue.ts';
 import { runGuarded } from '../../sim/runner/guarded.ts';
 import { loadScenario } from '../../sim/runner/load.ts';
 
@@ -79,6 +79,6 @@ export const same = () => fs.existsSync === existsSync;`,
 
 test('a module that awaits something while it loads has one instance', async () => {
   const file = write('awaiting.ts', `${store}\nawait Promise.resolve();`);
-  const { module } = await catalogueFor({ protocol: file });
+  const { module } = await loadCatalogue({ protocol: file });
   expect(module?.instance).toBeUndefined();
 });

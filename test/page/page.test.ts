@@ -11,7 +11,7 @@ import { course } from '../../scenarios/lessons/course.ts';
 import { scenarioOf } from '../../sim/cli/failure.ts';
 import { makePump } from '../../sim/guards/pump.ts';
 import {
-  findingOf,
+  buildFinding,
   historyOf,
   judgeSweep,
   kv,
@@ -22,7 +22,7 @@ import {
 import { readFailure } from '../../sim/runner/failure-file.ts';
 import { loadScenario } from '../../sim/runner/load.ts';
 import { coursePage, findingPage, historyPage, lessonPage, sweepPage } from '../../sim/runner/page.ts';
-import { pageText, simulatorFor } from '../../sim/runner/page-simulator.ts';
+import { bundleSimulator, pageText } from '../../sim/runner/page-simulator.ts';
 import { fixture, scenario as scenarioText } from '../cli/skerry.ts';
 import { loadedNamed, outcomeOf, recorded } from '../determinism/runs.ts';
 import { browserPath, pages } from './browser.ts';
@@ -30,7 +30,7 @@ import { browserPath, pages } from './browser.ts';
 const loaded = await loadedNamed('lessons/redlock-pause');
 const { scenario } = loaded;
 const outcome = await recorded({ scenario }, '1');
-const finding = { ...findingOf(scenario, outcome, loaded.catalogue.checks), replay: 'skerry replay it' };
+const finding = { ...buildFinding(scenario, outcome, loaded.catalogue.checks), replay: 'skerry replay it' };
 const text = await findingPage(loaded, finding);
 
 /** The data of that page. */
@@ -58,7 +58,7 @@ afterAll(() => rmSync(folder, { recursive: true }));
 
 test('it fits into 300 kB without its data', async () => {
   for (const protocol of ['raft', 'locks/redlock', 'transactions/order', 'replication/leaderless']) {
-    expect(pageText({}, await simulatorFor([protocol])).length).toBeLessThan(300_000);
+    expect(pageText({}, await bundleSimulator([protocol])).length).toBeLessThan(300_000);
   }
 });
 
@@ -92,7 +92,7 @@ describe.skipIf(browserPath === undefined)('in a browser (skipped without Chromi
   test('the answer of a machine that is down says that it refuses', async () => {
     const demo = await loadedNamed('demo/unsynced');
     const run = await recorded({ scenario: demo.scenario }, '29');
-    const found = { ...findingOf(demo.scenario, run, demo.catalogue.checks), replay: '' };
+    const found = { ...buildFinding(demo.scenario, run, demo.catalogue.checks), replay: '' };
     const { page } = await open(save(await findingPage(demo, found)));
     expect(await page.locator('.arrow text').allTextContents()).toContain('refused');
   });
@@ -185,7 +185,7 @@ describe.skipIf(browserPath === undefined)('in a browser (skipped without Chromi
       ranOutOfTime: false,
       necessity,
     };
-    const simulator = await simulatorFor([scenario.protocol, scenario.workload.type, 'fencing']);
+    const simulator = await bundleSimulator([scenario.protocol, scenario.workload.type, 'fencing']);
     const data: PageData = { version: '1', runs: [{ ...embedded(), shrunk }] };
     const { page } = await open(save(pageText(data, simulator)));
     await page.getByRole('button', { name: 'Try it' }).click();
@@ -214,7 +214,7 @@ describe.skipIf(browserPath === undefined)('in a browser (skipped without Chromi
     if (!loading.ok) throw new Error('the scenario was not loaded');
     const own = loading.loaded;
     const run = await simulate(own.scenario, '3', own.catalogue, await makePump(), { record: 'full' });
-    const found = { ...findingOf(own.scenario, run, own.catalogue.checks), replay: 'none' };
+    const found = { ...buildFinding(own.scenario, run, own.catalogue.checks), replay: 'none' };
     const { page, complaints } = await open(save(await findingPage(own, found)), { at: '1/change' });
     expect(await simulated(page)).toBe(run.fingerprint);
     expect(complaints).toEqual([]);
@@ -223,7 +223,7 @@ describe.skipIf(browserPath === undefined)('in a browser (skipped without Chromi
   test('it says why a protocol cannot run in a browser', async () => {
     const file = join(folder, 'hashes.ts');
     writeFileSync(file, `import { createHash } from 'node:crypto';\nexport const protocol = createHash;\n`);
-    const simulator = await simulatorFor([], new Map([['./hashes.ts', file]]));
+    const simulator = await bundleSimulator([], new Map([['./hashes.ts', file]]));
     expect(simulator).toMatchObject({ obstacle: expect.stringContaining('node:crypto') });
     const data: PageData = { version: '1', runs: [embedded()], ...simulator };
     const { page } = await open(save(pageText(data, simulator)), { at: '1/change' });
@@ -251,14 +251,18 @@ describe.skipIf(browserPath === undefined)('in a browser (skipped without Chromi
 
   test('the page of a sweep shows every seed, and leads to its failures', async () => {
     const held = {
-      ...findingOf(scenario, outcome, loaded.catalogue.checks).outcome,
+      ...buildFinding(scenario, outcome, loaded.catalogue.checks).outcome,
       seed: '2',
       verdict: 'passed' as const,
     };
     const outcomes = [finding.outcome, { ...held, violations: [] }];
     const result: Result = {
       sweep: { scenario: loaded.name, file: loaded.file, outcomes, ...judgeSweep(scenario, outcomes) },
-      ...{ scenario, wallMs: 1, seedsAsked: 2, findings: [finding], nondeterministic: [] },
+      scenario,
+      wallMs: 1,
+      seedsAsked: 2,
+      findings: [finding],
+      nondeterministic: [],
     };
     const { page, complaints } = await open(save(await sweepPage([{ loaded, result }])));
     expect(await page.locator('.seeds li').count()).toBe(2);
@@ -306,19 +310,20 @@ describe.skipIf(browserPath === undefined)('in a browser (skipped without Chromi
     const verdict = linearizable(history, kv);
     if (verdict.verdict !== 'failed') throw new Error('the history is not linearizable');
     const report: CheckReport = {
-      ...{
-        version: '1',
-        file: 'h.jsonl',
-        format: undefined,
-        isFormatDetected: false,
-        model: 'kv',
-        verdict: 'failed',
-      },
-      ...{
-        violations: verdict.violations.map((violation) => ({ ...violation, witnesses: [] })),
-        violationCount: 1,
-      },
-      ...{ operations: 2, engines: [], skipped: new Map(), readMs: 0, judgeMs: 0, wallMs: 0 },
+      version: '1',
+      file: 'h.jsonl',
+      format: undefined,
+      isFormatDetected: false,
+      model: 'kv',
+      verdict: 'failed',
+      violations: verdict.violations.map((violation) => ({ ...violation, witnesses: [] })),
+      violationCount: 1,
+      operations: 2,
+      engines: [],
+      skipped: new Map(),
+      readMs: 0,
+      judgeMs: 0,
+      wallMs: 0,
     };
     const { page, complaints } = await open(save(historyPage(report)));
     expect(await page.locator('.bar').count()).toBeGreaterThan(0);

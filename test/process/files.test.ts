@@ -7,7 +7,7 @@ import { describe, expect, test } from 'vitest';
 import type { Host } from '../../protocols/host.ts';
 import { Choices, type RandomStream } from '../../sim/kernel/choices.ts';
 import { ActiveHandles } from '../../sim/process/active-handles.ts';
-import { fileSystemOf } from '../../sim/process/files/fs.ts';
+import { createFileSystem } from '../../sim/process/files/fs.ts';
 import { Project } from '../../sim/process/project.ts';
 import { type LooseHost, run, type Setting, seconds, worldOf } from '../world/fixture.ts';
 
@@ -16,7 +16,7 @@ type Steps = Readonly<Record<string, (fs: Fs, at: (name: string) => string) => u
 
 const noFiles = new Project('/nowhere/program.js');
 const fsOf = (host: LooseHost): Fs =>
-  fileSystemOf(host as unknown as Host<never>, noFiles, new Map(), new ActiveHandles()) as Fs;
+  createFileSystem(host as unknown as Host<never>, noFiles, new Map(), new ActiveHandles()) as Fs;
 
 /** What a task on a simulated machine returns or throws. */
 async function simulated(task: (fs: Fs) => unknown, disk: Setting['disk'] = {}): Promise<unknown> {

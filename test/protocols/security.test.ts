@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { describe, expect, test } from 'vitest';
 import { isCallError } from '../../protocols/host.ts';
-import { isSameProof, proofOf } from '../../protocols/node/handshake.ts';
+import { computeProof, isSameProof } from '../../protocols/node/handshake.ts';
 import type { NodeHostOptions, TlsOptions } from '../../protocols/node-host.ts';
 import { eventually, hello, hostOf, useSockets } from './sockets.ts';
 
@@ -84,12 +84,12 @@ describe('a secret', () => {
 
   test('a proof holds for one side, one pair of names and one pair of challenges', () => {
     const handshake = { from: 'a', fromChallenge: '1', to: 'b', toChallenge: '2' };
-    const proof = proofOf(secret, 'from', handshake);
-    expect(isSameProof(proof, proofOf(secret, 'from', { ...handshake }))).toBe(true);
+    const proof = computeProof(secret, 'from', handshake);
+    expect(isSameProof(proof, computeProof(secret, 'from', { ...handshake }))).toBe(true);
     const others = [
-      proofOf(secret, 'to', handshake),
-      proofOf('another secret!!', 'from', handshake),
-      ...Object.keys(handshake).map((key) => proofOf(secret, 'from', { ...handshake, [key]: 'x' })),
+      computeProof(secret, 'to', handshake),
+      computeProof('another secret!!', 'from', handshake),
+      ...Object.keys(handshake).map((key) => computeProof(secret, 'from', { ...handshake, [key]: 'x' })),
       proof.slice(1),
       undefined,
     ];

@@ -29,7 +29,14 @@ test('a server reports its requests, events and exposed numbers', async () => {
   };
   const protocol = { name: 'hotel', about: '', guarantee: '', options: {}, roles: {}, clients: {} };
   const served = await serve({
-    ...{ id: 'n1', protocol, role: 'node', program, options: {}, listen: listen!, peers: {}, folder },
+    id: 'n1',
+    protocol,
+    role: 'node',
+    program,
+    options: {},
+    listen: listen!,
+    peers: {},
+    folder,
     metrics: metrics!,
     onUncaught: () => {},
   });

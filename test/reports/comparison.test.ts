@@ -3,16 +3,19 @@ import { comparisonText, plainPalette } from '../../reports/index.ts';
 
 test('the table of a comparison', () => {
   const row = {
-    ...{ fault: 'none', subject: 'locks/raft', seeds: 20, unknown: 0, unsafe: {}, late: {} },
-    ...{
-      served: 1,
-      messages: 31.6,
-      syncs: 2,
-      figures: {},
-      latencyUsP50: 8_000,
-      latencyUsP99: 1_200_000,
-      clients: [],
-    },
+    fault: 'none',
+    subject: 'locks/raft',
+    seeds: 20,
+    unknown: 0,
+    unsafe: {},
+    late: {},
+    served: 1,
+    messages: 31.6,
+    syncs: 2,
+    figures: {},
+    latencyUsP50: 8_000,
+    latencyUsP99: 1_200_000,
+    clients: [],
   };
   const nothing = { served: null, messages: null, syncs: null, latencyUsP50: null, latencyUsP99: null };
   const text = comparisonText(
@@ -45,17 +48,17 @@ test('each client may have a line of its own', () => {
   const served = { served: 1, latencyUsP50: 8_000, latencyUsP99: 9_000 };
   const refused = { served: 0, latencyUsP50: null, latencyUsP99: null };
   const row = {
-    ...{
-      fault: 'partition',
-      subject: 'cp',
-      seeds: 4,
-      unknown: 0,
-      unsafe: {},
-      late: {},
-      messages: 9,
-      syncs: 1,
-    },
-    ...{ ...served, served: 0.5, figures: {} },
+    fault: 'partition',
+    subject: 'cp',
+    seeds: 4,
+    unknown: 0,
+    unsafe: {},
+    late: {},
+    messages: 9,
+    syncs: 1,
+    ...served,
+    served: 0.5,
+    figures: {},
     clients: [
       { client: 'c1', ...refused },
       { client: 'c2', ...served },

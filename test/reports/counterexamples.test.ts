@@ -5,7 +5,7 @@
 import { explanationText } from '../../reports/index.ts';
 import { plainPalette } from '../../reports/palette.ts';
 import { catalogue } from '../../scenarios/catalogue.ts';
-import { findingOf, shrink, type Trial } from '../../sim/index.ts';
+import { buildFinding, shrink, type Trial } from '../../sim/index.ts';
 import { loadedNamed, outcomeOf } from '../determinism/runs.ts';
 import { transcript } from '../transcripts/transcript.ts';
 
@@ -21,7 +21,7 @@ transcript('reports/counterexamples', async (script) => {
   const budget = { runs: Number(runs) };
   const shrunk = await shrink(scenario, outcome, trial, { catalogue, nowMs: () => 0, budget });
   const finding = {
-    ...findingOf(scenario, outcome, catalogue.checks, shrunk),
+    ...buildFinding(scenario, outcome, catalogue.checks, shrunk),
     replay: `skerry replay ${name} --seed ${outcome.seed}`,
   };
   return explanationText(name, finding, {

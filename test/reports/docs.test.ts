@@ -237,9 +237,15 @@ test('the simulations in docstrings pass', { timeout: 120_000 }, () => {
 test('the TypeScript of all pages and docstrings compiles', { timeout: 120_000 }, () => {
   const options = {
     compilerOptions: {
-      ...{ noEmit: true, strict: true, target: 'ES2022', module: 'NodeNext', skipLibCheck: true },
-      ...{ allowImportingTsExtensions: true, preserveSymlinks: true },
-      ...{ types: ['node'], typeRoots: [join(root, 'node_modules/@types')] },
+      noEmit: true,
+      strict: true,
+      target: 'ES2022',
+      module: 'NodeNext',
+      skipLibCheck: true,
+      allowImportingTsExtensions: true,
+      preserveSymlinks: true,
+      types: ['node'],
+      typeRoots: [join(root, 'node_modules/@types')],
     },
     // The build of the repository compiles its own files.
     include: [

@@ -2,16 +2,16 @@ import { expect, test } from 'vitest';
 import { type DriveReport, driveData, driveText, plainPalette } from '../../reports/index.ts';
 
 const good: DriveReport = {
-  ...{
-    version: '1.0.0',
-    protocol: 'raft',
-    workload: 'kv',
-    clients: 5,
-    history: 'h.jsonl',
-    end: 'operations',
-  },
+  version: '1.0.0',
+  protocol: 'raft',
+  workload: 'kv',
+  clients: 5,
+  history: 'h.jsonl',
+  end: 'operations',
   operations: { begun: 1000, ok: 1000, fail: 0, info: 0 },
-  ...{ silent: [], uncaught: [], loadMs: 2000 },
+  silent: [],
+  uncaught: [],
+  loadMs: 2000,
   latenciesMs: Array.from({ length: 1000 }, (_, index) => 1000 - index),
 };
 
@@ -49,7 +49,11 @@ test('no server answered', () => {
 
 test('JSON', () => {
   expect(driveData(good)).toMatchObject({
-    ...{ tool: 'skerry', version: '1.0.0', end: 'operations', operations: { ok: 1000 }, loadMs: 2000 },
+    tool: 'skerry',
+    version: '1.0.0',
+    end: 'operations',
+    operations: { ok: 1000 },
+    loadMs: 2000,
     latenciesMs: { p50: 500, p99: 990, max: 1000 },
   });
   expect(driveData({ ...good, latenciesMs: [] })).toMatchObject({ latenciesMs: null });

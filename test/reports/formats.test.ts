@@ -3,7 +3,7 @@ import { beforeAll, describe, expect, test } from 'vitest';
 import { type Report, reporters } from '../../reports/index.ts';
 import { plainPalette } from '../../reports/palette.ts';
 import { catalogue } from '../../scenarios/catalogue.ts';
-import { findingOf, judgeSweep, readHistory } from '../../sim/index.ts';
+import { buildFinding, judgeSweep, readHistory } from '../../sim/index.ts';
 import { loadedNamed, recorded } from '../determinism/runs.ts';
 
 let report: Report;
@@ -19,7 +19,7 @@ beforeAll(async () => {
   const { scenario } = await loadedNamed('lessons/asynchronous-failover');
   const outcome = await recorded({ scenario }, scenario.seeds[0]!);
   const expected = { ...scenario, expect: { verdict: 'passed' } } as const;
-  const finding = { ...findingOf(scenario, outcome, catalogue.checks), replay: 'skerry replay <&">' };
+  const finding = { ...buildFinding(scenario, outcome, catalogue.checks), replay: 'skerry replay <&">' };
   report = {
     version: '1',
     wallMs: 1500,

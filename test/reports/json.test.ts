@@ -3,7 +3,7 @@ import { Ajv } from 'ajv';
 import { describe, expect, test } from 'vitest';
 import { jsonReport, type Result } from '../../reports/index.ts';
 import { catalogue } from '../../scenarios/catalogue.ts';
-import { findingOf, judgeSweep } from '../../sim/index.ts';
+import { buildFinding, judgeSweep } from '../../sim/index.ts';
 import { loadedNamed, recorded } from '../determinism/runs.ts';
 import { transcript } from '../transcripts/transcript.ts';
 import { report } from './script.ts';
@@ -17,7 +17,7 @@ describe('report.schema.json', () => {
   test('describes a report with a finding and its record', async () => {
     const { name, file, scenario } = await loadedNamed('zoo/raft-forgets-vote');
     const outcome = await recorded({ scenario }, scenario.seeds[0]!);
-    const finding = { ...findingOf(scenario, outcome, catalogue.checks), replay: 'skerry replay x' };
+    const finding = { ...buildFinding(scenario, outcome, catalogue.checks), replay: 'skerry replay x' };
     const sweep = { scenario: name, file, outcomes: [finding.outcome], ...judgeSweep(scenario, [outcome]) };
     const result: Result = {
       sweep,

@@ -2,8 +2,14 @@ import { expect, test } from 'vitest';
 import { progressLine, type Standing } from '../../sim/cli/progress.ts';
 
 const standing: Standing = {
-  ...{ scenario: 'raft/partition', position: [2, 5], done: 250, total: 1000, events: 1_200_000 },
-  ...{ failures: 1, isFailureExpected: false, elapsedMs: 10_000 },
+  scenario: 'raft/partition',
+  position: [2, 5],
+  done: 250,
+  total: 1000,
+  events: 1_200_000,
+  failures: 1,
+  isFailureExpected: false,
+  elapsedMs: 10_000,
 };
 
 test('the progress of a sweep', () => {

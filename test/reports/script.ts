@@ -172,7 +172,11 @@ function resultOf(from: Draft): Result {
   const { name, expect, atLeast, wallMs, stopped, nondeterministic } = from;
   const file = `scenarios/${name}.yaml`;
   const scenario = {
-    ...{ name, protocol: 'raft', nodes: { node: 5 }, expect, atLeast },
+    name,
+    protocol: 'raft',
+    nodes: { node: 5 },
+    expect,
+    atLeast,
     workload: { type: 'kv', clients: 5, rate: 60, keys: 2, options: {} },
     checks: [{ name: 'linearizable', options: {} }],
   } as unknown as Scenario;

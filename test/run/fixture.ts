@@ -6,7 +6,7 @@ import { makePump } from '../../sim/guards/pump.ts';
 import {
   type Catalogue,
   type Check,
-  catalogueOf,
+  createCatalogue,
   type FinishedRun,
   type Outcome,
   parseScenario,
@@ -73,7 +73,7 @@ function catalogueFor(setup: Setup): Catalogue {
       (host: Host<never>) =>
         client(connect(host), session(host), host),
   };
-  return catalogueOf({
+  return createCatalogue({
     protocols: [storeOf(setup)],
     workloads: [workload],
     checks: [...(setup.checks ?? [])],

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { branchOf, readSeed } from '../../sim/run/seed.ts';
+import { branchSeed, parseSeed } from '../../sim/run/seed.ts';
 import { seedsBetween } from '../../sim/search/seeds.ts';
 import type { NemesisSpec } from '../../sim/world/spec.ts';
 import { runOf } from './fixture.ts';
@@ -43,7 +43,7 @@ describe('a seed with a branch', () => {
   test.each(['17', '17+events', '17+priorities', '17+firsts', '17~500000.1'])(
     'keeps the run of %s until then',
     async (seed) => {
-      const branches = [branchOf(seed, 1_000_000, 1), branchOf(seed, 1_000_000, 2)] as const;
+      const branches = [branchSeed(seed, 1_000_000, 1), branchSeed(seed, 1_000_000, 2)] as const;
       const kept = await traceOf(seed, 1_000_000);
       expect(kept.length).toBeGreaterThan(50);
       for (const branch of branches) expect(await traceOf(branch, 1_000_000)).toEqual(kept);
@@ -54,7 +54,7 @@ describe('a seed with a branch', () => {
   );
 
   test('replaces later branches', () => {
-    expect(readSeed('17~9.1~5.1~7.2').redraws.map(({ atUs }) => atUs)).toEqual([5, 7]);
+    expect(parseSeed('17~9.1~5.1~7.2').redraws.map(({ atUs }) => atUs)).toEqual([5, 7]);
   });
 });
 

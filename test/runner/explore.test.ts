@@ -1,13 +1,13 @@
 import { expect, test } from 'vitest';
 import { explore } from '../../sim/runner/explore.ts';
-import { loadedOf } from '../../sim/runner/load.ts';
+import { loadFromValue } from '../../sim/runner/load.ts';
 import { loadedNamed } from '../determinism/runs.ts';
 
 /** A single transfer, in a world where servers may crash. */
 async function small(protocol: string) {
   const { name, file, scenario } = await loadedNamed('transactions/crashes');
   const { workload } = scenario;
-  return loadedOf(name, file, {
+  return loadFromValue(name, file, {
     ...scenario,
     protocol,
     options: { ...scenario.options, accounts: 2 },

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { type JsonReport, jsonReport, type Result } from '../../reports/index.ts';
-import { findingOf, judgeSweep, type Outcome, type SeedRequest } from '../../sim/index.ts';
+import { buildFinding, judgeSweep, type Outcome, type SeedRequest } from '../../sim/index.ts';
 import { MergeConflict, Merger } from '../../sim/runner/merge.ts';
 import { seedsOf } from '../../sim/search/seeds.ts';
 import { essence, loadedNamed, outcomeOf } from '../determinism/runs.ts';
@@ -26,7 +26,12 @@ async function reportOf(asked: SeedRequest, change: Partial<Result['origin']> = 
     wallMs: 1,
     seedsAsked: own.length,
     findings: recorded
-      ? [{ ...findingOf(scenario, { ...recorded, wallMs: 1 }, catalogue.checks), replay: 'skerry replay x' }]
+      ? [
+          {
+            ...buildFinding(scenario, { ...recorded, wallMs: 1 }, catalogue.checks),
+            replay: 'skerry replay x',
+          },
+        ]
       : [],
     nondeterministic: [],
     origin: { hash: 'a', program: { hash: 'b', modules: [] }, asked: [asked], ...change },

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import { type Result, reporters } from '../../reports/index.ts';
-import { findingOf, judgeSweep } from '../../sim/index.ts';
+import { buildFinding, judgeSweep } from '../../sim/index.ts';
 import { writeWhole } from '../../sim/loader/whole-file.ts';
 import { readReport } from '../../sim/runner/report-file.ts';
 import { loadedNamed, recorded } from '../determinism/runs.ts';
@@ -16,8 +16,11 @@ test('a report that is too long for a string is written and read line by line', 
   const outcomes = await Promise.all(['1', '2', '3'].map((seed) => recorded({ scenario }, seed)));
   const result: Result = {
     sweep: { scenario: name, file, outcomes, ...judgeSweep(scenario, outcomes) },
-    ...{ scenario, wallMs: 1, seedsAsked: 3, nondeterministic: [] },
-    findings: outcomes.map((one) => ({ ...findingOf(scenario, one, catalogue.checks), replay: 'x' })),
+    scenario,
+    wallMs: 1,
+    seedsAsked: 3,
+    nondeterministic: [],
+    findings: outcomes.map((one) => ({ ...buildFinding(scenario, one, catalogue.checks), replay: 'x' })),
   };
   const report = { version: '1.0.0', results: [result], wallMs: 1 };
   const json = reporters.get('json')!;

@@ -2,7 +2,7 @@ import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { terminalOf } from '../../sim/cli/terminal-features.ts';
+import { detectTerminal } from '../../sim/cli/terminal-features.ts';
 import { findScenarios } from '../../sim/runner/scenario-files.ts';
 
 let folder: string;
@@ -46,16 +46,21 @@ test('every argument that matches nothing is reported', async () => {
 
 test('a terminal is live except in CI, and the environment decides about colours', () => {
   const terminal = { isTTY: true, columns: 120 };
-  expect(terminalOf(terminal, {})).toEqual({ isLive: true, columns: 120, hasColor: true, isAscii: false });
-  expect(terminalOf({}, {})).toEqual({ isLive: false, columns: 80, hasColor: false, isAscii: false });
-  expect(terminalOf(terminal, { CI: 'true' })).toEqual({
+  expect(detectTerminal(terminal, {})).toEqual({
+    isLive: true,
+    columns: 120,
+    hasColor: true,
+    isAscii: false,
+  });
+  expect(detectTerminal({}, {})).toEqual({ isLive: false, columns: 80, hasColor: false, isAscii: false });
+  expect(detectTerminal(terminal, { CI: 'true' })).toEqual({
     isLive: false,
     columns: 120,
     hasColor: false,
     isAscii: false,
   });
-  expect(terminalOf(terminal, { NO_COLOR: '1', FORCE_COLOR: '1' }).hasColor).toBe(false);
-  expect(terminalOf({}, { FORCE_COLOR: '1' })).toMatchObject({ isLive: false, hasColor: true });
-  expect(terminalOf(terminal, { FORCE_COLOR: '0' }).hasColor).toBe(false);
-  expect(terminalOf(terminal, { TERM: 'dumb' }).isLive).toBe(false);
+  expect(detectTerminal(terminal, { NO_COLOR: '1', FORCE_COLOR: '1' }).hasColor).toBe(false);
+  expect(detectTerminal({}, { FORCE_COLOR: '1' })).toMatchObject({ isLive: false, hasColor: true });
+  expect(detectTerminal(terminal, { FORCE_COLOR: '0' }).hasColor).toBe(false);
+  expect(detectTerminal(terminal, { TERM: 'dumb' }).isLive).toBe(false);
 });

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { kvClients } from '../../protocols/clients.ts';
 import {
-  catalogueOf,
+  createCatalogue,
   isModulePath,
   lookUp,
   splitModulePath,
@@ -37,7 +37,7 @@ describe('a catalogue', () => {
   });
 
   it('combines modules', () => {
-    const { protocols, checks } = catalogueOf({ protocols: [redlock] }, {}, { checks: [check] });
+    const { protocols, checks } = createCatalogue({ protocols: [redlock] }, {}, { checks: [check] });
     expect([[...protocols.keys()], [...checks.keys()]]).toEqual([['locks/redlock'], ['x']]);
   });
 
@@ -51,7 +51,7 @@ describe('a catalogue', () => {
       { workloads: [{ ...workload, options: { rate } }] },
       /"w".*"rate"/,
     ],
-  ])('rejects %s', (_, module, names) => expect(() => catalogueOf(module)).toThrow(names));
+  ])('rejects %s', (_, module, names) => expect(() => createCatalogue(module)).toThrow(names));
 });
 
 describe("a user's module", () => {

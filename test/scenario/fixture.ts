@@ -2,7 +2,7 @@
 import { clientKind, kvClients } from '../../protocols/clients.ts';
 import type { Protocol } from '../../protocols/protocol.ts';
 import { passed, register } from '../../sim/check/index.ts';
-import { type Catalogue, catalogueOf } from '../../sim/scenario/catalogue.ts';
+import { type Catalogue, createCatalogue } from '../../sim/scenario/catalogue.ts';
 import { type Parsed, type Problem, parseScenario } from '../../sim/scenario/index.ts';
 
 const program = () => () => {};
@@ -33,7 +33,7 @@ const paxos: Protocol = {
 
 const gossip: Protocol = { ...redlock, name: 'gossip', options: {}, clients: {} };
 
-export const catalogue = catalogueOf({
+export const catalogue = createCatalogue({
   protocols: [redlock, paxos, gossip],
   workloads: [
     {

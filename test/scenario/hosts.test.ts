@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import type { Protocol } from '../../protocols/protocol.ts';
-import { catalogueOf, hostsOf, inOrder, roleOf } from '../../sim/index.ts';
+import { createCatalogue, hostsOf, inOrder, roleOf } from '../../sim/index.ts';
 
 const role = (prefix: string, count = 2) => ({ prefix, count, program: () => () => {} });
 const protocolWith = (roles: Protocol['roles']): Protocol => ({
@@ -35,6 +35,6 @@ describe('roles whose hosts could not be told apart are rejected', () => {
     ['a digit at the end: n1 + 1 is n11', { a: role('n1') }, /"a".*"n1"/],
     ['no prefix', { a: role('') }, /"a"/],
   ])('%s', (_, roles, names) => {
-    expect(() => catalogueOf({ protocols: [protocolWith(roles)] })).toThrow(names);
+    expect(() => createCatalogue({ protocols: [protocolWith(roles)] })).toThrow(names);
   });
 });

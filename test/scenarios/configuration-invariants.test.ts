@@ -8,8 +8,13 @@ function verdictOn(...copies: readonly Values[]): string {
   const whole = configurationChecks.find(({ name }) => name === 'configuration-whole');
   if (whole?.kind !== 'history') throw new TypeError('not a check of a history');
   const history = copies.map((values, at) => ({
-    ...{ process: at, client: `c${at}`, call: 2 * at, return: 2 * at + 1, type: 'ok' as const },
-    ...{ f: 'look', output: { revision: at, ageUs: 0, values } },
+    process: at,
+    client: `c${at}`,
+    call: 2 * at,
+    return: 2 * at + 1,
+    type: 'ok' as const,
+    f: 'look',
+    output: { revision: at, ageUs: 0, values },
   }));
   return whole.judge({ history } as never, {}).verdict;
 }
@@ -19,8 +24,14 @@ function verdictOnChanges(...changes: readonly (readonly [f: string, value: numb
   const based = configurationChecks.find(({ name }) => name === 'configuration-based');
   if (based?.kind !== 'history') throw new TypeError('not a check of a history');
   const history = changes.map(([f, value, output], at) => ({
-    ...{ process: at, client: `c${at}`, call: 2 * at, return: 2 * at + 1, type: 'ok' as const },
-    ...{ f, value, output },
+    process: at,
+    client: `c${at}`,
+    call: 2 * at,
+    return: 2 * at + 1,
+    type: 'ok' as const,
+    f,
+    value,
+    output,
   }));
   return based.judge({ history } as never, {}).verdict;
 }

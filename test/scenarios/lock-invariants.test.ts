@@ -226,7 +226,9 @@ describe('lock-freed', () => {
 describe('lock-freed of a cluster', () => {
   const invariant = alwaysNamed(lockChecks, 'lock-freed', { within: 100 });
   const leads = (term: number, ...owners: string[]) => ({
-    ...{ role: 'leader', term, log: {} },
+    role: 'leader',
+    term,
+    log: {},
     machine: { locked: owners.map((owner) => ({ key: 'a', owner, renewals: 0 })), waiting: [] },
   });
 
@@ -252,8 +254,13 @@ describe('lock-freed of a cluster', () => {
     const fold = invariant.start();
     const seen = (atMs: number, stalled: boolean) =>
       fold.observe({
-        ...{ seq: 0, atUs: atMs * 1000, host: 'n1', incarnation: 1, up: true },
-        ...{ stalled, state: leads(1, 'x') },
+        seq: 0,
+        atUs: atMs * 1000,
+        host: 'n1',
+        incarnation: 1,
+        up: true,
+        stalled,
+        state: leads(1, 'x'),
       });
     expect([seen(0, false), seen(50, true), seen(5000, false), seen(5050, false)]).toEqual(
       Array(4).fill(undefined),
@@ -307,7 +314,10 @@ describe('work-stops', () => {
 
 describe('sections-exclusive', () => {
   const shows = (inside: readonly [key: string, task: number][], writes = 1, value = 1) => ({
-    ...{ role: 'sections', locked: [], waiting: [], stopped: 0 },
+    role: 'sections',
+    locked: [],
+    waiting: [],
+    stopped: 0,
     inside: inside.map(([key, task]) => ({ key, task })),
     counters: [{ key: 'a', writes, value }],
   });
@@ -357,7 +367,9 @@ describe('sections-exclusive', () => {
 
 describe('tokens-unique', () => {
   const holds = (owner: string, token: number | null) => ({
-    ...{ role: 'client', working: [], stopped: 0 },
+    role: 'client',
+    working: [],
+    stopped: 0,
     held: [{ key: 'a', owner, token, remainingMs: 100 }],
   });
 
@@ -379,7 +391,8 @@ describe('tokens-unique', () => {
 
   test('a token that was issued but never delivered may be issued again', () => {
     const gives = (owner: string) => ({
-      ...{ role: 'node', waiting: [] },
+      role: 'node',
+      waiting: [],
       locked: [{ key: 'a', owner, token: 1, renewals: 0, ticket: null }],
     });
     expect(judged(tokensUnique, [0, 'n1', gives('x')], [9, 'n1', gives('y')])).toEqual([]);

@@ -8,8 +8,13 @@ type Entry = Pick<Operation, 'f'> & Partial<Operation>;
 /** Operations of one client, one after another, each with a second of time. */
 const historyOf = (entries: readonly Entry[]): Operation[] =>
   entries.map((entry, index) => ({
-    ...{ process: 0, client: 'c1', type: 'ok', call: 2 * index, return: 2 * index + 1 },
-    ...{ callUs: index * 1_000_000, returnUs: index * 1_000_000 + 1000 },
+    process: 0,
+    client: 'c1',
+    type: 'ok',
+    call: 2 * index,
+    return: 2 * index + 1,
+    callUs: index * 1_000_000,
+    returnUs: index * 1_000_000 + 1000,
     ...entry,
   }));
 

@@ -9,15 +9,13 @@ function judgementOf(times: readonly number[], more: Partial<Operation> = {}) {
   if (limitKept.kind !== 'history') throw new TypeError('not a check of histories');
   const history = times.map(
     (ms, at): Operation => ({
-      ...{
-        process: 1,
-        session: 1,
-        f: 'work',
-        type: 'ok',
-        call: 2 * at,
-        return: 2 * at + 1,
-        callUs: 1000 * ms,
-      },
+      process: 1,
+      session: 1,
+      f: 'work',
+      type: 'ok',
+      call: 2 * at,
+      return: 2 * at + 1,
+      callUs: 1000 * ms,
       ...more,
     }),
   );

@@ -5,8 +5,8 @@ import { catalogue } from '../../scenarios/catalogue.ts';
 import { makePump } from '../../sim/guards/pump.ts';
 import {
   asRegression,
+  buildFinding,
   type Decision,
-  findingOf,
   formatScenario,
   type Outcome,
   parseScenario,
@@ -20,7 +20,7 @@ import {
 import { decisionsOf } from '../../sim/search/shrink/decisions.ts';
 import { minimal } from '../../sim/search/shrink/minimal.ts';
 import { nodes } from '../../sim/search/shrink/reductions.ts';
-import { scriptOf } from '../../sim/search/shrink/script.ts';
+import { toScript } from '../../sim/search/shrink/script.ts';
 import { loadedNamed, outcomeOf } from '../determinism/runs.ts';
 
 describe('delta debugging', () => {
@@ -72,7 +72,7 @@ test.each(['raft/chaos', 'raft/overthrow'])(
     for (const seed of ['1', '2', '3']) {
       const drawn = await outcomeOf(short, seed, { record: 'full' });
       expect(drawn.record!.faults.length).toBeGreaterThan(3);
-      const scripted = await outcomeOf(scriptOf(short, drawn, true), seed, { record: 'full' });
+      const scripted = await outcomeOf(toScript(short, drawn, true), seed, { record: 'full' });
       expect(operationsIn(scripted)).toEqual(operationsIn(drawn));
     }
   },
@@ -149,7 +149,7 @@ describe('a shrunk failure', () => {
   });
 
   test('has a counterexample with every necessary fault', () => {
-    const { steps, guarantee: promise } = findingOf(scenario, shrunk.outcome, catalogue.checks, shrunk)
+    const { steps, guarantee: promise } = buildFinding(scenario, shrunk.outcome, catalogue.checks, shrunk)
       .counterexample!;
     const faults = steps.filter(
       (step) => step.type === 'event' && ['fault', 'kill'].includes(step.event.type),

@@ -1,6 +1,6 @@
 /** The faults that strategies add to those of the nemesis. */
 import { describe, expect, test } from 'vitest';
-import { scriptOf } from '../../sim/search/shrink/script.ts';
+import { toScript } from '../../sim/search/shrink/script.ts';
 import { runOf, type Setup, scenarioOf } from '../run/fixture.ts';
 
 /** @param nemesis its fields */
@@ -145,7 +145,7 @@ test.each(['+priorities', '+firsts', '+majorities'])(
       3,
     );
     for (const outcome of outcomes) {
-      const change = () => scriptOf(scenarioOf(setup), outcome, false);
+      const change = () => toScript(scenarioOf(setup), outcome, false);
       const { record, damage } = await runOf({
         ...setup,
         change,

@@ -41,7 +41,10 @@ const broken: ScenarioValue = {
 };
 /** The same with a protocol from a module. */
 const portable = {
-  ...{ name: 'restart of a store', protocol: 'zoo/no-sync', duration: '2s', recovery: '1s' },
+  name: 'restart of a store',
+  protocol: 'zoo/no-sync',
+  duration: '2s',
+  recovery: '1s',
   workload: { type: 'kv', clients: 2, rate: 40, keys: 1, cas: 0, deletes: 0 },
   checks: ['linearizable'],
 };
@@ -80,7 +83,10 @@ describe('check', () => {
   test('returns the failing seeds and explains the first one, without throwing', async () => {
     const { ok, verdict, failing, failure, text, checks } = await check(broken, { seeds: 3 });
     expect({ ok, verdict, failing, checks }).toEqual({
-      ...{ ok: false, verdict: 'failed', failing: ['1', '2', '3'], checks: ['linearizable'] },
+      ok: false,
+      verdict: 'failed',
+      failing: ['1', '2', '3'],
+      checks: ['linearizable'],
     });
     expect(failure?.run?.outcome.record?.history.map(({ f, output }) => [f, output])).toEqual([
       ['put', undefined],

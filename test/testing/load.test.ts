@@ -12,7 +12,10 @@ function loadOf(limits: Partial<LoadLimits>, deed: (session: Session) => Promise
   const events: HistoryEvent[] = [];
   const { signal } = new AbortController();
   const load = new Load({
-    ...{ operations: undefined, durationMs: undefined, signal, onEvent: (event) => void events.push(event) },
+    operations: undefined,
+    durationMs: undefined,
+    signal,
+    onEvent: (event) => void events.push(event),
     ...limits,
   });
   const programs = ['c1', 'c2'].map(async (id) => {

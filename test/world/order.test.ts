@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
-import { isEnvironment, readSeed } from '../../sim/run/seed.ts';
+import { isEnvironment, parseSeed } from '../../sim/run/seed.ts';
 import { Alternatives } from '../../sim/search/exploration.ts';
-import { samplerOf } from '../../sim/world/distribution.ts';
+import { createSampler } from '../../sim/world/distribution.ts';
 import { longest } from '../../sim/world/order/event-order.ts';
 import { Postponements } from '../../sim/world/order/postponements.ts';
 import { Priorities } from '../../sim/world/order/priorities.ts';
@@ -55,7 +55,7 @@ describe('priorities', () => {
   );
 
   test('keep nothing waiting beyond the safety phase, however long a latency may be', () => {
-    const latency = samplerOf({ dist: 'uniform', minUs: ms, maxUs: 100 * seconds });
+    const latency = createSampler({ dist: 'uniform', minUs: ms, maxUs: 100 * seconds });
     const priorities = new Priorities(worldOf({ servers: { n1: () => {} } }), seconds);
     expect(priorities.diskLatencyUs(latency, 0, 0)).toBe(seconds);
     expect(priorities.diskLatencyUs(latency, longest, 0)).toBe(latency.sample(longest));
@@ -79,7 +79,7 @@ describe('postponements', () => {
         host.on('note', (name) => {
           order += name;
         });
-      const plan = readSeed(seed);
+      const plan = parseSeed(seed);
       const choices = { replay: { tape: plan.changes, fallback: 'seeded' }, isCalm: isEnvironment } as const;
       const world = worldOf({ servers: { n1, n2 }, network: { latency }, choices });
       world.order = new Postponements(world);

@@ -1,7 +1,7 @@
 /** For every kind of fault, some protocol fails with it and passes without it. */
 import { describe, expect, test } from 'vitest';
 import { faultKinds, type Scenario } from '../../sim/index.ts';
-import { loadedOf } from '../../sim/runner/load.ts';
+import { loadFromValue } from '../../sim/runner/load.ts';
 import { loadedIn, seedsOf, seedsTo, sweepOver } from './zoo.ts';
 
 const seedsWithout = seedsOf(2_000, 5);
@@ -49,7 +49,7 @@ const calm = new Map(
 
 test.each([...calm.values()])(`without faults, $name passes ${seedsWithout} seeds`, async (one) => {
   const { outcomes } = await sweepOver(
-    await loadedOf(one.name, one.file, one.scenario),
+    await loadFromValue(one.name, one.file, one.scenario),
     seedsTo(seedsWithout),
   );
   const broken = outcomes.filter(({ verdict }) => verdict === 'failed');

@@ -61,7 +61,9 @@ export async function sweepOver(loaded: Loaded, seeds: readonly string[]): Promi
 
 /** The sweep that had these outcomes. */
 export const judged = ({ name, file, scenario }: Loaded, outcomes: readonly Outcome[]): Sweep => ({
-  ...{ scenario: name, file, outcomes },
+  scenario: name,
+  file,
+  outcomes,
   ...judgeSweep(scenario, outcomes),
 });
 

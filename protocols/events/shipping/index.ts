@@ -80,7 +80,10 @@ export function shippingWith(replaced: Partial<ShippingRules>) {
           const target = hostOf('depot', host.peers);
           const timeoutMs = options.attemptTimeout;
           return consume(host.clock, logFor(host as unknown as Host<never>, options), {
-            ...{ topic, group: 'shipping', attempts: options.rejectionsMax, idleMs: options.pollInterval },
+            topic,
+            group: 'shipping',
+            attempts: options.rejectionsMax,
+            idleMs: options.pollInterval,
             async handle([partition, offset, event]) {
               const shipment = { partition, offset, order: event as Order };
               return (await host.call(target, 'ship', shipment, { timeoutMs })).isShipped;

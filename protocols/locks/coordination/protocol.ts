@@ -2,7 +2,7 @@ import { coordinationServer, StoreClient, soundRules as storeRules } from '../..
 import type { Host, HostId } from '../../host.ts';
 import type { Protocol } from '../../protocol.ts';
 import { paperRules, type RaftWire } from '../../raft/index.ts';
-import { clientsOf } from '../clients.ts';
+import { createLockClients } from '../clients.ts';
 import type { LockWire } from '../messages.ts';
 import {
   type CoordinationLockOptions,
@@ -48,7 +48,7 @@ export function coordinationLockWith(replaced: Partial<LockRules & QueueRules>) 
       ) => {
         const store = new StoreClient(host, servers.filter(isNode), options, storeRules);
         const backend = coordinationLocks(store, host.clock, options.wake === 'all', rules);
-        return clientsOf(host, servers.find(isResource)!, backend, options, rules);
+        return createLockClients(host, servers.find(isResource)!, backend, options, rules);
       },
     },
   } satisfies Protocol;

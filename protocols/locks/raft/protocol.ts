@@ -1,7 +1,7 @@
 import type { Host, HostId } from '../../host.ts';
 import type { Protocol } from '../../protocol.ts';
-import { paperRules, type RaftWire, type Rules, raftServer, serviceOf } from '../../raft/index.ts';
-import { clientsOf } from '../clients.ts';
+import { createService, paperRules, type RaftWire, type Rules, raftServer } from '../../raft/index.ts';
+import { createLockClients } from '../clients.ts';
 import type { LockWire } from '../messages.ts';
 import {
   isNode,
@@ -20,7 +20,7 @@ import { LockMachine } from './machine.ts';
 export function raftLockWith(replaced: Partial<LockRules>, replacedOfRaft: Partial<Rules> = {}) {
   const rules = { ...soundRules, ...replaced };
   const raftRules = { ...paperRules, ...replacedOfRaft };
-  const service = serviceOf(
+  const service = createService(
     () => new LockMachine(rules),
     (servers) => servers.filter(isNode),
   );
@@ -47,7 +47,7 @@ export function raftLockWith(replaced: Partial<LockRules>, replacedOfRaft: Parti
     clients: {
       lock: (host: Host<LockWire & RaftWire>, servers: readonly HostId[], options: RaftLockOptions) => {
         const backend = raftLocks(host, servers.filter(isNode), options);
-        return clientsOf(host, servers.find(isResource)!, backend, options, rules);
+        return createLockClients(host, servers.find(isResource)!, backend, options, rules);
       },
     },
   } satisfies Protocol;

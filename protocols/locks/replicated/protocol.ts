@@ -1,6 +1,6 @@
 import type { Host, HostId } from '../../host.ts';
 import type { Protocol } from '../../protocol.ts';
-import { clientsOf } from '../clients.ts';
+import { createLockClients } from '../clients.ts';
 import type { LockWire } from '../messages.ts';
 import {
   isNode,
@@ -58,7 +58,7 @@ export function replicatedLockWith(replaced: Partial<LockRules>) {
         options: ReplicatedOptions,
       ) => {
         const backend = replicatedLocks(host, servers.filter(isNode), options);
-        return clientsOf(host, servers.find(isResource)!, backend, options, rules);
+        return createLockClients(host, servers.find(isResource)!, backend, options, rules);
       },
     },
   } satisfies Protocol;

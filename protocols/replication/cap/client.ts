@@ -9,7 +9,7 @@ import type { SiblingsClient } from '../leaderless/client.ts';
 import type { ObjectsClient } from '../multi-primary/index.ts';
 import type { CapView, CapWire, Mode } from './messages.ts';
 import type { CapOptions } from './options.ts';
-import { type ConnectStore, storeOf } from './stores.ts';
+import { type ConnectStore, createStore } from './stores.ts';
 
 /**
  * A value, and how old it may be: writes of the last `ageMs` milliseconds may be missing. 0: none is known to be. Infinity: any may
@@ -63,7 +63,7 @@ interface Status extends Pick<CapView, 'isEnough'> {
  * Regularly asks a server that it can reach whether there are enough. Operations only wait for the answer if the last one said no,
  * or is older than the time in which servers notice a partition.
  */
-function gateOf(
+function createGate(
   host: Host<CapWire>,
   servers: readonly HostId[],
   options: CapOptions,
@@ -189,10 +189,10 @@ export const capClient: Connect<DatedClient & LeaderClient & StatusClient<CapVie
   options,
   rules,
 ) => {
-  const store = storeOf(options);
+  const store = createStore(options);
   const anyHost = host as unknown as Host<never>;
   const client = store.connect(anyHost, servers);
-  const { read, write, status, onMode } = gateOf(host, servers, options, rules);
+  const { read, write, status, onMode } = createGate(host, servers, options, rules);
   const find = (key: string, own?: VersionedRead): Promise<Dated> =>
     read(
       // Enough servers vouch for the value.
@@ -256,12 +256,12 @@ function ofSeveralPrimaries<T>(
 }
 
 export const capMembersClient: Connect<MembersClient> = (host, servers, options) =>
-  storeOf(options).connectMembers(host as unknown as Host<never>, servers);
+  createStore(options).connectMembers(host as unknown as Host<never>, servers);
 
 /** Counters, sets and maps, whose changes on both sides of a partition are combined. */
 export const capObjectsClient: Connect<ObjectsClient> = (host, servers, options, rules) => {
-  const gate = gateOf(host, servers, options, rules);
-  const { ask, change } = ofSeveralPrimaries(storeOf(options).connectObjects, host, servers, gate);
+  const gate = createGate(host, servers, options, rules);
+  const { ask, change } = ofSeveralPrimaries(createStore(options).connectObjects, host, servers, gate);
   return {
     add: (counter, amount) => change((objects) => objects.add(counter, amount)),
     sum: (counter) => ask((objects) => objects.sum(counter)),
@@ -275,8 +275,8 @@ export const capObjectsClient: Connect<ObjectsClient> = (host, servers, options,
 
 /** With `conflict: siblings`, the values that were written on both sides of a partition. */
 export const capSiblingsClient: Connect<SiblingsClient> = (host, servers, options, rules) => {
-  const gate = gateOf(host, servers, options, rules);
-  const { ask, change } = ofSeveralPrimaries(storeOf(options).connectSiblings, host, servers, gate);
+  const gate = createGate(host, servers, options, rules);
+  const { ask, change } = ofSeveralPrimaries(createStore(options).connectSiblings, host, servers, gate);
   return {
     get: (key, own) => ask((map) => map.get(key, own)),
     put: (key, value, context, own) => change((map) => map.put(key, value, context, own)),

@@ -19,7 +19,7 @@ export interface Detector {
  * @param others the other members
  * @param onUp called with a server that was up `agoMs` milliseconds ago or later
  */
-export function detectorOf(
+export function createDetector(
   host: Host<CapWire>,
   { detection, heartbeatInterval, heartbeatsMissed }: CapOptions,
   others: () => readonly HostId[],

@@ -1,16 +1,16 @@
 import { inBackground } from '../../background.ts';
 import { type Host, type HostId, type Program, Refused } from '../../host.ts';
 import { nothing } from '../../shape.ts';
-import { type Detector, detectorOf } from './detection.ts';
+import { createDetector, type Detector } from './detection.ts';
 import type { CapView, CapWire, Mode } from './messages.ts';
 import type { CapOptions } from './options.ts';
-import { membersOn, type Store, storeOf } from './stores.ts';
+import { createStore, membersOn, type Store } from './stores.ts';
 
 export const capServer =
   (options: CapOptions): Program<CapWire> =>
   (host) => {
     host.accept({ heartbeat: nothing, status: nothing });
-    const store = storeOf(options);
+    const store = createStore(options);
     new Server(host, options, store).start();
     return store.program(host.mount('store'));
   };
@@ -43,7 +43,7 @@ class Server {
       const wasSilent = upMs - beforeMs > 2 * options.heartbeatInterval;
       if (wasSilent && !this.#behindMs.has(other)) this.#behindMs.set(other, beforeMs);
     };
-    this.#detector = detectorOf(host, options, () => this.#others, heard);
+    this.#detector = createDetector(host, options, () => this.#others, heard);
     const nowMs = host.clock.elapsed();
     for (const other of this.#others) {
       this.#upMs.set(other, nowMs);

@@ -50,7 +50,7 @@ export async function membersOn(
   return (await answerOf(store.call(host.id, 'status', null, { timeoutMs })))?.members;
 }
 
-export function storeOf({
+export function createStore({
   strategy,
   conflict,
   heartbeatInterval,

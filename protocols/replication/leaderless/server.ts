@@ -36,7 +36,9 @@ export function leaderlessNode(
       change: ({ members }, request) => members.change(request),
       membership: ({ node }) => node.placement.membership,
       status: ({ view: { members, hints, statistics, versions, deleted } }) => ({
-        ...{ members, hints, statistics: { ...statistics } },
+        members,
+        hints,
+        statistics: { ...statistics },
         keys: versions.size - deleted.size,
       }),
       ...staged({

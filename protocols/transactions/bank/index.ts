@@ -2,9 +2,9 @@
 import type { HostId } from '../../host.ts';
 import type { OptionsOf } from '../../options.ts';
 import type { Rules } from '../commitment/rules.ts';
-import { threePhaseCommitOf } from '../commitment/three-phase.ts';
-import { tryConfirmCancelOf } from '../commitment/try-confirm.ts';
-import { twoPhaseCommitOf } from '../commitment/two-phase.ts';
+import { createThreePhaseCommit } from '../commitment/three-phase.ts';
+import { createTryConfirmCancel } from '../commitment/try-confirm.ts';
+import { createTwoPhaseCommit } from '../commitment/two-phase.ts';
 import { Accounts, accountsOf } from './accounts.ts';
 import { bankClient } from './client.ts';
 import { accountOptions } from './options.ts';
@@ -25,11 +25,11 @@ const bankWhere = (isExclusive: boolean) => ({
 
 /** Each with some rules replaced, for tests and known-bad protocols. */
 export const twoPhaseCommitWith = (replaced: Partial<Rules>) =>
-  twoPhaseCommitOf({ ...bankWhere(true), name: 'transactions/two-phase-commit' }, replaced);
+  createTwoPhaseCommit({ ...bankWhere(true), name: 'transactions/two-phase-commit' }, replaced);
 const threePhaseCommitWith = (replaced: Partial<Rules>) =>
-  threePhaseCommitOf({ ...bankWhere(true), name: 'transactions/three-phase-commit' }, replaced);
+  createThreePhaseCommit({ ...bankWhere(true), name: 'transactions/three-phase-commit' }, replaced);
 export const tryConfirmCancelWith = (replaced: Partial<Rules>) =>
-  tryConfirmCancelOf({ ...bankWhere(false), name: 'transactions/tcc' }, replaced);
+  createTryConfirmCancel({ ...bankWhere(false), name: 'transactions/tcc' }, replaced);
 
 export const twoPhaseCommit = twoPhaseCommitWith({});
 export const threePhaseCommit = threePhaseCommitWith({});

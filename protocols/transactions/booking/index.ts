@@ -1,12 +1,12 @@
 /** Bookings at several services. */
-import { sagaOf } from '../saga/protocol.ts';
+import { createSaga } from '../saga/protocol.ts';
 import type { Rules } from '../saga/rules.ts';
 import { bookingClient } from './client.ts';
 import { Items } from './items.ts';
 
 /** Sagas with some rules replaced, for tests and known-bad protocols. */
 export const sagaWith = (replaced: Partial<Rules>) =>
-  sagaOf(
+  createSaga(
     {
       name: 'transactions/saga',
       about: 'Bookings at several services, one after another: all succeed, or those that did are undone.',

@@ -31,7 +31,7 @@ export interface TransactionsDefinition<
 }
 
 /** @param guarantee what the commit protocol guarantees, and the source */
-export function transactionsOf<Table extends OptionTable, Name extends string, Kinds extends Clients>(
+export function createTransactions<Table extends OptionTable, Name extends string, Kinds extends Clients>(
   { name, about, participants, options, clients }: TransactionsDefinition<Table, Name, Kinds>,
   guarantee: string,
   replaced: Partial<Rules>,

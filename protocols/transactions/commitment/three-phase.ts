@@ -2,7 +2,7 @@ import type { Clients } from '../../clients.ts';
 import type { HostId } from '../../host.ts';
 import type { OptionTable } from '../../options.ts';
 import type { Stage } from './messages.ts';
-import { type TransactionsDefinition, transactionsOf } from './protocol.ts';
+import { createTransactions, type TransactionsDefinition } from './protocol.ts';
 import type { Prepared } from './records.ts';
 import type { Rules } from './rules.ts';
 
@@ -23,10 +23,10 @@ const promise =
  *
  * @param replaced rules to replace, for tests and known-bad protocols
  */
-export const threePhaseCommitOf = <Table extends OptionTable, Name extends string, Kinds extends Clients>(
+export const createThreePhaseCommit = <Table extends OptionTable, Name extends string, Kinds extends Clients>(
   definition: TransactionsDefinition<Table, Name, Kinds>,
   replaced: Partial<Rules> = {},
-) => transactionsOf(definition, promise, { announces: true, isInCharge, ...replaced });
+) => createTransactions(definition, promise, { announces: true, isInCharge, ...replaced });
 
 /**
  * Whether a participant in doubt has to end the transaction: the coordinator is not at work, and neither is any participant

@@ -1,7 +1,7 @@
 import type { Clients } from '../../clients.ts';
 import type { OptionTable } from '../../options.ts';
 import { reservationOptions } from './options.ts';
-import { type TransactionsDefinition, transactionsOf } from './protocol.ts';
+import { createTransactions, type TransactionsDefinition } from './protocol.ts';
 import type { Rules } from './rules.ts';
 
 const promise =
@@ -23,11 +23,11 @@ const promise =
  *
  * @param replaced rules to replace, for tests and known-bad protocols
  */
-export const tryConfirmCancelOf = <Table extends OptionTable, Name extends string, Kinds extends Clients>(
+export const createTryConfirmCancel = <Table extends OptionTable, Name extends string, Kinds extends Clients>(
   definition: TransactionsDefinition<Table, Name, Kinds>,
   replaced: Partial<Rules> = {},
 ) => {
   const options = { ...(definition.options as Table), ...reservationOptions };
   const rules = { report: ({ ended }) => ended, ...replaced } satisfies Partial<Rules>;
-  return transactionsOf({ ...definition, options }, promise, rules);
+  return createTransactions({ ...definition, options }, promise, rules);
 };

@@ -1,6 +1,6 @@
 import type { Clients } from '../../clients.ts';
 import type { OptionTable } from '../../options.ts';
-import { type TransactionsDefinition, transactionsOf } from './protocol.ts';
+import { createTransactions, type TransactionsDefinition } from './protocol.ts';
 import type { Rules } from './rules.ts';
 
 const promise =
@@ -45,7 +45,7 @@ const promise =
  *
  * @param replaced rules to replace, for tests and known-bad protocols
  */
-export const twoPhaseCommitOf = <Table extends OptionTable, Name extends string, Kinds extends Clients>(
+export const createTwoPhaseCommit = <Table extends OptionTable, Name extends string, Kinds extends Clients>(
   definition: TransactionsDefinition<Table, Name, Kinds>,
   replaced: Partial<Rules> = {},
-) => transactionsOf(definition, promise, replaced);
+) => createTransactions(definition, promise, replaced);

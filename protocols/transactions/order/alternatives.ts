@@ -5,11 +5,11 @@ import { transactionClient } from '../commitment/client.ts';
 import type { CommitWire } from '../commitment/messages.ts';
 import type { CommitOptions } from '../commitment/options.ts';
 import type { ParticipantRole } from '../commitment/protocol.ts';
-import { tryConfirmCancelOf } from '../commitment/try-confirm.ts';
-import { twoPhaseCommitOf } from '../commitment/two-phase.ts';
+import { createTryConfirmCancel } from '../commitment/try-confirm.ts';
+import { createTwoPhaseCommit } from '../commitment/two-phase.ts';
 import { start } from '../ids.ts';
 import type { SagaWire } from '../saga/messages.ts';
-import { sagaOf } from '../saga/protocol.ts';
+import { createSaga } from '../saga/protocol.ts';
 import { lockRole, prefixes, type ShopClient, servicesAmong, shopClient } from './client.ts';
 import { Holdings } from './holdings.ts';
 import { type ShopOptions, shopOptions } from './options.ts';
@@ -52,7 +52,7 @@ const withLock = <P extends Protocol>(protocol: P): Protocol => ({
 
 /** Orders that lock the stock of their product and the account of their customer. */
 export const orderInTwoPhases: Protocol = withLock(
-  twoPhaseCommitOf({
+  createTwoPhaseCommit({
     ...transactions(true),
     name: 'transactions/order-2pc',
     about: 'Orders across separate services, executed by two-phase commit.',
@@ -60,14 +60,14 @@ export const orderInTwoPhases: Protocol = withLock(
 );
 
 export const orderWithReservations: Protocol = withLock(
-  tryConfirmCancelOf({
+  createTryConfirmCancel({
     ...transactions(false),
     name: 'transactions/order-tcc',
     about: 'Orders across separate services, executed by Try-Confirm/Cancel.',
   }),
 );
 
-const naive = sagaOf({
+const naive = createSaga({
   name: 'transactions/order-naive',
   about: 'Orders whose clients call one service after another, and give up if one fails.',
   services: byName((name) => ({

@@ -2,7 +2,7 @@ import type { Host, HostId } from '../../host.ts';
 import type { Protocol } from '../../protocol.ts';
 import { orchestratorPrefix, sagaClient } from '../saga/client.ts';
 import type { SagaWire, Step } from '../saga/messages.ts';
-import { sagaOf } from '../saga/protocol.ts';
+import { createSaga } from '../saga/protocol.ts';
 import { lockRole, prefixes, type ShopClient, servicesAmong, shopClient } from './client.ts';
 import { Holdings } from './holdings.ts';
 import { type OrderOptions, orderOptions } from './options.ts';
@@ -46,7 +46,7 @@ export function ordersWith(replaced: Partial<OrderRules>) {
     prefix: prefixes[name],
     state: (options: OrderOptions) => stepsAt(new Holdings(name, rulesOf(options, rules)[name])),
   });
-  const sagas = sagaOf({
+  const sagas = createSaga({
     name: 'transactions/order',
     about:
       'Orders across separate services (validate, reserve, pay, take, create, notify), executed as sagas.',

@@ -15,7 +15,15 @@ import {
   type StepAnswer,
 } from './messages.ts';
 import type { OrchestratorOptions } from './options.ts';
-import { flawOf, kindOf, nextOf, type Progress, resultsOf, stageEnd, titleOf } from './progress.ts';
+import {
+  findValidationError,
+  formatTitle,
+  kindOf,
+  nextOf,
+  type Progress,
+  resultsOf,
+  stageEnd,
+} from './progress.ts';
 import type { SagaRecord } from './records.ts';
 import type { Rules } from './rules.ts';
 import { SagaTable } from './saga-table.ts';
@@ -152,7 +160,7 @@ class Orchestrator {
     if (parseId(saga)?.incarnation !== incarnation) {
       return { outcome: 'compensated', reason: 'the orchestrator restarted before the saga began' };
     }
-    const flaw = flawOf(steps);
+    const flaw = findValidationError(steps);
     if (flaw !== undefined) throw new Refused(flaw);
     return this.#run(saga, this.#start(saga, steps));
   }
@@ -201,7 +209,7 @@ class Orchestrator {
       const failures = await Promise.all(next.steps.map((step) => this.#act(progress, step, results)));
       const failedAt = failures.findIndex((failure) => failure !== undefined);
       if (failedAt >= 0) {
-        const reason = `${titleOf(steps, next.steps[failedAt]!)}: ${failures[failedAt]}`;
+        const reason = `${formatTitle(steps, next.steps[failedAt]!)}: ${failures[failedAt]}`;
         this.#host.log('saga aborted', { saga, reason });
         // Failed steps have to be compensated too: they may have been executed, or a late request may still arrive.
         this.#write({ kind: 'abort', saga, step: stageEnd(steps, next.steps[0]!), reason });

@@ -48,7 +48,7 @@ export function stageEnd(steps: readonly Step[], step: number): number {
 export const kindOf = ({ kind = 'compensatable' }: Step): StepKind => kind;
 
 /** For messages: `step 2, reserve`. */
-export function titleOf(steps: readonly Step[], step: number): string {
+export function formatTitle(steps: readonly Step[], step: number): string {
   const { name } = steps[step - 1]!;
   return name === undefined ? `step ${step}` : `step ${step}, ${name}`;
 }
@@ -66,15 +66,15 @@ export function resultsOf({ steps, done }: Progress): Results {
  * Why these steps are no saga; undefined if they are. A step that cannot be undone must not be followed, or accompanied,
  * by one that may fail.
  */
-export function flawOf(steps: readonly Step[]): string | undefined {
+export function findValidationError(steps: readonly Step[]): string | undefined {
   for (const [index, step] of steps.entries()) {
     const before = steps[index - 1];
     if (before === undefined) continue;
     const isFinal = kindOf(step) === 'retriable';
     if (kindOf(before) === 'retriable' && !isFinal)
-      return `${titleOf(steps, index + 1)} may fail, but ${titleOf(steps, index)} before it cannot be undone`;
+      return `${formatTitle(steps, index + 1)} may fail, but ${formatTitle(steps, index)} before it cannot be undone`;
     if (kindOf(before) !== 'retriable' && isFinal && step.isParallel)
-      return `${titleOf(steps, index + 1)} cannot be undone, but ${titleOf(steps, index)} may fail at the same time`;
+      return `${formatTitle(steps, index + 1)} cannot be undone, but ${formatTitle(steps, index)} may fail at the same time`;
   }
   return undefined;
 }

@@ -72,7 +72,7 @@ export interface SagasDefinition<
  *
  * @param replaced rules to replace, for tests and known-bad protocols
  */
-export function sagaOf<Table extends OptionTable, Name extends string, Kinds extends Clients>(
+export function createSaga<Table extends OptionTable, Name extends string, Kinds extends Clients>(
   { name, about, services, orchestrators = 1, options, clients }: SagasDefinition<Table, Name, Kinds>,
   replaced: Partial<Rules> = {},
 ) {

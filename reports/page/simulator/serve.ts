@@ -1,13 +1,13 @@
 /** The simulator inside the page, in a worker: runs a scenario with a seed, and answers with everything that happened. */
 
-import { findingOf } from '../../../sim/explain/finding.ts';
+import { buildFinding } from '../../../sim/explain/finding.ts';
 import { simulate } from '../../../sim/run/run.ts';
 import type { Catalogue } from '../../../sim/scenario/catalogue.ts';
 import { jsonFinding } from '../../json.ts';
 import type { SimulationReply, SimulationRequest } from '../data.ts';
 import { browserPump } from './pump.ts';
 
-export { catalogueOf, withModule } from '../../../sim/scenario/catalogue.ts';
+export { createCatalogue, withModule } from '../../../sim/scenario/catalogue.ts';
 
 /** Answers requests, one after the other. */
 export function serve(catalogue: Catalogue): void {
@@ -27,7 +27,7 @@ async function answer(
     const startMs = performance.now();
     const outcome = await simulate(scenario, seed, catalogue, pump, { record: 'full' });
     const wallMs = performance.now() - startMs;
-    const finding = { ...findingOf(scenario, outcome, catalogue.checks), replay: '' };
+    const finding = { ...buildFinding(scenario, outcome, catalogue.checks), replay: '' };
     const { verdict, reasons, availability } = outcome;
     const { run, ...facts } = jsonFinding(name, finding);
     return {

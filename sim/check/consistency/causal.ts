@@ -5,13 +5,13 @@
 import type { History } from '../history.ts';
 import { counted } from '../plain.ts';
 import { failed, type Inconclusive, inconclusive, passed, type Verdict, type Violation } from '../verdict.ts';
-import { cycleViolation, missedNewer, violationOf, whyKnown } from './explain.ts';
+import { buildViolation, cycleViolation, missedNewer, whyKnown } from './explain.ts';
 import { Precedence } from './order.ts';
 import { clockWords, clockWordsMax, Places, walk } from './past.ts';
 import {
   type Access,
+  buildRegisters,
   type Registers,
-  registersOf,
   type SessionOf,
   thinAirViolations,
   whyInconclusive,
@@ -44,7 +44,7 @@ const stepsDefault = 3_000_000;
  * @throws HistoryError if the history is malformed, or has functions other than reads, writes, deletes and cas
  */
 export function causal(history: History, options: CausalOptions = {}): Verdict {
-  const registers = registersOf(history, options.session ?? 'process', options.initial ?? null);
+  const registers = buildRegisters(history, options.session ?? 'process', options.initial ?? null);
   if (clockWords(registers) > clockWordsMax) return tooLarge(registers);
   const violations = [...thinAirViolations(name, registers), ...causalViolations(registers)];
   let undecided: Inconclusive | undefined;
@@ -124,7 +124,7 @@ function staleReadViolation(registers: Registers, { read, newer }: StaleRead): V
     ...(old === undefined ? [] : whyKnown(registers, old, newer)),
   ];
   const rule = old === undefined ? 'WriteCOInitRead' : 'WriteCORead';
-  return violationOf(name, missedNewer(read, newer), explanation, { rule });
+  return buildViolation(name, missedNewer(read, newer), explanation, { rule });
 }
 
 /** The pattern CyclicCF: conflicting writes that reads saw in contradictory orders. */

@@ -169,10 +169,10 @@ export function cycleViolation(
       ...(read !== undefined && { shownBy: read }),
     };
   });
-  return violationOf(check, message, explanation, { rule, cycle: steps });
+  return buildViolation(check, message, explanation, { rule, cycle: steps });
 }
 
-export function violationOf(
+export function buildViolation(
   check: string,
   message: Statement,
   explanation: readonly Statement[],

@@ -9,7 +9,7 @@ import { assertWellFormed, type History, HistoryError, type Operation } from '..
 import { assertUnderstood, kv } from '../models/index.ts';
 import { canonical, same, show } from '../plain.ts';
 import { shownByOperations, type Violation } from '../verdict.ts';
-import { actionOf, callerOf, named, namedWithKey } from '../wording.ts';
+import { formatAction, formatCaller, named, namedWithKey } from '../wording.ts';
 
 /**
  * What a session is: the client sessions of the history (`session`), which end with a restart; processes (`process`),
@@ -50,7 +50,7 @@ type Draft = { -readonly [Field in keyof Access]: Access[Field] };
  * Knows `read` and `get`, `write` and `put`, `delete` (which writes null) and `cas`.
  * @throws HistoryError if the history is malformed, has other functions, or a session does two things at once
  */
-export function registersOf(history: History, sessionOf: SessionOf, initial: unknown): Registers {
+export function buildRegisters(history: History, sessionOf: SessionOf, initial: unknown): Registers {
   assertWellFormed(history);
   assertUnderstood(kv, history);
   const writers = new Writers(history);
@@ -191,8 +191,8 @@ function sessionsIn(history: History, sessionOf: SessionOf): Operation[][] {
       if (operation.type !== 'ok') continue;
       if (last !== undefined && last.return !== null && last.return > operation.call) {
         const problem =
-          `${callerOf(operation)} calls ${actionOf(operation)} at ${operation.call}, before its ` +
-          `${actionOf(last)} returned at ${last.return}: a session does one thing at a time`;
+          `${formatCaller(operation)} calls ${formatAction(operation)} at ${operation.call}, before its ` +
+          `${formatAction(last)} returned at ${last.return}: a session does one thing at a time`;
         const [at, other] = [history.indexOf(operation), history.indexOf(last)];
         throw new HistoryError(problem, { at, f: operation.f, other });
       }

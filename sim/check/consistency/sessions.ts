@@ -19,8 +19,8 @@ import { Precedence } from './order.ts';
 import { clockWords, clockWordsMax, Knowledge, Places, walk } from './past.ts';
 import {
   type Access,
+  buildRegisters,
   type Registers,
-  registersOf,
   type SessionOf,
   thinAirViolations,
   whyInconclusive,
@@ -43,7 +43,7 @@ export interface SessionOptions {
 
 /** A session's reads see its own earlier writes, or newer ones (§3). Takes nearly linear time. */
 export function readYourWrites(history: History, options: SessionOptions = {}): Verdict {
-  const registers = registersOf(history, options.session ?? 'session', options.initial ?? null);
+  const registers = buildRegisters(history, options.session ?? 'session', options.initial ?? null);
   const order = orderOf(registers, options.writeOrder ?? 'session');
   for (const session of registers.sessions) ownWritesFirst(session, registers, order);
   return judge('read-your-writes', registers, order);
@@ -51,7 +51,7 @@ export function readYourWrites(history: History, options: SessionOptions = {}): 
 
 /** A session's reads see whatever its earlier reads saw, or newer writes (§3). Takes nearly linear time. */
 export function monotonicReads(history: History, options: SessionOptions = {}): Verdict {
-  const registers = registersOf(history, options.session ?? 'session', options.initial ?? null);
+  const registers = buildRegisters(history, options.session ?? 'session', options.initial ?? null);
   const order = orderOf(registers, options.writeOrder ?? 'session');
   readsNeverGoBack(registers, order);
   return judge('monotonic-reads', registers, order);
@@ -63,7 +63,7 @@ export function monotonicReads(history: History, options: SessionOptions = {}): 
  * instead of broken. Takes time proportional to accesses times sessions.
  */
 export function monotonicWrites(history: History, options: Omit<SessionOptions, 'writeOrder'> = {}): Verdict {
-  const registers = registersOf(history, options.session ?? 'session', options.initial ?? null);
+  const registers = buildRegisters(history, options.session ?? 'session', options.initial ?? null);
   const order = orderOf(registers, 'any');
   readsNeverGoBack(registers, order);
   const { sessions } = registers;
@@ -92,7 +92,7 @@ export function writesFollowReads(
   history: History,
   options: Omit<SessionOptions, 'writeOrder'> = {},
 ): Verdict {
-  const registers = registersOf(history, options.session ?? 'session', options.initial ?? null);
+  const registers = buildRegisters(history, options.session ?? 'session', options.initial ?? null);
   if (clockWords(registers) > clockWordsMax) return tooLarge(registers);
   const order = orderOf(registers, 'any');
   readsNeverGoBack(registers, order);

@@ -6,7 +6,7 @@ import type { ReadRule } from '../evidence.ts';
 import { endOf, type History, type Operation, partitioned } from '../history.ts';
 import { canonical, show } from '../plain.ts';
 import { failed, inconclusive, passed, shownByOperations, type Verdict, type Violation } from '../verdict.ts';
-import { calledAt, callerOf, returnedAt } from '../wording.ts';
+import { calledAt, formatCaller, returnedAt } from '../wording.ts';
 
 const name = 'siblings-kept';
 const violationsMax = 5;
@@ -78,7 +78,7 @@ function judgeGet(get: Operation, writes: readonly Write[]): Violation | undefin
   const returned = new Set((get.output as readonly unknown[]).map(canonical));
   const shown = writes.filter(({ isDelete, value }) => !isDelete && returned.has(canonical(value)));
   const acknowledged = writes.filter(({ operation }) => endOf(operation) < get.call);
-  const answer = `${callerOf(get)}'s get of ${show(get.key)} (called at ${calledAt(get)}) returned ${show(get.output)}`;
+  const answer = `${formatCaller(get)}'s get of ${show(get.key)} (called at ${calledAt(get)}) returned ${show(get.output)}`;
   const violation = (rule: ReadRule, message: string, ...others: readonly Write[]): Violation => ({
     check: name,
     message,
@@ -118,4 +118,4 @@ function withAncestors(writes: readonly Write[]): Set<Write> {
 }
 
 const nameOf = ({ operation, isDelete, value }: Write): string =>
-  isDelete ? `${callerOf(operation)}'s delete` : `${callerOf(operation)}'s put ${show(value)}`;
+  isDelete ? `${formatCaller(operation)}'s delete` : `${formatCaller(operation)}'s put ${show(value)}`;

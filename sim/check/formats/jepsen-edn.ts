@@ -93,7 +93,7 @@ export class JepsenEvents {
   event(given: JepsenOp, place: Place): void {
     this.#recording.findings.guard(place.line, () => {
       const op = this.#named(given);
-      const event = eventOf(op, place);
+      const event = parseEvent(op, place);
       if (event === undefined) this.#recording.skipNemesis();
       else this.#recording.event(this.#withOutcome(op, this.#keyed(event, place)), place.line);
     });
@@ -133,7 +133,7 @@ export class JepsenEvents {
 }
 
 /** Undefined for an event of the nemesis, whose process is a name or a negative number. */
-function eventOf(
+function parseEvent(
   { process, type, f, key, value, time }: JepsenOp,
   { column }: Place,
 ): RecordedEvent | undefined {

@@ -132,7 +132,7 @@ class JsonLines {
   }
 
   #read(text: string, line: number): void {
-    const fields = this.#named(objectOf(text));
+    const fields = this.#named(parseObject(text));
     const hasTimes = 'call' in fields || 'return' in fields;
     // A line that lacks everything is taken for one of the others, so that the report names what is missing.
     const shape = hasTimes ? 'operation' : 'type' in fields ? 'event' : (this.#shape ?? 'event');
@@ -143,8 +143,8 @@ class JsonLines {
       throw new Unreadable(what, 'expected all lines to be of the same kind');
     }
     if (fields.process === 'nemesis') this.#recording.skipNemesis();
-    else if (shape === 'event') this.#recording.event(eventOf(this.#timed(fields)), line);
-    else this.#recording.operation(operationOf(this.#timed(fields)), line);
+    else if (shape === 'event') this.#recording.event(parseEvent(this.#timed(fields)), line);
+    else this.#recording.operation(parseOperation(this.#timed(fields)), line);
   }
 
   #timed(fields: Fields): Fields {
@@ -168,7 +168,7 @@ class JsonLines {
   }
 }
 
-function objectOf(text: string): Fields {
+function parseObject(text: string): Fields {
   let value: unknown;
   try {
     value = parseExactly(text.startsWith('\uFEFF') ? text.slice(1) : text);
@@ -181,7 +181,7 @@ function objectOf(text: string): Fields {
 }
 
 // Histories have millions of lines, so no temporary objects are created.
-function eventOf(fields: Fields): RecordedEvent {
+function parseEvent(fields: Fields): RecordedEvent {
   const { process, type, f, client, session, key, value, ok, output, time, atUs } = fields;
   assertCommonFields(fields);
   if (!eventTypes.has(type)) {
@@ -191,7 +191,7 @@ function eventOf(fields: Fields): RecordedEvent {
   return {
     process: process as number | string,
     client: typeof client === 'string' ? client : undefined,
-    session: sessionOf(session),
+    session: parseSession(session),
     type: type as EventType,
     f: f as string,
     key: keyText(key),
@@ -202,7 +202,7 @@ function eventOf(fields: Fields): RecordedEvent {
   };
 }
 
-function operationOf(fields: Fields): RecordedOperation {
+function parseOperation(fields: Fields): RecordedOperation {
   assertCommonFields(fields);
   const { process, client, session, key, value, ok, call, return: returned, callUs, returnUs } = fields;
   const f = fields.f as string;
@@ -226,11 +226,11 @@ function operationOf(fields: Fields): RecordedOperation {
   return {
     process: process as number | string,
     client: typeof client === 'string' ? client : undefined,
-    session: sessionOf(session),
+    session: parseSession(session),
     f,
     key: keyText(key),
     value: hasAnswerOnly ? undefined : value,
-    output: type === 'ok' ? answerOf(f, fields) : undefined,
+    output: type === 'ok' ? parseAnswer(f, fields) : undefined,
     type: type as RecordedOperation['type'],
     call,
     return: returned,
@@ -239,7 +239,7 @@ function operationOf(fields: Fields): RecordedOperation {
   };
 }
 
-function answerOf(f: string, { value, output, ok }: Fields): unknown {
+function parseAnswer(f: string, { value, output, ok }: Fields): unknown {
   if (ok === false) return false;
   if (output !== undefined) return output;
   // The value of any other function is its argument, except that a transaction has the answers in it.
@@ -248,7 +248,7 @@ function answerOf(f: string, { value, output, ok }: Fields): unknown {
 }
 
 /** An unreadable session is an error, since ignoring it could change a verdict. */
-function sessionOf(session: unknown): number | string | undefined {
+function parseSession(session: unknown): number | string | undefined {
   if (session === undefined || session === null) return undefined;
   if (isTime(session) || (typeof session === 'string' && session !== '')) return session;
   throw wrong('session', session, 'a number or a name');

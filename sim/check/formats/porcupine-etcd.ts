@@ -34,14 +34,14 @@ function readLine(text: string, line: number, recording: Recording, edn: EdnRead
     return;
   }
   recording.findings.guard(line, () => {
-    const event = eventOf(text, edn);
+    const event = parseEvent(text, edn);
     if (event === undefined) recording.skipNemesis();
     else recording.event(withOutcome(event), line);
   });
 }
 
 /** Undefined for an event of the nemesis. */
-function eventOf(text: string, edn: EdnReader): RecordedEvent | undefined {
+function parseEvent(text: string, edn: EdnReader): RecordedEvent | undefined {
   const { who = '', type, f = '', rest = 'nil' } = entry.exec(text)?.groups ?? {};
   if (f === '') {
     throw new Unreadable(

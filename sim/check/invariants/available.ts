@@ -63,7 +63,7 @@ function tooFew(
     `${inTime} of ${operations} operations${whose}${periods[during]} succeeded within ${showUs(withinUs)} ` +
     `(${percent(inTime / operations)}); ${percent(share)} must`;
   return [
-    violationOf(
+    buildViolation(
       message,
       attempts.filter(({ result }) => result === 'late'),
     ),
@@ -83,10 +83,10 @@ function tooLong(
     `${who} successful operation${periods[during]} from ${showUs(gapFromUs)} to ${showUs(toUs)}, which is longer than ` +
     showUs(gapUsMax);
   const own = attempts.filter((attempt) => attempt.toUs > gapFromUs && attempt.fromUs < toUs);
-  return [{ ...violationOf(message, own), atUs: toUs }];
+  return [{ ...buildViolation(message, own), atUs: toUs }];
 }
 
-function violationOf(message: string, attempts: readonly Attempt[]): Violation {
+function buildViolation(message: string, attempts: readonly Attempt[]): Violation {
   const operations = attempts.slice(0, operationsMax).map(({ operation }) => operation);
   return { check: name, message, ...shownByOperations(operations) };
 }

@@ -2,7 +2,7 @@
 import type { History } from '../history.ts';
 import { counted, show, showUs } from '../plain.ts';
 import { failed, inconclusive, passed, type Subject, shownByStates, type Verdict } from '../verdict.ts';
-import { callerOf } from '../wording.ts';
+import { formatCaller } from '../wording.ts';
 import {
   always,
   alwaysOver,
@@ -204,7 +204,7 @@ export function goodputRecovers({ baselineUs, withinUs, percent }: GoodputOption
       return failed({
         check: name,
         message,
-        about: { hosts: [...new Set(history.map(callerOf))] },
+        about: { hosts: [...new Set(history.map(formatCaller))] },
         atUs: recoveryUs.to,
         evidence: { type: 'goodput', before, beforeUs, after, afterUs },
       });

@@ -56,7 +56,7 @@ export function mutualExclusion(
           const holding = shared > 1 ? `are two of ${shared} holders of` : 'both hold';
           const message =
             `${other.host} and ${host} ${holding} ${show(resource)} at ${showUs(atUs)}: ${other.host} ` +
-            `${periodOf(other)}, and ${host} ${periodOf(own)}`;
+            `${formatPeriod(other)}, and ${host} ${formatPeriod(own)}`;
           return { message, ...shownByStates([other, own].map(stateOf), { key: resource }) };
         }
       }
@@ -67,7 +67,7 @@ export function mutualExclusion(
 
 const isOver = ({ untilUs }: Holding, atUs: number): boolean => untilUs !== undefined && untilUs <= atUs;
 
-const periodOf = ({ sinceUs, untilUs }: Holder): string =>
+const formatPeriod = ({ sinceUs, untilUs }: Holder): string =>
   `since ${showUs(sinceUs)}${untilUs === undefined ? '' : `, until ${showUs(untilUs)}`}`;
 
 const stateOf = ({ host, sinceUs, ...shows }: Holder): ShownState => ({ host, sinceUs, shows });

@@ -54,7 +54,7 @@ function judge(history: History, recoveryUs: RecoveryUs, withinUs: number): Verd
     due.push(operation);
     const hadTimeToRecover = callUs >= recoveryUs.from + withinUs;
     if (endUs <= dueUs && !(hadTimeToRecover && type === 'info')) continue;
-    violations.push(violationOf(operation, callUs, recoveryUs.from, dueUs));
+    violations.push(buildViolation(operation, callUs, recoveryUs.from, dueUs));
     if (violations.length === violationsMax) break;
   }
   if (violations.length > 0) return failed(...violations);
@@ -98,7 +98,7 @@ function judge(history: History, recoveryUs: RecoveryUs, withinUs: number): Verd
   return passed;
 }
 
-function violationOf(operation: Operation, callUs: number, fromUs: number, dueUs: number): Violation {
+function buildViolation(operation: Operation, callUs: number, fromUs: number, dueUs: number): Violation {
   const { returnUs, type } = operation;
   const since =
     callUs < fromUs ? ` and still pending when the recovery phase began at ${showUs(fromUs)},` : '';

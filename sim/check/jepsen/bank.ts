@@ -6,7 +6,7 @@ import type { BankEvidence } from '../evidence.ts';
 import { assertWellFormed, endOf, type History, HistoryError, type Operation } from '../history.ts';
 import { show } from '../plain.ts';
 import { failed, inconclusive, passed, shownByOperations, type Verdict, type Violation } from '../verdict.ts';
-import { callerOf, returnedAt } from '../wording.ts';
+import { formatCaller, returnedAt } from '../wording.ts';
 
 export interface BankOptions {
   /** The sum of all balances. Default: that of the first successful read. */
@@ -48,7 +48,7 @@ export function bank(history: History, options: BankOptions = {}): BankVerdict {
   const right: Operation[] = [];
   const wrong: { operation: Operation; balances: Balances; problem: string }[] = [];
   for (const { operation, balances } of reads) {
-    const problem = problemOf(balances, accounts, total ?? 0, options.noOverdraft ?? false);
+    const problem = findProblem(balances, accounts, total ?? 0, options.noOverdraft ?? false);
     if (problem === undefined) right.push(operation);
     else wrong.push({ operation, balances, problem });
   }
@@ -70,7 +70,7 @@ export function bank(history: History, options: BankOptions = {}): BankVerdict {
         return {
           ...shownByOperations([read]),
           check: 'bank',
-          message: `a read by ${callerOf(read)}, which returned at ${returnedAt(read)}, ${problem}`,
+          message: `a read by ${formatCaller(read)}, which returned at ${returnedAt(read)}, ${problem}`,
           about: shownByOperations([before, read, after].filter((one) => one !== null)).about,
           evidence,
         };
@@ -96,7 +96,7 @@ function balancesOf({ f, output }: Operation, at: number): Balances {
   return output as Balances;
 }
 
-function problemOf(
+function findProblem(
   balances: Balances,
   accounts: readonly string[],
   expected: number,

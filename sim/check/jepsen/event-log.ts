@@ -10,7 +10,7 @@ import type { EventAnomaly } from '../evidence.ts';
 import { assertWellFormed, type History, HistoryError, type Operation } from '../history.ts';
 import { canonical, idOf, show } from '../plain.ts';
 import { failed, inconclusive, passed, shownByOperations, type Verdict, type Violation } from '../verdict.ts';
-import { callerOf } from '../wording.ts';
+import { formatCaller } from '../wording.ts';
 
 export interface EventLogOptions {
   /** Whether consumers have read every partition to its end, so that no acknowledged event may be missing. */
@@ -143,18 +143,18 @@ function note(partition: Partition, sighting: Sighting, violations: Violation[])
   if (here === undefined) partition.at.set(offset, sighting);
   else if (canonical(here.event) !== id) {
     const words = `offset ${offset} of ${show(sighting.partition)} holds both ${show(here.event)} and ${show(event)}`;
-    violations.push(violationOf('inconsistent-offset', [here, sighting], words));
+    violations.push(buildViolation('inconsistent-offset', [here, sighting], words));
   }
   if (elsewhere === undefined) partition.of.set(id, sighting);
   else if (elsewhere.offset !== offset) {
     const words = `${show(event)} is in ${show(sighting.partition)} twice, at the offsets ${elsewhere.offset} and ${offset}`;
-    violations.push(violationOf('duplicate', [elsewhere, sighting], words));
+    violations.push(buildViolation('duplicate', [elsewhere, sighting], words));
   }
   const send = partition.sends.get(id);
   if (elsewhere !== undefined || (send !== undefined && send.type !== 'fail')) return;
-  const why = send === undefined ? 'was never sent' : `${callerOf(send)} had failed to send`;
-  const words = `${callerOf(operation)} received ${show(event)} from ${show(sighting.partition)}, which ${why}`;
-  violations.push(violationOf('never-sent', [sighting], words, send));
+  const why = send === undefined ? 'was never sent' : `${formatCaller(send)} had failed to send`;
+  const words = `${formatCaller(operation)} received ${show(event)} from ${show(sighting.partition)}, which ${why}`;
+  violations.push(buildViolation('never-sent', [sighting], words, send));
 }
 
 /** The acknowledged events that no consumer received although they, or all, had read on. */
@@ -169,11 +169,11 @@ function lostIn({ at, polled, received }: Partition, complete: boolean): Violati
     const readOn =
       later === undefined
         ? 'the partition was read to its end'
-        : `${callerOf(later.operation)} received offset ${later.offset}`;
+        : `${formatCaller(later.operation)} received offset ${later.offset}`;
     const words =
-      `${callerOf(operation)}'s ${show(event)} was acknowledged at offset ${offset} of ${show(partition)}, ` +
+      `${formatCaller(operation)}'s ${show(event)} was acknowledged at offset ${offset} of ${show(partition)}, ` +
       `but no consumer received it, although ${readOn}`;
-    return violationOf('lost', later === undefined ? [sighting] : [sighting, later], words);
+    return buildViolation('lost', later === undefined ? [sighting] : [sighting, later], words);
   });
 }
 
@@ -202,9 +202,9 @@ function disorderIn(history: History, partitions: ReadonlyMap<string, Partition>
       places.sent.set(partition, sighting);
       if (before === undefined || before.offset < offset) continue;
       const words =
-        `${callerOf(operation)} sent ${show(before.event)} and then ${show(event)} to ${show(partition)}, but their ` +
+        `${formatCaller(operation)} sent ${show(before.event)} and then ${show(event)} to ${show(partition)}, but their ` +
         `offsets are ${before.offset} and ${offset}`;
-      violations.push(violationOf('sent-backwards', [before, sighting], words));
+      violations.push(buildViolation('sent-backwards', [before, sighting], words));
     }
     for (const sighting of polled(operation).flat()) {
       const before = places.polled.get(sighting.partition);
@@ -225,11 +225,11 @@ function disorderBetween(
   offsets: readonly number[],
 ): Violation | undefined {
   const { partition, offset, operation } = next;
-  const words = `${callerOf(operation)} received offset ${offset} of ${show(partition)} after ${before.offset}`;
-  if (offset <= before.offset) return violationOf('polled-backwards', [before, next], words);
+  const words = `${formatCaller(operation)} received offset ${offset} of ${show(partition)} after ${before.offset}`;
+  if (offset <= before.offset) return buildViolation('polled-backwards', [before, next], words);
   const skipped = offsets[firstAbove(offsets, before.offset)];
   if (skipped === undefined || skipped >= offset) return undefined;
-  return violationOf('skipped', [before, next], `${words}, and skipped the event at ${skipped}`);
+  return buildViolation('skipped', [before, next], `${words}, and skipped the event at ${skipped}`);
 }
 
 /** The index of the first offset above a given one. */
@@ -243,7 +243,7 @@ function firstAbove(offsets: readonly number[], given: number): number {
   return low;
 }
 
-function violationOf(
+function buildViolation(
   anomaly: EventAnomaly,
   sightings: readonly [Sighting, ...Sighting[]],
   message: string,

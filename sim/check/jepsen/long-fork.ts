@@ -9,7 +9,7 @@ import { assertWellFormed, type History, HistoryError, type Operation } from '..
 import { canonical, idOf, show } from '../plain.ts';
 import { assertTransactions, type Key, microOperations, requested } from '../transactions/transaction.ts';
 import { failed, inconclusive, passed, shownByOperations, type Verdict, type Violation } from '../verdict.ts';
-import { callerOf, returnedAt } from '../wording.ts';
+import { formatCaller, returnedAt } from '../wording.ts';
 
 export interface LongForkOptions {
   /** The most pairs of keys to compare, over all reads. A read of n keys has n (n − 1) / 2. Default: 20 million. */
@@ -49,7 +49,7 @@ export function longFork(history: History, options: LongForkOptions = {}): LongF
       for (const second of seen.slice(at + 1, at + 1 + pairsMax - pairs)) {
         pairs++;
         const fork = forkOf(operation, first, second, splits);
-        if (fork !== undefined) violations.push(violationOf(fork));
+        if (fork !== undefined) violations.push(buildViolation(fork));
       }
     }
   }
@@ -126,11 +126,11 @@ function forkOf(
   return { type: 'long-fork', keys: [first.key, second.key], sawFirst, sawSecond };
 }
 
-function violationOf(fork: ForkEvidence): Violation {
+function buildViolation(fork: ForkEvidence): Violation {
   const { keys, sawFirst, sawSecond } = fork;
   const [x, y] = keys.map(show);
   const told = (name: string, reader: Operation): string =>
-    `${name} (by ${callerOf(reader)}, returned at ${returnedAt(reader)})`;
+    `${name} (by ${formatCaller(reader)}, returned at ${returnedAt(reader)})`;
   return {
     ...shownByOperations([sawFirst, sawSecond]),
     check: 'long-fork',
@@ -147,7 +147,7 @@ function thinAirRead(operation: Operation, key: Key, value: unknown): Violation 
   return {
     ...shownByOperations([operation]),
     check: 'long-fork',
-    message: `T1 (by ${callerOf(operation)}) read ${show(value)} from ${show(key)}, which was never written`,
+    message: `T1 (by ${formatCaller(operation)}) read ${show(value)} from ${show(key)}, which was never written`,
     about: { operations: [operation], key: idOf(key) },
   };
 }

@@ -7,7 +7,7 @@ import type { ElementEvidence } from '../evidence.ts';
 import { assertWellFormed, endOf, type History, HistoryError, type Operation } from '../history.ts';
 import { canonical, counted, idOf, show } from '../plain.ts';
 import { failed, inconclusive, passed, shownByOperations, type Verdict, type Violation } from '../verdict.ts';
-import { calledAt, callerOf, returnedAt } from '../wording.ts';
+import { calledAt, formatCaller, returnedAt } from '../wording.ts';
 
 export interface SetFullOptions {
   /**
@@ -78,7 +78,7 @@ export function setFull(history: History, options: SetFullOptions = {}): SetFull
   }
   follow(elements, reads);
 
-  const violations = duplicates.map(({ element, read }) => violationOf('duplicated', element, read));
+  const violations = duplicates.map(({ element, read }) => buildViolation('duplicated', element, read));
   const count = { stable: 0, stale: 0, lost: 0, neverRead: 0, unexpected: 0 };
   for (const element of elements.values()) {
     const { fate, shownBy } = fateOf(element);
@@ -86,7 +86,7 @@ export function setFull(history: History, options: SetFullOptions = {}): SetFull
     if (fate === 'stale') count.stable++;
     if (fate === 'stable' || fate === 'neverRead' || shownBy === undefined) continue;
     if (fate !== 'stale' || options.linearizable === true)
-      violations.push(violationOf(fate, element, shownBy));
+      violations.push(buildViolation(fate, element, shownBy));
   }
   const counts = { operations: history.length, attempted, ...count, duplicated: duplicates.length };
   if (violations.length > 0) return { ...failed(...violations.slice(0, violationsMax)), ...counts };
@@ -158,21 +158,25 @@ function fateOf(element: Element): { fate: Fate; shownBy?: Operation } {
   return wasMissed ? { fate: 'stale', shownBy: lastAbsent } : { fate: 'stable' };
 }
 
-function violationOf(fate: ElementEvidence['fate'], element: Element, read: Operation): Violation {
+function buildViolation(fate: ElementEvidence['fate'], element: Element, read: Operation): Violation {
   const { value, add = null, knownBy = null, lastPresent = null, lastAbsent = null } = element;
   const operations = [add, knownBy, lastPresent, lastAbsent, read].filter((one) => one !== null);
   return {
     ...shownByOperations([read]),
     check: 'set-full',
-    message: messageOf(fate, element, read),
+    message: formatMessage(fate, element, read),
     about: { ...shownByOperations(operations).about, ids: [idOf(value)] },
     evidence: { type: 'element', element: value, fate, add, knownBy, lastPresent, lastAbsent },
   };
 }
 
-function messageOf(fate: ElementEvidence['fate'], { value, add, knownBy }: Element, read: Operation): string {
+function formatMessage(
+  fate: ElementEvidence['fate'],
+  { value, add, knownBy }: Element,
+  read: Operation,
+): string {
   const element = show(value);
-  const reader = `a read by ${callerOf(read)} that returned at ${returnedAt(read)}`;
+  const reader = `a read by ${formatCaller(read)} that returned at ${returnedAt(read)}`;
   if (fate === 'duplicated') return `${reader} returned ${element} twice`;
   if (fate === 'unexpected') {
     const why =

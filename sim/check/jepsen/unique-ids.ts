@@ -2,7 +2,7 @@
 import { assertWellFormed, type History, HistoryError, type Operation } from '../history.ts';
 import { canonical, counted, idOf, show } from '../plain.ts';
 import { failed, inconclusive, passed, shownByOperations, type Verdict, type Violation } from '../verdict.ts';
-import { callerOf, returnedAt } from '../wording.ts';
+import { formatCaller, returnedAt } from '../wording.ts';
 
 export type UniqueIdsVerdict = Verdict & {
   readonly operations: number;
@@ -39,7 +39,7 @@ export function uniqueIds(history: History): UniqueIdsVerdict {
     const [first, second] = operations;
     if (first === undefined || second === undefined) continue;
     duplicated++;
-    if (violations.length < violationsMax) violations.push(violationOf(first, second, operations));
+    if (violations.length < violationsMax) violations.push(buildViolation(first, second, operations));
   }
   const counts = { operations: history.length, acknowledged, duplicated };
   if (violations.length > 0) return { ...failed(...violations), ...counts };
@@ -47,15 +47,15 @@ export function uniqueIds(history: History): UniqueIdsVerdict {
   return { ...passed, ...counts };
 }
 
-function violationOf(first: Operation, second: Operation, operations: readonly Operation[]): Violation {
+function buildViolation(first: Operation, second: Operation, operations: readonly Operation[]): Violation {
   const times = operations.length === 2 ? 'twice' : `in ${counted(operations.length, 'answer')}`;
   const { about } = shownByOperations(operations);
   return {
     ...shownByOperations([first, second]),
     check: 'unique-ids',
     message:
-      `the id ${show(first.output)} was issued ${times}: to ${callerOf(first)} at ${returnedAt(first)} and to ` +
-      `${callerOf(second)} at ${returnedAt(second)}`,
+      `the id ${show(first.output)} was issued ${times}: to ${formatCaller(first)} at ${returnedAt(first)} and to ` +
+      `${formatCaller(second)} at ${returnedAt(second)}`,
     about: { ...about, ids: [idOf(first.output)] },
   };
 }

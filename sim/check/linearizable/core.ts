@@ -32,7 +32,7 @@ const smallSize = 3;
  * without the past of one that settles the state.
  * @throws RangeError if `result` is a linearization
  */
-export function coreOf(
+export function findCore(
   history: readonly Operation[],
   model: Model,
   result: SearchResult,

@@ -4,7 +4,7 @@ import { endOf, type Operation } from '../history.ts';
 import type { Model } from '../models/index.ts';
 import { counted, same, show } from '../plain.ts';
 import { shownByOperations, type Violation } from '../verdict.ts';
-import { actionOf, calledAt, named, returnedAt } from '../wording.ts';
+import { calledAt, formatAction, named, returnedAt } from '../wording.ts';
 import type { Core } from './core.ts';
 import type { SearchResult } from './search.ts';
 
@@ -26,7 +26,7 @@ const coreMax = 40;
 const prefixMax = 8;
 const namedMax = 6;
 
-export function violationOf(
+export function buildViolation(
   key: string | undefined,
   history: readonly Operation[],
   model: Model,
@@ -142,7 +142,7 @@ function explain(core: readonly Operation[], model: Model, { cut, result }: Core
         `${named(cut)} was ${show(model.step(model.initial, cut))}.`,
     );
   }
-  const order = result.order.slice(-prefixMax).map(actionOf);
+  const order = result.order.slice(-prefixMax).map(formatAction);
   const when = order.length === 0 ? 'At the start' : `After ${order.join(', ')}`;
   for (const { operation, why } of obstacles(core, model, result)) {
     steps.push(`${when} the state is ${show(result.state)}: ${named(operation)} ${why}.`);

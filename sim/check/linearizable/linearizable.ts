@@ -7,9 +7,9 @@ import { assertUnderstood, type Model } from '../models/index.ts';
 import { counted } from '../plain.ts';
 import { type Budget, failed, inconclusive, passed, type Verdict, type Violation } from '../verdict.ts';
 import { calledAt, named } from '../wording.ts';
-import { coreAmong, coreOf } from './core.ts';
+import { coreAmong, findCore } from './core.ts';
 import { type Decided, decide, type Refuted, type Undecided } from './decide.ts';
-import { violationOf } from './explain.ts';
+import { buildViolation } from './explain.ts';
 import { isQuick, quietKeys } from './quiet.ts';
 import type { SearchBudget } from './search.ts';
 
@@ -182,9 +182,9 @@ function refutation(
 ): Violation {
   const conflict = illegal?.conflict ?? [];
   const core =
-    result === undefined ? coreAmong(part, conflict, model, budget) : coreOf(part, model, result, budget);
+    result === undefined ? coreAmong(part, conflict, model, budget) : findCore(part, model, result, budget);
   const { rule, why } = illegal ?? {};
-  return violationOf(key, part, model, { engine, rule, why, result, core, conflict });
+  return buildViolation(key, part, model, { engine, rule, why, result, core, conflict });
 }
 
 function whyUndecided(

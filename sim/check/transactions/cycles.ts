@@ -49,7 +49,7 @@ const examplesMax = 10;
 /** The most edges followed to shorten the examples of one phenomenon. */
 const shorteningSteps = 2_000_000;
 
-export function cyclesIn(whole: Graph, work: Work): Cycles {
+export function findCycles(whole: Graph, work: Work): Cycles {
   const tangled = components(whole, { kinds: dependencies | session | realTime, isSpaced: false }, work);
   if (tangled === undefined) return { cycles: [], isComplete: false };
   if (tangled.members.length === 0) return { cycles: [], isComplete: true };

@@ -2,7 +2,7 @@
 import type { Anomaly, Dependency, DependencyKind } from '../evidence.ts';
 import type { Operation } from '../history.ts';
 import { show } from '../plain.ts';
-import { calledAt, callerOf, returnedAt } from '../wording.ts';
+import { calledAt, formatCaller, returnedAt } from '../wording.ts';
 import type { Cycle, Step } from './cycles.ts';
 import { realTime, rw, session, type through, wr, ww } from './graph.ts';
 import { microOperations, type TransactionWorkload } from './transaction.ts';
@@ -26,7 +26,7 @@ function transactionText(operation: Operation): string {
     return operation.type === 'ok' ? `r ${show(key)} → ${show(value)}` : `r ${show(key)}`;
   });
   if (all.length > parts.length) parts.push(`… ${all.length - parts.length} more`);
-  return `[${parts.join(', ')}] by ${callerOf(operation)}`;
+  return `[${parts.join(', ')}] by ${formatCaller(operation)}`;
 }
 
 /** `Let T1 = …, and T2 = ….` */
@@ -49,7 +49,7 @@ export function describeCycle(
       from,
       to,
       kind: kindNames[step.kind as keyof typeof kindNames],
-      because: reasonOf(step, `T${from + 1}`, `T${to + 1}`, versions, workload),
+      because: formatReason(step, `T${from + 1}`, `T${to + 1}`, versions, workload),
     };
     const version = step.after >= 0 ? step.after : step.before;
     if (version < 0) return dependency;
@@ -65,14 +65,14 @@ export function describeCycle(
   return { message: [introduction(transactions), ...sentences].join(' '), transactions, cycle };
 }
 
-function reasonOf(
+function formatReason(
   { kind, from, to, before, after }: Step,
   first: string,
   second: string,
   versions: Versions,
   workload: TransactionWorkload,
 ): string {
-  if (kind === session) return `${callerOf(versions.operation(from))} called ${first} before ${second}`;
+  if (kind === session) return `${formatCaller(versions.operation(from))} called ${first} before ${second}`;
   if (kind === realTime) {
     const [one, other] = [versions.operation(from), versions.operation(to)];
     return `${first} returned at ${returnedAt(one)}, before ${second} was called at ${calledAt(other)}`;

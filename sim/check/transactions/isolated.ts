@@ -4,7 +4,7 @@ import { assertWellFormed, type History } from '../history.ts';
 import { counted, idOf } from '../plain.ts';
 import { failed, inconclusive, passed, shownByOperations, type Verdict, type Violation } from '../verdict.ts';
 import { Anomalies } from './anomalies.ts';
-import { cyclesIn } from './cycles.ts';
+import { findCycles } from './cycles.ts';
 import { describeCycle } from './explain.ts';
 import { GraphBuilder, realTime, rw, session, wr, ww } from './graph.ts';
 import type { Inference, InferenceStrength, KeyAssumption } from './inference.ts';
@@ -79,7 +79,7 @@ export function isolated(history: History, options: IsolationOptions): Isolation
   addRealTime(builder, history, versions.isCommitted);
 
   const work = new Work(options.budget?.steps ?? stepsDefault);
-  const { cycles, isComplete } = cyclesIn(builder.build(), work);
+  const { cycles, isComplete } = findCycles(builder.build(), work);
   for (const cycle of cycles) anomalies.add(cycle.name, () => describeCycle(cycle, versions, workload));
 
   const edges = {
@@ -103,7 +103,7 @@ export function isolated(history: History, options: IsolationOptions): Isolation
   };
   if (levels.ruledOut.includes(level)) {
     const violations = anomalies.list.filter(({ rulesOut }) => rulesOut.includes(level));
-    return { ...failed(...violations.map((anomaly) => violationOf(anomaly, level))), ...report };
+    return { ...failed(...violations.map((anomaly) => buildViolation(anomaly, level))), ...report };
   }
   if (!isComplete) {
     const reason =
@@ -139,7 +139,7 @@ function whyInconclusive(
   return `it is known who read from whom, but the versions of no key have a known order: ${hint}`;
 }
 
-function violationOf(anomaly: Anomaly, level: IsolationLevel): Violation {
+function buildViolation(anomaly: Anomaly, level: IsolationLevel): Violation {
   const { name, message, transactions, key } = anomaly;
   return {
     ...shownByOperations(transactions),

@@ -33,12 +33,15 @@ export const microOperations = (operation: Operation): readonly MicroOperation[]
 /** @throws HistoryError with the first operation that is not a transaction of this workload */
 export function assertTransactions(history: readonly Operation[], workload: TransactionWorkload): void {
   for (const [at, operation] of history.entries()) {
-    const problem = problemOf(operation, workload);
+    const problem = findProblem(operation, workload);
     if (problem !== undefined) throw new HistoryError(problem, { at, f: operation.f });
   }
 }
 
-function problemOf({ f, value, output, type }: Operation, workload: TransactionWorkload): string | undefined {
+function findProblem(
+  { f, value, output, type }: Operation,
+  workload: TransactionWorkload,
+): string | undefined {
   if (f !== 'txn') return 'a transaction has the function txn';
   if (!Array.isArray(value)) return `its value ${show(value)} should be a list of micro-operations`;
   for (const request of value) {

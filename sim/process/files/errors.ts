@@ -17,7 +17,9 @@ export function systemError(code: string, { syscall, path, dest }: Place): NodeJ
   const names = [path, dest].filter((name) => name !== undefined).map((name) => `'${name}'`);
   const text = `${code}: ${message}, ${syscall}${names.length > 0 ? ` ${names.join(' -> ')}` : ''}`;
   return Object.assign(new Error(text), {
-    ...{ errno, code, syscall },
+    errno,
+    code,
+    syscall,
     ...(path !== undefined && { path }),
     ...(dest !== undefined && { dest }),
   });

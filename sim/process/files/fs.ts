@@ -6,7 +6,7 @@ import type { SimulatedDisk } from '../../world/host-disk.ts';
 import type { ActiveHandles } from '../active-handles.ts';
 import type { Project } from '../project.ts';
 import { errorFor, invalidArgument } from './errors.ts';
-import { operationsOf, type Step, type Steps } from './operations.ts';
+import { createOperations, type Step, type Steps } from './operations.ts';
 import { Dirent, Stats } from './stats.ts';
 import { FileTree, type Outputs } from './tree.ts';
 
@@ -17,7 +17,7 @@ type AnyFunction = (...args: unknown[]) => unknown;
 type Functions = Record<string, AnyFunction>;
 
 /** What is not simulated is inherited from Node's module, whose functions are guarded. */
-export function fileSystemOf(
+export function createFileSystem(
   host: Host<never>,
   project: Project,
   outputs: Outputs,
@@ -67,7 +67,7 @@ export function fileSystemOf(
 
   const functions: Functions = {};
   const promised: Record<string, (...args: unknown[]) => Promise<unknown>> = {};
-  for (const [name, operation] of Object.entries(operationsOf(tree, host.random))) {
+  for (const [name, operation] of Object.entries(createOperations(tree, host.random))) {
     const steps = operation as (...args: unknown[]) => Steps<unknown>;
     const promising = (...args: unknown[]) => inTime(steps(...args));
     promised[name] = promising;
@@ -123,8 +123,15 @@ export function fileSystemOf(
   };
   const own = {
     ...functions,
-    ...{ promises, Stats, Dirent, createReadStream, createWriteStream },
-    ...{ ReadStream: reading, WriteStream: writing, FileReadStream: reading, FileWriteStream: writing },
+    promises,
+    Stats,
+    Dirent,
+    createReadStream,
+    createWriteStream,
+    ReadStream: reading,
+    WriteStream: writing,
+    FileReadStream: reading,
+    FileWriteStream: writing,
   };
   Object.setPrototypeOf(promises, realFs.promises);
   return Object.create(realFs, Object.getOwnPropertyDescriptors(own));
@@ -132,9 +139,17 @@ export function fileSystemOf(
 
 /** The methods of a file handle, and the functions that they call with its number. */
 const handleMethods = {
-  ...{ close: 'close', read: 'read', write: 'write', sync: 'fsync', datasync: 'fdatasync', stat: 'fstat' },
-  ...{ readFile: 'readFile', writeFile: 'writeFile', appendFile: 'appendFile' },
-  ...{ truncate: 'ftruncate', utimes: 'futimes' },
+  close: 'close',
+  read: 'read',
+  write: 'write',
+  sync: 'fsync',
+  datasync: 'fdatasync',
+  stat: 'fstat',
+  readFile: 'readFile',
+  writeFile: 'writeFile',
+  appendFile: 'appendFile',
+  truncate: 'ftruncate',
+  utimes: 'futimes',
 } as const;
 
 /** What a callback receives. `read` and `write` return several values as an object. */

@@ -85,7 +85,7 @@ function partOf(buffer: unknown, args: readonly unknown[]) {
 
 const letters = 'abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789';
 
-export function operationsOf(tree: FileTree, random: Random) {
+export function createOperations(tree: FileTree, random: Random) {
   function* open(path: unknown, flags?: unknown): Steps<number> {
     const name = pathOf(path);
     const bits = flagsOf(flags);
@@ -217,22 +217,27 @@ export function operationsOf(tree: FileTree, random: Random) {
     step('write', 'ftruncate', '', () => tree.ftruncate(fdOf(fd), Number(length ?? 0)));
 
   return {
-    ...{
-      open,
-      close,
-      fstat,
-      fsync,
-      fdatasync: fsync,
-      readFile,
-      writeFile,
-      stat,
-      lstat: stat,
-      mkdir,
-      readdir,
-      rm,
-    },
-    ...{ rename, utimes, lutimes: utimes, realpath, ftruncate },
-    ...{ access: touched, chmod: touched, chown: touched, lchown: touched },
+    open,
+    close,
+    fstat,
+    fsync,
+    fdatasync: fsync,
+    readFile,
+    writeFile,
+    stat,
+    lstat: stat,
+    mkdir,
+    readdir,
+    rm,
+    rename,
+    utimes,
+    lutimes: utimes,
+    realpath,
+    ftruncate,
+    access: touched,
+    chmod: touched,
+    chown: touched,
+    lchown: touched,
     appendFile: writingWith('a'),
     *exists(path: unknown): Steps<boolean> {
       const name = pathOf(path);

@@ -40,7 +40,7 @@ export function judge(chain: string, trusted: string, nowMs: number): { peer: ob
   let judged = known.get(key);
   if (judged === undefined) {
     if (known.size === knownMax) known.clear();
-    judged = judgeAnew(certificatesIn(chain), certificatesIn(trusted));
+    judged = judgeAnew(parseCertificates(chain), parseCertificates(trusted));
     known.set(key, judged);
   }
   const { peer, problem, fromMs, toMs } = judged;
@@ -48,7 +48,7 @@ export function judge(chain: string, trusted: string, nowMs: number): { peer: ob
   return code === undefined ? { peer } : { peer, error: Object.assign(new Error(problems[code]), { code }) };
 }
 
-function certificatesIn(pem: string): X509Certificate[] {
+function parseCertificates(pem: string): X509Certificate[] {
   const found = pem.match(/-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g) ?? [];
   // Without one, Node finds the words for what is wrong.
   return (found.length === 0 && pem !== '' ? [pem] : found).map((one) => new X509Certificate(one));

@@ -1,15 +1,15 @@
 /** Reaches the programs of machines from hosts that run none, such as the clients of a test. */
 import type { Host } from '../../../protocols/host.ts';
 import { ActiveHandles } from '../active-handles.ts';
-import { timersOf } from '../timers.ts';
-import { networkOf } from './modules.ts';
+import { createTimers } from '../timers.ts';
+import { createNetwork } from './modules.ts';
 import type { Socket } from './socket.ts';
 
 export function clientOn(host: Host<never>) {
   const work = new ActiveHandles();
-  const { modules, fetch } = networkOf(host, {
+  const { modules, fetch } = createNetwork(host, {
     work,
-    setTimeout: timersOf(host.clock, work).setTimeout,
+    setTimeout: createTimers(host.clock, work).setTimeout,
     // Clients trust every certificate: scenarios name no authorities for them.
     env: () => ({ NODE_TLS_REJECT_UNAUTHORIZED: '0' }),
     readFile: () => '',

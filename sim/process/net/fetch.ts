@@ -23,7 +23,7 @@ interface Asked {
 /** By scheme: `http:` and `https:`. */
 type Modules = Readonly<Record<string, () => Pick<typeof http, 'request'>>>;
 
-export function fetchOf(modules: Modules): typeof fetch {
+export function createFetch(modules: Modules): typeof fetch {
   return async (input, init = {}) => {
     const given = typeof input === 'object' && 'headers' in input ? input : undefined;
     const url = new URL(given?.url ?? String(input));
@@ -44,7 +44,7 @@ export function fetchOf(modules: Modules): typeof fetch {
       const { statusCode: status = 0 } = answer;
       const { location } = answer.headers;
       if (location === undefined || !redirects.includes(status) || redirect === 'manual') {
-        return responseOf(answer, asked.url, count > 0);
+        return createResponse(answer, asked.url, count > 0);
       }
       answer.resume();
       if (redirect === 'error') throw failed(new Error('unexpected redirect'));
@@ -94,21 +94,21 @@ function send(
   });
 }
 
-function responseOf(answer: http.IncomingMessage, url: URL, redirected: boolean): Response {
+function createResponse(answer: http.IncomingMessage, url: URL, redirected: boolean): Response {
   const { statusCode: status = 200, statusMessage: statusText = '', rawHeaders } = answer;
   const headers = new Headers();
   for (let index = 0; index < rawHeaders.length; index += 2)
     headers.append(rawHeaders[index]!, rawHeaders[index + 1]!);
   const hasBody = !bodiless.includes(status);
   if (!hasBody) answer.resume();
-  const response = new Response(hasBody ? streamOf(answer) : null, { status, statusText, headers });
+  const response = new Response(hasBody ? createStream(answer) : null, { status, statusText, headers });
   return Object.defineProperties(response, {
     url: { value: url.href },
     redirected: { value: redirected },
   });
 }
 
-function streamOf(answer: http.IncomingMessage): ReadableStream<Uint8Array> {
+function createStream(answer: http.IncomingMessage): ReadableStream<Uint8Array> {
   return new ReadableStream<Uint8Array>({
     start(controller) {
       answer.on('data', (chunk: Buffer) => {

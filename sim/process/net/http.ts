@@ -44,7 +44,7 @@ const encrypted = (surroundings: TlsSurroundings): Scheme => ({
 });
 
 /** @param host logs the requests that it has answered */
-export function httpOf(
+export function createHttp(
   surroundings: TlsSurroundings,
   host: Host<never>,
   unanswered: Unanswered,
@@ -120,7 +120,11 @@ export function httpOf(
   return Object.defineProperties(
     {
       ...real,
-      ...{ Server, Agent, ServerResponse, request, get },
+      Server,
+      Agent,
+      ServerResponse,
+      request,
+      get,
       createServer: (...args: unknown[]) => Reflect.construct(Server, args) as http.Server,
     },
     {

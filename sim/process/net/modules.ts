@@ -1,11 +1,11 @@
 /** Everything with which a simulated process reaches others. */
 import type { Host } from '../../../protocols/host.ts';
 import type { ActiveHandles } from '../active-handles.ts';
-import { fetchOf } from './fetch.ts';
-import { httpOf } from './http.ts';
-import { dnsOf, netOf } from './net.ts';
+import { createFetch } from './fetch.ts';
+import { createHttp } from './http.ts';
+import { createDns, createNet } from './net.ts';
 import { Network } from './network.ts';
-import { tlsOf } from './tls.ts';
+import { createTls } from './tls.ts';
 import type { TlsSurroundings } from './tls-socket.ts';
 import { Unanswered } from './unanswered.ts';
 
@@ -15,22 +15,22 @@ interface Process extends Omit<TlsSurroundings, 'network'> {
 }
 
 /** Nothing is created before the program asks for it: many processes start in every run. */
-export function networkOf(host: Host<never>, { work, ...process }: Process) {
+export function createNetwork(host: Host<never>, { work, ...process }: Process) {
   let network: Network | undefined;
   const surroundings = once(() => {
     network = new Network(host, work);
     return { network, ...process };
   });
-  const net = once(() => netOf(surroundings()));
-  const dns = once(() => dnsOf(surroundings().network));
+  const net = once(() => createNet(surroundings()));
+  const dns = once(() => createDns(surroundings().network));
   const http = once(() => {
     const own = host.mount<Record<string, never>>('http');
     const unanswered = new Unanswered(own);
-    const of = (isEncrypted: boolean) => () => httpOf(surroundings(), own, unanswered, isEncrypted);
+    const of = (isEncrypted: boolean) => () => createHttp(surroundings(), own, unanswered, isEncrypted);
     return { plain: once(of(false)), encrypted: once(of(true)) };
   });
-  const tls = once(() => tlsOf(surroundings()));
-  const own = once(() => fetchOf({ 'http:': http().plain, 'https:': http().encrypted }));
+  const tls = once(() => createTls(surroundings()));
+  const own = once(() => createFetch({ 'http:': http().plain, 'https:': http().encrypted }));
   const fetch: typeof globalThis.fetch = (...args) => own()(...args);
   return {
     modules: {

@@ -16,7 +16,7 @@ export function originals<T extends object>(module: T): T {
   return Object.fromEntries(Object.entries(module).map(([name, value]) => [name, originalOf(value)])) as T;
 }
 
-export function netOf(surroundings: Surroundings): object {
+export function createNet(surroundings: Surroundings): object {
   const OwnSocket = class extends Socket {
     constructor(options?: object) {
       super(surroundings, options);
@@ -34,8 +34,16 @@ export function netOf(surroundings: Surroundings): object {
   };
   const { isIP, isIPv4, isIPv6, BlockList, SocketAddress } = real;
   return {
-    ...{ isIP, isIPv4, isIPv6, BlockList, SocketAddress },
-    ...{ Socket: OwnSocket, Stream: OwnSocket, Server, connect, createConnection: connect },
+    isIP,
+    isIPv4,
+    isIPv6,
+    BlockList,
+    SocketAddress,
+    Socket: OwnSocket,
+    Stream: OwnSocket,
+    Server,
+    connect,
+    createConnection: connect,
     createServer: (...args: unknown[]) => Reflect.construct(Server, args) as net.Server,
     getDefaultAutoSelectFamily: () => false,
     setDefaultAutoSelectFamily() {},
@@ -45,7 +53,9 @@ export function netOf(surroundings: Surroundings): object {
 }
 
 /** Machines are the only names. What else `dns` offers throws an error. */
-export function dnsOf(network: Network): { readonly promises: object } & Readonly<Record<string, unknown>> {
+export function createDns(
+  network: Network,
+): { readonly promises: object } & Readonly<Record<string, unknown>> {
   const all = async (name: string) => {
     network.work.count += 1;
     const first = await lookUp(network, name).finally(() => {
@@ -72,7 +82,9 @@ export function dnsOf(network: Network): { readonly promises: object } & Readonl
   const spread = (found: { address: string; family: number } | object[]): unknown[] =>
     Array.isArray(found) ? [found] : [found.address, found.family];
   return {
-    ...{ ADDRCONFIG: 32, V4MAPPED: 8, ALL: 16 },
+    ADDRCONFIG: 32,
+    V4MAPPED: 8,
+    ALL: 16,
     lookup: Object.assign(withCallback(lookup, spread), { [promisify.custom]: lookup }),
     resolve: withCallback(resolve4),
     resolve4: withCallback(resolve4),

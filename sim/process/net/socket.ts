@@ -52,7 +52,10 @@ export class Socket extends Duplex implements End {
   constructor(surroundings: Surroundings, options: DuplexOptions = {}) {
     const { allowHalfOpen = false, readableHighWaterMark, writableHighWaterMark, signal } = options;
     super({
-      ...{ allowHalfOpen, emitClose: false, autoDestroy: true, decodeStrings: true },
+      allowHalfOpen,
+      emitClose: false,
+      autoDestroy: true,
+      decodeStrings: true,
       ...(readableHighWaterMark !== undefined && { readableHighWaterMark }),
       ...(writableHighWaterMark !== undefined && { writableHighWaterMark }),
       ...(signal && { signal }),

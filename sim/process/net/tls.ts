@@ -116,7 +116,7 @@ export function connectTls(surroundings: TlsSurroundings, args: readonly unknown
   return socket;
 }
 
-export function tlsOf(surroundings: TlsSurroundings): object {
+export function createTls(surroundings: TlsSurroundings): object {
   const OwnSocket = class TLSSocket extends TlsSocket {
     constructor(socket: Socket, options: Options & { readonly isServer?: boolean } = {}) {
       super(surroundings, options);
@@ -137,9 +137,17 @@ export function tlsOf(surroundings: TlsSurroundings): object {
     newSocket: (options) => new TlsSocket(surroundings, options),
   });
   return {
-    ...{ checkServerIdentity, convertALPNProtocols, getCiphers, createSecureContext },
-    ...{ DEFAULT_MIN_VERSION, DEFAULT_MAX_VERSION, DEFAULT_CIPHERS, DEFAULT_ECDH_CURVE },
-    ...{ TLSSocket: OwnSocket, Server, connect: (...args: unknown[]) => connectTls(surroundings, args) },
+    checkServerIdentity,
+    convertALPNProtocols,
+    getCiphers,
+    createSecureContext,
+    DEFAULT_MIN_VERSION,
+    DEFAULT_MAX_VERSION,
+    DEFAULT_CIPHERS,
+    DEFAULT_ECDH_CURVE,
+    TLSSocket: OwnSocket,
+    Server,
+    connect: (...args: unknown[]) => connectTls(surroundings, args),
     createServer: (...args: unknown[]) => Reflect.construct(Server, args) as tls.Server,
     // No public authority knows simulated machines.
     rootCertificates: [],

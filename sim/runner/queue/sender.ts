@@ -112,7 +112,10 @@ function tasksOf(loaded: Loaded, { jobs, watchdogMs }: Parameters<JobRunner['run
   const size = Math.min(jobsPerTaskMax, Math.ceil(jobs.length / tasksPerSweep));
   const shared = {
     sweep: randomUUID(),
-    ...{ name, scenario, programHash, version: version() },
+    name,
+    scenario,
+    programHash,
+    version: version(),
     file: path.startsWith('..') ? file : path,
     ...(watchdogMs !== undefined && { watchdogMs }),
   };

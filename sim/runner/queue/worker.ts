@@ -5,7 +5,7 @@ import { ModuleError } from '../../loader/module-error.ts';
 import { errorAsData } from '../../threads/job.ts';
 import { abortedOutcome } from '../aborted.ts';
 import type { JobResult } from '../job-data.ts';
-import { type Loaded, loadedOf } from '../load.ts';
+import { type Loaded, loadFromValue } from '../load.ts';
 import { WorkerPool } from '../worker-pool.ts';
 import {
   type Answer,
@@ -104,7 +104,7 @@ async function programOf(task: Task): Promise<Loaded | Refusal> {
   const { name, file, scenario, programHash } = task;
   if (task.version !== version()) return { scenario: name, version: task.version };
   try {
-    const loaded = await loadedOf(name, file, scenario);
+    const loaded = await loadFromValue(name, file, scenario);
     return loaded.programHash === programHash ? loaded : { scenario: name };
   } catch (error) {
     if (error instanceof ModuleError) return { scenario: name, error };

@@ -1,6 +1,6 @@
 import type { FaultOf } from '../../world/spec.ts';
 import { whenValid } from '../issues.ts';
-import { bandwidthKeys, bandwidthOf, map, targets } from '../values.ts';
+import { bandwidthKeys, map, parseBandwidth, targets } from '../values.ts';
 import { writeBandwidth } from '../write-values.ts';
 import { notation, writeTargets } from './notation.ts';
 
@@ -15,7 +15,7 @@ export const bandwidth = notation({
         ({ targets, ...value }): FaultOf<'bandwidth'> => ({
           kind: 'bandwidth',
           targets,
-          ...bandwidthOf(value),
+          ...parseBandwidth(value),
         }),
       ),
     )

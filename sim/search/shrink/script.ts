@@ -12,7 +12,7 @@ import type { Scenario, ScriptedOperation } from '../../scenario/index.ts';
  * @param settings those that the run has chosen, or fewer
  * @throws TypeError if the outcome has no record
  */
-export function scriptOf(
+export function toScript(
   scenario: Scenario,
   outcome: Outcome,
   includesOperations: boolean,

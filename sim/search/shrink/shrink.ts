@@ -7,7 +7,7 @@ import type { Violation } from '../../check/index.ts';
 import type { ChoicesOptions, Tape } from '../../kernel/choices.ts';
 import { entryOf } from '../../run/check-runner.ts';
 import type { Outcome } from '../../run/outcome.ts';
-import { readSeed } from '../../run/seed.ts';
+import { parseSeed } from '../../run/seed.ts';
 import { type ChosenSetting, settingsOf } from '../../run/variation.ts';
 import type { Catalogue } from '../../scenario/catalogue.ts';
 import type { Scenario, ScriptedOperation } from '../../scenario/index.ts';
@@ -16,7 +16,7 @@ import type { TimedFault } from '../../world/spec.ts';
 import { type ShrinkBudget, Spending, shrinkBudgetDefault } from './budget.ts';
 import { minimal } from './minimal.ts';
 import { endsEarlier, large, type Reduction, type ReductionContext, small } from './reductions.ts';
-import { scriptOf } from './script.ts';
+import { toScript } from './script.ts';
 import { witnessScripts } from './witnesses.ts';
 
 /** Runs a scenario with a seed. `replay` replaces random choices. */
@@ -144,7 +144,7 @@ class Search {
     const { performer } = entryOf('workload', workloads, scenario.workload.type);
     this.#settings = settingsOf(scenario, outcome);
     this.#scripted = (settings) =>
-      asRegression(scriptOf(scenario, outcome, performer !== undefined, settings), check, options.catalogue);
+      asRegression(toScript(scenario, outcome, performer !== undefined, settings), check, options.catalogue);
     this.#best = this.#scripted(this.#settings);
     this.#quietUs = quietUsOf(this.#best);
     this.#seed = outcome.seed;
@@ -158,7 +158,7 @@ class Search {
     if (!this.#isSame(first)) return undefined;
     this.#accept(this.#best, this.#seed, first);
     // Without random faults, the strategies in the seed hardly matter any more.
-    const { choices } = readSeed(this.#seed);
+    const { choices } = parseSeed(this.#seed);
     const plain = choices === this.#seed ? undefined : await this.#attempt(this.#best, choices);
     if (this.#isSame(plain)) this.#accept(this.#best, choices, plain);
     // The original seed comes first, because its run is the one that was seen.

@@ -4,12 +4,12 @@
  * next majority needs them at once, with whatever they have.
  */
 import type { HostId } from '../../../protocols/host.ts';
-import { samplerOf } from '../distribution.ts';
+import { createSampler } from '../distribution.ts';
 import type { Distribution, NemesisSpec } from '../spec.ts';
 import type { World } from '../world.ts';
 import type { Faults } from './faults.ts';
 
-const medianUs = (distribution: Distribution): number => samplerOf(distribution).sample(2 ** 31);
+const medianUs = (distribution: Distribution): number => createSampler(distribution).sample(2 ** 31);
 
 /** Whether a nemesis splits the servers into two groups, and has faults in force for much of the time anyway. */
 export const allowsBareMajorities = ({ faults, every, lasts }: NemesisSpec): boolean =>
@@ -36,7 +36,7 @@ export function shiftMajorities(world: World, faults: Faults, spec: NemesisSpec,
   const size = Math.floor((replicas.length - 1) / 2);
   if (size < 1) return false;
   const others = servers.filter((id) => !replicas.includes(id));
-  const lasts = samplerOf(spec.lasts);
+  const lasts = createSampler(spec.lasts);
   const clients = world.clientMachines.map(({ id }) => id);
   // Otherwise clients reach both groups, and the minority keeps getting requests.
   const splitsClients = choices.below(2, 'majorities split clients') === 1;

@@ -2,7 +2,7 @@
 import type { Ratio } from '../../../protocols/host.ts';
 import type { RandomStream } from '../../kernel/choices.ts';
 import type { DiskFaultHooks } from '../disk-faults.ts';
-import { samplerOf } from '../distribution.ts';
+import { createSampler } from '../distribution.ts';
 import type { Machine } from '../machine.ts';
 import type { Fault, FaultOf } from '../spec.ts';
 import type { FaultContext } from './context.ts';
@@ -36,7 +36,10 @@ export const disk: FaultInjector<'disk'> = {
       return happens;
     };
     const ends = new Map(
-      targets.map((machine) => [machine, addTo(machine.diskFaults, hooksOf(fault, machine, context, count))]),
+      targets.map((machine) => [
+        machine,
+        addTo(machine.diskFaults, createHooks(fault, machine, context, count)),
+      ]),
     );
     return {
       ...onEach(fault, targets, (machine) => ends.get(machine)!()),
@@ -93,12 +96,17 @@ function targetsOf(fault: DiskFault, context: FaultContext): Machine[] {
   );
 }
 
-function hooksOf(fault: DiskFault, machine: Machine, context: FaultContext, count: Count): DiskFaultHooks {
+function createHooks(
+  fault: DiskFault,
+  machine: Machine,
+  context: FaultContext,
+  count: Count,
+): DiskFaultHooks {
   const random = context.world.choices.stream(`${context.options.label} on ${machine.id}`);
   switch (fault.shape) {
     case 'slow': {
       const { factor } = fault;
-      const extra = samplerOf(fault.delay);
+      const extra = createSampler(fault.delay);
       return {
         delay(delayUs) {
           const slowUs = delayUs * factor + extra.next(random);

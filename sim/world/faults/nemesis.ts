@@ -1,5 +1,5 @@
 /** Starts random faults at random times until the safety phase ends. */
-import { type Sampler, samplerOf } from '../distribution.ts';
+import { createSampler, type Sampler } from '../distribution.ts';
 import type { Machine } from '../machine.ts';
 import type { Fault, FaultKind, FaultOf, NemesisKind, NemesisSpec } from '../spec.ts';
 import type { World } from '../world.ts';
@@ -45,8 +45,8 @@ export class Nemesis {
     this.#spec = swarm.spec;
     this.drawn = swarm.drawn;
     this.#untilUs = untilUs;
-    this.#every = samplerOf(this.#spec.every);
-    this.#lasts = samplerOf(this.#spec.lasts);
+    this.#every = createSampler(this.#spec.every);
+    this.#lasts = createSampler(this.#spec.lasts);
   }
 
   /** Schedules the next fault, which schedules the one after it. */

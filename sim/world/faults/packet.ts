@@ -1,6 +1,6 @@
 /** Makes links lose, duplicate, delay, reorder and corrupt packets. */
 import type { Ratio } from '../../../protocols/host.ts';
-import { samplerOf } from '../distribution.ts';
+import { createSampler } from '../distribution.ts';
 import type { PacketFault } from '../link-faults.ts';
 import { labelSuffix } from '../packet-draws.ts';
 import { addTo, aimedAt, type FaultInjector } from './injector.ts';
@@ -24,9 +24,9 @@ export const packet: FaultInjector<'packet'> = {
       link: {
         loss: fault.loss,
         duplicate: fault.duplicate,
-        delay: samplerOf(fault.delay),
+        delay: createSampler(fault.delay),
         reorder: fault.reorder?.odds ?? never,
-        reorderBy: samplerOf(fault.reorder?.by ?? noDelay),
+        reorderBy: createSampler(fault.reorder?.by ?? noDelay),
         corrupt: fault.corrupt ?? never,
       },
       isRare: fault.rare ?? false,

@@ -1,5 +1,5 @@
 /** Restarts hosts one after another, or one host again and again. */
-import { samplerOf } from '../distribution.ts';
+import { createSampler } from '../distribution.ts';
 import type { Machine } from '../machine.ts';
 import { type FaultInjector, onEach } from './injector.ts';
 
@@ -8,7 +8,7 @@ export const restart: FaultInjector<'restart'> = {
     const targets = context.targetsToDown(fault.targets);
     if (targets.length === 0) return undefined;
     const { world, shared, options } = context;
-    const [down, gap] = [samplerOf(fault.down), samplerOf(fault.gap)];
+    const [down, gap] = [createSampler(fault.down), createSampler(fault.gap)];
     const random = world.choices.stream(`${options.label} restarts`);
     /** The targets for which the fault has not ended. */
     const remaining = new Set(targets);

@@ -1,5 +1,5 @@
 /** Starts the faults of a script: at fixed times, repeatedly, or when something happens. */
-import { type Sampler, samplerOf } from '../distribution.ts';
+import { createSampler, type Sampler } from '../distribution.ts';
 import type { Machine } from '../machine.ts';
 import type { FaultKind, TimedFault, Trigger } from '../spec.ts';
 import type { World } from '../world.ts';
@@ -41,7 +41,7 @@ export class Script {
     for (const line of this.#lines) {
       const { atUs = 0, every, when } = line.spec;
       if (when !== undefined) this.#startWhen(line, when, atUs);
-      else if (every !== undefined) this.#startEvery(line, samplerOf(every), line.spec.atUs);
+      else if (every !== undefined) this.#startEvery(line, createSampler(every), line.spec.atUs);
       else this.#startAt(line, atUs);
     }
   }

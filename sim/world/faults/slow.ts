@@ -1,5 +1,5 @@
 /** Makes every event on a host take processor time. */
-import { samplerOf } from '../distribution.ts';
+import { createSampler } from '../distribution.ts';
 import { type FaultInjector, onEach } from './injector.ts';
 
 const costUsChoices = [500, 5_000, 20_000, 80_000];
@@ -8,7 +8,7 @@ export const slow: FaultInjector<'slow'> = {
   inject(fault, context) {
     const targets = context.targets(fault.targets);
     if (targets.length === 0) return undefined;
-    const cost = samplerOf(fault.cost);
+    const cost = createSampler(fault.cost);
     const { label } = context.options;
     const delayedBefore = new Map(targets.map((machine) => [machine, machine.eventsDelayed]));
     const ends = new Map(targets.map((machine) => [machine, machine.addLoad(cost, label)]));

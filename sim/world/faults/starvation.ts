@@ -2,7 +2,7 @@
  * Delays or loses one kind of message at a time, while all others get through. A fault of a whole link hardly ever does that: it
  * also stops the heartbeats, and then the system no longer relies on the link.
  */
-import { samplerOf } from '../distribution.ts';
+import { createSampler } from '../distribution.ts';
 import type { MessageKind } from '../packet.ts';
 import type { NemesisSpec } from '../spec.ts';
 import type { World } from '../world.ts';
@@ -27,9 +27,9 @@ export function starveMessages(world: World, faults: Faults, spec: NemesisSpec, 
   const schedule = (count: number, afterUs: number) => {
     const label = `starvation ${count}`;
     const random = world.choices.stream(`${label} how`);
-    const atUs = afterUs + 1 + samplerOf(spec.every).next(random);
+    const atUs = afterUs + 1 + createSampler(spec.every).next(random);
     if (atUs >= untilUs) return;
-    const forUs = Math.min(samplerOf(spec.lasts).next(random), untilUs - atUs);
+    const forUs = Math.min(createSampler(spec.lasts).next(random), untilUs - atUs);
     world.at(atUs, () => {
       schedule(count + 1, atUs + forUs);
       if (kinds.size === 0) return;

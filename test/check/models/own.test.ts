@@ -7,7 +7,11 @@ const judge = (step: Model['step']) =>
   linearizable(
     [add, { ...add, value: 2, call: 3, return: 4 }],
     defineModel({
-      ...{ name: 'sum', about: '', initial: [] as number[], vocabulary: { add: '' }, step },
+      name: 'sum',
+      about: '',
+      initial: [] as number[],
+      vocabulary: { add: '' },
+      step,
       isReadOnly: () => false,
       why: () => '',
     }),

@@ -30,7 +30,9 @@ test('partitions are dealt to the members of a group in turn, and again after ev
 test('a consumer of an earlier generation can neither read nor commit', () => {
   const machine = machineWith();
   const commit = (name: string, generation: number, offset: number): EventOperation => ({
-    ...{ kind: 'commit', ...member(name), generation },
+    kind: 'commit',
+    ...member(name),
+    generation,
     offsets: { 't/0': offset },
   });
   const fetch = { kind: 'fetch', ...member('a'), generation: 1, offsets: { 't/0': 0 }, limit: 9 } as const;

@@ -37,8 +37,13 @@ test('an order is shipped once, although the shop is killed after storing it', {
     worker.program(options),
   ] as AnyProgram[];
   const servers = {
-    ...{ n1: n!, n2: n!, n3: n!, worker1: w!, worker2: w! },
-    ...{ shop1: shop.program(options) as AnyProgram, depot1: depot.program() as AnyProgram },
+    n1: n!,
+    n2: n!,
+    n3: n!,
+    worker1: w!,
+    worker2: w!,
+    shop1: shop.program(options) as AnyProgram,
+    depot1: depot.program() as AnyProgram,
   };
   await nodeLab().play(servers, async (host, control) => {
     const customer = shipping.clients.orders(host as unknown as Host<never>, Object.keys(servers), options);

@@ -1,12 +1,12 @@
 import { expect, test } from 'vitest';
-import { nextTick, type Tick, uuidOf } from '../../../protocols/ids/index.ts';
+import { formatUuid, nextTick, type Tick } from '../../../protocols/ids/index.ts';
 
 const random = { below: (limit: number) => limit - 1, chance: () => true };
 
 test('the example of RFC 9562, appendix A.6', () => {
   const time = 0x017f22e279b0;
   const [high, low] = [0x18c4dc0c, 0x0c07398f];
-  expect(uuidOf({ time, counter: 0xcc3 }, high, low)).toBe('017f22e2-79b0-7cc3-98c4-dc0c0c07398f');
+  expect(formatUuid({ time, counter: 0xcc3 }, high, low)).toBe('017f22e2-79b0-7cc3-98c4-dc0c0c07398f');
 });
 
 test('ticks increase, whatever the wall clock does', () => {

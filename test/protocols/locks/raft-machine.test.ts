@@ -2,7 +2,7 @@
 import { describe, expect, test } from 'vitest';
 import { LockMachine, type LockOperation } from '../../../protocols/locks/raft/machine.ts';
 import { soundRules } from '../../../protocols/locks/rules.ts';
-import { type Command, textOf } from '../../../protocols/log/entry.ts';
+import { type Command, encodeEntry } from '../../../protocols/log/entry.ts';
 import { Log } from '../../../protocols/log/log.ts';
 import { freshness } from '../../../protocols/log/sessions.ts';
 import { ReplicatedState, type StateMachine } from '../../../protocols/log/state.ts';
@@ -146,7 +146,7 @@ describe('cluster time', () => {
       { kind: 'noop' },
       { kind: 'write', session: '1.1', seq: 2, operation: null },
     ];
-    for (const command of commands) log.append({ term: 1, command }, textOf({ term: 1, command }));
+    for (const command of commands) log.append({ term: 1, command }, encodeEntry({ term: 1, command }));
     expect(lastTimeMs({ log, state })).toBe(70);
   });
 });

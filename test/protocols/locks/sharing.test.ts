@@ -68,8 +68,13 @@ test('other lock services refuse shared locks instead of granting exclusive ones
 
 test('each waiting client watches a single place, except those of a semaphore', () => {
   const place = (token: number, isShared: boolean, limit: number | null = null): Place => ({
-    ...{ name: `locks/a/${token}`, owner: String(token), token, isShared, limit },
-    ...{ metadata: null, askedAt: 0 },
+    name: `locks/a/${token}`,
+    owner: String(token),
+    token,
+    isShared,
+    limit,
+    metadata: null,
+    askedAt: 0,
   });
   const [writer, reader] = [place(9, false), place(9, true)];
   const before = [place(1, true), place(2, false), place(3, true)];

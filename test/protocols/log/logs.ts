@@ -1,5 +1,5 @@
 /** Logs and snapshots for tests. */
-import { type Entry, textOf } from '../../../protocols/log/entry.ts';
+import { type Entry, encodeEntry } from '../../../protocols/log/entry.ts';
 import { KeyValues } from '../../../protocols/log/kv.ts';
 import { Log } from '../../../protocols/log/log.ts';
 import { freshness } from '../../../protocols/log/sessions.ts';
@@ -12,7 +12,7 @@ export const entriesOf = (terms: readonly number[]): Entry[] =>
 
 export function logOf(terms: readonly number[]): Log {
   const log = new Log();
-  for (const entry of entriesOf(terms)) log.append(entry, textOf(entry));
+  for (const entry of entriesOf(terms)) log.append(entry, encodeEntry(entry));
   return log;
 }
 
@@ -26,7 +26,7 @@ export function snapshotAfter(entries: readonly Entry[], voters: readonly string
   const log = new Log();
   const state = new ReplicatedState(new KeyValues() as StateMachine, voters, 1000, freshness, rethrow);
   for (const entry of entries) {
-    log.append(entry, textOf(entry));
+    log.append(entry, encodeEntry(entry));
     state.apply(log.lastIndex, entry);
   }
   const { lastIndex, lastTerm } = log;

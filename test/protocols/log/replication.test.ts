@@ -1,6 +1,6 @@
 /** The log, and the decisions of replication, by the sentences of the extended Raft paper (§) and of the thesis. */
 import { describe, expect, test } from 'vitest';
-import { type Entry, textOf } from '../../../protocols/log/entry.ts';
+import { type Entry, encodeEntry } from '../../../protocols/log/entry.ts';
 import { Log } from '../../../protocols/log/log.ts';
 import {
   afterStart,
@@ -23,14 +23,14 @@ describe('the log', () => {
   test('a log that was truncated and refilled is equal to one that was not', () => {
     const log = logOf([1, 1, 5, 5]);
     log.truncateAfter(2);
-    for (const entry of entriesOf([2, 3])) log.append(entry, textOf(entry));
+    for (const entry of entriesOf([2, 3])) log.append(entry, encodeEntry(entry));
     expect(log.prefixHashAt(4)).toBe(logOf([1, 1, 2, 3]).prefixHashAt(4));
     expect([0, 1, 2, 3, 4, 5].map((index) => log.termAt(index))).toEqual([0, 1, 1, 2, 3, 0]);
   });
 
   test('a slice is limited by count and size, but never empty if there is an entry', () => {
     const log = logOf([1, 1, 1, 1, 1]);
-    const size = textOf(entriesOf([1])[0]!).length;
+    const size = encodeEntry(entriesOf([1])[0]!).length;
     expect(log.slice(2, 2, 1000)).toHaveLength(2);
     expect(log.slice(2, 9, 1000)).toHaveLength(4);
     expect(log.slice(2, 9, 3 * size)).toHaveLength(3);
@@ -50,7 +50,7 @@ describe('the log', () => {
       ...entriesOf([1]),
       configuration(['c']),
     ]) {
-      log.append(entry, textOf(entry));
+      log.append(entry, encodeEntry(entry));
     }
     expect(log.configurations.map(({ index }) => index)).toEqual([1, 2, 4]);
     log.compactTo(1);

@@ -139,7 +139,9 @@ test('thesis §5.1 a state that was saved and loaded goes on like the original',
 describe('an operation that the state machine does not accept', () => {
   const rejected = { status: 'rejected' };
   const raw = (seq: number, operation: Message): Command => ({
-    ...{ kind: 'write', session: '1.1', seq },
+    kind: 'write',
+    session: '1.1',
+    seq,
     operation,
   });
 

@@ -1,7 +1,7 @@
 /** With n = 4, f = 1: view changes decide which requests a new view keeps. */
 import { describe, expect, test } from 'vitest';
 import type { ViewChange, Vote } from '../../../protocols/pbft/messages.ts';
-import { planOf } from '../../../protocols/pbft/new-view.ts';
+import { planNewView } from '../../../protocols/pbft/new-view.ts';
 import { faultsOf, quorumOf, reachedBy } from '../../../protocols/pbft/quorums.ts';
 
 const vote = (sequence: number, request: string, view = 0): Vote => ({ sequence, request, view });
@@ -18,33 +18,33 @@ const having = (...votes: Vote[]) => change({ prepared: votes, accepted: votes }
 
 describe('§4.5 a new view', () => {
   test('needs the view changes of a quorum', () => {
-    expect(planOf([change(), change()], 4)).toBeUndefined();
-    expect(planOf([change(), change(), change()], 4)).toEqual({ start: 0, requests: [] });
+    expect(planNewView([change(), change()], 4)).toBeUndefined();
+    expect(planNewView([change(), change(), change()], 4)).toEqual({ start: 0, requests: [] });
   });
 
   test('keeps a request that was prepared, and fills the gap before it', () => {
     const [a, b] = [having(vote(2, 'x')), having(vote(2, 'x'))];
-    expect(planOf([a, b, change()], 4)).toEqual({ start: 0, requests: ['', 'x'] });
+    expect(planNewView([a, b, change()], 4)).toEqual({ start: 0, requests: ['', 'x'] });
   });
 
   test('keeps the request of the latest view', () => {
     const old = having(vote(1, 'x', 1));
     const late = having(vote(1, 'y', 3));
-    expect(planOf([old, late, late, change()], 4)).toEqual({ start: 0, requests: ['y'] });
+    expect(planNewView([old, late, late, change()], 4)).toEqual({ start: 0, requests: ['y'] });
   });
 
   test('does not keep what only one replica reports, which may be faulty, but waits for a fourth one', () => {
     const liar = having(vote(1, 'invented', 8));
-    expect(planOf([liar, change(), change()], 4)).toBeUndefined();
-    expect(planOf([liar, change(), change(), change()], 4)).toEqual({ start: 0, requests: [''] });
+    expect(planNewView([liar, change(), change()], 4)).toBeUndefined();
+    expect(planNewView([liar, change(), change(), change()], 4)).toEqual({ start: 0, requests: [''] });
   });
 
   test('starts at the latest checkpoint that a correct replica has and a quorum does not precede', () => {
     const ahead = change({ stable: 10, checkpoints: [10, 20] });
     const behind = change({ checkpoints: [0, 10] });
-    expect(planOf([ahead, behind, behind], 4)).toEqual({ start: 10, requests: [] });
+    expect(planNewView([ahead, behind, behind], 4)).toEqual({ start: 10, requests: [] });
     const liar = change({ checkpoints: [1000] });
-    expect(planOf([liar, behind, behind], 4)).toEqual({ start: 10, requests: [] });
+    expect(planNewView([liar, behind, behind], 4)).toEqual({ start: 10, requests: [] });
   });
 });
 

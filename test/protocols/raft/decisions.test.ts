@@ -1,7 +1,7 @@
 /** Raft's own decisions, by the sentences of the extended paper (§) and of the thesis. */
 import { describe, expect, test } from 'vitest';
 import { isQuorum, reachedByQuorum } from '../../../protocols/log/configuration.ts';
-import { textOf } from '../../../protocols/log/entry.ts';
+import { encodeEntry } from '../../../protocols/log/entry.ts';
 import { backUpTo, conflictAt, keptTo } from '../../../protocols/log/replication.ts';
 import { decideVote, isUpToDate, type Voter } from '../../../protocols/raft/election.ts';
 import type { VoteRequest } from '../../../protocols/raft/messages.ts';
@@ -88,7 +88,7 @@ describe('replication', () => {
       follower.truncateAfter(keptTo(follower, prevIndex, entries));
       while (follower.lastIndex < prevIndex + entries.length) {
         const entry = entries[follower.lastIndex - prevIndex]!;
-        follower.append(entry, textOf(entry));
+        follower.append(entry, encodeEntry(entry));
       }
       expect(follower.prefixHashAt(10)).toBe(leader.prefixHashAt(10));
     },

@@ -9,7 +9,7 @@ import {
   mayCampaign,
   mayChange,
 } from '../../../protocols/log/configuration.ts';
-import { type Command, textOf } from '../../../protocols/log/entry.ts';
+import { type Command, encodeEntry } from '../../../protocols/log/entry.ts';
 import { Log } from '../../../protocols/log/log.ts';
 import type { ReplicatedState } from '../../../protocols/log/state.ts';
 import { type RaftView, raft } from '../../../protocols/raft/index.ts';
@@ -27,7 +27,7 @@ function replicaOf(
   for (let index = 1; index <= 9; index++) {
     const voters = later[index];
     const command: Command = voters === undefined ? { kind: 'noop' } : { kind: 'configuration', voters };
-    log.append({ term: 1, command }, textOf({ term: 1, command }));
+    log.append({ term: 1, command }, encodeEntry({ term: 1, command }));
   }
   const [index, voters] = applied;
   return { log, state: { configuration: { index, term: 1, voters } } as ReplicatedState };

@@ -135,7 +135,8 @@ const rough: ScenarioValue = {
   recovery: '5s',
   network: {
     latency: { dist: 'lognormal', median: '2ms', p99: '20ms', max: '200ms' },
-    ...{ loss: '0.5%', duplicate: '1%' },
+    loss: '0.5%',
+    duplicate: '1%',
     reorder: { odds: '1%', by: { dist: 'exponential', mean: '20ms' } },
   },
   clocks: { skew: '100ms' },

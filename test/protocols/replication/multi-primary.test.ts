@@ -55,7 +55,9 @@ for (const [conflict, expected] of conflicts) {
 simulate(
   'siblings stay until a write that has seen them',
   {
-    ...{ ...given, protocol: multiPrimary, options: { conflict: 'siblings' } },
+    ...given,
+    protocol: multiPrimary,
+    options: { conflict: 'siblings' },
   },
   async (world) => {
     await apart(world, put(world, 'first'), put(world, 'second'));

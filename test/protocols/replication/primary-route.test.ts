@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { catalogue } from '../../../scenarios/catalogue.ts';
 import { parseScenario } from '../../../sim/index.ts';
-import { loadedOf } from '../../../sim/runner/load.ts';
+import { loadFromValue } from '../../../sim/runner/load.ts';
 import { logged, recorded } from '../../determinism/runs.ts';
 
 const seeds = ['1', '2', '3', '4', '5', '6'];
@@ -11,7 +11,7 @@ const seeds = ['1', '2', '3', '4', '5', '6'];
 async function told(text: string, seed: string) {
   const parsed = parseScenario(`schema: 1\nname: route\nnodes: 3\n${text}`, { file: 'x.yaml', catalogue });
   if (!parsed.ok) throw new Error(JSON.stringify(parsed.problems));
-  const loaded = await loadedOf('route', 'x.yaml', parsed.scenario);
+  const loaded = await loadFromValue('route', 'x.yaml', parsed.scenario);
   const outcome = await recorded(loaded, seed);
   const { violations, record } = outcome;
   return {

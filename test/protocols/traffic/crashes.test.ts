@@ -6,7 +6,11 @@ import { endingOf, serversOf, storages, type Transaction } from '../lab.ts';
 
 const options = {
   ...defaultsOf(traffic.options),
-  ...{ attemptTimeout: 60, requestTimeout: 1000, hedgeAfter: 30, rateLimit: 100, sharedLimit: true },
+  attemptTimeout: 60,
+  requestTimeout: 1000,
+  hedgeAfter: 30,
+  rateLimit: 100,
+  sharedLimit: true,
 };
 
 test('requests succeed, whichever host crashes after any event', async () => {

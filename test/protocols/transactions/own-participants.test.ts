@@ -3,13 +3,13 @@ import { describe, expect } from 'vitest';
 import { type Message, Refused, shape } from '../../../protocols/host.ts';
 import type { CommitmentView, OrchestratorView } from '../../../protocols/transactions/index.ts';
 import {
+  createSaga,
+  createTwoPhaseCommit,
   type ParticipantState,
   type ServiceState,
   type StepContext,
   sagaClients,
-  sagaOf,
   transactionClients,
-  twoPhaseCommitOf,
 } from '../../../protocols/transactions/main.ts';
 import { simulate } from '../../../sim/testing/vitest.ts';
 
@@ -43,7 +43,7 @@ class Seats implements ParticipantState<{ seat: number }, number[]> {
   view = () => ({ taken: this.#taken.size, sold: this.#sold });
 }
 
-const flights = twoPhaseCommitOf({
+const flights = createTwoPhaseCommit({
   name: 'flights',
   about: 'A seat on each flight, or none.',
   participants: { outbound: { state: () => new Seats() }, inbound: { state: () => new Seats() } },
@@ -114,7 +114,7 @@ class Diary implements ServiceState<{ refuse?: string }, Message, readonly strin
   view = () => ({ entries: this.#entries });
 }
 
-const errands = sagaOf({
+const errands = createSaga({
   name: 'errands',
   about: 'Steps at two services.',
   services: { near: { state: () => new Diary() }, far: { state: () => new Diary() } },

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import type { Step } from '../../../protocols/transactions/saga/messages.ts';
 import {
   apply,
-  flawOf,
+  findValidationError,
   nextOf,
   type Progress,
   stageEnd,
@@ -50,9 +50,9 @@ test('parallel steps run together, and all of them are compensated', () => {
 
 test('steps that may fail neither follow nor accompany one that cannot be undone', () => {
   const final: Step = { service: 's4', request: 4, kind: 'retriable' };
-  expect(flawOf([...steps, final, { ...final, isParallel: true }])).toBeUndefined();
-  expect(flawOf([final, steps[0]!])).toBeDefined();
-  expect(flawOf([steps[0]!, { ...final, isParallel: true }])).toBeDefined();
+  expect(findValidationError([...steps, final, { ...final, isParallel: true }])).toBeUndefined();
+  expect(findValidationError([final, steps[0]!])).toBeDefined();
+  expect(findValidationError([steps[0]!, { ...final, isParallel: true }])).toBeDefined();
 });
 
 test('queries are not compensated', () => {

@@ -1,7 +1,7 @@
 /** Generators of ids: none is issued twice, and rising ones rise. */
 import { endOf, type Operation } from '../../history.ts';
 import { canonical, show } from '../../plain.ts';
-import { calledAt, callerOf, named, returnedAt } from '../../wording.ts';
+import { calledAt, formatCaller, named, returnedAt } from '../../wording.ts';
 import { type Engine, type Illegal, illegalBecause } from '../engine.ts';
 
 /** The order does not matter, only that no two operations returned the same id. */
@@ -61,7 +61,7 @@ export const risingIdsEngine: Engine = {
 
 function issuedTwice(one: Operation, other: Operation): Illegal {
   const why =
-    `${show(one.output)} was issued twice: to ${callerOf(one)} at ${returnedAt(one)}, and to ` +
-    `${callerOf(other)} at ${returnedAt(other)}`;
+    `${show(one.output)} was issued twice: to ${formatCaller(one)} at ${returnedAt(one)}, and to ` +
+    `${formatCaller(other)} at ${returnedAt(other)}`;
   return illegalBecause('issued-twice', why, [one, other]);
 }
