@@ -41,8 +41,8 @@ export function coverageLines({ operations, faults, files }: Coverage, style: St
   ];
 }
 
-function fileText({ file, lines, calm, faults }: FileCoverage): string {
-  const executed = new Set([...calm, ...faults]).size;
+function fileText({ file, lines, faultFree, faults }: FileCoverage): string {
+  const executed = new Set([...faultFree, ...faults]).size;
   const share = executed === lines.length ? '100%' : percent(Math.min(0.99, executed / lines.length));
   return `${file}: ${share} executed (${grouped(executed)} of ${grouped(lines.length)} lines with code)`;
 }
@@ -54,11 +54,11 @@ interface Range {
 }
 
 /** Successive lines with code that were never executed, or only with faults. */
-function rangesOf({ lines, calm, faults }: FileCoverage): Range[] {
+function rangesOf({ lines, faultFree, faults }: FileCoverage): Range[] {
   const ranges: Range[] = [];
   let last: Range | undefined;
   for (const line of lines) {
-    const when = calm.includes(line) ? undefined : faults.includes(line) ? 'only with faults' : 'never';
+    const when = faultFree.includes(line) ? undefined : faults.includes(line) ? 'only with faults' : 'never';
     if (when === undefined) last = undefined;
     else if (last?.when === when) last.to = line;
     else {
@@ -80,8 +80,8 @@ export const lcovReporter: Reporter = {
 function lcovText({ results }: Report): string {
   return results
     .flatMap(({ sweep }) => sweep.coverage?.files ?? [])
-    .flatMap(({ file, lines, calm, faults }) => {
-      const executed = new Set([...calm, ...faults]);
+    .flatMap(({ file, lines, faultFree, faults }) => {
+      const executed = new Set([...faultFree, ...faults]);
       return [
         `SF:${file}`,
         ...lines.map((line) => `DA:${line},${executed.has(line) ? 1 : 0}`),

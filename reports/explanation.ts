@@ -47,7 +47,7 @@ const formatHeading = ({ counterexample }: ReportedFinding): string =>
 const smallestRun = ({ before, after, seed }: Shrunk): string =>
   `How it comes about in the smallest failing run (${sizes(before, after)}; seed ${seed}):`;
 
-/** Which faults are necessary, and everything that would not happen in a calm world. */
+/** Which faults are necessary, and everything that would not happen in a fault-free world. */
 function needs(shrunk: Shrunk, { decisions = [] }: ReportedFinding, style: Style): string[] {
   const necessity = necessityLines(shrunk, style);
   const texts = decisionTexts(decisions).map((text) => `    ${wrapped(text, 6, 4, style.columns)}`);

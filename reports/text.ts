@@ -159,12 +159,12 @@ function escapes(outcomes: readonly Outcome[], style: Style): string[] {
   return [...told.values()];
 }
 
-/** `complete: every run with up to 1 change to the calm run. With 2 changes: 500 of 10,000 runs`. */
+/** `complete: every run with up to 1 change to the fault-free run. With 2 changes: 500 of 10,000 runs`. */
 function exploredText({ changes, next }: Explored): string {
   const complete =
     changes === undefined
       ? []
-      : [`complete: every run with up to ${counted(changes, 'change')} to the calm run`];
+      : [`complete: every run with up to ${counted(changes, 'change')} to the fault-free run`];
   if (next === undefined) return complete.join('');
   const more = counted((changes ?? -1) + 1, 'change');
   return [...complete, `with ${more}: ${grouped(next.done)} of ${counted(next.runs, 'run')}`].join('; ');

@@ -22,17 +22,17 @@ const gapUsMin = 3_000_000;
 export const isLong = ({ fromUs, toUs }: ClientGap): boolean => toUs - fromUs >= gapUsMin;
 
 /** Of a history of which no faults are known. */
-export function historyTexts({ withinUs, overall: { calm }, longestGap }: Availability): string[] {
+export function historyTexts({ withinUs, overall: { faultFree }, longestGap }: Availability): string[] {
   return [
-    ...(calm === undefined ? [] : [serviceText(calm, withinUs)]),
+    ...(faultFree === undefined ? [] : [serviceText(faultFree, withinUs)]),
     ...(isLong(longestGap) ? [gapText(longestGap)] : []),
   ];
 }
 
-/** One sentence each for calm periods and faults. */
-export function availabilityTexts({ withinUs, overall: { calm, faults } }: Availability): string[] {
+/** One sentence each for fault-free periods and faults. */
+export function availabilityTexts({ withinUs, overall: { faultFree, faults } }: Availability): string[] {
   return [
-    ...(calm === undefined ? [] : [`without faults, ${serviceText(calm, withinUs)}`]),
+    ...(faultFree === undefined ? [] : [`without faults, ${serviceText(faultFree, withinUs)}`]),
     ...(faults === undefined ? [] : [`during faults, ${serviceText(faults, withinUs)}`]),
   ];
 }
@@ -47,18 +47,18 @@ function serviceText(service: Service, withinUs: number): string {
 }
 
 /** `c1: 100% in time without faults, 32.1% during faults; longest time without a success 6.2s`. */
-export function clientText({ client, calm, faults }: ClientService): string {
+export function clientText({ client, faultFree, faults }: ClientService): string {
   const parts = [
-    ...(calm === undefined ? [] : [`${share(calm)} in time without faults`]),
+    ...(faultFree === undefined ? [] : [`${share(faultFree)} in time without faults`]),
     ...(faults === undefined
       ? []
-      : [`${share(faults)} ${calm === undefined ? 'in time ' : ''}during faults`]),
+      : [`${share(faults)} ${faultFree === undefined ? 'in time ' : ''}during faults`]),
   ];
-  return `${client}: ${parts.join(', ')}; longest time without a success ${virtual(gapUsOf({ calm, faults }))}`;
+  return `${client}: ${parts.join(', ')}; longest time without a success ${virtual(gapUsOf({ faultFree, faults }))}`;
 }
 
-const gapUsOf = ({ calm, faults }: { [Period in keyof ServiceByPeriod]: Service | undefined }): number =>
-  Math.max(calm?.gapUs ?? 0, faults?.gapUs ?? 0);
+const gapUsOf = ({ faultFree, faults }: { [Period in keyof ServiceByPeriod]: Service | undefined }): number =>
+  Math.max(faultFree?.gapUs ?? 0, faults?.gapUs ?? 0);
 
 /** Rounded down to a tenth of a percent, so that only everything is 100%. */
 function share({ inTime, operations }: Service): string {

@@ -12,19 +12,19 @@ const names: Readonly<Record<string, string>> = {
 };
 
 const periods: Readonly<Record<string, string>> = {
-  calm: ' without faults',
+  faultFree: ' without faults',
   faults: ' during faults',
   exposed: ', exposed at the end',
 };
 
-/** `calm.latencyUsP50` is `median latency without faults`. */
+/** `faultFree.latencyUsP50` is `median latency without faults`. */
 export function metricName(metric: string): string {
-  const [, period = '', own = ''] = /^(?:(calm|faults|exposed|figures)\.)?(.*)$/s.exec(metric) ?? [];
+  const [, period = '', own = ''] = /^(?:(faultFree|faults|exposed|figures)\.)?(.*)$/s.exec(metric) ?? [];
   return `${period === 'exposed' ? own : (names[own] ?? own)}${periods[period] ?? ''}`;
 }
 
 export function metricValue(metric: string, value: number): string {
-  if (/^(calm|faults)\.available$/.test(metric)) return percent(value);
-  if (/^(calm|faults)\..*Us/.test(metric)) return virtual(value);
+  if (/^(faultFree|faults)\.available$/.test(metric)) return percent(value);
+  if (/^(faultFree|faults)\..*Us/.test(metric)) return virtual(value);
   return String(Number(value.toPrecision(3)));
 }

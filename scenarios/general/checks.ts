@@ -68,7 +68,7 @@ const isAvailable: Check = {
     during: {
       type: 'choice',
       default: 'all',
-      of: ['all', 'calm', 'faults'],
+      of: ['all', 'fault-free', 'faults'],
       about: 'Which operations count: all, those without a fault, or those during faults.',
     },
     clients: {
@@ -93,7 +93,7 @@ const recoversGoodput: Check = {
   about: 'Some time after the faults, as many operations succeed per second as before them.',
   kind: 'eventually',
   options: {
-    calm: {
+    baseline: {
       type: 'duration',
       default: 2000,
       min: 1,
@@ -102,11 +102,11 @@ const recoversGoodput: Check = {
     within: { type: 'duration', default: 3000, min: 1, about: 'How long recovery may take.' },
     share: { type: 'share', default: 0.7, about: 'The proportion of the former goodput to be reached.' },
   },
-  judge: ({ history, recoveryUs }, { calm, within, share }) =>
+  judge: ({ history, recoveryUs }, { baseline, within, share }) =>
     recoveryUs === undefined
       ? inconclusive('the run ended before its recovery phase')
       : goodputRecovers({
-          baselineUs: { from: 0, to: Number(calm) * 1000 },
+          baselineUs: { from: 0, to: Number(baseline) * 1000 },
           withinUs: Number(within) * 1000,
           percent: Math.round(Number(share) * 100),
         }).judge(history, recoveryUs),

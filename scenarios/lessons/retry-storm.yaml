@@ -20,6 +20,6 @@ workload: { type: work, clients: 40, rate: 70, keys: 1 }
 faults:
   - { at: 3s, for: 1s, pause: { targets: [n1] } }
 checks:
-  - goodput-recovers: { calm: 3s, within: 4s, share: 80% }
+  - goodput-recovers: { baseline: 3s, within: 4s, share: 80% }
 seeds: [1]
 expect: { verdict: failed, by: goodput-recovers }

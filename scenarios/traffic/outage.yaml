@@ -16,6 +16,6 @@ faults:
   - { at: 3s, kill: { targets: [n2] }, restartAfter: 1s }
   - { at: 3s, kill: { targets: [n3] }, restartAfter: 1s }
 checks:
-  - goodput-recovers: { calm: 3s, within: 2s, share: 80% }
+  - goodput-recovers: { baseline: 3s, within: 2s, share: 80% }
   - progress: { within: 2s }
 atLeast: { operations: 500, overlapping: 30%, faults: 3 }

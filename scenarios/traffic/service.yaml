@@ -24,6 +24,6 @@ nemesis:
 vary:
   options.balancing: [round-robin, weighted, consistent-hash]
 checks:
-  - available: { within: 500ms, share: 80%, during: calm }
+  - available: { within: 500ms, share: 80%, during: fault-free }
   - progress: { within: 2s }
 atLeast: { operations: 500, overlapping: 30%, faults: 3 }

@@ -16,5 +16,5 @@ faults:
   - { at: 3s, for: 1s, pause: { targets: [n2] } }
   - { at: 3s, for: 1s, pause: { targets: [n3] } }
 checks:
-  - goodput-recovers: { calm: 3s, within: 4s, share: 80% }
+  - goodput-recovers: { baseline: 3s, within: 4s, share: 80% }
 atLeast: { operations: 500, overlapping: 30%, faults: 3 }

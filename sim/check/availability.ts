@@ -50,7 +50,7 @@ export interface Service {
 /** Either part is absent if no operation belongs to it. */
 export interface ServiceByPeriod {
   /** Operations and gaps during which no fault was known to be in force. */
-  readonly calm?: Service;
+  readonly faultFree?: Service;
   /** Operations and gaps during which a fault was in force, if only for a part of their time. */
   readonly faults?: Service;
 }
@@ -84,7 +84,7 @@ export interface Attempt extends PeriodUs {
   readonly isDisturbed: boolean;
 }
 
-export type During = 'all' | 'calm' | 'faults';
+export type During = 'all' | 'fault-free' | 'faults';
 
 const withinUsDefault = 1_000_000;
 
@@ -96,8 +96,8 @@ export function measureAvailability(
 ): Availability | undefined {
   const measured = new Measurement(history, surroundings, withinUs);
   const byPeriod = (client?: string): ServiceByPeriod => {
-    const [calm, faults] = [measured.service('calm', client), measured.service('faults', client)];
-    return { ...(calm && { calm }), ...(faults && { faults }) };
+    const [faultFree, faults] = [measured.service('fault-free', client), measured.service('faults', client)];
+    return { ...(faultFree && { faultFree }), ...(faults && { faults }) };
   };
   const gaps = measured.clients.flatMap((client) =>
     measured.gaps('all', client).map((gap): ClientGap => ({ client, ...gap })),

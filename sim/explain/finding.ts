@@ -23,7 +23,7 @@ export interface Finding {
   readonly shrunk?: Shrunk;
   /** Settings that vary between seeds, as `run` has them; only those that differ from the scenario's. */
   readonly settings?: readonly ChosenSetting[];
-  /** Of a shrunk run: everything that would not happen in a calm world. */
+  /** Of a shrunk run: everything that would not happen in a fault-free world. */
   readonly decisions?: readonly Decision[];
   /** Explains `run`. Absent if nothing was violated. */
   readonly counterexample?: Counterexample;

@@ -3,7 +3,7 @@
  * counts the draws under that label. So a new draw in one place changes no draw under another label, and a failing seed
  * survives many edits of the code.
  *
- * *Zero is calm*: every draw is used such that 0 means the uneventful outcome (no loss, the shortest delay, the first
+ * *Zero is uneventful*: every draw is used such that 0 means the uneventful outcome (no loss, the shortest delay, the first
  * option). A tape that lacks a draw can therefore fall back to 0, and a shrinker can replace draws by 0.
  */
 import alea from 'seedrandom/lib/alea.js';
@@ -18,12 +18,12 @@ export interface ChoicesOptions {
   /** Whether `tape()` returns the draws. */
   readonly record?: boolean;
   /**
-   * Takes draws from a tape. `fallback` says what happens if the tape lacks one: `calm` takes 0, `seeded` draws it from
+   * Takes draws from a tape. `fallback` says what happens if the tape lacks one: `zero` takes 0, `seeded` draws it from
    * the seed.
    */
-  readonly replay?: { readonly tape: Tape; readonly fallback: 'calm' | 'seeded' };
+  readonly replay?: { readonly tape: Tape; readonly fallback: 'zero' | 'seeded' };
   /** With `seeded`: the labels whose missing draws are 0 all the same. */
-  readonly isCalm?: (label: string) => boolean;
+  readonly isZero?: (label: string) => boolean;
 }
 
 /** 2^32 divided by the golden ratio: spreads consecutive ordinals over all 32 bits. */
@@ -76,7 +76,7 @@ export class Choices {
   #keyD = 0;
   readonly #recorded: Map<string, Map<number, number>> | undefined;
   readonly #replayed: ChoicesOptions['replay'];
-  readonly #isCalm: ChoicesOptions['isCalm'];
+  readonly #isZero: ChoicesOptions['isZero'];
   readonly #streams = new Map<string, RandomStream>();
 
   constructor(seed: string, options: ChoicesOptions = {}) {
@@ -84,7 +84,7 @@ export class Choices {
     this.reseed(seed);
     this.#recorded = options.record ? new Map() : undefined;
     this.#replayed = options.replay;
-    this.#isCalm = options.isCalm;
+    this.#isZero = options.isZero;
     this.needsLabels = this.#recorded !== undefined || this.#replayed !== undefined;
   }
 
@@ -141,7 +141,7 @@ export class Choices {
     let value: number | undefined;
     if (this.#replayed !== undefined) {
       value = this.#replayed.tape.get(label)?.get(ordinal);
-      if (value === undefined && (this.#replayed.fallback === 'calm' || this.#isCalm?.(label))) value = 0;
+      if (value === undefined && (this.#replayed.fallback === 'zero' || this.#isZero?.(label))) value = 0;
       // An edited tape, or one from other code, may hold a value out of range.
       if (value !== undefined) value = Math.min(limit - 1, Math.max(0, Math.trunc(value) || 0));
     }
@@ -178,7 +178,7 @@ export class RandomStream {
     return this.#choices.draw(this.#hash, ordinal, limit, this.#label);
   }
 
-  /** A whole number from `-limit` to `limit`. The calm one is 0, followed by 1, -1, 2, -2 … */
+  /** A whole number from `-limit` to `limit`. A draw of 0 gives 0, followed by 1, -1, 2, -2 … */
   around(limit: number): number {
     const drawn = this.below(2 * limit + 1);
     const distance = Math.ceil(drawn / 2);
@@ -191,7 +191,7 @@ export class RandomStream {
     return this.below(odds[1]) >= odds[1] - odds[0];
   }
 
-  /** One of the items; the calm one is the first. */
+  /** One of the items; a draw of 0 gives the first. */
   pick<T>(items: readonly T[]): T {
     return items[this.below(items.length)] as T;
   }

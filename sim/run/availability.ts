@@ -93,17 +93,17 @@ export function combinedAvailability(outcomes: readonly Outcome[]): SweepAvailab
 }
 
 class CombinedPeriods {
-  readonly #calm = new CombinedService();
+  readonly #faultFree = new CombinedService();
   readonly #faults = new CombinedService();
 
-  add({ calm, faults }: ServiceByPeriod): void {
-    if (calm) this.#calm.add(calm);
+  add({ faultFree, faults }: ServiceByPeriod): void {
+    if (faultFree) this.#faultFree.add(faultFree);
     if (faults) this.#faults.add(faults);
   }
 
   result(): ServiceByPeriod {
-    const [calm, faults] = [this.#calm.result(), this.#faults.result()];
-    return { ...(calm && { calm }), ...(faults && { faults }) };
+    const [faultFree, faults] = [this.#faultFree.result(), this.#faults.result()];
+    return { ...(faultFree && { faultFree }), ...(faults && { faults }) };
   }
 }
 

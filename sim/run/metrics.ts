@@ -58,7 +58,7 @@ function* metricsIn(outcome: Outcome): Generator<readonly [name: string, value: 
 }
 
 function* served(overall: ServiceByPeriod): Generator<readonly [name: string, value: number]> {
-  for (const period of ['calm', 'faults'] as const) {
+  for (const period of ['faultFree', 'faults'] as const) {
     const service = overall[period];
     if (service === undefined) continue;
     const { operations, inTime, latencyUsP50, latencyUsP99, gapUs } = service;

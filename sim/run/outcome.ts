@@ -47,10 +47,8 @@ export interface Outcome {
   readonly sometimes: Readonly<Record<string, boolean>>;
   /** The first use of real time, real randomness or the outside world, which makes the run unknown. */
   readonly nondeterminismSource?: NondeterminismSource;
-  /** The seeds of the runs that differ from this one in one later choice, if they were asked for. */
-  readonly alternatives?: readonly string[];
-  /** When the run first reached each situation, if that was asked for. Sweeps branch from rare ones. */
-  readonly situations?: readonly (readonly [hash: number, atUs: number])[];
+  /** What `RunSettings.observe` asked for, as plain data. A search reads it to choose further seeds. */
+  readonly observed?: unknown;
   /**
    * The run ended without a result: it hung, ran out of memory or could not be judged. `events` is the number of its last
    * event; most other figures are 0.
@@ -147,7 +145,7 @@ export interface NondeterminismSource {
 }
 
 export interface Explored {
-  /** Every run that differs from the calm one in up to this many choices was made; absent if not even the calm one was. */
+  /** Every run that differs from the fault-free one in up to this many choices was made; absent if not even the fault-free one was. */
   readonly changes?: number;
   /** How many runs with one more change there are, and how many of them were made; absent if no more were asked for. */
   readonly next?: { readonly runs: number; readonly done: number };

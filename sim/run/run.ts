@@ -8,7 +8,7 @@ import type { Catalogue } from '../scenario/catalogue.ts';
 import type { FinishedRun } from '../scenario/content.ts';
 import { changesMembers, hostsOf, operatorId } from '../scenario/hosts.ts';
 import type { Scenario } from '../scenario/index.ts';
-import { Situations } from '../search/branching.ts';
+import { CoveragePoints } from '../search/branching.ts';
 import { Alternatives, offerCrashes } from '../search/exploration.ts';
 import type { TraceEvent } from '../world/events.ts';
 import { allowsBareMajorities } from '../world/faults/bare-majorities.ts';
@@ -37,7 +37,8 @@ import { StateLog } from './state-log.ts';
 import { type Driver, type DriverContext, driverHosts, testCheck } from './test-body/driver.ts';
 import { chooseSettings, withSettings } from './variation.ts';
 
-export interface RunOptions {
+/** The options of a run that are plain data, and can be sent to a worker. */
+export interface RunSettings {
   /** `full` adds `Outcome.record`. It does not change the run. */
   readonly record?: 'lean' | 'full';
   /** Measures how well clients were served by the operations of this function only. Default: by all. */
@@ -45,10 +46,11 @@ export interface RunOptions {
   readonly replay?: ChoicesOptions['replay'];
   /** Stops the run at this virtual time. Only what was violated until then is reported. */
   readonly untilUs?: number;
-  /** Sets `Outcome.alternatives`. The seed must say `calm`. */
-  readonly explores?: boolean;
-  /** Sets `Outcome.situations`. */
-  readonly notesSituations?: boolean;
+  /** What to collect in `Outcome.observed`. It does not change the run. */
+  readonly observe?: 'alternatives' | 'coverage-points';
+}
+
+export interface RunOptions extends RunSettings {
   /** Is called with everything that affects the run. */
   readonly probe?: Probe;
   /** Receives a function that reports code which uses real time, real randomness or the outside world. */
@@ -92,7 +94,7 @@ class Run {
   readonly #trace: TraceEvent[] = [];
   readonly #states: StateLog | undefined;
   readonly #alternatives: Alternatives | undefined;
-  readonly #situations: Situations | undefined;
+  readonly #coveragePoints: CoveragePoints | undefined;
   #escape: NondeterminismSource | undefined;
   #isRecovering = false;
   /** What is healed at the end of the safety phase. */
@@ -144,12 +146,12 @@ class Run {
     );
     this.assertions = new Assertions(this.world, (violation) => this.#violated(violation));
     if (options.probe !== undefined) listen(this.world, options.probe);
-    if (options.explores === true)
+    if (options.observe === 'alternatives')
       this.#alternatives = new Alternatives(seed, this.#plan, this.world, scenario.durationUs);
-    if (options.notesSituations === true) {
-      this.#situations = new Situations(this.world, scenario.durationUs);
-      this.#checks.onSometimes = this.#situations.note;
-      this.assertions.onSometimes = this.#situations.note;
+    if (options.observe === 'coverage-points') {
+      this.#coveragePoints = new CoveragePoints(this.world, scenario.durationUs);
+      this.#checks.onSometimes = this.#coveragePoints.note;
+      this.assertions.onSometimes = this.#coveragePoints.note;
     }
     this.#faults = new Faults(this.world, new Set(scenario.without));
     this.#script = new Script(this.world, this.#faults, scenario.faults, scenario.durationUs);
@@ -219,7 +221,7 @@ class Run {
     this.#script.start();
     const { strategy } = this.#plan;
     if (strategy === 'priorities') world.order = new Priorities(world, durationUs);
-    if (strategy === 'calm') {
+    if (strategy === 'fault-free') {
       world.order = new Postponements(world);
       offerCrashes(world, this.#scenario, this.#plan);
     } else if (nemesis !== undefined) {
@@ -281,7 +283,7 @@ class Run {
   #turn(machine: Machine): void {
     if (!machine.up) this.#recorder.killed(machine.id);
     this.#states?.observe(machine, this.world);
-    this.#situations?.observe(machine);
+    this.#coveragePoints?.observe(machine);
     if (this.#checks.observe(machine, this.world)) this.world.loop.stop();
   }
 
@@ -343,8 +345,8 @@ class Run {
       ...(availability && { availability }),
       sometimes: { ...this.#checks.sometimes(), ...this.assertions.sometimes },
       ...(this.#escape && { nondeterminismSource: this.#escape }),
-      ...(this.#alternatives && { alternatives: this.#alternatives.seeds }),
-      ...(this.#situations && { situations: [...this.#situations.firstUs] }),
+      ...(this.#alternatives && { observed: this.#alternatives.seeds }),
+      ...(this.#coveragePoints && { observed: [...this.#coveragePoints.firstUs] }),
       ...(this.#states && {
         record: {
           trace: this.#trace,
@@ -416,7 +418,7 @@ class Run {
   /** Why a run without violations shows nothing. */
   #vacuity(): RunReason[] {
     const { workload, atLeast, machines } = this.#scenario;
-    // A driver, or a scenario that says so, may test that operations fail. An exploration needs them in its calm run only.
+    // A driver, or a scenario that says so, may test that operations fail. An exploration needs them in its fault-free run only.
     const mayFail =
       (atLeast.operations === 0 && (workload.script !== undefined || machines !== undefined)) ||
       this.#driver !== undefined ||

@@ -25,9 +25,9 @@ export class CoverageMeter {
     const { record } = await run(scenario, 'full');
     const faults = await take();
     await run({ ...scenario, without: faultKinds }, 'lean');
-    const calm = await take();
+    const faultFree = await take();
     const files = [
-      ...[...loading, ...calm].map((lines) => fileOf(lines, 'calm')),
+      ...[...loading, ...faultFree].map((lines) => fileOf(lines, 'faultFree')),
       ...faults.map((lines) => fileOf(lines, 'faults')),
     ];
     const exercised = record === undefined ? [] : [exercisedIn(record)];
@@ -35,10 +35,10 @@ export class CoverageMeter {
   }
 }
 
-const fileOf = ({ file, lines, executed }: ExecutedLines, during: 'calm' | 'faults'): FileCoverage => ({
+const fileOf = ({ file, lines, executed }: ExecutedLines, during: 'faultFree' | 'faults'): FileCoverage => ({
   file,
   lines: [...lines],
-  calm: [],
+  faultFree: [],
   faults: [],
   [during]: [...executed],
 });

@@ -48,7 +48,7 @@ export interface SweepOptions extends PoolOption {
   /** Add `alternatives` to the outcomes. */
   readonly explores?: boolean;
   /**
-   * Also run branches of the runs that have reached rare situations: up to one for every eight seeds, after the first 64. Which ones
+   * Also run branches of the runs that have reached rare coverage points: up to one for every eight seeds, after the first 64. Which ones
    * depends on all of `seeds`, but not on the workers.
    */
   readonly branches?: boolean;
@@ -91,7 +91,8 @@ export async function sweep(loaded: Loaded, options: SweepOptions): Promise<Swee
   let done = 0;
   const shelf = new SpillFile();
   const note = (index: number, result: JobResult) => {
-    const { situations: _, ...outcome } = result.outcome;
+    const { observed: _, ...rest } = result.outcome;
+    const outcome = options.explores ? result.outcome : rest;
     results[index] = { ...result, outcome: shelf.add(outcome) };
     done += 1;
     options.onOutcome?.(outcome, done, total);
@@ -105,9 +106,9 @@ export async function sweep(loaded: Loaded, options: SweepOptions): Promise<Swee
       ...(options.operation === undefined ? {} : { operation: options.operation }),
       ...(options.checkDeterminism ? { twice: 'after another' } : index === 0 && { twice: 'at once' }),
       ...(options.coverage ? { coverage: true } : {}),
-      ...(options.explores ? { explores: true } : {}),
+      ...(options.explores ? { observe: 'alternatives' } : {}),
       ...(options.findsCode ? { findsCode: true } : {}),
-      ...(branches && { notesSituations: true }),
+      ...(branches && { observe: 'coverage-points' }),
     });
     await withWorkerPool(options.coverage ? undefined : options.pool, async (pool) => {
       const runner = options.around?.(pool) ?? pool;

@@ -1,13 +1,10 @@
-/** Runs everything that can happen in a small scenario, as far as a number of changes to a calm run goes. */
-import { type Explored, judgeSweep } from '../index.ts';
+/** Runs everything that can happen in a small scenario, as far as a number of changes to a fault-free run goes. */
+import { alternativesOf, type Explored, faultFreeSeed, judgeSweep } from '../index.ts';
 import { type SweepOptions, type SweepResult, sweep } from './engine.ts';
 import type { Loaded } from './load.ts';
 
-/** The calm run and its variations make the same random choices otherwise. */
-const firstSeed = '1+calm';
-
 /**
- * Runs the calm run, then all runs with one change, and so on. Ends before `changesMax` once a run is broken, so that the
+ * Runs the fault-free run, then all runs with one change, and so on. Ends before `changesMax` once a run is broken, so that the
  * failure needs as few changes as possible.
  *
  * @param onRound is called with the number of runs in each round
@@ -22,7 +19,7 @@ export async function explore(
   const rounds: SweepResult[] = [];
   const known = new Set<string>();
   let explored: Explored = {};
-  let seeds: readonly string[] = [firstSeed];
+  let seeds: readonly string[] = [faultFreeSeed];
   for (let changes = 0; changes <= changesMax && seeds.length > 0; changes += 1) {
     onRound(seeds.length);
     const round = await sweep(loaded, {
@@ -33,18 +30,18 @@ export async function explore(
     });
     const { outcomes } = round;
     // Thousands of seeds each, which nothing needs any more.
-    rounds.push({ ...round, outcomes: outcomes.map(({ alternatives: _, ...outcome }) => outcome) });
+    rounds.push({ ...round, outcomes: outcomes.map(({ observed: _, ...outcome }) => outcome) });
     if (outcomes.length < seeds.length) {
       explored = { ...explored, next: { runs: seeds.length, done: outcomes.length } };
       break;
     }
     explored = { changes };
     if (round.verdict === 'failed') break;
-    seeds = outcomes.flatMap(({ fingerprint, alternatives = [] }) => {
+    seeds = outcomes.flatMap((outcome) => {
       // The same run again: its changes made no difference, and would make none together with others.
-      if (known.has(fingerprint)) return [];
-      known.add(fingerprint);
-      return alternatives;
+      if (known.has(outcome.fingerprint)) return [];
+      known.add(outcome.fingerprint);
+      return alternativesOf(outcome);
     });
   }
   const outcomes = rounds.flatMap((round) => round.outcomes);

@@ -27,8 +27,7 @@ export interface Job {
   readonly replay?: RunOptions['replay'];
   readonly untilUs?: number;
   /** See `RunOptions`. */
-  readonly explores?: true;
-  readonly notesSituations?: true;
+  readonly observe?: RunOptions['observe'];
   /** Run the seed again, at once or after another seed, and compare. The latter takes longer, and finds more. */
   readonly twice?: 'at once' | 'after another';
   /** Shrink the failure of this seed. */

@@ -13,7 +13,7 @@ const inFile: ReadonlySet<string> = new Set<keyof Outcome>([
   'damage',
   'figures',
   'exposed',
-  'situations',
+  'observed',
 ]);
 /** What is often the same in many runs. */
 const shared: ReadonlySet<string> = new Set<keyof Outcome>(['violations', 'reasons', 'faults', 'sometimes']);

@@ -31,8 +31,8 @@ export function variantsOf(scenario: Scenario): Variant[] {
     return changed === undefined ? [] : [{ without: name, scenario: changed }];
   });
   if (variants.length === 0) return [];
-  const calm = parts.reduce((calmer, { remove }) => remove(calmer) ?? calmer, scenario);
-  return [...variants, { without: 'everything', scenario: calm }].map((variant) => ({
+  const faultFree = parts.reduce((reduced, { remove }) => remove(reduced) ?? reduced, scenario);
+  return [...variants, { without: 'everything', scenario: faultFree }].map((variant) => ({
     ...variant,
     // Otherwise a run would be unknown because of the missing faults.
     scenario: { ...variant.scenario, atLeast: { ...scenario.atLeast, faults: 0 } },

@@ -1,5 +1,5 @@
 /**
- * Branches from runs that reached a rare situation. Some bugs need two rare things in a row. A branch repeats a run up to the first
+ * Branches from runs that reached a rare coverage point. Some bugs need two rare things in a row. A branch repeats a run up to the first
  * one and draws the rest anew, so that only the second is left to chance.
  */
 import { combineHashes, hashText } from '../kernel/choices.ts';
@@ -12,11 +12,11 @@ import type { World } from '../world/world.ts';
 const word = /^[a-z -]{1,20}$/i;
 
 /**
- * Notes when a run first reaches each situation: a combination of the states that the servers expose, two consecutive events of a
- * server, a true coverage point, or a `buggify` site that fires. It does not change the run.
+ * Notes when a run first reaches each coverage point: a combination of the states that the servers expose, two consecutive events of a
+ * server, a `sometimes` condition that is true, or a `buggify` site that fires. It does not change the run.
  */
-export class Situations {
-  /** Times by the hash of the situation. */
+export class CoveragePoints {
+  /** Times by the hash of the coverage point. */
   readonly firstUs = new Map<number, number>();
   readonly #world: World;
   readonly #untilUs: number;
@@ -34,7 +34,7 @@ export class Situations {
     if (world.buggify !== undefined) world.buggify.onFire = this.note;
   }
 
-  readonly note = (situation: string): void => this.#reached(hashText(situation));
+  readonly note = (name: string): void => this.#reached(hashText(name));
 
   #reached(hash: number): void {
     const { nowUs } = this.#world;
@@ -71,7 +71,7 @@ interface Known {
   atUs: number;
 }
 
-/** A situation is rare if less than one in so many runs reach it. */
+/** A coverage point is rare if less than one in so many runs reach it. */
 const rareRuns = 10;
 /** Limits the memory if a program exposes ever new words. */
 const knownMax = 100_000;
@@ -83,10 +83,10 @@ export class Branches {
   #made = 0;
 
   /** Ignores runs that have not held: their branches would mostly repeat the result. */
-  add({ seed, verdict, situations = [] }: Pick<Outcome, 'seed' | 'verdict' | 'situations'>): void {
+  add({ seed, verdict, observed = [] }: Pick<Outcome, 'seed' | 'verdict' | 'observed'>): void {
     if (verdict !== 'passed') return;
     this.#runs += 1;
-    for (const [hash, atUs] of situations) {
+    for (const [hash, atUs] of observed as [hash: number, atUs: number][]) {
       const known = this.#known.get(hash);
       if (known !== undefined)
         Object.assign(known, { runs: known.runs + 1 }, atUs < known.atUs && { seed, atUs });
@@ -94,7 +94,7 @@ export class Branches {
     }
   }
 
-  /** The seeds of up to `count` branches of different runs, which begin right after the rarest situations. */
+  /** The seeds of up to `count` branches of different runs, which begin right after the rarest coverage points. */
   take(count: number): string[] {
     const rare = [...this.#known.values()].filter(({ runs }) => runs * rareRuns < this.#runs);
     rare.sort((left, right) => left.runs - right.runs || left.atUs - right.atUs);
@@ -102,7 +102,7 @@ export class Branches {
     for (const known of rare) {
       if (byParent.size === count) break;
       if (byParent.has(known.seed)) continue;
-      // Even if its branch fails, other situations must get their turn.
+      // Even if its branch fails, other coverage points must get their turn.
       known.runs += 1;
       this.#made += 1;
       byParent.set(known.seed, branchSeed(known.seed, known.atUs + 1, this.#made));

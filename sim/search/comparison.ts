@@ -71,8 +71,8 @@ export function comparisonRow(
     counts[check] = (counts[check] ?? 0) + 1;
   }
   const availability = combinedAvailability(outcomes);
-  const { calm, faults } = availability?.overall ?? {};
-  const succeeded = (calm?.inTime ?? 0) + (faults?.inTime ?? 0);
+  const { faultFree, faults } = availability?.overall ?? {};
+  const succeeded = (faultFree?.inTime ?? 0) + (faults?.inTime ?? 0);
   const perOperation = (amountOf: (outcome: Outcome) => number | undefined) =>
     succeeded === 0 ? null : outcomes.reduce((sum, one) => sum + (amountOf(one) ?? 0), 0) / succeeded;
   const measured = new Set(outcomes.flatMap(({ figures = {} }) => Object.keys(figures)));
@@ -83,7 +83,7 @@ export function comparisonRow(
     unknown: outcomes.filter(({ verdict }) => verdict === 'inconclusive').length,
     unsafe,
     late,
-    ...shareOf({ ...(calm && { calm }), ...(faults && { faults }) }),
+    ...shareOf({ ...(faultFree && { faultFree }), ...(faults && { faults }) }),
     messages: perOperation(({ messages }) => messages.sent),
     syncs: perOperation(({ syncs }) => syncs),
     figures: Object.fromEntries(
@@ -94,8 +94,8 @@ export function comparisonRow(
 }
 
 /** While a fault was in force, if there was one. */
-function shareOf({ calm, faults }: ServiceByPeriod): Omit<ClientShare, 'client'> {
-  const service = faults ?? calm;
+function shareOf({ faultFree, faults }: ServiceByPeriod): Omit<ClientShare, 'client'> {
+  const service = faults ?? faultFree;
   return {
     served: service === undefined || service.operations === 0 ? null : service.inTime / service.operations,
     latencyUsP50: service?.latencyUsP50 ?? null,

@@ -34,7 +34,7 @@ export interface FileCoverage {
   /** Lines with code. */
   readonly lines: readonly number[];
   /** Lines that were executed while the module was loaded, or in runs without faults. */
-  readonly calm: readonly number[];
+  readonly faultFree: readonly number[];
   /** Lines that were executed in the same runs with faults. */
   readonly faults: readonly number[];
 }
@@ -95,7 +95,7 @@ export function combinedCoverage(all: readonly Coverage[]): Coverage {
     files: files.map((same) => ({
       file: same[0]!.file,
       lines: union(same.map(({ lines }) => lines)),
-      calm: union(same.map(({ calm }) => calm)),
+      faultFree: union(same.map(({ faultFree }) => faultFree)),
       faults: union(same.map((one) => one.faults)),
     })),
   };

@@ -1,5 +1,5 @@
 /**
- * Exhaustive exploration of a small scenario: all runs that differ from a calm one in a few choices. In the calm run no packet is
+ * Exhaustive exploration of a small scenario: all runs that differ from a fault-free one in a few choices. In the fault-free run no packet is
  * lost or late, and no host crashes. This is delay-bounded scheduling (Emmi, Qadeer, Rakamarić, POPL 2011), extended to
  * faults.
  *
@@ -8,6 +8,7 @@
  * (`world/order/postponements.ts`).
  */
 
+import type { Outcome } from '../run/outcome.ts';
 import { isEnvironment, type Seed } from '../run/seed.ts';
 import type { Scenario } from '../scenario/index.ts';
 import { readPacketLabel } from '../world/packet-draws.ts';
@@ -64,6 +65,12 @@ export class Alternatives {
     };
   }
 }
+
+/** The seeds that a run with `observe: 'alternatives'` has collected. */
+export const alternativesOf = ({ observed = [] }: Outcome) => observed as readonly string[];
+
+/** Where an exploration begins. Its variations make the same random choices otherwise. */
+export const faultFreeSeed = '1+fault-free';
 
 /** The values of a draw that stand for all others. */
 function alternatives(label: string, limit: number): readonly number[] {

@@ -1,6 +1,6 @@
 /**
  * `skerry/fast-check`: random scenarios as plain data, in the notation of scenario files. They shrink towards
- * fewer faults and operations, then earlier and shorter ones, on few hosts, in a calm network. All random choices
+ * fewer faults and operations, then earlier and shorter ones, on few hosts, in a fault-free network. All random choices
  * are fast-check's, so its seed and path reproduce the scenario.
  *
  * @module skerry/fast-check
@@ -186,7 +186,7 @@ export function workload(name: string, options: WorkloadOptions = {}): fc.Arbitr
 }
 
 /** A fast disk with constant latency, because a property runs hundreds of scenarios. */
-const calmDisk = { read: '100us', write: '20us', sync: '1ms' };
+const fastDisk = { read: '100us', write: '20us', sync: '1ms' };
 
 export interface ScenarioOptions extends Pick<FaultScheduleOptions, 'kinds' | 'maxFaults'> {
   /** A name of the catalogue, the path of a module, or a protocol. */
@@ -258,7 +258,7 @@ export function scenario(given: ScenarioOptions): fc.Arbitrary<ScenarioValue & {
       duration,
       recovery,
       network: networkOf(network, servers(size ?? 0), guests),
-      disk: calmDisk,
+      disk: fastDisk,
       ...rest,
       faults: lines,
       ...(checks && { checks }),

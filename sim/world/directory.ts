@@ -6,7 +6,7 @@
 import { DiskError } from '../../protocols/host.ts';
 import { StoredFile, type SyncOutcome } from './stored-file.ts';
 
-/** Returns a random whole number from 0 to `limit - 1`. 0 is the calm choice: nothing is lost. */
+/** Returns a random whole number from 0 to `limit - 1`. 0 is the harmless choice: nothing is lost. */
 export type Draw = (limit: number, label: string) => number;
 
 type NameChange =
@@ -14,7 +14,7 @@ type NameChange =
   | { readonly kind: 'remove'; readonly name: string; readonly file: StoredFile }
   | { readonly kind: 'rename'; readonly from: string; readonly to: string; readonly file: StoredFile };
 
-/** What a power loss can leave of a rename that is not atomic. The first is the calm one. */
+/** What a power loss can leave of a rename that is not atomic. The first is the harmless one. */
 const tornRenames = ['done', 'both names', 'no target', 'empty target'] as const;
 
 /** What a power loss leaves of a change. */

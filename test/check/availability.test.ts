@@ -26,10 +26,10 @@ describe('the service of a client', () => {
     expect(measureAvailability(outage)).toMatchObject({
       longestGap: { client: 'c1', fromUs: from, toUs: to },
       clients: [
-        { client: 'c1', calm: { operations: 5, inTime: 3, gapUs: to - from, gapFromUs: from } },
-        { client: 'c2', calm: { operations: 5, inTime: 5, latencyUsP50: 6 * ms, latencyUsMax: 6 * ms } },
+        { client: 'c1', faultFree: { operations: 5, inTime: 3, gapUs: to - from, gapFromUs: from } },
+        { client: 'c2', faultFree: { operations: 5, inTime: 5, latencyUsP50: 6 * ms, latencyUsMax: 6 * ms } },
       ],
-      overall: { calm: { operations: 10, inTime: 8 } },
+      overall: { faultFree: { operations: 10, inTime: 8 } },
     });
     expect(measureAvailability(outage)?.overall).not.toHaveProperty('faults');
   });
@@ -38,15 +38,15 @@ describe('the service of a client', () => {
     const fault = { fromUs: columnOf('c1', 1, 'returnUs') + 1, toUs: columnOf('c1', 2, 'callUs') + 1 };
     const { clients } = measureAvailability(outage, { faults: [fault] })!;
     expect(clients).toMatchObject([
-      { calm: { operations: 4 }, faults: { operations: 1, inTime: 0 } },
-      { calm: { operations: 4 }, faults: { operations: 1, inTime: 1 } },
+      { faultFree: { operations: 4 }, faults: { operations: 1, inTime: 0 } },
+      { faultFree: { operations: 4 }, faults: { operations: 1, inTime: 1 } },
     ]);
   });
 
   test('a client that is down or paused misses nothing', () => {
     const fault = { fromUs: columnOf('c1', 2, 'callUs'), toUs: columnOf('c1', 4, 'callUs') };
     const { longestGap, clients } = measureAvailability(outage, { faults: [{ ...fault, stopped: ['c1'] }] })!;
-    expect(clients[0]).toMatchObject({ calm: { operations: 3, inTime: 3 } });
+    expect(clients[0]).toMatchObject({ faultFree: { operations: 3, inTime: 3 } });
     expect(clients[0]).not.toHaveProperty('faults');
     expect(longestGap.toUs - longestGap.fromUs).toBeLessThan(10 * ms);
   });
@@ -154,9 +154,9 @@ describe('the check', () => {
 
   test('can exclude or require operations during faults', () => {
     const whole = [0, 1000] as const;
-    expect(judge({ share: 1, during: 'calm' }, [18, 45]).verdict).toBe('passed');
+    expect(judge({ share: 1, during: 'fault-free' }, [18, 45]).verdict).toBe('passed');
     expect(judge({ share: 1, during: 'faults' }, [18, 45]).verdict).toBe('failed');
-    expect(judge({ during: 'calm' }, whole).verdict).toBe('inconclusive');
+    expect(judge({ during: 'fault-free' }, whole).verdict).toBe('inconclusive');
     expect(judge({ during: 'faults' }).verdict).toBe('inconclusive');
   });
 });

@@ -28,7 +28,7 @@ describe.each(scenarioNames)('%s', async (name) => {
     const full = await outcomeOf(scenario, '1', { record: 'full' });
     expect(essence(full)).toEqual(alone[0]);
     expect(
-      essence(await outcomeOf(scenario, '1', { replay: { tape: full.record!.tape, fallback: 'calm' } })),
+      essence(await outcomeOf(scenario, '1', { replay: { tape: full.record!.tape, fallback: 'zero' } })),
     ).toEqual(alone[0]);
   });
 

@@ -124,10 +124,10 @@ test('odds are met', () => {
   expect(stream.chance([1, 1])).toBe(true);
 });
 
-const calm: ChoicesOptions = { replay: { tape: new Map(), fallback: 'calm' } };
+const zero: ChoicesOptions = { replay: { tape: new Map(), fallback: 'zero' } };
 
-test('zero is calm: only certain events happen, and the first option is chosen', () => {
-  const choices = new Choices('any', calm);
+test('zero is uneventful: only certain events happen, and the first option is chosen', () => {
+  const choices = new Choices('any', zero);
   for (let i = 0; i < 50; i += 1) {
     expect(choices.below(1000, 'x')).toBe(0);
     expect(choices.chance([99, 100], 'loss')).toBe(false);
@@ -142,7 +142,7 @@ test('a recorded tape replays with any seed', () => {
       const recording = new Choices('recorded', { record: true });
       const expected = draws.map(([own, limit]) => recording.below(limit, own));
       const tape = recording.tape();
-      const replaying = new Choices('another', { replay: { tape, fallback: 'calm' }, record: true });
+      const replaying = new Choices('another', { replay: { tape, fallback: 'zero' }, record: true });
       expect(draws.map(([own, limit]) => replaying.below(limit, own))).toEqual(expected);
       expect(replaying.tape()).toEqual(tape);
     }),
@@ -156,15 +156,15 @@ test('recording changes no draw, and without it the tape is empty', () => {
   expect(recording.tape().get('x')?.size).toBe(100);
 });
 
-test('draws that a tape lacks are calm or seeded, as chosen', () => {
+test('draws that a tape lacks are zero or seeded, as chosen', () => {
   const tape: Tape = new Map([['x', new Map([[1, 5]])]]);
-  const three = (fallback: 'calm' | 'seeded') => {
+  const three = (fallback: 'zero' | 'seeded') => {
     const choices = new Choices('s', { replay: { tape, fallback } });
     return [0, 1, 2].map(() => choices.below(1_000_000, 'x'));
   };
   const seeded = new Choices('s');
   const usual = [0, 1, 2].map(() => seeded.below(1_000_000, 'x'));
-  expect(three('calm')).toEqual([0, 5, 0]);
+  expect(three('zero')).toEqual([0, 5, 0]);
   expect(three('seeded')).toEqual([usual[0], 5, usual[2]]);
 });
 
@@ -178,7 +178,7 @@ test.each([
   [Number.POSITIVE_INFINITY, 9],
 ])('a value of %d on a tape is limited to the range 0 to 9: %d', (said, expected) => {
   const tape: Tape = new Map([['x', new Map([[0, said]])]]);
-  expect(new Choices('s', { replay: { tape, fallback: 'calm' } }).below(10, 'x')).toBe(expected);
+  expect(new Choices('s', { replay: { tape, fallback: 'zero' } }).below(10, 'x')).toBe(expected);
 });
 
 function counted(limit: number, draws: number, draw: () => number): number[] {

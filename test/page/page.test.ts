@@ -159,12 +159,12 @@ describe.skipIf(browserPath === undefined)('in a browser (skipped without Chromi
       (await outcomeOf(changed, seed)).fingerprint;
 
     await page.locator('.fault input[type=checkbox]').uncheck();
-    const calm = { ...scenario, faults: [] };
-    await expect.poll(() => simulated(page)).toBe(await fingerprintOf(calm));
+    const faultFree = { ...scenario, faults: [] };
+    await expect.poll(() => simulated(page)).toBe(await fingerprintOf(faultFree));
     expect(await page.locator('.verdict.held').count()).toBe(1);
 
     await page.getByLabel('Seed').fill('7');
-    await expect.poll(() => simulated(page)).toBe(await fingerprintOf(calm, '7'));
+    await expect.poll(() => simulated(page)).toBe(await fingerprintOf(faultFree, '7'));
 
     await page.locator('.fault input[type=checkbox]').check();
     await page.getByLabel('at').first().fill('1.5');

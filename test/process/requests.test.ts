@@ -13,10 +13,10 @@ const verdicts = async (model: string, requests: Record<string, string>) => {
     duration: '4s',
     checks: ['linearizable'],
   } as unknown as ScenarioValue;
-  const calm = await check(scenario, { seeds: 1 });
+  const faultFree = await check(scenario, { seeds: 1 });
   const kill = { at: '2s', kill: { targets: ['posts'] } };
   const { outcomes } = await check({ ...scenario, faults: [kill] } as unknown as ScenarioValue, { seeds: 5 });
-  return [calm.verdict, outcomes.some(({ violations }) => violations[0]?.check === 'linearizable')];
+  return [faultFree.verdict, outcomes.some(({ violations }) => violations[0]?.check === 'linearizable')];
 };
 
 describe('the value of a response', () => {

@@ -9,7 +9,7 @@ import { FaultyDisk, type PowerLossKind } from './faulty-disk.ts';
 const runs = process.env.SKERRY_LONG === '1' ? 20_000 : 1_500;
 const bytesOf = (text: string) => new TextEncoder().encode(text);
 const textOf = (bytes: Uint8Array) => new TextDecoder().decode(bytes);
-const calm = () => 0;
+const drawZero = () => 0;
 const cruel = (limit: number) => limit - 1;
 
 async function open(disk: FaultyDisk) {
@@ -59,7 +59,7 @@ describe('after a failed sync', () => {
   test('the record may be lost even after a successful sync', async () => {
     const { disk } = await failed();
     await disk.sync('log');
-    disk.crash('lose-unsynced', calm);
+    disk.crash('lose-unsynced', drawZero);
     expect((await open(disk)).texts).toEqual(['one']);
   });
 });

@@ -10,7 +10,7 @@ const coverage: Coverage = {
     { kind: 'kill', host: 'n1', hits: 4, idle: 0 },
     { kind: 'kill', host: 'n2', hits: 3, idle: 1 },
   ],
-  files: [{ file: 'store.ts', lines: [1, 2, 5, 6, 9, 10], calm: [1, 9], faults: [1, 2, 9] }],
+  files: [{ file: 'store.ts', lines: [1, 2, 5, 6, 9, 10], faultFree: [1, 9], faults: [1, 2, 9] }],
 };
 
 test('text', () => {

@@ -16,10 +16,10 @@ test('test runners may colour their differences', () => {
 test('a line break in data does not start a line', () => {
   expect(printableLines(['a\r\nb', 'c'])).toBe('a⏎b\nc');
   const shared = { 'a\nb': 'c\nd' };
-  const data = { list: [1, shared], shared, bytes: new Uint8Array([10]), calm: { text: 'x' } };
+  const data = { list: [1, shared], shared, bytes: new Uint8Array([10]), plain: { text: 'x' } };
   const shown = withoutLineBreaks(data);
   expect(shown).toEqual({ ...data, list: [1, { 'a⏎b': 'c⏎d' }], shared: { 'a⏎b': 'c⏎d' } });
   expect(shown.list[1]).toBe(shown.shared);
-  expect(shown.calm).toBe(data.calm);
-  expect(withoutLineBreaks(data.calm)).toBe(data.calm);
+  expect(shown.plain).toBe(data.plain);
+  expect(withoutLineBreaks(data.plain)).toBe(data.plain);
 });

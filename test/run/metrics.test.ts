@@ -12,7 +12,7 @@ test('a sweep has percentiles of rates, latencies and exposed numbers', async ()
   expect(metrics['exposed.term']).toMatchObject({ seeds: 3, p10: terms[0], p50: terms[1], max: terms[2] });
   const [rate] = outcomes.map(({ operations, virtualUs }) => operations.ok / (virtualUs / 1_000_000));
   expect(metrics.operationsPerSecond!.max).toBeGreaterThanOrEqual(rate!);
-  expect(metrics['calm.latencyUsP99']!.p50).toBeGreaterThan(metrics['calm.latencyUsP50']!.p50);
+  expect(metrics['faultFree.latencyUsP99']!.p50).toBeGreaterThan(metrics['faultFree.latencyUsP50']!.p50);
   // A run without a result has no numbers.
   const { seeds } = judgeSweep(short, [...outcomes, { ...outcomes[0]!, isLost: true }]).metrics
     .operationsPerSecond!;

@@ -294,9 +294,9 @@ test('the outcome includes damage to disks and the recovery core', async () => {
   expect(outcome.damage?.unsyncedChangesLost ?? 0).toBeGreaterThan(0);
   expect(outcome.damage?.syncedBytesLost).toBe(0);
   expect(outcome.drawn?.['recovery core']).toMatch(/^n\d, n\d$/);
-  const calm = await outcomeOf({ ...short, without: ['kill', 'disk'] }, '2');
-  expect(calm).not.toHaveProperty('damage');
-  expect(calm).not.toHaveProperty('halts');
+  const faultFree = await outcomeOf({ ...short, without: ['kill', 'disk'] }, '2');
+  expect(faultFree).not.toHaveProperty('damage');
+  expect(faultFree).not.toHaveProperty('halts');
 });
 
 test('in half of the runs, the recovery core has to manage without the other servers', async () => {

@@ -16,7 +16,7 @@ const fingerprintOf = async (seed: string, own: { readonly nemesis?: NemesisSpec
   (await runOf({ seed, change: (scenario) => ({ ...scenario, ...own }) })).fingerprint;
 
 describe('a seed with a strategy', () => {
-  test.each(['17+events', '17+priorities', '17+firsts', '17+calm'])(
+  test.each(['17+events', '17+priorities', '17+firsts', '17+fault-free'])(
     '%s is one run, and not that of 17',
     async (seed) => {
       const fingerprint = await fingerprintOf(seed);

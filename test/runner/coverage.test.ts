@@ -47,8 +47,8 @@ faults:
   const own = files.find((one) => one.file.endsWith('recovers.ts'))!;
   const [start, restarted, worn] = ["size('boots')", "log('restarted')", "log('worn out')"].map(lineWith);
   expect(own.lines).toEqual(expect.arrayContaining([start, restarted, worn]));
-  expect(own.calm).toContain(start);
-  expect(own.calm).not.toContain(restarted);
+  expect(own.faultFree).toContain(start);
+  expect(own.faultFree).not.toContain(restarted);
   expect(own.faults).toContain(restarted);
-  expect([...own.calm, ...own.faults]).not.toContain(worn);
+  expect([...own.faultFree, ...own.faults]).not.toContain(worn);
 }, 60_000);

@@ -28,7 +28,7 @@ test('a bug that needs one crash is found, and not looked for with more changes'
   );
   expect({ verdict, explored }).toEqual({ verdict: 'failed', explored: { changes: 1 } });
   const broken = outcomes.filter((outcome) => outcome.verdict === 'failed');
-  expect(broken.every(({ seed }) => /^1\+calm~p\d crashes~\d+~1$/.test(seed))).toBe(true);
+  expect(broken.every(({ seed }) => /^1\+fault-free~p\d crashes~\d+~1$/.test(seed))).toBe(true);
 });
 
 test('the correct protocol survives every single change', async () => {

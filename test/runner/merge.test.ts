@@ -97,12 +97,12 @@ describe('merging', async () => {
   test('a missing shard is a reason, and nothing has held without it', () => {
     const reason = { type: 'missing-shards', shards: [2], of: 3 };
     expect(merged(first, third).sweep.reasons).toContainEqual(reason);
-    const calm = {
+    const faultFree = {
       ...first,
       results: first.results.filter(({ verdict }) => verdict === 'passed'),
       findings: [],
     };
-    expect(merged(calm).sweep).toMatchObject({ verdict: 'inconclusive', expected: false });
+    expect(merged(faultFree).sweep).toMatchObject({ verdict: 'inconclusive', expected: false });
   });
 
   test('a seed with two fingerprints is not deterministic', () => {

@@ -4,10 +4,10 @@ import { Branches } from '../../sim/search/branching.ts';
 import { runOf, type Setup } from '../run/fixture.ts';
 
 type Server = Parameters<NonNullable<Setup['server']>>[0];
-const options = { notesSituations: true };
+const options = { observe: 'coverage-points' } as const;
 
-describe('situations', () => {
-  /** How many new situations there are if the servers do something after a second. */
+describe('coverage points', () => {
+  /** How many new coverage points there are if the servers do something after a second. */
   const reachedBy = async (act: (host: Server, state: object) => void) => {
     const server = (host: Server) => {
       const state = { role: 'follower', count: 0 };
@@ -15,8 +15,8 @@ describe('situations', () => {
       host.clock.after(1000, () => act(host, state));
     };
     const lines = ['buggify: { active: 100%, fires: 100% }'];
-    const { situations } = await runOf({ server, options, lines, isSilent: true });
-    return situations!.filter(([, atUs]) => atUs >= 1_000_000).length;
+    const { observed } = await runOf({ server, options, lines, isSilent: true });
+    return (observed as [number, number][]).filter(([, atUs]) => atUs >= 1_000_000).length;
   };
 
   test('are combinations of states, log events, invariants and buggify sites, but not numbers', async () => {
@@ -33,19 +33,19 @@ describe('situations', () => {
 });
 
 describe('branches', () => {
-  test('begin right after the rarest situations, in runs that have held', () => {
+  test('begin right after the rarest coverage points, in runs that have held', () => {
     const branches = new Branches();
     for (let seed = 0; seed < 30; seed += 1)
-      branches.add({ seed: String(seed), verdict: 'passed', situations: [[1, 10]] });
+      branches.add({ seed: String(seed), verdict: 'passed', observed: [[1, 10]] });
     expect(branches.take(5)).toEqual([]);
-    branches.add({ seed: 'late', verdict: 'passed', situations: [[2, 900]] });
-    branches.add({ seed: 'early', verdict: 'passed', situations: [[2, 100]] });
-    branches.add({ seed: 'unique', verdict: 'passed', situations: [[3, 500]] });
-    branches.add({ seed: 'failed', verdict: 'failed', situations: [[4, 50]] });
+    branches.add({ seed: 'late', verdict: 'passed', observed: [[2, 900]] });
+    branches.add({ seed: 'early', verdict: 'passed', observed: [[2, 100]] });
+    branches.add({ seed: 'unique', verdict: 'passed', observed: [[3, 500]] });
+    branches.add({ seed: 'failed', verdict: 'failed', observed: [[4, 50]] });
     expect(branches.take(5)).toEqual(['unique~501.1', 'early~101.2']);
   });
 
-  test('reach a rare situation again, and continue differently', async () => {
+  test('reach a rare coverage point again, and continue differently', async () => {
     const server = async (host: Server) => {
       await host.clock.sleep(500);
       if (host.random.chance([1, 40], 'rare')) host.log('rare');

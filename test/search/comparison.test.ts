@@ -9,8 +9,8 @@ test('a scenario is run without faults, with each kind alone, and with all', () 
   expect(runs.map(({ fault }) => fault)).toEqual([...['none', 'partition', 'kill', 'pause', 'all']]);
   expect(runs[2]!.scenario.without).toEqual(['partition', 'pause']);
   expect(runs.at(-1)!.scenario.without).toEqual([]);
-  const { nemesis: _, ...calm } = loaded.scenario;
-  expect(byFault(calm).map(({ fault }) => fault)).toEqual(['none']);
+  const { nemesis: _, ...faultFree } = loaded.scenario;
+  expect(byFault(faultFree).map(({ fault }) => fault)).toEqual(['none']);
 });
 
 test('a row separates what must never happen from what has to happen in time', async () => {
@@ -51,7 +51,7 @@ test('only the operations of one function are measured if one is named', async (
   const all = await outcomeOf(short, '1');
   const acquired = await outcomeOf(short, '1', { operation: 'acquire' });
   const countOf = ({ availability }: Outcome) =>
-    (availability?.overall.calm?.operations ?? 0) + (availability?.overall.faults?.operations ?? 0);
+    (availability?.overall.faultFree?.operations ?? 0) + (availability?.overall.faults?.operations ?? 0);
   expect(acquired.fingerprint).toBe(all.fingerprint);
   expect(countOf(acquired)).toBeGreaterThan(0);
   expect(countOf(acquired)).toBeLessThan(countOf(all));

@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest';
+import { alternativesOf } from '../../sim/index.ts';
 import type { NemesisSpec } from '../../sim/world/spec.ts';
 import { runOf, type Setup } from '../run/fixture.ts';
 
@@ -13,14 +14,16 @@ const nemesis: NemesisSpec = {
 const small: Setup = {
   lines: ['network: { latency: { dist: uniform, min: 1ms, max: 20ms }, loss: 1% }'],
   change: (scenario) => ({ ...scenario, nemesis, durationUs: 300_000, recoveryUs: 0 }),
-  options: { explores: true },
+  options: { observe: 'alternatives' },
 };
 
 const explored = async (seed: string) => runOf({ ...small, seed });
 
 describe('exhaustive exploration', () => {
   test('starts from a run in which nothing breaks', async () => {
-    const { messages, faults, alternatives = [] } = await explored('1+calm');
+    const outcome = await explored('1+fault-free');
+    const { messages, faults } = outcome;
+    const alternatives = alternativesOf(outcome);
     expect(messages.lost).toBe(0);
     expect(faults).toEqual({});
     expect(new Set(alternatives).size).toBe(alternatives.length);
@@ -28,14 +31,14 @@ describe('exhaustive exploration', () => {
   });
 
   test('changes one choice at a time: a message is lost or late, or a server crashes', async () => {
-    const calm = await explored('1+calm');
+    const faultFree = await explored('1+fault-free');
     const one = async (part: string) => {
-      const seed = calm.alternatives?.find((other) => other.includes(part));
+      const seed = alternativesOf(faultFree).find((other) => other.includes(part));
       return explored(seed ?? expect.fail(`nothing changes "${part}"`));
     };
     expect((await one(' loss~')).messages.lost).toBe(1);
     const late = await one(' delay~');
-    expect([late.messages.lost, late.fingerprint === calm.fingerprint]).toEqual([0, false]);
+    expect([late.messages.lost, late.fingerprint === faultFree.fingerprint]).toEqual([0, false]);
     const crashed = await runOf({
       ...small,
       seed: (await one(' crashes~')).seed,
@@ -47,10 +50,10 @@ describe('exhaustive exploration', () => {
   });
 
   test('reaches every pair of changes once', async () => {
-    const { alternatives = [] } = await explored('1+calm');
+    const alternatives = alternativesOf(await explored('1+fault-free'));
     const pairs: string[] = [];
     for (const seed of alternatives.filter((other) => other.includes(' loss~'))) {
-      const next = (await explored(seed)).alternatives!;
+      const next = alternativesOf(await explored(seed));
       expect(next.every((pair) => pair.startsWith(`${seed}~`))).toBe(true);
       pairs.push(...next.filter((pair) => !/ (delay|crashes)~/.test(pair)));
     }

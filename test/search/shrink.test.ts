@@ -130,12 +130,12 @@ describe('a shrunk failure', () => {
     expect(shrunk.necessity.every(({ isNeeded }) => isNeeded)).toBe(true);
   });
 
-  test('needs only a few random choices; all others can be calm', async () => {
+  test('needs only a few random choices; all others can be 0', async () => {
     const { scenario: small, seed, draws, outcome } = shrunk;
     const drawn = (tape: typeof draws) => [...tape!.values()].reduce((sum, { size }) => sum + size, 0);
     expect(drawn(draws)).toBeLessThan(drawn(outcome.record!.tape) / 2);
-    const calmer = await outcomeOf(small, seed, { replay: { tape: draws!, fallback: 'calm' } });
-    expect(calmer.violations[0]?.check).toBe('election-safety');
+    const simpler = await outcomeOf(small, seed, { replay: { tape: draws!, fallback: 'zero' } });
+    expect(simpler.violations[0]?.check).toBe('election-safety');
   });
 
   test('has decisions: its faults, its operations and the random choices that matter', () => {
@@ -199,10 +199,10 @@ describe('a shrunk failure', () => {
   });
 
   test('does not exist if the run violates nothing', async () => {
-    const { scenario: calm } = await loadedNamed('raft/partition');
-    const outcome = await trial({ ...calm, durationUs: 2_000_000 }, '1', 'full');
+    const { scenario: faultFree } = await loadedNamed('raft/partition');
+    const outcome = await trial({ ...faultFree, durationUs: 2_000_000 }, '1', 'full');
     expect(outcome.verdict).not.toBe('failed');
-    expect(await shrink(calm, outcome, trial, fixed)).toBeUndefined();
+    expect(await shrink(faultFree, outcome, trial, fixed)).toBeUndefined();
   });
 
   describe('does not depend on the machine', () => {

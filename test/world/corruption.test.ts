@@ -138,13 +138,13 @@ describe('without checksums', () => {
     const { got, asked, active } = await heard([0, 1], { ...fault, corrupt: [1, 2] });
     expectRate(got.filter((ask) => differences(ask, asked).length > 0).length, [1, 2], 300);
     expect(active!.tookEffect()).toBe(true);
-    const calm = await heard([0, 1], {
+    const faultFree = await heard([0, 1], {
       ...fault,
       loss: [0, 1],
       corrupt: [0, 1],
       reorder: { odds: [0, 1], by: noTime },
     });
-    expect(calm.active!.tookEffect()).toBe(false);
+    expect(faultFree.active!.tookEffect()).toBe(false);
   });
 
   test('the outcome of a corrupt request that is refused is unknown', async () => {

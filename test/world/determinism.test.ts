@@ -96,13 +96,13 @@ describe('a run', () => {
     const recorded = busy('1', { choices: { record: true } });
     const original = await finished(recorded);
     const tape = recorded.choices.tape();
-    expect(await finished(busy('another', { choices: { replay: { tape, fallback: 'calm' } } }))).toEqual(
+    expect(await finished(busy('another', { choices: { replay: { tape, fallback: 'zero' } } }))).toEqual(
       original,
     );
   });
 
-  test('is calm with an empty tape', async () => {
-    const world = busy('1', { choices: { replay: { tape: new Map(), fallback: 'calm' } } });
+  test('is uneventful with an empty tape', async () => {
+    const world = busy('1', { choices: { replay: { tape: new Map(), fallback: 'zero' } } });
     await run(world);
     expect(world.network.counters).toMatchObject({ lost: 0, duplicated: 0, cut: 0 });
   });

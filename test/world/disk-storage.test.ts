@@ -94,7 +94,7 @@ describe('torn', () => {
     );
   });
 
-  test('zero is calm: everything survives', () => {
+  test('zero is harmless: everything survives', () => {
     const files = synced(['a']);
     files.write('a', 0, block('x', 2));
     files.rename('a', 'b');

@@ -149,17 +149,17 @@ describe('a partition takes effect and heals', () => {
 });
 
 describe('a packet fault takes effect and ends', () => {
-  const calm = { loss: [0, 1], duplicate: [0, 1], delay: { dist: 'constant', valueUs: 0 } } as const;
+  const packetFault = { loss: [0, 1], duplicate: [0, 1], delay: { dist: 'constant', valueUs: 0 } } as const;
 
   test('loss: on the links from and to the targets', async () => {
-    const staged = await stage({ kind: 'packet', targets: ['n1'], ...calm, loss: [1, 1] });
+    const staged = await stage({ kind: 'packet', targets: ['n1'], ...packetFault, loss: [1, 1] });
     const others = ['n2', 'n3', 'n4', 'n5', 'c1', 'c2'];
     expect(sorted(during(staged))).toEqual(sorted([...between(['n1'], others), ...between(others, ['n1'])]));
     expectHealed(staged);
   });
 
   test('duplicates', async () => {
-    const staged = await stage({ kind: 'packet', targets: ['n1'], ...calm, duplicate: [1, 1] });
+    const staged = await stage({ kind: 'packet', targets: ['n1'], ...packetFault, duplicate: [1, 1] });
     const within = staged.ticks.filter(({ atUs }) => atUs > startUs + 10 * ms && atUs < endUs);
     const perLink = (link: string) => within.filter((tick) => tick.link === link).length;
     expect(perLink('n1>n2')).toBe(2 * perLink('n2>n3'));
@@ -170,7 +170,7 @@ describe('a packet fault takes effect and ends', () => {
 
   test('delay', async () => {
     const delay = { dist: 'constant', valueUs: 1_000 * ms } as const;
-    const staged = await stage({ kind: 'packet', targets: 'all', ...calm, delay });
+    const staged = await stage({ kind: 'packet', targets: 'all', ...packetFault, delay });
     expect(during(staged)).toHaveLength(5 * 6 + 2 * 5);
     const late = staged.ticks.filter(({ atUs }) => atUs >= startUs + 1_000 * ms);
     expect(late.length).toBeGreaterThan(1_000);
@@ -194,7 +194,7 @@ describe('a packet fault takes effect and ends', () => {
       },
     });
     new Faults(world).start(
-      { kind: 'packet', targets: 'all', ...calm, loss: [1, 1], rare: true },
+      { kind: 'packet', targets: 'all', ...packetFault, loss: [1, 1], rare: true },
       { label: 'a' },
     );
     await run(world);
@@ -217,7 +217,7 @@ describe('a packet fault takes effect and ends', () => {
     });
     const faults = new Faults(world);
     for (const label of ['fault 1', 'fault 2']) {
-      faults.start({ kind: 'packet', targets: 'all', ...calm, loss: [1, 2] }, { label });
+      faults.start({ kind: 'packet', targets: 'all', ...packetFault, loss: [1, 2] }, { label });
     }
     await run(world);
     expect(Math.abs(world.network.counters.delivered - 500)).toBeLessThan(100);
@@ -355,11 +355,11 @@ describe('faults that overlap', () => {
 test('a fault that changed nothing took no effect', async () => {
   const silentWorld = worldOf({ servers: { n1: idle, n2: idle, n3: idle } });
   const faults = new Faults(silentWorld);
-  const calm = { loss: [1, 1], duplicate: [0, 1], delay: { dist: 'constant', valueUs: 5 } } as const;
+  const packetFault = { loss: [1, 1], duplicate: [0, 1], delay: { dist: 'constant', valueUs: 5 } } as const;
   silentWorld.at(startUs, () => {
     const kinds: Fault[] = [
       { kind: 'partition', shape: 'halves' },
-      { kind: 'packet', targets: 'all', ...calm },
+      { kind: 'packet', targets: 'all', ...packetFault },
       { kind: 'pause', targets: 'all' },
       { kind: 'clock', targets: 'all', offsetUs: 1 },
     ];
@@ -448,14 +448,14 @@ describe('targets', () => {
 test('endAll ends all faults and boots all machines', async () => {
   const world = worldOf({ servers: serversOf(4, idle) });
   const faults = new Faults(world);
-  const calm = { loss: [1, 1], duplicate: [0, 1], delay: { dist: 'constant', valueUs: 5 } } as const;
+  const packetFault = { loss: [1, 1], duplicate: [0, 1], delay: { dist: 'constant', valueUs: 5 } } as const;
   world.at(startUs, () => {
     world.machine('n4').kill('keep');
     for (const fault of [
       { kind: 'kill', targets: ['n1'], storage: 'keep' },
       { kind: 'pause', targets: ['n2'] },
       { kind: 'clock', targets: ['n3'], offsetUs: 7 },
-      { kind: 'packet', targets: 'all', ...calm },
+      { kind: 'packet', targets: 'all', ...packetFault },
       { kind: 'partition', shape: 'halves' },
     ] as Fault[]) {
       faults.start(fault, { label: fault.kind });

@@ -13,7 +13,7 @@ export type LooseHost = Host<Record<string, (ask: any) => any>>;
 export const ms = 1_000;
 export const seconds = 1_000_000;
 
-const calmNetwork: NetworkSpec = {
+const reliableNetwork: NetworkSpec = {
   latency: { dist: 'uniform', minUs: 1 * ms, maxUs: 10 * ms },
   loss: [0, 1],
   duplicate: [0, 1],
@@ -43,7 +43,7 @@ export function worldOf(setting: Setting): World {
     Object.entries(programs).map(([id, program]) => ({ id, program, role }));
   return World.build(
     {
-      network: { ...calmNetwork, ...network },
+      network: { ...reliableNetwork, ...network },
       clocks: { skewUs, ...clocks },
       disk: {
         read: { dist: 'constant', valueUs: 50 },

@@ -80,7 +80,7 @@ describe('postponements', () => {
           order += name;
         });
       const plan = parseSeed(seed);
-      const choices = { replay: { tape: plan.changes, fallback: 'seeded' }, isCalm: isEnvironment } as const;
+      const choices = { replay: { tape: plan.changes, fallback: 'seeded' }, isZero: isEnvironment } as const;
       const world = worldOf({ servers: { n1, n2 }, network: { latency }, choices });
       world.order = new Postponements(world);
       const { seeds } = new Alternatives(seed, plan, world, seconds);
@@ -90,7 +90,7 @@ describe('postponements', () => {
       for (const next of seeds.filter((other) => !other.includes(' delay~')))
         await explore(next, changesLeft - 1);
     };
-    await explore('1+calm', 3);
+    await explore('1+fault-free', 3);
     return [...orders].sort();
   }
   const upTo10ms = { dist: 'uniform', minUs: 1 * ms, maxUs: 10 * ms } as const;

@@ -65,10 +65,10 @@ test('two such faults add up', async () => {
       faults.start({ kind: 'slow', targets: ['n1'], cost: constant(10 * ms) }, { label });
   });
   await run(world);
-  const calm = worldOf({
-    servers: { n1: ({ clock }) => void clock.after(100, () => fired.push(calm.nowUs)) },
+  const faultFree = worldOf({
+    servers: { n1: ({ clock }) => void clock.after(100, () => fired.push(faultFree.nowUs)) },
   });
-  await run(calm);
+  await run(faultFree);
   expect(fired[0]! - fired[1]!).toBe(20 * ms);
 });
 

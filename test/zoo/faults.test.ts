@@ -39,7 +39,7 @@ describe.each(scenarios.map((loaded) => [loaded.name, loaded] as const))('%s', (
 });
 
 /** Scenarios that differ only in their faults are the same without them. */
-const calm = new Map(
+const faultFree = new Map(
   scenarios.map(({ scenario, name, file }) => {
     const without = withoutFaults(scenario);
     const { name: _, about: __, atLeast: ___, ...run } = without;
@@ -47,7 +47,7 @@ const calm = new Map(
   }),
 );
 
-test.each([...calm.values()])(`without faults, $name passes ${seedsWithout} seeds`, async (one) => {
+test.each([...faultFree.values()])(`without faults, $name passes ${seedsWithout} seeds`, async (one) => {
   const { outcomes } = await sweepOver(
     await loadFromValue(one.name, one.file, one.scenario),
     seedsTo(seedsWithout),

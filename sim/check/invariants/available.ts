@@ -45,11 +45,11 @@ export function available(history: History, surroundings: Surroundings, options:
 
 const nothing = {
   all: 'no operation was due',
-  calm: 'there was no operation without a fault',
+  'fault-free': 'there was no operation without a fault',
   faults: 'there was no operation during a fault',
 } as const;
 
-const periods = { all: '', calm: ' without a fault', faults: ' during faults' } as const;
+const periods = { all: '', 'fault-free': ' without a fault', faults: ' during faults' } as const;
 
 function tooFew(
   { inTime, operations }: Service,

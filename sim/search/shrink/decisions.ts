@@ -1,4 +1,4 @@
-/** What makes a shrunk run different from a calm one: faults, operations and random choices. */
+/** What makes a shrunk run different from a fault-free one: faults, operations and random choices. */
 import type { Tape } from '../../kernel/choices.ts';
 import type { Scenario, ScriptedOperation } from '../../scenario/index.ts';
 import { Sampler } from '../../world/distribution.ts';

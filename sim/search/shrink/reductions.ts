@@ -73,11 +73,11 @@ const clients: Reduction = function* (scenario) {
   if (needed < workload.clients) yield { ...scenario, workload: { ...workload, clients: needed } };
 };
 
-/** A calm world around the faults. */
-const calm: Reduction = function* (scenario) {
+/** Simpler network, disks and clocks around the faults. */
+const environment: Reduction = function* (scenario) {
   for (const { remove } of conditions) {
-    const calmer = remove(scenario);
-    if (calmer !== undefined) yield calmer;
+    const simpler = remove(scenario);
+    if (simpler !== undefined) yield simpler;
   }
   const { network, disk, ties } = scenario;
   if (ties !== 'fifo') yield { ...scenario, ties: 'fifo' };
@@ -203,7 +203,7 @@ const beginsLater: Reduction = function* (scenario, { violatedUs }) {
 };
 
 /** Make the run much smaller. */
-export const large: readonly Reduction[] = [endsEarlier, beginsLater, nodes, calm];
+export const large: readonly Reduction[] = [endsEarlier, beginsLater, nodes, environment];
 
 /** Make the run easier to understand. */
-export const small: readonly Reduction[] = [clients, calm, faults, times];
+export const small: readonly Reduction[] = [clients, environment, faults, times];

@@ -1,6 +1,6 @@
 /**
  * Reduces a failed run to a small one that violates the same check: with fewer faults, operations, clients and servers, less
- * time, a calmer world and rounder numbers. The run is first written as a script (`scriptOf`), so that removing an entry
+ * time, a simpler environment and rounder numbers. The run is first written as a script (`scriptOf`), so that removing an entry
  * does not change the random choices of the others.
  */
 import type { Violation } from '../../check/index.ts';
@@ -55,7 +55,7 @@ export interface Shrunk {
   /** For each remaining fault, whether the check holds without it. */
   readonly necessity: readonly Necessity[];
   /**
-   * The random choices that matter: the check is also violated if all others are calm. Absent if the budget did not
+   * The random choices that matter: the check is also violated if all others are 0. Absent if the budget did not
    * suffice to find them.
    */
   readonly draws?: Tape;
@@ -255,7 +255,7 @@ class Search {
     return this.#best.faults.map((line) => ({ line, isNeeded: needed.includes(line) }));
   }
 
-  /** Finds the random choices that matter: first by label, then one by one, while all others are calm. */
+  /** Finds the random choices that matter: first by label, then one by one, while all others are 0. */
   async #decisiveDraws(outcome: Outcome): Promise<Tape | undefined> {
     const all: Draw[] = [...(outcome.record?.tape ?? [])].flatMap(([label, values]) =>
       [...values].flatMap(([ordinal, value]) => (value === 0 ? [] : [{ label, ordinal, value }])),
@@ -264,7 +264,7 @@ class Search {
     let kept: readonly Draw[] = all;
     const breaks = async (draws: readonly Draw[]): Promise<boolean> => {
       if (isOver()) return false;
-      const replay = { tape: tapeOf(draws), fallback: 'calm' } as const;
+      const replay = { tape: tapeOf(draws), fallback: 'zero' } as const;
       const isSame = this.#isSame(await this.#attempt(this.#best, this.#seed, replay));
       if (isSame) kept = draws;
       return isSame;

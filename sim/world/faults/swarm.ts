@@ -12,7 +12,7 @@ export interface Swarm {
   readonly drawn: Readonly<Record<string, string>>;
 }
 
-/** Factors in quarters. The calm ones come first: rare and short faults. */
+/** Factors in quarters. The mild ones come first: rare and short faults. */
 const gapQuarters = [16, 8, 4, 2, 1];
 const lengthQuarters = [1, 2, 4, 8];
 

@@ -170,10 +170,10 @@ test.each(Object.entries(variants))('figure 3 holds under faults: %s', { timeout
 );
 
 test('thesis §6.3 with too few sessions outcomes are unknown, but the map is correct', async () => {
-  const { nemesis: _, ...calm } = rough;
+  const { nemesis: _, ...faultFree } = rough;
   const workload = { type: 'kv', clients: 5, rate: 120, keys: 3 };
   const { ok, outcomes } = await check(
-    { ...calm, workload, options: { sessionsMax: 2 }, checks: ['linearizable'] },
+    { ...faultFree, workload, options: { sessionsMax: 2 }, checks: ['linearizable'] },
     { seeds: 1 },
   );
   expect(ok).toBe(true);

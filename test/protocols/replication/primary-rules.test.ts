@@ -389,7 +389,7 @@ describe('snapshots', () => {
     }));
 
   describe('a late copy for an earlier incarnation, which did not have as much', () => {
-    const calm = { ...small, failoverTimeout: 5000 };
+    const faultFree = { ...small, failoverTimeout: 5000 };
     const act: Act<unknown> = async (stage) => {
       const { c1, n2, view } = stage;
       const { incarnation } = view();
@@ -405,9 +405,9 @@ describe('snapshots', () => {
       await install(stage, n2, 1, log.slice(0, 2), incarnation);
       return view().log.lastIndex;
     };
-    test('as it ships', async () => expect(await stage({}, calm, act)).toBe(6));
+    test('as it ships', async () => expect(await stage({}, faultFree, act)).toBe(6));
     test('with the rule replaced', async () =>
-      expect(await stage({ isForIncarnation: () => true }, calm, act)).toBe(2));
+      expect(await stage({ isForIncarnation: () => true }, faultFree, act)).toBe(2));
   });
 
   test('it asks for one if its own snapshot covers entries that the primary does not have', () =>

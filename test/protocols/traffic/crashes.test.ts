@@ -23,8 +23,8 @@ test('requests succeed, whichever host crashes after any event', async () => {
       for (const key of ['a', 'b', 'c']) await service.work(key);
     },
   };
-  const { events, result: calm } = await endingOf(transaction);
-  expect(calm).toBe('done');
+  const { events, result: faultFree } = await endingOf(transaction);
+  expect(faultFree).toBe('done');
   expect(events.length).toBeGreaterThan(20);
   for (const event of events) {
     for (const [at, host] of [...Object.keys(servers), 'c1'].entries()) {
