@@ -36,7 +36,6 @@ interface Layer {
   readonly isPortable: boolean;
 }
 
-const stryker = '@stryker-mutator/instrumenter';
 
 /** A file belongs to the first layer that contains its path. */
 const layers: readonly Layer[] = [
@@ -80,7 +79,7 @@ const layers: readonly Layer[] = [
   {
     name: 'sim/loader',
     at: ['sim/guards/', 'sim/loader/', 'sim/threads/'],
-    mayImport: ['sim/kernel', 'node:', stryker, 'acorn', 'acorn-walk', 'esbuild', 'zod'],
+    mayImport: ['sim/kernel', 'node:', 'acorn', 'acorn-walk', 'esbuild', 'zod'],
     mayImportTypes: ['sim/search'],
     isPortable: false,
   },

@@ -47,7 +47,7 @@ async function bundlePackage() {
       skerry: 'sim/cli/main.ts',
       worker: 'sim/threads/worker.ts',
       job: 'sim/runner/job.ts',
-      'judging-job': 'sim/runner/judging-job.ts',
+      'judging-job': 'sim/runner/histories/judging-job.ts',
     },
     outdir: 'dist',
     splitting: true,

@@ -2,7 +2,7 @@
 import { mutationText } from '../../reports/index.ts';
 import { version } from '../loader/installation.ts';
 import type { Loaded } from '../runner/load.ts';
-import { type MutationProgress, mutateModule } from '../runner/mutation.ts';
+import { type MutationProgress, mutateModule } from '../runner/mutation/mutate.ts';
 import { seedsOf } from '../search/seeds.ts';
 import { jobCount, milliseconds, seedChoice, shellWord, wantsJson } from './arguments.ts';
 import type { Command, ParsedArgs, Session } from './command.ts';

@@ -103,7 +103,7 @@ export async function sweepScenario(
       cause: 'error',
       error: errorAsData(error),
       event: 0,
-      host: -1,
+      machine: -1,
       isInProgram: false,
     } as const;
     const outcomes = [abortedOutcome(seeds[0] ?? '1', loss, loaded)];

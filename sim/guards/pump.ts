@@ -8,6 +8,7 @@
  * Unhandled rejections, and errors thrown in microtasks and next-ticks, belong to the simulated program during a slice.
  * They go to the slice's `onUnhandled`, and neither end the process nor reach other listeners.
  */
+import { Heartbeat } from '../kernel/heartbeat.ts';
 import type { Pump } from '../kernel/loop.ts';
 
 /** Switched on while virtual time runs, and off while Node's event loop has its turn. */
@@ -18,13 +19,8 @@ export interface Guards {
 
 export interface PumpOptions {
   readonly guards?: Guards;
-  /**
-   * Shared with a watchdog: element 0 is the number of the current event; element 1, if present, is incremented
-   * at the start and the end of each slice, so it is odd during a slice; element 2, if present, is the size of all array
-   * buffers in bytes, which the memory limit of a worker does not cover; element 4, if present, is the host of the current
-   * event, or -1.
-   */
-  readonly beacon?: Float64Array;
+  /** Shared with a watchdog, if there is one. */
+  readonly heartbeat?: Heartbeat;
   /** `hop` does not use the synchronous drain, as on a runtime without it. */
   readonly way?: 'drain' | 'hop';
 }
@@ -42,17 +38,14 @@ const memoryEveryMs = 50;
 
 /** Creates a pump for one run at a time. Runs with different pumps may interleave in one process. */
 export async function makePump(options: PumpOptions = {}): Promise<Pump> {
-  const { guards, beacon = new Float64Array(1) } = options;
+  const { guards, heartbeat = new Heartbeat() } = options;
   const drain = options.way === 'hop' ? undefined : await probeDrain();
   const hop = drain === undefined && (await probeQuietHop()) ? quietHop : tickHop;
   let slice: Slice | undefined;
   const noteMemory = () => {
-    if (beacon.length <= 2 || nowMs() - measuredMs < memoryEveryMs) return;
-    beacon[2] = memoryUsage().arrayBuffers;
+    if (options.heartbeat === undefined || nowMs() - measuredMs < memoryEveryMs) return;
+    heartbeat.arrayBufferBytes = memoryUsage().arrayBuffers;
     measuredMs = nowMs();
-  };
-  const turnBeacon = () => {
-    if (beacon.length > 1) beacon[1] = beacon[1]! + 1;
   };
   return {
     drain,
@@ -61,7 +54,7 @@ export async function makePump(options: PumpOptions = {}): Promise<Pump> {
     nowMs,
     enter(onUnhandled) {
       slice = openSlice(onUnhandled);
-      turnBeacon();
+      heartbeat.toggleSlice();
       guards?.on();
     },
     leave() {
@@ -69,13 +62,13 @@ export async function makePump(options: PumpOptions = {}): Promise<Pump> {
       try {
         guards?.off();
       } finally {
-        turnBeacon();
+        heartbeat.toggleSlice();
         noteMemory();
         closeSlice(slice);
         slice = undefined;
       }
     },
-    beacon,
+    heartbeat,
   };
 }
 

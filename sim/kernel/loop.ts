@@ -5,6 +5,7 @@
  * Virtual time stands still while an event is handled, then jumps to the time of the next one.
  */
 import { type EventHandle, EventQueue } from './event-queue.ts';
+import type { Heartbeat } from './heartbeat.ts';
 import { invariant } from './invariant.ts';
 
 /** How a JavaScript runtime runs promise reactions between two events. `sim/guards/pump.ts` has the one for Node. */
@@ -29,8 +30,7 @@ export interface Pump {
   enter(onUnhandled: (reason: unknown) => void): void;
   /** Called after a slice of events. */
   leave(): void;
-  /** Element 0 holds the number of the current event, element 4 that of its host, for a watchdog in another thread. */
-  readonly beacon: Float64Array;
+  readonly heartbeat: Heartbeat;
 }
 
 /** Gives events their meaning. */
@@ -122,8 +122,7 @@ export class Loop {
         try {
           let countdown = eventsPerReading;
           while (!this.#isEarly(pump) && this.#next()) {
-            pump.beacon[0] = this.event;
-            pump.beacon[4] = queue.subject;
+            pump.heartbeat.beat(this.event, queue.subject);
             if (handler.dispatch(queue)) {
               drain();
               handler.settle();
@@ -159,8 +158,7 @@ export class Loop {
       pump.enter(unhandled);
       try {
         while (!this.#isEarly(pump) && this.#next()) {
-          pump.beacon[0] = this.event;
-          pump.beacon[4] = this.queue.subject;
+          pump.heartbeat.beat(this.event, this.queue.subject);
           if (this.#handler.dispatch(this.queue)) {
             await pump.hop();
             this.#handler.settle();

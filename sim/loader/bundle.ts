@@ -28,13 +28,20 @@ export interface Bundle {
   readonly mutants: readonly Mutant[];
 }
 
+/** Plants bugs in the code of a bundle. `folder` is the base of relative paths in its source map. */
+export type Plant = (
+  code: string,
+  map: string,
+  folder: string,
+) => Promise<{ readonly code: string; readonly mutants: readonly Mutant[] }>;
+
 /**
  * @param file the entry, an absolute path; problems call it by its path from the working directory
  * @param hasInstances the file exports a function `instance` in place of the program's exports, if that is possible
- * @param hasMutants plant bugs in it, see `mutants.ts`
+ * @param plant plants bugs in it
  * @throws ModuleError a file is missing or has a syntax error
  */
-export async function bundle(file: string, hasInstances = false, hasMutants = false): Promise<Bundle> {
+export async function bundle(file: string, hasInstances = false, plant?: Plant): Promise<Bundle> {
   const folder = dirname(file);
   const outside = new Map<string, string>();
   const plugins = [connections(outside), ownPlaces()];
@@ -42,9 +49,7 @@ export async function bundle(file: string, hasInstances = false, hasMutants = fa
   const hash = createHash('sha256')
     .update(portable(built, folder, outside))
     .digest('hex');
-  const { code, mutants } = hasMutants
-    ? await (await import('./mutants.ts')).planted(built, map, folder)
-    : { code: built, mutants: [] };
+  const { code, mutants } = (await plant?.(built, map, folder)) ?? { code: built, mutants: [] };
   const imports = Object.values(metafile.outputs).flatMap((one) => one.imports);
   const paths = imports.flatMap(({ path, kind }) => (kind === 'import-statement' ? [path] : []));
   const asFunction = hasInstances ? await instantiable(code, map, [...new Set(paths)]) : undefined;

@@ -5,7 +5,7 @@ import { whileInstantiating, whileLoading } from '../guards/guards.ts';
 import { whereOf } from '../guards/nondeterminism.ts';
 import type { Problem, ProblemDetails } from '../scenario/problem.ts';
 import type { Mutant } from '../search/mutation.ts';
-import { bundle } from './bundle.ts';
+import { bundle, type Plant } from './bundle.ts';
 import { ModuleError, near } from './module-error.ts';
 
 export interface LoadedModule {
@@ -30,8 +30,8 @@ export interface LoadOptions {
   readonly wanted?: readonly string[];
   /** The base of relative paths. Default: the working directory. */
   readonly from?: string;
-  /** Plant bugs in it. They are active in instances that are created while the function `activeMutant` exists. */
-  readonly hasMutants?: boolean;
+  /** Plants bugs in it. They are active in instances that are created while the function `activeMutant` exists. */
+  readonly plant?: Plant | undefined;
 }
 
 const kinds = /\.[cm]?[jt]s$/;
@@ -44,7 +44,7 @@ export async function loadModule(path: string, options: LoadOptions = {}): Promi
   const file = resolve(options.from ?? '.', path);
   const name = near(file);
   await mustExist(file, name);
-  const { url, hash, modules, isFunction, mutants } = await bundle(file, true, options.hasMutants);
+  const { url, hash, modules, isFunction, mutants } = await bundle(file, true, options.plant);
   process.setSourceMapsEnabled(true);
   let exports: LoadedModule['exports'];
   let instance: LoadedModule['instance'];

@@ -11,7 +11,7 @@ import type { Loaded } from './load.ts';
  * could not be prepared or judged.
  */
 export function abortedOutcome(seed: string, loss: Loss, loaded: Loaded): Outcome {
-  const violation = loss.isInProgram ? buildViolation(loss, hostIn(loaded, loss.host)) : undefined;
+  const violation = loss.isInProgram ? buildViolation(loss, hostIn(loaded, loss.machine)) : undefined;
   return {
     seed,
     verdict: violation === undefined ? 'inconclusive' : 'failed',

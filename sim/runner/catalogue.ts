@@ -4,6 +4,7 @@
  */
 import { readFile } from 'node:fs/promises';
 import { extname, resolve } from 'node:path';
+import type { Plant } from '../loader/bundle.ts';
 import { ModuleError, near } from '../loader/module-error.ts';
 import type { LoadedModule } from '../loader/modules.ts';
 import type { LoadedProgram } from '../process/process.ts';
@@ -25,8 +26,8 @@ interface ModulePlace {
   readonly from?: string;
   /** The absolute path of the module, or of the folder of the machines' programs, if it is known. */
   readonly module?: string | undefined;
-  /** Plant bugs in the module. */
-  readonly hasMutants?: boolean;
+  /** Plants bugs in the module. */
+  readonly plant?: Plant | undefined;
 }
 
 /** `./broadcast.js#maelstrom` is a program for Maelstrom, which exports nothing. */
@@ -78,7 +79,7 @@ async function isScript(file: string): Promise<boolean> {
  */
 export async function loadCatalogue(
   { protocol, machines }: Programs,
-  { from = '.', module: known, hasMutants = false }: ModulePlace = {},
+  { from = '.', module: known, plant }: ModulePlace = {},
 ): Promise<Resolved> {
   const { catalogue } = await import('../../scenarios/catalogue.ts');
   if (machines !== undefined) {
@@ -90,7 +91,7 @@ export async function loadCatalogue(
   if (part === maelstrom) return maelstromNode(catalogue, protocol, known ?? path, from);
   const { loadModule } = await import('../loader/modules.ts');
   const { perIncarnation } = await import('./incarnations.ts');
-  const module = await loadModule(known ?? path, { from, hasMutants });
+  const module = await loadModule(known ?? path, { from, plant });
   const added = withModule(catalogue, protocol, perIncarnation(module));
   if (!added.ok)
     throw new ModuleError([{ file: near(module.file), code: 'invalid-file', message: added.message }]);

@@ -4,13 +4,14 @@ import { holdGuards } from '../guards/guards.ts';
 import type { NondeterminismReport } from '../guards/nondeterminism.ts';
 import { makePump } from '../guards/pump.ts';
 import type { Catalogue, Outcome, RunOptions, Scenario } from '../index.ts';
+import type { Heartbeat } from '../kernel/heartbeat.ts';
 import { simulate } from '../run/run.ts';
 import type { RealTime } from './real-time.ts';
 
 /**
  * There is no watchdog: a program with an endless loop blocks the thread.
  * @param options a function is called for each attempt: the run starts again if a program needs a module that it did not contain
- * @param beacon see `PumpOptions`
+ * @param heartbeat see `PumpOptions`
  * @param realTime the child processes of the run
  */
 export async function runGuarded(
@@ -18,7 +19,7 @@ export async function runGuarded(
   seed: string,
   catalogue: Catalogue,
   options: RunOptions | (() => RunOptions) = {},
-  beacon?: Float64Array,
+  heartbeat?: Heartbeat,
   realTime?: RealTime,
 ): Promise<Outcome> {
   let report: Parameters<NonNullable<RunOptions['watchNondeterminism']>>[0] = () => {};
@@ -29,7 +30,7 @@ export async function runGuarded(
     report(isProgram ? { ...reached, instead: insteadOf(reached.what) } : reached);
   });
   try {
-    const pump = await makePump({ guards, ...(beacon && { beacon }) });
+    const pump = await makePump({ guards, ...(heartbeat && { heartbeat }) });
     const watchNondeterminism: RunOptions['watchNondeterminism'] = (to) => {
       report = to;
     };
@@ -42,7 +43,7 @@ export async function runGuarded(
     guards.release();
     await realTime?.close();
   }
-  return runGuarded(scenario, seed, catalogue, options, beacon, realTime);
+  return runGuarded(scenario, seed, catalogue, options, heartbeat, realTime);
 }
 
 /** @param what the function that a program of a machine has called, such as `https.get` */

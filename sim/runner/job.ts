@@ -2,14 +2,15 @@
 
 import { holdGuards } from '../guards/guards.ts';
 import { type Catalogue, type Probe, type Scenario, type Trial, withoutRecord } from '../index.ts';
-import { FirstCalls } from '../loader/first-calls.ts';
 import { shrink } from '../search/shrink/shrink.ts';
-import { activeMutant, type JobContext } from '../threads/job.ts';
+import type { JobContext } from '../threads/job.ts';
 import { loadCatalogue, type Resolved } from './catalogue.ts';
-import type { CoverageMeter } from './coverage.ts';
+import { FirstCalls } from './coverage/first-calls.ts';
+import type { CoverageMeter } from './coverage/meter.ts';
 import { runTwice } from './difference.ts';
 import { runGuarded } from './guarded.ts';
 import { type Job, type JobResult, type Shared, shrinkIsStopped } from './job-data.ts';
+import { activeMutant } from './mutation/active-mutant.ts';
 
 // Held for the lifetime of the worker, so that modules loaded later cannot keep unguarded functions.
 holdGuards(() => {});
@@ -28,7 +29,7 @@ export async function work(job: Job, context: JobContext): Promise<JobResult> {
   }
   const shared = context.shared as Shared;
   // Lines that are executed while the module is loaded count, too.
-  if (job.coverage) meter ??= new (await import('./coverage.ts')).CoverageMeter();
+  if (job.coverage) meter ??= new (await import('./coverage/meter.ts')).CoverageMeter();
   const { executed } = shared;
   // Checks and models remain in the instance that is created first, and must have no bugs.
   if (executed !== undefined) Reflect.deleteProperty(globalThis, activeMutant);
@@ -53,14 +54,14 @@ export async function work(job: Job, context: JobContext): Promise<JobResult> {
         ...(job.observe && { observe: job.observe }),
         ...(probe === undefined ? {} : { probe: probe() }),
       }),
-      context.beacon,
+      context.heartbeat,
       realTime,
     );
   if (job.shrink !== undefined && realTime === undefined)
     return shrunken(job, shared.scenario, catalogue, context);
   if (job.coverage) {
     const coverage = await meter!.measure(shared.scenario, module?.url, (scenario, record) =>
-      runGuarded(scenario, job.seed, catalogue, { record }, context.beacon, realTime),
+      runGuarded(scenario, job.seed, catalogue, { record }, context.heartbeat, realTime),
     );
     const { coverage: _, ...rest } = job;
     return { ...(await work(rest, context)), coverage };
@@ -81,17 +82,20 @@ export async function work(job: Job, context: JobContext): Promise<JobResult> {
   return { ...result, outcome: record === 'full' ? result.outcome : withoutRecord(result.outcome) };
 }
 
-const resolvedOf = ({ scenario, module, executed }: Shared): Promise<Resolved> =>
-  loadCatalogue(scenario, { module, hasMutants: executed !== undefined });
+const resolvedOf = async ({ scenario, module, executed }: Shared): Promise<Resolved> =>
+  loadCatalogue(scenario, {
+    module,
+    plant: executed && (await import('./mutation/mutants.ts')).plantMutants,
+  });
 
 async function shrunken(
   { seed, shrink: how }: Job,
   scenario: Scenario,
   catalogue: Catalogue,
-  { beacon }: JobContext,
+  { heartbeat }: JobContext,
 ): Promise<JobResult> {
   const trial: Trial = (own, ownSeed, record, replay) =>
-    runGuarded(own, ownSeed, catalogue, { record, ...(replay !== undefined && { replay }) }, beacon);
+    runGuarded(own, ownSeed, catalogue, { record, ...(replay !== undefined && { replay }) }, heartbeat);
   const outcome = await trial(scenario, seed, 'full');
   const shrunk = await shrink(scenario, outcome, trial, {
     catalogue,

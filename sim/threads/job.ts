@@ -1,4 +1,5 @@
 /** The interface between a worker pool, its workers, and the module that performs the jobs. */
+import type { Heartbeat } from '../kernel/heartbeat.ts';
 
 /** The export `work` of a module that performs jobs. */
 type Work<Job, Result> = (job: Job, context: JobContext) => Result | Promise<Result>;
@@ -9,7 +10,7 @@ export interface JobContext {
   /** `shared` of the options. */
   readonly shared: unknown;
   /** Pass it to `makePump`; the watchdog reads it. */
-  readonly beacon: Float64Array;
+  readonly heartbeat: Heartbeat;
 }
 
 /** An error in the form in which threads exchange it. */
@@ -28,19 +29,10 @@ export function errorAsData(error: unknown): ErrorData {
   return { name, message, ...(code !== undefined && { code }), ...(stack !== undefined && { stack }) };
 }
 
-/** The element of the beacon with the current job; the others belong to the pump. */
-export const beaconJob = 3;
-export const beaconLength = 5;
-
-/**
- * The name of a global function that tells a program with planted bugs whether the one with this index is active. An instance
- * that is created while there is no such function has no bugs.
- */
-export const activeMutant = 'skerryMutant';
-
 export interface WorkerSetup {
   readonly module: string;
-  readonly beacon: Float64Array;
+  /** The memory of its `Heartbeat`. */
+  readonly memory: SharedArrayBuffer;
   readonly shared: unknown;
 }
 

@@ -1,7 +1,7 @@
 /** The code of a worker thread: performs jobs one after the other, and posts the results. */
 import { parentPort, workerData } from 'node:worker_threads';
+import { Heartbeat } from '../kernel/heartbeat.ts';
 import {
-  beaconJob,
   errorAsData,
   type JobContext,
   type JobModule,
@@ -10,7 +10,8 @@ import {
   type WorkerSetup,
 } from './job.ts';
 
-const { module, beacon, shared: first } = workerData as WorkerSetup;
+const { module, memory, shared: first } = workerData as WorkerSetup;
+const heartbeat = new Heartbeat(memory);
 const port = parentPort!;
 const post = (message: ToPool) => port.postMessage(message);
 const waiting: ToWorker[] = [];
@@ -41,8 +42,8 @@ async function workOff(work: JobModule['work']): Promise<void> {
       continue;
     }
     const { index, job } = next;
-    const context: JobContext = { index, shared, beacon };
-    beacon[beaconJob] = index;
+    const context: JobContext = { index, shared, heartbeat };
+    heartbeat.job = index;
     try {
       post({ type: 'done', index, result: await work(job, context) });
     } catch (error) {

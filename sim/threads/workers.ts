@@ -13,16 +13,9 @@
  */
 import { fileURLToPath } from 'node:url';
 import { Worker } from 'node:worker_threads';
+import { Heartbeat } from '../kernel/heartbeat.ts';
 import { runsFromSource } from '../loader/installation.ts';
-import {
-  beaconJob,
-  beaconLength,
-  type ErrorData,
-  errorAsData,
-  type ToPool,
-  type ToWorker,
-  type WorkerSetup,
-} from './job.ts';
+import { type ErrorData, errorAsData, type ToPool, type ToWorker, type WorkerSetup } from './job.ts';
 import { stackOf } from './thread-stack.ts';
 
 /** Jobs that share data and options. */
@@ -52,8 +45,8 @@ export interface Loss {
   readonly error: ErrorData;
   /** The number of the simulation's last event. */
   readonly event: number;
-  /** The index of the host to which that event belongs; -1 if it belongs to none. */
-  readonly host: number;
+  /** The index of the machine to which that event belongs; -1 if it belongs to none. */
+  readonly machine: number;
   /** Whether the simulated program was running. */
   readonly isInProgram: boolean;
 }
@@ -88,7 +81,7 @@ const growthBytes = 100 * 2 ** 20;
 /** How much longer a job may take where no event is processed: while it is prepared, and while checks run. */
 const outsideFactor = 12;
 /** After each job that hangs, the next ones get half the time, down to this part of it. */
-const patienceMin = 0.2;
+const timeoutPartMin = 0.2;
 
 /**
  * Runs `work(job)` for every job in temporary threads.
@@ -109,7 +102,7 @@ export async function runJobs<Job, Result>({
 
 interface Member {
   readonly worker: Worker;
-  readonly beacon: Float64Array;
+  readonly heartbeat: Heartbeat;
   /** What it has received for all jobs. */
   shared: unknown;
   /** Jobs that were sent and not reported yet, in order. */
@@ -191,16 +184,17 @@ export class Workers {
   }
 
   #start(entry: URL, module: string, shared: unknown): Member {
-    const beacon = new Float64Array(new SharedArrayBuffer(beaconLength * Float64Array.BYTES_PER_ELEMENT));
-    beacon[beaconJob] = -1;
-    const setup: WorkerSetup = { module, beacon, shared };
+    const memory = new SharedArrayBuffer(Heartbeat.bytes);
+    const heartbeat = new Heartbeat(memory);
+    heartbeat.job = -1;
+    const setup: WorkerSetup = { module, memory, shared };
     const worker = new Worker(entry, {
       workerData: setup,
       execArgv: runsFromSource ? ['--enable-source-maps'] : [],
       name: 'skerry worker',
       ...(this.#memoryMb !== undefined && { resourceLimits: { maxOldGenerationSizeMb: this.#memoryMb } }),
     });
-    const member: Member = { worker, beacon, shared, jobs: [], seen: nowhere };
+    const member: Member = { worker, heartbeat, shared, jobs: [], seen: nowhere };
     this.#members.add(member);
     const exited = (error: unknown, cause: Loss['cause'] = 'error') => {
       if (!this.#members.has(member)) return;
@@ -244,7 +238,7 @@ class Run<Job, Result> {
   #next = 0;
   #unreported: number;
   /** The part of the usual time after which a job hangs. */
-  #patience = 1;
+  #timeoutPart = 1;
   #settle: (end: End) => void = () => {};
 
   constructor(batch: Batch<Job, Result>, members: ReadonlySet<Member>, threads: Threads) {
@@ -278,7 +272,7 @@ class Run<Job, Result> {
     const count = Math.max(1, Math.min(workers, jobs.length));
     for (const member of [...this.#members].slice(0, count)) {
       member.seen = nowhere;
-      member.beacon[beaconJob] = -1;
+      member.heartbeat.job = -1;
       if (member.shared !== shared) member.worker.postMessage({ type: 'shared', shared } satisfies ToWorker);
       member.shared = shared;
       this.#feed(member);
@@ -314,13 +308,16 @@ class Run<Job, Result> {
   }
 
   exited(member: Member, error: ErrorData, cause: Loss['cause']): void {
-    const job = member.beacon[beaconJob]!;
+    const job = member.heartbeat.job;
     // It has not begun a job, and neither would its successor.
     if (job < 0) this.#settle({ thrown: new WorkerError('crash', error) });
     else if (error.code !== 'ERR_WORKER_OUT_OF_MEMORY') this.#replace(member, job, cause, error);
     else {
       const { event, stack = '' } = member.seen;
-      this.#replace(member, job, 'memory', { ...error, stack: event === member.beacon[0] ? stack : '' });
+      this.#replace(member, job, 'memory', {
+        ...error,
+        stack: event === member.heartbeat.event ? stack : '',
+      });
     }
   }
 
@@ -341,10 +338,10 @@ class Run<Job, Result> {
     const residentBytes = process.memoryUsage.rss();
     const busy = [...this.#members].filter(({ jobs }) => jobs.length > 0);
     for (const member of busy) {
-      const [event = 0, slice = 0, bytes = 0, job = -1] = member.beacon;
+      const { event, slice, isInSlice, arrayBufferBytes, job } = member.heartbeat;
       if (!member.jobs.includes(job)) continue;
       const { seen } = member;
-      if (bytes > (this.#threads.memoryMb ?? Number.POSITIVE_INFINITY) * 2 ** 20) {
+      if (arrayBufferBytes > (this.#threads.memoryMb ?? Number.POSITIVE_INFINITY) * 2 ** 20) {
         this.#replace(member, job, 'memory', {
           name: 'Error',
           message: 'its array buffers used up the memory',
@@ -354,13 +351,13 @@ class Run<Job, Result> {
         member.seen = { job, slice, event, processorMs, residentBytes };
       } else {
         // When V8 has run out of memory, it is too late to ask where.
-        const isGrowing = slice % 2 === 1 && residentBytes > seen.residentBytes + growthBytes;
+        const isGrowing = isInSlice && residentBytes > seen.residentBytes + growthBytes;
         if (isGrowing && seen.stack === undefined) member.seen = { ...seen, ...whereIs(member) };
         // Real time would blame a machine that is slow or was suspended. Workers that are busy share the processors equally.
         const spentMs = (processorMs - seen.processorMs) / busy.length;
-        const limitMs = watchdogMs * this.#patience * (slice % 2 === 1 ? 1 : outsideFactor);
+        const limitMs = watchdogMs * this.#timeoutPart * (isInSlice ? 1 : outsideFactor);
         if (spentMs < limitMs) continue;
-        this.#patience = Math.max(patienceMin, this.#patience / 2);
+        this.#timeoutPart = Math.max(timeoutPartMin, this.#timeoutPart / 2);
         this.#replace(member, job, 'hang', {
           name: 'Error',
           message: 'it did not end',
@@ -388,9 +385,14 @@ function whereIs({ worker }: Member): Pick<ErrorData, 'stack'> {
   return stack === undefined ? {} : { stack };
 }
 
-function lossOf({ beacon }: Member, cause: Loss['cause'], error: ErrorData): Loss {
-  const [event = 0, slice = 0, , , host = -1] = beacon;
-  return { cause, error, event, host, isInProgram: slice % 2 === 1 };
+function lossOf({ heartbeat }: Member, cause: Loss['cause'], error: ErrorData): Loss {
+  return {
+    cause,
+    error,
+    event: heartbeat.event,
+    machine: heartbeat.machine,
+    isInProgram: heartbeat.isInSlice,
+  };
 }
 
 /** Modules of the sources that were bundled for workers, by their URL. */

@@ -3,6 +3,7 @@ import type { Host } from '../../protocols/host.ts';
 import { makePump } from '../../sim/guards/pump.ts';
 import { Choices } from '../../sim/kernel/choices.ts';
 import type { EventQueue } from '../../sim/kernel/event-queue.ts';
+import { Heartbeat } from '../../sim/kernel/heartbeat.ts';
 import { type EventHandler, Loop, limitsDefault, type Pump } from '../../sim/kernel/loop.ts';
 import { World, type WorldSpec } from '../../sim/world/world.ts';
 
@@ -197,15 +198,15 @@ test('an error in a callback of a saved nextTick does no damage to the process',
 });
 
 test('the progress counter counts events, and is odd during a slice', async () => {
-  const beacon = new Float64Array(2);
+  const heartbeat = new Heartbeat();
   const during: number[] = [];
   await play(
-    await makePump({ beacon }),
+    await makePump({ heartbeat }),
     () => {},
-    () => during.push(beacon[0]!, beacon[1]! % 2),
+    () => during.push(heartbeat.event, Number(heartbeat.isInSlice)),
   );
   expect(during).toEqual([1, 1]);
-  expect(beacon[1]! % 2).toBe(0);
+  expect(heartbeat.isInSlice).toBe(false);
 });
 
 type Wire = { ping(ask: { round: number }): { round: number } };

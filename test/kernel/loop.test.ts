@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import { makePump } from '../../sim/guards/pump.ts';
 import type { EventQueue } from '../../sim/kernel/event-queue.ts';
+import { Heartbeat } from '../../sim/kernel/heartbeat.ts';
 import {
   type EventHandler,
   type Limits,
@@ -179,12 +180,12 @@ for (const way of ways) {
     await expect(lab.run(way)).rejects.toThrow('a bug in the handler');
   });
 
-  test(`${way}: the beacon shows the number of the current event`, async () => {
-    const beacon = new Float64Array(1);
-    const pump = await makePump({ way, beacon });
+  test(`${way}: the heartbeat shows the number of the current event`, async () => {
+    const heartbeat = new Heartbeat();
+    const pump = await makePump({ way, heartbeat });
     const seen: number[] = [];
     const lab = new Lab();
-    for (let i = 0; i < 3; i += 1) lab.in(i, () => seen.push(beacon[0]!));
+    for (let i = 0; i < 3; i += 1) lab.in(i, () => seen.push(heartbeat.event));
     await lab.run(way, pump);
     expect(seen).toEqual([0, 1, 2]);
   });

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { starterProtocol, starterScenario } from '../../sim/cli/starter.ts';
 import { loadScenario } from '../../sim/runner/load.ts';
-import { mutateModule } from '../../sim/runner/mutation.ts';
+import { mutateModule } from '../../sim/runner/mutation/mutate.ts';
 
 test('the starter scenario catches a lost write, and reports what never ran', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'skerry-mutation-'));

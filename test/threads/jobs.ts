@@ -1,7 +1,9 @@
 /** Jobs for the tests of the worker pool. */
+
 import { threadId } from 'node:worker_threads';
 import { makePump } from '../../sim/guards/pump.ts';
 import type { EventQueue } from '../../sim/kernel/event-queue.ts';
+import type { Heartbeat } from '../../sim/kernel/heartbeat.ts';
 import { Loop } from '../../sim/kernel/loop.ts';
 import type { JobContext } from '../../sim/threads/job.ts';
 
@@ -19,13 +21,13 @@ export async function work(job: Job, context: JobContext): Promise<number> {
   if ('thread' in job) return threadId;
   if ('fail' in job) throw new RangeError(job.fail);
   if ('exit' in job) process.exit(job.exit);
-  return simulate(job, context.beacon);
+  return simulate(job, context.heartbeat);
 }
 
 const kept: unknown[] = [];
 
 /** A hundred events: one never ends, or all of them use up memory. */
-async function simulate(job: Job, beacon: Float64Array): Promise<number> {
+async function simulate(job: Job, heartbeat: Heartbeat): Promise<number> {
   const loop = new Loop({
     dispatch(queue: EventQueue) {
       if ('spinAt' in job && queue.payload === job.spinAt) for (;;);
@@ -38,7 +40,7 @@ async function simulate(job: Job, beacon: Float64Array): Promise<number> {
     unhandled() {},
   });
   for (let event = 0; event < 100; event += 1) loop.schedule(event, 0, 0, 0, event);
-  await loop.run(await makePump({ beacon }));
+  await loop.run(await makePump({ heartbeat }));
   return 0;
 }
 

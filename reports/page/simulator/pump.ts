@@ -3,6 +3,7 @@
  * left, in the order of the rejections. So when our own rejection is reported, everything has run, and all others have been
  * reported, too.
  */
+import { Heartbeat } from '../../../sim/kernel/heartbeat.ts';
 import type { Pump } from '../../../sim/kernel/loop.ts';
 
 /** Rejected on purpose. */
@@ -45,6 +46,6 @@ export function browserPump(): Pump {
     leave() {
       onUnhandled = () => {};
     },
-    beacon: new Float64Array(1),
+    heartbeat: new Heartbeat(),
   };
 }

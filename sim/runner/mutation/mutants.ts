@@ -7,9 +7,9 @@ import { SourceMap } from 'node:module';
 import { resolve } from 'node:path';
 import { type Expression, getLineInfo, type Node, type PrivateIdentifier, parse, type Super } from 'acorn';
 import { simple } from 'acorn-walk';
-import type { Mutant, MutationKind } from '../search/mutation.ts';
-import { activeMutant } from '../threads/job.ts';
-import { packageRoot, runsFromSource } from './installation.ts';
+import { packageRoot, runsFromSource } from '../../loader/installation.ts';
+import type { Mutant, MutationKind } from '../../search/mutation.ts';
+import { activeMutant } from './active-mutant.ts';
 import { replacementsIn, type Span } from './stryker.ts';
 
 interface Change {
@@ -37,7 +37,7 @@ const preamble = [
 ].join(' ');
 
 /** @param folder the base of relative paths in the source map */
-export async function planted(
+export async function plantMutants(
   code: string,
   map: string,
   folder: string,

@@ -1,14 +1,14 @@
 /** Reads a history and judges it: the job of the worker in `judging.ts`. */
-import { measureAvailability } from '../check/availability.ts';
-import type { Checker, CheckerVerdict } from '../check/checkers.ts';
-import { HistoryReader, type RecordedHistory } from '../check/formats/read.ts';
-import { HistoryError, type Operation } from '../check/history.ts';
-import type { Violation } from '../check/verdict.ts';
-import { witnessesOf } from '../check/witnesses.ts';
-import { whereOf } from '../guards/nondeterminism.ts';
-import type { JobContext } from '../threads/job.ts';
+import { measureAvailability } from '../../check/availability.ts';
+import type { Checker, CheckerVerdict } from '../../check/checkers.ts';
+import { HistoryReader, type RecordedHistory } from '../../check/formats/read.ts';
+import { HistoryError, type Operation } from '../../check/history.ts';
+import type { Violation } from '../../check/verdict.ts';
+import { witnessesOf } from '../../check/witnesses.ts';
+import { whereOf } from '../../guards/nondeterminism.ts';
+import type { JobContext } from '../../threads/job.ts';
 import { checkerFrom, isModelFile } from './checkers.ts';
-import { HistoryFileError, readText } from './history-files.ts';
+import { HistoryFileError, readText } from './files.ts';
 import {
   type Complaint,
   type Judged,

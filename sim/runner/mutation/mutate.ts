@@ -1,10 +1,11 @@
 /** Runs scenarios with bugs planted in their protocol, to find out which of them no check notices. */
-import { type JudgedMutant, judgeSweep, type Mutant, type Mutation, type Outcome } from '../index.ts';
-import { loadModule } from '../loader/modules.ts';
-import { abortedOutcome } from './aborted.ts';
-import type { Job, JobResult, Shared } from './job-data.ts';
-import type { Loaded } from './load.ts';
-import { startWorkers } from './worker-pool.ts';
+import { type JudgedMutant, judgeSweep, type Mutant, type Mutation, type Outcome } from '../../index.ts';
+import { loadModule } from '../../loader/modules.ts';
+import { abortedOutcome } from '../aborted.ts';
+import type { Job, JobResult, Shared } from '../job-data.ts';
+import type { Loaded } from '../load.ts';
+import { startWorkers } from '../worker-pool.ts';
+import { plantMutants } from './mutants.ts';
 
 /** A scenario with a protocol in a user's module, and its seeds. */
 interface Subject {
@@ -58,7 +59,7 @@ export async function mutateModule(
     onProgress,
   }: MutationOptions,
 ): Promise<Mutation | Flawed | undefined> {
-  const { mutants, instance } = await loadModule(module, { hasMutants: true });
+  const { mutants, instance } = await loadModule(module, { plant: plantMutants });
   if (instance === undefined) return undefined;
   const isWanted = (mutant: number) => mutants[mutant]!.file.includes(file);
   const pool = startWorkers();

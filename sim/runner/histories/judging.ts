@@ -1,12 +1,12 @@
 /** Judges the history in a file: in a worker if it is large, so that it can be watched and interrupted. */
-import type { Availability } from '../check/availability.ts';
-import type { CheckerVerdict } from '../check/checkers.ts';
-import type { HistoryProblem } from '../check/formats/findings.ts';
-import type { Budget, Violation } from '../check/verdict.ts';
-import type { Witness } from '../check/witnesses.ts';
-import { runsFromSource } from '../loader/installation.ts';
+import type { Availability } from '../../check/availability.ts';
+import type { CheckerVerdict } from '../../check/checkers.ts';
+import type { HistoryProblem } from '../../check/formats/findings.ts';
+import type { Budget, Violation } from '../../check/verdict.ts';
+import type { Witness } from '../../check/witnesses.ts';
+import { runsFromSource } from '../../loader/installation.ts';
 import { checkerFrom, isModelFile } from './checkers.ts';
-import { findHistory, type HistoryPlace } from './history-files.ts';
+import { findHistory, type HistoryPlace } from './files.ts';
 
 export interface JudgingOptions {
   /** A file, the folder of a Jepsen or Maelstrom test, or `-` for standard input. */
@@ -159,7 +159,7 @@ async function judgeInWorker(
   signal: AbortSignal | undefined,
 ): Promise<JudgingReply> {
   const { place, budgetMs } = job;
-  const { runJobs, WorkerError } = await import('../threads/workers.ts');
+  const { runJobs, WorkerError } = await import('../../threads/workers.ts');
   const ending = new AbortController();
   const end = () => ending.abort();
   let timer = budgetMs === undefined ? undefined : setTimeout(end, budgetMs + graceMs);

@@ -1,7 +1,7 @@
 /** The mutants that Stryker knows for any program: changed conditions, operators and methods. */
 import type { Instrumenter } from '@stryker-mutator/instrumenter';
-import type { MutationKind } from '../search/mutation.ts';
-import { remembered } from './cache.ts';
+import { remembered } from '../../loader/cache.ts';
+import type { MutationKind } from '../../search/mutation.ts';
 
 /** Offsets in the code. */
 export interface Span {

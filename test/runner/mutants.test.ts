@@ -3,7 +3,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, afterEach, expect, test } from 'vitest';
 import { loadModule } from '../../sim/loader/modules.ts';
-import { activeMutant } from '../../sim/threads/job.ts';
+import { activeMutant } from '../../sim/runner/mutation/active-mutant.ts';
+import { plantMutants } from '../../sim/runner/mutation/mutants.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'skerry-mutants-'));
 afterEach(() => void Reflect.deleteProperty(globalThis, activeMutant));
@@ -39,7 +40,7 @@ export async function result(): Promise<string[]> {
 test('each mutant changes the program as its kind says', async () => {
   const file = join(folder, 'program.ts');
   writeFileSync(file, program);
-  const { mutants, instance } = await loadModule(file, { hasMutants: true });
+  const { mutants, instance } = await loadModule(file, { plant: plantMutants });
   const resultWith = async (active: number | undefined): Promise<string> => {
     Reflect.set(globalThis, activeMutant, (mutant: number) => mutant === active);
     const { result } = instance!() as { result(): Promise<string[]> };
@@ -94,7 +95,7 @@ test('a stale reply replaces an error, once there has been a reply', async () =>
     file,
     `export const ask = (host: any, request: number) => host.call('n1', 'get', request, {}).catch(() => 'failed');`,
   );
-  const { mutants, instance } = await loadModule(file, { hasMutants: true });
+  const { mutants, instance } = await loadModule(file, { plant: plantMutants });
   expect(mutants).toMatchObject([{ kind: 'stale', code: "'get'" }]);
   const host = { call: async (_: string, __: string, odd: number) => (odd % 2 ? odd : Promise.reject()) };
   const repliesIf = async (isActive: boolean) => {

@@ -1,8 +1,8 @@
 /** Measures what the runs of a seed exercise, in a worker. */
-import type { Outcome, Scenario } from '../index.ts';
-import { type ExecutedLines, LineCounter } from '../loader/line-counter.ts';
-import { faultKinds } from '../scenario/faults/kinds.ts';
-import { type Coverage, combinedCoverage, exercisedIn, type FileCoverage } from '../search/coverage.ts';
+import type { Outcome, Scenario } from '../../index.ts';
+import { faultKinds } from '../../scenario/faults/kinds.ts';
+import { type Coverage, combinedCoverage, exercisedIn, type FileCoverage } from '../../search/coverage.ts';
+import { type ExecutedLines, LineCounter } from './line-counter.ts';
 
 export class CoverageMeter {
   readonly #counter = new LineCounter();
