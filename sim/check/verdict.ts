@@ -80,16 +80,16 @@ export const passed: Passed = { verdict: 'passed' };
  * A verdict with its violations.
  *
  * @example
- * import { broken, type Check, held, unknown } from 'skerry';
+ * import { type Check, failed, inconclusive, passed } from 'skerry';
  *
  * const name = 'short-visits';
  * export const shortVisits: Check = {
  *   ...{ name, about: 'Clients make at most ten requests.', kind: 'history' },
  *   judge({ history }) {
- *     if (history.length === 0) return unknown('there were no requests');
+ *     if (history.length === 0) return inconclusive('there were no requests');
  *     const [eleventh] = history.slice(10);
- *     if (eleventh === undefined) return held;
- *     return broken({ check: name, message: `${history.length} requests`, about: { operations: [eleventh] } });
+ *     if (eleventh === undefined) return passed;
+ *     return failed({ check: name, message: `${history.length} requests`, about: { operations: [eleventh] } });
  *   },
  * };
  *

@@ -35,7 +35,7 @@ export function judging(operationsMin: number, operationsMax: number): void {
       'clients',
       'keys',
       'values',
-      'unknown',
+      'inconclusive',
       '',
       'ms',
       'CPU ms',

@@ -93,7 +93,7 @@ test('an unknown verdict has a reason', () => {
       .split('\n')
       .slice(0, 2),
   ).toEqual([
-    '? h.jsonl  unknown: kv, 1 operation, 5ms',
+    '? h.jsonl  inconclusive: kv, 1 operation, 5ms',
     '  no operation succeeded, so there was nothing to judge',
   ]);
 });

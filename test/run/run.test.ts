@@ -126,7 +126,7 @@ describe('errors of programs', () => {
     expect(outcome).toMatchObject({
       verdict: 'inconclusive',
       reasons: [{ type: 'escape', host: 'n2', what: 'Date.now' }],
-      escape: { ...found, host: 'n2' },
+      nondeterminismSource: { ...found, host: 'n2' },
     });
     expect(outcome.nondeterminismSource!.atUs).toBeGreaterThanOrEqual(600_000);
     expect(outcome.virtualUs).toBe(outcome.nondeterminismSource!.atUs);

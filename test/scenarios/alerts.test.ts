@@ -38,6 +38,6 @@ test('numbers with any name', () => {
 
 test('nothing is held if a number is never exposed, or there is no threshold', () => {
   const invariant = withThresholds({ queued: 'above 10', misspelt: 'above 10' });
-  expect(endOf(invariant, ['n1', { queued: 0, misspelled: 0 }])).toBe('unknown');
-  expect(endOf(withThresholds({}), ['n1', { queued: 0 }])).toBe('unknown');
+  expect(endOf(invariant, ['n1', { queued: 0, misspelled: 0 }])).toBe('inconclusive');
+  expect(endOf(withThresholds({}), ['n1', { queued: 0 }])).toBe('inconclusive');
 });

@@ -63,7 +63,7 @@ describe('counters-agree', () => {
   });
 
   test('there must be a read after the last addition', () => {
-    expect(judged([add(2), read(2)])).toBe('unknown');
+    expect(judged([add(2), read(2)])).toBe('inconclusive');
   });
 });
 

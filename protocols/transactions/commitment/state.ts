@@ -4,7 +4,7 @@ import type { Shape } from '../../shape.ts';
  * The data of a participant, and what transactions can do to it. It is a deterministic state machine: it has no clock, no
  * randomness and no host, because after a crash the same calls are repeated from the log. All methods take effect at
  * once; the participant makes them durable.
- * `twoPhaseCommitOf` has an example.
+ * `createTwoPhaseCommit` has an example.
  */
 export interface ParticipantState<Request = unknown, Saved = unknown> {
   /** What requests look like. Others are refused. */

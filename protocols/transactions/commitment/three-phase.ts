@@ -13,13 +13,13 @@ const promise =
   '1981; Bernstein, Hadzilacos & Goodman, Concurrency Control and Recovery, 1987, §7.5.';
 
 /**
- * Three-phase commit with participants of your own, as for `twoPhaseCommitOf`.
+ * Three-phase commit with participants of your own, as for `createTwoPhaseCommit`.
  *
  * @example
- * import { type ParticipantState, threePhaseCommitOf } from 'skerry/protocols/transactions';
+ * import { type ParticipantState, createThreePhaseCommit } from 'skerry/protocols/transactions';
  *
  * export const toursOf = (rooms: () => ParticipantState) =>
- *   threePhaseCommitOf({ name: 'tour', about: 'Rooms in several hotels.', participants: { hotel: { count: 3, state: rooms } } });
+ *   createThreePhaseCommit({ name: 'tour', about: 'Rooms in several hotels.', participants: { hotel: { count: 3, state: rooms } } });
  *
  * @param replaced rules to replace, for tests and known-bad protocols
  */

@@ -16,10 +16,10 @@ const promise =
  * Cancellations of requests that never arrived, and requests that arrive after their cancellation, have no effect.
  *
  * @example
- * import { type ParticipantState, tryConfirmCancelOf } from 'skerry/protocols/transactions';
+ * import { type ParticipantState, createTryConfirmCancel } from 'skerry/protocols/transactions';
  *
  * export const toursOf = (rooms: () => ParticipantState) =>
- *   tryConfirmCancelOf({ name: 'tour', about: 'Rooms in several hotels.', participants: { hotel: { count: 3, state: rooms } } });
+ *   createTryConfirmCancel({ name: 'tour', about: 'Rooms in several hotels.', participants: { hotel: { count: 3, state: rooms } } });
  *
  * @param replaced rules to replace, for tests and known-bad protocols
  */

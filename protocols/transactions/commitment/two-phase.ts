@@ -13,7 +13,7 @@ const promise =
  * Two-phase commit with participants of your own.
  *
  * @example
- * import { type ParticipantState, transactionClients, twoPhaseCommitOf } from 'skerry/protocols/transactions';
+ * import { type ParticipantState, transactionClients, createTwoPhaseCommit } from 'skerry/protocols/transactions';
  * import { Refused, shape } from 'skerry/host';
  * import { simulate } from 'skerry/vitest';
  *
@@ -34,7 +34,7 @@ const promise =
  *   }
  * }
  *
- * const tour = twoPhaseCommitOf({
+ * const tour = createTwoPhaseCommit({
  *   name: 'tour',
  *   about: 'A room in each city, or none.',
  *   participants: { rome: { state: () => new Rooms() }, paris: { state: () => new Rooms() } },

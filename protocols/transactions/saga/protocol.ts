@@ -35,7 +35,7 @@ export interface SagasDefinition<
  * Sagas with services of your own.
  *
  * @example
- * import { type ServiceState, sagaClients, sagaOf } from 'skerry/protocols/transactions';
+ * import { type ServiceState, sagaClients, createSaga } from 'skerry/protocols/transactions';
  * import { Refused, shape } from 'skerry/host';
  * import { simulate } from 'skerry/vitest';
  *
@@ -56,7 +56,7 @@ export interface SagasDefinition<
  *   }
  * }
  *
- * const shop = sagaOf({
+ * const shop = createSaga({
  *   name: 'shop',
  *   about: 'A gift and its wrapping.',
  *   services: { gifts: { state: () => new Stock() }, paper: { state: () => new Stock() } },
