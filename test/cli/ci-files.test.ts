@@ -14,7 +14,7 @@ const guide = (name: string): string => readFileSync(join(root, `docs/guides/${n
 const fence = (text: string, mark: string): string =>
   new RegExp(`^\`\`\`${mark}\\n([\\s\\S]*?)^\`\`\`$`, 'm').exec(text)![1]!;
 
-const sweeps = guide('large-sweeps');
+const sweeps = guide('ci');
 const workflow = fence(sweeps, 'yaml file=\\.github/workflows/sweep\\.yml');
 const job = fence(sweeps, 'yaml file=sweep-job\\.yaml');
 const crontab = fence(sweeps, 'crontab file=crontab');
@@ -37,8 +37,8 @@ async function problemsIn(content: string): Promise<string[]> {
 
 describe('GitHub Actions', () => {
   test.each([
-    ['large-sweeps', workflow],
-    ['github-actions', fence(guide('github-actions'), 'yaml file=\\.github/workflows/simulate\\.yml')],
+    ['nightly sweeps', workflow],
+    ['pushes', fence(sweeps, 'yaml file=\\.github/workflows/simulate\\.yml')],
   ])('the workflow of %s is valid', async (_, text) => {
     expect(await problemsIn(text)).toEqual([]);
     expect(await problemsIn(text.replace('runs-on', 'run-on'))).not.toEqual([]);
