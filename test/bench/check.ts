@@ -35,7 +35,7 @@ export function judging(operationsMin: number, operationsMax: number): void {
       'clients',
       'keys',
       'values',
-      'inconclusive',
+      'unknown',
       '',
       'ms',
       'CPU ms',
