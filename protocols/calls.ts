@@ -26,7 +26,7 @@ export async function answerOf<T>(call: Promise<T>): Promise<T | undefined> {
 
 /**
  * Like `answerOf`, but reports a failure only after `timeoutMs`. The caller may then retry immediately without flooding
- * a host that refuses at once.
+ * a machine that refuses at once.
  */
 export async function pacedAnswer<T>(
   clock: Pick<Clock, 'elapsed' | 'sleep'>,

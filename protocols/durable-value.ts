@@ -4,21 +4,26 @@ import type { Disk } from './host.ts';
 import { decodeJson, encodeJson } from './json.ts';
 
 /** Resolves when the value is durable. */
-export const writeJson = (cell: AtomicFile, value: object): Promise<void> => cell.write(encodeJson(value));
+export const writeJson = (atomicFile: AtomicFile, value: object): Promise<void> =>
+  atomicFile.write(encodeJson(value));
 
 /**
  * Changes apply in memory at once and become durable later. A server that promises something with its value, such as its vote
  * in an election, waits for `settled` before it sends anything that depends on the promise.
  */
 export class DurableValue<T extends object> {
-  readonly #cell: AtomicFile;
-  readonly #persist: (cell: AtomicFile, value: T) => Promise<void>;
+  readonly #atomicFile: AtomicFile;
+  readonly #persist: (atomicFile: AtomicFile, value: T) => Promise<void>;
   #latest: T;
   #durable: T;
   #saving: Promise<void> | null = null;
 
-  private constructor(cell: AtomicFile, persist: (cell: AtomicFile, value: T) => Promise<void>, value: T) {
-    this.#cell = cell;
+  private constructor(
+    atomicFile: AtomicFile,
+    persist: (atomicFile: AtomicFile, value: T) => Promise<void>,
+    value: T,
+  ) {
+    this.#atomicFile = atomicFile;
     this.#persist = persist;
     this.#latest = value;
     this.#durable = value;
@@ -34,11 +39,11 @@ export class DurableValue<T extends object> {
     disk: Disk,
     file: string,
     initial: T,
-    persist: (cell: AtomicFile, value: T) => Promise<void>,
+    persist: (atomicFile: AtomicFile, value: T) => Promise<void>,
   ): Promise<DurableValue<T>> {
-    const cell = new AtomicFile(disk, file);
-    const bytes = await cell.read();
-    return new DurableValue(cell, persist, bytes === null ? initial : decodeJson<T>(bytes));
+    const atomicFile = new AtomicFile(disk, file);
+    const bytes = await atomicFile.read();
+    return new DurableValue(atomicFile, persist, bytes === null ? initial : decodeJson<T>(bytes));
   }
 
   get latest(): T {
@@ -71,7 +76,7 @@ export class DurableValue<T extends object> {
   }
 
   async #save(value: T): Promise<void> {
-    await this.#persist(this.#cell, value);
+    await this.#persist(this.#atomicFile, value);
     this.#durable = value;
     this.#saving = null;
   }

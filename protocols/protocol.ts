@@ -15,22 +15,22 @@ export interface Protocol {
 }
 
 export interface Role {
-  /** Hosts of this role are called prefix + 1, 2, 3 …; usually `n`. */
+  /** Machines of this role are called prefix + 1, 2, 3 …; usually `n`. */
   readonly prefix: string;
-  /** The number of the first host. Default 1. */
+  /** The number of the first machine. Default 1. */
   readonly firstNumber?: 0 | 1;
-  /** A single host is called like the prefix, without a number: `api`. */
+  /** A single machine is called like the prefix, without a number: `api`. */
   readonly isNamed?: boolean;
-  /** Faults are never aimed at its hosts, which are not among the `peers` of others. */
+  /** Faults are never aimed at its machines, which are not among the `peers` of others. */
   readonly isSheltered?: boolean;
-  /** All hosts of such roles use one disk together. */
+  /** All machines of such roles use one disk together. */
   readonly sharesDisk?: boolean;
-  /** The number of hosts if a scenario does not say. */
+  /** The number of machines if a scenario does not say. */
   readonly count: number;
-  /** The fewest hosts with which the protocol keeps its promise; scenarios with fewer are rejected. Default 1. */
+  /** The fewest machines with which the protocol keeps its guarantee; scenarios with fewer are rejected. Default 1. */
   readonly countMin?: number;
-  /** The most hosts, likewise. */
+  /** The most machines, likewise. */
   readonly countMax?: number;
-  /** The program of each host. `options` holds a value for every option of the protocol. */
+  /** The program of each machine. `options` holds a value for every option of the protocol. */
   program(options: never): AnyProgram;
 }

@@ -1,7 +1,7 @@
 /** Quorums that share a member: majorities, and others that are large enough. */
 
 /**
- * The quorums that a host uses: how many of the replicas answer a read, and how many store a write. A host that exposes
+ * The quorums that a machine uses: how many of the replicas answer a read, and how many store a write. A machine that exposes
  * them as `quorums` can be checked by `quorums-intersect`.
  */
 export interface QuorumSizes {

@@ -1,5 +1,5 @@
 /**
- * Shapes: what the requests of a protocol look like, so that a host can check those of others before a handler sees them.
+ * Shapes: what the requests of a protocol look like, so that a machine can check those of others before a handler sees them.
  *
  * A shape is a function that returns undefined for a value that fits, and otherwise what is wrong with it: the path of the first
  * part that does not fit, and what was expected there (`.entries[2].term is not an integer from 0`). Any function of this

@@ -11,7 +11,7 @@
   protocols: [raft]
   edits:
     - file: protocols/raft/leader.ts
-      replace: "this.#office.replica.append({ term: this.term, command: { kind: 'noop' } });"
+      replace: "this.#context.replica.append({ term: this.term, command: { kind: 'noop' } });"
       with: ''
 
 - name: raft-rejection-keeps-election-timer
@@ -102,7 +102,7 @@
   source: InnoDB AUTO_INCREMENT after a restart
   protocols: [locks/single-node]
   edits:
-    - file: protocols/locks/node.ts
+    - file: protocols/locks/server.ts
       replace: 'table.resume(decodeJson<TableState>(saved), now());'
       with: |-
         {
@@ -264,7 +264,7 @@
   source: hazelcast/hazelcast 2425
   protocols: [caching]
   edits:
-    - file: protocols/caching/node.ts
+    - file: protocols/caching/server.ts
       replace: "if (keys.length > 0) continue;\n      }"
       with: "if (keys.length > 0) continue;\n      } else this.#feedPosition = null;"
 
@@ -273,7 +273,7 @@
   source: quickwit-oss/chitchat 129
   protocols: [gossip/map]
   edits:
-    - file: protocols/gossip/node.ts
+    - file: protocols/gossip/server.ts
       replace: "if (writer === this.#writer)"
       with: "if (writer !== undefined)"
 
@@ -283,7 +283,7 @@
   protocols: [membership/swim]
   edits:
     - file: protocols/membership/member.ts
-      replace: "if (invariant.status !== 'alive' && own.incarnation > invariant.incarnation) this.#announce(own.incarnation);"
+      replace: "if (claim.status !== 'alive' && own.incarnation > claim.incarnation) this.#announce(own.incarnation);"
       with: ""
 
 - name: raft-snapshot-keeps-old-members
@@ -338,7 +338,7 @@
   source: etcd-io/etcd 2660
   protocols: [locks/replicated]
   edits:
-    - file: protocols/locks/replicated/node.ts
+    - file: protocols/locks/replicated/server.ts
       replace: "this.#table.resume(this.#state.table, clock.elapsed());"
       with: "this.#table.restore({ ...this.#state.table, waiting: [] });"
 
@@ -356,7 +356,7 @@
   source: vectorize-io/hindsight 2315
   protocols: [caching]
   edits:
-    - file: protocols/caching/node.ts
+    - file: protocols/caching/server.ts
       replace: "await this.#loads.get(key);"
       with: "const loaded = await this.#loads.get(key);\n      if (loaded !== undefined) return { status: 'found', ...loaded };"
 
@@ -365,7 +365,7 @@
   source: scylladb/scylladb 2894
   protocols: [gossip/map]
   edits:
-    - file: protocols/gossip/node.ts
+    - file: protocols/gossip/server.ts
       replace: "{ entries, seen, writer: answer.writer }"
       with: "{ entries, seen: this.#replica.seen, writer: answer.writer }"
 
@@ -400,8 +400,8 @@
   protocols: [raft]
   edits:
     - file: protocols/raft/leader.ts
-      replace: "const { host, replica } = this.#office;\n    return reachedByQuorum(replica.configuration, (voter) =>\n      voter === host.id ? this.#requests.round : this.followers.get(voter)!.confirmedRound,\n    );"
-      with: "const { voters } = this.#office.replica.configuration;\n    const rounds = [this.#requests.round, ...[...this.followers.values()].map((one) => one.confirmedRound)];\n    return rounds.sort((left, right) => right - left)[majority(voters.length) - 1]!;"
+      replace: "const { host, replica } = this.#context;\n    return reachedByQuorum(replica.configuration, (voter) =>\n      voter === host.id ? this.#requests.round : this.followers.get(voter)!.confirmedRound,\n    );"
+      with: "const { voters } = this.#context.replica.configuration;\n    const rounds = [this.#requests.round, ...[...this.followers.values()].map((one) => one.confirmedRound)];\n    return rounds.sort((left, right) => right - left)[majority(voters.length) - 1]!;"
     - file: protocols/raft/leader.ts
       replace: "import { isRemoved, reachedByQuorum } from '../log/configuration.ts';"
       with: "import { isRemoved } from '../log/configuration.ts';\nimport { majority } from '../quorum.ts';"
@@ -445,7 +445,7 @@
   source: apache/kafka 11136
   protocols: [locks/replicated]
   edits:
-    - file: protocols/locks/replicated/node.ts
+    - file: protocols/locks/replicated/server.ts
       replace: "if (isAhead(position, this.#state.position))"
       with: "if (offset > this.#state.position.offset)"
 
@@ -597,7 +597,7 @@
   source: oxia-db/oxia 87
   protocols: [locks/replicated]
   edits:
-    - file: protocols/locks/replicated/node.ts
+    - file: protocols/locks/replicated/server.ts
       replace: |-
         this.#promise(epoch);
             await this.#save();
@@ -622,7 +622,7 @@
   source: google/guava 1881
   protocols: [caching]
   edits:
-    - file: protocols/caching/node.ts
+    - file: protocols/caching/server.ts
       replace: |-
         const wasCached = this.#entries.invalidate(key, version);
             const isLoading = this.#leases.invalidate(key, version);
@@ -661,13 +661,13 @@
             this.leader = leader;
             host.log('leader elected', { term });
             this.statistics.elections++;
-            this.#succession.heard(term, host.id);
+            this.#leaderWatch.heard(term, host.id);
       with: |-
         const leader = new Leader(this, this.#term);
             this.leader = leader;
             host.log('leader elected', { term: leader.term });
             this.statistics.elections++;
-            this.#succession.heard(leader.term, host.id);
+            this.#leaderWatch.heard(leader.term, host.id);
 
 # Still missed. The cluster stalls only until the next fault ends, and progress is judged after the last one: the recovery phase would have to
 # begin during a change, without the leader.
@@ -701,10 +701,10 @@
               if (lastIndex === part.lastIndex && part.offset < offset) return offset;
               const request = { ...part, term: this.term };
     - file: protocols/raft/leader.ts
-      replace: "this.#office.onTerm(reply.term);"
+      replace: "this.#context.onTerm(reply.term);"
       with: |-
         if (reply.received > part.offset) progress.transferred = { lastIndex: part.lastIndex, offset: reply.received };
-              this.#office.onTerm(reply.term);
+              this.#context.onTerm(reply.term);
 
 - name: primary-lease-counts-from-reply
   about: A primary counts its lease from the arrival of a secondary's reply instead of from the sending of its own message.
@@ -823,7 +823,7 @@
   source: hazelcast/hazelcast 584
   protocols: [caching]
   edits:
-    - file: protocols/caching/node.ts
+    - file: protocols/caching/server.ts
       replace: |-
         if (this.#options.invalidation === 'feed' && this.#feedPosition === null) {
                 return { status: 'ask the store' };

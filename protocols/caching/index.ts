@@ -6,7 +6,6 @@ import type { Protocol } from '../protocol.ts';
 import type { CacheClient } from './cache.ts';
 import { CachingClient, storeClient } from './client.ts';
 import type { CacheWire, StoreWire } from './messages.ts';
-import { cacheNode } from './node.ts';
 import {
   type CachingOptions,
   cachePrefix,
@@ -16,9 +15,10 @@ import {
   storePrefix,
 } from './options.ts';
 import { type CachingRules, soundRules } from './rules.ts';
+import { cacheServer } from './server.ts';
 import { store } from './store.ts';
 
-/** The host of the store also runs the directory of the caches. */
+/** The machine of the store also runs the directory of the caches. */
 const storeProgram =
   ({ shares }: CachingOptions) =>
   async (host: Host<StoreWire>) => {
@@ -46,7 +46,7 @@ export function cachingWith(replaced: Partial<CachingRules>) {
       cache: {
         prefix: cachePrefix,
         count: 3,
-        program: (options: CachingOptions) => cacheNode(options, rules),
+        program: (options: CachingOptions) => cacheServer(options, rules),
       },
       store: { prefix: storePrefix, count: 1, program: storeProgram },
     },
@@ -65,6 +65,6 @@ export const caching = cachingWith({});
 
 export { type CacheClient, cacheClients } from './cache.ts';
 export { matches } from './glob.ts';
-export type { CacheNodeView } from './node.ts';
 export type { CachingRules } from './rules.ts';
+export type { CacheServerView } from './server.ts';
 export type { StoreView } from './store.ts';

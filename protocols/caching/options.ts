@@ -9,7 +9,7 @@ export const storePrefix = 's';
 export const isCache = (id: HostId): boolean => id.startsWith(cachePrefix);
 export const isStore = (id: HostId): boolean => id.startsWith(storePrefix);
 
-/** All hosts must have the same options. */
+/** All machines must have the same options. */
 export const cachingOptions = {
   strategy: {
     type: 'choice',

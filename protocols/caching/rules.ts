@@ -21,7 +21,7 @@ export const soundRules: CachingRules = {
   mayLoad,
   mayFill,
   bornMs: ({ grantedMs }) => grantedMs,
-  // Also if the write is repeated: the host that received the first copy may have crashed before it informed the others.
+  // Also if the write is repeated: the machine that received the first copy may have crashed before it informed the others.
   mustInform: ({ isDone }) => isDone,
   atLeast: (seen) => seen,
 };

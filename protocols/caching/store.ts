@@ -1,5 +1,5 @@
 /**
- * The store behind the caches: a linearizable, durable map on one host. It numbers its changes, and the version of a
+ * The store behind the caches: a linearizable, durable map on one machine. It numbers its changes, and the version of a
  * key is the number of its last change. It stands for any database, so its journal is not compacted.
  */
 import type { Value } from '../clients.ts';

@@ -8,15 +8,15 @@ import type { LogicalClock, Reading } from './logical-clock.ts';
  */
 export class DurableClock<Timestamp extends Message> {
   readonly #clock: LogicalClock<Timestamp>;
-  readonly #cell: AtomicFile;
+  readonly #atomicFile: AtomicFile;
   #last: Timestamp;
   /** Durable once `#written` resolves. */
   #bound: Timestamp | null;
   #written: Promise<void> = Promise.resolve();
 
-  private constructor(clock: LogicalClock<Timestamp>, cell: AtomicFile, bound: Timestamp | null) {
+  private constructor(clock: LogicalClock<Timestamp>, atomicFile: AtomicFile, bound: Timestamp | null) {
     this.#clock = clock;
-    this.#cell = cell;
+    this.#atomicFile = atomicFile;
     this.#bound = bound;
     this.#last = clock.resumed(bound);
   }
@@ -27,9 +27,9 @@ export class DurableClock<Timestamp extends Message> {
     file: string,
     clock: LogicalClock<Timestamp>,
   ): Promise<DurableClock<Timestamp>> {
-    const cell = new AtomicFile(disk, file);
-    const bytes = await cell.read();
-    return new DurableClock(clock, cell, bytes && decodeJson<Timestamp>(bytes));
+    const atomicFile = new AtomicFile(disk, file);
+    const bytes = await atomicFile.read();
+    return new DurableClock(clock, atomicFile, bytes && decodeJson<Timestamp>(bytes));
   }
 
   /** The last timestamp, or after a restart the last one that may have been used. */
@@ -55,7 +55,7 @@ export class DurableClock<Timestamp extends Message> {
     this.#last = timestamp;
     if (this.#bound === null || !clock.isCovered(timestamp, this.#bound)) {
       this.#bound = clock.bound(timestamp, now);
-      this.#written = this.#cell.write(encodeJson(this.#bound));
+      this.#written = this.#atomicFile.write(encodeJson(this.#bound));
     }
     await this.#written;
     return timestamp;

@@ -1,4 +1,4 @@
-/** Lamport clocks, vector clocks and hybrid logical clocks, and hosts that use them for events and messages. */
+/** Lamport clocks, vector clocks and hybrid logical clocks, and servers that use them for events and messages. */
 import { callAnyServer, type RetryOptions, retryOptions } from '../calls.ts';
 import { clientKind } from '../clients.ts';
 import type { Host, HostId, Message } from '../host.ts';
@@ -12,9 +12,9 @@ import { type HybridClockOptions, hybridOptions, type LamportOptions, lamportOpt
 import { clockServer } from './server.ts';
 import { type VectorTimestamp, vectorClock } from './vector.ts';
 
-/** Hosts with a logical clock. Errors are those of `KvClient`. */
+/** Servers with a logical clock. Errors are those of `KvClient`. */
 export interface ClockClient {
-  /** Causes an event at one of the hosts, and resolves to its timestamp. */
+  /** Causes an event at one of the servers, and resolves to its timestamp. */
   stamp(): Promise<unknown>;
 }
 
@@ -65,7 +65,7 @@ export const lamportClocks = lamportClocksWith({});
 export function vectorClocksWith(rules: Partial<LogicalClock<VectorTimestamp>>) {
   return clockProtocol({
     name: 'clocks/vector',
-    about: 'Vector clocks: events and messages carry a counter for each host.',
+    about: 'Vector clocks: events and messages carry a counter for each server.',
     guarantee:
       'a happened before b if and only if the timestamp of a is less, also across restarts. Mattern, Virtual Time and ' +
       'Global States of Distributed Systems, 1989; Fidge, Timestamps in Message-Passing Systems, 1988.',
@@ -82,7 +82,7 @@ export function hybridClocksWith(rules: Partial<LogicalClock<HybridTimestamp>>) 
     name: 'clocks/hybrid',
     about: 'Hybrid logical clocks: events and messages carry a time close to the wall clock.',
     guarantee:
-      'If a happened before b, the timestamp of a is less, also across restarts and when wall clocks jump. A host with a ' +
+      'If a happened before b, the timestamp of a is less, also across restarts and when wall clocks jump. A server with a ' +
       'correct wall clock is never further ahead of it than aheadMax and reserve. Kulkarni et al., Logical Physical ' +
       'Clocks, OPODIS 2014, figure 5.',
     options: hybridOptions,

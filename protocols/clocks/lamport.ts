@@ -27,7 +27,7 @@ export interface LamportEvent {
   readonly host: HostId;
 }
 
-/** The total order ⇒ of p. 561: by timestamp, then by host. */
+/** The total order ⇒ of p. 561: by timestamp, then by server. */
 export function precedes(left: LamportEvent, right: LamportEvent): boolean {
   return left.timestamp < right.timestamp || (left.timestamp === right.timestamp && left.host < right.host);
 }

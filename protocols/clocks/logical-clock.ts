@@ -2,7 +2,7 @@
 import type { HostId, Message } from '../host.ts';
 import type { Shape } from '../shape.ts';
 
-/** The wall clock of a host at the time of an event. */
+/** The wall clock of a server at the time of an event. */
 export interface Reading {
   readonly host: HostId;
   /** Whole microseconds since 1970. */
@@ -11,7 +11,7 @@ export interface Reading {
 
 export interface LogicalClock<Timestamp extends Message> {
   readonly name: string;
-  /** What a timestamp looks like when another host sends it. */
+  /** What a timestamp looks like when another server sends it. */
   readonly timestamp: Shape<Timestamp>;
   /** The state before the first event. */
   readonly initial: Timestamp;

@@ -1,10 +1,10 @@
-/** The messages between hosts with a logical clock, and their exposed state. */
+/** The messages between servers with a logical clock, and their exposed state. */
 import type { HostId } from '../host.ts';
 
 export type ClockWire<Timestamp> = {
   /** Records an event at the server. */
   stamp(request: null): { readonly timestamp: Timestamp };
-  /** Tells another host about an event. */
+  /** Tells another server about an event. */
   note(request: Sent<Timestamp>): void;
 };
 
@@ -15,7 +15,7 @@ interface Sent<Timestamp> {
   readonly timestamp: Timestamp;
 }
 
-/** An event at a host: with a `cause` the receipt of a message, otherwise the sending of one. */
+/** An event at a server: with a `cause` the receipt of a message, otherwise the sending of one. */
 export interface ClockEvent<Timestamp> extends Sent<Timestamp> {
   readonly cause?: Sent<Timestamp> & { readonly from: HostId };
 }
@@ -28,7 +28,7 @@ export interface ClockView<Timestamp = unknown> {
   readonly life: number;
   /** The timestamp of the last event, if any. */
   readonly timestamp: Timestamp | null;
-  /** The latest wall-clock time that this host has read, in microseconds since 1970. */
+  /** The latest wall-clock time that this server has read, in microseconds since 1970. */
   readonly physicalUsMax: number;
   /** The number of events. */
   readonly count: number;

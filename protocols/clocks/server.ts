@@ -5,7 +5,7 @@ import type { LogicalClock, Reading } from './logical-clock.ts';
 import { type ClockEvent, type ClockView, type ClockWire, recentMax } from './messages.ts';
 import { timestampText } from './timestamp-text.ts';
 
-/** A host with a logical clock. For each event that a client requests, it sends a message to a random other host. */
+/** A server with a logical clock. For each event that a client requests, it sends a message to a random peer. */
 export const clockServer =
   <Timestamp extends Message>(clock: LogicalClock<Timestamp>) =>
   async (host: Host<ClockWire<Timestamp>>): Promise<void> => {

@@ -7,12 +7,12 @@ import type { HostId } from '../host.ts';
 import { count, record } from '../shape.ts';
 import type { LogicalClock } from './logical-clock.ts';
 
-/** For each host, how many of its events are known. Hosts that are missing count as 0. */
+/** For each server, how many of its events are known. Servers that are missing count as 0. */
 export type VectorTimestamp = Readonly<Record<HostId, number>>;
 
 /**
  * Every timestamp is made durable before it is used. Bounds cannot be reserved in advance as for other clocks, because
- * they would not contain what the host learned from others; after a restart, its events would wrongly appear concurrent
+ * they would not contain what the server learned from others; after a restart, its events would wrongly appear concurrent
  * with those.
  */
 export const vectorClock: LogicalClock<VectorTimestamp> = {
@@ -33,7 +33,7 @@ export function areConcurrent(left: VectorTimestamp, right: VectorTimestamp): bo
   return !isAtMost(left, right) && !isAtMost(right, left);
 }
 
-/** The maximum for each host. */
+/** The maximum for each server. */
 export function supremum(left: VectorTimestamp, right: VectorTimestamp): VectorTimestamp {
   const maximum: Record<HostId, number> = { ...left };
   for (const host of Object.keys(right)) maximum[host] = Math.max(maximum[host] ?? 0, right[host]!);

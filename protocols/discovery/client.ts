@@ -82,7 +82,7 @@ class RenewedRegistration implements Registration {
   }
 }
 
-/** An instance, and when its lease ends by the monotonic clock of this host. */
+/** An instance, and when its lease ends by the monotonic clock of this machine. */
 interface Found {
   readonly instance: ListedInstance;
   readonly untilMs: number;

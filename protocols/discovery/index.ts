@@ -7,7 +7,7 @@ import { registryClient } from './client.ts';
 import { coordinationBackend } from './coordination.ts';
 import { gossipBackend } from './gossip/backend.ts';
 import type { GossipRegistryWire } from './gossip/messages.ts';
-import { registryNode } from './gossip/node.ts';
+import { registryServer } from './gossip/server.ts';
 import { type InstanceWire, requestTo, serviceInstance } from './instance.ts';
 import {
   type CoordinationDiscoveryOptions,
@@ -51,18 +51,19 @@ export function gossipDiscoveryWith(replaced: Partial<DiscoveryRules>) {
   );
   return {
     name: 'discovery/gossip',
-    about: 'Service discovery: instances register at any node, and the nodes inform each other by gossip.',
+    about:
+      'Service discovery: instances register at any server, and the servers inform each other by gossip.',
     guarantee:
       'No client uses an instance that stopped more than a ttl ago, provided that no clock is slow; otherwise that much ' +
       'longer. This holds however long messages take, and also for clients that cannot reach the registry. Available as ' +
-      'long as one node can be reached. Once hosts can reach each other, all clients find all healthy instances. Leases: ' +
+      'long as one server can be reached. Once machines can reach each other, all clients find all healthy instances. Leases: ' +
       'Gray & Cheriton, SOSP 1989; gossip: Demers et al., PODC 1987, §1.3 (pull).',
     options: gossipDiscoveryOptions,
     roles: {
       node: {
         prefix: nodePrefix,
         count: 3,
-        program: (options: GossipDiscoveryOptions) => registryNode(options, rules),
+        program: (options: GossipDiscoveryOptions) => registryServer(options, rules),
       },
       instance,
     },
@@ -89,7 +90,7 @@ export const coordinationDiscovery = (() => {
     guarantee:
       'All clients that reach the registry see the same instances. A registration ends one ttl after its last renewal or, if ' +
       'there is a new leader, after the election. A client that loses the registry stops using what it has found after ' +
-      'another ttl. Available while a majority of the nodes is up and connected. Service registration in ZooKeeper: Hunt et ' +
+      'another ttl. Available while a majority of the servers is up and connected. Service registration in ZooKeeper: Hunt et ' +
       'al., USENIX ATC 2010, §2.4 (group membership).',
     options: coordinationDiscoveryOptions,
     roles: {

@@ -1,4 +1,4 @@
-/** A host that provides a service, for simulations: it registers itself, and answers requests. */
+/** A machine that provides a service, for simulations: it registers itself, and answers requests. */
 import type { RetryOptions } from '../calls.ts';
 import { type Host, isDiskError } from '../host.ts';
 import { count, object } from '../shape.ts';

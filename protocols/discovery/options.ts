@@ -1,10 +1,10 @@
-/** The options of service discovery, the same on all hosts, and the roles of hosts. */
+/** The options of service discovery, the same on all machines, and the roles of machines. */
 import { retryOptions } from '../calls.ts';
 import { coordinationOptions } from '../coordination/index.ts';
 import type { HostId } from '../host.ts';
 import type { OptionsOf, OptionTable } from '../options.ts';
 
-/** A host's role follows from the prefix of its name. */
+/** A machine's role follows from the prefix of its name. */
 export const nodePrefix = 'n';
 export const instancePrefix = 'i';
 
@@ -52,7 +52,7 @@ export const gossipDiscoveryOptions = {
     type: 'duration',
     default: 100,
     min: 1,
-    about: 'Length of a round, in which each node asks others once for what they know.',
+    about: 'Length of a round, in which each server asks others once for what they know.',
   },
   fanout: { type: 'integer', default: 2, min: 1, about: 'How many random nodes a node asks per round.' },
 } as const satisfies OptionTable;

@@ -29,7 +29,7 @@ export interface RegisterOptions {
   readonly check?: () => Promise<boolean>;
 }
 
-/** An instance that is registered until it is deregistered, or its host stops. */
+/** An instance that is registered until it is deregistered, or its machine stops. */
 export interface Registration {
   readonly id: string;
   readonly health: Health;
@@ -55,7 +55,7 @@ export interface Watch {
 export interface Registry {
   /**
    * Registers an instance as soon as the registry can be reached, and renews the registration until `deregister`. If this
-   * host stops without notice, the registration expires.
+   * machine stops without notice, the registration expires.
    */
   register(instance: Instance, options?: RegisterOptions): Registration;
   /**

@@ -1,4 +1,4 @@
-/** A consumer that handles events for as long as its host is up. */
+/** A consumer that handles events for as long as its machine is up. */
 import { answerOf, retryPauseMs } from '../calls.ts';
 import type { Clock } from '../host.ts';
 import type { Consumer, EventClient } from './client.ts';

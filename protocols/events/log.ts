@@ -27,7 +27,7 @@ export function eventLogWith(replaced: Partial<EventRules>, replacedOfRaft: Part
       'An acknowledged event is durable and in its partition exactly once. Every consumer sees the events of a partition in ' +
       'the same order. At-least-once delivery: no event is missed; those after the last commit are repeated when a ' +
       'partition passes to another consumer. At-most-once delivery: no event is repeated; such events are missed. ' +
-      'Available while a majority of the nodes is up and connected. Kreps, Narkhede & Rao, Kafka: a Distributed Messaging ' +
+      'Available while a majority of the servers is up and connected. Kreps, Narkhede & Rao, Kafka: a Distributed Messaging ' +
       'System for Log Processing, NetDB 2011; replicated by Raft.',
     options: eventOptions,
     roles: {

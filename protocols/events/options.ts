@@ -1,4 +1,4 @@
-/** Options of the event log. All hosts must have the same. */
+/** Options of the event log. All machines must have the same. */
 import type { OptionsOf, OptionTable } from '../options.ts';
 import { raftOptions } from '../raft/options.ts';
 

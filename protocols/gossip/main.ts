@@ -1,5 +1,5 @@
 /**
- * `skerry/protocols/gossip`: a map with a copy at every host.
+ * `skerry/protocols/gossip`: a map with a copy at every server.
  *
  * @example
  * import { gossip, mapClients } from 'skerry/protocols/gossip';
@@ -14,4 +14,4 @@
  */
 export { gossip } from './index.ts';
 export { type MapClient, mapClients } from './map.ts';
-export type { GossipView } from './node.ts';
+export type { GossipView } from './server.ts';

@@ -5,9 +5,9 @@ import type { Host, HostId } from '../host.ts';
 import type { GossipWire } from './messages.ts';
 import type { GossipOptions } from './options.ts';
 
-/** A map of which every host has a copy. Changes at one host reach the others later. Errors are those of `KvClient`. */
+/** A map of which every server has a copy. Changes at one server reach the others later. Errors are those of `KvClient`. */
 export interface MapClient {
-  /** The value at any one of the hosts, or null if there is none. */
+  /** The value at any one of the servers, or null if there is none. */
   get(key: string): Promise<Value>;
   put(key: string, value: Exclude<Value, null>): Promise<void>;
   delete(key: string): Promise<void>;

@@ -1,10 +1,10 @@
-/** The messages between hosts, and those from clients. */
+/** The messages between servers, and those from clients. */
 import type { Value } from '../clients.ts';
 import type { Shapes } from '../host.ts';
 import { count, flag, list, object, record, scalar, text } from '../shape.ts';
 import type { Entry, Timestamp, VersionVector } from './entries.ts';
 
-/** Which version of a key a host has. */
+/** Which version of a key a server has. */
 export type DigestLine = Timestamp & { readonly key: string };
 
 export type GossipWire = {

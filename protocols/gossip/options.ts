@@ -8,19 +8,19 @@ export const gossipOptions = {
     default: 'push-pull',
     of: ['push', 'pull', 'push-pull'],
     about:
-      'Whether a host sends entries that its partner lacks (push), fetches those that it lacks itself (pull), or both.',
+      'Whether a server sends entries that its partner lacks (push), fetches those that it lacks itself (pull), or both.',
   },
   interval: {
     type: 'duration',
     default: 100,
     min: 1,
-    about: 'Length of a round, in which each host contacts its partners once.',
+    about: 'Length of a round, in which each server contacts its partners once.',
   },
   fanout: {
     type: 'integer',
     default: 1,
     min: 1,
-    about: 'How many random partners a host contacts per round.',
+    about: 'How many random partners a server contacts per round.',
   },
   antiEntropy: {
     type: 'integer',
@@ -38,7 +38,7 @@ export const gossipOptions = {
     type: 'duration',
     default: 10_000,
     min: 0,
-    about: 'Keep a tombstone for at least this long, and until every host is known to have it.',
+    about: 'Keep a tombstone for at least this long, and until every server is known to have it.',
   },
   durable: {
     type: 'flag',
@@ -50,7 +50,7 @@ export const gossipOptions = {
     type: 'duration',
     default: 500,
     min: 1,
-    about: 'How long a host waits for a partner.',
+    about: 'How long a server waits for a partner.',
   },
   ...retryOptions,
   ...compactionOptions,

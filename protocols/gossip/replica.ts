@@ -1,4 +1,4 @@
-/** One host's copy of the map, without any I/O. */
+/** One server's copy of the map, without any I/O. */
 import type { Value } from '../clients.ts';
 import { type Entry, includes, merged, supersedes, type VersionVector } from './entries.ts';
 import type { DigestLine } from './messages.ts';
@@ -9,7 +9,7 @@ export class Replica {
   readonly #entries = new Map<string, Entry>();
   /** When each tombstone was received, by key. */
   readonly #tombstones = new Map<string, number>();
-  /** Entries of this host that are not part of the map yet. */
+  /** Entries of this server that are not part of the map yet. */
   readonly #created = new Set<Entry>();
   #seen: VersionVector = {};
   /** The highest version that was seen or assigned (Lamport 1978, IR2). */
@@ -31,7 +31,7 @@ export class Replica {
     return this.#seen;
   }
 
-  /** The logical clock: the next entry of this host gets a higher version. */
+  /** The logical clock: the next entry of this server gets a higher version. */
   get version(): number {
     return this.#version;
   }

@@ -1,6 +1,6 @@
 /**
- * Rumour mongering with feedback and a counter (Demers et al. §1.4): a host repeats a new entry in every round, and
- * loses interest once it has told it to `interest` hosts that knew it already.
+ * Rumour mongering with feedback and a counter (Demers et al. §1.4): a server repeats a new entry in every round, and
+ * loses interest once it has told it to `interest` servers that knew it already.
  */
 import type { Entry } from './entries.ts';
 
@@ -22,7 +22,7 @@ export class Rumours {
     if (this.#interest > 0) this.#hot.set(entry.key, { entry, unnecessary: 0 });
   }
 
-  /** Takes the feedback of a host that was told `entries`: the keys of those that were new to it. */
+  /** Takes the feedback of a server that was told `entries`: the keys of those that were new to it. */
   feedback(entries: readonly Entry[], news: readonly string[]): void {
     for (const entry of entries) {
       const rumour = this.#hot.get(entry.key);

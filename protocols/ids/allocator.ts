@@ -31,8 +31,8 @@ export interface AllocatorView {
 export const allocator =
   ({ workerBits, lease, reserve }: LeasedIdOptions) =>
   async (host: Host<AllocatorWire>): Promise<void> => {
-    const cell = new AtomicFile(host.disk, 'numbers');
-    const bytes = await cell.read();
+    const file = new AtomicFile(host.disk, 'numbers');
+    const bytes = await file.read();
     const rows = bytes === null ? [] : decodeJson<Row[]>(bytes);
     const now = () => host.clock.elapsed();
     const table = new LeaseTable(rows, { count: 1 << workerBits, lease, reserve }, now());
@@ -41,7 +41,7 @@ export const allocator =
 
     let written: Promise<void> = Promise.resolve();
     const persist = () => {
-      written = cell.write(encodeJson(table.rows));
+      written = file.write(encodeJson(table.rows));
       return written;
     };
     const holder = { holder: text, time: integer(-timeMax, timeMax) };

@@ -65,7 +65,7 @@ export class LeaseTable {
     return { number, floor, bound };
   }
 
-  /** Extends a lease, and returns a bound of at least `timeMs`. Returns undefined if another host has the number. */
+  /** Extends a lease, and returns a bound of at least `timeMs`. Returns undefined if another machine has the number. */
   renew(holder: string, number: number, timeMs: number, nowMs: number): number | undefined {
     const row = this.#rows[number];
     if (row?.holder !== holder) return undefined;

@@ -17,22 +17,22 @@ type CounterWire = {
 
 interface CounterRules {
   /** Resolves when the counter is durable; only then may its numbers be used. */
-  readonly persist: (cell: AtomicFile, next: number) => Promise<void>;
+  readonly persist: (file: AtomicFile, next: number) => Promise<void>;
 }
 
-const soundRules: CounterRules = { persist: (cell, next) => cell.write(encodeJson(next)) };
+const soundRules: CounterRules = { persist: (file, next) => file.write(encodeJson(next)) };
 
 const counterProgram =
   ({ persist }: CounterRules) =>
   async (host: Host<CounterWire>): Promise<void> => {
-    const cell = new AtomicFile(host.disk, 'next');
-    const bytes = await cell.read();
+    const file = new AtomicFile(host.disk, 'next');
+    const bytes = await file.read();
     let next = bytes === null ? 1 : decodeJson<number>(bytes);
     host.accept({ take: object({ size: integer(1) }) });
     host.on('take', async ({ size }) => {
       const from = next;
       next += size;
-      await persist(cell, next);
+      await persist(file, next);
       return { from };
     });
   };

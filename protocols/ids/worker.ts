@@ -32,8 +32,8 @@ interface IdView {
 export const idWorker =
   (options: IdOptions, rules: Rules) =>
   async (host: Host<IdWire>): Promise<void> => {
-    const cell = new AtomicFile(host.disk, 'bound');
-    const bytes = await cell.read();
+    const file = new AtomicFile(host.disk, 'bound');
+    const bytes = await file.read();
     let bound = bytes && decodeJson<number>(bytes);
     let last = rules.lastSlot(bound, options);
     let written: Promise<void> = Promise.resolve();
@@ -52,7 +52,7 @@ export const idWorker =
       last = slot;
       if (bound === null || slot.time > bound) {
         bound = slot.time + options.reserve;
-        written = cell.write(encodeJson(bound));
+        written = file.write(encodeJson(bound));
       }
       await written;
       view.time = slot.time;

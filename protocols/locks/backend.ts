@@ -1,7 +1,7 @@
 import type { LockInfo } from './lock.ts';
 import type { AcquireRequest, Grant, OwnedKey, RenewRequest } from './messages.ts';
 
-/** What a lock client requires of the service that keeps the locks: a single node, or a majority of several. */
+/** What a lock client requires of the service that keeps the locks: a single server, or a majority of several. */
 export interface Backend {
   /** Whether fair requests of all clients share a queue. */
   readonly hasQueue: boolean;
@@ -24,7 +24,7 @@ export interface Backend {
   abandon(ask: OwnedKey): void;
   /**
    * Calls `listener` if the lock is lost, before another owner is granted the key. Only a backend on the client's own
-   * host can guarantee that. With all others, the client has to watch its clock.
+   * machine can guarantee that. With all others, the client has to watch its clock.
    */
   onLost?(held: OwnedKey, listener: () => void): void;
   /** Resolves when the key may be free, after `ms` milliseconds at the latest. Without it, clients poll. */

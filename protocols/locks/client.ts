@@ -15,7 +15,7 @@ import type { AcquireRequest, OwnedKey } from './messages.ts';
 import type { ClientOptions } from './options.ts';
 import type { LockRules } from './rules.ts';
 
-/** What a lock client needs of its host. */
+/** What a lock client needs of its machine. */
 export type TaskHost = Pick<Host, 'id' | 'clock' | 'random' | 'log'>;
 
 type ClientRules = Pick<
@@ -30,7 +30,7 @@ class HeldLock implements Lock {
   readonly isShared: boolean;
   readonly acquiredAt: number;
   ttl: number;
-  /** When the lease ends, by the monotonic clock of this host. */
+  /** When the lease ends, by the monotonic clock of this machine. */
   untilMs: number;
   /** Number of releases that the lock needs. */
   depth = 1;
@@ -93,7 +93,7 @@ export class LeaseClient implements LockClient {
   readonly #id: string;
   #owners = 0;
 
-  /** @param name unique among all clients at any time; a host with a single client can use its id */
+  /** @param name unique among all clients at any time; a machine with a single client can use its id */
   constructor(
     host: TaskHost,
     backend: Backend,
@@ -199,7 +199,7 @@ export class LeaseClient implements LockClient {
     const lock = await this.acquire(key, options);
     try {
       const result = await work(lock.signal, lock);
-      // After a pause of the host, `work` may finish before the expiry timer fires.
+      // After a pause of the machine, `work` may finish before the expiry timer fires.
       const held = this.#held.get(lock.owner);
       if (held !== undefined) this.#loseIfExpired(held);
       lock.signal.throwIfAborted();

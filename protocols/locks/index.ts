@@ -3,7 +3,6 @@ import type { Host, HostId } from '../host.ts';
 import type { Protocol } from '../protocol.ts';
 import { createLockClients } from './clients.ts';
 import type { LockWire } from './messages.ts';
-import { lockNode } from './node.ts';
 import {
   isNode,
   isResource,
@@ -11,63 +10,64 @@ import {
   nodePrefix,
   redlockOptions,
   resourcePrefix,
-  singleNodeOptions,
+  singleServerOptions,
 } from './options.ts';
-import { redlock, redlockNodesMin, redlockQuorums } from './redlock.ts';
+import { redlock, redlockQuorums, redlockServersMin } from './redlock.ts';
 import { guardedResource } from './resource.ts';
 import { type LockRules, soundRules } from './rules.ts';
-import { singleNode } from './single-node.ts';
+import { lockServer } from './server.ts';
+import { singleServer } from './single-server.ts';
 
 const createRoles = (nodes: number, nodesMin: number, rules: LockRules) => ({
   node: {
     prefix: nodePrefix,
     count: nodes,
     countMin: nodesMin,
-    program: (options: NodeOptions) => lockNode(options, rules),
+    program: (options: NodeOptions) => lockServer(options, rules),
   },
   resource: { prefix: resourcePrefix, count: 1, program: () => guardedResource(rules) },
 });
 
-/** Locks on one node with some rules replaced, for tests and known-bad protocols. */
-export function singleNodeLockWith(replaced: Partial<LockRules>) {
+/** Locks on one server with some rules replaced, for tests and known-bad protocols. */
+export function singleServerLockWith(replaced: Partial<LockRules>) {
   const rules = { ...soundRules, ...replaced };
   return {
     name: 'locks/single-node',
-    about: 'Locks on a single node that survive its restarts, with fencing tokens.',
+    about: 'Locks on a single server that survive its restarts, with fencing tokens.',
     guarantee:
       'No two clients hold the same lock at the same time, provided that no clock runs faster than another ' +
-      'by more than driftPpm. Wall clocks may jump, and hosts may pause or crash. Once the guarded resource ' +
+      'by more than driftPpm. Wall clocks may jump, and machines may pause or crash. Once the guarded resource ' +
       'has accepted a write from a later holder, it rejects all earlier ones, provided that disks keep ' +
-      'synced data. A lock expires after its ttl, which starts again when the node restarts. No locks are ' +
-      'granted while the node is down. Distributed Locks with Redis (redis.io), "Correct implementation ' +
+      'synced data. A lock expires after its ttl, which starts again when the server restarts. No locks are ' +
+      'granted while the server is down. Distributed Locks with Redis (redis.io), "Correct implementation ' +
       'with a single instance"; Kleppmann, How to do distributed locking (2016).',
-    options: singleNodeOptions,
+    options: singleServerOptions,
     roles: createRoles(1, 1, rules),
     clients: {
       lock: (host: Host<LockWire>, servers: readonly HostId[], options: NodeOptions) => {
-        // Protocols that contain this one may call its node differently.
-        const backend = singleNode(host, servers.find(isNode) ?? servers[0]!, options, rules);
+        // Protocols that contain this one may call its server differently.
+        const backend = singleServer(host, servers.find(isNode) ?? servers[0]!, options, rules);
         return createLockClients(host, servers.find(isResource)!, backend, options, rules);
       },
     },
   } satisfies Protocol;
 }
 
-export const singleNodeLock = singleNodeLockWith({});
+export const singleServerLock = singleServerLockWith({});
 
 /** Redlock with some rules replaced, for tests and known-bad protocols. */
 export function redlockWith(replaced: Partial<LockRules>) {
   const rules = { ...soundRules, ...replaced };
-  const roles = createRoles(5, redlockNodesMin, rules);
-  const program = (options: NodeOptions) => lockNode(options, rules, redlockQuorums);
+  const roles = createRoles(5, redlockServersMin, rules);
+  const program = (options: NodeOptions) => lockServer(options, rules, redlockQuorums);
   return {
     name: 'locks/redlock',
-    about: 'Redlock: locks on a majority of independent nodes that need no disks. No fencing tokens.',
+    about: 'Redlock: locks on a majority of independent servers that need no disks. No fencing tokens.',
     guarantee:
       'No two clients hold the same lock at the same time, provided that no clock runs faster than another ' +
-      'by more than driftPpm. Wall clocks may jump; hosts may pause, crash and lose their data. A holder ' +
+      'by more than driftPpm. Wall clocks may jump; machines may pause, crash and lose their data. A holder ' +
       'that is paused beyond the end of its lock can still write to the guarded resource. Locks are granted ' +
-      'while a majority of the nodes is up; a restarted node only counts after ttlMax, unless it writes ' +
+      'while a majority of the servers is up; a restarted server only counts after ttlMax, unless it writes ' +
       'every change to disk. Distributed Locks with Redis (redis.io), "The Redlock algorithm"; Kleppmann, ' +
       'How to do distributed locking (2016); antirez, Is Redlock safe? (2016).',
     options: redlockOptions,
@@ -84,7 +84,7 @@ export function redlockWith(replaced: Partial<LockRules>) {
 export const redlockLock = redlockWith({});
 
 export { coordinationLock, coordinationLockWith } from './coordination/protocol.ts';
-export { blockerOf, type Place, queueOf } from './coordination/queue.ts';
+export { blockerOf, type QueueEntry, queueOf } from './coordination/queue.ts';
 export { databaseLock, databaseLockWith } from './database/protocol.ts';
 export type { DatabaseView } from './database/server.ts';
 export { localLock, localLockWith } from './local/protocol.ts';

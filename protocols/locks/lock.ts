@@ -26,7 +26,7 @@ export interface LockOptions {
   readonly reentrant?: boolean;
   /**
    * First come, first served. A waiting client keeps its place in the queue by asking again at least four times per
-   * ttl, without increasing delays. Redlock nodes are independent and share no queue, so there only the callers of
+   * ttl, without increasing delays. Redlock servers are independent and share no queue, so there only the callers of
    * the same client are served in order.
    */
   readonly fair?: boolean;
@@ -156,7 +156,7 @@ export interface LockClients {
 
 export const lockClients = clientKind<LockClients>('lock');
 
-/** A host whose tasks share counters. */
+/** A machine whose tasks share counters. */
 export interface SectionClient {
   /**
    * Increments the counters of these keys in one critical section and returns their new values. Each increment takes

@@ -1,5 +1,5 @@
 /**
- * `skerry/protocols/locks`: distributed locks, and locks between the tasks of one host.
+ * `skerry/protocols/locks`: distributed locks, and locks between the tasks of one machine.
  *
  * @example
  * import {
@@ -11,12 +11,12 @@
  *   redlockLock,
  *   replicatedLock,
  *   sectionClients,
- *   singleNodeLock,
+ *   singleServerLock,
  * } from 'skerry/protocols/locks';
  * import { bankClients } from 'skerry/protocols/transactions';
  * import { simulate } from 'skerry/vitest';
  *
- * for (const protocol of [singleNodeLock, redlockLock, replicatedLock, raftLock, coordinationLock]) {
+ * for (const protocol of [singleServerLock, redlockLock, replicatedLock, raftLock, coordinationLock]) {
  *   simulate(`${protocol.name}: only the holder writes`, { protocol }, async (world) => {
  *     await world.sleep('10s'); // Nodes of Redlock grant no locks for `ttlMax` after they start.
  *     await world.use(lockClients, ({ locks, resource }) =>
@@ -41,7 +41,7 @@
 export { coordinationLock } from './coordination/protocol.ts';
 export { databaseLock } from './database/protocol.ts';
 export { elect, leaderOf } from './election.ts';
-export { redlockLock, singleNodeLock } from './index.ts';
+export { redlockLock, singleServerLock } from './index.ts';
 export { localLock } from './local/protocol.ts';
 export {
   type GuardedResource,

@@ -1,4 +1,4 @@
-/** Messages between lock clients, the nodes that keep the locks, and the guarded resource. */
+/** Messages between lock clients, the servers that keep the locks, and the guarded resource. */
 import { count, flag, integer, nullable, number, object, optional, text } from '../shape.ts';
 import type { LockInfo } from './lock.ts';
 
@@ -23,7 +23,7 @@ export type RenewRequest = OwnedKey & { readonly ttlMs: number };
 /** Null if the key is locked by another owner, or another owner is next in the queue. */
 export type Grant = { readonly token: number | null } | null;
 
-/** What clients ask of the nodes that keep the locks. */
+/** What clients ask of the servers that keep the locks. */
 export type LockRequests = {
   /**
    * `SET key owner NX PX ttl`. Repeated by the owner, it returns the same grant; only a fair request then restarts the

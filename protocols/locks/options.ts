@@ -1,11 +1,11 @@
-/** The options of the lock protocols, the same on all hosts, and the roles of hosts. */
+/** The options of the lock protocols, the same on all machines, and the roles of machines. */
 
 import { coordinationOptions } from '../coordination/options.ts';
 import type { HostId } from '../host.ts';
 import type { OptionsOf, OptionTable } from '../options.ts';
 import { raftOptions } from '../raft/options.ts';
 
-/** A host's role follows from the prefix of its name. */
+/** A machine's role follows from the prefix of its name. */
 export const nodePrefix = 'n';
 export const resourcePrefix = 'r';
 export const sentinelPrefix = 's';
@@ -26,7 +26,7 @@ const common = {
     default: 10_000,
     min: 10,
     about:
-      'Longest ttl that a node grants. After a restart, a node that may have forgotten locks grants none ' +
+      'Longest ttl that a server grants. After a restart, a server that may have forgotten locks grants none ' +
       'for this long.',
   },
   driftPpm: {
@@ -67,17 +67,17 @@ const common = {
     type: 'duration',
     default: 200,
     min: 1,
-    about: 'Time after which a call to a node fails; well below the ttl.',
+    about: 'Time after which a call to a server fails; well below the ttl.',
   },
 } as const satisfies OptionTable;
 
 const persistence = {
   type: 'choice',
   of: ['none', 'every-second', 'always'],
-  about: 'When a node writes its locks to disk: never, once a second, or before each answer.',
+  about: 'When a server writes its locks to disk: never, once a second, or before each answer.',
 } as const;
 
-export const singleNodeOptions = {
+export const singleServerOptions = {
   ...common,
   persistence: {
     ...persistence,
@@ -130,7 +130,7 @@ export const replicatedOptions = {
   },
 } as const satisfies OptionTable;
 
-/** For tasks on one host: there is no clock drift, and deadlocks are prevented by default. */
+/** For tasks on one machine: there is no clock drift, and deadlocks are prevented by default. */
 export const localOptions = {
   ...common,
   driftPpm: { ...common.driftPpm, default: 0 },
@@ -149,7 +149,7 @@ export const localOptions = {
 } as const satisfies OptionTable;
 
 export type ClientOptions = OptionsOf<typeof common>;
-export type NodeOptions = OptionsOf<typeof singleNodeOptions>;
+export type NodeOptions = OptionsOf<typeof singleServerOptions>;
 export type LocalOptions = OptionsOf<typeof localOptions>;
 export type ReplicatedOptions = OptionsOf<typeof replicatedOptions>;
 export type CoordinationLockOptions = OptionsOf<typeof coordinationLockOptions>;

@@ -25,8 +25,8 @@ export interface ResourceView {
 
 export function guardedResource(rules: { readonly admits: typeof admits }) {
   return async (host: Host<LockWire>): Promise<void> => {
-    const cell = new AtomicFile(host.disk, 'resource');
-    const saved = await cell.read();
+    const file = new AtomicFile(host.disk, 'resource');
+    const saved = await file.read();
     let accepted = saved === null ? [] : decodeJson<readonly Write[]>(saved);
     const last = new Map(accepted.map((write) => [write.key, write]));
     let refused = 0;
@@ -43,7 +43,7 @@ export function guardedResource(rules: { readonly admits: typeof admits }) {
       }
       last.set(key, write);
       const writes = [...last.values()];
-      await cell.write(encodeJson(writes));
+      await file.write(encodeJson(writes));
       accepted = writes;
       return null;
     });

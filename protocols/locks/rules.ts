@@ -11,7 +11,7 @@ import { isAcknowledged } from './replicated/failover.ts';
 import { admits } from './resource.ts';
 import { firstWaiter, mayRelease } from './table.ts';
 
-/** The requests that a client can send to one node. */
+/** The requests that a client can send to one server. */
 interface NodeRequests {
   acquire(ask: AcquireRequest): Promise<Grant>;
   renew(ask: RenewRequest): Promise<boolean>;
@@ -22,7 +22,7 @@ export interface LockRules {
   readonly now: (clock: Clock) => number;
   /** Whether an owner may delete a key (compare and delete). */
   readonly mayRelease: typeof mayRelease;
-  /** Whether a primary may report a change that this many nodes have stored. */
+  /** Whether a primary may report a change that this many servers have stored. */
   readonly isAcknowledged: typeof isAcknowledged;
   /** Which waiting owner gets the key next. */
   readonly firstWaiter: typeof firstWaiter;
@@ -39,7 +39,7 @@ export interface LockRules {
   /** Which tokens the guarded resource accepts. */
   readonly admits: typeof admits;
   /**
-   * For how many milliseconds after a restart a node grants no locks: until every lock that it may have forgotten has
+   * For how many milliseconds after a restart a server grants no locks: until every lock that it may have forgotten has
    * expired (*Distributed Locks with Redis*, "Performance, crash recovery and fsync": delayed restarts).
    */
   readonly restartDelayMs: (options: NodeOptions) => number;

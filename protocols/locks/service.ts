@@ -1,26 +1,26 @@
-/** Answers the lock requests of clients from a table. Shared by a single node and the primary of a replicated lock. */
+/** Answers the lock requests of clients from a table. Shared by a single server and the primary of a replicated lock. */
 import type { Host } from '../host.ts';
 import { expiryTimer } from './expiry-timer.ts';
 import { assertTtl } from './lease.ts';
 import { type LockRequests, lockRequests } from './messages.ts';
 import type { LockTable } from './table.ts';
 
-/** In what the nodes that serve locks differ. */
+/** In what the servers that serve locks differ. */
 export interface Service {
   readonly table: LockTable;
   /** The clock that locks expire by, in milliseconds. */
   readonly now: () => number;
   /** The longest time to live that is granted, in milliseconds. */
   readonly ttlMax: number;
-  /** @throws Refused this node cannot serve the request at the moment */
+  /** @throws Refused this server cannot serve the request at the moment */
   readonly assertServing: (request: keyof LockRequests) => void;
   /** Resolves once a change is safe enough to be reported to the client. */
   readonly commit: () => Promise<void>;
-  /** Resolves once it is certain that no other node has changed a lock since. */
+  /** Resolves once it is certain that no other server has changed a lock since. */
   readonly confirm: () => Promise<void>;
 }
 
-/** How many owners a node remembers after they have released their locks. */
+/** How many owners a server remembers after they have released their locks. */
 const departedMax = 1000;
 
 /** @returns a function to call after the table has been replaced, so that its locks expire */

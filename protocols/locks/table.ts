@@ -1,5 +1,5 @@
 /**
- * The locks of one node: `SET key owner NX PX ttl` and the two scripts of the Redis documentation (*Distributed Locks
+ * The locks of one server: `SET key owner NX PX ttl` and the two scripts of the Redis documentation (*Distributed Locks
  * with Redis*, "Correct implementation with a single instance"), plus a queue of waiting owners for fair requests. A
  * table reads no clock: `nowMs` is the current time of a clock that never goes back.
  */
@@ -51,7 +51,7 @@ export const mayRelease = (holder: string, owner: string): boolean => holder ===
 export const firstWaiter = (queue: readonly Waiter[]): Waiter | undefined => queue[0];
 
 interface TableOptions {
-  /** False if a restarted node might issue the same token twice. */
+  /** False if a restarted server might issue the same token twice. */
   readonly issuesTokens?: boolean;
   /** False if waiters cannot disappear without notice, and so need not ask again to keep their places. */
   readonly waitersExpire?: boolean;
@@ -80,7 +80,7 @@ export class LockTable {
   }
 
   /**
-   * Continues from the state of an earlier incarnation or another node. It is unknown how much time has passed since,
+   * Continues from the state of an earlier incarnation or another server. It is unknown how much time has passed since,
    * so every lease gets its whole ttl again. Waiters have to queue again.
    */
   resume({ lastToken, lastTicket, locked }: TableState, nowMs: number): void {

@@ -14,7 +14,7 @@ export interface Lag {
 
 export class LagMeter {
   /** Since when the copy may lack entries. */
-  readonly #currency = new Staleness();
+  readonly #staleness = new Staleness();
 
   /**
    * To be called regularly.
@@ -22,8 +22,8 @@ export class LagMeter {
    * @param sinceMs the beginning of the leader's term
    */
   measure(storedTo: number, lastIndex: number, now: number, sinceMs: number): Lag {
-    const currentMs = Math.max(sinceMs, this.#currency.sinceMs(storedTo));
-    this.#currency.learn(lastIndex, now);
+    const currentMs = Math.max(sinceMs, this.#staleness.sinceMs(storedTo));
+    this.#staleness.learn(lastIndex, now);
     const lag = Math.max(0, lastIndex - storedTo);
     return { lag, lagMs: lag === 0 ? 0 : Math.round(now - currentMs) };
   }

@@ -33,7 +33,7 @@ export interface LeaderClient {
  */
 export const leaderClients = clientKind<LeaderClient>('kv');
 
-export interface Tenure {
+export interface LeaderTerm {
   /** The term of a Raft leader, or the epoch of a primary; 0 if there has been none yet. */
   readonly epoch: number;
   readonly leader: HostId | null;
@@ -41,14 +41,14 @@ export interface Tenure {
 
 export type LeaderWatchWire = {
   /** Asks for a leader of a later epoch. The reply takes a while if there is none. */
-  successor(request: { readonly epoch: number }): Tenure;
+  successor(request: { readonly epoch: number }): LeaderTerm;
 };
 
 export const leaderWatchShapes = { successor: object({ epoch: count }) };
 
 /** The server's side: answers requests when there is a later leader than the client knows. */
 export class LeaderWatch {
-  #latest: Tenure = { epoch: 0, leader: null };
+  #latest: LeaderTerm = { epoch: 0, leader: null };
   readonly #waiting = new Set<() => void>();
 
   /** To be called with every sign of a leader, which may be an old one. */
@@ -59,7 +59,7 @@ export class LeaderWatch {
   }
 
   /** Resolves to the latest leader that this server knows, after `ms` milliseconds or when its epoch is later than `epoch`. */
-  async after(epoch: number, clock: Pick<Clock, 'after'>, ms: number): Promise<Tenure> {
+  async after(epoch: number, clock: Pick<Clock, 'after'>, ms: number): Promise<LeaderTerm> {
     if (this.#latest.epoch <= epoch) {
       await new Promise<void>((resolve) => {
         const wake = () => {
@@ -90,7 +90,7 @@ export function followLeaders(
   };
   inBackground(
     host.clock,
-    followSuccession(host, servers, attemptTimeout, heard, () => isOver),
+    pollLeaders(host, servers, attemptTimeout, heard, () => isOver),
   );
   return () => {
     isOver = true;
@@ -101,7 +101,7 @@ export function followLeaders(
  * Calls `onLeader` with the current leader, and with every later one, until `isOver`. It asks one server after another, because any of
  * them may be cut off.
  */
-async function followSuccession(
+async function pollLeaders(
   host: Host<LeaderWatchWire>,
   servers: readonly HostId[],
   timeoutMs: number,

@@ -29,7 +29,7 @@ export const learnersClient: Connect<LearnersClient> = (host, servers, options) 
 
 function changesBy(host: Host<ChangeWire>, servers: readonly HostId[], options: RouteOptions): CarryOut {
   const route = new LeaderRoute(host, servers, options);
-  /** The configuration to change, as far as this host knows. A leader with a later one says so. */
+  /** The configuration to change, as far as this machine knows. A leader with a later one says so. */
   let latest = { index: 0, term: 0 };
   return async (change) => {
     const deadline = route.deadline();

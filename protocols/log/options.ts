@@ -29,7 +29,7 @@ export const logOptions = {
     default: 2000,
     min: 1,
     about:
-      'A client gives up on an operation after this time, including retries. Must be the same on all hosts.',
+      'A client gives up on an operation after this time, including retries. Must be the same on all machines.',
   },
   attemptTimeout: {
     type: 'duration',

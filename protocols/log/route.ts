@@ -57,10 +57,10 @@ export class LeaderRoute<W extends Wire> {
   #target: HostId;
   /**
    * The index of the last server that was chosen without a hint. Hints do not move it: two removed servers that each lead to
-   * the other would otherwise keep this host from ever asking the members.
+   * the other would otherwise keep this machine from ever asking the members.
    */
   #turn: number;
-  /** Whether the target must relay the request, because this host cannot reach the leader. */
+  /** Whether the target must relay the request, because this machine cannot reach the leader. */
   #relay = false;
   /** Servers that did not reply, and the `elapsed` time until which others relay requests to them. */
   readonly #silentUntil = new Map<HostId, number>();
@@ -134,8 +134,8 @@ export class LeaderRoute<W extends Wire> {
     const asked = this.#target;
     const relay = this.#relay;
     // The relay is known to be up, but the leader may be slow to reach through it.
-    const patienceMs = Math.max(this.#options.attemptTimeout, relay ? leftMs / 2 : 0);
-    const timeoutMs = Math.min(leftMs, patienceMs);
+    const attemptMs = Math.max(this.#options.attemptTimeout, relay ? leftMs / 2 : 0);
+    const timeoutMs = Math.min(leftMs, attemptMs);
     let reply: ReplyOf<W, K>;
     try {
       reply = await this.#host.call(asked, kind, { ...request, relay } as RequestOf<W, K>, { timeoutMs });

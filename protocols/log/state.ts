@@ -16,7 +16,7 @@ import { type freshness, type SavedSession, Sessions } from './sessions.ts';
 /**
  * A deterministic state machine (Schneider, *Implementing Fault-Tolerant Services Using the State Machine Approach*, 1990):
  * its state and its results depend only on the operations applied to it and their order. It has no clock, no randomness
- * and no host.
+ * and no machine.
  */
 export interface StateMachine<O = Operation, Q = Query> {
   /** Equal for equal states; an integer below 2^52. */

@@ -82,13 +82,13 @@ interface Saved {
 export const swimMember =
   (options: SwimOptions, rules: Rules) =>
   async (host: Host<SwimWire>): Promise<void> => {
-    const cell = new AtomicFile(host.disk, 'member');
-    const bytes = await cell.read();
+    const file = new AtomicFile(host.disk, 'member');
+    const bytes = await file.read();
     const saved = bytes === null ? undefined : decodeJson<Saved>(bytes);
     const isMember = saved?.isMember ?? host.peers.includes(host.id);
     // Others may consider this member dead, which only a higher incarnation overrides.
     const incarnation = saved === undefined ? 0 : saved.incarnation + (isMember ? 1 : 0);
-    const save = (state: Saved) => cell.write(encodeJson(state));
+    const save = (state: Saved) => file.write(encodeJson(state));
     await save({ incarnation, isMember });
     new Member(host, options, rules, { incarnation, isMember }, save).start(saved !== undefined);
   };

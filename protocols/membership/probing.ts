@@ -4,7 +4,7 @@ import type { HostId } from '../host.ts';
 /** A random integer from 0 to `limit - 1`. */
 export type Below = (limit: number) => number;
 
-/** Up to `count` random hosts, without repetition. */
+/** Up to `count` random machines, without repetition. */
 export function sample(hosts: readonly HostId[], count: number, below: Below): HostId[] {
   const left = [...hosts];
   const chosen: HostId[] = [];

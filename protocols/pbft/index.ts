@@ -18,7 +18,7 @@ export function pbftWith(replaced: Partial<Rules>) {
     guarantee:
       'Linearizable and durable, with exactly-once operations, as long as at most f of 3f + 1 servers are ever Byzantine. Crashed servers ' +
       'do not count if their disks keep what was synced. Available while 2f + 1 correct servers are up and connected. No signatures: ' +
-      'hosts must know reliably who sent a message, as with the option provesName of nodeHost. Castro and Liskov, Practical Byzantine ' +
+      'machines must know reliably who sent a message, as with the option provesName of nodeHost. Castro and Liskov, Practical Byzantine ' +
       'Fault Tolerance, OSDI 1999, §4; Practical Byzantine Fault Tolerance and Proactive Recovery, ACM TOCS 20(4), 2002, §4.',
     options: pbftOptions,
     roles: {

@@ -1,4 +1,4 @@
-/** Options of PBFT. All values are safe, but some are slow. They must be the same on all hosts. */
+/** Options of PBFT. All values are safe, but some are slow. They must be the same on all machines. */
 import { logOptions } from '../log/options.ts';
 import type { OptionsOf, OptionTable } from '../options.ts';
 

@@ -63,7 +63,7 @@ class Replica {
   #start = 0;
   /** When a quorum had reached the view; infinite before. */
   #viewSinceMs = Number.POSITIVE_INFINITY;
-  #patienceMs: number;
+  #viewTimeoutMs: number;
   #executedBefore = 0;
   readonly #statistics = { executed: 0, viewChanges: 0 };
 
@@ -82,7 +82,7 @@ class Replica {
     this.#window = 4 * checkpointInterval;
     this.views = new Views(host, store, rules, this.#window, (plan) => this.#begin(plan));
     if (this.views.isActive) this.#viewSinceMs = host.clock.elapsed();
-    this.#patienceMs = options.viewTimeout;
+    this.#viewTimeoutMs = options.viewTimeout;
     const fail = (error: unknown) => inBackground(host.clock, Promise.reject(error));
     this.#execution = new Execution(service, sessionsMax, 2 * checkpointInterval, rules, fail);
     const [checkpoint, saved] = [...store.checkpoints].at(-1)!;
@@ -220,7 +220,7 @@ class Replica {
       this.#statistics.executed++;
       const answer = this.#execution.answerTo(request);
       if (answer !== undefined) this.#pending.resolve(request, answer);
-      this.#patienceMs = this.#options.viewTimeout;
+      this.#viewTimeoutMs = this.#options.viewTimeout;
       if (sequence % this.#options.checkpointInterval === 0) this.#takeCheckpoint(sequence);
     }
   }
@@ -285,7 +285,7 @@ class Replica {
     this.#statistics.viewChanges++;
     this.#slots.clear();
     this.#viewSinceMs = Number.POSITIVE_INFINITY;
-    this.#patienceMs = Math.min(2 * this.#patienceMs, this.#options.viewTimeoutMax);
+    this.#viewTimeoutMs = Math.min(2 * this.#viewTimeoutMs, this.#options.viewTimeoutMax);
     this.views.leaveFor(view);
     this.#report();
   }
@@ -366,7 +366,7 @@ class Replica {
   get #isImpatient(): boolean {
     const { isActive } = this.views;
     const sinceMs = Math.max(this.#viewSinceMs, isActive ? this.#pending.sinceMs : 0);
-    return this.#host.clock.elapsed() - sinceMs > this.#patienceMs;
+    return this.#host.clock.elapsed() - sinceMs > this.#viewTimeoutMs;
   }
 
   /**
@@ -378,7 +378,7 @@ class Replica {
     const others = [...this.#statuses.values()];
     const reachedViews = others.map((other) => other.view);
     const reached = reachedBy(this.#faults + 1, reachedViews);
-    // Only a primary that could have begun the view is to blame. Otherwise, patience would double as long as there is no quorum.
+    // Only a primary that could have begun the view is to blame. Otherwise, the timeout would double as long as there is no quorum.
     if (reachedBy(this.#quorum, [view, ...reachedViews]) >= view) {
       this.#viewSinceMs = Math.min(this.#viewSinceMs, this.#host.clock.elapsed());
     }

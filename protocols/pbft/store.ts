@@ -9,7 +9,7 @@ import { decodeJson, encodeJson } from '../json.ts';
 import type { ViewChanges, Vote } from './messages.ts';
 
 /** The view that a replica has entered. */
-export interface Office {
+export interface ViewState {
   readonly view: number;
   /** Whether it takes part, or waits for the primary. */
   readonly isActive: boolean;
@@ -26,7 +26,7 @@ interface Promises {
 }
 
 type Saved =
-  | { readonly office: Office }
+  | { readonly latest: ViewState }
   | { readonly sequence: number; readonly promises: Promises }
   | { readonly checkpoint: number; readonly state: string }
   /** Everything before this checkpoint is gone. */
@@ -37,7 +37,7 @@ const none: Promises = { prepared: undefined, accepted: [] };
 export class Store {
   readonly #journal: CompactedJournal;
   readonly #clock: Pick<Clock, 'after'>;
-  #office: Office = { view: 0, isActive: true, changes: [] };
+  #viewState: ViewState = { view: 0, isActive: true, changes: [] };
   readonly #promises = new Map<number, Promises>();
   /** States by their number; empty for the initial one. The first one is stable. */
   readonly #checkpoints = new Map([[0, '']]);
@@ -59,8 +59,8 @@ export class Store {
     return store;
   }
 
-  get office(): Office {
-    return this.#office;
+  get viewState(): ViewState {
+    return this.#viewState;
   }
 
   /** The number of the last stable checkpoint. */
@@ -81,8 +81,8 @@ export class Store {
     return [...this.#promises.values()].flatMap(({ accepted }) => accepted);
   }
 
-  enter(office: Office): void {
-    this.#save({ office });
+  enter(viewState: ViewState): void {
+    this.#save({ latest: viewState });
   }
 
   accept(vote: Vote): void {
@@ -107,7 +107,7 @@ export class Store {
     const live: Saved[] = [
       ...[...this.#checkpoints].map(([checkpoint, state]) => ({ checkpoint, state })),
       ...[...this.#promises].map(([sequence, promises]) => ({ sequence, promises })),
-      { office: this.#office },
+      { latest: this.#viewState },
       { stable },
     ];
     this.#journal.rewrite(live.map(encodeJson));
@@ -124,7 +124,7 @@ export class Store {
   }
 
   #apply(saved: Saved): void {
-    if ('office' in saved) this.#office = saved.office;
+    if ('latest' in saved) this.#viewState = saved.latest;
     else if ('promises' in saved) this.#promises.set(saved.sequence, saved.promises);
     else if ('checkpoint' in saved) this.#checkpoints.set(saved.checkpoint, saved.state);
     else {

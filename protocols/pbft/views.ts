@@ -29,11 +29,11 @@ export class Views {
     this.#window = window;
     this.#begin = begin;
     this.#others = host.peers.filter((id) => id !== host.id);
-    for (const [author, change] of store.office.changes) this.#vouchers.report(host.id, author, change);
+    for (const [author, change] of store.viewState.changes) this.#vouchers.report(host.id, author, change);
   }
 
   get current(): number {
-    return this.#store.office.view;
+    return this.#store.viewState.view;
   }
 
   get primary(): HostId {
@@ -43,7 +43,7 @@ export class Views {
 
   /** Whether this replica takes part in the view. Otherwise it waits for the primary. */
   get isActive(): boolean {
-    return this.#store.office.isActive;
+    return this.#store.viewState.isActive;
   }
 
   /** Whether this replica is the primary. */
@@ -53,7 +53,7 @@ export class Views {
 
   /** The requests with which the current view began; undefined in the first one. */
   get plan(): Plan | undefined {
-    return this.#planOf(this.#store.office.changes);
+    return this.#planOf(this.#store.viewState.changes);
   }
 
   /** Leaves the current view. Until another one begins, this replica takes part in none. */
@@ -88,7 +88,7 @@ export class Views {
 
   /** Sends another replica what it needs to take part in the current view. */
   sendTo(peer: HostId): void {
-    const { view, isActive, changes } = this.#store.office;
+    const { view, isActive, changes } = this.#store.viewState;
     this.#host.send(peer, 'viewChange', { view, changes: this.#vouchers.reportedBy(this.#host.id) });
     if (isActive && this.isLed) this.#host.send(peer, 'newView', { view, changes });
   }

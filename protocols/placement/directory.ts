@@ -1,5 +1,5 @@
 /**
- * The directory is the one host that decides who the members are. It keeps all views durably, and other hosts fetch
+ * The directory is the one machine that decides who the members are. It keeps all views durably, and other machines fetch
  * them.
  */
 
@@ -53,8 +53,8 @@ export async function directory(
   weightOf: WeightOf,
 ): Promise<void> {
   const host = directoryHost(parent);
-  const cell = new AtomicFile(host.disk, 'views');
-  const saved = await cell.read();
+  const file = new AtomicFile(host.disk, 'views');
+  const saved = await file.read();
   let views = saved === null ? [firstView(initial, weightOf)] : decodeJson<readonly View[]>(saved);
   host.expose((): DirectoryView => {
     const { version, members } = views.at(-1)!;
@@ -70,7 +70,7 @@ export async function directory(
     if (latest.version !== version) return false;
     if (next === null) throw new Refused(`${change.server} is the last member`);
     const all = [...views, next];
-    await cell.write(encodeJson(all));
+    await file.write(encodeJson(all));
     views = all;
     host.log('members changed', { version: next.version, [change.change]: change.server });
     return true;
@@ -110,7 +110,7 @@ export class ViewUpdater {
     this.#onChange = onChange;
   }
 
-  /** Adds views that another host sent along. */
+  /** Adds views that another machine sent along. */
   append(views: readonly View[]): void {
     if (this.history.append(views)) this.#onChange();
   }

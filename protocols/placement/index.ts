@@ -20,7 +20,7 @@ import { ring } from './ring.ts';
 import { type PlacementRules, placementServer, soundRules } from './server.ts';
 import { type PlacementScheme, weightsFor } from './view.ts';
 
-const promise =
+const guarantee =
   'Linearizable and durable, as long as disks keep what was synced. A key has one owner at a time, whichever views servers ' +
   'and clients know, and moves only to a server that joins or from one that leaves. There are no replicas: a key is ' +
   'available while its owner is up and, just after it has moved, the previous owner too. Servers can join and leave while ' +
@@ -38,7 +38,7 @@ const createProtocol = <Options extends PlacementOptions>(kind: Kind<Options>, r
   ({
     name: kind.name,
     about: kind.about,
-    guarantee: promise + kind.source,
+    guarantee: guarantee + kind.source,
     options: kind.options,
     roles: {
       server: {

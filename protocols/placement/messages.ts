@@ -43,7 +43,7 @@ export type PlacementWire = {
 
 /** The shape of an `OperationId`. */
 export const operationId = { session: text, sequence: count };
-const tenure = object({ key: text, since: count });
+const term = object({ key: text, since: count });
 
 export const placementShapes: Shapes<PlacementWire> = {
   operate: object({
@@ -55,7 +55,7 @@ export const placementShapes: Shapes<PlacementWire> = {
     }),
     version: count,
   }),
-  handOver: tenure,
-  received: tenure,
+  handOver: term,
+  received: term,
   offer: object({ keys: list(text), version: count }),
 };

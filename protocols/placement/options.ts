@@ -20,7 +20,7 @@ export const shareOptions = {
   },
 } as const satisfies OptionTable;
 
-/** All hosts must have the same options. */
+/** All machines must have the same options. */
 export const placementOptions = {
   ...shareOptions,
   viewInterval: {

@@ -6,16 +6,16 @@ import type { Completed, Operation, Result } from './messages.ts';
 export interface KeyRecord {
   readonly key: string;
   readonly value: Value;
-  /** The first view of the tenure for which the server obtained the key. */
+  /** The first view of the term for which the server obtained the key. */
   readonly since: number;
-  /** The first view of the next owner's tenure, once that one has taken over. */
+  /** The first view of the next owner's term, once that one has taken over. */
   readonly handedOver: number | null;
   readonly completed: readonly Completed[];
 }
 
 /**
- * Whether a server may serve a key in the tenure that starts with view `since`. A copy from an earlier tenure that was never
- * handed over is still the latest one. It is obtained again all the same, so that every tenure starts in one way.
+ * Whether a server may serve a key in the term that starts with view `since`. A copy from an earlier term that was never
+ * handed over is still the latest one. It is obtained again all the same, so that every term starts in one way.
  */
 export const isServable = (record: KeyRecord | undefined, since: number): boolean =>
   record !== undefined && record.handedOver === null && record.since >= since;
@@ -31,16 +31,12 @@ export type HandoverDecision =
 
 /**
  * What to do when the owner since view `since` asks for a key.
- * @param tenure the first view of the tenure of this server, which ended with view `since`
+ * @param term the first view of the term of this server, which ended with view `since`
  */
-export function decideHandover(
-  record: KeyRecord | undefined,
-  since: number,
-  tenure: number,
-): HandoverDecision {
+export function decideHandover(record: KeyRecord | undefined, since: number, term: number): HandoverDecision {
   if (record?.handedOver === since) return 'repeat';
   if (record !== undefined && (record.since >= since || (record.handedOver ?? 0) > since)) return 'refuse';
-  return isServable(record, tenure) ? 'hand over' : 'fetch first';
+  return isServable(record, term) ? 'hand over' : 'fetch first';
 }
 
 /**

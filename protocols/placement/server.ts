@@ -18,14 +18,14 @@ import {
 } from './messages.ts';
 import { isDirectory, type PlacementOptions } from './options.ts';
 import { applyOnce, decideHandover, isServable, type KeyRecord } from './record.ts';
-import { type PlacementScheme, type Tenure, ViewHistory } from './view.ts';
+import { type PlacementScheme, type Term, ViewHistory } from './view.ts';
 
 export interface PlacementRules {
   /** From which view on, and from whom, a server must obtain a key. */
-  readonly tenure: (views: ViewHistory, key: string, version: number) => Tenure;
+  readonly term: (views: ViewHistory, key: string, version: number) => Term;
 }
 
-export const soundRules: PlacementRules = { tenure: (views, key, version) => views.tenure(key, version) };
+export const soundRules: PlacementRules = { term: (views, key, version) => views.term(key, version) };
 
 /** The exposed state. */
 export interface ServerView {
@@ -61,7 +61,7 @@ class PlacementServer {
   /** Keys to offer to their owners, as of the view `#checkedVersion`. */
   readonly #foreign = new Set<string>();
   #checkedVersion = 0;
-  /** Keys that are being fetched, by tenure and key. */
+  /** Keys that are being fetched, by term and key. */
   readonly #fetches = new Map<string, Promise<void>>();
   #received = 0;
   /** Cached, because it is read after every event. */
@@ -127,10 +127,10 @@ class PlacementServer {
     if (this.#views.owner(key, version) !== this.#host.id) {
       throw new Refused(`${this.#host.id} did not own ${JSON.stringify(key)} before view ${since}`);
     }
-    const tenure = this.#rules.tenure(this.#views, key, version).since;
+    const term = this.#rules.term(this.#views, key, version).since;
     for (;;) {
       const record = this.#records.get(key);
-      const decision = decideHandover(record, since, tenure);
+      const decision = decideHandover(record, since, term);
       if (decision === 'refuse') throw new Refused(`${JSON.stringify(key)} has moved on since view ${since}`);
       if (decision === 'fetch first') {
         await this.#fetch(key, version);
@@ -170,12 +170,12 @@ class PlacementServer {
   /** Whether this server, as the owner of a key, has obtained it. */
   #mayServe(key: string): boolean {
     const { version } = this.#views;
-    return isServable(this.#records.get(key), this.#rules.tenure(this.#views, key, version).since);
+    return isServable(this.#records.get(key), this.#rules.term(this.#views, key, version).since);
   }
 
   /** Obtains a key that this server owns in a view from the previous owner, if there is one. */
   #fetch(key: string, version: number): Promise<void> {
-    const { since, previous } = this.#rules.tenure(this.#views, key, version);
+    const { since, previous } = this.#rules.term(this.#views, key, version);
     const name = `${since} ${key}`;
     let fetch = this.#fetches.get(name);
     if (fetch === undefined) {
@@ -188,7 +188,7 @@ class PlacementServer {
   async #obtain(key: string, since: number, previous: HostId | null): Promise<void> {
     const handover =
       previous === null ? { value: null, completed: [] } : await this.#request(previous, key, since);
-    // In the meantime this tenure may have ended, and another one started.
+    // In the meantime this term may have ended, and another one started.
     const known = this.#records.get(key);
     if (known !== undefined && known.since >= since) return;
     if (previous === null) this.#host.log('key created', { key, view: since });

@@ -61,7 +61,7 @@ const sorted = (members: readonly Member[]): Member[] =>
   [...members].sort((left, right) => (left.id < right.id ? -1 : 1));
 
 /** Consecutive views in which the same server owns a key. */
-export interface Tenure {
+export interface Term {
   /** The version of the first of these views. */
   readonly since: number;
   /** The owner in the view before; null if there is none. */
@@ -69,7 +69,7 @@ export interface Tenure {
 }
 
 /**
- * How many placements are cached. The first question about the tenure of a key looks at every view, so beyond this
+ * How many placements are cached. The first question about the term of a key looks at every view, so beyond this
  * number placements are computed again for each such key.
  */
 const placementsMax = 256;
@@ -77,17 +77,17 @@ const placementsMax = 256;
 /** The owners of a key in the views up to `known`. */
 interface Ownership {
   known: number;
-  /** The first view of each tenure, in order. */
-  readonly tenures: { readonly since: number; readonly owner: HostId | undefined }[];
+  /** The first view of each term, in order. */
+  readonly terms: { readonly since: number; readonly owner: HostId | undefined }[];
 }
 
-/** All views that a host knows, from the first one on without gaps. */
+/** All views that a machine knows, from the first one on without gaps. */
 export class ViewHistory {
   readonly #scheme: PlacementScheme;
   readonly #views: View[] = [];
   /** By version. */
   readonly #placements = new Map<number, Placement>();
-  /** By key. A new view does not change earlier tenures, so each view is looked at only once per key. */
+  /** By key. A new view does not change earlier terms, so each view is looked at only once per key. */
   readonly #ownerships = new Map<string, Ownership>();
 
   constructor(scheme: PlacementScheme) {
@@ -124,26 +124,26 @@ export class ViewHistory {
     return this.#placement(version)?.owners(key, n) ?? [];
   }
 
-  /** The tenure that includes a known view. */
-  tenure(key: string, version: number): Tenure {
-    const { tenures } = this.#ownership(key, version);
+  /** The term that includes a known view. */
+  term(key: string, version: number): Term {
+    const { terms } = this.#ownership(key, version);
     // Usually it is the last one.
-    let at = tenures.length - 1;
-    while (at > 0 && tenures[at]!.since > version) at -= 1;
-    return { since: tenures[at]?.since ?? 1, previous: tenures[at - 1]?.owner ?? null };
+    let at = terms.length - 1;
+    while (at > 0 && terms[at]!.since > version) at -= 1;
+    return { since: terms[at]?.since ?? 1, previous: terms[at - 1]?.owner ?? null };
   }
 
   #ownership(key: string, version: number): Ownership {
     let ownership = this.#ownerships.get(key);
     if (ownership === undefined) {
-      ownership = { known: 0, tenures: [] };
+      ownership = { known: 0, terms: [] };
       this.#ownerships.set(key, ownership);
     }
-    const { tenures } = ownership;
+    const { terms } = ownership;
     while (ownership.known < Math.min(version, this.version)) {
       ownership.known += 1;
       const owner = this.owner(key, ownership.known);
-      if (tenures.at(-1)?.owner !== owner) tenures.push({ since: ownership.known, owner });
+      if (terms.at(-1)?.owner !== owner) terms.push({ since: ownership.known, owner });
     }
     return ownership;
   }

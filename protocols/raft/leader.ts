@@ -20,7 +20,7 @@ import { Progress } from './progress.ts';
 import type { Rules } from './rules.ts';
 
 /** What a leader needs from its server. */
-export interface Office {
+export interface LeaderContext {
   readonly host: Host<RaftWire>;
   readonly options: RaftOptions;
   readonly rules: Rules;
@@ -44,7 +44,7 @@ export class Leader {
   readonly followers = new Map<HostId, Progress>();
   /** How far each of them is behind. */
   lags: Readonly<Record<HostId, Lag>> = {};
-  readonly #office: Office;
+  readonly #context: LeaderContext;
   readonly #sinceMs: number;
   readonly #requests: ClientRequests;
   readonly #waiting: WaitingQueries;
@@ -57,9 +57,9 @@ export class Leader {
   /** The last message without entries; most heartbeats are equal to the one before. */
   #heartbeat: AppendRequest | null = null;
 
-  constructor(office: Office, term: number) {
-    const { host, options, replica, rules } = office;
-    this.#office = office;
+  constructor(context: LeaderContext, term: number) {
+    const { host, options, replica, rules } = context;
+    this.#context = context;
     this.term = term;
     this.#sinceMs = host.clock.elapsed();
     // Long, because heartbeats notice a lost message earlier, and a slow link must not look like one.
@@ -76,7 +76,7 @@ export class Leader {
       quickMs: options.electionTimeout,
       roundMsMax: options.requestTimeout,
       settledTo: () => replica.commitIndex,
-      isOver: () => office.leader !== this,
+      isOver: () => context.leader !== this,
       follow: () => {
         this.#followConfiguration();
         const { joining } = this.#changes;
@@ -96,7 +96,7 @@ export class Leader {
         ? null
         : new ClusterClock(
             host.clock,
-            Math.max(lastTimeMs(replica), office.heardTime.now()),
+            Math.max(lastTimeMs(replica), context.heardTime.now()),
             rules.clusterTime,
           );
     this.#followConfiguration();
@@ -108,13 +108,13 @@ export class Leader {
 
   /** Appends a no-op, which lets the leader commit all earlier entries (§8), and announces the leader. */
   begin(): void {
-    this.#office.replica.append({ term: this.term, command: { kind: 'noop' } });
+    this.#context.replica.append({ term: this.term, command: { kind: 'noop' } });
     this.#save();
     this.#beat();
   }
 
   end(): void {
-    if (this.#time !== null) this.#office.heardTime.hear(this.term, this.#time.now());
+    if (this.#time !== null) this.#context.heardTime.hear(this.term, this.#time.now());
     this.#requests.end();
     this.#waiting.end();
     this.#changes.end();
@@ -144,7 +144,7 @@ export class Leader {
   /** The reply of the state machine at some moment during this call; undefined if the leadership ends first. */
   async read(query: Query): Promise<Message | undefined> {
     if (!(await this.#requests.confirmed())) return undefined;
-    const { machine } = this.#office.replica.state;
+    const { machine } = this.#context.replica.state;
     const waitMs = machine.waitMs?.(query) ?? 0;
     if (waitMs > 0) await this.#waiting.wait(query, waitMs);
     return machine.read(query, this.#time?.now() ?? 0);
@@ -157,7 +157,7 @@ export class Leader {
 
   /** Takes in a follower's reply to a request that was sent in `round`. */
   take(peer: HostId, request: AppendRequest, reply: AppendReply, round: number): void {
-    const { host, replica, rules } = this.#office;
+    const { host, replica, rules } = this.#context;
     const progress = this.followers.get(peer);
     if (progress === undefined) return;
     if (request.term === this.term && round > progress.confirmedRound) progress.confirmedRound = round;
@@ -175,8 +175,8 @@ export class Leader {
   /** A follower has stored the log up to `index`. */
   #accepted(progress: Progress, index: number): void {
     progress.accepted(index);
-    if (progress.matchIndex > this.#office.replica.commitIndex) this.#commit();
-    if (this.#office.leader === this) this.#proceed(progress);
+    if (progress.matchIndex > this.#context.replica.commitIndex) this.#commit();
+    if (this.#context.leader === this) this.#proceed(progress);
   }
 
   #proceed(progress: Progress): void {
@@ -187,12 +187,12 @@ export class Leader {
 
   /** Sends heartbeats, and steps down if a quorum does not reply any more. */
   #beat(): void {
-    const { host, options, replica, rules } = this.#office;
-    if (this.#office.leader !== this) return;
+    const { host, options, replica, rules } = this.#context;
+    if (this.#context.leader !== this) return;
     const since = host.clock.elapsed() - 2 * options.electionTimeout;
     const heardFrom = (voter: HostId) => voter === host.id || this.followers.get(voter)!.heardAt >= since;
     if (!rules.staysLeader(replica.configuration, heardFrom)) {
-      this.#office.stepDown('no quorum');
+      this.#context.stepDown('no quorum');
       return;
     }
     this.#measureLags();
@@ -207,8 +207,8 @@ export class Leader {
   }
 
   #measureLags(): void {
-    const now = this.#office.host.clock.elapsed();
-    const { lastIndex } = this.#office.replica.log;
+    const now = this.#context.host.clock.elapsed();
+    const { lastIndex } = this.#context.replica.log;
     const lags: Record<HostId, Lag> = {};
     for (const { id, lag, matchIndex } of this.followers.values()) {
       lags[id] = lag.measure(matchIndex, lastIndex, now, this.#sinceMs);
@@ -218,7 +218,7 @@ export class Leader {
 
   /** Appends the time to the log if something in the state machine has expired. */
   #advanceTime(): void {
-    const { state, lastApplied, log } = this.#office.replica;
+    const { state, lastApplied, log } = this.#context.replica;
     const dueMs = state.machine.time?.dueMs ?? null;
     if (this.#time === null || dueMs === null || this.#timeIndex > lastApplied) return;
     const at = this.#time.now();
@@ -239,7 +239,7 @@ export class Leader {
   }
 
   #maySendEntries(progress: Progress): boolean {
-    const { replica, rules, options } = this.#office;
+    const { replica, rules, options } = this.#context;
     const { nextIndex } = progress;
     return (
       nextIndex <= replica.log.lastIndex &&
@@ -250,7 +250,7 @@ export class Leader {
 
   /** Sends one message, with entries if possible. */
   #send(progress: Progress): void {
-    const { host, replica, options } = this.#office;
+    const { host, replica, options } = this.#context;
     const { log } = replica;
     // A follower that needs earlier entries must reject the start of the log before it is sent a snapshot: it may have them.
     const prevIndex = Math.max(progress.nextIndex, log.firstIndex) - 1;
@@ -268,7 +268,7 @@ export class Leader {
     const { flight } = progress;
     const { round } = this.#requests;
     const carries = request.entries.length > 0;
-    const { host } = this.#office;
+    const { host } = this.#context;
     const sentAt = host.clock.elapsed();
     const reply = await answerOf(host.call(progress.id, 'appendEntries', request, this.#callOptions));
     if (reply === undefined) {
@@ -279,21 +279,21 @@ export class Leader {
     if (carries) progress.landed(flight);
     // Not when the reply arrived: a leader whose links take too long must step down, too.
     if (sentAt > progress.heardAt) progress.heardAt = sentAt;
-    this.#office.onAppendReply(progress.id, request, reply, round);
+    this.#context.onAppendReply(progress.id, request, reply, round);
   }
 
   /** Sends the latest snapshot to a follower that needs entries which the log no longer has (§7). */
   async #sendSnapshot(progress: Progress): Promise<void> {
     if (progress.installing) return;
     progress.installing = true;
-    const { host, options, replica } = this.#office;
+    const { host, options, replica } = this.#context;
     const { snapshot } = replica;
     const isStored = await sendSnapshot(snapshot, options.batchCharactersMax, async (part) => {
       const request = { ...part, term: this.term };
       const reply = await answerOf(host.call(progress.id, 'installSnapshot', request, this.#callOptions));
       if (reply === undefined) return null;
-      this.#office.onTerm(reply.term);
-      return this.#office.leader === this ? reply.received : null;
+      this.#context.onTerm(reply.term);
+      return this.#context.leader === this ? reply.received : null;
     });
     progress.installing = false;
     if (isStored) this.#accepted(progress, snapshot.lastIndex);
@@ -301,23 +301,23 @@ export class Leader {
 
   #heartbeatAfter(prevIndex: number): AppendRequest {
     const last = this.#time === null ? this.#heartbeat : null;
-    const { commitIndex } = this.#office.replica;
+    const { commitIndex } = this.#context.replica;
     if (last?.prevIndex === prevIndex && last.commitIndex === commitIndex) return last;
     this.#heartbeat = this.#requestAfter(prevIndex, noEntries);
     return this.#heartbeat;
   }
 
   #requestAfter(prevIndex: number, entries: readonly Entry[]): AppendRequest {
-    const { log, commitIndex } = this.#office.replica;
+    const { log, commitIndex } = this.#context.replica;
     const request = { term: this.term, prevIndex, prevTerm: log.termAt(prevIndex), entries, commitIndex };
     return this.#time === null ? request : { ...request, timeMs: this.#time.now() };
   }
 
   /** Stores the log while it is being sent; the leader's own copy counts once it is durable (thesis §10.2.1). */
   #save(): void {
-    const { host, replica } = this.#office;
+    const { host, replica } = this.#context;
     const saved = replica.save().then(() => {
-      if (this.#office.leader !== this) return;
+      if (this.#context.leader !== this) return;
       this.#commit();
       this.#requests.serveReads();
     });
@@ -325,19 +325,19 @@ export class Leader {
   }
 
   #commit(): void {
-    const { host, rules, replica } = this.#office;
+    const { host, rules, replica } = this.#context;
     const replicated = rules.storedByQuorum(replica.configuration, (voter) =>
       voter === host.id ? replica.savedTo : this.followers.get(voter)!.matchIndex,
     );
     this.#requests.commitTo(rules.committedIndex(replica.commitIndex, replicated, replica.log, this.term));
     this.#waiting.changed(replica.state.machine);
-    // A leader that is removed stays in office until that is committed (thesis §4.2.2).
-    if (isRemoved(host.id, replica) && this.#office.leader === this) this.#office.stepDown('removed');
+    // A leader that is removed keeps leading until that is committed (thesis §4.2.2).
+    if (isRemoved(host.id, replica) && this.#context.leader === this) this.#context.stepDown('removed');
   }
 
   /** The latest round of messages to which a quorum, including this server, has replied. */
   #confirmedRound(): number {
-    const { host, replica } = this.#office;
+    const { host, replica } = this.#context;
     return reachedByQuorum(replica.configuration, (voter) =>
       voter === host.id ? this.#requests.round : this.followers.get(voter)!.confirmedRound,
     );
@@ -347,7 +347,7 @@ export class Leader {
 
   /** Replicates to all other members and to a joining server. */
   #followConfiguration(): void {
-    const { host, replica } = this.#office;
+    const { host, replica } = this.#context;
     const { voters, learners = [] } = replica.configuration;
     const members = new Set([...voters, ...learners]);
     const { joining } = this.#changes;

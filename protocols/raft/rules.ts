@@ -19,7 +19,7 @@ export interface Rules extends LogRules {
   /** How a server answers a request for its vote (§5.2, §5.4.1). */
   readonly decideVote: typeof decideVote;
   /** Resolves when term and vote are durable; replies that depend on them wait for it (figure 2). */
-  readonly persistVote: (cell: AtomicFile, vote: Vote) => Promise<void>;
+  readonly persistVote: (file: AtomicFile, vote: Vote) => Promise<void>;
   /** The last entry that a quorum stores, learners not included (thesis §4.2.1). */
   readonly storedByQuorum: typeof reachedByQuorum;
   /** What a leader may commit (§5.4.2). */
@@ -30,7 +30,7 @@ export interface Rules extends LogRules {
   readonly keptTo: typeof keptTo;
   /** Whether the leader of `term` considers the reply to a request of `requestTerm`. */
   readonly countsReply: (requestTerm: number, term: number) => boolean;
-  /** Whether a leader stays in office if only these servers reply (thesis §6.2). */
+  /** Whether a leader keeps leading if only these servers reply (thesis §6.2). */
   readonly staysLeader: typeof isQuorum;
   /** Whether a leader may change the configuration now (thesis §4.1, and the correction of 2015). */
   readonly mayChange: typeof mayChange;

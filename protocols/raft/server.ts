@@ -18,7 +18,7 @@ import type { Service } from '../log/state.ts';
 import { recovering } from '../recovering.ts';
 import { HeardTime } from './cluster-time.ts';
 import { noVote, type Vote, type Voter } from './election.ts';
-import { Leader, type Office } from './leader.ts';
+import { Leader, type LeaderContext } from './leader.ts';
 import {
   type AppendReply,
   type AppendRequest,
@@ -61,7 +61,7 @@ export function raftServer(
 
 const noLags = Object.freeze({});
 
-class Server implements Office {
+class Server implements LeaderContext {
   readonly host: Host<RaftWire>;
   readonly options: RaftOptions;
   readonly rules: Rules;
@@ -77,8 +77,8 @@ class Server implements Office {
   readonly #vote: DurableValue<Vote>;
   readonly #redirection: Redirection<RaftWire>;
   readonly #snapshot = new IncomingSnapshot();
-  readonly #currency = new Staleness();
-  readonly #succession = new LeaderWatch();
+  readonly #staleness = new Staleness();
+  readonly #leaderWatch = new LeaderWatch();
   /** `elapsed` time of the last message from a leader, or of anything else that postpones an election. */
   #quietSince: number;
   /** The reply to most messages of a term. */
@@ -184,7 +184,7 @@ class Server implements Office {
     this.leader = leader;
     host.log('leader elected', { term });
     this.statistics.elections++;
-    this.#succession.heard(term, host.id);
+    this.#leaderWatch.heard(term, host.id);
     leader.begin();
     this.#service.led?.(() => this.leader === leader);
   }
@@ -305,7 +305,7 @@ class Server implements Office {
     this.heardTime.hear(term);
     if (this.role !== 'follower' || this.leaderId !== leader) {
       this.#follow(leader, 'another leader');
-      this.#succession.heard(term, leader);
+      this.#leaderWatch.heard(term, leader);
     }
     this.#quietSince = this.host.clock.elapsed();
     return true;
@@ -379,7 +379,7 @@ class Server implements Office {
     const { lastApplied, state } = this.replica;
     const { seenTo, maxAgeMs, ...strong } = request;
     const now = this.host.clock.elapsed();
-    if (seenTo !== undefined && this.#currency.includes(now - (maxAgeMs ?? Infinity), lastApplied)) {
+    if (seenTo !== undefined && this.#staleness.includes(now - (maxAgeMs ?? Infinity), lastApplied)) {
       if (lastApplied < seenTo) return { status: 'behind' };
       this.statistics.reads++;
       return { status: 'value', value: state.machine.read(request, state.timeMs), index: lastApplied };
@@ -393,7 +393,7 @@ class Server implements Office {
     // The reply of the leader is current, and says when this server will be.
     const reply = await this.#redirect('read', { ...strong, relay: true });
     const since = this.rules.currentSince(now, this.host.clock.elapsed());
-    if (reply.status === 'value') this.#currency.learn(reply.index, since);
+    if (reply.status === 'value') this.#staleness.learn(reply.index, since);
     return reply;
   }
 
@@ -402,7 +402,7 @@ class Server implements Office {
   }
 
   onSuccessor({ epoch }: Request<'successor'>): Reply<'successor'> {
-    return this.#succession.after(epoch, this.host.clock, this.options.attemptTimeout / 2);
+    return this.#leaderWatch.after(epoch, this.host.clock, this.options.attemptTimeout / 2);
   }
 
   #redirect<K extends 'register' | 'write' | 'read' | 'change'>(kind: K, request: Request<K>) {

@@ -15,7 +15,7 @@ export type Placement = {
   readonly groups: Readonly<Record<string, readonly HostId[]>>;
 };
 
-/** The placement at the start, which all hosts compute alike. */
+/** The placement at the start, which all machines compute alike. */
 export function firstPlacement(servers: readonly HostId[], { groups, replicas }: Layout): Placement {
   const names = [...Array.from({ length: groups }, (_, group) => nameOf(group)), mapGroup];
   return placed(

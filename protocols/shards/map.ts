@@ -83,7 +83,7 @@ export class ShardMap {
     return revision;
   }
 
-  /** Records a split that a group has carried out, unless another host has done so. */
+  /** Records a split that a group has carried out, unless another machine has done so. */
   async record({ at, into, group }: Split): Promise<void> {
     const key = startKey(into);
     await this.#store.transact({
@@ -119,7 +119,7 @@ export class ShardMap {
     await this.#store.transact({ if: [{ key, value: null }], do: [{ kind: 'put', key, value: to }] });
   }
 
-  /** Records that a move is complete, unless another host has done so. */
+  /** Records that a move is complete, unless another machine has done so. */
   async complete({ shard, to, number }: Move): Promise<void> {
     const key = moveKey(shard);
     await this.#store.transact({

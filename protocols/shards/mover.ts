@@ -8,12 +8,12 @@ import type { SavedShard } from './shard.ts';
  * Runs on the leader of the map's group, so that another server continues if it fails. Each step may be repeated, and by several servers
  * at a time.
  *
- * @param patienceMs how long a former leader may take to notice that it should stop
+ * @param timeoutMs how long a former leader may take to notice that it should stop
  */
-export async function moveShards(map: ShardMap, isLeader: () => boolean, patienceMs: number): Promise<void> {
+export async function moveShards(map: ShardMap, isLeader: () => boolean, timeoutMs: number): Promise<void> {
   while (isLeader()) {
     if ((await answerOf(map.refresh().then(() => true))) === undefined) continue;
-    if (map.moves.length === 0) await map.changed(patienceMs);
+    if (map.moves.length === 0) await map.changed(timeoutMs);
     else await Promise.all(map.moves.map((move) => answerOf(carryOut(move, map))));
   }
 }

@@ -2,15 +2,15 @@
 import type { HostId } from '../host.ts';
 import { count, list, object, text } from '../shape.ts';
 
-/** A position in the order in which one host assigns transaction ids. */
+/** A position in the order in which one machine assigns transaction ids. */
 export interface Position {
-  /** Incarnations of the host, and transactions of one incarnation, are numbered from 1. */
+  /** Incarnations of the machine, and transactions of one incarnation, are numbered from 1. */
   readonly incarnation: number;
   readonly number: number;
 }
 
 export interface TransactionId extends Position {
-  /** The host that assigned the id and coordinates the transaction. */
+  /** The machine that assigned the id and coordinates the transaction. */
   readonly origin: HostId;
 }
 
@@ -34,7 +34,7 @@ export const isAfter = (one: Position, other: Position): boolean =>
   one.incarnation === other.incarnation ? one.number > other.number : one.incarnation > other.incarnation;
 
 /**
- * All transactions of one host up to this position are finished, except those in `open`: nothing will be done for
+ * All transactions of one machine up to this position are finished, except those in `open`: nothing will be done for
  * them any more, and no participant is in doubt about one that took effect. Participants may therefore forget them,
  * provided that they ignore messages about them that arrive later. (In RIFL, clients likewise report their first
  * unanswered request: Lee et al., *Implementing Linearizability at Large Scale and Low Latency*, SOSP 2015.)
@@ -43,7 +43,7 @@ export type Horizon = Position & { readonly open: readonly string[] };
 
 export const horizonShape = object({ incarnation: count, number: count, open: list(text) });
 
-/** The latest horizon of each host, as far as a participant knows. */
+/** The latest horizon of each machine, as far as a participant knows. */
 export class Horizons {
   readonly #byOrigin = new Map<HostId, Horizon>();
 

@@ -1,4 +1,4 @@
-/** Transactions across several hosts. */
+/** Transactions across several machines. */
 
 export type { AccountsView } from './bank/accounts.ts';
 export { type BankClient, bankClients } from './bank/client.ts';

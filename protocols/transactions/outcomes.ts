@@ -1,6 +1,6 @@
 import { type Horizon, isAfter, type Position, parseId, start } from './ids.ts';
 
-/** The outcomes of the latest transactions of a host, for clients that ask again. */
+/** The outcomes of the latest transactions of a machine, for clients that ask again. */
 export class Outcomes<T> {
   readonly #latest = new Map<string, T>();
   readonly #countMax: number;
@@ -43,7 +43,7 @@ export class Outcomes<T> {
     return id !== null && !this.#latest.has(transaction) && !isAfter(id, this.#forgottenUpTo);
   }
 
-  /** @param open the transactions of this host that are not finished */
+  /** @param open the transactions of this machine that are not finished */
   horizon(open: Iterable<string>): Horizon {
     const position = this.#forgottenUpTo;
     const isBefore = (transaction: string) => {

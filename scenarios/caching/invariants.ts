@@ -1,5 +1,5 @@
 /** Invariants about the content of caches and the store, and a check for invalidation. */
-import { type CacheNodeView, matches, type StoreView } from '../../protocols/caching/index.ts';
+import { type CacheServerView, matches, type StoreView } from '../../protocols/caching/index.ts';
 import {
   alwaysOver,
   atMostOneInFlight,
@@ -19,7 +19,7 @@ import {
 } from '../../sim/check/index.ts';
 import type { Check } from '../../sim/index.ts';
 
-type Shown = Partial<Omit<CacheNodeView, 'version'> & Omit<StoreView, 'version'>> | undefined;
+type Shown = Partial<Omit<CacheServerView, 'version'> & Omit<StoreView, 'version'>> | undefined;
 
 /** Null and a missing key are the same: caches store null, the store does not. */
 const known = (pairs: Iterable<readonly [key: string, value: unknown]>): [string, unknown][] =>
@@ -51,7 +51,7 @@ const feedDurable = alwaysOver(
     let store: { readonly host: string; readonly sinceUs: number; readonly version: number } | undefined;
     let cache = { host: '', sinceUs: 0, feedPosition: 0 };
     return ({ host, up, state, atUs: sinceUs }) => {
-      const { stored, version, feedPosition } = ((up && state) || {}) as Partial<CacheNodeView & StoreView>;
+      const { stored, version, feedPosition } = ((up && state) || {}) as Partial<CacheServerView & StoreView>;
       if (Array.isArray(stored)) store = { host, sinceUs, version: version! };
       else if (feedPosition && feedPosition > cache.feedPosition) cache = { host, sinceUs, feedPosition };
       if (store === undefined || store.version >= cache.feedPosition) return undefined;
@@ -74,7 +74,7 @@ const feedApplied = alwaysOver(
     const replaced = new Map<string, number>();
     return ({ host, up, state, atUs: sinceUs }) => {
       const { stored, version, cached, feedPosition } = ((up && state) || {}) as Partial<
-        CacheNodeView & StoreView
+        CacheServerView & StoreView
       >;
       if (Array.isArray(stored) && stored !== latest) {
         for (const [key, value] of latest) if (value !== null) replaced.set(`${key} ${value}`, version!);
@@ -144,7 +144,7 @@ const fresh: Check = {
   judge: ({ history }) => freshAfterInvalidation(history),
 };
 
-const counted = (name: string, about: string, of: keyof CacheNodeView['statistics']): CoveragePoint =>
+const counted = (name: string, about: string, of: keyof CacheServerView['statistics']): CoveragePoint =>
   sometimes(name, about, ({ state }) => ((state as Shown)?.statistics?.[of] ?? 0) > 0);
 
 const rarities: readonly CoveragePoint[] = [

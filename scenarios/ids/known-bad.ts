@@ -64,7 +64,7 @@ const sameEntropy: Protocol = {
 };
 
 /** The promise to persist is not waited for. */
-const early = { persist: async (cell: AtomicFile, next: number) => void cell.write(encodeJson(next)) };
+const early = { persist: async (file: AtomicFile, next: number) => void file.write(encodeJson(next)) };
 
 const countsInMemory: Protocol = {
   ...counterWith(early),

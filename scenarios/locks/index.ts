@@ -6,7 +6,7 @@ import {
   raftLock,
   redlockLock,
   replicatedLock,
-  singleNodeLock,
+  singleServerLock,
 } from '../../protocols/locks/index.ts';
 import type { Protocol } from '../../protocols/protocol.ts';
 import type { Check, Workload } from '../../sim/index.ts';
@@ -18,7 +18,7 @@ import { sections } from './section-workload.ts';
 import { lock } from './workload.ts';
 
 export const protocols: readonly Protocol[] = [
-  singleNodeLock,
+  singleServerLock,
   redlockLock,
   replicatedLock,
   raftLock,

@@ -8,12 +8,12 @@ import {
   raftLockWith,
   redlockWith,
   replicatedLockWith,
-  singleNodeLockWith,
+  singleServerLockWith,
 } from '../../protocols/locks/index.ts';
 import type { Protocol } from '../../protocols/protocol.ts';
 
 const singleNode = (name: string, about: string, replaced: Partial<LockRules>): Protocol => ({
-  ...singleNodeLockWith(replaced),
+  ...singleServerLockWith(replaced),
   name,
   about,
 });

@@ -1,5 +1,5 @@
 import { isAhead, type Position } from '../../protocols/locks/replicated/failover.ts';
-import type { ReplicatedView } from '../../protocols/locks/replicated/node.ts';
+import type { ReplicatedView } from '../../protocols/locks/replicated/server.ts';
 import { majority } from '../../protocols/quorum.ts';
 import { type Invariant, shownByStates } from '../../sim/check/index.ts';
 

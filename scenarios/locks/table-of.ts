@@ -1,6 +1,6 @@
 /** The locks that a server knows, in the same form for all lock services. */
 import type { StoreView } from '../../protocols/coordination/index.ts';
-import { blockerOf, type Place, queueOf, type TableState } from '../../protocols/locks/index.ts';
+import { blockerOf, type QueueEntry, queueOf, type TableState } from '../../protocols/locks/index.ts';
 import type { RaftView } from '../../protocols/raft/index.ts';
 
 export interface LocksView {
@@ -33,7 +33,7 @@ export function tableOf(state: unknown): LocksView | undefined {
 
 /** The locks in a coordination service: a folder for each key, with those that hold it and those that wait. */
 function locksIn(items: StoreView['items'], sessions: StoreView['sessions']): LocksView {
-  const before = new Map<string, Place[]>();
+  const before = new Map<string, QueueEntry[]>();
   const [locked, waiting]: [LocksView['locked'][number][], LocksView['waiting'][number][]] = [[], []];
   for (const place of queueOf([...items.values()].filter(({ key }) => key.startsWith('locks/')))) {
     const { name, owner, token: ticket, isShared: shared } = place;

@@ -25,6 +25,6 @@ export const knownBad: readonly Protocol[] = [
   knownBadProtocol(
     'zoo/placement-unasked',
     'Placement whose servers do not ask the previous owner for a key, which may not know that it has moved.',
-    { tenure: (views, key, version) => ({ ...views.tenure(key, version), previous: null }) },
+    { term: (views, key, version) => ({ ...views.term(key, version), previous: null }) },
   ),
 ];

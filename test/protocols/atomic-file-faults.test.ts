@@ -14,12 +14,12 @@ const read = async (disk: FaultyDisk) => {
 
 test('a write after a failed sync makes its value durable', async () => {
   const disk = new FaultyDisk();
-  const cell = new AtomicFile(disk, 'vote');
-  await cell.write(bytesOf('old'));
+  const file = new AtomicFile(disk, 'vote');
+  await file.write(bytesOf('old'));
   const operations = [false, true];
   disk.fails = () => operations.shift() ?? false;
-  await expect(cell.write(bytesOf('lost'))).rejects.toSatisfy(isDiskError);
-  await cell.write(bytesOf('kept'));
+  await expect(file.write(bytesOf('lost'))).rejects.toSatisfy(isDiskError);
+  await file.write(bytesOf('kept'));
   disk.crash('lose-all', (limit) => limit - 1);
   expect(await read(disk)).toBe('kept');
 });
@@ -36,7 +36,7 @@ const lives = fc.array(
   { minLength: 1, maxLength: 5 },
 );
 
-test('a cell contains the old value or the new one after any crashes, errors and torn writes', async () => {
+test('an atomic file contains the old value or the new one after any crashes, errors and torn writes', async () => {
   await fc.assert(
     fc.asyncProperty(lives, fc.infiniteStream(fc.nat(1 << 20)), async (lives, draws) => {
       const disk = new FaultyDisk();
@@ -59,10 +59,10 @@ test('a cell contains the old value or the new one after any crashes, errors and
         try {
           await Promise.race([looking, quiet()]);
           if (disk.isDead) throw undefined;
-          const cell = new AtomicFile(disk, 'vote');
+          const file = new AtomicFile(disk, 'vote');
           for (const value of values) {
             const latest = written.push(value) - 1;
-            const writing = cell.write(bytesOf(value)).then(() => {
+            const writing = file.write(bytesOf(value)).then(() => {
               acknowledged = Math.max(acknowledged, latest);
             });
             writing.catch(() => {});

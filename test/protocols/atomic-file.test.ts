@@ -9,16 +9,16 @@ const read = async (disk: CrashDisk) => {
   return value === null ? null : new TextDecoder().decode(value);
 };
 
-test('a new cell contains null', async () => {
+test('a new atomic file contains null', async () => {
   expect(await read(new CrashDisk())).toBe(null);
 });
 
 test('the last of several writes wins', async () => {
   const disk = new CrashDisk();
-  const cell = new AtomicFile(disk, 'vote');
-  void cell.write(bytesOf('a much longer value than the next one'));
-  void cell.write(bytesOf('two'));
-  await cell.write(bytesOf('three'));
+  const file = new AtomicFile(disk, 'vote');
+  void file.write(bytesOf('a much longer value than the next one'));
+  void file.write(bytesOf('two'));
+  await file.write(bytesOf('three'));
   disk.crash(() => false);
   expect(await read(disk)).toBe('three');
 });
@@ -31,9 +31,9 @@ test('a crash at any point leaves the old value or the new one, and the new one 
       const before = disk.asked.length;
       const failing = new CrashDisk(before + changes);
       const acknowledged = new Set<string>();
-      const cell = new AtomicFile(failing, 'vote');
+      const file = new AtomicFile(failing, 'vote');
       for (const value of ['old', 'the new one', 'newest']) {
-        void cell.write(bytesOf(value)).then(() => acknowledged.add(value));
+        void file.write(bytesOf(value)).then(() => acknowledged.add(value));
       }
       await quiet();
       let fate = fates;

@@ -53,7 +53,7 @@ export interface Result {
   readonly came: readonly string[];
 }
 
-const patienceMs = 30_000;
+const timeoutMs = 30_000;
 
 export async function play(plan: Plan): Promise<Result> {
   const folder = await mkdtemp(join(tmpdir(), 'skerry-real-'));
@@ -121,7 +121,7 @@ class RealHosts {
     const end = await load.run(programs.map(({ done }) => done));
     await Promise.all(disturbances);
     const history = historyOf(events);
-    const untilMs = performance.now() + patienceMs;
+    const untilMs = performance.now() + timeoutMs;
     const model = workload.model === undefined ? undefined : catalogue.models.get(workload.model);
     // Give *eventually* invariants time to be satisfied.
     while (!this.#judges.isSettled && performance.now() < untilMs) {

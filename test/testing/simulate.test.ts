@@ -1,7 +1,7 @@
 /** Tests with `simulate`: what a test body can do, and how failures are reported. */
 import { describe, expect, test } from 'vitest';
 import { type Host, isRefused, isTimedOut } from '../../protocols/host.ts';
-import { lockClients, singleNodeLock } from '../../protocols/locks/index.ts';
+import { lockClients, singleServerLock } from '../../protocols/locks/index.ts';
 import type { Protocol } from '../../protocols/protocol.ts';
 import { raft } from '../../protocols/raft/index.ts';
 import type { TestWorld } from '../../sim/index.ts';
@@ -105,7 +105,7 @@ describe('a test body', () => {
 
   simulate(
     'can use any client library of a protocol',
-    { protocol: singleNodeLock, seeds: 3 },
+    { protocol: singleServerLock, seeds: 3 },
     async (world) => {
       const held = await world.use(lockClients, ({ locks }) => locks.acquire('orders'));
       const late = world.use(

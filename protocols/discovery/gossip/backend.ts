@@ -10,7 +10,7 @@ export function gossipBackend(
   nodes: readonly HostId[],
   options: GossipDiscoveryOptions,
 ): Backend {
-  /** Where this host renews its registrations, until that node fails. */
+  /** Where this machine renews its registrations, until that server fails. */
   let home = host.random.below(nodes.length, 'home node');
   let stamp: Stamp | null = null;
   return {

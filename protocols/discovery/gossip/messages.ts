@@ -1,9 +1,9 @@
-/** The messages between nodes of the registry, and those of its clients. */
+/** The messages between servers of the registry, and those of its clients. */
 import type { Shapes } from '../../host.ts';
 import { count, flag, nothing, nullable, number, object, oneOf, record, text } from '../../shape.ts';
 import type { Entry, Lease } from '../backend.ts';
 
-/** When a node answered, by its own clock. Valid until the node restarts. */
+/** When a server answered, by its own clock. Valid until the server restarts. */
 export type Stamp = { readonly life: string; readonly atMs: number };
 
 export type GossipRegistryWire = {
@@ -15,9 +15,9 @@ export type GossipRegistryWire = {
     readonly stamp: Stamp;
     readonly isStored: boolean;
   };
-  /** Everything that the node knows, for other nodes. */
+  /** Everything that the server knows, for other servers. */
   pull(request: null): { readonly leases: readonly Lease[]; readonly isComplete: boolean };
-  /** @throws Refused the node has just started, and may not know all instances */
+  /** @throws Refused the server has just started, and may not know all instances */
   list(request: { readonly service: string }): { readonly leases: readonly Lease[] };
 };
 

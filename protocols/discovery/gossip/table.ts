@@ -1,5 +1,5 @@
 /**
- * The registrations that a node knows. All of them expire, so a deregistration only has to be remembered for as long as a
+ * The registrations that a server knows. All of them expire, so a deregistration only has to be remembered for as long as a
  * lease: by then, every older copy has expired as well.
  */
 import type { Entry, Lease } from '../backend.ts';

@@ -45,7 +45,7 @@ export interface OrderClient {
 
 export const orderClients = clientKind<OrderClient>('orders');
 
-/** A host's role follows from the prefix of its name. */
+/** A machine's role follows from the prefix of its name. */
 const prefixes = { shop: 'shop', worker: 'worker', depot: 'depot' } as const;
 const hostOf = (role: keyof typeof prefixes, servers: readonly HostId[]): HostId =>
   servers.find((id) => id.replace(/\d+$/, '') === prefixes[role])!;

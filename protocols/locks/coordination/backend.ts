@@ -3,7 +3,7 @@ import { type Action, Compacted, type Coordination, type Item } from '../../coor
 import type { Clock } from '../../host.ts';
 import type { Backend } from '../backend.ts';
 import type { OwnedKey } from '../messages.ts';
-import { blockerOf, folderOf, type Place, queueOf, wishOf } from './queue.ts';
+import { blockerOf, folderOf, type QueueEntry, queueOf, wishOf } from './queue.ts';
 
 /** What a client watches that did not get a key, and from which revision on. */
 interface Wait {
@@ -37,7 +37,7 @@ export function coordinationLocks(
 
   const queue = async (key: string) => {
     const { revision, items } = await store.list(folderFor(key));
-    return { revision, places: queueOf(items) };
+    return { revision, entries: queueOf(items) };
   };
 
   const close = async (session: string): Promise<boolean> =>
@@ -65,8 +65,8 @@ export function coordinationLocks(
       const folder = folderFor(key);
       const name = folder + session;
       const wish = wishOf(ask, clock.now());
-      /** Whether the client has to wait behind these places. */
-      const isBlocked = (before: readonly Place[], after: number): boolean => {
+      /** Whether the client has to wait behind these entries. */
+      const isBlocked = (before: readonly QueueEntry[], after: number): boolean => {
         const blocker = rules.blocker(before, wish, waits.get(key)?.name);
         if (blocker === undefined) waits.delete(key);
         else waits.set(key, { name: wakesAll ? folderOf(blocker) : blocker, after });
@@ -77,8 +77,8 @@ export function coordinationLocks(
         { kind: 'put', key: name, value: JSON.stringify(wish), session },
       ];
       if (!fair) {
-        const { revision, places } = await queue(key);
-        if (isBlocked(places, revision)) return null;
+        const { revision, entries } = await queue(key);
+        if (isBlocked(entries, revision)) return null;
         const joined = await store.transact({ if: [{ key: folder, revision }], do: join });
         return joined.held ? { token: joined.revision } : null;
       }
@@ -88,9 +88,9 @@ export function coordinationLocks(
         do: [...join, look],
         else: [{ kind: 'renew', session, ttlMs }, look],
       });
-      const places = queueOf(results.at(-1) as readonly Item[]);
-      const at = places.findIndex(({ owner }) => owner === session);
-      return isBlocked(places.slice(0, at), revision) ? null : { token: places[at]!.token };
+      const entries = queueOf(results.at(-1) as readonly Item[]);
+      const at = entries.findIndex(({ owner }) => owner === session);
+      return isBlocked(entries.slice(0, at), revision) ? null : { token: entries[at]!.token };
     },
     async renew({ owner: session, ttlMs }) {
       const { results } = await store.transact({ do: [{ kind: 'renew', session, ttlMs }] });
@@ -105,7 +105,7 @@ export function coordinationLocks(
       await (wait === undefined ? timeout : Promise.race([deletion(wait, ms), timeout]));
     },
     async info(key) {
-      const [holder] = (await queue(key)).places;
+      const [holder] = (await queue(key)).entries;
       const session = holder === undefined ? null : await store.sessionInfo(holder.owner);
       if (holder === undefined || session === null) return null;
       const { owner, token, askedAt, metadata } = holder;
@@ -113,8 +113,8 @@ export function coordinationLocks(
       return { key, owner, token, acquiredAt: askedAt, expiresAt: clock.now() + ttl, ttl, metadata };
     },
     async forceUnlock(key) {
-      const { places } = await queue(key);
-      const holders = places.filter((place, at) => blockerOf(places.slice(0, at), place) === undefined);
+      const { entries } = await queue(key);
+      const holders = entries.filter((entry, at) => blockerOf(entries.slice(0, at), entry) === undefined);
       const closing = holders.map(({ owner: session }): Action => ({ kind: 'close', session }));
       return (await store.transact({ do: closing })).results.includes(true);
     },

@@ -25,10 +25,10 @@ export function coordinationLockWith(replaced: Partial<LockRules & QueueRules>) 
     about: 'Locks, read-write locks and semaphores in a coordination service, with fencing tokens.',
     guarantee:
       'No two clients hold the same lock at the same time, unless both share it, provided that no clock runs faster than ' +
-      'another by more than driftPpm. Wall clocks may jump, and hosts may pause or crash. Fencing tokens are revisions, which ' +
+      'another by more than driftPpm. Wall clocks may jump, and machines may pause or crash. Fencing tokens are revisions, which ' +
       'always increase, so that the guarded resource rejects writes from earlier holders once it has accepted one from a later ' +
       'holder. Fair clients are served in the order of their requests, and a release wakes only the next one. Locks are ' +
-      'granted while a majority of the nodes is up and connected. Hunt et al., ZooKeeper (USENIX ATC 2010), §2.4: simple locks ' +
+      'granted while a majority of the servers is up and connected. Hunt et al., ZooKeeper (USENIX ATC 2010), §2.4: simple locks ' +
       'without herd effect, read/write locks; Burrows, The Chubby lock service (OSDI 2006), §2.4.',
     options: coordinationLockOptions,
     roles: {

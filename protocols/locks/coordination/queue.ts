@@ -2,7 +2,7 @@
 import type { Item } from '../../coordination/index.ts';
 import type { AcquireRequest } from '../messages.ts';
 
-/** What a place in the queue is for. */
+/** What an entry in the queue is for. */
 export interface Wish {
   readonly isShared: boolean;
   /** How many may hold the key at the same time; null without a limit. */
@@ -12,7 +12,7 @@ export interface Wish {
   readonly askedAt: number;
 }
 
-export interface Place extends Wish {
+export interface QueueEntry extends Wish {
   /** The key in the store. It disappears with the session of the owner. */
   readonly name: string;
   readonly owner: string;
@@ -27,8 +27,8 @@ export const wishOf = ({ shared, limit, metadata }: AcquireRequest, askedAt: num
   askedAt,
 });
 
-/** The places in a folder, first come first. */
-export const queueOf = (items: readonly Item[]): readonly Place[] =>
+/** The entries in a folder, first come first. */
+export const queueOf = (items: readonly Item[]): readonly QueueEntry[] =>
   items
     .map(({ key: name, value, created: token, session }) => {
       const wish = JSON.parse(String(value)) as Wish;
@@ -37,16 +37,16 @@ export const queueOf = (items: readonly Item[]): readonly Place[] =>
     .sort((one, other) => one.token - other.token);
 
 /**
- * What has to change before a wish can be granted: the place or folder to watch, or undefined if it can be granted now.
+ * What has to change before a wish can be granted: the entry or folder to watch, or undefined if it can be granted now.
  *
- * An exclusive owner waits for the place before it, and a shared one for the last exclusive place before it, so that a release
+ * An exclusive owner waits for the entry before it, and a shared one for the last exclusive entry before it, so that a release
  * wakes a single client (Hunt et al., *ZooKeeper*, USENIX ATC 2010, §2.4: locks without herd effect). With a limit, everyone
  * before can make room.
  */
-export function blockerOf(before: readonly Place[], { isShared, limit }: Wish): string | undefined {
+export function blockerOf(before: readonly QueueEntry[], { isShared, limit }: Wish): string | undefined {
   if (limit !== null) return before.length < limit ? undefined : folderOf(before[0]!.name);
-  return before.findLast((place) => !isShared || !place.isShared)?.name;
+  return before.findLast((entry) => !isShared || !entry.isShared)?.name;
 }
 
-/** The folder of a place. */
+/** The folder of an entry. */
 export const folderOf = (name: string): string => name.slice(0, name.lastIndexOf('/') + 1);

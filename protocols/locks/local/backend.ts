@@ -4,7 +4,7 @@ import { expiryTimer } from '../expiry-timer.ts';
 import type { LockRules } from '../rules.ts';
 import { LockTable, type TableState } from '../table.ts';
 
-/** Locks shared by the tasks of one host. They are lost when the process ends, together with the tasks. */
+/** Locks shared by the tasks of one machine. They are lost when the process ends, together with the tasks. */
 export interface LocalLocks extends Backend {
   readonly state: TableState;
 }
@@ -25,7 +25,7 @@ export function localLocks(host: Pick<Host, 'clock' | 'log'>, rules: LockRules):
     listener?.();
   };
   /**
-   * Removes expired leases, after notifying their holders: even if the whole host was paused, a holder learns of its
+   * Removes expired leases, after notifying their holders: even if the whole machine was paused, a holder learns of its
    * loss before another task gets the key. Returns the time that this was based on. Callers must use it instead of
    * reading the clock again, or another lease might expire unnoticed in between.
    */

@@ -8,7 +8,8 @@ export function localLockWith(replaced: Partial<LockRules>) {
   const rules = { ...soundRules, ...replaced };
   return {
     name: 'locks/local',
-    about: 'Locks between the tasks of one host: reentrant, first come first served, and free of deadlocks.',
+    about:
+      'Locks between the tasks of one machine: reentrant, first come first served, and free of deadlocks.',
     guarantee:
       'Only one task at a time is in a critical section of a key, provided that its work stops when it is ' +
       'notified that its lock is lost. Tasks get a key in the order in which they asked for it, and may ' +

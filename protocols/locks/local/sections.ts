@@ -1,5 +1,5 @@
 /**
- * A host whose tasks share counters and update them in critical sections. Each update reads first and writes later,
+ * A machine whose tasks share counters and update them in critical sections. Each update reads first and writes later,
  * so that every other task can run in between.
  */
 import { type Host, type HostId, isCallError, TimedOut } from '../../host.ts';
@@ -15,7 +15,7 @@ export type SectionWire = {
   section(ask: { readonly keys: readonly string[]; readonly ms: number }): readonly number[];
 };
 
-/** What the host exposes. */
+/** What the machine exposes. */
 export interface SectionsView extends TableState {
   readonly role: 'sections';
   /** The tasks in a critical section, once for each of its keys. */

@@ -13,7 +13,7 @@ export interface LocalTasks {
 }
 
 /**
- * Locks between the tasks of one host, for as long as its program runs. A task that loses a lock is notified before
+ * Locks between the tasks of one machine, for as long as its program runs. A task that loses a lock is notified before
  * another one gets it.
  */
 export function localTasks(host: TaskHost, options: LocalOptions, rules: LockRules = soundRules): LocalTasks {

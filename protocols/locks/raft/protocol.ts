@@ -29,10 +29,10 @@ export function raftLockWith(replaced: Partial<LockRules>, replacedOfRaft: Parti
     about: 'Locks as a replicated state machine on Raft, with fencing tokens.',
     guarantee:
       'No two clients hold the same lock at the same time, unless both share it, provided that no clock runs ' +
-      'faster than another by more than driftPpm. Wall clocks may jump, and hosts may pause or crash. Fencing tokens always ' +
+      'faster than another by more than driftPpm. Wall clocks may jump, and machines may pause or crash. Fencing tokens always ' +
       'increase, so that the guarded resource rejects writes from earlier holders once it has accepted one ' +
       'from a later holder. Fair clients are served in the order of their requests in the log. Locks are ' +
-      'granted while a majority of the nodes is up and connected. A lock expires after its ttl, not ' +
+      'granted while a majority of the servers is up and connected. A lock expires after its ttl, not ' +
       'counting the time without a leader. Ongaro, Consensus: Bridging Theory and Practice, §6.3; Burrows, ' +
       'The Chubby lock service (OSDI 2006), §2.4.',
     options: raftLockOptions,

@@ -12,7 +12,7 @@ import type { Backend } from '../backend.ts';
 import type { LockRequests, OwnedKey } from '../messages.ts';
 import type { Relayed, ReplicatedWire } from './messages.ts';
 
-/** For how many timeouts a silent node is only reached through others. */
+/** For how many timeouts a silent server is only reached through others. */
 const relayTimeouts = 20;
 
 /** Locks on a primary with replicas. Finds the primary, or a replica that can reach it. */
@@ -21,9 +21,9 @@ export function replicatedLocks(
   nodes: readonly HostId[],
   { callTimeout: timeoutMs }: { readonly callTimeout: number },
 ): Backend {
-  /** Index of the node to ask first: the last known primary, or the one after it. */
+  /** Index of the server to ask first: the last known primary, or the one after it. */
   let next = 0;
-  /** A node that did not answer. It may still be the primary, but out of this client's reach. */
+  /** A server that did not answer. It may still be the primary, but out of this client's reach. */
   let silent: { readonly node: HostId; readonly untilMs: number } | null = null;
 
   const request = async <K extends keyof LockRequests>(
@@ -31,7 +31,7 @@ export function replicatedLocks(
     ask: RequestOf<LockRequests, K>,
   ): Promise<ReplyOf<LockRequests, K>> => {
     let refusal = new Refused('there are no nodes');
-    /** A node that answers, but is not the primary. */
+    /** A server that answers, but is not the primary. */
     let replica: HostId | null = null;
     if (silent !== null && host.clock.elapsed() >= silent.untilMs) silent = null;
     for (let attempt = 0; attempt < nodes.length; attempt += 1) {
@@ -55,7 +55,7 @@ export function replicatedLocks(
     throw refusal;
   };
   const abandon = (held: OwnedKey) => {
-    // To all nodes, because any of them may be the primary when this arrives. If none is, the lock expires.
+    // To all servers, because any of them may be the primary when this arrives. If none is, the lock expires.
     for (const node of nodes) void answerOf(host.call(node, 'release', held, { timeoutMs }));
   };
   return {

@@ -8,34 +8,34 @@ export type Position = {
   readonly offset: number;
 };
 
-/** Whether a node at position `one` has more than a node at `other`. */
+/** Whether a server at position `one` has more than a server at `other`. */
 export const isAhead = (one: Position, other: Position): boolean =>
   one.epoch > other.epoch || (one.epoch === other.epoch && one.offset > other.offset);
 
 /**
- * Whether a primary may report a change that is durable on `copies` of `size` nodes, itself included. It needs a
- * majority, so that every later majority includes a node with the change (Oki and Liskov, *Viewstamped Replication*,
+ * Whether a primary may report a change that is durable on `copies` of `size` servers, itself included. It needs a
+ * majority, so that every later majority includes a server with the change (Oki and Liskov, *Viewstamped Replication*,
  * PODC 1988).
  */
 export const isAcknowledged = (copies: number, size: number): boolean => copies >= majority(size);
 
-/** The quorums of `size` nodes: a promotion is a write, and a change that is reported is a read; they must overlap. */
+/** The quorums of `size` servers: a promotion is a write, and a change that is reported is a read; they must overlap. */
 export function quorumsOf(isEnough: typeof isAcknowledged, size: number): QuorumSizes {
   let copies = 1;
   while (copies < size && !isEnough(copies, size)) copies += 1;
   return { replicas: size, read: copies, write: majority(size) };
 }
 
-/** A node that has stopped accepting changes from earlier primaries. */
+/** A server that has stopped accepting changes from earlier primaries. */
 export interface Candidate extends Position {
   readonly id: string;
-  /** The last epoch in which the node was to become primary; 0 if there was none. */
+  /** The last epoch in which the server was to become primary; 0 if there was none. */
   readonly triedIn: number;
 }
 
 /**
- * Which node to promote; null if no majority has stopped. The chosen node has every change that a majority has stored.
- * Among such nodes, the one whose last turn is longest ago comes first: a node that was tried recently may be unable
+ * Which server to promote; null if no majority has stopped. The chosen server has every change that a majority has stored.
+ * Among such servers, the one whose last turn is longest ago comes first: a server that was tried recently may be unable
  * to reach the others, or to write, and would otherwise be tried forever. Then the most advanced one wins.
  */
 export function nextPrimary(stopped: readonly Candidate[], size: number): string | null {

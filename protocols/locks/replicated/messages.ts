@@ -1,4 +1,4 @@
-/** Messages between the replicated nodes, their sentinel, and clients. */
+/** Messages between the replicated servers, their sentinel, and clients. */
 import type { ReplyOf, RequestOf, Shapes } from '../../host.ts';
 import { count, list, nothing, nullable, number, object, text, variants } from '../../shape.ts';
 import { type LockRequests, type LockWire, lockRequests } from '../messages.ts';
@@ -6,9 +6,9 @@ import type { TableState } from '../table.ts';
 import type { Position } from './failover.ts';
 
 export type Status = Position & {
-  /** Whether the node is the primary of the epoch that it has promised. */
+  /** Whether the server is the primary of the epoch that it has promised. */
   readonly isPrimary: boolean;
-  /** The latest epoch that the node knows. It accepts nothing from earlier ones. */
+  /** The latest epoch that the server knows. It accepts nothing from earlier ones. */
   readonly promised: number;
 };
 
@@ -24,11 +24,11 @@ export type ReplicatedWire = LockWire & {
   status(ask: null): Status;
   /** Promises to accept nothing from primaries of earlier epochs. */
   stop(ask: { readonly epoch: number }): Status;
-  /** Makes the node the primary of this epoch. False if it has promised a later one, or has already led this one. */
+  /** Makes the server the primary of this epoch. False if it has promised a later one, or has already led this one. */
   lead(ask: { readonly epoch: number }): boolean;
-  /** From the primary: true once the copy is durable, false if the node has promised a later epoch. */
+  /** From the primary: true once the copy is durable, false if the server has promised a later epoch. */
   copy(ask: Copy): boolean;
-  /** From a client that cannot reach the primary. Refused if the node does not know the primary, or that refuses. */
+  /** From a client that cannot reach the primary. Refused if the server does not know the primary, or that refuses. */
   relay(ask: Relayed): ReplyOf<LockRequests, keyof LockRequests>;
 };
 

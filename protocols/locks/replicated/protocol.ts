@@ -15,8 +15,8 @@ import { guardedResource } from '../resource.ts';
 import { type LockRules, soundRules } from '../rules.ts';
 import { replicatedLocks } from './backend.ts';
 import type { ReplicatedWire } from './messages.ts';
-import { replicatedNode } from './node.ts';
 import { sentinel } from './sentinel.ts';
+import { replicatedServer } from './server.ts';
 
 /** Locks on a primary with replicas with some rules replaced, for tests and known-bad protocols. */
 export function replicatedLockWith(replaced: Partial<LockRules>) {
@@ -30,9 +30,9 @@ export function replicatedLockWith(replaced: Partial<LockRules>) {
       'any number of failovers, provided that disks keep synced data and no clock runs faster than another ' +
       'by more than driftPpm. This requires the primary to wait for a majority: one that answers first and ' +
       'replicates later, as Redis does, guarantees neither, and `WAIT` alone does not help ' +
-      '(zoo/lock-copied-later). Locks are granted while a majority of the nodes is up and connected to each ' +
-      'other, the sentinel and the clients, whatever the other nodes do: a primary without a majority steps ' +
-      'down, and the sentinel, if it is up, soon promotes another node. A lock expires after its ttl, which ' +
+      '(zoo/lock-copied-later). Locks are granted while a majority of the servers is up and connected to each ' +
+      'other, the sentinel and the clients, whatever the other servers do: a primary without a majority steps ' +
+      'down, and the sentinel, if it is up, soon promotes another server. A lock expires after its ttl, which ' +
       'starts again with every failover. Distributed Locks with Redis (redis.io), "Why Failover-based ' +
       'Implementations Are Not Enough"; Oki and Liskov, Viewstamped Replication (PODC 1988).',
     options: replicatedOptions,
@@ -40,7 +40,7 @@ export function replicatedLockWith(replaced: Partial<LockRules>) {
       node: {
         prefix: nodePrefix,
         count: 3,
-        program: (options: ReplicatedOptions) => replicatedNode(options, rules),
+        program: (options: ReplicatedOptions) => replicatedServer(options, rules),
       },
       // Two sentinels would use the same epochs for different primaries.
       sentinel: {

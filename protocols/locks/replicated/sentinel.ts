@@ -28,11 +28,11 @@ export function sentinel({ pingInterval, downAfter, callTimeout: timeoutMs }: Re
     const other = host.peers.find((peer) => isSentinel(peer) && peer !== host.id);
     if (other !== undefined)
       throw new RangeError(`there must be only one sentinel, not ${host.id} and ${other}`);
-    const cell = new AtomicFile(host.disk, 'epoch');
-    const saved = await cell.read();
+    const file = new AtomicFile(host.disk, 'epoch');
+    const saved = await file.read();
     let epoch = saved === null ? 0 : decodeJson<number>(saved);
     let primary: HostId | null = null;
-    /** The last epoch that each node was to lead, as far as this incarnation knows. */
+    /** The last epoch that each server was to lead, as far as this incarnation knows. */
     const triedIn = new Map<HostId, number>();
     // After a restart, an existing primary gets the usual time to answer.
     let heardMs = epoch === 0 ? Number.NEGATIVE_INFINITY : clock.elapsed();
@@ -51,7 +51,7 @@ export function sentinel({ pingInterval, downAfter, callTimeout: timeoutMs }: Re
       // Saved first, and never reused: no epoch has two primaries.
       epoch += 1;
       primary = null;
-      await cell.write(encodeJson(epoch));
+      await file.write(encodeJson(epoch));
       const stopped = await statuses((node) => host.call(node, 'stop', { epoch }, { timeoutMs }));
       const id = nextPrimary(stopped, nodes.length);
       if (id === null) return;

@@ -48,7 +48,7 @@ export function createDetector(
       const group = host.mount<SwimWire>('group');
       const own = { period: heartbeatInterval, pingTimeout: heartbeatInterval / 2, suspicion: timeoutMs };
       inBackground(clock, swim.roles.node.program({ ...defaultsOf(swim.options), ...own })(group));
-      // SWIM promises to notice a failure within this time, so its members were up then.
+      // SWIM guarantees to notice a failure within this time, so its members were up then.
       /** The most servers that were ever in the group, which is larger than the store while there are spare ones. */
       let size = host.peers.length;
       const agoMs = () => 2 * size * heartbeatInterval + suspicionMs(timeoutMs, size);

@@ -41,7 +41,7 @@ export interface Store {
 
 const storeHost = (host: Host<never>): Host<never> => host.mount('store') as unknown as Host<never>;
 
-/** The members of the store, according to the server on this host; undefined if it does not reply. */
+/** The members of the store, according to the server on this machine; undefined if it does not reply. */
 export async function membersOn(
   host: Host<never>,
   timeoutMs: number,

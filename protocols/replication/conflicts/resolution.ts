@@ -11,7 +11,7 @@ import type { Shape } from '../../shape.ts';
 export interface Stamp {
   /** Microseconds of a wall clock, or a logical clock. */
   readonly time: number;
-  /** One incarnation of the node that issued the stamp, such as `n2.3`. */
+  /** One incarnation of the server that issued the stamp, such as `n2.3`. */
   readonly writer: string;
   /** The stamps that this incarnation has issued for the key are numbered from 1. */
   readonly count: number;
@@ -71,7 +71,7 @@ export interface Found {
 export type Seen = Context | Stamp;
 
 export interface Resolution<S extends State = State> {
-  /** What a state looks like when another host sends it. */
+  /** What a state looks like when another machine sends it. */
   readonly state: Shape<S>;
   /** Whether stamps need a time, because it orders the versions. Otherwise their contexts do. */
   readonly needsTime: boolean;
@@ -79,7 +79,7 @@ export interface Resolution<S extends State = State> {
   written(stamp: Stamp, value: Value, context: Context): S;
   merge(left: S, right: S): S;
   found(state: S): Found;
-  /** What `includes` accepts from another host. */
+  /** What `includes` accepts from another machine. */
   readonly seen: Shape<Seen>;
   /** Whether a state has these writes, or what has replaced them. */
   includes(state: S, seen: Seen): boolean;

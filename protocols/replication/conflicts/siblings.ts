@@ -2,7 +2,7 @@
  * Keeps all concurrent versions until a write that has seen them overwrites them (DeCandia et al., *Dynamo*, SOSP
  * 2007, §4.4). Each version is a *dot*, a single write of one writer, stored beside the set of all writes seen
  * (Preguiça et al., *Dotted Version Vectors*, 2010). Concurrent writes therefore remain siblings even if the same
- * node coordinates them. The merge is that of the multi-value register in Almeida, Shoker & Baquero, *Delta State
+ * server coordinates them. The merge is that of the multi-value register in Almeida, Shoker & Baquero, *Delta State
  * Replicated Data Types* (JPDC 2018, §7.3).
  */
 import type { Value } from '../../clients.ts';

@@ -19,7 +19,7 @@ const byStamp = (wins: (left: Stamp, right: Stamp) => boolean): Resolution<Stamp
 
 /**
  * The write with the greatest stamp wins (Thomas, *A Majority Consensus Approach to Concurrency Control*, TODS 1979,
- * §4: Thomas's write rule). With wall-clock times, as in Cassandra, a write through a node whose clock is behind may
+ * §4: Thomas's write rule). With wall-clock times, as in Cassandra, a write through a server whose clock is behind may
  * be lost even though it was acknowledged last.
  */
 export const lastWriteWins: Resolution = byStamp((left, right) => compareStamps(left, right) > 0);

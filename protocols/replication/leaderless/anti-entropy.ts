@@ -3,19 +3,19 @@ import { answerOf } from '../../calls.ts';
 import { hashText } from '../../hash.ts';
 import { type HostId, TimedOut } from '../../host.ts';
 import type { State } from '../conflicts/resolution.ts';
+import { repeat, type ServerContext, storeHere } from './context.ts';
 import { childrenOf, isLeaf, leafOf, MerkleTree } from './merkle.ts';
 import type { RangeSubtree, Versioned } from './messages.ts';
-import { type Node, repeat, storeHere } from './node.ts';
 
 /** Never 0, which stands for no state. */
 export const digestOf = (key: string, state: State): number => hashText(JSON.stringify([key, state])) || 1;
 
-/** The hash trees of a node, one for each range. */
+/** The hash trees of a server, one for each range. */
 export class Trees {
-  readonly #node: Node;
+  readonly #node: ServerContext;
   readonly #byRange = new Map<number, MerkleTree>();
 
-  constructor(node: Node) {
+  constructor(node: ServerContext) {
     this.#node = node;
   }
 
@@ -28,7 +28,7 @@ export class Trees {
     return this.#treeOf(range).hash(subtree);
   }
 
-  /** All states that this node stores under some leaves. */
+  /** All states that this server stores under some leaves. */
   entriesUnder(leaves: readonly RangeSubtree[]): Versioned[] {
     const { table, placement } = this.#node;
     const wanted = new Set(leaves.map(([range, , leaf]) => `${range} ${leaf}`));
@@ -45,7 +45,7 @@ export class Trees {
 }
 
 /** Regularly synchronizes with a random other replica. */
-export function startAntiEntropy(node: Node, trees: Trees): void {
+export function startAntiEntropy(node: ServerContext, trees: Trees): void {
   const { host, options } = node;
   if (options.replicas === 1) return;
   repeat(host, options.antiEntropyInterval, 'anti-entropy', async () => {
@@ -58,8 +58,8 @@ export function startAntiEntropy(node: Node, trees: Trees): void {
   });
 }
 
-/** The ranges that this node shares with each other one. */
-function sharedRanges({ host, placement }: Node): ReadonlyMap<HostId, readonly number[]> {
+/** The ranges that this server shares with each other one. */
+function sharedRanges({ host, placement }: ServerContext): ReadonlyMap<HostId, readonly number[]> {
   const shared = new Map<HostId, number[]>();
   for (const range of placement.rangesOf(host.id)) {
     for (const peer of placement.replicasOfRange(range)) {
@@ -78,7 +78,7 @@ const leavesMax = 16;
  * @throws Refused | TimedOut the other replica does not answer in time
  */
 export async function synchronize(
-  node: Node,
+  node: ServerContext,
   trees: Trees,
   peer: HostId,
   ranges: readonly number[],
@@ -108,7 +108,7 @@ export async function synchronize(
 }
 
 /** Stores what another replica has sent. */
-export async function storeAll(node: Node, entries: readonly Versioned[]): Promise<void> {
+export async function storeAll(node: ServerContext, entries: readonly Versioned[]): Promise<void> {
   await Promise.all(
     entries.map(async ({ key, state }) => {
       if (await storeHere(node, key, state)) node.statistics.exchanged++;

@@ -39,7 +39,7 @@ export function siblingsClient(
   options: LeaderlessOptions,
   resolution: Resolution,
 ): SiblingsClient {
-  // Spare servers are among them, so this may be wrong, and the members may change. But any node can coordinate an operation.
+  // Spare servers are among them, so this may be wrong, and the members may change. But any server can coordinate an operation.
   const placement = new Placement(servers, options.replicas);
   let failed = false;
   const newDeadline = () => host.clock.elapsed() + options.requestTimeout;

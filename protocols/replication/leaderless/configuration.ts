@@ -1,4 +1,4 @@
-/** The members of a leaderless store, and which of them store what. Plain data, the same on every node. */
+/** The members of a leaderless store, and which of them store what. Plain data, the same on every server. */
 import { hashText } from '../../hash.ts';
 import type { HostId } from '../../host.ts';
 import type { Change } from '../../log/configuration.ts';
@@ -13,7 +13,7 @@ export interface Configuration {
   readonly since: readonly (readonly number[])[];
 }
 
-/** What a node knows of the members. */
+/** What a server knows of the members. */
 export interface Membership {
   readonly current: Configuration;
   /** The configuration that will replace the current one; null if no change is in progress. */
@@ -27,7 +27,7 @@ export const rangeOf = (key: string, ranges: number): number => hashText(key) % 
 export const stageOf = ({ current, next }: Membership): number =>
   2 * current.number + (next === null ? 0 : 1);
 
-/** The nodes form a ring, in which the replicas of each range follow each other (*Dynamo*, §4.3: the preference list). */
+/** The servers form a ring, in which the replicas of each range follow each other (*Dynamo*, §4.3: the preference list). */
 export function initialConfiguration(nodes: readonly HostId[], replicas: number): Configuration {
   const ranges = nodes.map((_, range) =>
     [...nodes.slice(range), ...nodes.slice(0, range)].slice(0, replicas),
@@ -37,7 +37,7 @@ export function initialConfiguration(nodes: readonly HostId[], replicas: number)
 
 /**
  * The configuration after a change; the same one if it changes nothing. Every range loses at most one replica and gets at most
- * one, and a new node takes over its share from those that store the most.
+ * one, and a new server takes over its share from those that store the most.
  */
 export function successorOf(
   before: Configuration,
@@ -68,7 +68,7 @@ export function successorOf(
   return { number, nodes, ranges, since };
 }
 
-/** Undefined if the node is not a replica of the range. */
+/** Undefined if the server is not a replica of the range. */
 export const replicaSince = (
   { ranges, since }: Configuration,
   range: number,
@@ -76,7 +76,7 @@ export const replicaSince = (
 ): number | undefined => since[range]![ranges[range]!.indexOf(node)];
 
 /**
- * The ranges whose data a node may keep when it learns of a later membership. It must have been a replica in every configuration since the
+ * The ranges whose data a server may keep when it learns of a later membership. It must have been a replica in every configuration since the
  * last one that it knew: otherwise the others may have forgotten deletions without it, and its old values would come back. If it was, it must
  * keep the data, however many changes it has missed: it may have been part of quorums all the time.
  */
@@ -87,7 +87,7 @@ export function keptRanges(node: HostId, known: Membership, { current }: Members
   );
 }
 
-/** The ranges that a node stores, or is going to store. */
+/** The ranges that a server stores, or is going to store. */
 export const storedRanges = (node: HostId, { current, next }: Membership): readonly number[] =>
   current.ranges.flatMap((replicas, range) =>
     [...replicas, ...(next?.ranges[range] ?? [])].includes(node) ? [range] : [],

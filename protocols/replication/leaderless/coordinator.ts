@@ -11,10 +11,10 @@ import {
   writerOf,
 } from '../conflicts/resolution.ts';
 import { type Demands, demandsOf } from './consistency.ts';
+import { type ServerContext, storeHere } from './context.ts';
 import { mayKeepHints } from './handoff.ts';
 import { type LeaderlessLevel, type Level, overlap } from './level.ts';
 import type { Known } from './messages.ts';
-import { type Node, storeHere } from './node.ts';
 import { type Poll, poll } from './poll.ts';
 import { type Quorum, quorumsOf } from './regions.ts';
 import type { Reported, Rounds } from './view.ts';
@@ -27,18 +27,18 @@ import type { Reported, Rounds } from './view.ts';
  * 1997).
  *
  * Several coordinators may execute the same write, even late, because merging a state again has no effect. But no
- * node forwards a state after the request has timed out: by then, a tombstone that the node does not know may have
+ * server forwards a state after the request has timed out: by then, a tombstone that the server does not know may have
  * been forgotten.
  */
 export class Coordinator {
   reported: Reported | null = null;
   readonly rounds: Rounds = { begun: 0, complete: null };
-  readonly #node: Node;
+  readonly #node: ServerContext;
   /** By key: the number of stamps issued in this incarnation. */
   readonly #stamps = new Map<string, number>();
   #lastUs = 0;
 
-  constructor(node: Node) {
+  constructor(node: ServerContext) {
     this.#node = node;
   }
 
@@ -96,7 +96,7 @@ export class Coordinator {
     return this.#node.rules.writesBack(demands) && this.#quorums(demands.reads, key).every(intersects);
   }
 
-  /** What is missing until quorums have the state: so many of the nodes that lack it. */
+  /** What is missing until quorums have the state: so many of the servers that lack it. */
   #lacking(state: State, answers: ReadonlyMap<HostId, Known>, quorums: readonly Quorum[]): readonly Quorum[] {
     return quorums
       .map(({ nodes, needed }) => {
@@ -145,7 +145,7 @@ export class Coordinator {
     });
   }
 
-  /** Repeats a step that failed while the members changed, because nodes refuse requests that rely on earlier ones. */
+  /** Repeats a step that failed while the members changed, because servers refuse requests that rely on earlier ones. */
   async #withCurrentMembers<T>(step: () => Promise<T>): Promise<T> {
     const { placement } = this.#node;
     for (;;) {
@@ -245,7 +245,7 @@ export class Coordinator {
     const state = this.#merged(answers);
     if (state === undefined || !rules.repairsReads(options) || this.#isLate(deadlineMs)) return;
     for (const [replica, known] of answers) {
-      // The members may change while this node stores its own copy.
+      // The members may change while this server stores its own copy.
       if (hasState(known, state) || !placement.replicasOf(key).includes(replica)) continue;
       statistics.readRepairs++;
       if (replica === host.id) await answerOf(storeHere(this.#node, key, state));
@@ -278,8 +278,8 @@ export class Coordinator {
   }
 }
 
-/** What this node stores for a key, as a replica or as hints on behalf of replicas. */
-export function knownHere({ host, table, placement, resolution }: Node, key: string): Known {
+/** What this server stores for a key, as a replica or as hints on behalf of replicas. */
+export function knownHere({ host, table, placement, resolution }: ServerContext, key: string): Known {
   const { floor } = table;
   if (placement.replicasOf(key).includes(host.id)) return { state: table.states.get(key) ?? null, floor };
   let state: State | null = null;

@@ -10,11 +10,11 @@ import { siblingsClient, valuesClient } from './client.ts';
 import type { LeaderlessWire } from './messages.ts';
 import { type LeaderlessOptions, leaderlessOptions } from './options.ts';
 import { type Rules, soundRules } from './rules.ts';
-import { leaderlessNode } from './server.ts';
+import { leaderlessServer } from './server.ts';
 
 /**
  * A leaderless store with a conflict resolution of the application, or with some rules replaced.
- * @param resolution replaces the option `conflict`, for example by `mergingWith(…)`; must be the same on all hosts
+ * @param resolution replaces the option `conflict`, for example by `mergingWith(…)`; must be the same on all machines
  * @param rules for tests and known-bad protocols
  */
 export function leaderlessWith({
@@ -57,7 +57,7 @@ export function leaderlessWith({
       'lower levels, replicas converge once writes have stopped and the replicas can reach each other. The ' +
       'option consistency explains what weaker levels guarantee. ' +
       'With siblings, an acknowledged write is only lost when a write that has seen it overwrites it. ' +
-      'Compare-and-set is refused. Synced data survives crashes. Nodes can be added and removed, one at a time, while a majority of the ' +
+      'Compare-and-set is refused. Synced data survives crashes. Servers can be added and removed, one at a time, while a majority of the ' +
       'old and of the new replicas of each key is up. DeCandia et al., Dynamo (SOSP 2007); ' +
       'Attiya, Bar-Noy & Dolev, Sharing Memory Robustly in Message-Passing Systems (JACM 1995); Lynch & ' +
       'Shvartsman (FTCS 1997), and RAMBO (DISC 2002); Apache Cassandra.',
@@ -68,7 +68,7 @@ export function leaderlessWith({
         count: 5,
         program: (given: LeaderlessOptions) => {
           const options = settled(given, leaderlessOptions);
-          return leaderlessNode(options, rules, resolutionOf(options));
+          return leaderlessServer(options, rules, resolutionOf(options));
         },
       },
     },

@@ -1,7 +1,7 @@
 /**
  * Changes of the members. Those of the current configuration agree on the next one; from then on, operations need quorums of both, until
  * enough new replicas have read every key from a quorum of the old ones (Lynch & Shvartsman, *RAMBO*, DISC 2002; Gilbert, Lynch &
- * Shvartsman, *Distributed Computing* 23, 2010). A node refuses requests that rely on another membership than it knows, so that no
+ * Shvartsman, *Distributed Computing* 23, 2010). A server refuses requests that rely on another membership than it knows, so that no
  * operation can use the old replicas alone once the new ones have begun to read.
  */
 import { inBackground } from '../../background.ts';
@@ -12,31 +12,31 @@ import { majority } from '../../quorum.ts';
 import { synchronize, type Trees } from './anti-entropy.ts';
 import { keptRanges, type Membership, stageOf, storedRanges, successorOf } from './configuration.ts';
 import { demandsOf } from './consistency.ts';
+import type { ServerContext } from './context.ts';
 import { handoverQuorum, type Level } from './level.ts';
 import type { LeaderlessWire, Outdated } from './messages.ts';
-import type { Node } from './node.ts';
 import { poll } from './poll.ts';
+import { Reconfiguration } from './reconfiguration.ts';
 import { neededOf, type Quorum, quorumsOf } from './regions.ts';
-import { Succession } from './successor.ts';
 
 const pauseMsMin = 10;
 
 export class Members {
-  readonly #node: Node;
+  readonly #node: ServerContext;
   readonly #trees: Trees;
-  readonly succession: Succession;
+  readonly reconfiguration: Reconfiguration;
   #adopting: Promise<void> = Promise.resolve();
-  /** The stage for which this node has all data. */
+  /** The stage for which this server has all data. */
   #readyFor = 0;
 
-  constructor(node: Node, trees: Trees) {
+  constructor(node: ServerContext, trees: Trees) {
     this.#node = node;
     this.#trees = trees;
-    this.succession = new Succession(node);
+    this.reconfiguration = new Reconfiguration(node);
     if (node.placement.membership.next !== null) this.#begin();
   }
 
-  /** Serves a request of a node that knows the same members. If that one knows a later membership, this one adopts it first. */
+  /** Serves a request of a server that knows the same members. If that one knows a later membership, this one adopts it first. */
   async serve<T>(stage: number, from: HostId, handle: () => T | Promise<T>): Promise<T | Outdated> {
     const { host, placement, options } = this.#node;
     if (stage > placement.stage) {
@@ -49,7 +49,7 @@ export class Members {
     return reply === undefined || stage !== placement.stage ? { outdated: placement.membership } : reply;
   }
 
-  /** Adopts a membership, unless this node knows a later one. Resolves when that is durable. */
+  /** Adopts a membership, unless this server knows a later one. Resolves when that is durable. */
   adopt(membership: Membership): Promise<void> {
     this.#adopting = this.#adopting.then(() => this.#adopt(membership));
     return this.#adopting;
@@ -61,7 +61,7 @@ export class Members {
     if (stageOf(membership) <= placement.stage) return;
     const { current, next } = membership;
     const last = known.next ?? known.current;
-    // Hints stay only with a node that has been a member all the time: see `mayKeepHints`.
+    // Hints stay only with a server that has been a member all the time: see `mayKeepHints`.
     const hints =
       current.number <= last.number + 1 && [last, current].every(({ nodes }) => nodes.includes(host.id));
     const stores = storedRanges(host.id, membership);
@@ -71,7 +71,7 @@ export class Members {
     if (next !== null) this.#begin();
   }
 
-  /** Reads the data that this node is going to store, and ends the change when enough nodes have theirs. */
+  /** Reads the data that this server is going to store, and ends the change when enough servers have theirs. */
   #begin(): void {
     const { host } = this.#node;
     inBackground(host.clock, this.#read());
@@ -102,7 +102,7 @@ export class Members {
     if (placement.stage === stage) this.#readyFor = stage;
   }
 
-  /** Whether this node has all data of the ranges that it is going to store. */
+  /** Whether this server has all data of the ranges that it is going to store. */
   isReady(): boolean {
     return this.#readyFor === this.#node.placement.stage;
   }
@@ -138,7 +138,7 @@ export class Members {
     return { nodes, needed: handoverQuorum(nodes.length, needed(reads), needed(writes)) };
   }
 
-  /** Begins to add or remove a node. The client asks again until there is nothing left to do. */
+  /** Begins to add or remove a server. The client asks again until there is nothing left to do. */
   async change({ change, server, index }: RequestOf<LeaderlessWire, 'change'>): Promise<ChangeReply> {
     const { placement, options, rules, call } = this.#node;
     const { current, next } = placement.membership;
@@ -146,13 +146,13 @@ export class Members {
     if (next !== null || current.number !== index) return busy;
     const wanted = successorOf(current, change, server, options.replicas);
     if (wanted === current) {
-      // Nodes that know a later membership do not answer.
+      // Servers that know a later membership do not answer.
       const members = [{ nodes: current.nodes, needed: majority(current.nodes.length) }];
       const answers = await answerOf(poll(members, (node) => call(node, 'isReady', {})).enough);
       return { status: answers === undefined ? 'unknown' : 'done' };
     }
     if (wanted.nodes.length === 0) return { status: 'impossible', why: `${server} is the last member` };
-    const agreed = await answerOf(this.succession.propose(wanted));
+    const agreed = await answerOf(this.reconfiguration.propose(wanted));
     if (agreed === undefined) return { status: 'unknown' };
     await this.adopt(rules.replacedBy(current, agreed));
     return busy;

@@ -1,4 +1,4 @@
-/** Messages between the clients and nodes of a leaderless store. */
+/** Messages between the clients and servers of a leaderless store. */
 import type { HostId, ReplyOf, RequestOf, Shapes, Wire } from '../../host.ts';
 import { type ChangeWire, changeShapes } from '../../log/changes.ts';
 import {
@@ -42,7 +42,7 @@ interface Ask {
   readonly consistency?: LeaderlessLevel;
 }
 
-/** Ballots are ordered by their round, and then by the node that started them. */
+/** Ballots are ordered by their round, and then by the server that started them. */
 export type Ballot = readonly [round: number, node: HostId];
 
 export interface Acceptance {
@@ -57,9 +57,9 @@ export interface Vote {
   readonly accepted: Acceptance | null;
 }
 
-/** Requests between nodes. */
-export type NodeWire = {
-  // From a coordinator to any node.
+/** Requests between servers. */
+export type PeerWire = {
+  // From a coordinator to any server.
 
   read(ask: { readonly key: string }): Known;
   /** Answered once the state is durable. */
@@ -75,7 +75,7 @@ export type NodeWire = {
   exchange(ask: { readonly leaves: readonly RangeSubtree[]; readonly entries: readonly Versioned[] }): {
     readonly entries: readonly Versioned[];
   };
-  /** Whether the node knows nothing about the key except this tombstone. */
+  /** Whether the server knows nothing about the key except this tombstone. */
   mayForget(ask: Versioned): { readonly yes: boolean };
   forget(ask: Versioned): null;
 
@@ -84,33 +84,33 @@ export type NodeWire = {
   /** The two phases in which the members agree on their successors. */
   prepare(ask: { readonly ballot: Ballot }): Vote;
   accept(ask: Acceptance): Vote;
-  /** The latest time of all tombstones that the node has forgotten. */
+  /** The latest time of all tombstones that the server has forgotten. */
   floor(ask: object): { readonly time: number };
-  /** Whether the node has all data of the ranges that it is going to store. */
+  /** Whether the server has all data of the ranges that it is going to store. */
   isReady(ask: object): { readonly yes: boolean };
 };
 
-/** The reply of a node that knows another membership than the sender, who cannot rely on any effect of the request. */
+/** The reply of a server that knows another membership than the sender, who cannot rely on any effect of the request. */
 export interface Outdated {
   readonly outdated: Membership;
 }
 
-/** Nodes only serve requests that rely on the membership that they know. */
+/** Servers only serve requests that rely on the membership that they know. */
 type Staged<W extends Wire> = {
   [K in keyof W]: (ask: RequestOf<W, K> & { readonly stage: number }) => ReplyOf<W, K> | Outdated;
 };
 
 export type LeaderlessWire = ChangeWire &
   StatusWire<NodeStatus> &
-  Staged<NodeWire> & {
-    // From a client to any node, which becomes the coordinator. All of them may be repeated, at any node.
+  Staged<PeerWire> & {
+    // From a client to any server, which becomes the coordinator. All of them may be repeated, at any server.
 
     get(ask: Ask & { readonly atLeast?: Seen }): Found;
     /** Identifies a write. Its time is later than that of every write that the replicas asked for it have. */
     stamp(ask: Ask): Stamp;
     write(ask: Ask & Versioned): null;
 
-    /** Returns what the node knows of the members. */
+    /** Returns what the server knows of the members. */
     membership(ask: null): Membership;
   };
 

@@ -18,14 +18,14 @@ export const leaderlessOptions = {
     type: 'integer',
     default: 3,
     min: 1,
-    about: 'Number of nodes that store each key (N).',
+    about: 'Number of servers that store each key (N).',
   },
   regions: {
     type: 'integer',
     default: 1,
     min: 1,
     about:
-      'Number of regions. Hosts belong to them in turn: of three regions, n1, n4 and c1 are in the first one. Clients prefer ' +
+      'Number of regions. Machines belong to them in turn: of three regions, n1, n4 and c1 are in the first one. Clients prefer ' +
       'replicas in their own region.',
   },
   readLevel: {
@@ -87,7 +87,7 @@ export const leaderlessOptions = {
     type: 'flag',
     default: false,
     about:
-      'Other nodes stand in for replicas that do not answer, and count towards W and R. More writes ' +
+      'Other servers stand in for replicas that do not answer, and count towards W and R. More writes ' +
       'succeed, but reads may miss them.',
   },
   antiEntropy: {
@@ -99,13 +99,13 @@ export const leaderlessOptions = {
     type: 'duration',
     default: 1000,
     min: 1,
-    about: 'How often a node compares its data with another replica.',
+    about: 'How often a server compares its data with another replica.',
   },
   handoffInterval: {
     type: 'duration',
     default: 500,
     min: 1,
-    about: 'How often a node tries to deliver writes that it has stored for others.',
+    about: 'How often a server tries to deliver writes that it has stored for others.',
   },
   tombstoneGrace: {
     type: 'duration',
@@ -113,14 +113,14 @@ export const leaderlessOptions = {
     min: 1,
     about:
       'Minimum time for which deletions are remembered. It must exceed two requestTimeouts plus the ' +
-      'longest message delay and the longest pause of a host. Afterwards, a deletion is forgotten as soon ' +
+      'longest message delay and the longest pause of a machine. Afterwards, a deletion is forgotten as soon ' +
       'as all replicas have it.',
   },
   callTimeout: {
     type: 'duration',
     default: 100,
     min: 1,
-    about: 'Time after which a call between nodes fails.',
+    about: 'Time after which a call between servers fails.',
   },
   attemptTimeout: {
     ...retryOptions.attemptTimeout,

@@ -4,7 +4,7 @@ import { initialConfiguration, type Membership, rangeOf, replicaSince, stageOf }
 type Nodes = readonly HostId[];
 
 /**
- * Which nodes store a key. The hash of a key determines its *range*: the keys of a range have the same replicas. The number of ranges
+ * Which servers store a key. The hash of a key determines its *range*: the keys of a range have the same replicas. The number of ranges
  * never changes (*Dynamo*, §6.2, strategy 3). While the members change, a range may have two sets of replicas.
  */
 export class Placement {
@@ -15,7 +15,7 @@ export class Placement {
   #sets: readonly (readonly Nodes[])[] = [];
   #replicas: readonly Nodes[] = [];
 
-  /** Hosts agree on the initial members if they know the same nodes in the same order. */
+  /** Machines agree on the initial members if they know the same servers in the same order. */
   constructor(nodes: Nodes, replicas: number) {
     this.membership = { current: initialConfiguration(nodes, replicas), next: null };
   }
@@ -64,21 +64,21 @@ export class Placement {
     return this.#replicas[range]!;
   }
 
-  /** The number of the configuration since which a node has been a replica of the key; undefined if it is none. */
+  /** The number of the configuration since which a server has been a replica of the key; undefined if it is none. */
   replicaSince(node: HostId, key: string): number | undefined {
     const { current, next } = this.#membership;
     const range = this.rangeOf(key);
     return replicaSince(current, range, node) ?? replicaSince(next ?? current, range, node);
   }
 
-  /** The nodes that stand in for unavailable replicas, in order of preference. */
+  /** The servers that stand in for unavailable replicas, in order of preference. */
   fallbacksOf(key: string): HostId[] {
     const range = this.rangeOf(key);
     const ring = [...this.#nodes.slice(range), ...this.#nodes.slice(0, range)];
     return ring.filter((node) => !this.#replicas[range]!.includes(node));
   }
 
-  /** The ranges that a node stores. */
+  /** The ranges that a server stores. */
   rangesOf(node: HostId): number[] {
     return this.#replicas.flatMap((replicas, range) => (replicas.includes(node) ? [range] : []));
   }

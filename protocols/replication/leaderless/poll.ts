@@ -4,14 +4,14 @@ import type { Quorum } from './regions.ts';
 export interface Poll<T> {
   /**
    * The answers received when there were enough.
-   * @throws TimedOut too many nodes did not answer
+   * @throws TimedOut too many servers did not answer
    */
   readonly enough: Promise<ReadonlyMap<HostId, T>>;
-  /** All answers, once every node has answered or failed. */
+  /** All answers, once every server has answered or failed. */
   readonly all: Promise<ReadonlyMap<HostId, T>>;
 }
 
-/** Asks all nodes of some quorums at once. Both promises reject with errors that are not failures of a call. */
+/** Asks all servers of some quorums at once. Both promises reject with errors that are not failures of a call. */
 export function poll<T>(quorums: readonly Quorum[], ask: (node: HostId) => Promise<T>): Poll<T> {
   const answers = new Map<HostId, T>();
   const answered = ({ nodes }: Quorum) => nodes.filter((node) => answers.has(node)).length;

@@ -1,15 +1,15 @@
-/** Regions: groups of hosts that are close to each other, and may fail together. */
+/** Regions: groups of machines that are close to each other, and may fail together. */
 import type { HostId } from '../../host.ts';
 import { majority } from '../../quorum.ts';
 import { answersNeeded, type Level } from './level.ts';
 
-/** So many of these nodes have to answer. */
+/** So many of these servers have to answer. */
 export interface Quorum {
   readonly nodes: readonly HostId[];
   readonly needed: number;
 }
 
-/** Hosts belong to regions in turn, by their numbers: of three regions, n1, n4 and c1 are in the first one. */
+/** Machines belong to regions in turn, by their numbers: of three regions, n1, n4 and c1 are in the first one. */
 export const regionOf = (host: HostId, regions: number): number =>
   (Number(/\d+$/.exec(host)?.[0] ?? 1) + regions - 1) % regions;
 
@@ -35,11 +35,11 @@ export function quorumsOf(
   });
 }
 
-/** The number of nodes that have to answer. */
+/** The number of servers that have to answer. */
 export const neededOf = (quorums: readonly Quorum[]): number =>
   quorums.reduce((sum, { needed }) => sum + needed, 0);
 
-/** Replicas in the order in which a host should try them; the first `near` ones are in its region, unless none is. */
+/** Replicas in the order in which a machine should try them; the first `near` ones are in its region, unless none is. */
 export function nearestFirst(host: HostId, replicas: readonly HostId[], regions: number) {
   const isNear = (replica: HostId) => regionOf(replica, regions) === regionOf(host, regions);
   const near = replicas.filter(isNear);

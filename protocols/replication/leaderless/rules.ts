@@ -16,13 +16,13 @@ export interface Rules {
   readonly isSloppy: Choice;
   readonly repairsReads: Choice;
   readonly comparesTrees: Choice;
-  /** What distinguishes the stamps of a node that have the same time. */
+  /** What distinguishes the stamps of a server that have the same time. */
   readonly dotOf: (incarnation: number, count: number) => readonly [incarnation: number, count: number];
   /** With siblings: the writes that a write has seen, namely those that its client had seen, and itself. */
   readonly seen: typeof withSeen;
   /** What the members do once they have agreed on the next configuration. */
   readonly replacedBy: (current: Configuration, next: Configuration) => Membership;
-  /** Whether to forget a tombstone, given the answers of the nodes and their number. */
+  /** Whether to forget a tombstone, given the answers of the servers and their number. */
   readonly mayForget: (answers: readonly boolean[], nodes: number) => boolean;
 }
 
@@ -35,6 +35,6 @@ export const soundRules: Rules = {
   dotOf: (incarnation, count) => [incarnation, count],
   seen: withSeen,
   replacedBy: (current, next) => ({ current, next }),
-  // A node that was down, or that has a hint with an older state, would bring the deleted value back.
+  // A server that was down, or that has a hint with an older state, would bring the deleted value back.
   mayForget: (answers, nodes) => answers.length === nodes && answers.every((yes) => yes),
 };

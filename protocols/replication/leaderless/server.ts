@@ -4,12 +4,12 @@ import { type Handlers, recovering } from '../../recovering.ts';
 import type { Resolution } from '../conflicts/resolution.ts';
 import { digestOf, startAntiEntropy, storeAll, Trees } from './anti-entropy.ts';
 import { demandsOf } from './consistency.ts';
+import { type ServerContext, storeHere } from './context.ts';
 import { Coordinator, knownHere } from './coordinator.ts';
 import { deliverHints } from './handoff.ts';
 import type { Level } from './level.ts';
 import { Members } from './members.ts';
-import { type LeaderlessWire, leaderlessShapes, type NodeWire } from './messages.ts';
-import { type Node, storeHere } from './node.ts';
+import { type LeaderlessWire, leaderlessShapes, type PeerWire } from './messages.ts';
 import type { LeaderlessOptions } from './options.ts';
 import { Placement } from './placement.ts';
 import { neededOf, quorumsOf } from './regions.ts';
@@ -18,8 +18,8 @@ import { Table } from './table.ts';
 import { mayForget, Tombstones } from './tombstones.ts';
 import { type LeaderlessView, noStatistics } from './view.ts';
 
-/** The program of a node. */
-export function leaderlessNode(
+/** The program of a server. */
+export function leaderlessServer(
   options: LeaderlessOptions,
   rules: Rules,
   resolution: Resolution,
@@ -61,9 +61,9 @@ export function leaderlessNode(
           await node.table.forget(key, state);
           return null;
         },
-        prepare: ({ members }, { ballot }) => members.succession.prepare(ballot),
+        prepare: ({ members }, { ballot }) => members.reconfiguration.prepare(ballot),
         accept: ({ members }, { ballot, configuration }) =>
-          members.succession.accept({ ballot, configuration }),
+          members.reconfiguration.accept({ ballot, configuration }),
         floor: ({ node }) => ({ time: node.table.floor }),
         isReady: ({ members }) => ({ yes: members.isReady() }),
       }),
@@ -73,8 +73,8 @@ export function leaderlessNode(
 
 type Server = Awaited<ReturnType<typeof open>>;
 
-/** The handlers of requests between nodes, which must know the same members. */
-const staged = (handlers: Required<Handlers<NodeWire, Server>>) =>
+/** The handlers of requests between servers, which must know the same members. */
+const staged = (handlers: Required<Handlers<PeerWire, Server>>) =>
   Object.fromEntries(
     Object.entries(handlers).map(([kind, handle]) => [
       kind,
@@ -92,7 +92,7 @@ async function open(
   const table = await Table.open(host.disk, resolution, options.compactionRecords);
   const placement = new Placement(host.peers, options.replicas);
   if (table.membership !== null) placement.membership = table.membership;
-  const node: Node = {
+  const node: ServerContext = {
     host,
     table,
     placement,
@@ -122,12 +122,12 @@ async function open(
   return { node, trees, view, members, coordinator };
 }
 
-function quorumSizes({ host, placement, options, rules }: Node): QuorumSizes {
+function quorumSizes({ host, placement, options, rules }: ServerContext): QuorumSizes {
   const { reads, writes } = demandsOf(options);
   const some = placement.replicasOfRange(placement.rangesOf(host.id)[0] ?? 0);
   const needed = (level: Level) => neededOf(quorumsOf(level, some, host.id, options.regions));
   return {
-    // With a sloppy quorum, any node may stand in for a replica.
+    // With a sloppy quorum, any server may stand in for a replica.
     replicas: rules.isSloppy(options) ? placement.nodes.length : some.length,
     read: needed(reads),
     write: needed(writes),
@@ -136,7 +136,7 @@ function quorumSizes({ host, placement, options, rules }: Node): QuorumSizes {
 
 /** Creates the view, and updates it together with the trees and tombstones whenever the table changes. */
 function viewOf(
-  node: Node,
+  node: ServerContext,
   trees: Trees,
   tombstones: Tombstones,
   coordinator: Coordinator,
@@ -205,7 +205,7 @@ function viewOf(
 
 const noHints: ReadonlyMap<string, number> = new Map();
 
-const timesOfHints = ({ table, resolution }: Node): ReadonlyMap<string, number> =>
+const timesOfHints = ({ table, resolution }: ServerContext): ReadonlyMap<string, number> =>
   new Map(
     [...table.hints].flatMap(([target, hints]) =>
       [...hints].map(([key, state]) => [`${target} ${key}`, resolution.timeOf(state)] as const),

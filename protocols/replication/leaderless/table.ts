@@ -14,7 +14,7 @@ type Change =
   | { readonly kind: 'hint dropped'; readonly target: HostId; readonly key: string; readonly state: State }
   | { readonly kind: 'membership'; readonly membership: Membership; readonly kept: Kept };
 
-/** What a node stores after the members have changed. */
+/** What a server stores after the members have changed. */
 interface Kept {
   /** The ranges whose data stays. */
   readonly ranges: readonly number[];
@@ -27,7 +27,7 @@ interface Kept {
 type Listener = (key: string, state: State | undefined) => void;
 
 /**
- * What a node stores: the states of its keys, and hints on behalf of other nodes. Changes only become visible when
+ * What a server stores: the states of its keys, and hints on behalf of other servers. Changes only become visible when
  * they are durable.
  */
 export class Table {
@@ -73,7 +73,7 @@ export class Table {
     return this.#journal.view;
   }
 
-  /** Incarnations of the node are numbered from 1. */
+  /** Incarnations of the server are numbered from 1. */
   get incarnation(): number {
     return this.#incarnation;
   }
@@ -83,7 +83,7 @@ export class Table {
     return this.#floor;
   }
 
-  /** The latest membership that this node has adopted; null if it only knows the initial one. */
+  /** The latest membership that this server has adopted; null if it only knows the initial one. */
   get membership(): Membership | null {
     return this.#membership;
   }

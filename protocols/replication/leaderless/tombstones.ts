@@ -1,25 +1,25 @@
 import { isSameState, type State } from '../conflicts/resolution.ts';
+import { repeat, type ServerContext } from './context.ts';
 import type { Versioned } from './messages.ts';
-import { type Node, repeat } from './node.ts';
 import { poll } from './poll.ts';
 
 interface Tombstone {
   readonly state: State;
-  /** When this node learned of the deletion, by its monotonic clock. */
+  /** When this server learned of the deletion, by its monotonic clock. */
   readonly sinceMs: number;
 }
 
 /**
- * Forgets tombstones when no older state can come back: all replicas have the tombstone, no node has a hint for the
+ * Forgets tombstones when no older state can come back: all replicas have the tombstone, no server has a hint for the
  * key, and every message from before the deletion has arrived. A replica that is down for a long time therefore
  * delays this. (Cassandra forgets tombstones after `gc_grace_seconds` in any case, so that deleted data may
  * reappear.)
  */
 export class Tombstones {
-  readonly #node: Node;
+  readonly #node: ServerContext;
   readonly #byKey = new Map<string, Tombstone>();
 
-  constructor(node: Node) {
+  constructor(node: ServerContext) {
     this.#node = node;
   }
 
@@ -56,8 +56,8 @@ export class Tombstones {
   }
 }
 
-/** Whether this node has nothing that could bring the deleted value back. */
-export function mayForget({ host, table, placement }: Node, { key, state }: Versioned): boolean {
+/** Whether this server has nothing that could bring the deleted value back. */
+export function mayForget({ host, table, placement }: ServerContext, { key, state }: Versioned): boolean {
   for (const hints of table.hints.values()) if (hints.has(key)) return false;
   if (!placement.replicasOf(key).includes(host.id)) return true;
   const known = table.states.get(key);

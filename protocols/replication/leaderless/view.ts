@@ -2,14 +2,14 @@ import type { LogView } from '../../compacted-journal.ts';
 import type { HostId } from '../../host.ts';
 import type { QuorumSizes } from '../../quorum.ts';
 
-/** What a node exposes. Everything except `reported`, `rounds` and the statistics is durable. */
+/** What a server exposes. Everything except `reported`, `rounds` and the statistics is durable. */
 export interface LeaderlessView {
   readonly role: 'node';
   /** All members, including those that are joining or leaving. */
   readonly members: readonly HostId[];
   /** Increases when a change of the members begins, and when it ends. */
   readonly stage: number;
-  /** Incarnations of the node are numbered from 1. */
+  /** Incarnations of the server are numbered from 1. */
   readonly incarnation: number;
   /** By key: a hash of the stored state. Equal states have equal hashes. */
   readonly versions: ReadonlyMap<string, number>;
@@ -17,17 +17,17 @@ export interface LeaderlessView {
   readonly times: ReadonlyMap<string, number>;
   /** The keys whose state is a tombstone. */
   readonly deleted: ReadonlySet<string>;
-  /** Whether this node is a replica of the key. */
+  /** Whether this server is a replica of the key. */
   stores(key: string): boolean;
-  /** The number of the configuration since which this node has been a replica of the key; undefined if it is none. */
+  /** The number of the configuration since which this server has been a replica of the key; undefined if it is none. */
   replicaSince(key: string): number | undefined;
-  /** Whether the replicas of the key are being replaced, and this node tells others that it has read the key from the old ones. Not durable. */
+  /** Whether the replicas of the key are being replaced, and this server tells others that it has read the key from the old ones. Not durable. */
   hasTakenOver(key: string): boolean;
-  /** Number of states that are stored on behalf of other nodes. */
+  /** Number of states that are stored on behalf of other servers. */
   readonly hints: number;
   /** The time of each of these, by target and key (`n2 x`). Empty if states have no time. */
   readonly owed: ReadonlyMap<string, number>;
-  /** The last version that this node has reported as stored by a quorum: to its writer, or to a reader. */
+  /** The last version that this server has reported as stored by a quorum: to its writer, or to a reader. */
   readonly reported: Reported | null;
   readonly rounds: Readonly<Rounds>;
   readonly log: LogView;
@@ -49,13 +49,13 @@ export interface Rounds {
   complete: { readonly number: number; readonly stage: number; readonly answered: readonly HostId[] } | null;
 }
 
-/** What a node replies to operators. */
+/** What a server replies to operators. */
 export type NodeStatus = Pick<LeaderlessView, 'members' | 'hints' | 'statistics'> & {
   /** The number of keys that it stores, without deleted ones. */
   readonly keys: number;
 };
 
-/** What happened in this incarnation of the node. */
+/** What happened in this incarnation of the server. */
 export interface Statistics {
   /** Reads that wrote back the state they found before returning it. */
   writeBacks: number;
@@ -63,13 +63,13 @@ export interface Statistics {
   readRepairs: number;
   /** Hints that were delivered to their target. */
   handoffs: number;
-  /** Writes that another node accepted in place of a replica. */
+  /** Writes that another server accepted in place of a replica. */
   sloppyWrites: number;
   /** New states that were received in a comparison with another replica. */
   exchanged: number;
   /** Reads that found siblings. */
   siblingReads: number;
-  /** Tombstones that this node decided to forget. */
+  /** Tombstones that this server decided to forget. */
   forgotten: number;
 }
 

@@ -60,7 +60,7 @@ export type MultiPrimaryWire = StatusWire<PrimaryStatus> & {
     readonly entries: readonly Entry[];
   };
 
-  // From a primary that changes the members, or from the host itself, for a layer above the store.
+  // From a primary that changes the members, or from the machine itself, for a layer above the store.
 
   /** Fetches everything that another primary has. Returns whether that one answered. */
   synchronize(ask: { readonly other: HostId }): { readonly done: boolean };

@@ -44,7 +44,7 @@ export const written = ({ time, writer, count }: Stamp, value: Value, context: C
   context: withSeen(context, writer, count),
 });
 
-/** Chooses from concurrent versions, or combines them. They are passed in the same order on every host. */
+/** Chooses from concurrent versions, or combines them. They are passed in the same order on every machine. */
 export type Choose = (siblings: readonly Sibling[]) => readonly Value[];
 
 /** A deletion wins only against deletions; otherwise a counter, a set or a custom function would lose updates. */

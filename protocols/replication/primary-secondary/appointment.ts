@@ -5,10 +5,10 @@
 import { answerOf } from '../../calls.ts';
 import { type HostId, Refused, TimedOut } from '../../host.ts';
 import { mayCampaign } from '../../log/configuration.ts';
-import { type CoordinatorOffice, failOver } from './coordinator.ts';
+import { type CoordinatorContext, failOver } from './coordinator.ts';
 
 /** What the appointed server does, besides what it does in a failover. */
-export interface Candidate extends CoordinatorOffice {
+export interface Candidate extends CoordinatorContext {
   /** The primary, if this server has heard it within the failover timeout. */
   readonly heardPrimary: HostId | null;
 }

@@ -8,10 +8,10 @@ import { configurationsInForce } from '../../log/configuration.ts';
 import type { LogEnd } from '../../log/log.ts';
 import type { Replica } from '../../log/replica.ts';
 import type { Members, PrimarySecondaryWire } from './messages.ts';
-import type { Office } from './primary.ts';
+import type { PrimaryContext } from './primary.ts';
 
 /** What a coordinator needs from its server, besides what a primary does. */
-export interface CoordinatorOffice extends Office {
+export interface CoordinatorContext extends PrimaryContext {
   /** How long it waits for a reply. */
   readonly replyTimeoutMs: number;
   /** The primaries of this epoch and of earlier ones have handed over; 0 if none has. */
@@ -22,13 +22,13 @@ export interface CoordinatorOffice extends Office {
   /** Makes this server promise an epoch to itself. */
   promiseItself(epoch: number): Promise<void>;
   /** Makes this server primary; false if it has promised a later epoch. */
-  takeOffice(epoch: number): Promise<boolean>;
+  becomePrimary(epoch: number): Promise<boolean>;
 }
 
 /** Attempts a failover. Resolves to whether it started a new epoch. */
-export async function failOver(office: CoordinatorOffice): Promise<boolean> {
-  const { host, options, replica, rules, statistics } = office;
-  const epoch = office.epoch + 1;
+export async function failOver(context: CoordinatorContext): Promise<boolean> {
+  const { host, options, replica, rules, statistics } = context;
+  const epoch = context.epoch + 1;
   const agreeing = new Set([host.id]);
   const quorums = ({ length }: readonly HostId[]) => rules.quorums(options, length);
   const agreed = () => {
@@ -36,21 +36,21 @@ export async function failOver(office: CoordinatorOffice): Promise<boolean> {
     return voters.filter((id) => agreeing.has(id)).length >= quorums(voters).promises;
   };
   await askOthers(
-    office,
+    context,
     'suspect',
     epoch,
     () => replica.configuration.voters,
     (reply, from) => {
-      office.onEpoch(reply.epoch);
+      context.onEpoch(reply.epoch);
       if (reply.agrees) agreeing.add(from);
       return agreed();
     },
   );
-  if (!agreed() || !office.isVacant(epoch - 1)) return false;
+  if (!agreed() || !context.isVacant(epoch - 1)) return false;
 
   host.log('failover started', { epoch });
-  await office.promiseItself(epoch);
-  if (!office.isVacant(epoch)) return true;
+  await context.promiseItself(epoch);
+  if (!context.isVacant(epoch)) return true;
   const ends = new Map<HostId, LogEnd & Members>([[host.id, endOf(replica)]]);
   const members = () => rules.electorate(endOf(replica), ends);
   const promised = () => {
@@ -61,22 +61,22 @@ export async function failOver(office: CoordinatorOffice): Promise<boolean> {
     return haveWitness && promisesOf(voters) >= quorums(voters).promises;
   };
   const asked = () => [members().voters, ...members().earlier].flat();
-  await askOthers(office, 'promise', epoch, asked, (reply, from) => {
-    office.onEpoch(reply.epoch);
+  await askOthers(context, 'promise', epoch, asked, (reply, from) => {
+    context.onEpoch(reply.epoch);
     if (reply.granted) ends.set(from, reply.end);
     return promised();
   });
   // These logs need not contain everything that was acknowledged: a server that replies a little later may have more.
   if (options.mode === 'asynchronous') await host.clock.sleep(options.heartbeatInterval);
-  if (!promised() || !office.isVacant(epoch)) return true;
+  if (!promised() || !context.isVacant(epoch)) return true;
 
   const chosen = rules.freshest(ends);
   if (chosen === host.id) {
-    if (await office.takeOffice(epoch)) statistics.failovers++;
+    if (await context.becomePrimary(epoch)) statistics.failovers++;
     return true;
   }
   host.log('primary named', { epoch, primary: chosen });
-  const callOptions = { timeoutMs: office.replyTimeoutMs };
+  const callOptions = { timeoutMs: context.replyTimeoutMs };
   const reply = await answerOf(host.call(chosen, 'promote', { epoch }, callOptions));
   if (reply?.accepted) statistics.failovers++;
   return true;
@@ -93,7 +93,7 @@ export function endOf(replica: Replica): LogEnd & Members {
  * have replied or failed.
  */
 function askOthers<K extends 'suspect' | 'promise'>(
-  { host, replyTimeoutMs, ended }: CoordinatorOffice,
+  { host, replyTimeoutMs, ended }: CoordinatorContext,
   kind: K,
   epoch: number,
   members: () => readonly HostId[],

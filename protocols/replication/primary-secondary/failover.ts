@@ -21,7 +21,7 @@ export interface Pledge {
 export const noPledge: Pledge = { epoch: 0, coordinator: null, taken: false };
 
 /** What a server's reply to a coordinator depends on. */
-export interface Situation {
+export interface ServerState {
   readonly pledge: Pledge;
   /** Whether it is primary, or has heard from one within the failover timeout. */
   readonly hearsPrimary: boolean;
@@ -31,20 +31,20 @@ export interface Situation {
  * Whether a server agrees that the primary is gone. It does not while it hears the primary, so a server that is merely cut off
  * cannot depose it. (In Redis Sentinel, *subjectively down* likewise becomes *objectively down* once enough servers agree.)
  */
-export function agreesToFailover({ pledge, hearsPrimary }: Situation, epoch: number): boolean {
+export function agreesToFailover({ pledge, hearsPrimary }: ServerState, epoch: number): boolean {
   return !hearsPrimary && epoch > pledge.epoch;
 }
 
 /** What a server promises when a coordinator asks for an epoch; null if it refuses. It promises an epoch to one coordinator. */
-export function promised(situation: Situation, coordinator: HostId, epoch: number): Pledge | null {
-  const { pledge, hearsPrimary } = situation;
+export function promised(state: ServerState, coordinator: HostId, epoch: number): Pledge | null {
+  const { pledge, hearsPrimary } = state;
   if (hearsPrimary || epoch < pledge.epoch) return null;
   if (epoch > pledge.epoch) return { epoch, coordinator, taken: false };
   return pledge.coordinator === coordinator ? pledge : null;
 }
 
 /** Whether a server becomes primary of `epoch` when `coordinator` names it. */
-export function mayTakeOffice(pledge: Pledge, coordinator: HostId, epoch: number): boolean {
+export function mayBecomePrimary(pledge: Pledge, coordinator: HostId, epoch: number): boolean {
   return pledge.epoch === epoch && pledge.coordinator === coordinator && !pledge.taken;
 }
 
@@ -79,8 +79,8 @@ const doublingsMax = 3;
 /**
  * The shortest silence after which a server starts a failover. It doubles with every failed attempt, because the timeout may
  * be too short for the current network and disks (Dwork, Lynch & Stockmeyer, *Consensus in the Presence of Partial
- * Synchrony*, JACM 1988), and impatient coordinators would depose one primary after the other.
+ * Synchrony*, JACM 1988), and coordinators with too short a timeout would depose one primary after the other.
  */
-export function patienceMs(failoverTimeout: number, failedAttempts: number): number {
+export function failoverTimeoutAfter(failoverTimeout: number, failedAttempts: number): number {
   return failoverTimeout * (1 << Math.min(failedAttempts, doublingsMax));
 }

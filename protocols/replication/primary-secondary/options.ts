@@ -57,7 +57,7 @@ export const primarySecondaryOptions = {
       automatic: 'The servers replace a primary that they miss.',
       manual:
         'Writes wait until the primary is back or an operator promotes another server. The servers still choose the first primary and ' +
-        'the successor of one that was removed, and a primary that restarts resumes its office.',
+        'the successor of one that was removed, and a primary that restarts resumes its role.',
     },
   },
   driftPpm: {

@@ -22,7 +22,7 @@ import type { Rules } from './rules.ts';
 import type { Statistics } from './statistics.ts';
 
 /** What a primary needs from its server. */
-export interface Office {
+export interface PrimaryContext {
   readonly host: Host<PrimarySecondaryWire>;
   readonly options: PrimarySecondaryOptions;
   readonly rules: Rules;
@@ -30,7 +30,7 @@ export interface Office {
   readonly statistics: Statistics;
   /** The latest epoch that this server has promised. */
   readonly epoch: number;
-  /** The current tenure of this server as primary, if it has one. */
+  /** The current term of this server as primary, if it has one. */
   readonly primary: Primary | null;
   /** Another server has promised this epoch. */
   onEpoch(epoch: number): void;
@@ -40,10 +40,10 @@ export interface Office {
 /** How often a primary that hands over checks whether its successor has everything. */
 const handoverPauseMs = 2;
 
-/** The tenure of a primary, which lasts for one epoch. */
+/** The term of a primary, which lasts for one epoch. */
 export class Primary {
   readonly epoch: number;
-  readonly #office: Office;
+  readonly #context: PrimaryContext;
   readonly #requests: ClientRequests;
   /** The progress of all other members, and of a joining server. */
   readonly #secondaries = new Map<HostId, Progress>();
@@ -55,9 +55,9 @@ export class Primary {
   /** Whether another server is about to take over, so that writes have to wait for it. */
   #isHandingOver = false;
 
-  constructor(office: Office, epoch: number) {
-    const { host, options, replica, rules } = office;
-    this.#office = office;
+  constructor(context: PrimaryContext, epoch: number) {
+    const { host, options, replica, rules } = context;
+    this.#context = context;
     this.epoch = epoch;
     this.#requests = new ClientRequests(replica, epoch, rules, {
       confirmedRound: () => this.#confirmedRound(),
@@ -75,7 +75,7 @@ export class Primary {
       roundMsMax: options.requestTimeout,
       // An asynchronous primary commits entries that it alone has.
       settledTo: () => Math.min(replica.commitIndex, this.#storedByEnough()),
-      isOver: () => office.primary !== this,
+      isOver: () => context.primary !== this,
       follow: () => {
         this.#followMembers();
         const { joining } = this.#changes;
@@ -96,7 +96,7 @@ export class Primary {
    * replace them, however many have stored them.
    */
   begin(): void {
-    this.#office.replica.append({ term: this.epoch, command: { kind: 'noop' } });
+    this.#context.replica.append({ term: this.epoch, command: { kind: 'noop' } });
     this.#save();
     this.#beat();
   }
@@ -112,7 +112,7 @@ export class Primary {
 
   /** The greatest number of entries that a secondary lacks. */
   get lag(): number {
-    const { log } = this.#office.replica;
+    const { log } = this.#context.replica;
     let lag = 0;
     for (const { storedTo } of this.#secondaries.values()) lag = Math.max(lag, log.lastIndex - storedTo);
     return lag;
@@ -120,12 +120,12 @@ export class Primary {
 
   /** Steps down once a secondary has stored everything. Returns false if that would take too long. */
   async handOver(successor: HostId): Promise<boolean> {
-    const { host, options, replica } = this.#office;
+    const { host, options, replica } = this.#context;
     const deadlineMs = host.clock.elapsed() + options.failoverTimeout;
-    while (this.#office.primary === this && host.clock.elapsed() < deadlineMs) {
+    while (this.#context.primary === this && host.clock.elapsed() < deadlineMs) {
       const missing = replica.log.lastIndex - (this.#secondaries.get(successor)?.storedTo ?? 0);
       if (missing === 0) {
-        this.#office.stepDown('handed over');
+        this.#context.stepDown('handed over');
         return true;
       }
       this.#isHandingOver = missing <= options.batchEntriesMax;
@@ -147,14 +147,14 @@ export class Primary {
     return this.#requests.once(request, () => this.#append({ kind: 'write', session, seq, operation }));
   }
 
-  /** The value of a key at some moment during this call; null if the tenure ends first. */
+  /** The value of a key at some moment during this call; null if the term ends first. */
   async read(key: string): Promise<{ readonly value: Value; readonly index: number } | null> {
     if (!this.#isLeased() && !(await this.#requests.confirmed())) return null;
-    const { state, lastApplied } = this.#office.replica;
+    const { state, lastApplied } = this.#context.replica;
     return { value: state.machine.read({ key }, 0) as Value, index: lastApplied };
   }
 
-  /** Adds or removes a server. Undefined if the tenure ends before the change starts. */
+  /** Adds or removes a server. Undefined if the term ends before the change starts. */
   change(request: RequestOf<PrimarySecondaryWire, 'change'>): Promise<ChangeReply | undefined> {
     return this.#changes.change(request);
   }
@@ -169,16 +169,16 @@ export class Primary {
 
   /** Sends heartbeats, and steps down if too few secondaries reply. */
   #beat(): void {
-    const { host, options } = this.#office;
-    if (this.#office.primary !== this) return;
+    const { host, options } = this.#context;
+    if (this.#context.primary !== this) return;
     const now = host.clock.elapsed();
-    const patience = 2 * options.failoverTimeout;
+    const silenceMsMax = 2 * options.failoverTimeout;
     const isReplaceable = options.failover === 'automatic';
-    if (isReplaceable && now - this.#sinceMs > patience && !this.#isHeardSince(now - patience)) {
-      this.#office.stepDown('not heard');
+    if (isReplaceable && now - this.#sinceMs > silenceMsMax && !this.#isHeardSince(now - silenceMsMax)) {
+      this.#context.stepDown('not heard');
       return;
     }
-    const { log } = this.#office.replica;
+    const { log } = this.#context.replica;
     const lags = [...this.#secondaries].map(
       ([id, one]) => [id, one.lag.measure(one.storedTo, log.lastIndex, now, this.#sinceMs)] as const,
     );
@@ -186,7 +186,7 @@ export class Primary {
     this.#changes.check();
     // A secondary that has become silent may be the only one that lacks an entry.
     this.#acknowledge();
-    if (this.#office.primary !== this) return;
+    if (this.#context.primary !== this) return;
     this.#announce();
     // Like a busy primary: late, but not so late that secondaries start a failover.
     const beats = host.buggify('late heartbeat') ? 2 : 1;
@@ -204,8 +204,8 @@ export class Primary {
    * @param own the value of this server
    */
   #reachedByEnough(own: number, reachedBy: (secondary: Progress) => number): number {
-    const { host, replica, options, rules } = this.#office;
-    const reached = this.#office.rules.inForce(replica).map(({ voters }) => {
+    const { host, replica, options, rules } = this.#context;
+    const reached = this.#context.rules.inForce(replica).map(({ voters }) => {
       const { confirmations } = rules.quorums(options, voters.length);
       const values = this.#others(voters).map(reachedBy);
       return acknowledgedTo(own, values, voters.includes(host.id) ? confirmations - 1 : confirmations);
@@ -219,8 +219,8 @@ export class Primary {
 
   /** Replicates to the members of every configuration that may be in force, and to a joining server. */
   #followMembers(): void {
-    const { host, replica } = this.#office;
-    const members = new Set(this.#office.rules.inForce(replica).flatMap(({ voters }) => voters));
+    const { host, replica } = this.#context;
+    const members = new Set(this.#context.rules.inForce(replica).flatMap(({ voters }) => voters));
     const { joining } = this.#changes;
     if (joining !== null) members.add(joining);
     members.delete(host.id);
@@ -238,7 +238,7 @@ export class Primary {
 
   /** Sends the entries that a secondary may lack. If the log does not have them, sends a snapshot and a heartbeat. */
   #send(progress: Progress): void {
-    const { host, replica, options } = this.#office;
+    const { host, replica, options } = this.#context;
     const { log, commitIndex } = replica;
     const lacksSnapshot = progress.lacksSnapshot(log);
     if (lacksSnapshot && progress.incarnation !== null) {
@@ -253,15 +253,15 @@ export class Primary {
   }
 
   async #exchange(progress: Progress, request: ReplicateRequest): Promise<void> {
-    const { host, statistics } = this.#office;
+    const { host, statistics } = this.#context;
     const { round } = this.#requests;
     const sentAt = host.clock.elapsed();
     if (request.entries.length > 0) progress.sentTo = request.prevIndex + request.entries.length;
     const reply = await answerOf(host.call(progress.id, 'replicate', request, this.#callOptions));
     this.#count(reply);
-    if (reply === undefined || !this.#isInOffice(reply.epoch)) return;
+    if (reply === undefined || !this.#isStillPrimary(reply.epoch)) return;
     const before = progress.storedTo;
-    const { log } = this.#office.replica;
+    const { log } = this.#context.replica;
     if (progress.answered(request, reply, log, host.clock.elapsed(), sentAt, round)) {
       // While a snapshot is being sent, the difference is known.
       if (!progress.installing) {
@@ -278,7 +278,7 @@ export class Primary {
   async #sendSnapshot(progress: Progress, incarnation: number): Promise<void> {
     if (progress.installing) return;
     progress.installing = true;
-    const { host, options, replica } = this.#office;
+    const { host, options, replica } = this.#context;
     // Its own snapshot has entries that a failover has lost. One that ends before them would not replace it.
     if (progress.storedTo >= replica.snapshot.lastIndex) replica.takeSnapshot();
     const { snapshot } = replica;
@@ -288,7 +288,7 @@ export class Primary {
       // Unlike entries, a lost part is not sent again with the next heartbeat.
       const reply = (await send(options.failoverTimeout)) ?? (await send(this.#callOptions.timeoutMs));
       this.#count(reply);
-      return reply === undefined || !this.#isInOffice(reply.epoch) ? null : reply.received;
+      return reply === undefined || !this.#isStillPrimary(reply.epoch) ? null : reply.received;
     });
     progress.installing = false;
     if (!isStored) return;
@@ -298,31 +298,31 @@ export class Primary {
   }
 
   #count(reply: object | undefined): void {
-    const { statistics } = this.#office;
+    const { statistics } = this.#context;
     if (reply === undefined) statistics.replicationsFailed++;
     else statistics.replicationsSucceeded++;
   }
 
-  /** Whether this tenure continues, given that another server has promised `epoch`. */
-  #isInOffice(epoch: number): boolean {
-    if (this.#office.primary === this && this.#office.rules.isStale(this.epoch, epoch)) {
-      this.#office.onEpoch(epoch);
+  /** Whether this term continues, given that another server has promised `epoch`. */
+  #isStillPrimary(epoch: number): boolean {
+    if (this.#context.primary === this && this.#context.rules.isStale(this.epoch, epoch)) {
+      this.#context.onEpoch(epoch);
     }
-    return this.#office.primary === this;
+    return this.#context.primary === this;
   }
 
   /** A secondary has stored more entries. */
   #stored(progress: Progress): void {
     this.#acknowledge();
-    const { lastIndex } = this.#office.replica.log;
+    const { lastIndex } = this.#context.replica.log;
     if (progress.isIdle && progress.nextIndex <= lastIndex) this.#send(progress);
   }
 
   /** Stores the log while it is being sent; the primary's own copy counts once it is durable. */
   #save(): void {
-    const { host, replica } = this.#office;
+    const { host, replica } = this.#context;
     const saved = replica.save().then(() => {
-      if (this.#office.primary !== this) return;
+      if (this.#context.primary !== this) return;
       this.#acknowledge();
       this.#requests.serveReads();
     });
@@ -330,7 +330,7 @@ export class Primary {
   }
 
   #storedByEnough(): number {
-    return this.#reachedByEnough(this.#office.replica.savedTo, ({ storedTo }) => storedTo);
+    return this.#reachedByEnough(this.#context.replica.savedTo, ({ storedTo }) => storedTo);
   }
 
   /**
@@ -338,7 +338,7 @@ export class Primary {
    * so entries must also be where such a failover finds them.
    */
   #acknowledge(): void {
-    const { host, replica, options, rules } = this.#office;
+    const { host, replica, options, rules } = this.#context;
     const { voters } = replica.configuration;
     const others = this.#others(voters);
     const { acknowledgements, confirmations } = rules.quorums(options, voters.length);
@@ -357,15 +357,15 @@ export class Primary {
     }
     this.#requests.commitTo(committedIndex(replica.commitIndex, reached, replica.log, this.epoch));
     if (isChanging && replica.configuration.index <= replica.commitIndex) this.#followMembers();
-    // As in Raft, a primary that is removed stays in office until that is committed (thesis §4.2.2).
+    // As in Raft, a primary that is removed remains primary until that is committed (thesis §4.2.2).
     const isSettled = replica.log.termAt(replica.commitIndex) === this.epoch;
-    if (isSettled && isRemoved(host.id, replica) && this.#office.primary === this)
-      this.#office.stepDown('removed');
+    if (isSettled && isRemoved(host.id, replica) && this.#context.primary === this)
+      this.#context.stepDown('removed');
   }
 
   /** The secondaries that a synchronous primary waits for: not those that are silent, or are still catching up. */
   #inSync(secondaries: readonly Progress[]): Progress[] {
-    const { host, replica, options } = this.#office;
+    const { host, replica, options } = this.#context;
     const since = host.clock.elapsed() - options.failoverTimeout;
     if (this.#sinceMs > since) return [...secondaries];
     return secondaries.filter(
@@ -377,7 +377,7 @@ export class Primary {
 
   /** Whether there can be no other primary yet, and this one knows what earlier primaries acknowledged. */
   #isLeased(): boolean {
-    const { options, replica, rules } = this.#office;
+    const { options, replica, rules } = this.#context;
     const { commitIndex, log } = replica;
     if (options.reads !== 'leased') return false;
     if (rules.readIndex(commitIndex, log.termAt(commitIndex), this.epoch) === null) return false;
@@ -386,7 +386,7 @@ export class Primary {
 
   /** Replies to messages that were sent at this time or later count for the lease. */
   #leaseStart(): number {
-    const { host, options, rules } = this.#office;
+    const { host, options, rules } = this.#context;
     return host.clock.elapsed() - rules.leaseMs(options.failoverTimeout, options.driftPpm);
   }
 

@@ -29,7 +29,7 @@ export interface Rules extends LogRules {
   /** Whether a snapshot for one incarnation of a server may be installed by another. */
   readonly isForIncarnation: (sentTo: number, incarnation: number) => boolean;
   /** Resolves when a promise is durable; replies that depend on it wait for that. */
-  readonly persistPledge: (cell: AtomicFile, pledge: Pledge) => Promise<void>;
+  readonly persistPledge: (file: AtomicFile, pledge: Pledge) => Promise<void>;
   /** How long a primary may answer reads alone. */
   readonly leaseMs: typeof leaseMs;
   /** What the next reads of a session must show. */

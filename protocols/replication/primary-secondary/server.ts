@@ -7,7 +7,7 @@ import type { Host, HostId, Program, ReplyOf, RequestOf } from '../../host.ts';
 import { mayCampaign } from '../../log/configuration.ts';
 import { keyValues } from '../../log/kv.ts';
 import type { Lag } from '../../log/lag.ts';
-import { LeaderWatch, type Tenure } from '../../log/leader-watch.ts';
+import { type LeaderTerm, LeaderWatch } from '../../log/leader-watch.ts';
 import { Replica } from '../../log/replica.ts';
 import { Redirection } from '../../log/route.ts';
 import { onSilence } from '../../log/silence.ts';
@@ -17,12 +17,12 @@ import { type Candidate, takeOver } from './appointment.ts';
 import { endOf, failOver } from './coordinator.ts';
 import {
   agreesToFailover,
-  mayTakeOffice,
+  failoverTimeoutAfter,
+  mayBecomePrimary,
   noPledge,
   type Pledge,
-  patienceMs,
   promised,
-  type Situation,
+  type ServerState,
 } from './failover.ts';
 import {
   type InstallReply,
@@ -85,7 +85,7 @@ class Server implements Candidate, Post {
   voted: VoteView | null = null;
   /** The primaries of this epoch and of earlier ones have handed over. */
   ended = 0;
-  readonly #succession = new LeaderWatch();
+  readonly #leaderWatch = new LeaderWatch();
   readonly #pledge: DurableValue<Pledge>;
   readonly #redirection: Redirection<PrimarySecondaryWire>;
   readonly #secondary = new Secondary(this);
@@ -171,18 +171,18 @@ class Server implements Candidate, Post {
 
   // Failover
 
-  /** A reply takes two messages and a disk, and the other servers are as patient. */
+  /** A reply takes two messages and a disk, and the other servers wait as long. */
   get replyTimeoutMs(): number {
-    return 2 * this.#patienceMs;
+    return 2 * this.#failoverTimeoutMs;
   }
 
-  get #patienceMs(): number {
-    return patienceMs(this.options.failoverTimeout, this.#failedAttempts);
+  get #failoverTimeoutMs(): number {
+    return failoverTimeoutAfter(this.options.failoverTimeout, this.#failedAttempts);
   }
 
   #awaitFailover(): void {
     const { clock, random } = this.host;
-    const least = this.#patienceMs;
+    const least = this.#failoverTimeoutMs;
     const timeoutMs = least + random.below(Math.ceil(least * 1000), 'failover timeout') / 1000;
     const heardAt = () => (this.role === 'primary' ? clock.elapsed() : this.#quietSince);
     onSilence(clock, timeoutMs, heardAt, () => inBackground(clock, this.#attemptFailover()));
@@ -211,7 +211,7 @@ class Server implements Candidate, Post {
     return this.role === 'primary' || (quietMs < this.options.failoverTimeout && !isOver);
   }
 
-  #situation(): Situation {
+  #state(): ServerState {
     return { pledge: this.#pledge.latest, hearsPrimary: this.hearsPrimary };
   }
 
@@ -224,7 +224,7 @@ class Server implements Candidate, Post {
   }
 
   isVacant(epoch: number): boolean {
-    const { pledge, hearsPrimary } = this.#situation();
+    const { pledge, hearsPrimary } = this.#state();
     return !hearsPrimary && pledge.epoch === epoch;
   }
 
@@ -237,12 +237,12 @@ class Server implements Candidate, Post {
 
   onSuspect(epoch: number, ended = 0): ReplyOf<PrimarySecondaryWire, 'suspect'> {
     this.onEnded(ended);
-    return { agrees: agreesToFailover(this.#situation(), epoch), epoch: this.epoch };
+    return { agrees: agreesToFailover(this.#state(), epoch), epoch: this.epoch };
   }
 
   async onPromise(epoch: number, from: HostId, ended = 0): Promise<PromiseReply> {
     this.onEnded(ended);
-    const pledge = promised(this.#situation(), from, epoch);
+    const pledge = promised(this.#state(), from, epoch);
     if (pledge !== null) {
       this.#pledge.set(pledge);
       this.#quietSince = this.host.clock.elapsed();
@@ -261,10 +261,10 @@ class Server implements Candidate, Post {
   }
 
   async onPromote(epoch: number, coordinator: HostId): Promise<boolean> {
-    return mayTakeOffice(this.#pledge.latest, coordinator, epoch) && (await this.takeOffice(epoch));
+    return mayBecomePrimary(this.#pledge.latest, coordinator, epoch) && (await this.becomePrimary(epoch));
   }
 
-  async takeOffice(epoch: number): Promise<boolean> {
+  async becomePrimary(epoch: number): Promise<boolean> {
     const { latest } = this.#pledge;
     if (!latest.taken) this.#pledge.set({ ...latest, taken: true });
     await this.#pledge.settled();
@@ -274,7 +274,7 @@ class Server implements Candidate, Post {
     this.follows = epoch;
     this.primary = new Primary(this, epoch);
     this.#failedAttempts = 0;
-    this.#succession.heard(epoch, this.host.id);
+    this.#leaderWatch.heard(epoch, this.host.id);
     this.host.log('primary elected', { epoch });
     this.primary.begin();
     return true;
@@ -326,7 +326,7 @@ class Server implements Candidate, Post {
     this.onEpoch(epoch);
     this.stepDown('another primary');
     this.primaryId = primary;
-    this.#succession.heard(epoch, primary);
+    this.#leaderWatch.heard(epoch, primary);
     this.#heardAt = this.host.clock.elapsed();
     this.#quietSince = this.#heardAt;
     this.#failedAttempts = 0;
@@ -369,9 +369,9 @@ class Server implements Candidate, Post {
     return this.#redirection.reply(kind, request, this.primaryId);
   }
 
-  onSuccessor(epoch: number): Promise<Tenure> {
+  onSuccessor(epoch: number): Promise<LeaderTerm> {
     // Less than the time after which the client gives up.
-    return this.#succession.after(epoch, this.host.clock, this.options.attemptTimeout / 2);
+    return this.#leaderWatch.after(epoch, this.host.clock, this.options.attemptTimeout / 2);
   }
 
   async #stop(): Promise<void> {

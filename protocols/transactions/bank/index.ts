@@ -1,4 +1,4 @@
-/** Transfers between accounts on different hosts, with each of the commit protocols. */
+/** Transfers between accounts on different machines, with each of the commit protocols. */
 import type { HostId } from '../../host.ts';
 import type { OptionsOf } from '../../options.ts';
 import type { Rules } from '../commitment/rules.ts';
@@ -10,7 +10,7 @@ import { bankClient } from './client.ts';
 import { accountOptions } from './options.ts';
 
 const bankWhere = (isExclusive: boolean) => ({
-  about: 'Transfers between accounts on different hosts, each executed completely or not at all.',
+  about: 'Transfers between accounts on different machines, each executed completely or not at all.',
   participants: {
     participant: {
       prefix: 'p',

@@ -20,13 +20,13 @@ export type Outcome =
   | { readonly decision: 'abort'; readonly reason: string };
 
 /**
- * Where a host is with a transaction that it has not decided. `uncertain` participants have voted yes; `announced` ones also
- * know that all others have. `coordinating`: the coordinator is at work. `recovering`: the host has restarted since, and
+ * Where a machine is with a transaction that it has not decided. `uncertain` participants have voted yes; `announced` ones also
+ * know that all others have. `coordinating`: the coordinator is at work. `recovering`: the machine has restarted since, and
  * only learns the decision from others.
  */
 export type Stage = 'coordinating' | 'recovering' | 'uncertain' | 'announced';
 
-/** What a host knows about a transaction: its decision, or its stage if there is none. */
+/** What a machine knows about a transaction: its decision, or its stage if there is none. */
 export type Knowledge = { readonly decision: Decision } | { readonly decision: null; readonly stage: Stage };
 
 export type CommitWire = {
@@ -56,7 +56,7 @@ export type CommitWire = {
     horizon: Horizon;
     request?: Message;
   }): { readonly failure: string } | null;
-  /** From a participant in doubt, or a coordinator that has restarted, to any other host. */
+  /** From a participant in doubt, or a coordinator that has restarted, to any other machine. */
   inquire(ask: { transaction: string }): Knowledge;
 };
 

@@ -19,7 +19,8 @@ export const commitOptions = {
     type: 'duration',
     default: 400,
     min: 1,
-    about: 'Time after which a participant in doubt asks the other hosts for the decision, and asks again.',
+    about:
+      'Time after which a participant in doubt asks the other machines for the decision, and asks again.',
   },
   attemptTimeout: {
     type: 'duration',

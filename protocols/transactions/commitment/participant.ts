@@ -269,7 +269,7 @@ class Participant {
       await clock.sleep(this.#options.inquiryTimeout);
       const isInCharge = !this.#recovered.has(transaction) && this.#rules.isInCharge(prepared, id, stages);
       roundsInCharge = isInCharge ? roundsInCharge + 1 : 0;
-      // By the second round, everything that the hosts before this one sent before they crashed has arrived.
+      // By the second round, everything that the machines before this one sent before they crashed has arrived.
       if (roundsInCharge === 2) await this.#terminate(transaction, stages);
     }
   }

@@ -2,7 +2,7 @@ import type { Shape } from '../../shape.ts';
 
 /**
  * The data of a participant, and what transactions can do to it. It is a deterministic state machine: it has no clock, no
- * randomness and no host, because after a crash the same calls are repeated from the log. All methods take effect at
+ * randomness and no machine, because after a crash the same calls are repeated from the log. All methods take effect at
  * once; the participant makes them durable.
  * `createTwoPhaseCommit` has an example.
  */

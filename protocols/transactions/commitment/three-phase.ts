@@ -6,8 +6,8 @@ import { createTransactions, type TransactionsDefinition } from './protocol.ts';
 import type { Prepared } from './records.ts';
 import type { Rules } from './rules.ts';
 
-const promise =
-  'Atomic commitment (AC1 to AC5) if hosts only crash: messages and disks must be faster than the timeouts, and none ' +
+const guarantee =
+  'Atomic commitment (AC1 to AC5) if machines only crash: messages and disks must be faster than the timeouts, and none ' +
   'may be lost. Participants then end a transaction without the coordinator, unless all of them have crashed since they ' +
   'voted. If the network is partitioned, some may commit and others abort. Skeen, Nonblocking Commit Protocols, SIGMOD ' +
   '1981; Bernstein, Hadzilacos & Goodman, Concurrency Control and Recovery, 1987, §7.5.';
@@ -26,7 +26,7 @@ const promise =
 export const createThreePhaseCommit = <Table extends OptionTable, Name extends string, Kinds extends Clients>(
   definition: TransactionsDefinition<Table, Name, Kinds>,
   replaced: Partial<Rules> = {},
-) => createTransactions(definition, promise, { announces: true, isInCharge, ...replaced });
+) => createTransactions(definition, guarantee, { announces: true, isInCharge, ...replaced });
 
 /**
  * Whether a participant in doubt has to end the transaction: the coordinator is not at work, and neither is any participant

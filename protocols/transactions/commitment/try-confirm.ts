@@ -4,7 +4,7 @@ import { reservationOptions } from './options.ts';
 import { createTransactions, type TransactionsDefinition } from './protocol.ts';
 import type { Rules } from './rules.ts';
 
-const promise =
+const guarantee =
   'Finally, all participants have confirmed a transaction, or all have cancelled it; or it is reported, because a ' +
   'reservation expired before its confirmation arrived and could not be made again. No reservation is held for longer ' +
   'than reservationTtl by a participant that is up, whatever else has crashed. All of this provided that disks keep ' +
@@ -29,5 +29,5 @@ export const createTryConfirmCancel = <Table extends OptionTable, Name extends s
 ) => {
   const options = { ...(definition.options as Table), ...reservationOptions };
   const rules = { report: ({ ended }) => ended, ...replaced } satisfies Partial<Rules>;
-  return createTransactions({ ...definition, options }, promise, rules);
+  return createTransactions({ ...definition, options }, guarantee, rules);
 };

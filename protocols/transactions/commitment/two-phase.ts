@@ -3,7 +3,7 @@ import type { OptionTable } from '../../options.ts';
 import { createTransactions, type TransactionsDefinition } from './protocol.ts';
 import type { Rules } from './rules.ts';
 
-const promise =
+const guarantee =
   'Atomic commitment (AC1 to AC5), provided that disks keep synced data. Transactions block while the coordinator is ' +
   'down and all reachable participants are in doubt. Gray, Notes on Data Base Operating Systems, 1978; Bernstein, ' +
   'Hadzilacos & Goodman, Concurrency Control and Recovery, 1987, §7.4; presumed abort: Mohan, Lindsay & Obermarck, ' +
@@ -48,4 +48,4 @@ const promise =
 export const createTwoPhaseCommit = <Table extends OptionTable, Name extends string, Kinds extends Clients>(
   definition: TransactionsDefinition<Table, Name, Kinds>,
   replaced: Partial<Rules> = {},
-) => createTransactions(definition, promise, replaced);
+) => createTransactions(definition, guarantee, replaced);

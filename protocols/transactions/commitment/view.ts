@@ -2,7 +2,7 @@ import type { LogView } from '../../compacted-journal.ts';
 import type { HostId } from '../../host.ts';
 import type { Decision, Vote } from './messages.ts';
 
-/** What a host knows about a transaction. */
+/** What a machine knows about a transaction. */
 export interface BallotView {
   readonly transaction: string;
   readonly participants?: readonly HostId[];
@@ -15,11 +15,11 @@ export interface BallotView {
 /** What coordinators, participants and clients expose. */
 export interface CommitmentView {
   readonly role: 'coordinator' | 'participant' | 'client';
-  /** The latest votes and decisions of this host. Votes appear before they are sent, decisions once they are final. */
+  /** The latest votes and decisions of this machine. Votes appear before they are sent, decisions once they are final. */
   readonly ballots: readonly BallotView[];
   /** Participants: the transactions for which it voted yes and does not know the outcome. */
   readonly inDoubt?: readonly string[];
-  /** Participants: the transactions that were in doubt when this host last restarted. */
+  /** Participants: the transactions that were in doubt when this machine last restarted. */
   readonly recovered?: readonly string[];
   /** Participants: whether it still knows a transaction for which it has voted, or knows that it is finished. */
   readonly recalls?: (transaction: string) => boolean;

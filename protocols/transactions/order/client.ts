@@ -1,6 +1,6 @@
 import { clientKind } from '../../clients.ts';
 import { type Host, type HostId, Refused } from '../../host.ts';
-import { type LockClients, singleNodeLock } from '../../locks/index.ts';
+import { type LockClients, singleServerLock } from '../../locks/index.ts';
 import { defaultsOf } from '../../options.ts';
 import type { ShopOptions } from './options.ts';
 import { identityOf, type Order, type Services } from './order.ts';
@@ -24,7 +24,7 @@ export interface ShopClient {
 
 export const shopClients = clientKind<ShopClient>('shop');
 
-/** The prefixes of the hosts that every shop has. */
+/** The prefixes of the machines that every shop has. */
 export const prefixes = {
   inventory: 'inventory',
   payments: 'payments',
@@ -37,20 +37,20 @@ const lockPrefix = 'lock';
 type LockTimes = ShopOptions & { readonly requestTimeout: number };
 
 const lockOptionsOf = ({ requestTimeout, lockTimeout }: LockTimes) => ({
-  ...defaultsOf(singleNodeLock.options),
+  ...defaultsOf(singleServerLock.options),
   ttl: requestTimeout,
   ttlMax: requestTimeout,
   callTimeout: lockTimeout,
 });
 
-/** The host of the lock. */
+/** The machine of the lock. */
 export const lockRole = {
   prefix: lockPrefix,
   count: 1,
-  program: (options: LockTimes) => singleNodeLock.roles.node.program(lockOptionsOf(options)),
+  program: (options: LockTimes) => singleServerLock.roles.node.program(lockOptionsOf(options)),
 };
 
-/** The first host of each service. */
+/** The first machine of each service. */
 export const servicesAmong = (servers: readonly HostId[]): Services => {
   const first = (prefix: string) => servers.find((id) => id.replace(/\d+$/, '') === prefix)!;
   return {
@@ -69,7 +69,7 @@ export function shopClient(
   { execute, mend = async () => 0 }: { execute(order: Order): Promise<unknown>; mend?(): Promise<number> },
 ): ShopClient {
   const nodes = servers.filter((id) => id.replace(/\d+$/, '') === lockPrefix);
-  const { locks }: LockClients = singleNodeLock.clients.lock(host, nodes, lockOptionsOf(options));
+  const { locks }: LockClients = singleServerLock.clients.lock(host, nodes, lockOptionsOf(options));
   return {
     customers: options.customers,
     products: options.products,

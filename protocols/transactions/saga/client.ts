@@ -34,7 +34,7 @@ export interface SagaClient {
  */
 export const sagaClients = clientKind<SagaClient>('sagas');
 
-/** Orchestrators are called o1, o2 …; a host's role follows from the prefix of its name. */
+/** Orchestrators are called o1, o2 …; a machine's role follows from the prefix of its name. */
 export const orchestratorPrefix = 'o';
 const isOrchestrator = (id: HostId) => new RegExp(`^${orchestratorPrefix}\\d+$`).test(id);
 

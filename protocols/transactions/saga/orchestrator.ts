@@ -160,8 +160,8 @@ class Orchestrator {
     if (parseId(saga)?.incarnation !== incarnation) {
       return { outcome: 'compensated', reason: 'the orchestrator restarted before the saga began' };
     }
-    const flaw = findValidationError(steps);
-    if (flaw !== undefined) throw new Refused(flaw);
+    const problem = findValidationError(steps);
+    if (problem !== undefined) throw new Refused(problem);
     return this.#run(saga, this.#start(saga, steps));
   }
 

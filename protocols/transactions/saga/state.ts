@@ -13,7 +13,7 @@ export interface StepContext {
 
 /**
  * The data of a service, and what the steps of sagas can do to it. It is a deterministic state machine: it has no clock,
- * no randomness and no host, because after a crash the same calls are repeated from the log. All methods take effect at
+ * no randomness and no machine, because after a crash the same calls are repeated from the log. All methods take effect at
  * once; the service makes them durable.
  * `createSaga` has an example.
  */

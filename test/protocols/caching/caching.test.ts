@@ -1,12 +1,12 @@
 import { describe, expect, test } from 'vitest';
-import type { CacheNodeView } from '../../../protocols/caching/index.ts';
+import type { CacheServerView } from '../../../protocols/caching/index.ts';
 import { isRefused } from '../../../protocols/host.ts';
 import { ring } from '../../../protocols/placement/ring.ts';
 import { type Part, play } from './lab.ts';
 
 const strategies = ['cache-aside', 'read-through', 'write-through'] as const;
 const cachesOf = (part: Part, count = 3) =>
-  Array.from({ length: count }, (_, at) => part.world.exposed<CacheNodeView>(`n${at + 1}`)!);
+  Array.from({ length: count }, (_, at) => part.world.exposed<CacheServerView>(`n${at + 1}`)!);
 const cachedIn = (part: Part, count = 3) => cachesOf(part, count).flatMap(({ cached }) => cached);
 
 describe.each(strategies)('%s', (strategy) => {
@@ -177,9 +177,9 @@ test('invalidateAll reaches a cache of which neither the client nor the other ca
       const { cache, host } = part;
       await cache.get('a');
       await host.clock.sleep(1000);
-      expect(part.world.exposed<CacheNodeView>('n3')!.cached).toHaveLength(keys.length);
+      expect(part.world.exposed<CacheServerView>('n3')!.cached).toHaveLength(keys.length);
       expect(await cache.invalidateAll('k*')).toBe(keys.length);
-      expect(part.world.exposed<CacheNodeView>('n3')!.cached).toEqual([]);
+      expect(part.world.exposed<CacheServerView>('n3')!.cached).toEqual([]);
     },
     async ({ cache, host, members }) => {
       await host.clock.sleep(100);
@@ -196,7 +196,7 @@ test('a cache that joins again does not serve its old entries', async () => {
     const keys = Array.from({ length: 30 }, (_, at) => `k${at}`);
     for (const key of keys) await cache.get(key);
     await host.clock.sleep(50);
-    const had = part.world.exposed<CacheNodeView>('n2')!.cached.map(([key]) => key);
+    const had = part.world.exposed<CacheServerView>('n2')!.cached.map(([key]) => key);
     expect(had.length).toBeGreaterThan(5);
     await members.remove('n2');
     for (const key of had) await store.put(key, 7);

@@ -8,9 +8,9 @@ import { nodeLab } from '../../contract/node.ts';
 test('over TCP, clients find the instances that are up', { timeout: 30_000 }, async () => {
   const options = { ...defaultsOf(gossipDiscovery.options), ttl: 400, interval: 20, checkInterval: 20 };
   const { node, instance } = gossipDiscovery.roles;
-  const registryNode = node.program(options) as AnyProgram;
+  const registryServer = node.program(options) as AnyProgram;
   const service = instance.program(options) as AnyProgram;
-  const servers = { n1: registryNode, n2: registryNode, i1: service, i2: service };
+  const servers = { n1: registryServer, n2: registryServer, i1: service, i2: service };
   await nodeLab().play(servers, async (host, control) => {
     const { registry, request } = gossipDiscovery.clients.discovery(
       host as unknown as Host<never>,
@@ -37,8 +37,14 @@ test('over TCP, a registry in the coordination service survives the loss of its 
 }, async () => {
   const options = { ...defaultsOf(coordinationDiscovery.options), ttl: 1000 };
   const { node, instance } = coordinationDiscovery.roles;
-  const [registryNode, service] = [node.program(options), instance.program(options)] as AnyProgram[];
-  const servers = { n1: registryNode!, n2: registryNode!, n3: registryNode!, i1: service!, i2: service! };
+  const [registryServer, service] = [node.program(options), instance.program(options)] as AnyProgram[];
+  const servers = {
+    n1: registryServer!,
+    n2: registryServer!,
+    n3: registryServer!,
+    i1: service!,
+    i2: service!,
+  };
   await nodeLab().play(servers, async (host, control) => {
     const given = host as unknown as Host<never>;
     const { registry } = coordinationDiscovery.clients.discovery(given, Object.keys(servers), options);

@@ -6,14 +6,14 @@ import {
   raftLock,
   redlockLock,
   replicatedLock,
-  singleNodeLock,
+  singleServerLock,
 } from '../../../protocols/locks/index.ts';
 import { type Part as Client, runScripts, type Setting as Scripted } from '../scripts.ts';
 
 export interface Part extends Client, LockClients {}
 
 const protocols = {
-  'single-node': singleNodeLock,
+  'single-node': singleServerLock,
   redlock: redlockLock,
   replicated: replicatedLock,
   raft: raftLock,

@@ -1,9 +1,9 @@
 /** The guarantees of the lock interface, tested with every implementation. */
 import { describe, expect, test } from 'vitest';
 import { DiskError, type Host } from '../../../protocols/host.ts';
-import { singleNodeLock } from '../../../protocols/locks/index.ts';
-import { lockNode } from '../../../protocols/locks/node.ts';
+import { singleServerLock } from '../../../protocols/locks/index.ts';
 import { soundRules } from '../../../protocols/locks/rules.ts';
+import { lockServer } from '../../../protocols/locks/server.ts';
 import { defaultsOf } from '../../../protocols/options.ts';
 import { until } from '../../contract/lab.ts';
 import { simulatedLab } from '../../contract/simulated.ts';
@@ -444,7 +444,7 @@ describe('on a primary with replicas', () => {
 });
 
 test('a node that saves once a second terminates when its disk fails', async () => {
-  const options = { ...defaultsOf(singleNodeLock.options), persistence: 'every-second', ttlMax: 100 };
+  const options = { ...defaultsOf(singleServerLock.options), persistence: 'every-second', ttlMax: 100 };
   let failure: unknown;
   const node = (host: Host<never>) => {
     const broken: Host['disk'] = new Proxy(host.disk, {
@@ -459,7 +459,7 @@ test('a node that saves once a second terminates when its disk fails', async () 
         return typeof part === 'function' ? (part as () => unknown).bind(own) : part;
       },
     });
-    void lockNode(
+    void lockServer(
       options,
       soundRules,
     )(given).catch((error) => {
@@ -476,8 +476,8 @@ test('a node that saves once a second terminates when its disk fails', async () 
 });
 
 test('a copy of a request that arrives after the release does not lock the key again', async () => {
-  const node = lockNode(
-    { ...defaultsOf(singleNodeLock.options), persistence: 'none', ttlMax: 100 },
+  const node = lockServer(
+    { ...defaultsOf(singleServerLock.options), persistence: 'none', ttlMax: 100 },
     soundRules,
   );
   await simulatedLab('late copy').play({ n1: node as never }, async (host) => {

@@ -1,6 +1,6 @@
 /** Shared locks, semaphores and elections. */
 import { describe, expect, test } from 'vitest';
-import { blockerOf, type Place } from '../../../protocols/locks/coordination/queue.ts';
+import { blockerOf, type QueueEntry } from '../../../protocols/locks/coordination/queue.ts';
 import { elect, leaderOf } from '../../../protocols/locks/election.ts';
 import type { LockOptions } from '../../../protocols/locks/index.ts';
 import { type Part, play } from './lab.ts';
@@ -67,7 +67,7 @@ test('other lock services refuse shared locks instead of granting exclusive ones
 });
 
 test('each waiting client watches a single place, except those of a semaphore', () => {
-  const place = (token: number, isShared: boolean, limit: number | null = null): Place => ({
+  const place = (token: number, isShared: boolean, limit: number | null = null): QueueEntry => ({
     name: `locks/a/${token}`,
     owner: String(token),
     token,

@@ -63,13 +63,13 @@ describe('a view history', () => {
   test('knows since when a server has owned a key, and who owned it before', () => {
     const views = new ViewHistory(last);
     views.append([view(1, 'n1'), view(2, 'n0', 'n1'), view(3, 'n2'), view(4, 'n1'), view(5, 'n0', 'n1')]);
-    expect(views.tenure('a', 2)).toEqual({ since: 1, previous: null });
-    expect(views.tenure('a', 3)).toEqual({ since: 3, previous: 'n1' });
-    expect(views.tenure('a', 5)).toEqual({ since: 4, previous: 'n2' });
-    expect(views.tenure('a', 3), 'again').toEqual({ since: 3, previous: 'n1' });
+    expect(views.term('a', 2)).toEqual({ since: 1, previous: null });
+    expect(views.term('a', 3)).toEqual({ since: 3, previous: 'n1' });
+    expect(views.term('a', 5)).toEqual({ since: 4, previous: 'n2' });
+    expect(views.term('a', 3), 'again').toEqual({ since: 3, previous: 'n1' });
   });
 
-  test('computes each placement once, whatever tenures are requested', () => {
+  test('computes each placement once, whatever terms are requested', () => {
     let placed = 0;
     const views = new ViewHistory((members) => {
       placed += 1;
@@ -80,7 +80,7 @@ describe('a view history', () => {
       views.append(all.slice(0, 10 * (round + 1)));
       for (let version = views.version; version > 0; version--) {
         const previous = version === 1 ? null : `n${(version - 2) % 4}`;
-        expect(views.tenure('a', version)).toEqual({ since: version, previous });
+        expect(views.term('a', version)).toEqual({ since: version, previous });
       }
     }
     expect(placed).toBe(30);
@@ -97,11 +97,11 @@ describe('the owner since view 5 requests a key', () => {
   });
 
   test.each([
-    ['that was obtained for the last tenure', record(3, null), 'hand over'],
+    ['that was obtained for the last term', record(3, null), 'hand over'],
     ['that was handed over to it, but the reply was lost', record(3, 5), 'repeat'],
     ['that was never obtained', undefined, 'fetch first'],
-    ['that was handed over in an earlier tenure', record(1, 2), 'fetch first'],
-    ['that was obtained for an earlier tenure only', record(1, null), 'fetch first'],
+    ['that was handed over in an earlier term', record(1, 2), 'fetch first'],
+    ['that was obtained for an earlier term only', record(1, null), 'fetch first'],
     ['that has come back since then', record(6, null), 'refuse'],
     ['that was handed over to a later owner', record(3, 7), 'refuse'],
   ] as const)('%s', (_, known, decision) => {

@@ -71,7 +71,7 @@ function stage<T>(
 }
 
 /** For tests in which puppets lead: n1 starts no elections. */
-const patient = { electionTimeout: 60_000 };
+const noElections = { electionTimeout: 60_000 };
 const timeoutMs = 1000;
 
 const entry = (term: number): Entry => ({ term, command: { kind: 'noop' } });
@@ -123,7 +123,7 @@ describe('§5.4.2 an entry of an older term is not committed by counting replica
 
 describe('figure 2: the vote is durable before it is granted', () => {
   const votesInMemory: Partial<Rules> = {
-    persistVote: async (cell, vote) => void paperRules.persistVote(cell, vote),
+    persistVote: async (file, vote) => void paperRules.persistVote(file, vote),
   };
   const act: Act<boolean> = async (stage) => {
     expect(await askVote(stage.n2, 5)).toEqual({ term: 5, granted: true });
@@ -131,7 +131,7 @@ describe('figure 2: the vote is durable before it is granted', () => {
     return (await askVote(stage.n3, 5)).granted;
   };
   const votedTwice = async (rules: Partial<Rules>) => {
-    const answers = await Promise.all(seeds.map((seed) => stage(rules, patient, act, seed)));
+    const answers = await Promise.all(seeds.map((seed) => stage(rules, noElections, act, seed)));
     return answers.includes(true);
   };
   test('as in the paper', async () => expect(await votedTwice({})).toBe(false));
@@ -146,7 +146,7 @@ describe('figure 2: entries are durable before they are acknowledged', () => {
     return stage.view().log.lastIndex === 1;
   };
   const kept = async (rules: Partial<Rules>) => {
-    const answers = await Promise.all(seeds.map((seed) => stage(rules, patient, act, seed)));
+    const answers = await Promise.all(seeds.map((seed) => stage(rules, noElections, act, seed)));
     return !answers.includes(false);
   };
   test('as in the paper', async () => expect(await kept({})).toBe(true));
@@ -236,8 +236,8 @@ describe('figure 2: a follower commits only entries that are known to be equal t
     await append(n3, { term: 2, commitIndex: 1 });
     return view().commitIndex;
   };
-  test('as in the paper', async () => expect(await stage({}, patient, act)).toBe(0));
-  test('with the rule replaced', async () => expect(await stage(believesTheIndex, patient, act)).toBe(1));
+  test('as in the paper', async () => expect(await stage({}, noElections, act)).toBe(0));
+  test('with the rule replaced', async () => expect(await stage(believesTheIndex, noElections, act)).toBe(1));
 });
 
 describe('figure 2: only entries that conflict with new ones are deleted', () => {
@@ -247,8 +247,8 @@ describe('figure 2: only entries that conflict with new ones are deleted', () =>
     await append(n2, { entries: [entry(1)] });
     return view().log.lastIndex;
   };
-  test('as in the paper', async () => expect(await stage({}, patient, act)).toBe(2));
-  test('with the rule replaced', async () => expect(await stage(cutsAlways, patient, act)).toBe(1));
+  test('as in the paper', async () => expect(await stage({}, noElections, act)).toBe(2));
+  test('with the rule replaced', async () => expect(await stage(cutsAlways, noElections, act)).toBe(1));
 });
 
 describe('§5.1 answers to requests of an earlier term are not counted', () => {
@@ -327,7 +327,7 @@ describe('snapshots', () => {
   });
 
   test('§7 a follower replaces its log and state, and keeps them after a restart', () =>
-    stage({}, patient, async (scene) => {
+    stage({}, noElections, async (scene) => {
       const { n2, view } = scene;
       await append(n2, { entries: [entry(1), entry(1), entry(1)] });
       const { length } = snapshotAfter(log.slice(0, 5), servers);
@@ -340,14 +340,14 @@ describe('snapshots', () => {
     }));
 
   test('§7 entries that follow a snapshot in the follower’s log are retained', () =>
-    stage({}, patient, async ({ n2, view }) => {
+    stage({}, noElections, async ({ n2, view }) => {
       await append(n2, { entries: log });
       await install(n2, log.slice(0, 4));
       expect(view()).toMatchObject({ commitIndex: 4, log: { lastIndex: 6 }, snapshots: { installed: 0 } });
     }));
 
   test('§7 a snapshot of a deposed leader is not installed', () =>
-    stage({}, patient, async ({ n2, n3, view }) => {
+    stage({}, noElections, async ({ n2, n3, view }) => {
       await append(n2, { term: 5 });
       expect(await install(n3, log, 4)).toEqual({ term: 5, received: 0 });
       expect(view().log.lastIndex).toBe(0);
@@ -359,9 +359,9 @@ describe('snapshots', () => {
       await install(n2, log.slice(0, 2));
       return view().commitIndex;
     };
-    test('as in the paper', async () => expect(await stage({}, patient, act)).toBe(6));
+    test('as in the paper', async () => expect(await stage({}, noElections, act)).toBe(6));
     test('with the rule replaced', async () =>
-      expect(await stage({ supersedes: () => true }, patient, act)).toBe(2));
+      expect(await stage({ supersedes: () => true }, noElections, act)).toBe(2));
   });
 
   describe('§7 a leader replicates from the end of its snapshot, although it has no entry there', () => {

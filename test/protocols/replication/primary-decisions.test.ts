@@ -3,12 +3,12 @@ import { describe, expect, test } from 'vitest';
 import { tokenAfter } from '../../../protocols/log/token.ts';
 import {
   agreesToFailover,
+  failoverTimeoutAfter,
   freshest,
   isFresher,
-  mayTakeOffice,
+  mayBecomePrimary,
   noPledge,
   type Pledge,
-  patienceMs,
   promised,
 } from '../../../protocols/replication/primary-secondary/failover.ts';
 import { leaseMs } from '../../../protocols/replication/primary-secondary/lease.ts';
@@ -101,15 +101,15 @@ describe('failing over', () => {
   });
 
   test('a server becomes primary of an epoch only once', () => {
-    expect(mayTakeOffice(pledge, 'n2', 4)).toBe(true);
-    expect(mayTakeOffice({ ...pledge, taken: true }, 'n2', 4)).toBe(false);
+    expect(mayBecomePrimary(pledge, 'n2', 4)).toBe(true);
+    expect(mayBecomePrimary({ ...pledge, taken: true }, 'n2', 4)).toBe(false);
   });
 
   test('only the coordinator to which it promised the epoch can name it', () => {
-    expect(mayTakeOffice(pledge, 'n3', 4)).toBe(false);
-    expect(mayTakeOffice(pledge, 'n2', 3)).toBe(false);
-    expect(mayTakeOffice(pledge, 'n2', 5)).toBe(false);
-    expect(mayTakeOffice(noPledge, 'n2', 0)).toBe(false);
+    expect(mayBecomePrimary(pledge, 'n3', 4)).toBe(false);
+    expect(mayBecomePrimary(pledge, 'n2', 3)).toBe(false);
+    expect(mayBecomePrimary(pledge, 'n2', 5)).toBe(false);
+    expect(mayBecomePrimary(noPledge, 'n2', 0)).toBe(false);
   });
 
   test('the freshest log is the longest one of the latest epoch (VR Revisited, §4.2)', () => {
@@ -133,7 +133,7 @@ test.each([
   [3, 1200],
   [9, 1200],
 ])('after %i failed attempts a server waits for at least %i ms', (vain, ms) => {
-  expect(patienceMs(150, vain)).toBe(ms);
+  expect(failoverTimeoutAfter(150, vain)).toBe(ms);
 });
 
 const request = (prevIndex: number, count: number) => ({

@@ -118,7 +118,7 @@ describe('a server that has promised an epoch stores nothing from the primary of
 
 describe('a promise survives a restart', () => {
   const inMemory: Partial<Rules> = {
-    persistPledge: async (cell, pledge) => void soundRules.persistPledge(cell, pledge),
+    persistPledge: async (file, pledge) => void soundRules.persistPledge(file, pledge),
   };
   const act: Act<boolean> = async (stage) => {
     await quiet(stage);
@@ -134,7 +134,7 @@ describe('a promise survives a restart', () => {
 
 describe('a server is primary of an epoch only once, even after a restart', () => {
   const inMemory: Partial<Rules> = {
-    persistPledge: (cell, pledge) => soundRules.persistPledge(cell, { ...pledge, taken: false }),
+    persistPledge: (file, pledge) => soundRules.persistPledge(file, { ...pledge, taken: false }),
   };
   const act: Act<boolean> = async (stage) => {
     await quiet(stage);

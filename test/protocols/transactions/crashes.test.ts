@@ -69,11 +69,11 @@ const reserving = (logs: object = {}) =>
     ...commitmentChecks.filter(({ name }) => name !== 'atomic-commitment'),
   ]);
 
-const patience = { stepTimeout: 60, attempts: 2, attemptTimeout: 300, requestTimeout: 5000 };
+const timeouts = { stepTimeout: 60, attempts: 2, attemptTimeout: 300, requestTimeout: 5000 };
 
 function booking(rules: Parameters<typeof sagaWith>[0] = {}, logs: object = {}): Transaction {
   const protocol = sagaWith(rules);
-  const options = optionsOf(protocol.options, { items: 5, ...patience, ...logs });
+  const options = optionsOf(protocol.options, { items: 5, ...timeouts, ...logs });
   const servers = serversOf(protocol, options, { service: 3 });
   return {
     servers,
@@ -87,7 +87,7 @@ function booking(rules: Parameters<typeof sagaWith>[0] = {}, logs: object = {}):
   };
 }
 
-const orderOptions = optionsOf(order.options, { ...patience, compensationAttempts: 20 });
+const orderOptions = optionsOf(order.options, { ...timeouts, compensationAttempts: 20 });
 
 const placed = { customer: 1, number: 7, product: 2, quantity: 3 };
 
@@ -184,7 +184,7 @@ describe.each([
 });
 
 test('an order in a complete shop is atomic if any host crashes after any event', async () => {
-  const options = optionsOf(shop.options, { ...patience, compensationAttempts: 20 });
+  const options = optionsOf(shop.options, { ...timeouts, compensationAttempts: 20 });
   const servers = serversOf(shop, options, { log: 3 });
   const transaction: Transaction = {
     servers,

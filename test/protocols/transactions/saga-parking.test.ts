@@ -10,7 +10,7 @@ import type { ServiceState } from '../../../protocols/transactions/saga/state.ts
 import { type LooseHost, ms, run, seconds, worldOf } from '../../world/fixture.ts';
 
 const logs = { outcomesKept: 100, compactionRecords: 100 };
-const patience = { stepTimeout: 50, attempts: 2, backoff: 0, compensationAttempts: 3, ...logs };
+const timeouts = { stepTimeout: 50, attempts: 2, backoff: 0, compensationAttempts: 3, ...logs };
 const within = { timeoutMs: 3000 };
 
 /** Refuses the first requests. */
@@ -30,7 +30,7 @@ function sagaWorld(refusals: Record<string, number>, client: (host: LooseHost) =
   ]);
   const world = worldOf({
     servers: {
-      o1: (host: LooseHost) => orchestrator(host as never, patience, paperRules),
+      o1: (host: LooseHost) => orchestrator(host as never, timeouts, paperRules),
       ...Object.fromEntries(services),
     },
     clients: { c1: client },

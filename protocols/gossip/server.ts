@@ -1,5 +1,5 @@
 /**
- * A host of the map: serves clients from its own copy, and exchanges entries with random other hosts in every round.
+ * A server of the map: serves clients from its own copy, and exchanges entries with randomly chosen peers in every round.
  */
 
 import { inBackground } from '../background.ts';
@@ -19,17 +19,17 @@ export interface GossipView {
   readonly revision: number;
   /** Includes tombstones. */
   readonly entries: ReadonlyMap<string, Entry>;
-  /** The logical clock, and the latest version of each writer up to which this host has missed nothing. */
+  /** The logical clock, and the latest version of each writer up to which this server has missed nothing. */
   readonly version: number;
   readonly seen: VersionVector;
-  /** The last write that this host has acknowledged since the boot. */
+  /** The last write that this server has acknowledged since the boot. */
   readonly acknowledged: Entry | null;
   /** Since the last boot. */
   readonly tombstonesDropped: number;
   readonly log: LogView;
 }
 
-export const gossipNode =
+export const gossipServer =
   (options: GossipOptions, rules: TombstoneRules) =>
   async (host: Host<GossipWire>): Promise<void> => {
     const replica = new Replica(rules);
@@ -37,17 +37,17 @@ export const gossipNode =
     const store = options.durable
       ? await openStore(host.disk, options.compactionRecords, snapshot)
       : memoryStore;
-    new GossipNode(host, options, replica, store).start();
+    new GossipServer(host, options, replica, store).start();
   };
 
-class GossipNode {
+class GossipServer {
   readonly #host: Host<GossipWire>;
   readonly #options: GossipOptions;
   readonly #replica: Replica;
   readonly #store: Store;
   readonly #rumours: Rumours;
   readonly #others: readonly HostId[];
-  /** What each other host has seen, as of the last time when this host had seen all of that as well. */
+  /** What each other server has seen, as of the last time when this server had seen all of that as well. */
   readonly #seenBy = new Map<HostId, VersionVector>();
   /** Without a disk, versions start again after a restart. A new writer name keeps timestamps unique. */
   readonly #writer: string;
@@ -94,7 +94,7 @@ class GossipNode {
       else await this.#receive(entries, {}, from);
     });
     host.on('rumour', async ({ entries }, from) => ({ news: await this.#receive(entries, {}, from) }));
-    // With a random delay, so that the rounds of the hosts are spread over time.
+    // With a random delay, so that the rounds of the servers are spread over time.
     const delayMs = host.random.below(Math.ceil(this.#options.interval), 'phase');
     host.clock.after(delayMs, () => this.#runRound());
   }
@@ -106,13 +106,13 @@ class GossipNode {
     this.#acknowledged = entry;
   }
 
-  /** Merges entries from a host that sent everything that was lacking here, and so its version vector too. */
+  /** Merges entries from a server that sent everything that was lacking here, and so its version vector too. */
   async #synchronize(entries: readonly Entry[], seen: VersionVector, from: HostId): Promise<void> {
     await this.#receive(entries, seen, from);
     this.#noteSeen(from, seen);
   }
 
-  /** Ignored unless this host has seen all of it too: otherwise an obsolete entry might still be on its way here. */
+  /** Ignored unless this server has seen all of it too: otherwise an obsolete entry might still be on its way here. */
   #noteSeen(host: HostId, seen: VersionVector): void {
     if (!dominates(this.#replica.seen, seen)) return;
     this.#seenBy.set(host, merged(this.#seenBy.get(host) ?? {}, seen));

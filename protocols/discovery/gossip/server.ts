@@ -1,6 +1,6 @@
 /**
- * A node of a registry without a leader. Instances renew their registrations at any node, and the nodes ask each other for
- * what they know. Each host counts a lease from before it asked, so that no delay prolongs it.
+ * A server of a registry without a leader. Instances renew their registrations at any server, and the servers ask each other for
+ * what they know. Each machine counts a lease from before it asked, so that no delay prolongs it.
  */
 import { inBackground } from '../../background.ts';
 import { answerOf } from '../../calls.ts';
@@ -12,13 +12,13 @@ import { type GossipRegistryWire, registryShapes } from './messages.ts';
 import { RegistrationTable } from './table.ts';
 
 /** The exposed state. */
-export interface RegistryNodeView {
+export interface RegistryServerView {
   readonly role: 'registry';
   /** Registrations, including some that are over. */
   readonly listed: number;
 }
 
-export const registryNode =
+export const registryServer =
   (options: GossipDiscoveryOptions, rules: DiscoveryRules) =>
   (host: Host<GossipRegistryWire>): void => {
     const { clock, random } = host;
@@ -28,7 +28,7 @@ export const registryNode =
     const life = `${host.id}-${random.below(2 ** 32, 'life').toString(36)}`;
     const startedMs = clock.elapsed();
     let hasCaughtUp = others.length === 0;
-    /** After one ttl, every instance has renewed its registration at some node. */
+    /** After one ttl, every instance has renewed its registration at some server. */
     const isComplete = () => hasCaughtUp || clock.elapsed() - startedMs > ttl;
 
     const pull = async (other: string) => {
@@ -60,6 +60,6 @@ export const registryNode =
       const leases = table.leases(clock.elapsed());
       return { leases: leases.filter(({ entry }) => entry.service === service && !entry.isGone) };
     });
-    host.expose((): RegistryNodeView => ({ role: 'registry', listed: table.size }));
+    host.expose((): RegistryServerView => ({ role: 'registry', listed: table.size }));
     runRound();
   };

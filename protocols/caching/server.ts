@@ -22,7 +22,7 @@ import { type CachingOptions, isStore } from './options.ts';
 import type { CachingRules } from './rules.ts';
 
 /** The exposed state. */
-export interface CacheNodeView {
+export interface CacheServerView {
   /** The version of the latest view that the cache knows. */
   readonly version: number;
   readonly cached: readonly (readonly [key: string, value: Value])[];
@@ -33,9 +33,9 @@ export interface CacheNodeView {
   readonly statistics: Statistics;
 }
 
-export function cacheNode(options: CachingOptions, rules: CachingRules) {
+export function cacheServer(options: CachingOptions, rules: CachingRules) {
   return async (host: Host<CacheWire>): Promise<void> => {
-    const node = new CacheNode(host, options, rules);
+    const node = new CacheServer(host, options, rules);
     host.accept(cacheShapes);
     host.on('get', ({ key, view, atLeast }, from) => node.get(key, view, atLeast, from));
     host.on('fill', ({ key, token, value, version }) => node.fill(key, token, { value, version }));
@@ -47,7 +47,7 @@ export function cacheNode(options: CachingOptions, rules: CachingRules) {
   };
 }
 
-class CacheNode {
+class CacheServer {
   readonly #host: Host<CacheWire>;
   readonly #options: CachingOptions;
   readonly #rules: CachingRules;
@@ -67,7 +67,7 @@ class CacheNode {
   #loadsGranted = 0;
   #refusedFills = 0;
   /** Cached, because it is read after every event. */
-  #exposed: CacheNodeView | null = null;
+  #exposed: CacheServerView | null = null;
 
   constructor(host: Host<CacheWire>, options: CachingOptions, rules: CachingRules) {
     this.#host = host;
@@ -80,7 +80,7 @@ class CacheNode {
     );
     this.#entries = new Entries(options.size);
     this.#leases = new Leases(host.random.below(2 ** 32, 'first token'), rules.mayLoad);
-    host.expose((): CacheNodeView => this.#expose());
+    host.expose((): CacheServerView => this.#expose());
   }
 
   async run(): Promise<void> {
@@ -280,7 +280,7 @@ class CacheNode {
     this.#exposed = null;
   }
 
-  #expose(): CacheNodeView {
+  #expose(): CacheServerView {
     this.#exposed ??= {
       version: this.#views.version,
       cached: this.#entries.values(),

@@ -1,4 +1,4 @@
-/** A single node that keeps locks, like a Redis server with a monotonic clock. */
+/** A single server that keeps locks, like a Redis server with a monotonic clock. */
 import { AtomicFile } from '../atomic-file.ts';
 import { type Clock, type Host, Refused } from '../host.ts';
 import { decodeJson, encodeJson } from '../json.ts';
@@ -10,7 +10,7 @@ import type { LockRules } from './rules.ts';
 import { serveLocks } from './service.ts';
 import { LockTable, type TableState } from './table.ts';
 
-/** What a node exposes. */
+/** What a server exposes. */
 export interface NodeView extends TableState {
   readonly role: 'node';
   readonly quorums?: QuorumSizes;
@@ -18,17 +18,17 @@ export interface NodeView extends TableState {
 
 const done = async () => {};
 
-/** @param quorumsOf the quorums that clients need among a number of nodes, if there are several */
-export function lockNode(options: NodeOptions, rules: LockRules, quorumsOf?: (nodes: number) => QuorumSizes) {
+/** @param quorumsOf the quorums that clients need among a number of servers, if there are several */
+export function lockServer(options: NodeOptions, rules: LockRules, quorumsOf?: (nodes: number) => QuorumSizes) {
   return async (host: Host<LockWire>): Promise<void> => {
     const { persistence, ttlMax } = options;
     const { clock } = host;
     const now = () => rules.now(clock);
     const knowsAllFromMs = clock.elapsed() + rules.restartDelayMs(options);
     const table = new LockTable(rules, { issuesTokens: persistence === 'always' });
-    const cell = new AtomicFile(host.disk, 'locks');
-    const save = () => cell.write(encodeJson(table.state));
-    const saved = persistence === 'none' ? null : await cell.read();
+    const file = new AtomicFile(host.disk, 'locks');
+    const save = () => file.write(encodeJson(table.state));
+    const saved = persistence === 'none' ? null : await file.read();
     if (saved !== null) table.resume(decodeJson<TableState>(saved), now());
 
     const scheduleExpiry = serveLocks(host, {

@@ -1,5 +1,5 @@
 /**
- * A node of a replicated lock. The primary serves all requests; the others store copies of its whole table, which is
+ * A server of a replicated lock. The primary serves all requests; the others store copies of its whole table, which is
  * small because few keys are locked at a time.
  */
 
@@ -18,7 +18,7 @@ import { LockTable, type TableState } from '../table.ts';
 import { isAhead, mustStepDown, type Position, quorumsOf } from './failover.ts';
 import { type Copy, type Relayed, type ReplicatedWire, replicatedShapes, type Status } from './messages.ts';
 
-/** What a node exposes: its locks only if it is the primary, as far as it knows. */
+/** What a server exposes: its locks only if it is the primary, as far as it knows. */
 export type ReplicatedView = {
   readonly epoch: number;
   readonly quorums: QuorumSizes;
@@ -28,26 +28,26 @@ export type ReplicatedView = {
   readonly reported: Position | null;
 } & (({ readonly role: 'primary' } & TableState) | { readonly role: 'replica' });
 
-/** What a node keeps on disk. */
+/** What a server keeps on disk. */
 interface NodeState {
-  /** The latest epoch that the node knows. It accepts nothing from earlier ones. */
+  /** The latest epoch that the server knows. It accepts nothing from earlier ones. */
   readonly promised: number;
-  /** The last epoch that the node has led, or was about to lead. */
+  /** The last epoch that the server has led, or was about to lead. */
   readonly led: number;
   readonly position: Position;
   /** The table at `position`. */
   readonly table: TableState;
 }
 
-export function replicatedNode(options: ReplicatedOptions, rules: LockRules) {
+export function replicatedServer(options: ReplicatedOptions, rules: LockRules) {
   return async (host: Host<ReplicatedWire>): Promise<void> => {
-    const cell = new AtomicFile(host.disk, 'locks');
-    const saved = await cell.read();
-    new ReplicatedNode(host, options, rules, cell, saved && decodeJson<NodeState>(saved));
+    const file = new AtomicFile(host.disk, 'locks');
+    const saved = await file.read();
+    new ReplicatedServer(host, options, rules, file, saved && decodeJson<NodeState>(saved));
   };
 }
 
-class ReplicatedNode {
+class ReplicatedServer {
   readonly #host: Host<ReplicatedWire>;
   readonly #options: ReplicatedOptions;
   readonly #rules: LockRules;
@@ -59,7 +59,7 @@ class ReplicatedNode {
   #state: NodeState;
   #isPrimary = false;
   #reported: Position | null = null;
-  /** The primary of the promised epoch, if this node has heard from it. */
+  /** The primary of the promised epoch, if this server has heard from it. */
   #primary: HostId | null = null;
   /** As primary: when it sent the last request that a majority has confirmed. */
   #confirmedMs = 0;
@@ -70,7 +70,7 @@ class ReplicatedNode {
     host: Host<ReplicatedWire>,
     options: ReplicatedOptions,
     rules: LockRules,
-    cell: AtomicFile,
+    file: AtomicFile,
     saved: NodeState | null,
   ) {
     this.#host = host;
@@ -84,7 +84,7 @@ class ReplicatedNode {
     this.#save = coalesced(async () => {
       const state = this.#state;
       if (state === durable) return;
-      await cell.write(encodeJson(state));
+      await file.write(encodeJson(state));
       durable = state;
     });
 
@@ -192,7 +192,7 @@ class ReplicatedNode {
 
   /**
    * Resolves once a majority has stored this primary's state, and thereby confirmed that there is no later primary.
-   * @throws TimedOut no majority has, or this node is no longer the primary
+   * @throws TimedOut no majority has, or this server is no longer the primary
    */
   #confirm(): Promise<void> {
     const { position, table } = this.#state;
@@ -216,7 +216,7 @@ class ReplicatedNode {
         } else if (outstanding === 0) reject(new TimedOut('too few nodes have stored the change'));
       };
       this.#save().then(() => count(true), reject);
-      // An answer may take longer than clients wait, and still shows that the node follows.
+      // An answer may take longer than clients wait, and still shows that the server follows.
       const timeoutMs = this.#options.downAfter;
       for (const node of this.#others) {
         answerOf(this.#host.call(node, 'copy', copy, { timeoutMs })).then(count, reject);

@@ -4,8 +4,8 @@ import type { AcquireRequest, LockWire, OwnedKey, RenewRequest } from './message
 import type { NodeOptions } from './options.ts';
 import type { LockRules } from './rules.ts';
 
-/** Locks on one node (*Distributed Locks with Redis*, "Correct implementation with a single instance"). */
-export function singleNode(
+/** Locks on one server (*Distributed Locks with Redis*, "Correct implementation with a single instance"). */
+export function singleServer(
   host: Host<LockWire>,
   node: HostId,
   { callTimeout: timeoutMs }: NodeOptions,
@@ -25,7 +25,7 @@ export function singleNode(
   };
 }
 
-/** The requests to one node that `LockRules.acquire` may combine. */
+/** The requests to one server that `LockRules.acquire` may combine. */
 export const requestsTo = (host: Host<LockWire>, node: HostId, timeoutMs: number) => ({
   acquire: (ask: AcquireRequest) => host.call(node, 'acquire', ask, { timeoutMs }),
   renew: (ask: RenewRequest) => host.call(node, 'renew', ask, { timeoutMs }),

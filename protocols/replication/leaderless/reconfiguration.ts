@@ -7,7 +7,7 @@ import { TimedOut } from '../../host.ts';
 import { majority } from '../../quorum.ts';
 import type { Configuration } from './configuration.ts';
 import type { Acceptance, Ballot, Vote } from './messages.ts';
-import type { Node } from './node.ts';
+import type { ServerContext } from './context.ts';
 import { poll } from './poll.ts';
 
 const isBefore = ([round, node]: Ballot, [otherRound, other]: Ballot): boolean =>
@@ -21,15 +21,15 @@ interface Promises extends Omit<Vote, 'granted'> {
 
 const noneFor = (replaces: number): Promises => ({ replaces, promised: [0, ''], accepted: null });
 
-/** A node as a member that votes, and as one that proposes. */
-export class Succession {
-  readonly #node: Node;
+/** A server as a member that votes, and as one that proposes. */
+export class Reconfiguration {
+  readonly #node: ServerContext;
   /** Opened when it is first needed. */
   #promises: Promise<DurableValue<Promises>> | undefined;
-  /** The latest round that this node has heard of. */
+  /** The latest round that this server has heard of. */
   #round = 0;
 
-  constructor(node: Node) {
+  constructor(node: ServerContext) {
     this.#node = node;
   }
 

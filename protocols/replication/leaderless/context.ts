@@ -1,15 +1,15 @@
 import { inBackground } from '../../background.ts';
 import { type Host, type HostId, Refused, type ReplyOf, type RequestOf } from '../../host.ts';
 import type { Resolution, State } from '../conflicts/resolution.ts';
-import type { LeaderlessWire, NodeWire } from './messages.ts';
+import type { LeaderlessWire, PeerWire } from './messages.ts';
 import type { LeaderlessOptions } from './options.ts';
 import type { Placement } from './placement.ts';
 import type { Rules } from './rules.ts';
 import type { Table } from './table.ts';
 import type { Statistics } from './view.ts';
 
-/** What the parts of a node share. */
-export interface Node {
+/** What the parts of a server share. */
+export interface ServerContext {
   readonly host: Host<LeaderlessWire>;
   readonly table: Table;
   readonly placement: Placement;
@@ -18,26 +18,26 @@ export interface Node {
   readonly rules: Rules;
   readonly statistics: Statistics;
   /**
-   * Calls another node, with the option `callTimeout`.
+   * Calls another server, with the option `callTimeout`.
    *
-   * @throws Refused | TimedOut also if the other node knows a later membership, which this node has then adopted
+   * @throws Refused | TimedOut also if the other server knows a later membership, which this server has then adopted
    */
-  call<K extends keyof NodeWire>(
+  call<K extends keyof PeerWire>(
     to: HostId,
     kind: K,
-    ask: RequestOf<NodeWire, K>,
-  ): Promise<ReplyOf<NodeWire, K>>;
+    ask: RequestOf<PeerWire, K>,
+  ): Promise<ReplyOf<PeerWire, K>>;
   /** Sends a request without waiting for the reply. */
-  send<K extends keyof NodeWire>(to: HostId, kind: K, ask: RequestOf<NodeWire, K>): void;
+  send<K extends keyof PeerWire>(to: HostId, kind: K, ask: RequestOf<PeerWire, K>): void;
 }
 
 /**
  * Stores a state as a replica. Resolves once it is durable, with whether it contained anything new.
  *
- * @throws Refused this node is no replica of the key
+ * @throws Refused this server is no replica of the key
  */
 export async function storeHere(
-  { host, placement, table }: Node,
+  { host, placement, table }: ServerContext,
   key: string,
   state: State,
 ): Promise<boolean> {
