@@ -5,7 +5,7 @@
  *
  * @module skerry/fast-check
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { HostId } from '../../protocols/host.ts';
 import { catalogue } from '../../scenarios/catalogue.ts';
 import { clientIds, hostsOf, numbered, type Protocol, type Question, type ScenarioFile } from '../index.ts';
@@ -44,7 +44,7 @@ export interface FaultScheduleOptions {
  * The `faults` of a scenario, sorted by time. Every fault ends.
  *
  * @example
- * import fc from 'fast-check';
+ * import * as fc from 'fast-check';
  * import { faultSchedule, holds, topology, workload } from 'skerry/fast-check';
  *
  * const parts = fc.record({ faults: faultSchedule({ kinds: ['kill'] }), place: topology(), workload: workload('kv') });

@@ -1,5 +1,5 @@
 /** Random faults in the notation of scenario files. Of several alternatives, the first is the simplest. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { HostId } from '../../../protocols/host.ts';
 import type { FaultKind, ScenarioFile } from '../../index.ts';
 import { milliseconds } from './times.ts';

@@ -1,5 +1,5 @@
 /** Random operations for the built-in workloads. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { Question } from '../../index.ts';
 
 /** Creates an operation. `place` is its position in the script, from 1, and makes written values unique. */

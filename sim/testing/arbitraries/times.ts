@@ -1,5 +1,5 @@
 /** Random durations in the notation of scenario files. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { parseDuration } from '../../index.ts';
 
 /** Whole milliseconds, in steps of 10 where the range allows. Shrinks to smaller times. */
