@@ -37,7 +37,7 @@ export { type Loaded, loadScenario } from './runner/load.ts';
 export { WorkerPool } from './runner/worker-pool.ts';
 // Write workloads, checks and models.
 export type { Check, FinishedRun, Workload, WorkloadContext } from './scenario/content.ts';
-export { defineScenario, type ScenarioFile } from './scenario/index.ts';
+export { defineScenario, type ScenarioExtension, type ScenarioFile } from './scenario/index.ts';
 // Test scenarios.
 export { assertBody, type BodyOptions, type BodyResult, checkBody } from './testing/body.ts';
 export { assertHolds, type CheckOptions, type CheckResult, check, SimulationError } from './testing/check.ts';

@@ -6,7 +6,7 @@ import { execFileSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { createGenerator } from 'ts-json-schema-generator';
 import { reference } from '../reports/reference.ts';
-import { faultPages, scenarioJsonSchema } from '../sim/scenario/index.ts';
+import { editorJsonSchema, faultPages, scenarioJsonSchema } from '../sim/scenario/index.ts';
 
 const schema = scenarioJsonSchema();
 const reportSchema = createGenerator({
@@ -20,7 +20,7 @@ const reportSchema = createGenerator({
 }).createSchema('JsonReport');
 
 const write = (file: string, value: unknown) => writeFileSync(file, `${JSON.stringify(value, null, 2)}\n`);
-write('schema.json', schema);
+write('schema.json', editorJsonSchema());
 write('report.schema.json', reportSchema);
 writeFileSync('docs/scenarios.md', reference({ schema, faults: faultPages }));
 

@@ -1,36 +1,4 @@
-schema: 1
-name: consistent during partitions
-about: >
-  The servers of a consistent store are cut off from each other, crash, pause and lose messages. Those that reach too few others
-  refuse operations at once, and each key stays linearizable. Afterwards, all clients are served again.
+extends: replication/cap-consistent
 protocol: zoo/cap-forgets-begun-writes
-nodes: 3
-options: { strategy: cp }
-duration: 6s
-recovery: 5s
-core: all
-network:
-  latency: { dist: lognormal, median: 2ms, p99: 20ms, max: 100ms }
-  loss: 0.5%
-  duplicate: 1%
-workload: { type: kv, clients: 4, rate: 50, keys: 2 }
-nemesis:
-  faults: [{ kind: partition, weight: 4 }, { kind: kill, weight: 2 }, packet, hold, bandwidth, restart, pause, slow, disk]
-  every: { dist: exponential, mean: 500ms }
-  lasts: { dist: exponential, mean: 700ms, min: 20ms }
-  targets: [one, minority, ring]
-  storage: [keep, lose-unsynced, torn]
-  swarm: true
-vary:
-  nodes: [5]
-  options.strategy: [ca]
-  options.tooFew: [wait]
-  options.detection: [ping, gossip]
-checks:
-  - linearizable
-  - partition-detected
-  - partition-over
-  - progress: { within: 4s }
-atLeast: { operations: 50, faults: 1 }
 seeds: [13]
 expect: { verdict: failed, by: linearizable }

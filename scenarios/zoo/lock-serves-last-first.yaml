@@ -1,34 +1,4 @@
-schema: 1
-name: a fair queue
-about: >
-  Clients wait for a lock at one node. They ask repeatedly, and some of them crash, are paused, or cannot reach the
-  node for a while. No client may get the lock before one that came earlier and is still waiting.
+extends: locks/line
 protocol: zoo/lock-serves-last-first
-nodes: { node: 1, resource: 1 }
-options: { ttl: 300ms, ttlMax: 300ms, acquireTimeout: 2s, retryDelay: 30ms, callTimeout: 60ms }
-duration: 10s
-recovery: 6s
-core: all
-network:
-  latency: { dist: lognormal, median: 2ms, p99: 20ms, max: 100ms }
-  loss: 1%
-  duplicate: 1%
-workload: { type: lock, clients: 6, rate: 60, keys: 1, hold: 15ms, work: 15ms, fair: true }
-nemesis:
-  faults: [{ kind: pause, weight: 2 }, kill, partition, packet]
-  every: { dist: exponential, mean: 500ms }
-  lasts: { dist: exponential, mean: 300ms, min: 20ms, max: 2s }
-  targets: [one, one-client, one-client]
-  budget: { down: none }
-checks:
-  - no-overtaking
-  - mutual-exclusion
-  - lock-usable
-  - fencing
-  - tokens-unique
-  - line-formed
-  - lock-passed-on
-  - progress: { within: 4s }
-atLeast: { operations: 100, overlapping: 30%, faults: 3 }
 seeds: [3]
 expect: { verdict: failed, by: no-overtaking }

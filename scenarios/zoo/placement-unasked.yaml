@@ -1,38 +1,4 @@
-schema: 1
-name: servers join and leave under load
-about: >
-  Servers join the ring, leave it and return while clients read and write. Links lose packets and are cut, hosts
-  crash, and the directory is down now and then. A key has one owner at a time, and moves only when it must.
+extends: placement/join-under-load
 protocol: zoo/placement-unasked
-nodes: { server: 3, directory: 1 }
-spares: 2
-options: { points: 16, viewInterval: 100ms, callTimeout: 80ms, attemptTimeout: 120ms, requestTimeout: 1s }
-duration: 5s
-recovery: 3s
-core: all
-network:
-  latency: { dist: lognormal, median: 8ms, p99: 30ms, max: 100ms }
-  loss: 1%
-  duplicate: 1%
-workload: { type: kv, clients: 8, rate: 160, keys: 4 }
-faults:
-  - { every: { dist: exponential, mean: 300ms }, members: { add: one-spare } }
-  - { every: { dist: exponential, mean: 500ms }, members: { remove: [n1] } }
-  - { every: { dist: exponential, mean: 400ms }, members: { replace: [n2, n3, n4] } }
-nemesis:
-  faults: [{ kind: kill, weight: 2 }, partition, packet, pause, { kind: disk, weight: 2 }, clock]
-  every: { dist: exponential, mean: 300ms }
-  lasts: { dist: exponential, mean: 200ms, min: 10ms, max: 1s }
-  targets: [one, one, minority, [d1]]
-  storage: [keep, lose-unsynced, torn]
-  budget: { down: none, damage: none }
-  swarm: true
-checks:
-  - one-owner
-  - moves-only-where-needed
-  - linearizable
-  - key-moved
-  - progress: { within: 2s }
-atLeast: { operations: 100, overlapping: 30%, faults: 3 }
 seeds: [1]
 expect: { verdict: failed, by: one-owner }

@@ -1,39 +1,4 @@
-schema: 1
-name: session guarantees
-about: >
-  Every read goes to a random server, which may be behind. The client says how far it has seen the log, and a server that is
-  not that far does not answer. So a session reads its own writes, and never an older state than before.
+extends: replication/primary-sessions
 protocol: zoo/primary-session-forgets-writes
-nodes: 3
-options: { reads: any, failoverTimeout: 150ms, heartbeatInterval: 40ms, attemptTimeout: 100ms, snapshotEntries: 4 }
-duration: 8s
-recovery: 5s
-network:
-  latency: { dist: lognormal, median: 3ms, p99: 20ms, max: 150ms }
-  loss: 0.5%
-clocks: { skew: 100ms, drift: 500ppm }
-workload: { type: kv, clients: 4, rate: 60, keys: 2, deletes: 0 }
-nemesis:
-  faults: [partition, packet, { kind: kill, weight: 2 }, pause, slow, clock, disk]
-  every: { dist: exponential, mean: 500ms }
-  lasts: { dist: exponential, mean: 500ms, min: 20ms }
-  targets: [one, primaries, one-client]
-  budget: { down: minority, damage: recoverable }
-vary:
-  workload.writesUntil: [9s]
-checks:
-  - one-primary-an-epoch
-  - epoch-fencing
-  - copies-match
-  - acknowledged-kept
-  - committed-equal
-  - read-your-writes
-  - monotonic-reads
-  - primary-replaced
-  - snapshot-installed
-  - read-at-secondary
-  - secondaries-catch-up: { within: 2s }
-  - progress: { within: 4s }
-atLeast: { operations: 100, overlapping: 30%, faults: 3 }
 seeds: [5]
 expect: { verdict: failed, by: read-your-writes }

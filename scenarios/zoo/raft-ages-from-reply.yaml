@@ -1,27 +1,4 @@
-schema: 1
-name: reads from followers
-about: >
-  Any server answers reads, with data that is at most 200 ms old. Links hold back packets, hosts pause or crash, and the network splits. A
-  server that does not know how old its data is asks the leader.
+extends: raft/follower-reads
 protocol: zoo/raft-ages-from-reply
-nodes: 3
-options: { consistency: eventual, maxAge: 200ms, attemptTimeout: 100ms, requestTimeout: 1s }
-duration: 6s
-recovery: 5s
-network:
-  latency: { dist: lognormal, median: 3ms, p99: 60ms, max: 400ms }
-  loss: 1%
-clocks: { drift: 500ppm }
-workload: { type: kv, clients: 5, rate: 150, keys: 2, gets: 6, cas: 0 }
-nemesis:
-  faults: [{ kind: hold, weight: 2 }, packet, partition, { kind: pause, weight: 2 }, kill, slow, { kind: clock, variants: [offset] }]
-  every: { dist: exponential, mean: 500ms }
-  lasts: { dist: exponential, mean: 500ms, min: 20ms }
-  budget: { down: minority, damage: none }
-  swarm: true
-checks:
-  - bounded-staleness: { within: 201ms }
-  - progress: { within: 3s }
-atLeast: { operations: 200, overlapping: 20%, faults: 3 }
 seeds: [27]
 expect: { verdict: failed, by: bounded-staleness }

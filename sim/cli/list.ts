@@ -2,10 +2,11 @@
 import { wrapped } from '../../reports/index.ts';
 import { catalogue } from '../../scenarios/catalogue.ts';
 import { checkers, faultPages, nearest } from '../index.ts';
+import { builtInScenarios } from '../runner/scenario-files.ts';
 import { shellWord } from './arguments.ts';
 import type { Command, ParsedArgs, Session } from './command.ts';
 import { type ExitCode, exitCodes } from './exit.ts';
-import { builtInScenarios, titleOf } from './targets.ts';
+import { titleOf } from './targets.ts';
 import { UsageError } from './usage-error.ts';
 
 export const list: Command = {

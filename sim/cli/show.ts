@@ -13,11 +13,11 @@ import {
   type Protocol,
   targetsAbout,
 } from '../index.ts';
+import { builtInScenarios } from '../runner/scenario-files.ts';
 import { near, quoted } from './arguments.ts';
 import { dashed } from './check-options.ts';
 import type { Command, ParsedArgs, Session } from './command.ts';
 import { type ExitCode, exitCodes } from './exit.ts';
-import { builtInScenarios } from './targets.ts';
 import { UsageError } from './usage-error.ts';
 
 export const show: Command = {

@@ -1,11 +1,9 @@
 /** Finds and loads the scenarios that arguments refer to. */
 import { readdir } from 'node:fs/promises';
-import { dirname, join, relative } from 'node:path';
-import { fileURLToPath } from 'node:url';
+import { dirname, join } from 'node:path';
 import type { Problem } from '../index.ts';
-import { packageRoot } from '../loader/installation.ts';
 import { type Loaded, loadScenario } from '../runner/load.ts';
-import { findScenarios } from '../runner/scenario-files.ts';
+import { builtInScenarios, findScenarios } from '../runner/scenario-files.ts';
 import { near, shellWord } from './arguments.ts';
 import type { ParsedArgs } from './command.ts';
 import { badScenarios, UsageError } from './usage-error.ts';
@@ -110,37 +108,8 @@ export function seedFor({ scenario }: Loaded, target: string, given: ParsedArgs)
   );
 }
 
-export interface BuiltInScenario {
-  /** `raft/partition`. */
-  readonly name: string;
-  readonly file: string;
-}
-
-/** Failure files are not listed. */
-const regressions = 'regressions/';
-
-/** The scenarios that come with the package. */
-export async function builtInScenarios(): Promise<BuiltInScenario[]> {
-  const folder = fileURLToPath(new URL('scenarios', packageRoot));
-  const { files } = await findScenarios([folder]);
-  return files
-    .map((file) => ({
-      name: relative(folder, file)
-        .replaceAll('\\', '/')
-        .replace(/\.ya?ml$/, ''),
-      file: fromHere(file),
-    }))
-    .filter(({ name }) => !name.startsWith(regressions));
-}
-
 export const scenarioNames = async (): Promise<string[]> =>
   (await builtInScenarios()).map(({ name }) => name);
-
-/** Relative to the working directory if it is inside. */
-function fromHere(file: string): string {
-  const path = relative(process.cwd(), file);
-  return path.startsWith('..') ? file : path;
-}
 
 /** The `name` of a built-in scenario. */
 export async function titleOf(file: string): Promise<string> {

@@ -1,24 +1,19 @@
 /** Loads scenarios, together with everything that they name. */
 import { createHash } from 'node:crypto';
-import { readFile } from 'node:fs/promises';
 import { basename, dirname, resolve } from 'node:path';
 import {
   asRegression,
   type Catalogue,
-  type Parsed,
   type Problem,
   type ProblemDetails,
-  type Programs,
-  parseScenario,
+  parseDraft,
   programsOf,
-  programsOfValue,
-  readScenario,
   type Scenario,
 } from '../index.ts';
 import { ModuleError } from '../loader/module-error.ts';
-import { loadModule } from '../loader/modules.ts';
 import { missingFrom } from '../scenario/catalogue.ts';
 import { loadCatalogue, type Resolved } from './catalogue.ts';
+import { readDraft } from './drafts.ts';
 import { FailureFileError, readFailure } from './failure-file.ts';
 import { ownProgramHash } from './program.ts';
 
@@ -61,17 +56,11 @@ export interface LoadOptions {
 export async function loadScenario(file: string, { set = [] }: LoadOptions = {}): Promise<Loading> {
   try {
     if (/\.json$/i.test(file)) return await loadRegression(file, set);
-    if (/\.[cm]?[jt]s$/.test(file)) {
-      const { exports } = await loadModule(file, { wanted: ['default', 'scenario'] });
-      const value = exports.scenario ?? exports.default;
-      return await parsed(file, programsOfValue(value, set), (catalogue) =>
-        readScenario(value, { file, catalogue, set }),
-      );
-    }
-    const text = await readFile(file, 'utf8');
-    return await parsed(file, programsOf(text, set), (catalogue) =>
-      parseScenario(text, { file, catalogue, set }),
-    );
+    const draft = await readDraft(file);
+    const resolved = await loadCatalogue(programsOf(draft, set), { from: dirname(file) });
+    const parsed = parseDraft(draft, { catalogue: resolved.catalogue, set });
+    if (!parsed.ok) return parsed;
+    return { ok: true, loaded: await complete(nameOf(file), file, parsed.scenario, resolved) };
   } catch (error) {
     if (error instanceof ModuleError) return { ok: false, problems: error.problems };
     if (error instanceof FailureFileError) {
@@ -135,17 +124,6 @@ async function loadRegression(file: string, set: readonly string[]): Promise<Loa
 export function mustBeKnown(scenario: Scenario, file: string, catalogue: Catalogue): void {
   const problems = missingFrom(catalogue, scenario).map((details): Problem => ({ file, ...details }));
   if (problems.length > 0) throw new ModuleError(problems);
-}
-
-async function parsed(
-  file: string,
-  programs: Programs,
-  parse: (catalogue: Catalogue) => Parsed,
-): Promise<Loading> {
-  const resolved = await loadCatalogue(programs, { from: dirname(file) });
-  const result = parse(resolved.catalogue);
-  if (!result.ok) return result;
-  return { ok: true, loaded: await complete(nameOf(file), file, result.scenario, resolved) };
 }
 
 async function complete(

@@ -1,6 +1,9 @@
 /** Finds the scenario files that arguments refer to. */
 import { readdir, stat } from 'node:fs/promises';
-import { join, normalize } from 'node:path';
+import { join, normalize, relative } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { packageRoot } from '../loader/installation.ts';
+import { near } from '../loader/module-error.ts';
 import type { Problem, ProblemDetails } from '../scenario/problem.ts';
 import { isFailureFile } from './failure-file.ts';
 
@@ -30,7 +33,7 @@ export async function findScenarios(paths: readonly string[]): Promise<FoundScen
     const found = await stat(path).catch((error: NodeJS.ErrnoException) => error);
     if (found instanceof Error) {
       if (found.code === 'ENOENT' || found.code === 'ENOTDIR') missing.push(path);
-      problems.push({ file: path, ...reasonOf(found) });
+      problems.push({ file: path, ...fileProblem(found) });
     } else if (!found.isDirectory()) {
       if (byName.test(path)) files.add(name);
       else {
@@ -52,7 +55,7 @@ export async function findScenarios(paths: readonly string[]): Promise<FoundScen
 
 async function walk(folder: string, problems: Problem[]): Promise<string[]> {
   const entries = await readdir(folder, { withFileTypes: true }).catch((error: NodeJS.ErrnoException) => {
-    problems.push({ file: folder, ...reasonOf(error) });
+    problems.push({ file: folder, ...fileProblem(error) });
     return [];
   });
   entries.sort((a, b) => (a.name < b.name ? -1 : 1));
@@ -69,7 +72,7 @@ async function walk(folder: string, problems: Problem[]): Promise<string[]> {
   return files;
 }
 
-function reasonOf({ code }: NodeJS.ErrnoException): ProblemDetails {
+export function fileProblem({ code }: NodeJS.ErrnoException): ProblemDetails {
   switch (code) {
     case 'ENOENT':
     case 'ENOTDIR':
@@ -80,4 +83,28 @@ function reasonOf({ code }: NodeJS.ErrnoException): ProblemDetails {
     default:
       return { code: 'unreadable', message: `it cannot be read (${code})` };
   }
+}
+
+interface BuiltInScenario {
+  /** `raft/partition`. */
+  readonly name: string;
+  readonly file: string;
+}
+
+/** Failure files are not listed. */
+const regressions = 'regressions/';
+
+export const builtInFolder = fileURLToPath(new URL('scenarios', packageRoot));
+
+/** The scenarios that come with the package. */
+export async function builtInScenarios(): Promise<BuiltInScenario[]> {
+  const { files } = await findScenarios([builtInFolder]);
+  return files
+    .map((file) => ({
+      name: relative(builtInFolder, file)
+        .replaceAll('\\', '/')
+        .replace(/\.ya?ml$/, ''),
+      file: near(file),
+    }))
+    .filter(({ name }) => !name.startsWith(regressions));
 }

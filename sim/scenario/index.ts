@@ -6,9 +6,9 @@ export {
   defineScenario,
   type Parsed,
   type Programs,
+  parseDraft,
   parseScenario,
   programsOf,
-  programsOfValue,
   readScenario,
 } from './parse.ts';
 export {
@@ -24,7 +24,7 @@ export type {
   ScriptedOperation,
 } from './scenario.ts';
 export { machinesProtocol } from './scenario.ts';
-export { type ScenarioFile, scenarioJsonSchema } from './schema.ts';
+export { editorJsonSchema, type ScenarioExtension, type ScenarioFile, scenarioJsonSchema } from './schema.ts';
 export { formatDuration, parseDuration, parseOdds } from './units.ts';
 export { targetsAbout } from './values.ts';
 export { formatScenario, writeScenario } from './write.ts';

@@ -5,8 +5,8 @@ import { machines } from './machines.ts';
 import { type Issue, type Problem, type ProblemDetails, parsePath } from './problem.ts';
 import { resolve } from './resolve.ts';
 import type { Scenario } from './scenario.ts';
-import { type ScenarioFile, type Sections, scenarioFile } from './schema.ts';
-import { isMap, readValue, reserved, Source } from './source.ts';
+import { type ScenarioExtension, type ScenarioFile, type Sections, scenarioFile } from './schema.ts';
+import { type Draft, isMap, readValue, reserved, Source } from './source.ts';
 import { shown } from './units.ts';
 import { parseVariations } from './variations.ts';
 import { readYaml } from './yaml.ts';
@@ -26,16 +26,17 @@ export type Parsed =
 
 /** Reads the text of a scenario file. Never throws, whatever the text. */
 export function parseScenario(text: string, options: ParseOptions): Parsed {
-  return parse(readYaml(text, options.file), options);
+  return parseDraft(readYaml(text, options.file), options);
 }
 
 /** Reads a value that a module exports, written like a file. Problems have paths instead of lines. */
 export function readScenario(value: unknown, options: ParseOptions): Parsed {
-  return parse(readValue(value, options.file), options);
+  return parseDraft(readValue(value, options.file), options);
 }
 
 /**
- * Checks the type of a scenario in a module (`*.scenario.ts`).
+ * Checks the type of a scenario in a module (`*.scenario.ts`), and returns it unchanged. The values are validated when the
+ * module is loaded. With `extends`, all other keys are optional, and `null` removes an inherited one.
  *
  * @example
  * import { defineScenario } from 'skerry';
@@ -48,22 +49,14 @@ export function readScenario(value: unknown, options: ParseOptions): Parsed {
  *   workload: { type: 'kv', clients: 50 },
  * });
  */
-export const defineScenario = (scenario: ScenarioFile): ScenarioFile => scenario;
+export const defineScenario = (scenario: ScenarioFile | ScenarioExtension): typeof scenario => scenario;
 
 /** What the servers of a scenario run. */
 export type Programs = Partial<Pick<Scenario, 'protocol' | 'machines'>>;
 
-/** The protocol or machines that a text names. Modules must be loaded before the text can be parsed. */
-export function programsOf(text: string, set: readonly string[] = []): Programs {
-  return programsIn(readYaml(text, '').source, set);
-}
-
-/** The same for a value that a module exports. */
-export function programsOfValue(value: unknown, set: readonly string[] = []): Programs {
-  return programsIn(readValue(value, '').source, set);
-}
-
-function programsIn(source: Source, set: readonly string[]): Programs {
+/** The protocol or machines that a draft names. Their modules must be loaded before it can be parsed. */
+export function programsOf(draft: Draft, set: readonly string[] = []): Programs {
+  const source = new Source('', structuredClone(draft.source.root));
   for (const assignment of set) assign(source, assignment);
   if (!isMap(source.root)) return {};
   const { protocol } = source.root;
@@ -72,26 +65,24 @@ function programsIn(source: Source, set: readonly string[]): Programs {
   return data === undefined ? {} : { machines: data };
 }
 
-function parse(
-  read: { readonly source: Source; readonly problems: readonly Problem[] },
-  options: ParseOptions,
-): Parsed {
-  const { source } = read;
-  const problems = [...read.problems];
+/** Checks a draft whose `extends` has been resolved. It applies `set` to the draft itself. */
+export function parseDraft(draft: Draft, options: Omit<ParseOptions, 'file'>): Parsed {
+  const { source } = draft;
+  const problems = [...draft.problems];
   const isUnreadable = problems.length > 0 && isMap(source.root) && Object.keys(source.root).length === 0;
   if (isUnreadable) return { ok: false, problems };
   for (const assignment of options.set ?? []) problems.push(...assign(source, assignment));
   const { scenario, issues } = checkAll(source, options.catalogue);
   // A value that could not be read is missing from the source. That it is missing is not another problem.
-  const reported = new Set(problems.map(placeOf));
+  const reported = new Set(problems.map(locationKey));
   for (const problem of issues.map((issue) => source.locate(issue))) {
-    const hasPlace = problem.line !== undefined || problem.path !== undefined;
-    if (!hasPlace || !reported.has(placeOf(problem))) problems.push(problem);
+    const hasLocation = problem.line !== undefined || problem.path !== undefined;
+    if (!hasLocation || !reported.has(locationKey(problem))) problems.push(problem);
   }
   if (scenario !== undefined && problems.length === 0) return { ok: true, scenario };
   // An invalid value with several aliases is one problem.
   const distinct = new Map(problems.map((problem) => [JSON.stringify(problem), problem]));
-  return { ok: false, problems: [...distinct.values()].sort(byPlace) };
+  return { ok: false, problems: [...distinct.values()].sort(byLocation) };
 }
 
 function checkAll(
@@ -115,6 +106,10 @@ function checkAll(
     const section = check(schema, root[key], [key]);
     sections[key] = section.data;
     issues.push(...section.issues);
+  }
+  if (sections.extends !== undefined) {
+    const message = 'extends can only be used in a file or a test';
+    return { scenario: undefined, issues: [{ path: ['extends'], code: 'unsupported', message }] };
   }
   const resolved = resolve(sections as Sections, root, catalogue);
   issues.push(...resolved.issues);
@@ -158,10 +153,12 @@ function assign(source: Source, assignment: string): Problem[] {
   return message === undefined ? [] : rejected({ code: 'invalid-path', message });
 }
 
-const placeOf = ({ file, line, column, path }: Problem): string => JSON.stringify([file, line, column, path]);
+const locationKey = ({ file, line, column, path }: Problem): string =>
+  JSON.stringify([file, line, column, path]);
 
-/** In the order of the text. Problems without a line come last. */
-function byPlace(a: Problem, b: Problem): number {
+/** By file, and in the order of the text. Problems without a line come last. */
+function byLocation(a: Problem, b: Problem): number {
   const last = Number.MAX_SAFE_INTEGER;
+  if (a.line !== undefined && b.line !== undefined && a.file !== b.file) return a.file < b.file ? -1 : 1;
   return (a.line ?? last) - (b.line ?? last) || (a.column ?? 0) - (b.column ?? 0);
 }

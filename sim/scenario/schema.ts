@@ -215,6 +215,11 @@ const hostCount = whole(1, 1_000);
 
 export const scenarioFile = map({
   schema: z.literal(1).describe('The version of the file format.'),
+  extends: text(1_000)
+    .optional()
+    .describe(
+      'The scenario that this one changes: a path such as `./base.yaml`, or the name of a built-in scenario such as `raft/partition`. Maps are merged key by key, and `null` removes an inherited key. Lists, single values and distributions with `dist` replace the inherited value. Everything is inherited except `seeds`, `expect` and `regression`. Paths are relative to the file that contains them.',
+    ),
   name: text(200).describe('A title for reports.'),
   about: z.string().trim().max(10_000).prefault('').describe('A description in a few sentences.'),
   protocol: text(1_000)
@@ -286,11 +291,44 @@ export const scenarioFile = map({
 /** A scenario as written in a file or module: with durations and odds as text, and only a few required keys. */
 export type ScenarioFile = z.input<typeof scenarioFile>;
 
+/** Changes to a value: any key of a map may be left out, or be `null` to remove it. */
+type Patch<T> = T extends readonly unknown[]
+  ? T
+  : T extends object
+    ? { [Key in keyof T]?: Patch<T[Key]> | null }
+    : T;
+
+/** A scenario that is written as changes to another one. */
+export type ScenarioExtension = Patch<Omit<ScenarioFile, 'extends'>> & { extends: string };
+
 /** The valid sections of a file. Those with problems are undefined. */
 export type Sections = Partial<z.output<typeof scenarioFile>>;
 
-/** The JSON Schema of scenario files, for editors: `schema.json` of the package. */
+type JsonSchema = z.core.JSONSchema.JSONSchema;
+
+/** The JSON Schema of a complete scenario, from which the reference is written. */
 export function scenarioJsonSchema(): Record<string, unknown> {
-  const schema = z.toJSONSchema(scenarioFile, { io: 'input' });
-  return { ...schema, title: 'Skerry scenario' };
+  return { ...z.toJSONSchema(scenarioFile, { io: 'input' }), title: 'Skerry scenario' };
+}
+
+/** `schema.json` of the package, for editors. It also accepts files that extend another one. */
+export function editorJsonSchema(): Record<string, unknown> {
+  const complete = scenarioJsonSchema() as JsonSchema;
+  return { ...asPatch(complete), anyOf: [{ required: complete.required }, { required: ['extends'] }] };
+}
+
+/** Like `Patch`. */
+function asPatch(schema: JsonSchema): JsonSchema {
+  const { required: _, properties, additionalProperties: others, anyOf, ...rest } = schema;
+  const removable = (value: unknown): JsonSchema => {
+    const { description, ...patch } = asPatch(value as JsonSchema);
+    return { description, anyOf: [patch, { type: 'null' }] };
+  };
+  const entries = Object.entries(properties ?? {}).map(([key, value]) => [key, removable(value)]);
+  return {
+    ...rest,
+    ...(properties && { properties: Object.fromEntries(entries) }),
+    ...(others !== undefined && { additionalProperties: others && removable(others) }),
+    ...(anyOf && { anyOf: anyOf.map(asPatch) }),
+  };
 }

@@ -16,7 +16,7 @@ export interface Position {
 }
 
 /** Where a value and its key were written. */
-export interface Place {
+interface SourceLocation {
   readonly value: Position;
   readonly key?: Position;
 }
@@ -40,10 +40,18 @@ export const isMap = (value: unknown): value is DataMap =>
 
 const pathKey = (path: Path): string => path.join('\u0000');
 
+/** A scenario that has been read but not checked. Parts with problems are missing from the source. */
+export interface Draft {
+  readonly source: Source;
+  readonly problems: readonly Problem[];
+}
+
 export class Source {
   readonly file: string;
   root: Data;
-  readonly #places = new Map<string, Place>();
+  #locations = new Map<string, SourceLocation>();
+  /** If it extends another source: that one, and the data that its own file has. */
+  #inheritance: { readonly base: Source; readonly own: Data } | undefined;
   /** Values set by `--set`, the latest last. `at` is the topmost part that did not exist before. */
   readonly #overrides: { readonly at: Path; readonly set: Path }[] = [];
 
@@ -52,8 +60,16 @@ export class Source {
     this.root = root;
   }
 
-  place(path: Path, place: Place): void {
-    this.#places.set(pathKey(path), place);
+  setLocation(path: Path, location: SourceLocation): void {
+    this.#locations.set(pathKey(path), location);
+  }
+
+  /** A source with the merged data of this one and its base, which locates each value in the file that has it. */
+  over(base: Source, merged: Data): Source {
+    const source = new Source(this.file, merged);
+    source.#locations = this.#locations;
+    source.#inheritance = { base, own: this.root };
+    return source;
   }
 
   /** Replaces the value at `path`, and creates maps and lists on the way. Returns a message if it cannot. */
@@ -84,9 +100,10 @@ export class Source {
     return undefined;
   }
 
-  /** Finds the place of an issue: a line, a value from `--set`, or a path. */
-  locate({ path, at, ...details }: Issue): Problem {
-    const known = this.#nearestValue(path);
+  /** Finds the location of an issue: a line, a value from `--set`, or a path. */
+  locate(issue: Issue): Problem {
+    const { path, at, ...details } = issue;
+    const known = nearestValue(this.root, path);
     const override = this.#overrides.findLast(({ at: top }) =>
       top.every((step, index) => known[index] === step),
     );
@@ -94,29 +111,34 @@ export class Source {
       const [set, place] = [formatPath(override.set), formatPath(known)];
       return { file: `--set ${set}`, ...(place !== set && { path: place }), ...details };
     }
+    if (this.#inheritance && nearestValue(this.#inheritance.own, known).length < known.length) {
+      const inherited = `inherited by ${this.file}`;
+      const hint = details.hint === undefined ? inherited : `${details.hint}; ${inherited}`;
+      return { ...this.#inheritance.base.locate(issue), hint };
+    }
     for (let length = known.length; length >= 0; length--) {
-      const place = this.#places.get(pathKey(known.slice(0, length)));
-      if (place === undefined) continue;
+      const location = this.#locations.get(pathKey(known.slice(0, length)));
+      if (location === undefined) continue;
       const isKey = at === 'key' && length === path.length;
-      return { file: this.file, ...((isKey && place.key) || place.value), ...details };
+      return { file: this.file, ...((isKey && location.key) || location.value), ...details };
     }
     return { file: this.file, ...(known.length > 0 && { path: formatPath(known) }), ...details };
   }
+}
 
-  /** The longest part of `path` that leads to a value. */
-  #nearestValue(path: Path): Path {
-    let value: unknown = this.root;
-    for (const [depth, step] of path.entries()) {
-      if (typeof value !== 'object' || value === null || !Object.hasOwn(value, step))
-        return path.slice(0, depth);
-      value = (value as Record<string | number, unknown>)[step];
-    }
-    return path;
+/** The longest part of `path` that leads to a value. */
+function nearestValue(root: Data, path: Path): Path {
+  let value: unknown = root;
+  for (const [depth, step] of path.entries()) {
+    if (typeof value !== 'object' || value === null || !Object.hasOwn(value, step))
+      return path.slice(0, depth);
+    value = (value as Record<string | number, unknown>)[step];
   }
+  return path;
 }
 
 /** Copies a value that a module exports as plain data, and reports everything that is not. */
-export function readValue(value: unknown, file: string): { source: Source; problems: Problem[] } {
+export function readValue(value: unknown, file: string): Draft {
   const source = new Source(file);
   const problems: Problem[] = [];
   // The rejected parts are not copied, so `Source.locate` could not find their paths.

@@ -15,14 +15,23 @@ import {
   type YAMLError,
 } from 'yaml';
 import type { Path, Problem, ProblemDetails } from './problem.ts';
-import { type Data, type DataMap, depthMax, type Position, reserved, Source, valuesMax } from './source.ts';
+import {
+  type Data,
+  type DataMap,
+  type Draft,
+  depthMax,
+  type Position,
+  reserved,
+  Source,
+  valuesMax,
+} from './source.ts';
 import { shown } from './units.ts';
 
 const charactersMax = 256 * 1024;
 const start: Position = { line: 1, column: 1 };
 
-/** Reads a text with one document. Parts with problems are missing from the source. */
-export function readYaml(text: string, file: string): { source: Source; problems: Problem[] } {
+/** Reads a text with one document. */
+export function readYaml(text: string, file: string): Draft {
   const reader = new Reader(file);
   reader.read(text.startsWith('\uFEFF') ? text.slice(1) : text);
   return { source: reader.source, problems: reader.problems };
@@ -96,7 +105,10 @@ class Reader {
 
   #convert(node: Node | null, path: Path, key: Position | undefined, aliases = 0): Data {
     const value = this.#position(node?.range?.[0] ?? 0);
-    this.source.place(path, key === undefined ? { value } : { value: node === null ? key : value, key });
+    this.source.setLocation(
+      path,
+      key === undefined ? { value } : { value: node === null ? key : value, key },
+    );
     this.#values += 1;
     if (this.#values > valuesMax || path.length + aliases > depthMax) {
       if (!this.#isTooLarge) {

@@ -10,17 +10,20 @@ import {
   type Module,
   machinesProtocol,
   type Problem,
+  type Programs,
   type Protocol,
-  programsOfValue,
-  readScenario,
+  parseDraft,
+  programsOf,
   type Scenario,
-  type ScenarioFile,
   type Workload,
   withModule,
 } from '../index.ts';
 import { ModuleError } from '../loader/module-error.ts';
 import { loadCatalogue } from '../runner/catalogue.ts';
+import { withBases } from '../runner/drafts.ts';
 import { type Loaded, loadFromValue, loadScenario } from '../runner/load.ts';
+import type { ScenarioExtension } from '../scenario/index.ts';
+import { readValue } from '../scenario/source.ts';
 
 /** One operation of a client, as a scenario file writes it. */
 export interface ScriptLine {
@@ -43,8 +46,8 @@ export interface WorkloadValue {
   readonly [option: string]: unknown;
 }
 
-/** A scenario in the notation of scenario files. The protocol may be a value. */
-export type ScenarioValue = Omit<ScenarioFile, 'schema' | 'name' | 'protocol' | 'workload'> & {
+/** A scenario in the notation of scenario files. The protocol may be a value. Paths are relative to the working directory. */
+export type ScenarioValue = Omit<Partial<ScenarioExtension>, 'schema' | 'name' | 'protocol' | 'workload'> & {
   readonly workload?: WorkloadValue;
   readonly schema?: 1;
   readonly name?: string;
@@ -111,7 +114,7 @@ export async function loadInput(given: string | ScenarioValue, options: InputOpt
   }
   const { protocol, ...rest } = given;
   const called = typeof protocol === 'object' ? protocol.name : protocol;
-  const subject = called ?? Object.keys(given.machines ?? {}).join(' and ');
+  const subject = called ?? given.extends ?? Object.keys(given.machines ?? {}).join(' and ');
   const value = {
     name: `a test of ${subject}`,
     ...rest,
@@ -121,8 +124,9 @@ export async function loadInput(given: string | ScenarioValue, options: InputOpt
   const { name } = value;
   const { workloads = [], checks = [], models = [] } = options;
   const isOwn = typeof protocol === 'object' || workloads.length + checks.length + models.length > 0;
-  const catalogue = await catalogueWith(value, protocol, { workloads, checks, models });
-  const parsed = readScenario(value, { file: name, catalogue, set });
+  const draft = await withBases(readValue(value, name), '.');
+  const catalogue = await catalogueWith(name, programsOf(draft), protocol, { workloads, checks, models });
+  const parsed = parseDraft(draft, { catalogue, set });
   if (!parsed.ok) throw new ScenarioError(parsed.problems);
   const { scenario } = parsed;
   if (isOwn) return { name, scenario, catalogue, set };
@@ -131,20 +135,20 @@ export async function loadInput(given: string | ScenarioValue, options: InputOpt
 
 /** @throws ScenarioError the protocol's module, or an entry, is flawed */
 async function catalogueWith(
-  value: { readonly name: string },
+  name: string,
+  programs: Programs,
   protocol: string | Protocol | undefined,
   own: Module,
 ): Promise<Catalogue> {
   const isOwn = typeof protocol === 'object';
-  const { catalogue } = await loadCatalogue(isOwn ? {} : programsOfValue(value)).catch((error) => {
+  const { catalogue } = await loadCatalogue(isOwn ? {} : programs).catch((error) => {
     throw error instanceof ModuleError ? new ScenarioError(error.problems) : error;
   });
-  const called = isOwn ? protocol.name : (protocol ?? machinesProtocol);
+  const called = isOwn ? protocol.name : (programs.protocol ?? machinesProtocol);
   const found = isOwn ? protocol : catalogue.protocols.get(called);
   // An unknown name is reported together with the other problems of the scenario.
   if (found === undefined) return catalogue;
   const added = withModule(catalogue, called, { ...own, protocol: found });
-  if (!added.ok)
-    throw new ScenarioError([{ file: value.name, code: 'invalid-file', message: added.message }]);
+  if (!added.ok) throw new ScenarioError([{ file: name, code: 'invalid-file', message: added.message }]);
   return added.catalogue;
 }

@@ -1,23 +1,25 @@
 import { readFileSync } from 'node:fs';
+import { Ajv2020 } from 'ajv/dist/2020.js';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { parse as parseYaml } from 'yaml';
-import { z } from 'zod';
 import { reference } from '../../reports/index.ts';
 import {
   defineScenario,
+  editorJsonSchema,
   faultKinds,
   faultPages,
   formatProblem,
   formatScenario,
   type Parsed,
   programsOf,
-  programsOfValue,
   readScenario,
   type Scenario,
   scenarioJsonSchema,
   writeScenario,
 } from '../../sim/scenario/index.ts';
+import { readValue } from '../../sim/scenario/source.ts';
+import { readYaml } from '../../sim/scenario/yaml.ts';
 import { scenarioFiles } from './arbitrary.ts';
 import { catalogue, EXAMPLE, LEAST, parse } from './fixture.ts';
 
@@ -211,12 +213,14 @@ describe('a module', () => {
 
   it('of a protocol is found before the scenario is parsed', () => {
     const mine = { protocol: './mine.ts' };
-    expect(programsOf('schema: 1\nprotocol: ./mine.ts\nnodes: wrong\n')).toEqual(mine);
-    expect(programsOf(LEAST, ['protocol=./mine.ts'])).toEqual(mine);
-    expect(programsOf('][')).toEqual({});
-    expect(programsOfValue({ protocol: 'raft' })).toEqual({ protocol: 'raft' });
-    expect(programsOfValue({ machines: { api: './api.ts' } }).machines?.api?.run).toBe('./api.ts');
-    expect(programsOfValue(5)).toEqual({});
+    const inText = (text: string, set?: string[]) => programsOf(readYaml(text, ''), set);
+    const inValue = (value: unknown) => programsOf(readValue(value, ''));
+    expect(inText('schema: 1\nprotocol: ./mine.ts\nnodes: wrong\n')).toEqual(mine);
+    expect(inText(LEAST, ['protocol=./mine.ts'])).toEqual(mine);
+    expect(inText('][')).toEqual({});
+    expect(inValue({ protocol: 'raft' })).toEqual({ protocol: 'raft' });
+    expect(inValue({ machines: { api: './api.ts' } }).machines?.api?.run).toBe('./api.ts');
+    expect(inValue(5)).toEqual({});
   });
 });
 
@@ -237,7 +241,7 @@ describe('schema.json', () => {
   const stored = JSON.parse(readFileSync(new URL('../../schema.json', import.meta.url), 'utf8'));
 
   it('is up to date (otherwise run npm run docs)', () => {
-    expect(stored).toEqual(JSON.parse(JSON.stringify(scenarioJsonSchema())));
+    expect(stored).toEqual(JSON.parse(JSON.stringify(editorJsonSchema())));
   });
 
   it('matches docs/scenarios.md, which describes every kind of fault', () => {
@@ -248,10 +252,12 @@ describe('schema.json', () => {
   });
 
   it('accepts valid files, and rejects wrong units, names and values', () => {
-    const schema = z.fromJSONSchema(stored);
-    const accepts = (text: string): boolean => schema.safeParse(parseYaml(text)).success;
+    const validate = new Ajv2020({ strict: false }).compile(editorJsonSchema());
+    const accepts = (text: string): boolean => validate(parseYaml(text));
     expect(accepts(EXAMPLE)).toBe(true);
     expect(accepts(LEAST)).toBe(true);
+    expect(accepts('extends: raft/churn\nnemesis: { every: 1s, budget: null }\n')).toBe(true);
+    expect(accepts('protocol: raft\n')).toBe(false);
     expect(accepts(`${LEAST}duration: 5\n`)).toBe(false);
     expect(accepts(`${LEAST}duration: 5sec\n`)).toBe(false);
     expect(accepts(`${LEAST}duraton: 5s\n`)).toBe(false);

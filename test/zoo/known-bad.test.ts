@@ -1,9 +1,8 @@
 /** The bug of every known-bad protocol is found, by the expected check. */
-import { readFile } from 'node:fs/promises';
 import { describe, expect, test } from 'vitest';
 import { buildCounterexample, type Outcome } from '../../sim/index.ts';
 import { recorded } from '../determinism/runs.ts';
-import { correct, environment, isSample, judged, knownBad, seedsOf, seedsTo, sweepOver } from './zoo.ts';
+import { isSample, judged, knownBad, seedsOf, seedsTo, sweepOver } from './zoo.ts';
 
 /** Besides the pinned ones. */
 const seedCount = seedsOf(500, 0);
@@ -13,19 +12,7 @@ test('there are known-bad protocols', () => {
 });
 
 describe.each(knownBad.map((bad) => [bad.name, bad] as const))('%s', (_, bad) => {
-  const { seeds: pinned, protocol } = bad.scenario;
-
-  test('runs in the scenario of the correct version, with another protocol, seeds and expectation', async () => {
-    const original = correct.find(
-      (other) => JSON.stringify(environment(other)) === JSON.stringify(environment(bad)),
-    );
-    expect(original, 'the scenario of the correct version').toBeDefined();
-    const [ours, theirs] = [await otherLines(bad.file), await otherLines(original!.file)];
-    expect(ours, 'the other lines of the files are equal').toEqual(theirs);
-    expect(protocol).toBe(bad.name);
-    expect(original!.scenario.protocol).not.toMatch(/^zoo/);
-    expect(original!.scenario.expect.verdict).toBe('passed');
-  });
+  const { seeds: pinned } = bad.scenario;
 
   /** The run that is explained, without its record, which is large. */
   const first = once(async () => {
@@ -73,12 +60,6 @@ describe.each(knownBad.map((bad) => [bad.name, bad] as const))('%s', (_, bad) =>
     expect(times).toEqual([...times].sort((left, right) => left - right));
   });
 });
-
-/** The lines of a scenario file that do not depend on the protocol. */
-async function otherLines(file: string): Promise<string[]> {
-  const lines = (await readFile(file, 'utf8')).trimEnd().split('\n');
-  return lines.filter((line) => !/^(protocol|seeds|expect):/.test(line));
-}
 
 /** Calls `make` once and returns its result every time. */
 function once<T>(make: () => T): () => T {

@@ -31,7 +31,7 @@ export const clock = notation({
     bound: nameOf('value', ['kept', 'broken'])
       .prefault('kept')
       .describe(
-        'With `failed`, the interval clock does not account for the fault: its bounds may exclude the true time.',
+        'With `broken`, the interval clock does not account for the fault: its bounds may exclude the true time.',
       ),
   })
     .transform(

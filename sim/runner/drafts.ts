@@ -1,0 +1,85 @@
+/** Reads scenario files, and the files that they extend. */
+import { readFile, realpath } from 'node:fs/promises';
+import { dirname, isAbsolute, join, relative, resolve, sep } from 'node:path';
+import { near } from '../loader/module-error.ts';
+import { loadModule } from '../loader/modules.ts';
+import { baseOf, extend } from '../scenario/extends.ts';
+import { nearest } from '../scenario/nearest.ts';
+import type { ProblemDetails } from '../scenario/problem.ts';
+import { type Draft, isMap, readValue, Source } from '../scenario/source.ts';
+import { readYaml } from '../scenario/yaml.ts';
+import { builtInFolder, builtInScenarios, fileProblem } from './scenario-files.ts';
+
+const isModule = (file: string): boolean => /\.[cm]?[jt]s$/.test(file);
+const isPath = (name: string): boolean =>
+  /^\.{1,2}[/\\]|\.(ya?ml|[cm]?[jt]s)$/.test(name) || isAbsolute(name);
+
+/**
+ * Reads a YAML file, or a module that exports a scenario, with everything that it inherits.
+ * @param extending the files that extend it, outermost first
+ * @throws ModuleError if a module cannot be loaded, and the error of the file system if `file` cannot be read
+ */
+export async function readDraft(file: string, extending: readonly string[] = []): Promise<Draft> {
+  const chain = [...extending, await realpath(file)];
+  if (!isModule(file)) return withBases(readYaml(await readFile(file, 'utf8'), file), dirname(file), chain);
+  const { exports } = await loadModule(file, { wanted: ['default', 'scenario'] });
+  return withBases(readValue(exports.scenario ?? exports.default, file), dirname(file), chain);
+}
+
+/**
+ * Adds what a draft inherits. If that fails, the result is empty and has the problems.
+ * @param folder where its relative paths start
+ * @param chain the real paths of its file and of those that extend it
+ */
+export async function withBases(draft: Draft, folder: string, chain: readonly string[] = []): Promise<Draft> {
+  const name = baseOf(draft);
+  if (name === undefined) return draft;
+  const failed = (problems: Draft['problems']): Draft => ({
+    source: new Source(draft.source.file),
+    problems: [...draft.problems, ...problems],
+  });
+  const rejected = (details: ProblemDetails): Draft =>
+    failed([draft.source.locate({ path: ['extends'], ...details })]);
+  const file = near(isPath(name) ? resolve(folder, name) : join(builtInFolder, `${name}.yaml`));
+  let base: Draft;
+  try {
+    const real = await realpath(file);
+    if (chain.includes(real)) {
+      const cycle = [...chain.slice(chain.indexOf(real)), real].map((path) => near(path)).join(' → ');
+      return rejected({ code: 'conflict', message: `a scenario cannot extend itself: ${cycle}` });
+    }
+    base = await readDraft(file, chain);
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code === undefined) throw error;
+    if (!isPath(name)) return rejected(await unknownBuiltIn(name));
+    const problem = fileProblem(error as NodeJS.ErrnoException);
+    return rejected({ ...problem, message: `cannot extend ${file}: ${problem.message}` });
+  }
+  if (base.problems.length > 0) return failed(base.problems);
+  if (!isMap(base.source.root)) {
+    return rejected({ code: 'invalid-file', message: `cannot extend ${file}: it is not a scenario` });
+  }
+  return extend(draft, base, (path) => relocate(path, dirname(file), folder));
+}
+
+function relocate(path: string, from: string, to: string): string {
+  if (isAbsolute(path) || path.startsWith('file:') || resolve(from) === resolve(to)) return path;
+  const moved = relative(to, resolve(from, path)).replaceAll(sep, '/');
+  return moved.startsWith('../') || isAbsolute(moved) ? moved : `./${moved}`;
+}
+
+async function unknownBuiltIn(name: string): Promise<ProblemDetails> {
+  const known = (await builtInScenarios()).map((scenario) => scenario.name);
+  const suggestion = nearest(name, known);
+  return {
+    code: 'unknown-name',
+    name,
+    known,
+    suggestion,
+    message: `there is no built-in scenario "${name}"`,
+    hint:
+      suggestion === undefined
+        ? `skerry list shows them; for a file, write ./${name}.yaml`
+        : `did you mean "${suggestion}"?`,
+  };
+}

@@ -1,0 +1,55 @@
+/**
+ * `extends`: a scenario as changes to another one. The rules are those of JSON Merge Patch (RFC 7396): maps are merged key
+ * by key, `null` removes a key, and everything else replaces the inherited value.
+ */
+import { isModulePath, splitModulePath } from './catalogue.ts';
+import { type Data, type DataMap, type Draft, isMap } from './source.ts';
+
+/** They describe the results of one scenario, and would be wrong for any other. */
+const notInherited = ['seeds', 'expect', 'regression'];
+
+/** What a draft names as its base, if anything. A value that is not text is reported when the draft is parsed. */
+export function baseOf({ source: { root } }: Draft): string | undefined {
+  return isMap(root) && typeof root.extends === 'string' && root.extends !== '' ? root.extends : undefined;
+}
+
+/**
+ * Applies a draft to its base, which is a map and extends nothing itself.
+ * @param relocate turns a path that is relative to the base into one that is relative to the draft
+ */
+export function extend(draft: Draft, base: Draft, relocate: (path: string) => string): Draft {
+  const { extends: _, ...changes } = draft.source.root as DataMap;
+  const inherited = structuredClone(base.source.root) as DataMap;
+  for (const key of notInherited) delete inherited[key];
+  relocatePrograms(inherited, relocate);
+  return {
+    source: draft.source.over(base.source, merge(inherited, structuredClone(changes))),
+    problems: [...draft.problems, ...base.problems],
+  };
+}
+
+function merge(inherited: Data | undefined, changes: Data): Data {
+  // The keys of one distribution make no sense in another.
+  if (!isMap(inherited) || !isMap(changes) || Object.hasOwn(changes, 'dist')) return changes;
+  for (const [key, value] of Object.entries(changes)) {
+    // A null that removes nothing stays, so that a misspelt key is reported.
+    if (!Object.hasOwn(inherited, key)) inherited[key] = value;
+    else if (value === null) delete inherited[key];
+    else inherited[key] = merge(inherited[key], value);
+  }
+  return inherited;
+}
+
+function relocatePrograms(scenario: DataMap, relocate: (path: string) => string): void {
+  const { protocol, machines } = scenario;
+  if (typeof protocol === 'string' && isModulePath(protocol)) {
+    const { path } = splitModulePath(protocol);
+    scenario.protocol = relocate(path) + protocol.slice(path.length);
+  }
+  if (!isMap(machines)) return;
+  for (const [name, written] of Object.entries(machines)) {
+    const machine = typeof written === 'string' ? { run: written } : written;
+    if (!isMap(machine) || typeof machine.run !== 'string') continue;
+    machines[name] = { ...machine, run: relocate(machine.run) };
+  }
+}
