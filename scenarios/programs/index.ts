@@ -6,8 +6,13 @@ import { http } from './http.ts';
 
 const none: Workload = {
   name: 'none',
-  about: 'Clients do nothing: the programs of the machines work by themselves.',
-  needs: programClients,
+  about: 'Clients do nothing: the servers work by themselves.',
+  // It also fits a protocol that has no clients at all.
+  needs: {
+    name: programClients.name,
+    of: (protocol) =>
+      Object.keys(protocol.clients).length === 0 ? () => undefined : programClients.of(protocol),
+  },
   options: {},
   operations: [],
   checks: ['requests-answered'],

@@ -420,7 +420,8 @@ class Run {
     const { workload, atLeast, machines } = this.#scenario;
     // A driver, or a scenario that says so, may test that operations fail. An exploration needs them in its fault-free run only.
     const mayFail =
-      (atLeast.operations === 0 && (workload.script !== undefined || machines !== undefined)) ||
+      (atLeast.operations === 0 &&
+        (workload.script !== undefined || workload.type === 'none' || machines !== undefined)) ||
       this.#driver !== undefined ||
       this.#plan.changes.size > 0;
     if (this.#recorder.ok === 0 && !mayFail) return [{ type: 'no-operations' }];
