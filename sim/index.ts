@@ -17,7 +17,6 @@ export * from './run/outcome.ts';
 export type { Moment, Probe } from './run/probe.ts';
 export type { RunReason, SweepReason } from './run/reason.ts';
 export type { Question, Reply, Session } from './run/recorder.ts';
-export { type RunOptions, type RunSettings, simulate } from './run/run.ts';
 export { BodyDriver } from './run/test-body/body-driver.ts';
 export type { InjectedFault, TestWorld } from './run/test-body/test-world.ts';
 export * from './scenario/catalogue.ts';
@@ -28,7 +27,6 @@ export { asRegression } from './scenario/regression.ts';
 export * from './search/ablation.ts';
 export * from './search/comparison.ts';
 export type { Coverage, FileCoverage } from './search/coverage.ts';
-export { alternativesOf, faultFreeSeed } from './search/exploration.ts';
 export type * from './search/mutation.ts';
 export { type SeedRequest, seedsBetween } from './search/seeds.ts';
 export type { ShrinkBudget } from './search/shrink/budget.ts';
@@ -40,6 +38,8 @@ export {
   shrink,
   type Trial,
 } from './search/shrink/shrink.ts';
+export { type RunOptions, type RunSettings, simulate } from './search/simulate.ts';
+export { alternativesOf, faultFreeSeed } from './search/strategies/fault-free.ts';
 export { judgeSweep } from './search/sweep.ts';
 export { epochUs } from './world/clock.ts';
 export type { FaultFacts, TraceEvent, TraceEventOf } from './world/events.ts';

@@ -2,9 +2,10 @@
 
 import type { Outcome } from '../run/outcome.ts';
 import type { Moment } from '../run/probe.ts';
-import { type ChosenSetting, hasSetting, settingsOf } from '../run/variation.ts';
 import type { Catalogue } from '../scenario/catalogue.ts';
 import type { Scenario } from '../scenario/index.ts';
+import { type ChosenSetting, hasSetting } from '../scenario/settings.ts';
+import { settingsOf } from '../search/seed.ts';
 import { type Decision, decisionsOf } from '../search/shrink/decisions.ts';
 import type { Shrunk } from '../search/shrink/shrink.ts';
 import type { TraceEvent } from '../world/events.ts';

@@ -3,7 +3,7 @@
  * again. Where the share of runs that fail jumps, something happened that mattered.
  */
 
-import { branchSeed } from '../run/seed.ts';
+import { branchSeed } from '../search/seed.ts';
 import type { TraceEvent } from '../world/events.ts';
 
 /** Runs that are equal up to `atUs`. */

@@ -26,6 +26,9 @@ export interface ChoicesOptions {
   readonly isZero?: (label: string) => boolean;
 }
 
+/** Hears of a draw before it is made. The arguments are those of `Choices.draw`. */
+type DrawListener = (labelHash: number, ordinal: number, limit: number, label: string) => void;
+
 /** 2^32 divided by the golden ratio: spreads consecutive ordinals over all 32 bits. */
 const golden = 0x9e3779b1;
 
@@ -78,6 +81,7 @@ export class Choices {
   readonly #replayed: ChoicesOptions['replay'];
   readonly #isZero: ChoicesOptions['isZero'];
   readonly #streams = new Map<string, RandomStream>();
+  #listeners: DrawListener[] | undefined;
 
   constructor(seed: string, options: ChoicesOptions = {}) {
     this.seed = seed;
@@ -86,6 +90,10 @@ export class Choices {
     this.#replayed = options.replay;
     this.#isZero = options.isZero;
     this.needsLabels = this.#recorded !== undefined || this.#replayed !== undefined;
+  }
+
+  subscribe(listener: DrawListener): void {
+    this.#listeners = [...(this.#listeners ?? []), listener];
   }
 
   /** Takes all further draws from another seed. Labels and ordinals continue. */
@@ -108,6 +116,8 @@ export class Choices {
 
   /** A draw from 0 to `limit - 1` for callers that count ordinals themselves. `label` is read only if `needsLabels`. */
   draw(labelHash: number, ordinal: number, limit: number, label: string): number {
+    if (this.#listeners !== undefined)
+      for (const listen of this.#listeners) listen(labelHash, ordinal, limit, label);
     if (!this.needsLabels) return scale(this.raw(labelHash, ordinal), limit);
     return this.#labelledDraw(labelHash, ordinal, limit, label);
   }

@@ -63,6 +63,10 @@ export const limitsDefault: Limits = {
 /** Why a run ended. */
 export type Stop =
   | { readonly reason: 'stopped' }
+  /** At the end of a phase. `Loop.resume` continues the run. */
+  | { readonly reason: 'paused' }
+  /** Before its end, on request. */
+  | { readonly reason: 'interrupted' }
   /** No event was pending. */
   | { readonly reason: 'quiet' }
   | { readonly reason: 'limit'; readonly limit: keyof Limits; readonly value: number; readonly atUs: number };
@@ -85,6 +89,9 @@ export class Loop {
   readonly #limits: Limits;
   #instantEvents = 0;
   #stop: Stop | undefined;
+  #startMs: number | undefined;
+  /** What `resume` has left for the next slice to do first. */
+  #prelude: (() => void) | undefined;
 
   constructor(handler: EventHandler, limits: Limits = limitsDefault) {
     this.#handler = handler;
@@ -107,11 +114,30 @@ export class Loop {
 
   /** Runs until `stop`, a limit, or the last pending event. Rejects only if the event handler throws. */
   run(pump: Pump): Promise<Stop> {
-    return pump.drain === undefined ? this.#runHopping(pump) : this.#runDraining(pump, pump.drain);
+    this.#startMs ??= pump.nowMs();
+    const { drain } = pump;
+    return drain === undefined
+      ? this.#runHopping(pump, this.#startMs)
+      : this.#runDraining(pump, this.#startMs, drain);
   }
 
-  #runDraining(pump: Pump, drain: () => void): Promise<Stop> {
-    const startMs = pump.nowMs();
+  /** Continues a paused run. `prelude` runs first, as a part of the event that paused it. */
+  resume(pump: Pump, prelude: () => void): Promise<Stop> {
+    invariant(this.#stop?.reason === 'paused', 'only a paused run is resumed');
+    this.#stop = undefined;
+    this.#prelude = prelude;
+    return this.run(pump);
+  }
+
+  /** Returns true if there was a prelude. */
+  #runPrelude(): boolean {
+    const prelude = this.#prelude;
+    this.#prelude = undefined;
+    prelude?.();
+    return prelude !== undefined;
+  }
+
+  #runDraining(pump: Pump, startMs: number, drain: () => void): Promise<Stop> {
     const handler = this.#handler;
     const queue = this.queue;
     const unhandled = (reason: unknown) => handler.unhandled(reason);
@@ -120,6 +146,7 @@ export class Loop {
         const untilMs = pump.nowMs() + sliceMs;
         pump.enter(unhandled);
         try {
+          if (this.#runPrelude()) drain();
           let countdown = eventsPerReading;
           while (!this.#isEarly(pump) && this.#next()) {
             pump.heartbeat.beat(this.event, queue.subject);
@@ -148,8 +175,7 @@ export class Loop {
     });
   }
 
-  async #runHopping(pump: Pump): Promise<Stop> {
-    const startMs = pump.nowMs();
+  async #runHopping(pump: Pump, startMs: number): Promise<Stop> {
     const macrotask = () => new Promise<void>((resolve) => pump.macrotask(resolve));
     const unhandled = (reason: unknown) => this.#handler.unhandled(reason);
     for (;;) {
@@ -157,6 +183,7 @@ export class Loop {
       const untilMs = pump.nowMs() + sliceMs;
       pump.enter(unhandled);
       try {
+        if (this.#runPrelude()) await pump.hop();
         while (!this.#isEarly(pump) && this.#next()) {
           pump.heartbeat.beat(this.event, this.queue.subject);
           if (this.#handler.dispatch(this.queue)) {

@@ -1,4 +1,4 @@
-/** Connects `skerry/assert` with a run. */
+/** The violations that programs report themselves: through `skerry/assert`, or by throwing. */
 import type { Violation } from '../check/index.ts';
 import type { Pump } from '../kernel/loop.ts';
 import type { World } from '../world/world.ts';
@@ -8,8 +8,6 @@ const monitorKey = Symbol.for('skerry.assert');
 export class Assertions {
   /** Whether each `sometimes` was true, by name. */
   readonly sometimes: Record<string, boolean> = {};
-  /** Called whenever a `sometimes` is true. */
-  onSometimes: ((name: string) => void) | undefined;
   readonly #world: World;
   readonly #violated: (violation: Violation) => void;
 
@@ -45,7 +43,7 @@ export class Assertions {
     if (!up) return;
     if (kind === 'sometimes') {
       this.sometimes[name] = isTrue || this.sometimes[name] === true;
-      if (isTrue) this.onSometimes?.(name);
+      if (isTrue) this.#world.reach(name);
     } else if (!isTrue) {
       const message = `${host} found "${name}" to be false`;
       // Programs that use the same disk can be the cause.
@@ -54,4 +52,33 @@ export class Assertions {
       this.#violated({ check: 'assertions', message, about: { hosts }, atUs: this.#world.nowUs });
     }
   };
+}
+
+export function uncaughtViolation(host: string, error: unknown, atUs: number): Violation {
+  const { text, evidence } = thrown(error);
+  const message = `${host} did not catch ${text}`;
+  return {
+    check: 'no-uncaught-error',
+    message,
+    ...(evidence && { evidence }),
+    about: { hosts: [host] },
+    atUs,
+  };
+}
+
+/** `RangeError: out of range (at read (store.ts:12:7))`. */
+function thrown(error: unknown): Pick<Violation, 'evidence'> & { readonly text: string } {
+  if (!(error instanceof Error) && typeof (error as Error | undefined)?.message !== 'string') {
+    const name = typeof error;
+    return { text: `a thrown ${name}: ${String(error)}`, evidence: { type: 'error', name } };
+  }
+  const { name, message: own, stack, cause } = error as Error;
+  // `fetch` says only that it failed.
+  const message = cause instanceof Error ? `${own}: ${cause.message}` : own;
+  const frame = stack
+    ?.split('\n')
+    .find((line) => /^\s+at .*:\d+\)?$/.test(line) && !/node:|skerry\/dist/.test(line));
+  if (frame === undefined) return { text: `${name}: ${message}`, evidence: { type: 'error', name } };
+  const where = frame.trim().replace(/^at /, '');
+  return { text: `${name}: ${message} (${where})`, evidence: { type: 'error', name, where } };
 }

@@ -12,7 +12,7 @@ import {
   type Verdict,
   type Violation,
 } from '../check/index.ts';
-import type { Catalogue } from '../scenario/catalogue.ts';
+import { type Catalogue, entryOf } from '../scenario/catalogue.ts';
 import type { Check, FinishedRun } from '../scenario/content.ts';
 import type { Scenario } from '../scenario/index.ts';
 import type { Machine } from '../world/machine.ts';
@@ -34,8 +34,6 @@ export class CheckRunner {
   readonly #catalogue: Catalogue;
   /** What was violated so far. */
   readonly violations: Violation[] = [];
-  /** Called when a coverage point becomes true. */
-  onSometimes: ((name: string) => void) | undefined;
   readonly #always: WatchedInvariant[] = [];
   readonly #sometimes: {
     readonly name: string;
@@ -119,7 +117,7 @@ export class CheckRunner {
     for (const invariant of this.#sometimes) {
       if (invariant.isTrue || !invariant.fold.observe(observation)) continue;
       invariant.isTrue = true;
-      this.onSometimes?.(invariant.name);
+      world.reach(invariant.name);
     }
     for (const fold of this.#finally.values()) fold.observe(observation);
     return this.violations.length > before;
@@ -148,7 +146,7 @@ export class CheckRunner {
     for (const { name, options } of this.#scenario.checks) {
       const check = this.#check(name);
       if (check.kind === 'sometimes') continue;
-      // No protocol can promise progress after arbitrary data was destroyed.
+      // No protocol can guarantee progress after arbitrary data was destroyed.
       if (check.kind === 'eventually' && this.#scenario.nemesis?.damage === 'any') continue;
       const verdict =
         check.kind === 'always'
@@ -219,7 +217,7 @@ export class CheckRunner {
 /** A check in plain JavaScript may leave out what its violation is about. */
 const withSubject = ({ about = {}, ...violation }: Violation): Violation => ({ ...violation, about });
 
-/** The verdict of a check that judges the finished run; unknown if it does not understand the operations. */
+/** The verdict of a check that judges the finished run; inconclusive if it does not understand the operations. */
 function judged(check: Extract<Check, { judge: unknown }>, run: FinishedRun, options: OptionValues): Verdict {
   try {
     return check.judge(run, options);
@@ -227,11 +225,4 @@ function judged(check: Extract<Check, { judge: unknown }>, run: FinishedRun, opt
     if (error instanceof HistoryError) return inconclusive(`it cannot judge this workload: ${error.message}`);
     throw error;
   }
-}
-
-/** @throws TypeError if there is no such entry */
-export function entryOf<T>(noun: string, entries: ReadonlyMap<string, T>, name: string): T {
-  const entry = entries.get(name);
-  if (entry === undefined) throw new TypeError(`the catalogue has no ${noun} "${name}"`);
-  return entry;
 }

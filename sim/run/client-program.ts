@@ -1,12 +1,11 @@
 /** The program of the clients: a workload, or the operations of a script. */
 import type { AnyProgram, Host, HostId } from '../../protocols/host.ts';
 import type { Protocol } from '../../protocols/protocol.ts';
-import type { Catalogue } from '../scenario/catalogue.ts';
+import { type Catalogue, entryOf } from '../scenario/catalogue.ts';
 import type { Workload, WorkloadContext } from '../scenario/content.ts';
 import type { Scenario, ScriptedOperation } from '../scenario/index.ts';
 import { alarm } from '../world/host.ts';
 import type { World } from '../world/world.ts';
-import { entryOf } from './check-runner.ts';
 import type { Recorder } from './recorder.ts';
 
 /**

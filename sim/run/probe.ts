@@ -16,7 +16,7 @@ export interface Moment {
  */
 export type Probe = (word: number, moment: () => Moment) => void;
 
-export function listen(world: World, probe: Probe): void {
+export function attachProbe(world: World, probe: Probe): void {
   const { fingerprint, choices, loop } = world;
   const moment = (): Moment => ({ event: loop.event, atUs: loop.nowUs, host: world.runningHost() });
   const add = fingerprint.add.bind(fingerprint);
@@ -24,11 +24,7 @@ export function listen(world: World, probe: Probe): void {
     probe(word, moment);
     add(word);
   };
-  const draw = choices.draw.bind(choices);
-  choices.draw = (labelHash, ordinal, limit, label) => {
-    probe(Math.imul(labelHash ^ ordinal, 31) + limit, moment);
-    return draw(labelHash, ordinal, limit, label);
-  };
+  choices.subscribe((labelHash, ordinal, limit) => probe(Math.imul(labelHash ^ ordinal, 31) + limit, moment));
   const schedule = loop.schedule.bind(loop);
   loop.schedule = (delayUs, tie, kind, subject, payload) => {
     probe(Math.imul(delayUs, 31) + Math.imul(kind, 7) + subject, moment);

@@ -5,7 +5,7 @@ import type { NondeterminismReport } from '../guards/nondeterminism.ts';
 import { makePump } from '../guards/pump.ts';
 import type { Catalogue, Outcome, RunOptions, Scenario } from '../index.ts';
 import type { Heartbeat } from '../kernel/heartbeat.ts';
-import { simulate } from '../run/run.ts';
+import { simulate } from '../search/simulate.ts';
 import type { RealTime } from './real-time.ts';
 
 /**

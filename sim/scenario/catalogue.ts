@@ -138,3 +138,10 @@ export function withModule(
   const unknown = unknownNameIn(merged);
   return unknown === undefined ? { ok: true, catalogue: merged } : failed(unknown);
 }
+
+/** @throws TypeError if there is no such entry */
+export function entryOf<T>(noun: string, entries: ReadonlyMap<string, T>, name: string): T {
+  const entry = entries.get(name);
+  if (entry === undefined) throw new TypeError(`the catalogue has no ${noun} "${name}"`);
+  return entry;
+}

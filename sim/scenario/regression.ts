@@ -1,7 +1,6 @@
 /** Saved failures as regression tests. */
 
-import { entryOf } from '../run/check-runner.ts';
-import type { Catalogue } from './catalogue.ts';
+import { type Catalogue, entryOf } from './catalogue.ts';
 import { withExistingHosts } from './hosts-named.ts';
 import type { Scenario } from './index.ts';
 

@@ -1,8 +1,9 @@
 /** The section `vary`: checks every value by reading the whole scenario with it. */
-import { changesTo, fieldsOf } from '../run/variation.ts';
+
 import { unknownName } from './issues.ts';
 import { type Issue, type Path, parsePath } from './problem.ts';
 import { type Scenario, type Variation, variedSections } from './scenario.ts';
+import { changesTo, fieldsOf } from './settings.ts';
 import type { Data } from './source.ts';
 
 /**

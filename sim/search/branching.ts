@@ -4,9 +4,9 @@
  */
 import { combineHashes, hashText } from '../kernel/choices.ts';
 import type { Outcome } from '../run/outcome.ts';
-import { branchSeed } from '../run/seed.ts';
+import type { Observer } from '../run/strategy.ts';
 import type { Machine } from '../world/machine.ts';
-import type { World } from '../world/world.ts';
+import { branchSeed } from './seed.ts';
 
 /** Roles and phases are words. Ids and values would make every state a new one. */
 const word = /^[a-z -]{1,20}$/i;
@@ -15,52 +15,44 @@ const word = /^[a-z -]{1,20}$/i;
  * Notes when a run first reaches each coverage point: a combination of the states that the servers expose, two consecutive events of a
  * server, a `sometimes` condition that is true, or a `buggify` site that fires. It does not change the run.
  */
-export class CoveragePoints {
-  /** Times by the hash of the coverage point. */
-  readonly firstUs = new Map<number, number>();
-  readonly #world: World;
-  readonly #untilUs: number;
+export const observeCoveragePoints: Observer = ({ world, scenario }) => {
+  /** By the hash of the coverage point. */
+  const firstUs = new Map<number, number>();
   /** By server: the hashes of its state and of its last event. */
-  readonly #states: Int32Array;
-  readonly #events: Int32Array;
+  const states = new Int32Array(world.serverMachines.length);
+  const events = new Int32Array(world.serverMachines.length);
+  // A branch that begins after the safety phase would have no faults.
+  const isOver = () => world.nowUs >= scenario.durationUs;
+  const reach = (hash: number) => {
+    if (!isOver() && !firstUs.has(hash)) firstUs.set(hash, world.nowUs);
+  };
+  world.subscribe({
+    coveragePoint: (name) => reach(hashText(name)),
+    event(name, index) {
+      if (index < 0 || index >= events.length) return;
+      const event = hashText(name);
+      reach(combineHashes(events[index]!, event));
+      events[index] = event;
+    },
+    turn(machine) {
+      if (machine.index >= states.length || isOver()) return;
+      const state = hashState(machine);
+      if (state === states[machine.index]) return;
+      states[machine.index] = state;
+      // Which server has which state does not matter.
+      reach(states.toSorted().reduce(combineHashes));
+    },
+  });
+  return () => [...firstUs];
+};
 
-  /** @param untilUs the end of the safety phase. A later branch would have no faults. */
-  constructor(world: World, untilUs: number) {
-    this.#world = world;
-    this.#untilUs = untilUs;
-    this.#states = new Int32Array(world.serverMachines.length);
-    this.#events = new Int32Array(world.serverMachines.length);
-    world.subscribe({ event: (name, host) => this.#happened(name, world.machines[host]) });
-    if (world.buggify !== undefined) world.buggify.onFire = this.note;
+function hashState(machine: Machine): number {
+  let hash = Number(machine.up);
+  for (const value of Object.values(machine.state() ?? {})) {
+    const isTelling = typeof value === 'boolean' || (typeof value === 'string' && word.test(value));
+    if (isTelling) hash = combineHashes(hash, hashText(String(value)));
   }
-
-  readonly note = (name: string): void => this.#reached(hashText(name));
-
-  #reached(hash: number): void {
-    const { nowUs } = this.#world;
-    if (nowUs < this.#untilUs && !this.firstUs.has(hash)) this.firstUs.set(hash, nowUs);
-  }
-
-  #happened(name: string, machine: Machine | undefined): void {
-    if (machine === undefined || machine.index >= this.#events.length) return;
-    const event = hashText(name);
-    this.#reached(combineHashes(this.#events[machine.index]!, event));
-    this.#events[machine.index] = event;
-  }
-
-  /** Called after each turn of a host. */
-  observe(machine: Machine): void {
-    if (machine.index >= this.#states.length || this.#world.nowUs >= this.#untilUs) return;
-    let state = Number(machine.up);
-    for (const value of Object.values(machine.state() ?? {})) {
-      const isTelling = typeof value === 'boolean' || (typeof value === 'string' && word.test(value));
-      if (isTelling) state = combineHashes(state, hashText(String(value)));
-    }
-    if (state === this.#states[machine.index]) return;
-    this.#states[machine.index] = state;
-    // Which server has which state does not matter.
-    this.#reached(this.#states.toSorted().reduce(combineHashes));
-  }
+  return hash;
 }
 
 interface Known {
@@ -82,7 +74,7 @@ export class Branches {
   #runs = 0;
   #made = 0;
 
-  /** Ignores runs that have not held: their branches would mostly repeat the result. */
+  /** Ignores runs that have not passed: their branches would mostly repeat the result. */
   add({ seed, verdict, observed = [] }: Pick<Outcome, 'seed' | 'verdict' | 'observed'>): void {
     if (verdict !== 'passed') return;
     this.#runs += 1;

@@ -1,7 +1,8 @@
 /** Which seeds a sweep runs, and how machines share them. */
 
 import type { Scenario } from '../scenario/index.ts';
-import { allowsBareMajorities } from '../world/faults/bare-majorities.ts';
+import { formatSuffix } from './seed.ts';
+import { strategies } from './strategies/index.ts';
 
 /** `range` comes after the seeds pinned in the scenario; `pinned` are those alone. */
 export type SeedChoice =
@@ -39,15 +40,9 @@ function allSeeds(choice: SeedChoice, scenario: Subject): ReadonlySet<string> {
   ]);
 }
 
-/** The strategies that a sweep takes turns with; `readSeed` explains them. A scenario without random faults tells one counterexample. */
-function portfolioOf({ nemesis }: Pick<Subject, 'nemesis'>): readonly string[] {
-  if (nemesis === undefined) return [''];
-  return ['', '+events', '+priorities', '+firsts', ...(allowsBareMajorities(nemesis) ? ['+majorities'] : [])];
-}
-
-/** The seeds of a range. */
+/** The seeds of a range. They take turns with the strategies that apply to the scenario. */
 export function seedsBetween(from: number, to: number, scenario: Pick<Subject, 'nemesis'>): string[] {
-  const portfolio = portfolioOf(scenario);
+  const portfolio = strategies.filter((strategy) => strategy.appliesTo(scenario)).map(formatSuffix);
   return Array.from({ length: to - from + 1 }, (_, index) => {
     const number = from + index;
     return `${number}${portfolio[(number + portfolio.length - 1) % portfolio.length]}`;

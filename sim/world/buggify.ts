@@ -8,12 +8,13 @@ import type { BuggifySpec } from './spec.ts';
 export class Buggify {
   /** How often any site fired. */
   fired = 0;
-  onFire: ((site: string) => void) | undefined;
+  readonly #onFire: (site: string) => void;
   readonly #spec: BuggifySpec;
   readonly #choices: Choices;
   readonly #active = new Map<string, boolean>();
 
-  constructor(spec: BuggifySpec, choices: Choices) {
+  constructor(spec: BuggifySpec, choices: Choices, onFire: (site: string) => void) {
+    this.#onFire = onFire;
     this.#spec = spec;
     this.#choices = choices;
   }
@@ -21,6 +22,11 @@ export class Buggify {
   /** The active sites that were reached. */
   get sites(): string[] {
     return [...this.#active].filter(([, active]) => active).map(([site]) => site);
+  }
+
+  /** What was chosen, for reports. */
+  get drawn(): Record<string, string> {
+    return { 'buggify sites': this.sites.join(', ') || 'none', 'buggify fired': String(this.fired) };
   }
 
   fires(site: string, host: string): boolean {
@@ -31,7 +37,7 @@ export class Buggify {
     }
     if (!active || !this.#choices.chance(this.#spec.fires, `${host} buggify ${site}`)) return false;
     this.fired += 1;
-    this.onFire?.(site);
+    this.#onFire(site);
     return true;
   }
 }

@@ -11,9 +11,10 @@ import type { DamageLedger } from './damage-ledger.ts';
 import type { DiskTraits, StoredFiles } from './disk.ts';
 import type { DiskFaultHooks } from './disk-faults.ts';
 import type { Sampler } from './distribution.ts';
+import type { EventOrder } from './event-order.ts';
 import type { HostEventFields, HostEventType } from './events.ts';
 import type { Network } from './network.ts';
-import type { EventOrder } from './order/event-order.ts';
+import type { Packet } from './packet.ts';
 import type { Output } from './process-host.ts';
 import type { Storage } from './spec.ts';
 
@@ -59,6 +60,8 @@ export interface WorldContext {
   at(atUs: number, task: () => void): void;
   /** Handles an event that `Machine.defer` took over. */
   handleDeferred(host: number, kind: number, payload: unknown): void;
+  /** Announces an effect to the subscribers, which may kill the program. */
+  beforeEffect(host: number, kind: unknown, request: Packet | undefined): void;
   /** Shows a host to the observers after a change outside the turns of its program. */
   stateChanged(host: number): void;
   /** Shows a host to the observers right before its program ends. Never throws. */

@@ -20,8 +20,6 @@ export class Incarnation {
   effectsUntilKill = -1;
   /** What that kill does to the disk. */
   killStorage: Storage = 'lose-unsynced';
-  /** Is called before each effect, with anything that identifies its kind, and the request that it answers. It may kill the program. */
-  beforeEffect: ((kind: unknown, request?: Packet) => void) | undefined = undefined;
   /** See `ProcessHost`. */
   onUncaught: ((error: unknown, isRejection: boolean) => boolean) | undefined = undefined;
   /** See `ProcessHost`. */
@@ -54,7 +52,7 @@ export class Incarnation {
    * because the incarnation is dead or is killed at this moment.
    */
   effect(kind: unknown, request?: Packet): boolean {
-    if (this.alive) this.beforeEffect?.(kind, request);
+    if (this.alive) this.machine.world.beforeEffect(this.machine.index, kind, request);
     if (!this.alive) return false;
     if (this.effectsUntilKill < 0) return true;
     if (this.effectsUntilKill === 0) {

@@ -2,6 +2,7 @@
 import type { HostId } from '../../protocols/host.ts';
 import type { Choices } from '../kernel/choices.ts';
 import type { Equivocation } from './equivocation.ts';
+import type { EventOrder } from './event-order.ts';
 import { type Link, Links } from './link.ts';
 import {
   type BandwidthLimit,
@@ -13,7 +14,6 @@ import {
   type QueueWait,
 } from './link-faults.ts';
 import { LinkQueues } from './link-queue.ts';
-import type { EventOrder } from './order/event-order.ts';
 import type { Packet } from './packet.ts';
 import { aspects, PacketDraws, suffixOfAttempt } from './packet-draws.ts';
 import type { NetworkSpec } from './spec.ts';

@@ -15,6 +15,7 @@ import { type DiskSamplers, eventKind, type WorldContext } from './context.ts';
 import { DamageLedger } from './damage-ledger.ts';
 import { type DiskTraits, StoredFiles } from './disk.ts';
 import { createSampler } from './distribution.ts';
+import type { EventOrder } from './event-order.ts';
 import type {
   HostEventFields,
   HostEventType,
@@ -27,7 +28,6 @@ import type { PendingDiskOperation } from './host-disk.ts';
 import { Machine } from './machine.ts';
 import type { Membership } from './membership.ts';
 import { Network, type NetworkContext } from './network.ts';
-import type { EventOrder } from './order/event-order.ts';
 import type { Packet } from './packet.ts';
 import type { BuggifySpec, ClockSpec, DiskSpec, NetworkSpec } from './spec.ts';
 import { TimeService } from './time-service.ts';
@@ -67,7 +67,7 @@ export interface WorldObserver {
   uncaught?(machine: Machine, error: unknown): void;
 }
 
-/** Callbacks of faults and tests that wait for something to happen. They work whether or not the run is traced. */
+/** Callbacks of faults, strategies and tests that wait for something to happen. They work whether or not the run is traced. */
 export interface Subscriber {
   /**
    * Called with the name of every event that a program logs, and with the type of most trace events. `host` is -1 for
@@ -78,6 +78,13 @@ export interface Subscriber {
   turn?(machine: Machine): void;
   /** Called with every packet that a host receives, before the program handles it. */
   arrival?(packet: Packet): void;
+  /**
+   * Called before each effect of a program, and may kill it. `kind` is the `MessageKind` or the name of the file operation, `request`
+   * the packet that a message answers.
+   */
+  effect?(machine: Machine, kind: unknown, request: Packet | undefined): void;
+  /** Called when a `sometimes` condition is true, or a `buggify` site fires. */
+  coveragePoint?(name: string): void;
 }
 
 /** The usual bound of Spanner's clocks. */
@@ -139,7 +146,8 @@ export class World implements WorldContext, NetworkContext, EventHandler {
     }
     this.loop = new Loop(this, spec.limits);
     this.hasRandomTies = spec.ties === 'random';
-    this.buggify = spec.buggify === undefined ? undefined : new Buggify(spec.buggify, choices);
+    this.buggify =
+      spec.buggify === undefined ? undefined : new Buggify(spec.buggify, choices, (site) => this.reach(site));
     this.hasTimeService = spec.clocks.service !== undefined;
     this.disk = {
       read: createSampler(spec.disk.read),
@@ -346,6 +354,17 @@ export class World implements WorldContext, NetworkContext, EventHandler {
     const machine = this.machines[host]!;
     this.#observer.turn?.(machine);
     for (const subscriber of this.#subscribers) subscriber.turn?.(machine);
+  }
+
+  beforeEffect(host: number, kind: unknown, request: Packet | undefined): void {
+    if (this.#subscribers.length === 0) return;
+    const machine = this.machines[host]!;
+    for (const subscriber of this.#subscribers) if (machine.up) subscriber.effect?.(machine, kind, request);
+  }
+
+  /** Tells the subscribers that a coverage point was reached. */
+  reach(name: string): void {
+    for (const subscriber of this.#subscribers) subscriber.coveragePoint?.(name);
   }
 
   aboutToEnd(host: number): void {

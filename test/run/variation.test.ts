@@ -2,7 +2,8 @@ import { expect, test } from 'vitest';
 import { catalogue } from '../../scenarios/catalogue.ts';
 import { parseScenario, type Scenario, shrink, type Trial, writeScenario } from '../../sim/index.ts';
 import { Choices } from '../../sim/kernel/choices.ts';
-import { chooseSettings, hasSetting, settingsOf, withSettings } from '../../sim/run/variation.ts';
+import { chooseSettings, hasSetting, withSettings } from '../../sim/scenario/settings.ts';
+import { settingsOf } from '../../sim/search/seed.ts';
 import { outcomeOf } from '../determinism/runs.ts';
 
 function scenarioOf(lines: string): Scenario {

@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest';
+import { AimedFaults } from '../../sim/search/strategies/events/events.ts';
 import { Faults } from '../../sim/world/faults/faults.ts';
 import { Nemesis } from '../../sim/world/faults/nemesis.ts';
 import { Script } from '../../sim/world/faults/script.ts';
@@ -253,7 +254,7 @@ describe('a nemesis that waits for events', () => {
 
   test('kills hosts between two effects of a turn, and a script repeats that', async () => {
     const { arrived, lines } = await arrivals((world, faults) =>
-      new Nemesis(world, faults, kills, 3 * seconds, true).start(),
+      new AimedFaults({ world, faults }, new Nemesis(world, faults, kills, 3 * seconds)).start(),
     );
     const interrupted = lines.filter(
       ({ fault }) => fault.kind === 'kill' && fault.afterEffects?.some((n) => n > 0),

@@ -1,8 +1,8 @@
 /** The simulator inside the page, in a worker: runs a scenario with a seed, and answers with everything that happened. */
 
 import { buildFinding } from '../../../sim/explain/finding.ts';
-import { simulate } from '../../../sim/run/run.ts';
 import type { Catalogue } from '../../../sim/scenario/catalogue.ts';
+import { simulate } from '../../../sim/search/simulate.ts';
 import { jsonFinding } from '../../json.ts';
 import type { SimulationReply, SimulationRequest } from '../data.ts';
 import { browserPump } from './pump.ts';

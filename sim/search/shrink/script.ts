@@ -4,8 +4,9 @@
  */
 import type { History } from '../../check/index.ts';
 import type { Outcome } from '../../run/outcome.ts';
-import { type ChosenSetting, settingsOf, withSettings } from '../../run/variation.ts';
 import type { Scenario, ScriptedOperation } from '../../scenario/index.ts';
+import { type ChosenSetting, withSettings } from '../../scenario/settings.ts';
+import { settingsOf } from '../seed.ts';
 
 /**
  * @param includesOperations false if the workload does not support scripts; its operations then stay random

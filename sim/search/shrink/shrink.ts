@@ -5,14 +5,13 @@
  */
 import type { Violation } from '../../check/index.ts';
 import type { ChoicesOptions, Tape } from '../../kernel/choices.ts';
-import { entryOf } from '../../run/check-runner.ts';
 import type { Outcome } from '../../run/outcome.ts';
-import { parseSeed } from '../../run/seed.ts';
-import { type ChosenSetting, settingsOf } from '../../run/variation.ts';
-import type { Catalogue } from '../../scenario/catalogue.ts';
+import { type Catalogue, entryOf } from '../../scenario/catalogue.ts';
 import type { Scenario, ScriptedOperation } from '../../scenario/index.ts';
 import { asRegression } from '../../scenario/regression.ts';
+import type { ChosenSetting } from '../../scenario/settings.ts';
 import type { TimedFault } from '../../world/spec.ts';
+import { parseSeed, settingsOf } from '../seed.ts';
 import { type ShrinkBudget, Spending, shrinkBudgetDefault } from './budget.ts';
 import { minimal } from './minimal.ts';
 import { endsEarlier, large, type Reduction, type ReductionContext, small } from './reductions.ts';
@@ -158,9 +157,9 @@ class Search {
     if (!this.#isSame(first)) return undefined;
     this.#accept(this.#best, this.#seed, first);
     // Without random faults, the strategies in the seed hardly matter any more.
-    const { choices } = parseSeed(this.#seed);
-    const plain = choices === this.#seed ? undefined : await this.#attempt(this.#best, choices);
-    if (this.#isSame(plain)) this.#accept(this.#best, choices, plain);
+    const { base } = parseSeed(this.#seed);
+    const plain = base === this.#seed ? undefined : await this.#attempt(this.#best, base);
+    if (this.#isSame(plain)) this.#accept(this.#best, base, plain);
     // The original seed comes first, because its run is the one that was seen.
     this.#part = 0.25;
     await minimal(this.#settings, (settings) => this.#breaks(this.#scripted(settings)));

@@ -6,7 +6,13 @@ import type { Machine } from '../machine.ts';
 import type { Packet } from '../packet.ts';
 import type { DamageBudget, Targets } from '../spec.ts';
 import type { World } from '../world.ts';
-import type { Place } from './event-kinds.ts';
+
+/** A point within the turn of a machine. */
+export interface TurnPoint {
+  readonly machine: Machine;
+  /** How many effects the machine has had at this instant of virtual time. */
+  readonly effects: number;
+}
 
 export interface FaultOptions {
   /** Identifies the fault in its run, and labels its random choices. */
@@ -17,8 +23,8 @@ export interface FaultOptions {
   readonly downMax?: number;
   /** Whether kills strike in the middle of a turn. Default: false. */
   readonly midTurn?: boolean;
-  /** Kills strike at once, in the middle of this host's turn. */
-  readonly interrupts?: Place;
+  /** Kills strike at once, in the middle of this machine's turn. */
+  readonly interrupts?: TurnPoint;
   /** Default: `any`. */
   readonly damage?: DamageBudget;
   /** Whether a clock fault skips clocks that are already wrong, because two errors would add up. Default: false. */

@@ -25,7 +25,7 @@ export const kill: FaultInjector<'kill'> = {
       const { midTurn, interrupts } = options;
       if (interrupts !== undefined) {
         machine.kill(storage);
-        return machine === interrupts.host ? interrupts.effects : 0;
+        return machine === interrupts.machine ? interrupts.effects : 0;
       }
       const random = midTurn ? context.below(effectsMax) : 0;
       const effects = fault.afterEffects?.[index] ?? random;

@@ -4,15 +4,33 @@
  * next majority needs them at once, with whatever they have.
  */
 import type { HostId } from '../../../protocols/host.ts';
-import { createSampler } from '../distribution.ts';
-import type { Distribution, NemesisSpec } from '../spec.ts';
-import type { World } from '../world.ts';
-import type { Faults } from './faults.ts';
+import type { Strategy } from '../../run/strategy.ts';
+import { createSampler } from '../../world/distribution.ts';
+import type { Faults } from '../../world/faults/faults.ts';
+import type { FaultDraft, Nemesis } from '../../world/faults/nemesis.ts';
+import type { Distribution, NemesisSpec } from '../../world/spec.ts';
+import type { World } from '../../world/world.ts';
+
+export const majorities: Strategy = {
+  name: 'majorities',
+  about: 'Only a bare majority is connected, and it keeps changing.',
+  appliesTo: ({ nemesis }) => nemesis !== undefined && allowsBareMajorities(nemesis),
+  install({ scenario, world, faults, nemesis }) {
+    if (nemesis === undefined) return;
+    const isSplit = majorities.appliesTo(scenario) && shiftMajorities(world, faults, nemesis);
+    // A bare majority gets nothing done if its servers keep failing. Members may still change.
+    const isSuitable = ({ label, kind: { kind } }: FaultDraft) =>
+      kind === 'members' || (kind !== 'partition' && world.choices.below(4, `${label} skipped`) === 0);
+    nemesis.start((draft) => {
+      if (!isSplit || isSuitable(draft)) nemesis.begin(nemesis.plan(draft));
+    });
+  },
+};
 
 const medianUs = (distribution: Distribution): number => createSampler(distribution).sample(2 ** 31);
 
 /** Whether a nemesis splits the servers into two groups, and has faults in force for much of the time anyway. */
-export const allowsBareMajorities = ({ faults, every, lasts }: NemesisSpec): boolean =>
+const allowsBareMajorities = ({ faults, every, lasts }: NemesisSpec): boolean =>
   faults.some(({ kind, variants }) => kind === 'partition' && (variants?.includes('halves') ?? true)) &&
   2 * medianUs(lasts) >= medianUs(every);
 
@@ -30,7 +48,7 @@ function replicasAmong(servers: readonly HostId[]): readonly HostId[] {
  *
  * @returns false if there are too few replicas to have a minority
  */
-export function shiftMajorities(world: World, faults: Faults, spec: NemesisSpec, untilUs: number): boolean {
+function shiftMajorities(world: World, faults: Faults, { spec, untilUs }: Nemesis): boolean {
   const { choices, servers } = world;
   const replicas = replicasAmong(servers);
   const size = Math.floor((replicas.length - 1) / 2);

@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
-import { branchSeed, parseSeed } from '../../sim/run/seed.ts';
+import { branchSeed, parseSeed } from '../../sim/search/seed.ts';
 import { seedsBetween } from '../../sim/search/seeds.ts';
 import type { NemesisSpec } from '../../sim/world/spec.ts';
-import { runOf } from './fixture.ts';
+import { runOf } from '../run/fixture.ts';
 
 const nemesis: NemesisSpec = {
   faults: [{ kind: 'kill', weight: 1 }],

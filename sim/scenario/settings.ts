@@ -3,9 +3,7 @@
  * scenario has, such as an even number of servers, or a small limit together with slow links.
  */
 import type { Choices } from '../kernel/choices.ts';
-import { type Changes, type Scenario, variedSections } from '../scenario/scenario.ts';
-import type { Outcome } from './outcome.ts';
-import { createChoices, parseSeed } from './seed.ts';
+import { type Changes, type Scenario, variedSections } from './scenario.ts';
 
 /** A setting that a seed has changed. */
 export interface ChosenSetting {
@@ -33,13 +31,6 @@ export function chooseSettings({ vary = [] }: Scenario, choices: Choices): Chose
     return [{ path, value: written(value), changes }];
   });
 }
-
-/** The settings of a recorded run. */
-export const settingsOf = (scenario: Scenario, { seed, record }: Outcome): ChosenSetting[] =>
-  chooseSettings(
-    scenario,
-    createChoices(parseSeed(seed), record && { replay: { tape: record.tape, fallback: 'seeded' } }),
-  );
 
 /** The scenario with these settings, which no longer vary. */
 export function withSettings(

@@ -2,9 +2,9 @@
  * The moments at which a crash is most likely to reveal a mistake: right after a server may have taken a shortcut past its disk. A
  * crash at a random time seldom falls into the few milliseconds in which that matters.
  */
-import type { RandomStream } from '../../kernel/choices.ts';
-import type { Machine } from '../machine.ts';
-import type { Fault, FaultOf, Storage } from '../spec.ts';
+import type { RandomStream } from '../../../kernel/choices.ts';
+import type { Machine } from '../../../world/machine.ts';
+import type { Fault, FaultOf, Storage } from '../../../world/spec.ts';
 import type { EventKinds } from './event-kinds.ts';
 
 /** What a kill needs to wait for such a moment. */
@@ -31,15 +31,15 @@ export function awaitMoment(kill: FaultOf<'kill'>, context: KillContext): boolea
   if (among.length === 0 || choice === 7) return false;
   // The restart shows whether the new file has everything that is needed.
   if (choice < 2) {
-    events.atReplacement(among, ({ host }) => begin(killOf(kill, [host], 'keep')));
+    events.atReplacement(among, ({ machine }) => begin(killOf(kill, [machine], 'keep')));
     return true;
   }
   if (kill.storage === 'keep') return false;
-  const lossOf = (hosts: readonly Machine[]) => killOf(kill, hosts, 'lose-all');
+  const lossOf = (machines: readonly Machine[]) => killOf(kill, machines, 'lose-all');
   const targets = among.map(({ id }) => id);
   const delay = { dist: 'exponential', meanUs: 30_000 } as const;
   context.provoke({ kind: 'disk', targets, shape: 'slow', delay, factor: 1 });
-  if (choice < 4) return events.atHastyMessage(random, among, ({ host }) => begin(lossOf([host])));
+  if (choice < 4) return events.atSendBeforeSync(random, among, ({ machine }) => begin(lossOf([machine])));
   // Most shortcuts are for requests that arrive again before the disk has the first copy.
   const duplicate = [1, 1] as const;
   context.provoke({
@@ -52,18 +52,18 @@ export function awaitMoment(kill: FaultOf<'kill'>, context: KillContext): boolea
   // What one server has not stored, others may have. If all lose their power, nothing hides the mistake.
   const isOutage = context.mayKillAll && random.below(2) === 1;
   const afterUs = isOutage ? random.below(outageUsMax) : 0;
-  events.afterEarlyAnswer(among, (host) => begin(lossOf(isOutage ? among : [host]), afterUs));
+  events.afterEarlyAnswer(among, (machine) => begin(lossOf(isOutage ? among : [machine]), afterUs));
   return true;
 }
 
-/** An immediate kill of these hosts. */
+/** An immediate kill of these machines. */
 export const killOf = (
   kill: FaultOf<'kill'>,
-  hosts: readonly Machine[],
+  machines: readonly Machine[],
   storage: Storage,
 ): FaultOf<'kill'> => ({
   ...kill,
-  targets: hosts.map(({ id }) => id),
+  targets: machines.map(({ id }) => id),
   storage,
-  afterEffects: hosts.map(() => 0),
+  afterEffects: machines.map(() => 0),
 });

@@ -3,10 +3,10 @@
  * answer does not wait, although changes that this request or an earlier one made are not durable, then it has taken a shortcut: for
  * a retry, for a heartbeat, or because someone forgot to wait. A power loss at this moment shows whether the shortcut was safe.
  */
-import type { Machine } from '../machine.ts';
-import type { Packet } from '../packet.ts';
+import type { Machine } from '../../../world/machine.ts';
+import type { Packet } from '../../../world/packet.ts';
 
-/** The requests of one kind from one host that have no answer yet. */
+/** The requests of one kind from one machine that have no answer yet. */
 interface Open {
   count: number;
   /** When the last one arrived. */
@@ -14,15 +14,15 @@ interface Open {
 }
 
 export class EarlyAnswers {
-  readonly #host: Machine;
+  readonly #machine: Machine;
   readonly #open = new Map<string, Open>();
   readonly #actions: (() => void)[] = [];
-  /** When the host last changed a file, and when it last answered at once. */
+  /** When the machine last changed a file, and when it last answered at once. */
   #changedUs = -1;
   #answered = { atUs: -1, overtakes: false };
 
-  constructor(host: Machine) {
-    this.#host = host;
+  constructor(machine: Machine) {
+    this.#machine = machine;
   }
 
   /** Calls `action` after the next such answer. */
@@ -48,11 +48,11 @@ export class EarlyAnswers {
     this.#changedUs = nowUs;
   }
 
-  /** To be called after each turn of the host. */
+  /** To be called after each turn of the machine. */
   turned(nowUs: number): void {
     const { atUs, overtakes } = this.#answered;
     if (this.#actions.length === 0 || atUs !== nowUs) return;
-    if (!(overtakes || this.#changedUs === nowUs) || !this.#host.files.hasUnsynced) return;
+    if (!(overtakes || this.#changedUs === nowUs) || !this.#machine.files.hasUnsynced) return;
     for (const action of this.#actions.splice(0)) action();
   }
 }

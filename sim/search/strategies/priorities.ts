@@ -3,13 +3,27 @@
  * ASPLOS 2010, §2), adapted to virtual time. If each latency is drawn by itself, one activity hardly ever falls far behind the
  * others. Here each activity has a random priority, and at a few points one of them gets the lowest.
  *
- * An activity is the disk of a host, or a group of messages. The lower its priority, the longer each of its steps takes. Timers
+ * An activity is the disk of a machine, or a group of messages. The lower its priority, the longer each of its steps takes. Timers
  * still fire on time, so the paper's bound on the probability of finding a bug does not apply.
  */
-import type { Sampler } from '../distribution.ts';
-import type { Packet } from '../packet.ts';
-import type { World } from '../world.ts';
-import { type EventOrder, longest } from './event-order.ts';
+import type { Strategy } from '../../run/strategy.ts';
+import { createSampler, type Sampler } from '../../world/distribution.ts';
+import { type EventOrder, longest } from '../../world/event-order.ts';
+import type { Faults } from '../../world/faults/faults.ts';
+import type { MessageKind, Packet } from '../../world/packet.ts';
+import type { NemesisSpec } from '../../world/spec.ts';
+import type { World } from '../../world/world.ts';
+
+export const priorities: Strategy = {
+  name: 'priorities',
+  about: 'A few activities fall far behind the others.',
+  appliesTo: ({ nemesis }) => nemesis !== undefined,
+  install({ scenario, world, faults, nemesis }) {
+    world.order = new Priorities(world, scenario.durationUs);
+    nemesis?.start();
+    if (scenario.nemesis !== undefined) starveMessages(world, faults, scenario.nemesis, scenario.durationUs);
+  },
+};
 
 interface Activity {
   /** Its priority, as the least latency of its steps. */
@@ -81,4 +95,50 @@ export class Priorities implements EventOrder {
       this.#scheduleChange();
     });
   }
+}
+
+/** The delays reach from 10 to 640 ms, so that one of them is close to each timeout. */
+const delayUsChoices = [10_000, 20_000, 40_000, 80_000, 160_000, 320_000];
+
+/**
+ * Delays or loses one kind of message at a time, while all others get through. A fault of a whole link hardly ever does that: it
+ * also stops the heartbeats, and then the system no longer relies on the link.
+ *
+ * Starts such faults during the safety phase, as far as the nemesis may delay or lose packets. They last as long as its own faults, with
+ * similar gaps in between. None persists into the recovery phase: no protocol can replace a leader that loses nothing but its
+ * replies to clients.
+ */
+function starveMessages(world: World, faults: Faults, spec: NemesisSpec, durationUs: number): void {
+  const untilUs = durationUs - 1;
+  const ways = (['delay', 'delay', 'loss'] as const).filter((way) =>
+    spec.faults.some(({ kind, variants }) => kind === 'packet' && (variants?.includes(way) ?? true)),
+  );
+  if (ways.length === 0) return;
+  const kinds = new Set<MessageKind>();
+  world.subscribe({ arrival: ({ kind }) => void kinds.add(kind) });
+  const schedule = (count: number, afterUs: number) => {
+    const label = `starvation ${count}`;
+    const random = world.choices.stream(`${label} how`);
+    const atUs = afterUs + 1 + createSampler(spec.every).next(random);
+    if (atUs >= untilUs) return;
+    const forUs = Math.min(createSampler(spec.lasts).next(random), untilUs - atUs);
+    world.at(atUs, () => {
+      schedule(count + 1, atUs + forUs);
+      if (kinds.size === 0) return;
+      const isLost = random.pick(ways) === 'loss';
+      const minUs = random.pick(delayUsChoices);
+      faults.start(
+        {
+          kind: 'packet',
+          targets: random.pick([random.pick(spec.targets), 'all'] as const),
+          message: random.pick([...kinds]).name,
+          loss: [isLost ? 1 : 0, 1],
+          duplicate: [0, 1],
+          delay: isLost ? { dist: 'constant', valueUs: 0 } : { dist: 'uniform', minUs, maxUs: 2 * minUs },
+        },
+        { label, forUs },
+      );
+    });
+  };
+  schedule(1, 0);
 }

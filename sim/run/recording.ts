@@ -1,16 +1,20 @@
-/** Records how the exposed states of hosts change, field by field, and the files on their disks. */
+/** Collects `Outcome.record`: the trace, and how the exposed states and the files of machines change. */
 import type { HostId } from '../../protocols/host.ts';
+import type { History } from '../check/index.ts';
 import type { StoredFiles } from '../world/disk.ts';
+import type { TraceEvent } from '../world/events.ts';
+import type { Faults } from '../world/faults/faults.ts';
 import type { Machine } from '../world/machine.ts';
 import type { World } from '../world/world.ts';
 import { toJson } from './exposed.ts';
-import type { FileNow, StateChange } from './outcome.ts';
+import type { FileNow, HostNow, RunRecord, StateChange } from './outcome.ts';
 
 /** How many bytes at the end of a file are recorded. */
 const endBytes = 60;
 
-export class StateLog {
-  readonly changes: StateChange[] = [];
+export class Recording {
+  readonly trace: TraceEvent[] = [];
+  readonly #changes: StateChange[] = [];
   /** Each host's last state: every top-level field as JSON. */
   readonly #last = new Map<HostId, ReadonlyMap<string, string>>();
   readonly #files = new Map<HostId, ReadonlyMap<string, SeenFile>>();
@@ -23,7 +27,7 @@ export class StateLog {
     const position = { event: loop.event, atUs: loop.nowUs, host, ...(files && { files }) };
     if (state === undefined) {
       this.#last.delete(host);
-      if (last !== undefined || files !== undefined) this.changes.push({ ...position, fields: null });
+      if (last !== undefined || files !== undefined) this.#changes.push({ ...position, fields: null });
       return;
     }
     const now = new Map<string, string>();
@@ -39,7 +43,23 @@ export class StateLog {
     }
     if (fields === undefined && last !== undefined && files === undefined) return;
     this.#last.set(host, now);
-    this.changes.push({ ...position, fields: fields ?? {} });
+    this.#changes.push({ ...position, fields: fields ?? {} });
+  }
+
+  finish(world: World, { started }: Faults, history: History): RunRecord {
+    return {
+      trace: this.trace,
+      history,
+      tape: world.choices.tape(),
+      faults: started.map(({ line }) => line),
+      hits: started.map(({ line, hosts, tookEffect }) => ({
+        kind: line.fault.kind,
+        hosts,
+        hadEffect: tookEffect(),
+      })),
+      states: this.#changes,
+      hosts: world.machines.map((machine) => hostNow(machine, world)),
+    };
   }
 
   #changedFiles({ id, files }: Machine): StateChange['files'] {
@@ -68,4 +88,18 @@ function seenNow(files: StoredFiles, name: string, last: SeenFile | undefined): 
   if (isSame && raw.every((byte, at) => byte === last.raw[at])) return last;
   const end = String.fromCharCode(...raw).replace(/[^ -~]+/g, '·');
   return isSame && end === last.file.end ? last : { file: { bytes, unsynced, end }, raw };
+}
+
+/** A host at the end of the run, as plain data. */
+function hostNow(machine: Machine, { serverMachines }: World): HostNow {
+  const { id, up, paused, boots } = machine;
+  const state = machine.state();
+  return {
+    host: id,
+    isServer: serverMachines.includes(machine),
+    isUp: up,
+    isPaused: paused,
+    lives: boots,
+    ...(state !== undefined && { state: JSON.parse(toJson(state)) }),
+  };
 }

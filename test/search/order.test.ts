@@ -1,12 +1,12 @@
 import { describe, expect, test } from 'vitest';
-import { isEnvironment, parseSeed } from '../../sim/run/seed.ts';
-import { Alternatives } from '../../sim/search/exploration.ts';
+import type { Stage } from '../../sim/run/strategy.ts';
+import { parseSeed } from '../../sim/search/seed.ts';
+import { faultFree, observeAlternatives } from '../../sim/search/strategies/fault-free.ts';
+import { Priorities } from '../../sim/search/strategies/priorities.ts';
 import { createSampler } from '../../sim/world/distribution.ts';
-import { longest } from '../../sim/world/order/event-order.ts';
-import { Postponements } from '../../sim/world/order/postponements.ts';
-import { Priorities } from '../../sim/world/order/priorities.ts';
+import { longest } from '../../sim/world/event-order.ts';
 import type { Distribution } from '../../sim/world/spec.ts';
-import { type LooseHost, ms, run, seconds, worldOf } from './fixture.ts';
+import { type LooseHost, ms, run, seconds, worldOf } from '../world/fixture.ts';
 
 describe('priorities', () => {
   const untilUs = 8 * seconds;
@@ -80,14 +80,15 @@ describe('postponements', () => {
           order += name;
         });
       const plan = parseSeed(seed);
-      const choices = { replay: { tape: plan.changes, fallback: 'seeded' }, isZero: isEnvironment } as const;
+      const choices = faultFree.choices!(plan);
       const world = worldOf({ servers: { n1, n2 }, network: { latency }, choices });
-      world.order = new Postponements(world);
-      const { seeds } = new Alternatives(seed, plan, world, seconds);
+      const stage = { world, seed: plan, scenario: { durationUs: seconds } } as Stage;
+      faultFree.install(stage);
+      const alternatives = observeAlternatives(stage);
       await run(world);
       orders.add(order);
       if (changesLeft === 0) return;
-      for (const next of seeds.filter((other) => !other.includes(' delay~')))
+      for (const next of alternatives().filter((other) => !other.includes(' delay~')))
         await explore(next, changesLeft - 1);
     };
     await explore('1+fault-free', 3);

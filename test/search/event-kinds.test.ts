@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { EventKinds } from '../../sim/world/faults/event-kinds.ts';
-import { idle, type LooseHost, ms, run, seconds, worldOf } from './fixture.ts';
+import { EventKinds } from '../../sim/search/strategies/events/event-kinds.ts';
+import { idle, type LooseHost, ms, run, seconds, worldOf } from '../world/fixture.ts';
 
 /** Many messages of one kind, and once a second a message of another kind, a log event, a change of state and a rename. */
 async function server(host: LooseHost): Promise<void> {
@@ -27,8 +27,8 @@ async function shareOfSoon(wait: 'afterEvent' | 'beforeEffect') {
   const counts = { soon: 0, later: 0 };
   world.at(2 * seconds + 100 * ms, () => {
     for (let number = 0; number < 300; number += 1) {
-      events[wait](world.choices.stream('test'), ({ host }) => {
-        expect(host.id).toBe('n1');
+      events[wait](world.choices.stream('test'), ({ machine }) => {
+        expect(machine.id).toBe('n1');
         counts[world.nowUs < 2 * seconds + 110 * ms ? 'soon' : 'later'] += 1;
       });
     }
@@ -51,8 +51,8 @@ test('a rare kind of effect is as likely to be chosen as a frequent one', async 
   expect(later / 300).toBeCloseTo(3 / 4, 1);
 });
 
-test('a hasty message is one that leaves before the disk has everything', async () => {
-  const hasty = async (host: LooseHost) => {
+test('a message is sent before sync if it leaves before the disk has everything', async () => {
+  const sendsEarly = async (host: LooseHost) => {
     host.on('stored', idle);
     host.on('storing', idle);
     for (let turn = 0; ; turn += 1) {
@@ -64,14 +64,14 @@ test('a hasty message is one that leaves before the disk has everything', async 
       await host.clock.sleep(10);
     }
   };
-  const world = worldOf({ servers: { n1: hasty }, limits: { virtualUs: 2 * seconds } });
+  const world = worldOf({ servers: { n1: sendsEarly }, limits: { virtualUs: 2 * seconds } });
   const events = new EventKinds(world);
   const dirty: boolean[] = [];
   world.at(1 * seconds, () => {
     const random = world.choices.stream('test');
-    expect(events.atHastyMessage(random, [], () => {})).toBe(false);
+    expect(events.atSendBeforeSync(random, [], () => {})).toBe(false);
     for (let number = 0; number < 20; number += 1) {
-      events.atHastyMessage(random, world.machines, ({ host }) => dirty.push(host.files.hasUnsynced));
+      events.atSendBeforeSync(random, world.machines, ({ machine }) => dirty.push(machine.files.hasUnsynced));
     }
   });
   await run(world);
@@ -130,8 +130,8 @@ test('a replacement is a rename on one of the given hosts', async () => {
   const at: number[] = [];
   world.at(1 * seconds, () => {
     events.atReplacement([world.machine('n2')], () => expect.unreachable());
-    events.atReplacement(world.serverMachines, ({ host }) => {
-      expect(host.id).toBe('n1');
+    events.atReplacement(world.serverMachines, ({ machine }) => {
+      expect(machine.id).toBe('n1');
       at.push(world.nowUs);
     });
   });

@@ -1,0 +1,179 @@
+/** Builds the parts of a run, and connects them. */
+import type { AnyProgram } from '../../protocols/host.ts';
+import type { Protocol } from '../../protocols/protocol.ts';
+import type { Violation } from '../check/index.ts';
+import { Choices, type ChoicesOptions } from '../kernel/choices.ts';
+import { limitsDefault } from '../kernel/loop.ts';
+import { type Catalogue, entryOf } from '../scenario/catalogue.ts';
+import type { FinishedRun } from '../scenario/content.ts';
+import { changesMembers, hostsOf, operatorId } from '../scenario/hosts.ts';
+import type { Scenario } from '../scenario/index.ts';
+import { type ChosenSetting, chooseSettings, withSettings } from '../scenario/settings.ts';
+import { Faults } from '../world/faults/faults.ts';
+import { Nemesis } from '../world/faults/nemesis.ts';
+import { Script } from '../world/faults/script.ts';
+import { Membership } from '../world/membership.ts';
+import { World, type WorldHost, type WorldObserver, type WorldSpec } from '../world/world.ts';
+import { Assertions, uncaughtViolation } from './assertions.ts';
+import { surroundingsOf } from './availability.ts';
+import { CheckRunner } from './check-runner.ts';
+import { clientProgram } from './client-program.ts';
+import { Recorder } from './recorder.ts';
+import { Recording } from './recording.ts';
+import { Recovery } from './recovery.ts';
+import type { Seed, Stage } from './strategy.ts';
+import { type Driver, type DriverContext, driverHosts } from './test-body/driver.ts';
+
+export interface BuildOptions {
+  /** `full` adds `Outcome.record`. It does not change the run. */
+  readonly record?: 'lean' | 'full';
+  /** Takes random choices from a tape. It has precedence over the changes that the seed names. */
+  readonly replay?: ChoicesOptions['replay'];
+  /** Controls the run in place of the workload. The run ends when the driver ends it, or after the safety phase. */
+  readonly driver?: Driver;
+}
+
+/** The parts of a run. */
+export interface Run extends Stage {
+  readonly catalogue: Catalogue;
+  readonly settings: readonly ChosenSetting[];
+  readonly driver: Driver | undefined;
+  readonly script: Script;
+  readonly recovery: Recovery;
+  readonly checks: CheckRunner;
+  readonly assertions: Assertions;
+  readonly recorder: Recorder;
+  readonly recording: Recording | undefined;
+}
+
+/** Every machine is about to boot, and no fault is scheduled yet. */
+export function buildRun(given: Scenario, seed: Seed, catalogue: Catalogue, options: BuildOptions): Run {
+  const { record, replay, driver } = options;
+  const choices = createChoices(seed, { record: record === 'full', ...(replay && { replay }) });
+  const settings = chooseSettings(given, choices);
+  const scenario = withSettings(given, settings);
+  const protocol = entryOf('protocol', catalogue.protocols, scenario.protocol);
+
+  const checks = new CheckRunner(scenario, catalogue);
+  const recorder = createRecorder(() => world);
+  const recording = record === 'full' ? new Recording() : undefined;
+  const end = (violation?: Violation) => {
+    if (violation !== undefined) checks.violations.push(violation);
+    world.loop.stop();
+  };
+  const observer: WorldObserver = {
+    turn(machine) {
+      if (!machine.up) recorder.killed(machine.id);
+      recording?.observe(machine, world);
+      if (checks.observe(machine, world)) end();
+    },
+    uncaught: (machine, error) => end(uncaughtViolation(machine.id, error, world.nowUs)),
+    ...(recording && { trace: (event) => void recording.trace.push(event) }),
+  };
+
+  const driverContext = (): DriverContext => ({
+    seed: seed.text,
+    protocol,
+    options: scenario.options,
+    world,
+    faults,
+    session: (host) => recorder.session(host),
+    history: () => recorder.history(),
+    verdictOf: (check) => checks.verdictOf(check, finishedRun(run)),
+    end,
+  });
+  const { hosts, membership } = createHosts(scenario, protocol, (clients, servers) => {
+    if (driver !== undefined) return driverHosts(driver, clients, driverContext);
+    const program = clientProgram(scenario, catalogue, protocol, servers, recorder, () => world);
+    return clients.map((id) => ({ id, program, role: 'client' }));
+  });
+  const world: World = World.build(worldSpec(scenario), hosts, choices, observer, membership);
+  const faults = new Faults(world, new Set(scenario.without));
+  const run: Run = {
+    scenario,
+    seed,
+    catalogue,
+    settings,
+    driver,
+    world,
+    faults,
+    script: new Script(world, faults, scenario.faults, scenario.durationUs),
+    nemesis: scenario.nemesis && new Nemesis(world, faults, scenario.nemesis, scenario.durationUs),
+    recovery: new Recovery(world, faults, scenario.core),
+    checks,
+    assertions: new Assertions(world, end),
+    recorder,
+    recording,
+  };
+  return run;
+}
+
+/** The random choices of a run. */
+export const createChoices = (seed: Seed, options?: ChoicesOptions): Choices =>
+  new Choices(seed.base, { ...seed.strategy.choices?.(seed), ...options });
+
+/** The run so far, as checks see it. */
+export function finishedRun(run: Run): FinishedRun {
+  const { durationUs, recoveryUs, workload } = run.scenario;
+  const { workloads, models } = run.catalogue;
+  const { core, hasBegun } = run.recovery;
+  const { model = entryOf('workload', workloads, workload.type).model } = workload;
+  return {
+    isScripted: workload.script !== undefined || run.driver !== undefined,
+    history: run.recorder.history(),
+    surroundings: surroundingsOf(run.faults.started, run.world.nowUs),
+    model: model === undefined ? undefined : entryOf('model', models, model),
+    ...(core && { healed: new Set(core.map(({ id }) => id)) }),
+    recoveryUs: hasBegun && recoveryUs > 0 ? { from: durationUs, to: durationUs + recoveryUs } : undefined,
+  };
+}
+
+/** Operations also go into the fingerprint and the trace. */
+const createRecorder = (world: () => World): Recorder =>
+  new Recorder(
+    () => world().nowUs,
+    (host, { f, key, type, value }) => {
+      world().fingerprint.addText(type);
+      world().trace('operation', world().indexOf(host), () => ({
+        stage: type,
+        f,
+        ...(key !== undefined && { key }),
+        ...(value !== undefined && { value }),
+      }));
+    },
+  );
+
+/** The servers, the clients, and the operator that changes the members. */
+function createHosts(
+  scenario: Scenario,
+  protocol: Protocol,
+  createClients: (clients: readonly string[], servers: readonly string[]) => WorldHost[],
+): { readonly hosts: WorldHost[]; readonly membership?: Membership } {
+  const { nodes, spares, options, workload } = scenario;
+  const { servers, clients } = hostsOf(protocol, { nodes, spares, clients: workload.clients });
+  const ids = servers.map(({ id }) => id);
+  const all = servers.map(
+    ({ id, role, isSpare }): WorldHost => ({
+      id,
+      program: role.program(options as never),
+      role: role.isSheltered === true ? 'operator' : isSpare ? 'spare' : 'server',
+      ...(role.sharesDisk === true && { sharesDisk: true }),
+    }),
+  );
+  const hosts = [
+    ...all.filter(({ role }) => role !== 'operator'),
+    ...createClients(clients, ids),
+    ...all.filter(({ role }) => role === 'operator'),
+  ];
+  if (!changesMembers(scenario)) return { hosts };
+  const connect = protocol.clients.learners ?? protocol.clients.members;
+  if (connect === undefined) throw new TypeError(`${protocol.name} does not support membership changes`);
+  const membership = new Membership(servers.filter(({ isSpare }) => !isSpare).map(({ id }) => id));
+  const program: AnyProgram = membership.program((host) => connect(host, ids, options as never));
+  return { hosts: [...hosts, { id: operatorId, program, role: 'operator' }], membership };
+}
+
+function worldSpec({ network, clocks, disk, ties, buggify, limits }: Scenario): WorldSpec {
+  const spec = { network, clocks, disk, ties, limits: { ...limitsDefault, ...limits } };
+  return buggify === undefined ? spec : { ...spec, buggify };
+}

@@ -1,0 +1,48 @@
+/** Counts what has happened in a run. */
+import { overlap } from '../check/index.ts';
+import { measureRunAvailability } from './availability.ts';
+import { finishedRun, type Run } from './build.ts';
+import { exposedNumbers } from './metrics.ts';
+import type { Outcome } from './outcome.ts';
+
+/** @param operation the only function whose operations count for availability */
+export function measure(
+  run: Run,
+  operation: string | undefined,
+): Omit<Outcome, 'seed' | 'verdict' | 'violations' | 'reasons' | 'wallMs'> {
+  const { world, faults, checks } = run;
+  const history = run.recorder.history();
+  const count = (wanted: string) => history.filter(({ type }) => type === wanted).length;
+  const measured = history.filter(({ f }) => operation === undefined || f === operation);
+  const availability = measureRunAvailability(measured, faults.started, world.nowUs);
+  const { sent, delivered, duplicated } = world.network.counters;
+  const damage = world.ledger.totals();
+  const halts = world.machines.reduce((sum, machine) => sum + machine.halts, 0);
+  return {
+    fingerprint: world.fingerprint.hex(),
+    events: world.loop.event + 1,
+    virtualUs: world.nowUs,
+    faults: faults.counts(),
+    drawn: {
+      ...Object.fromEntries(run.settings.map(({ path, value }) => [path, value])),
+      ...run.nemesis?.drawn,
+      ...run.recovery.drawn,
+      ...world.buggify?.drawn,
+    },
+    ...(Object.values(damage).some((total) => total > 0) && { damage }),
+    ...(halts > 0 && { halts }),
+    messages: { sent, delivered, lost: world.network.vanished, duplicated },
+    syncs: world.syncs,
+    figures: checks.figures(() => finishedRun(run)),
+    exposed: exposedNumbers(world),
+    operations: {
+      invoked: history.length,
+      ok: count('ok'),
+      fail: count('fail'),
+      info: count('info'),
+      overlapping: overlap(history)[0],
+    },
+    ...(availability && { availability }),
+    sometimes: { ...checks.sometimes(), ...run.assertions.sometimes },
+  };
+}

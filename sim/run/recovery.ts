@@ -1,0 +1,52 @@
+/** The recovery phase: all faults end for a core of the machines, which must then make progress without the others. */
+import { chooseCore } from '../world/faults/core.ts';
+import type { Faults } from '../world/faults/faults.ts';
+import type { Machine } from '../world/machine.ts';
+import type { Core } from '../world/spec.ts';
+import type { World } from '../world/world.ts';
+
+export class Recovery {
+  /** Undefined until it is chosen, at the end of the safety phase. */
+  core: readonly Machine[] | undefined;
+  hasBegun = false;
+  /** What was chosen, for reports. */
+  readonly drawn: Record<string, string> = {};
+  readonly #world: World;
+  readonly #faults: Faults;
+  readonly #spec: Core;
+
+  constructor(world: World, faults: Faults, spec: Core) {
+    this.#world = world;
+    this.#faults = faults;
+    this.#spec = spec;
+  }
+
+  /** Kills the servers outside the core in half of the runs. Otherwise they might help it, although it must suffice. */
+  isolateCore(): void {
+    const { serverMachines, choices } = this.#world;
+    const core = this.#chooseCore();
+    const others = serverMachines.filter((machine) => !core.includes(machine)).map(({ id }) => id);
+    if (others.length === 0 || choices.below(2, 'recovery without the others') === 0) return;
+    this.#faults.start({ kind: 'kill', targets: others, storage: 'keep' }, { label: 'recovery' });
+  }
+
+  /** Begins the recovery phase. */
+  healCore(): void {
+    const world = this.#world;
+    this.hasBegun = true;
+    const core = this.#chooseCore();
+    world.membership?.end(this.#spec === 'all');
+    if (this.#spec === 'all') this.#faults.endAll();
+    else {
+      const servers = core.filter((machine) => world.serverMachines.includes(machine));
+      this.drawn['recovery core'] = servers.map(({ id }) => id).join(', ');
+      this.#faults.heal(core);
+    }
+    world.traceWorld('recovery', () => ({ core: core.map(({ id }) => id) }));
+  }
+
+  #chooseCore(): readonly Machine[] {
+    this.core ??= chooseCore(this.#world, this.#spec);
+    return this.core;
+  }
+}

@@ -1,0 +1,47 @@
+/** What a search can change about a run. The strategies themselves are in `sim/search/strategies`. */
+import type { ChoicesOptions, Tape } from '../kernel/choices.ts';
+import type { Scenario } from '../scenario/index.ts';
+import type { Faults } from '../world/faults/faults.ts';
+import type { Nemesis } from '../world/faults/nemesis.ts';
+import type { World } from '../world/world.ts';
+
+/** A way to look for failures. A seed names the one that its run uses: `17+events`. */
+export interface Strategy {
+  /** Lower-case letters and hyphens. */
+  readonly name: string;
+  /** One sentence, for lists of strategies. */
+  readonly about: string;
+  /** Whether sweeps of this scenario give it a turn. A seed can name it even if they do not. */
+  appliesTo(scenario: Pick<Scenario, 'nemesis'>): boolean;
+  /** How random choices are made. Default: all are drawn from the seed. */
+  choices?(seed: Seed): ChoicesOptions;
+  /** Called before the first event. It may only cause what the scenario allows, or its failures would not be bugs. */
+  install(stage: Stage): void;
+}
+
+/** A run before its first event. */
+export interface Stage {
+  /** With the settings that the seed has chosen. */
+  readonly scenario: Scenario;
+  readonly seed: Seed;
+  readonly world: World;
+  readonly faults: Faults;
+  /** Does nothing until the strategy starts it. Undefined if the scenario has no random faults. */
+  readonly nemesis: Nemesis | undefined;
+}
+
+/** Watches a run without changing it. The function that it returns is called at the end, and gives `Outcome.observed`. */
+export type Observer = (stage: Stage) => () => unknown;
+
+/** A parsed seed. It identifies one run of a scenario. */
+export interface Seed {
+  /** As it was written. */
+  readonly text: string;
+  /** The part that decides all random choices: `17` in `17+events`. */
+  readonly base: string;
+  readonly strategy: Strategy;
+  /** Draws that have these values instead. */
+  readonly changes: Tape;
+  /** When choices are drawn anew, and from what; in the order of time. */
+  readonly redraws: readonly { readonly atUs: number; readonly seed: string }[];
+}

@@ -1,0 +1,60 @@
+/**
+ * The notation of seeds. The seed `17` decides all random choices of a run. A seed can add how the run searches for failures:
+ *
+ * - `17+events`: with the strategy of this name.
+ * - `17+fault-free~label~3~9`: the draw with this label and ordinal is 9.
+ * - `17+events~5000000.3`: the run of `17+events` until 5 s, given in microseconds. All later choices are drawn anew, and 3 is the
+ *   number of this attempt. It can have branches in turn: `17~5000000.3~7500000.1`.
+ *
+ * So a seed identifies one run, and a plain seed never changes its meaning because of these.
+ */
+import { createChoices } from '../run/build.ts';
+import type { Outcome } from '../run/outcome.ts';
+import type { Seed, Strategy } from '../run/strategy.ts';
+import type { Scenario } from '../scenario/index.ts';
+import { type ChosenSetting, chooseSettings } from '../scenario/settings.ts';
+import { strategies } from './strategies/index.ts';
+import { random } from './strategies/random.ts';
+
+const notation = /^(.*?)(?:\+([a-z-]+)((?:~[^~]+~\d+~\d+)*))?((?:~\d+\.\d+)*)$/s;
+
+/** Any text is a seed. A `+` that no name of a strategy follows is part of its base. */
+export function parseSeed(text: string): Seed {
+  const [, prefix = '', name, written = '', branches = ''] = notation.exec(text)!;
+  const strategy = strategies.find((known) => known.name === name);
+  const base = strategy === undefined ? text.slice(0, text.length - branches.length) : prefix;
+  const changes = new Map<string, Map<number, number>>();
+  for (const [, label = '', ordinal, value] of strategy ? written.matchAll(/~([^~]+)~(\d+)~(\d+)/g) : []) {
+    const values = changes.get(label) ?? new Map<number, number>();
+    changes.set(label, values.set(Number(ordinal), Number(value)));
+  }
+  const redraws = [...branches.matchAll(/~(\d+)\.\d+/g)]
+    .map(({ 0: branch, 1: atUs, index }) => ({
+      atUs: Number(atUs),
+      seed: base + branches.slice(0, index + branch.length),
+    }))
+    // A branch also replaces what an earlier one has drawn after that time.
+    .filter(({ atUs }, place, all) => all.slice(place + 1).every((next) => next.atUs > atUs));
+  return { text, base, strategy: strategy ?? random, changes, redraws };
+}
+
+/** What a seed ends with to name a strategy: `+events`, or nothing for the default one. */
+export const formatSuffix = ({ name }: Strategy): string => (name === random.name ? '' : `+${name}`);
+
+/** The error message for a seed such as `17+evnets`, which would silently run without a strategy; undefined for other seeds. */
+export function describeUnknownStrategy(text: string): string | undefined {
+  const name = /^\d+\+([a-z-]+)/.exec(text)?.[1];
+  const names = strategies.map((strategy) => strategy.name);
+  if (name === undefined || names.includes(name)) return undefined;
+  return `the seed "${text}" names an unknown search strategy; the strategies are ${names.join(', ')}`;
+}
+
+/** The seed of a run that is equal to that of `seed` before this time. */
+export const branchSeed = (seed: string, atUs: number, number: number): string => `${seed}~${atUs}.${number}`;
+
+/** The settings that the seed of a run has chosen. */
+export const settingsOf = (scenario: Scenario, { seed, record }: Outcome): ChosenSetting[] =>
+  chooseSettings(
+    scenario,
+    createChoices(parseSeed(seed), record && { replay: { tape: record.tape, fallback: 'seeded' } }),
+  );

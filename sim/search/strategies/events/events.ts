@@ -1,0 +1,99 @@
+/** Aims faults at events. `event-kinds.ts` explains why this finds more than faults at random times. */
+import type { Stage, Strategy } from '../../../run/strategy.ts';
+import type { TurnPoint } from '../../../world/faults/context.ts';
+import type { FaultDraft, Nemesis, PlannedFault } from '../../../world/faults/nemesis.ts';
+import type { Machine } from '../../../world/machine.ts';
+import type { Fault, FaultOf } from '../../../world/spec.ts';
+import { EventKinds } from './event-kinds.ts';
+import { awaitMoment } from './kill-moments.ts';
+
+export const events: Strategy = {
+  name: 'events',
+  about: 'Half of the faults wait for an event.',
+  appliesTo: ({ nemesis }) => nemesis !== undefined,
+  install(stage) {
+    if (stage.nemesis !== undefined) new AimedFaults(stage, stage.nemesis).start();
+  },
+};
+
+/** A fault waits for up to this many gaps between faults, then it starts anyway. */
+const timeoutGaps = 4;
+/** A machine that is back this soon receives messages that were meant for its previous incarnation. */
+export const quickUsMax = 10_000;
+
+export class AimedFaults {
+  readonly kinds: EventKinds;
+  readonly #stage: Pick<Stage, 'world' | 'faults'>;
+  readonly #nemesis: Nemesis;
+
+  constructor(stage: Pick<Stage, 'world' | 'faults'>, nemesis: Nemesis) {
+    this.kinds = new EventKinds(stage.world);
+    this.#stage = stage;
+    this.#nemesis = nemesis;
+  }
+
+  /** Starts the nemesis, and lets half of its faults wait. */
+  start(): void {
+    this.#nemesis.start((draft) => {
+      const planned = this.#plan(draft);
+      if (this.#stage.world.choices.below(2, `${draft.label} waits`) === 0) this.#nemesis.begin(planned);
+      else this.#beginAtEvent(planned);
+    });
+  }
+
+  /** Starts one more fault now, on this machine if it is one for a random machine. */
+  strike(machine: Machine): void {
+    const planned = this.#plan(this.#nemesis.draft());
+    this.#nemesis.begin({ ...planned, fault: aimedAt(planned.fault, machine) });
+  }
+
+  /** The servers that a kill may affect. */
+  serversAmong({ targets }: FaultOf<'kill'>): readonly Machine[] {
+    if (targets === 'one-client') return [];
+    const { serverMachines } = this.#stage.world;
+    return serverMachines.filter(({ id }) => typeof targets === 'string' || targets.includes(id));
+  }
+
+  #plan(draft: FaultDraft): PlannedFault {
+    const planned = this.#nemesis.plan(draft);
+    const { fault, label } = planned;
+    // Heartbeats hide what a late copy of a rare message would do.
+    const isRare = fault.kind === 'packet' && this.#stage.world.choices.below(2, `${label} how`) === 1;
+    return isRare ? { ...planned, fault: { ...fault, targets: 'all', rare: true } } : planned;
+  }
+
+  #beginAtEvent({ label, kind, fault, lastsUs }: PlannedFault): void {
+    const { world, faults } = this.#stage;
+    const nemesis = this.#nemesis;
+    const random = world.choices.stream(`${label} waits for`);
+    const timeoutUs = timeoutGaps * nemesis.drawGapUs(`${label} patience`);
+    let hasBegun = false;
+    const begin = (aimed: Fault, interrupts?: TurnPoint) => {
+      if (hasBegun) return;
+      hasBegun = true;
+      nemesis.begin({ label, kind, fault: aimed, lastsUs }, interrupts);
+    };
+    const beginLater = (aimed: Fault, afterUs = 0) => world.at(world.nowUs + 1 + afterUs, () => begin(aimed));
+    if (fault.kind === 'kill') {
+      const moment = world.choices.stream(`${label} moment`);
+      if (moment.below(2) === 1) lastsUs = Math.min(lastsUs, moment.below(quickUsMax));
+      const isAwaited = awaitMoment(fault, {
+        events: this.kinds,
+        random: moment,
+        among: this.serversAmong(fault),
+        mayKillAll: nemesis.spec.down === 'none',
+        provoke(other) {
+          const forUs = Math.min(timeoutUs, nemesis.untilUs - world.nowUs);
+          if (nemesis.allows(other.kind)) faults.start(other, { label: `${label} ${other.kind}`, forUs });
+        },
+        begin: beginLater,
+      });
+      if (!isAwaited) this.kinds.beforeEffect(random, (point) => begin(aimedAt(fault, point.machine), point));
+    } else this.kinds.afterEvent(random, ({ machine }) => beginLater(aimedAt(fault, machine)));
+    world.at(world.nowUs + timeoutUs, () => begin(fault));
+  }
+}
+
+/** Aims a fault for one random machine at this one. */
+const aimedAt = (fault: Fault, { id }: Machine): Fault =>
+  'targets' in fault && fault.targets === 'one' ? ({ ...fault, targets: [id] } as Fault) : fault;

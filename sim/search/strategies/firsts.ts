@@ -1,0 +1,87 @@
+/**
+ * Like `events`, with further faults right after events that are the first of their kind. It also adds crashes for mistakes with
+ * unsynced data that take more than one coincidence to show.
+ */
+import type { Strategy } from '../../run/strategy.ts';
+import type { TurnPoint } from '../../world/faults/context.ts';
+import type { Machine } from '../../world/machine.ts';
+import { MessageKind } from '../../world/packet.ts';
+import type { FaultOf, Storage } from '../../world/spec.ts';
+import type { World } from '../../world/world.ts';
+import type { EventKinds } from './events/event-kinds.ts';
+import { AimedFaults, events, quickUsMax } from './events/events.ts';
+import { killOf } from './events/kill-moments.ts';
+
+export const firsts: Strategy = {
+  name: 'firsts',
+  about: 'Like events, and faults follow the first event of a kind.',
+  appliesTo: (scenario) => events.appliesTo(scenario),
+  install({ world, faults, nemesis }) {
+    if (nemesis === undefined) return;
+    const aimed = new AimedFaults({ world, faults }, nemesis);
+    aimed.start();
+    aimed.kinds.atEachFirst(({ machine }) => {
+      if (!world.choices.chance(oddsOfFirsts, 'fault after a first event')) return;
+      world.at(world.nowUs + 1, () => aimed.strike(machine));
+    });
+    const kind = nemesis.spec.faults.find(({ kind }) => kind === 'kill');
+    if (kind === undefined) return;
+    crashWithUnsyncedData(world, aimed.kinds, (machine, storage, label, interrupts) => {
+      const kill = nemesis.drawFault({ label, kind }) as FaultOf<'kill'>;
+      const allowed = nemesis.spec.storage?.some(
+        (own) => own === storage || (storage === 'lose-all' && own !== 'keep'),
+      );
+      if (allowed === false || world.nowUs >= nemesis.untilUs) return;
+      if (!aimed.serversAmong(kill).includes(machine)) return;
+      const lastsUs = 1 + world.choices.below(quickUsMax, `${label} lasts`);
+      nemesis.begin({ label, kind, fault: killOf(kill, [machine], storage), lastsUs }, interrupts);
+    });
+  },
+};
+
+/** Kills a machine for a moment, if the scenario allows it. `interrupts` is the effect that the machine is about to have. */
+type Crash = (machine: Machine, storage: Storage, label: string, interrupts?: TurnPoint) => void;
+
+/** A run has dozens of kinds of events. */
+const oddsOfFirsts = [1, 8] as const;
+/** The most crashes for each reason. The program must get something done, too. */
+const crashesMax = { overwrite: 10, 'before sync': 4, inherited: 6 };
+const oddsBeforeSync = [1, 16] as const;
+
+/**
+ * - A machine that has overwritten durable data loses its power before the sync, so that old and new data may mix.
+ * - A process crashes before a sync, so that the next one inherits data that is not durable. If that one sends a message before it
+ *   has synced the data, it loses its power.
+ */
+function crashWithUnsyncedData(world: World, events: EventKinds, crash: Crash): void {
+  const random = world.choices.stream('crash with unsynced data');
+  const counts = { overwrite: 0, 'before sync': 0, inherited: 0 };
+  const strike = (
+    reason: keyof typeof counts,
+    machine: Machine,
+    storage: Storage,
+    interrupts?: TurnPoint,
+  ) => {
+    counts[reason] += 1;
+    if (counts[reason] <= crashesMax[reason])
+      crash(machine, storage, `${reason} ${counts[reason]}`, interrupts);
+  };
+  /** By index: the machines that have written nothing since they booted. */
+  const booted = new Set<number>();
+  world.subscribe({
+    event(name, machine) {
+      if (name === 'boot') booted.add(machine);
+    },
+  });
+  events.beforeEachEffect((kind, point) => {
+    const { machine } = point;
+    if (kind instanceof MessageKind) {
+      if (!booted.has(machine.index) || !machine.files.hasUnsynced || random.below(2) === 0) return;
+      booted.delete(machine.index);
+      world.at(world.nowUs + 1, () => strike('inherited', machine, 'lose-all'));
+    } else if (kind === 'write') booted.delete(machine.index);
+    if (kind !== 'sync' && kind !== 'syncNames') return;
+    if (machine.files.isOverwriting) strike('overwrite', machine, 'torn', point);
+    else if (random.chance(oddsBeforeSync)) strike('before sync', machine, 'keep', point);
+  });
+}

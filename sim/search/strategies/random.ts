@@ -1,0 +1,9 @@
+import type { Strategy } from '../../run/strategy.ts';
+
+/** The strategy of a seed that names none. */
+export const random: Strategy = {
+  name: 'random',
+  about: 'Faults start at random times.',
+  appliesTo: () => true,
+  install: ({ nemesis }) => nemesis?.start(),
+};
