@@ -44,14 +44,15 @@ export class MessageFreezer {
 
   /**
    * Freezes every object and array in place.
+   * @param name what the error calls the value
    * @throws TypeError `value` is not a `Message`; the error names the path of the offending part
    */
-  freeze(value: unknown): void {
+  freeze(value: unknown, name = 'message'): void {
     this.hash = 0x811c9dc5;
     this.hash2 = 0x2545f491;
     this.bytes = 0;
     this.holdsBytes = false;
-    if (!this.#walk(value, 0)) throw new TypeError(describeIllegal(value));
+    if (!this.#walk(value, 0)) throw new TypeError(describeIllegal(value, name));
   }
 
   #mix(word: number): void {
@@ -176,11 +177,17 @@ function isBytes(value: unknown): value is Uint8Array {
   return value instanceof Uint8Array || Object.prototype.toString.call(value) === '[object Uint8Array]';
 }
 
+/** The error for a handler whose reply is not a message. `error` is what `MessageFreezer.freeze` threw. */
+export const invalidReply = (kind: string, error: unknown): TypeError =>
+  new TypeError(`the handler for '${kind}' returned an invalid reply: ${(error as Error).message}`);
+
 /** Traverses the message again, slowly, to say what is wrong and where. */
-function describeIllegal(root: unknown): string {
+function describeIllegal(root: unknown, name: string): string {
   const rule = 'messages consist of plain JSON data and Uint8Array';
-  const found = findIllegal(root, 'message', 0);
-  return found === undefined ? rule : `${found.path} is ${found.what}; ${rule}`;
+  const found = findIllegal(root, name, 0);
+  if (found === undefined) return rule;
+  const fix = found.what === 'undefined' ? ', so use null or leave it out' : '';
+  return `${found.path} is ${found.what}; ${rule}${fix}`;
 }
 
 function findIllegal(

@@ -20,7 +20,7 @@ import {
   type Shape,
   type Wire,
 } from './host.ts';
-import { copyMessage, MessageFreezer } from './message.ts';
+import { copyMessage, invalidReply, MessageFreezer } from './message.ts';
 import { Calls, Unhandled } from './node/calls.ts';
 import { CarriedTransport, type HostTransport } from './node/carried.ts';
 import { NodeClock } from './node/clock.ts';
@@ -368,7 +368,11 @@ class NodeHost {
     this.#count.delivered += 1;
     try {
       const value = (await handler(request, from)) ?? null;
-      this.#freezer.freeze(value);
+      try {
+        this.#freezer.freeze(value, 'reply');
+      } catch (error) {
+        throw invalidReply(kind, error);
+      }
       return { reply: { type: 'answer', value }, holdsBytes: this.#freezer.holdsBytes };
     } catch (error) {
       if (role === 'call' && this.#calls.isOwnRefusal(error)) {

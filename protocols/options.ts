@@ -26,9 +26,10 @@ export type Option =
   | {
       readonly type: 'text';
       readonly default: string;
-      /** A regular expression that values match. */
-      readonly pattern: string;
-      readonly example: string;
+      /** A regular expression that values must match. Default: any text is valid. */
+      readonly pattern?: string;
+      /** A valid value for error messages. Default: the default value. */
+      readonly example?: string;
       readonly about: string;
     };
 

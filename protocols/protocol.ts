@@ -8,7 +8,7 @@ export interface Protocol {
   /** One line. */
   readonly about: string;
   /** What it guarantees, and the source (paper and section). */
-  readonly guarantee: string;
+  readonly guarantee?: string;
   readonly options: OptionTable;
   readonly roles: Readonly<Record<string, Role>>;
   readonly clients: Clients;

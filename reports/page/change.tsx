@@ -330,6 +330,15 @@ function Options({
                 }}
               />
             )}
+            {option.type === 'text' && (
+              <input
+                id={id}
+                value={String(value)}
+                onChange={({ currentTarget: { value: text } }) => {
+                  if (new RegExp(option.pattern ?? '').test(text)) set(name, text);
+                }}
+              />
+            )}
             {option.type === 'duration' && 'ms'}
             <p class="faint">{option.about}</p>
           </div>

@@ -1,8 +1,8 @@
 schema: 1
 name: hybrid clocks on wrong wall clocks
 about: >
-  Wall clocks jump, drift and stop, while hosts crash and restart. Timestamps must respect causality, never go back,
-  and stay close to the real time on every host whose wall clock does.
+  Wall clocks jump, drift and stop, while machines crash and restart. Timestamps must respect causality, never go back,
+  and stay close to the real time on every machine whose wall clock does.
 protocol: clocks/hybrid
 nodes: 5
 duration: 12s

@@ -1,7 +1,7 @@
 schema: 1
 name: Lamport clocks and crashes
 about: >
-  Hosts crash and restart, and messages are lost, duplicated and reordered. Timestamps must respect causality.
+  Machines crash and restart, and messages are lost, duplicated and reordered. Timestamps must respect causality.
 protocol: clocks/lamport
 nodes: 5
 duration: 10s

@@ -2,7 +2,7 @@ schema: 1
 name: wall clocks that jump
 about: >
   n2 crashes, and its wall clock is set back by 30 seconds before it restarts: its timestamps must continue where
-  they were. Later the clock of n1 is an hour ahead, which the other hosts must ignore.
+  they were. Later the clock of n1 is an hour ahead, which the other machines must ignore.
 protocol: clocks/hybrid
 nodes: 4
 duration: 8s

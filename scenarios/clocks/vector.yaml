@@ -1,7 +1,7 @@
 schema: 1
 name: vector clocks and crashes
 about: >
-  Hosts crash and restart, and messages are lost, duplicated and reordered. Timestamps must represent causality
+  Machines crash and restart, and messages are lost, duplicated and reordered. Timestamps must represent causality
   exactly.
 protocol: clocks/vector
 nodes: 5

@@ -2,7 +2,7 @@ schema: 1
 name: instances that crash while their renewals are late
 about: >
   Instances of a service crash again and again, and stay down for longer than their registration lasts. Messages are
-  held back, so that nodes of the registry hear of an instance when it is gone. No client may call it then.
+  held back, so that servers of the registry hear of an instance when it is gone. No client may call it then.
 protocol: discovery/gossip
 nodes: { node: 5, instance: 4 }
 options:

@@ -1,7 +1,7 @@
 schema: 1
 name: instances come and go
 about: >
-  Each seed injects a random selection of all kinds of faults, with random frequency and duration, into the nodes of
+  Each seed injects a random selection of all kinds of faults, with random frequency and duration, into the servers of
   a registry, the instances that register there, and their clients. No client may call an instance that has been
   down for longer than its registration lasts, and finally all clients must find all healthy instances.
 protocol: discovery/gossip

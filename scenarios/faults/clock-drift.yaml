@@ -1,7 +1,7 @@
 schema: 1
 name: a slow clock
 about: >
-  Two clocks run at different rates, so two hosts disagree on how long a lease lasts.
+  Two clocks run at different rates, so two machines disagree on how long a lease lasts.
 protocol: zoo/lease-cache
 nodes: 3
 duration: 20s

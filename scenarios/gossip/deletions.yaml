@@ -1,7 +1,7 @@
 schema: 1
 name: deletions during partitions and crashes
 about: >
-  Hosts are partitioned, paused, and down for longer than the lifetime of a tombstone. Disks are slow, full and
+  Machines are partitioned, paused, and down for longer than the lifetime of a tombstone. Disks are slow, full and
   fail. Messages are lost, duplicated and late. Deleted entries must not reappear, and finally all copies must be
   equal.
 protocol: gossip/map

@@ -1,8 +1,8 @@
 schema: 1
 name: copies in memory
 about: >
-  Hosts keep their copies of the map in memory only, and restart within milliseconds again and again, so that messages meant for
-  the previous incarnation reach the next one. A write that has not spread may be lost, but each host must
+  Machines keep their copies of the map in memory only, and restart within milliseconds again and again, so that messages meant for
+  the previous incarnation reach the next one. A write that has not spread may be lost, but each machine must
   catch up from the others, and finally all copies must be equal.
 protocol: gossip/map
 nodes: 5

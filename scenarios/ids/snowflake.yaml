@@ -1,7 +1,7 @@
 schema: 1
 name: ids on wrong wall clocks
 about: >
-  Wall clocks jump, stop and disagree, while hosts crash and restart. Each millisecond allows only four ids per
+  Wall clocks jump, stop and disagree, while machines crash and restart. Each millisecond allows only four ids per
   worker, so the sequence is often exhausted. Ids must be unique.
 protocol: ids/snowflake
 nodes: 4

@@ -1,7 +1,7 @@
 schema: 1
 name: UUIDs on wrong wall clocks
 about: >
-  Wall clocks jump, stop and disagree, and hosts crash, lose their disks and restart. Ids must be unique.
+  Wall clocks jump, stop and disagree, and machines crash, lose their disks and restart. Ids must be unique.
 protocol: ids/uuid
 nodes: 6
 duration: 6s

@@ -1,9 +1,9 @@
 schema: 1
 name: a registry that returns dead instances
 about: >
-  Two instances of a service register at three nodes, which inform each other. One instance crashes. Its registration
-  expires after a second, but a node that hears of it from another one gives it a new second, so that it stays
-  registered forever. If the nodes pass on how much time is left, clients stop calling the instance in time.
+  Two instances of a service register at three servers, which inform each other. One instance crashes. Its registration
+  expires after a second, but a server that hears of it from another one gives it a new second, so that it stays
+  registered forever. If the servers pass on how much time is left, clients stop calling the instance in time.
 protocol: zoo/discovery-renews-by-gossip
 nodes: { node: 3, instance: 2 }
 options: { ttl: 1s, refreshInterval: 200ms, healthyAfter: 1 }

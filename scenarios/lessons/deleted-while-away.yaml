@@ -1,8 +1,8 @@
 schema: 1
-name: a deletion while a host is down
+name: a deletion while a machine is down
 about: >
   n3 has a copy of an entry, and is down while it is deleted, for six times the lifetime of a tombstone. After its
-  restart it must learn about the deletion, and not bring the entry back to the hosts that have dropped the
+  restart it must learn about the deletion, and not bring the entry back to the machines that have dropped the
   tombstone.
 protocol: gossip/map
 nodes: 4

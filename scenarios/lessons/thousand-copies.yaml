@@ -1,8 +1,8 @@
 schema: 1
 name: a thousand copies
 about: >
-  A write at one of a thousand hosts, each of which contacts one other host in a round of 200 ms. The number of rounds
-  until a write has reached every host grows with the logarithm of the number of hosts.
+  A write at one of a thousand machines, each of which contacts one other machine in a round of 200 ms. The number of rounds
+  until a write has reached every machine grows with the logarithm of the number of machines.
 protocol: gossip/map
 nodes: 1000
 options: { interval: 200ms, durable: false }

@@ -1,8 +1,8 @@
 schema: 1
 name: locks saved once a second
 about: >
-  A node saves its locks once a second, so a power failure loses the latest ones. Clients are paused for longer than
-  their locks last. After a restart, the node grants nothing until every lock that it may have forgotten has
+  A server saves its locks once a second, so a power failure loses the latest ones. Clients are paused for longer than
+  their locks last. After a restart, the server grants nothing until every lock that it may have forgotten has
   expired, so leases must not overlap. It issues no fencing tokens, because it might issue one twice.
 protocol: locks/single-node
 nodes: { node: 1, resource: 1 }

@@ -1,8 +1,8 @@
 schema: 1
 name: a fair queue
 about: >
-  Clients wait for a lock at one node. They ask repeatedly, and some of them crash, are paused, or cannot reach the
-  node for a while. No client may get the lock before one that came earlier and is still waiting.
+  Clients wait for a lock at one server. They ask repeatedly, and some of them crash, are paused, or cannot reach the
+  server for a while. No client may get the lock before one that came earlier and is still waiting.
 protocol: locks/single-node
 nodes: { node: 1, resource: 1 }
 options: { ttl: 300ms, ttlMax: 300ms, acquireTimeout: 2s, retryDelay: 30ms, callTimeout: 60ms }

@@ -1,7 +1,7 @@
 schema: 1
 name: Redlock with random combinations of faults
 about: >
-  Each seed injects a random selection of all kinds of faults, with random frequency and duration, into five nodes
+  Each seed injects a random selection of all kinds of faults, with random frequency and duration, into five servers
   that store nothing on disk, and their clients. No two clients may hold a majority at the same time. Redlock has no
   fencing tokens, so writes to the resource are not checked.
 protocol: locks/redlock
@@ -60,4 +60,4 @@ checks:
 atLeast: { operations: 50, overlapping: 30%, faults: 3 }
 seeds:
   - 81 # copies of requests arrive after the client has given up
-  - 100204+events # nodes that have just restarted are asked who holds a lock
+  - 100204+events # servers that have just restarted are asked who holds a lock

@@ -1,7 +1,7 @@
 schema: 1
-name: Redlock on nodes that forget
+name: Redlock on servers that forget
 about: >
-  Five nodes that store nothing on disk restart all the time while their wall clocks jump, and clients are paused,
+  Five servers that store nothing on disk restart all the time while their wall clocks jump, and clients are paused,
   killed and cut off. No two clients may hold a majority at the same time. Redlock has no fencing tokens, so writes
   to the resource are not checked.
 protocol: locks/redlock

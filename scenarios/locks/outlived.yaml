@@ -2,7 +2,7 @@ schema: 1
 name: clients that are paused for longer than their lock
 about: >
   Clients are paused for longer than their locks last, crash while they hold one, and are cut off or overloaded. So
-  is the node that keeps the locks, and its clock jumps now and then. Leases must not overlap, the resource must
+  is the server that keeps the locks, and its clock jumps now and then. Leases must not overlap, the resource must
   reject late writes, and no key may stay locked.
 protocol: locks/single-node
 nodes: { node: 1, resource: 1 }

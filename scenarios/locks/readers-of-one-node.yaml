@@ -1,7 +1,7 @@
 schema: 1
-name: readers and writers at one node
+name: readers and writers at one server
 about: >
-  Most clients only read, and share their locks at one node. Some of them crash, are paused, or cannot reach the node for
+  Most clients only read, and share their locks at one server. Some of them crash, are paused, or cannot reach the server for
   a while. A writer must have the lock alone, and no client may get it before one that came earlier and excludes it.
 protocol: locks/single-node
 nodes: { node: 1, resource: 1 }

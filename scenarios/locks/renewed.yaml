@@ -1,7 +1,7 @@
 schema: 1
 name: work that takes longer than its lock
 about: >
-  Clients work for many times the duration of their lock, and renew it as long as they can reach the node that keeps
+  Clients work for many times the duration of their lock, and renew it as long as they can reach the server that keeps
   it. If they cannot, the lock is lost, and the work must stop at once, because another client may have started.
 protocol: locks/single-node
 nodes: { node: 1, resource: 1 }

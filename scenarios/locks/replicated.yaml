@@ -2,7 +2,7 @@ schema: 1
 name: failover of a lock
 about: >
   Primaries crash, are paused, and are cut off from their replicas or from the sentinel that promotes another one,
-  and nodes lose unsynced data. No two clients may hold the same lock, whichever node is the primary.
+  and servers lose unsynced data. No two clients may hold the same lock, whichever server is the primary.
 protocol: locks/replicated
 nodes: { node: 3, sentinel: 1, resource: 1 }
 options:

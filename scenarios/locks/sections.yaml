@@ -1,8 +1,8 @@
 schema: 1
-name: critical sections of one host
+name: critical sections of one machine
 about: >
-  Many tasks of one host each need several keys at once, which they name in any order, and functions that they call
-  lock the keys again. The host is paused, slow, or crashes now and then. Only one task at a time may be in a
+  Many tasks of one machine each need several keys at once, which they name in any order, and functions that they call
+  lock the keys again. The machine is paused, slow, or crashes now and then. Only one task at a time may be in a
   critical section of a key, tasks get a key in the order of their requests, and none may wait forever.
 protocol: locks/local
 options: { ttl: 150ms, acquireTimeout: 12s, callTimeout: 2s }

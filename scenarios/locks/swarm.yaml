@@ -1,7 +1,7 @@
 schema: 1
-name: a lock on one node with random combinations of faults
+name: a lock on one server with random combinations of faults
 about: >
-  Each seed injects a random selection of all kinds of faults, with random frequency and duration, into the node
+  Each seed injects a random selection of all kinds of faults, with random frequency and duration, into the server
   that keeps the locks, the resource that they guard, and the clients. Node and resource write everything to disk
   before they reply. Leases must not overlap, and the resource must reject late writes.
 protocol: locks/single-node

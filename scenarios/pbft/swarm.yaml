@@ -29,4 +29,4 @@ checks:
   - requests-collected
   - progress: { within: 5s }
 atLeast: { operations: 50, faults: 3 }
-seeds: [204+events, 947, 225] # replicas doubled their patience without a quorum, or without end
+seeds: [204+events, 947, 225] # replicas doubled their timeouts without a quorum, or without end

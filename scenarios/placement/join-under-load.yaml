@@ -1,7 +1,7 @@
 schema: 1
 name: servers join and leave under load
 about: >
-  Servers join the ring, leave it and return while clients read and write. Links lose packets and are cut, hosts
+  Servers join the ring, leave it and return while clients read and write. Links lose packets and are cut, machines
   crash, and the directory is down now and then. A key has one owner at a time, and moves only when it must.
 protocol: placement/ring
 nodes: { server: 3, directory: 1 }

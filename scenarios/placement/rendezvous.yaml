@@ -2,7 +2,7 @@ schema: 1
 name: rendezvous hashing under load
 about: >
   Servers with different weights join the cluster, leave it and return while clients read and write. Links lose
-  packets and are cut, hosts crash, and the directory is down now and then. A key has one owner at a time, and moves
+  packets and are cut, machines crash, and the directory is down now and then. A key has one owner at a time, and moves
   only when it must.
 protocol: placement/rendezvous
 nodes: { server: 3, directory: 1 }

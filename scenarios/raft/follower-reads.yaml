@@ -1,7 +1,7 @@
 schema: 1
 name: reads from followers
 about: >
-  Any server answers reads, with data that is at most 200 ms old. Links hold back packets, hosts pause or crash, and the network splits. A
+  Any server answers reads, with data that is at most 200 ms old. Links hold back packets, machines pause or crash, and the network splits. A
   server that does not know how old its data is asks the leader.
 protocol: raft
 nodes: 3

@@ -2,7 +2,7 @@ schema: 1
 name: timeouts that are too short for the network
 about: >
   Many messages take longer than an election, so requests, votes and replies arrive in a later term than the one that they were meant
-  for. No leader lasts long, and Raft promises no progress. Its safety must not depend on timing.
+  for. No leader lasts long, and Raft guarantees no progress. Its safety must not depend on timing.
 protocol: raft
 nodes: 3
 options: { electionTimeout: 40ms, heartbeatInterval: 10ms, attemptTimeout: 200ms, requestTimeout: 200ms, preVote: false }

@@ -2,7 +2,7 @@ schema: 1
 name: sessions at followers
 about: >
   Clients read at any server, and must find there what they have written and read before, however old the data of that server may be.
-  Links hold back packets, hosts pause or crash, and the network splits.
+  Links hold back packets, machines pause or crash, and the network splits.
 protocol: raft
 nodes: 3
 options: { consistency: causal, maxAge: 200ms, attemptTimeout: 100ms, requestTimeout: 1s }

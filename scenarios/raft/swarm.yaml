@@ -39,7 +39,7 @@ vary:
   options.snapshotEntries: [1, 1000]
   options.batchEntriesMax: [1]
   options.inflightMax: [1]
-  # Clients must have more patience than a leader needs whose links are slow. It is only replaced when they are very slow.
+  # Clients must wait longer than a leader needs whose links are slow. It is only replaced when they are very slow.
   options.requestTimeout: [1s]
   options.sessionsMax: [6]
   network.latency: [{ dist: lognormal, median: 5ms, p99: 250ms, max: 1s }]

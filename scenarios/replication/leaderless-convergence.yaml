@@ -2,7 +2,7 @@ schema: 1
 name: one reply is enough
 about: >
   Reads and writes complete after one reply, and wall clocks that differ and jump decide which write is the last.
-  Nodes are cut off, crash and lose messages, and no node keeps hints for others. Once writes have stopped, read
+  Servers are cut off, crash and lose messages, and no server keeps hints for others. Once writes have stopped, read
   repair and anti-entropy must make all replicas equal.
 protocol: replication/leaderless
 nodes: 5
@@ -22,7 +22,7 @@ nemesis:
   lasts: { dist: exponential, mean: 700ms, min: 20ms, max: 3s }
   targets: [one, minority, ring]
   storage: [keep, lose-unsynced, lose-unsynced, torn]
-  budget: { damage: none } # a node with damaged data does not start, and the level all needs every replica
+  budget: { damage: none } # a server with damaged data does not start, and the level all needs every replica
 vary:
   options.replicas: [5]
   options.regions: [2]

@@ -1,8 +1,8 @@
 schema: 1
 name: first write wins
 about: >
-  The first write to a key stays; later ones are acknowledged but have no effect. The clocks of the nodes, which
-  differ and jump, decide which write is the first, and one reply is enough for each operation. Nodes are cut off,
+  The first write to a key stays; later ones are acknowledged but have no effect. The clocks of the servers, which
+  differ and jump, decide which write is the first, and one reply is enough for each operation. Servers are cut off,
   crash, lose messages and return. Finally, all replicas must agree on one write for each key.
 protocol: replication/leaderless
 nodes: 5

@@ -1,7 +1,7 @@
 schema: 1
 name: replicas that are replaced
 about: >
-  An operator adds, removes and replaces nodes, together with a random selection of all other faults. While a key moves, operations need
+  An operator adds, removes and replaces servers, together with a random selection of all other faults. While a key moves, operations need
   quorums of its old and its new replicas, and it must stay a linearizable register.
 protocol: replication/leaderless
 nodes: 6

@@ -1,8 +1,8 @@
 schema: 1
 name: four to read, two to write
 about: >
-  Each key is on five nodes. Reads need four of them and writes need two, so every read overlaps every write,
-  although two writes may not overlap. Nodes are cut off, crash, restart and lose messages. Each key must be a
+  Each key is on five servers. Reads need four of them and writes need two, so every read overlaps every write,
+  although two writes may not overlap. Servers are cut off, crash, restart and lose messages. Each key must be a
   linearizable register.
 protocol: replication/leaderless
 nodes: 5

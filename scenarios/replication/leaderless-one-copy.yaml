@@ -1,8 +1,8 @@
 schema: 1
 name: one copy is enough
 about: >
-  A write is acknowledged as soon as a single node has stored it, even one that only stands in for a replica. So redundancy hides no
-  mistake: whatever a node has acknowledged must survive its crashes, and reach all replicas in the end.
+  A write is acknowledged as soon as a single server has stored it, even one that only stands in for a replica. So redundancy hides no
+  mistake: whatever a server has acknowledged must survive its crashes, and reach all replicas in the end.
 protocol: replication/leaderless
 nodes: 5
 options: { conflict: siblings, readLevel: one, writeLevel: one, sloppyQuorum: true, writeBack: false, callTimeout: 40ms, antiEntropyInterval: 300ms, handoffInterval: 200ms, compactionRecords: 10 }

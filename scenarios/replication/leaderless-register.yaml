@@ -1,8 +1,8 @@
 schema: 1
-name: three replicas on five nodes
+name: three replicas on five servers
 about: >
-  Each key is on three of five nodes. Their clocks differ, and their disks are slow at times, so one replica may
-  have a write long before the next one. Nodes are partitioned in every way, crash, restart, and are paused or slow.
+  Each key is on three of five servers. Their clocks differ, and their disks are slow at times, so one replica may
+  have a write long before the next one. Servers are partitioned in every way, crash, restart, and are paused or slow.
   Each key must be a linearizable register.
 protocol: replication/leaderless
 nodes: 5

@@ -2,7 +2,7 @@ schema: 1
 name: siblings
 about: >
   Clients write values that follow from what they have read, or write without reading, and concurrent versions are
-  kept side by side. Nodes are cut off, crash, lose messages, leave and join. An acknowledged write may be lost only if a
+  kept side by side. Servers are cut off, crash, lose messages, leave and join. An acknowledged write may be lost only if a
   client that had seen it overwrote it, and no overwritten value may return. Finally, all replicas must be equal.
 protocol: replication/leaderless
 nodes: 5

@@ -4,7 +4,7 @@ about: >
   Each seed injects a random selection of all kinds of faults, including disk faults, into five replicas without a
   leader. Because reads write back what they return, and timestamps come from a read, each key is a linearizable
   register (Attiya, Bar-Noy and Dolev 1995). Then a random majority is healed, and clients must be served again,
-  whatever happens to the other nodes.
+  whatever happens to the other servers.
 protocol: replication/leaderless
 nodes: 5
 options: { replicas: 5, compactionRecords: 60, antiEntropyInterval: 1s, handoffInterval: 300ms }

@@ -37,4 +37,4 @@ checks:
   - replicas-exchanged
   - progress: { within: 2s }
 atLeast: { operations: 100, overlapping: 30%, faults: 3 }
-seeds: [49] # a node that is not a member coordinates a write, and keeps a hint for longer than the tombstone exists
+seeds: [49] # a server that is not a member coordinates a write, and keeps a hint for longer than the tombstone exists

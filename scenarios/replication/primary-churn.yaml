@@ -35,4 +35,4 @@ checks:
   - tail-cut
   - progress: { within: 5s }
 atLeast: { operations: 100, overlapping: 30%, faults: 3 }
-seeds: [134, 154, 232] # once broken by impatient coordinators
+seeds: [134, 154, 232] # once failed because coordinators timed out too early

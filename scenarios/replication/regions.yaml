@@ -1,7 +1,7 @@
 schema: 1
 name: three regions, one of which is lost
 about: >
-  Hosts in three regions, far from each other. One region loses its power for a while, another one is cut off from the rest
+  Machines in three regions, far from each other. One region loses its power for a while, another one is cut off from the rest
   of the world, and the third one restarts. With a majority of all replicas, the store stays linearizable and available to clients that can reach a majority.
 protocol: replication/leaderless
 nodes: 9

@@ -1,7 +1,7 @@
 schema: 1
 name: shards that move during random combinations of faults
 about: >
-  Clients read and write keys of several Raft groups, one or two at a time, and move shards from group to group. Meanwhile, hosts
+  Clients read and write keys of several Raft groups, one or two at a time, and move shards from group to group. Meanwhile, machines
   crash or pause, links lose packets or are cut, and disks fail. Every operation must appear to happen at one moment.
 protocol: shards
 nodes: 3

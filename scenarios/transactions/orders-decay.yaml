@@ -1,8 +1,8 @@
 schema: 1
 name: orders on corrupt disks
 about: >
-  Disks corrupt synced data in ways that checksums detect. Each log has only one copy, so a host with a damaged log
-  stays down and its orders stay incomplete. Neither is checked here. But a host must not continue with partial
+  Disks corrupt synced data in ways that checksums detect. Each log has only one copy, so a machine with a damaged log
+  stays down and its orders stay incomplete. Neither is checked here. But a machine must not continue with partial
   data: no order may exist twice, and no step may be repeated or compensated out of order.
 protocol: transactions/order
 options: { stock: 120, stepTimeout: 100ms, outcomesKept: 20, compactionRecords: 30 }

@@ -3,7 +3,7 @@ name: orders during crashes
 about: >
   Orchestrators and services crash and restart, are cut off, overloaded and paused, and their disks are slow, full
   and faulty. Customers place some orders twice. Finally, every order must be complete, cancelled or reported, no
-  order may exist twice, and stock and money must add up. Disks keep what was synced, because a host with a damaged
+  order may exist twice, and stock and money must add up. Disks keep what was synced, because a machine with a damaged
   log stays down (see orders-decay).
 protocol: transactions/order
 options: { stock: 120, stepTimeout: 100ms, outcomesKept: 20, compactionRecords: 30 }

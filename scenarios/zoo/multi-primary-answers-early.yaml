@@ -1,4 +1,4 @@
 extends: replication/multi-primary-objects
 protocol: zoo/multi-primary-answers-early
 seeds: [9]
-expect: { verdict: failed, by: updates-kept }
+expect: { verdict: failed, by: updates-kept, within: 200 }

@@ -1,4 +1,4 @@
 extends: pbft/swarm
 protocol: zoo/pbft-trusts-one-copy
 seeds: [21]
-expect: { verdict: failed, by: same-requests }
+expect: { verdict: failed, by: same-requests, within: 500 }

@@ -1,4 +1,4 @@
 extends: replication/primary-swarm
 protocol: zoo/primary-acknowledges-alone
 seeds: [6]
-expect: failed
+expect: { verdict: failed, within: 200 }

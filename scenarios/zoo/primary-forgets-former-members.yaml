@@ -1,4 +1,4 @@
 extends: replication/primary-changes
 protocol: zoo/primary-forgets-former-members
 seeds: [67]
-expect: { verdict: failed, by: acknowledged-kept }
+expect: { verdict: failed, by: acknowledged-kept, within: 500 }

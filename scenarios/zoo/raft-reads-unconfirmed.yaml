@@ -1,4 +1,4 @@
 extends: raft/partition
 protocol: zoo/raft-reads-unconfirmed
 seeds: [53]
-expect: { verdict: failed, by: linearizable }
+expect: { verdict: failed, by: linearizable, within: 500 }

@@ -1,4 +1,4 @@
 extends: locks/majority
 protocol: zoo/redlock-forgets
 seeds: [5]
-expect: { verdict: failed, by: mutual-exclusion }
+expect: { verdict: failed, by: mutual-exclusion, within: 200 }

@@ -85,7 +85,7 @@ async function allPages(): Promise<(readonly [name: string, page: Page])[]> {
       name,
       (layout) => [
         title(`protocol ${name}`, protocol.about, layout),
-        ...paragraph(`Promises: ${protocol.guarantee}`, layout),
+        ...(protocol.guarantee === undefined ? [] : paragraph(`Guarantee: ${protocol.guarantee}`, layout)),
         ...section('Roles', rolesOf(protocol.roles), layout),
         ...section('Options', optionRows(protocol.options), layout),
         ...paragraph(`Clients: ${Object.keys(protocol.clients).join(', ')}`, layout),

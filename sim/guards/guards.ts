@@ -45,7 +45,7 @@ let restoreModules = () => {};
 /**
  * Wraps the functions of Node's modules, including named imports such as `import { readFileSync } from 'node:fs'`, and
  * returns the guards that a pump switches on and off around each slice.
- * @param onNondeterminism hears of the first escape only; what it does itself is not guarded
+ * @param onNondeterminism hears of the first source of nondeterminism only; what it does itself is not guarded
  */
 export function holdGuards(onNondeterminism: (report: NondeterminismReport) => void): HeldGuards {
   // Streams that are created while `fs` is wrapped would keep the wrappers.
@@ -54,11 +54,11 @@ export function holdGuards(onNondeterminism: (report: NondeterminismReport) => v
   if (holders === 0) restoreModules = wrapModules();
   holders += 1;
   let held = true;
-  let escaped = false;
+  let isReported = false;
   const sentry: Sentry = {
     report(first) {
-      if (escaped) return;
-      escaped = true;
+      if (isReported) return;
+      isReported = true;
       onNondeterminism(first);
     },
   };

@@ -6,28 +6,28 @@ export class ActiveHandles {
 
 /** A timer, server or connection. While it is active, it keeps its process running, unless `unref` was called. */
 export class Handle {
-  readonly #work: ActiveHandles;
+  readonly #activeHandles: ActiveHandles;
   #isActive = false;
   #isReferenced = true;
 
-  constructor(work: ActiveHandles) {
-    this.#work = work;
+  constructor(activeHandles: ActiveHandles) {
+    this.#activeHandles = activeHandles;
   }
 
   setActive(isActive: boolean): void {
     if (this.#isActive === isActive) return;
     this.#isActive = isActive;
-    if (this.#isReferenced) this.#work.count += isActive ? 1 : -1;
+    if (this.#isReferenced) this.#activeHandles.count += isActive ? 1 : -1;
   }
 
   ref(): this {
-    if (!this.#isReferenced && this.#isActive) this.#work.count += 1;
+    if (!this.#isReferenced && this.#isActive) this.#activeHandles.count += 1;
     this.#isReferenced = true;
     return this;
   }
 
   unref(): this {
-    if (this.#isReferenced && this.#isActive) this.#work.count -= 1;
+    if (this.#isReferenced && this.#isActive) this.#activeHandles.count -= 1;
     this.#isReferenced = false;
     return this;
   }

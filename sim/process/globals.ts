@@ -18,7 +18,7 @@ import {
 import type { ComputedNames } from './computed-names.ts';
 import { createFileSystem } from './files/fs.ts';
 import { createNetwork } from './net/modules.ts';
-import { createProcess, type Surroundings } from './process-object.ts';
+import { createProcess, type ProcessOptions } from './process-object.ts';
 import type { Project } from './project.ts';
 import { randomnessOf } from './randomness.ts';
 import { createOs, path } from './system.ts';
@@ -56,28 +56,28 @@ export function createGlobals(
   host: ProcessHost,
   project: Project,
   names: ComputedNames,
-  surroundings: Surroundings,
+  options: ProcessOptions,
 ) {
   const { clock } = host;
   const stdin = new Readable({ read() {}, encoding: 'utf8' });
-  const stdout = lines(surroundings.onLine ?? ((line) => host.print('stdout', line)));
+  const stdout = lines(options.onLine ?? ((line) => host.print('stdout', line)));
   const stderr = lines((line) => host.print('stderr', line));
   const console = new Console({ stdout, stderr, ignoreErrors: false });
   const performance = createPerformance(clock);
-  const work = new ActiveHandles();
-  const timers = createTimers(clock, work);
+  const activeHandles = new ActiveHandles();
+  const timers = createTimers(clock, activeHandles);
   const random = randomnessOf(host.random);
   const net = createNetwork(host, {
-    work,
+    activeHandles,
     setTimeout: timers.setTimeout,
     env: () => process.env,
     readFile: (path) => String((fs() as { readFileSync(path: string): unknown }).readFileSync(path)),
   });
-  const { process, loaded } = createProcess(host, surroundings, {
+  const { process, loaded } = createProcess(host, options, {
     stdin,
     stdout,
     stderr,
-    work,
+    activeHandles,
     closeConnections: net.close,
   });
   const crypto = Object.create(RealCrypto, {
@@ -95,7 +95,7 @@ export function createGlobals(
         [1, (bytes) => void stdout.write(Buffer.from(bytes))],
         [2, (bytes) => void stderr.write(Buffer.from(bytes))],
       ]),
-      work,
+      activeHandles,
     );
     return files;
   };
@@ -119,7 +119,7 @@ export function createGlobals(
     fs,
     'fs/promises': () => (fs() as { promises: object }).promises,
   };
-  const module = { exports: {}, filename: surroundings.argv[0], paths: [] };
+  const module = { exports: {}, filename: options.argv[0], paths: [] };
   const require = names.requireOf((name) => modules[name.replace(/^node:/, '')]?.() ?? realRequire(name), {
     cache: {},
     main: module,

@@ -16,7 +16,7 @@ const { version, versions, release } = process;
 const unsettledCode = 13;
 
 /** What a process gets from outside, and what happens when it ends. */
-export interface Surroundings {
+export interface ProcessOptions {
   /** After the path of the program. */
   readonly argv: readonly string[];
   readonly env: Readonly<Record<string, string>>;
@@ -32,7 +32,7 @@ interface Parts {
   readonly stdin: Readable;
   readonly stdout: Writable;
   readonly stderr: Writable;
-  readonly work: ActiveHandles;
+  readonly activeHandles: ActiveHandles;
   /** Ends all connections, as the system does when a process exits. */
   closeConnections(): void;
 }
@@ -46,8 +46,8 @@ export interface Process extends EventEmitter {
 /** @returns the process, and a function that notes that the program has run to its end */
 export function createProcess(
   host: ProcessHost,
-  { argv, env, restartMs, mayCrash = false }: Surroundings,
-  { stdin, stdout, stderr, work, closeConnections }: Parts,
+  { argv, env, restartMs, mayCrash = false }: ProcessOptions,
+  { stdin, stdout, stderr, activeHandles, closeConnections }: Parts,
 ): { readonly process: Process; readonly loaded: () => void } {
   const { clock } = host;
   const hrtime = (since?: readonly [number, number]): [number, number] => {
@@ -99,7 +99,7 @@ export function createProcess(
   /** Whether an event that ends the process is under way. */
   let isEnding = false;
   let hasAnnounced = false;
-  const isBusy = () => work.count > 0 || isRead(stdin);
+  const isBusy = () => activeHandles.count > 0 || isRead(stdin);
   const endByItself = (): void => {
     isEnding = false;
     if (isBusy()) return;

@@ -7,11 +7,11 @@ import type { ProcessHost } from '../world/process-host.ts';
 import { type Compiled, compile, type Start } from './compile.ts';
 import { ComputedNames } from './computed-names.ts';
 import { createGlobals } from './globals.ts';
-import type { Surroundings } from './process-object.ts';
+import type { ProcessOptions } from './process-object.ts';
 import { Project } from './project.ts';
 
 /** Starts a new process on a host. Returns a function that writes a line to its standard input. */
-export type StartProcess = (host: ProcessHost, surroundings: Surroundings) => (line: string) => void;
+export type StartProcess = (host: ProcessHost, options: ProcessOptions) => (line: string) => void;
 
 export interface LoadedProgram {
   readonly start: StartProcess;
@@ -34,10 +34,10 @@ export async function loadProgram(path: string, from: string): Promise<LoadedPro
   });
   process.setSourceMapsEnabled(true);
   await names.begin();
-  const start: StartProcess = (host, surroundings) => {
+  const start: StartProcess = (host, options) => {
     const { globals, process, loaded, stdin } = createGlobals(host, project, names, {
-      ...surroundings,
-      argv: [project.pathOf(file), ...surroundings.argv],
+      ...options,
+      argv: [project.pathOf(file), ...options.argv],
     });
     host.onUncaught((error, isRejection) => {
       const event =
@@ -45,12 +45,12 @@ export async function loadProgram(path: string, from: string): Promise<LoadedPro
           ? 'unhandledRejection'
           : 'uncaughtException';
       if (process.emit(event, error, event)) return true;
-      if (surroundings.mayCrash !== true) {
+      if (options.mayCrash !== true) {
         hideOwnFrames(error);
         return false;
       }
       host.print('stderr', `Uncaught ${error instanceof Error ? `${error.name}: ${error.message}` : error}`);
-      host.exit(1, surroundings.restartMs);
+      host.exit(1, options.restartMs);
       return true;
     });
     void run(globals).finally(loaded);

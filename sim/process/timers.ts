@@ -16,7 +16,7 @@ const delayOf = (ms: unknown): number => {
 /** The timers of a process, by number. */
 interface Timers {
   readonly clock: Clock;
-  readonly work: ActiveHandles;
+  readonly activeHandles: ActiveHandles;
   readonly running: Map<number, Timeout>;
 }
 
@@ -28,7 +28,7 @@ class Timeout extends Handle {
   #timer: Timer | undefined;
 
   constructor(timers: Timers, number: number, task: Task, ms: number, repeats: boolean) {
-    super(timers.work);
+    super(timers.activeHandles);
     if (typeof task !== 'function') throw new TypeError('The "callback" argument must be of type function');
     this.#timers = timers;
     this.#number = number;
@@ -72,8 +72,8 @@ interface Options {
   readonly signal?: AbortSignal;
 }
 
-export function createTimers(clock: Clock, work: ActiveHandles) {
-  const timers: Timers = { clock, work, running: new Map() };
+export function createTimers(clock: Clock, activeHandles: ActiveHandles) {
+  const timers: Timers = { clock, activeHandles, running: new Map() };
   let count = 0;
   const start = (task: Task, ms: number, repeats: boolean, args: readonly unknown[]) => {
     const whole = typeof task === 'function' ? () => task(...args) : task;

@@ -2,7 +2,7 @@
 import type { Host } from '../../protocols/host.ts';
 import type { Protocol, Workload } from '../index.ts';
 import type { LoadedModule } from '../loader/modules.ts';
-import { flawOfModule } from '../scenario/validation.ts';
+import { validateModule } from '../scenario/validation.ts';
 
 type Exports = LoadedModule['exports'];
 
@@ -51,15 +51,15 @@ export function perIncarnation({ exports, instance }: Pick<LoadedModule, 'export
   const { protocols, workloads } = exports;
   // A flawed entry is reported later, as it is.
   for (const name of ['protocol', 'default']) {
-    if (flawOfModule({ protocols: [exports[name]] }) !== undefined) continue;
+    if (validateModule({ protocols: [exports[name]] }) !== undefined) continue;
     changed[name] = protocolAt(exports[name] as Protocol, (own) => own[name] as Protocol);
   }
-  if (protocols !== undefined && flawOfModule({ protocols }) === undefined) {
+  if (protocols !== undefined && validateModule({ protocols }) === undefined) {
     changed.protocols = (protocols as readonly Protocol[]).map((protocol, at) =>
       protocolAt(protocol, (own) => (own.protocols as readonly Protocol[])[at]!),
     );
   }
-  if (workloads !== undefined && flawOfModule({ workloads }) === undefined) {
+  if (workloads !== undefined && validateModule({ workloads }) === undefined) {
     changed.workloads = (workloads as readonly Workload[]).map((workload, at) =>
       workloadAt(workload, (own) => (own.workloads as readonly Workload[])[at]!),
     );

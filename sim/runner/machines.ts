@@ -39,7 +39,6 @@ export async function loadMachines(
   const protocol: Protocol = {
     name: machinesProtocol,
     about: `Node programs: ${Object.keys(machines).join(', ')}.`,
-    guarantee: 'What the programs promise.',
     options: {},
     roles: Object.fromEntries(roles),
     clients: { [programClients.name]: clientOn },

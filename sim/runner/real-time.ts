@@ -10,7 +10,7 @@ import type { Pump } from '../kernel/loop.ts';
 import { ModuleError, near } from '../loader/module-error.ts';
 import { Child } from '../process/child.ts';
 import type { LoadedProgram, StartProcess } from '../process/process.ts';
-import type { Surroundings } from '../process/process-object.ts';
+import type { ProcessOptions } from '../process/process-object.ts';
 import type { ProcessHost } from '../world/process-host.ts';
 
 /** By then, all hosts have booted, so that their programs start together. */
@@ -74,11 +74,11 @@ export class RealTime {
   }
 
   /** Starts the program as a child process. */
-  readonly start: StartProcess = (host, surroundings) => {
+  readonly start: StartProcess = (host, options) => {
     let child: Child | undefined;
     const input: string[] = [];
     this.#tasks.push(() => {
-      child = this.#started(host, surroundings);
+      child = this.#started(host, options);
       for (const line of input) child.write(line);
     });
     void host.ended.then(() => {
@@ -90,7 +90,7 @@ export class RealTime {
     };
   };
 
-  #started(host: ProcessHost, { onLine }: Surroundings): Child {
+  #started(host: ProcessHost, { onLine }: ProcessOptions): Child {
     let waiting = 0;
     let errorLines = 0;
     let lastError = '';

@@ -9,7 +9,7 @@ import { unknownName } from './issues.ts';
 import { hintFor, listed } from './nearest.ts';
 import type { ProblemDetails } from './problem.ts';
 import type { Scenario } from './scenario.ts';
-import { flawOfModule, flawOfProtocol } from './validation.ts';
+import { validateModule, validateProtocol } from './validation.ts';
 
 export interface Catalogue {
   readonly protocols: ReadonlyMap<string, Protocol>;
@@ -20,7 +20,7 @@ export interface Catalogue {
 
 /**
  * Combines modules into a catalogue, in the given order.
- * @throws TypeError if an entry is flawed, or two entries have the same name
+ * @throws TypeError if an entry is invalid, or two entries have the same name
  */
 export function createCatalogue(...modules: readonly Module[]): Catalogue {
   const catalogue = {
@@ -29,8 +29,8 @@ export function createCatalogue(...modules: readonly Module[]): Catalogue {
     checks: unique(modules.flatMap(({ checks = [] }) => checks)),
     models: unique(modules.flatMap(({ models = [] }) => models)),
   };
-  const flaw = modules.map(flawOfModule).find((found) => found !== undefined) ?? unknownNameIn(catalogue);
-  if (flaw !== undefined) throw new TypeError(flaw);
+  const error = modules.map(validateModule).find((found) => found !== undefined) ?? unknownNameIn(catalogue);
+  if (error !== undefined) throw new TypeError(error);
   return catalogue;
 }
 
@@ -118,8 +118,8 @@ export function withModule(
   const { path, protocol: wanted } = splitModulePath(name);
   const failed = (message: string) => ({ ok: false, message }) as const;
   const { default: standard, protocol: single = standard, ...module } = (exports ?? {}) as Exports;
-  const flaw = flawOfModule(module) ?? (single === undefined ? undefined : flawOfProtocol(single));
-  if (flaw !== undefined) return failed(flaw);
+  const error = validateModule(module) ?? (single === undefined ? undefined : validateProtocol(single));
+  if (error !== undefined) return failed(error);
   const { protocols = [], workloads = [], checks = [], models = [] } = module;
   const all = single === undefined ? protocols : [single, ...protocols];
   if (all.length === 0) return failed('it exports no protocol');

@@ -71,7 +71,7 @@ export interface WorkloadContext<Client = unknown> {
 
 interface CheckInfo {
   readonly name: string;
-  /** What it promises, in one sentence. */
+  /** What it guarantees, in one sentence. */
   readonly about: string;
   /** One called `within` is a bound of time; scenarios in which it cannot pass are rejected. */
   readonly options?: OptionTable;
@@ -86,8 +86,8 @@ type Watched<Kind extends Invariant | CoveragePoint | FinalInvariant> = CheckInf
   Omit<Kind, 'name' | 'about' | 'start'> & { start(options: OptionValues): ReturnType<Kind['start']> };
 
 /**
- * A promise that scenarios can name. Any invariant about exposed state is one: `always` and coverage points are checked
- * after every turn of a host, `finally` invariants at the end of the recovery phase. The others judge the finished run.
+ * A guarantee that scenarios can name. Any invariant about exposed state is one: `always` and coverage points are checked
+ * after every turn of a machine, `finally` invariants at the end of the recovery phase. The others judge the finished run.
  */
 export type Check =
   | Watched<Invariant>
@@ -108,7 +108,7 @@ export interface FinishedRun {
   readonly surroundings: Surroundings;
   /** The model of the workload, if it has one. */
   readonly model: Model | undefined;
-  /** The hosts for which all faults ended with the recovery phase. Default: all. */
+  /** The machines for which all faults ended with the recovery phase. Default: all. */
   readonly healed?: ReadonlySet<string>;
   /** The start and end of the recovery phase; undefined if the run ended before. */
   readonly recoveryUs: { readonly from: number; readonly to: number } | undefined;

@@ -1,4 +1,4 @@
-/** Checks the hosts that a scenario names. */
+/** Checks the machines that a scenario names. */
 import type { HostId } from '../../protocols/host.ts';
 import { notationOf } from './faults/kinds.ts';
 import { among, type Mention, mentionsOf } from './faults/notation.ts';
@@ -9,7 +9,7 @@ import type { Issue } from './problem.ts';
 import type { Sections } from './schema.ts';
 import { type DataMap, isMap } from './source.ts';
 
-/** Reports every name in the scenario that is not the name of a host, and links and regions that make no sense. */
+/** Reports every name in the scenario that is not the name of a machine, and links and regions that make no sense. */
 export function hostIssues({ servers, clients }: Hosts, sections: Sections, written: DataMap): Issue[] {
   const mentions = [
     ...(sections.network?.links ?? []).flatMap(({ from, to }, index): Mention[] => [
@@ -43,11 +43,11 @@ export function hostIssues({ servers, clients }: Hosts, sections: Sections, writ
   const ranges = [...roles.map((role) => ids.filter((_, at) => servers[at]!.role === role)), clients].map(
     range,
   );
-  const hint = `the hosts are ${listed(ranges)}`;
+  const hint = `the machines are ${listed(ranges)}`;
   const strangers = mentions
     .filter(({ host }) => !known.has(host))
     .map(({ host, path }): Issue => {
-      const message = `there is no host "${host}"`;
+      const message = `there is no machine "${host}"`;
       return { path, code: 'unknown-host', name: host, message, hint };
     });
   return [...strangers, ...linkIssues(sections), ...regionIssues(sections)];
@@ -78,7 +78,7 @@ function regionIssues({ network }: Sections): Issue[] {
       const path = ['network', 'regions', name, index];
       const before = regionOf.get(host) ?? name;
       if (before !== name)
-        issues.push({ path, code: 'duplicate', name: host, message: `host "${host}" is in two regions` });
+        issues.push({ path, code: 'duplicate', name: host, message: `machine "${host}" is in two regions` });
       regionOf.set(host, before);
     }
   }

@@ -1,4 +1,4 @@
-/** The hosts that the sections of a scenario name. */
+/** The machines that the sections of a scenario name. */
 import type { HostId } from '../../protocols/host.ts';
 import type { Protocol } from '../../protocols/protocol.ts';
 import type { Fault, FaultOf } from '../world/spec.ts';
@@ -11,7 +11,7 @@ export function hostsIn(scenario: Scenario, protocol: Protocol): ReadonlySet<Hos
   return new Set([...servers.map(({ id }) => id), ...clients]);
 }
 
-/** Removes the names of hosts that do not exist from all sections. */
+/** Removes the names of machines that do not exist from all sections. */
 export function withExistingHosts(scenario: Scenario, protocol: Protocol): Scenario {
   const ids = hostsIn(scenario, protocol);
   const exists = (id: HostId): boolean => ids.has(id);
@@ -34,7 +34,7 @@ export function withExistingHosts(scenario: Scenario, protocol: Protocol): Scena
   };
 }
 
-/** The fault without some of its hosts; undefined if it would not affect any. */
+/** The fault without some of its machines; undefined if it would not affect any. */
 export function restrictedTo(fault: Fault, isKept: (id: HostId) => boolean): Fault | undefined {
   if ('targets' in fault && Array.isArray(fault.targets)) {
     const targets = fault.targets.filter(isKept);

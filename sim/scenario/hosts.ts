@@ -1,4 +1,4 @@
-/** Names the hosts of a run, and tells the role of a server by its name. Nothing else does either. */
+/** Names the machines of a run, and tells the role of a server by its name. Nothing else does either. */
 import type { HostId } from '../../protocols/host.ts';
 import type { Protocol, Role } from '../../protocols/protocol.ts';
 import type { Scenario } from './scenario.ts';
@@ -32,7 +32,7 @@ export interface Hosts {
   readonly clients: readonly HostId[];
 }
 
-/** How many hosts there are, as in a scenario. */
+/** How many machines there are, as in a scenario. */
 export interface HostCounts {
   /** By role; roles that are missing have their default number. */
   readonly nodes?: Readonly<Record<string, number>>;
@@ -99,8 +99,8 @@ function parsed(id: HostId): { readonly prefix: string; readonly number: number 
   return { prefix, number: Number(number) };
 }
 
-/** Why the hosts of some roles could not be told apart from each other, or from clients; undefined if they can. */
-export function flawOfPrefixes(roles: Protocol['roles']): string | undefined {
+/** Why the machines of some roles could not be told apart from each other, or from clients; undefined if they can. */
+export function validatePrefixes(roles: Protocol['roles']): string | undefined {
   const names = new Map<string, string>();
   for (const [name, { prefix }] of Object.entries(roles)) {
     const prefixed = `role "${name}" has the prefix "${prefix}"`;

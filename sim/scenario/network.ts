@@ -50,7 +50,7 @@ export const network = map({
   regions: z
     .record(z.string(), hostList)
     .optional()
-    .describe('Named groups of hosts, such as `{ eu: [n1, n2, c1], us: [n3] }`.'),
+    .describe('Named groups of machines, such as `{ eu: [n1, n2, c1], us: [n3] }`.'),
   between: z
     .array(
       map({
@@ -65,7 +65,7 @@ export const network = map({
   checksums: z
     .boolean()
     .optional()
-    .describe('Whether hosts detect and drop corrupt packets. Default `true`.'),
+    .describe('Whether machines detect and drop corrupt packets. Default `true`.'),
   partitions: nameOf('value', ['delivery', 'send'])
     .optional()
     .describe(

@@ -105,9 +105,9 @@ function readOption(name: string, option: Option, value: unknown): Reading<numbe
     case 'choice':
       return typeof value === 'string' ? { ok: true, value } : invalid(['name'], 'a name');
     case 'text':
-      return typeof value === 'string' && new RegExp(option.pattern).test(value)
+      return typeof value === 'string' && new RegExp(option.pattern ?? '').test(value)
         ? { ok: true, value }
-        : invalid(['text'], `like "${option.example}"`);
+        : invalid(['text'], `text like "${option.example ?? option.default}"`);
   }
 }
 

@@ -12,7 +12,7 @@ export type Problem = ProblemDetails & {
   readonly path?: string;
 };
 
-/** A problem regardless of its place. */
+/** A problem regardless of its location. */
 export type ProblemDetails = ProblemFacts & {
   /** An English phrase for people. No code depends on its wording, or on that of the hint. */
   readonly message: string;
@@ -29,7 +29,7 @@ type ProblemFacts =
       readonly suggestion?: string;
     }
   /**
-   * `unknown-host`: the scenario has no such host. `duplicate`: the name or key occurs twice. `reserved-key`: the key has
+   * `unknown-host`: the scenario has no such machine. `duplicate`: the name or key occurs twice. `reserved-key`: the key has
    * a special meaning in JavaScript.
    */
   | { readonly code: 'unknown-host' | 'duplicate' | 'reserved-key'; readonly name: string }
@@ -65,8 +65,8 @@ type ProblemFacts =
 /** `file:line:column: message (hint)`, or `file: path: message (hint)` for a value without a line. */
 export function formatProblem(problem: Problem): string {
   const { file, line, column, path, message, hint } = problem;
-  const place = line === undefined ? (path ? `${file}: ${path}` : file) : `${file}:${line}:${column}`;
-  return hint === undefined ? `${place}: ${message}` : `${place}: ${message} (${hint})`;
+  const location = line === undefined ? (path ? `${file}: ${path}` : file) : `${file}:${line}:${column}`;
+  return hint === undefined ? `${location}: ${message}` : `${location}: ${message} (${hint})`;
 }
 
 /** Keys and indexes from the root of a scenario to one of its values. */

@@ -195,7 +195,7 @@ class Resolver {
     const { countMin: min = 1, countMax: max = Number.POSITIVE_INFINITY } = protocol.roles[role]!;
     if (count >= min && count <= max) return;
     const [limit, side] = count < min ? [min, 'least'] : [max, 'most'];
-    const hosts = `${limit} ${limit === 1 ? 'host' : 'hosts'}`;
+    const hosts = `${limit} ${limit === 1 ? 'machine' : 'machines'}`;
     this.#reject(path, {
       code: 'out-of-range',
       ...(count < min ? { min } : { max }),
@@ -334,16 +334,8 @@ class Resolver {
 
   /** @param isListed whether the scenario lists its checks */
   #checkExpectation(checks: readonly CheckSpec[] | undefined, isListed: boolean): void {
-    const { expect, seeds } = this.#sections;
-    if (expect?.verdict !== 'failed') return;
-    if (seeds?.length === 0) {
-      this.#reject(['expect', 'verdict'], {
-        code: 'missing',
-        message: 'a scenario that expects a failure needs a seed that shows it',
-        hint: 'find one with skerry run, and write seeds: [17]',
-      });
-    }
-    if (expect.by === undefined || checks === undefined) return;
+    const { expect } = this.#sections;
+    if (expect?.verdict !== 'failed' || expect.by === undefined || checks === undefined) return;
     const known = this.#catalogue.checks;
     const applied = checks.map(({ name }) => name);
     if (applied.includes(expect.by) || known.get(expect.by)?.everywhere) return;

@@ -137,20 +137,28 @@ export interface CheckSpec {
   readonly options: OptionValues;
 }
 
-/** The expected verdict over all seeds. `by`: the check that is violated first in every broken run. */
+/** The expected verdict over all seeds. */
 export type Expectation =
   | { readonly verdict: 'passed' }
-  | { readonly verdict: 'failed'; readonly by?: string };
+  | {
+      readonly verdict: 'failed';
+      /** The check that is violated first in every failed run. */
+      readonly by?: string;
+      /** The number of seeds, after the pinned ones, within which one fails. Default: `failsWithinDefault`. */
+      readonly within?: number;
+    };
+
+export const failsWithinDefault = 100;
 
 /** A run that exceeds one of these ends. */
 interface Limits {
-  /** The run is then unknown. */
+  /** The run is then inconclusive. */
   readonly events: number;
   /** Events at the same virtual time. The run then violates `no-livelock`. */
   readonly instantEvents: number;
 }
 
-/** What the median run must do. Otherwise the sweep is unknown. */
+/** What the median run must do. Otherwise the sweep is inconclusive. */
 export interface AtLeast {
   /** Successful operations. */
   readonly operations: number;

@@ -11,7 +11,7 @@ import { reject, whenValid } from './issues.ts';
 import { machines } from './machines.ts';
 import { network } from './network.ts';
 import { requests } from './requests.ts';
-import type { Expectation, ScriptedOperation } from './scenario.ts';
+import { type Expectation, failsWithinDefault, type ScriptedOperation } from './scenario.ts';
 import type { workloadKeys } from './validation.ts';
 import {
   distribution,
@@ -61,7 +61,9 @@ const clocks = map({
   skew: duration.prefault('0s').describe('The largest initial error of a wall clock, fast or slow.'),
   drift: notNegative
     .optional()
-    .describe('The largest drift of a host’s clocks, fast or slow. It also affects timers. Default `0ppm`.'),
+    .describe(
+      'The largest drift of a machine’s clocks, fast or slow. It also affects timers. Default `0ppm`.',
+    ),
   uncertainty: duration
     .optional()
     .describe(
@@ -79,7 +81,7 @@ const clocks = map({
       }),
     ),
   )
-  .describe('How accurate the clocks of the hosts are. By default they are exact.');
+  .describe('How accurate the clocks of the machines are. By default they are exact.');
 
 const buggify = z
   .union([
@@ -104,7 +106,7 @@ const disk = map({
     .describe('How long syncs take.'),
   capacity: size
     .optional()
-    .describe('The space for all files of a host, such as `10MB`. Default: unlimited.'),
+    .describe('The space for all files of a machine, such as `10MB`. Default: unlimited.'),
   renames: nameOf('guarantee', ['atomic', 'torn'])
     .prefault('atomic')
     .describe(
@@ -120,7 +122,7 @@ const disk = map({
       }),
     ),
   )
-  .describe('How the disks of the hosts behave. The defaults are those of a solid-state drive.');
+  .describe('How the disks of the machines behave. The defaults are those of a solid-state drive.');
 
 const scriptedOperation = map({
   client: hostId,
@@ -182,14 +184,20 @@ const expectation = z
     map({
       verdict,
       by: text(100).optional().describe('The check that fails. No other check may fail first in any seed.'),
+      within: whole(1, 1_000_000)
+        .optional()
+        .describe(
+          `The number of seeds within which one must fail. Unless the seeds are given, a sweep goes on until one does. Default ${failsWithinDefault}.`,
+        ),
     }),
   ])
   .transform(
     whenValid((value, context): Expectation => {
       if (typeof value === 'string') return { verdict: value };
-      if (value.by === undefined) return { verdict: value.verdict };
-      if (value.verdict === 'failed') return { verdict: 'failed', by: value.by };
-      return reject(context, { code: 'conflict', message: 'by requires verdict: failed' }, ['by']);
+      if (value.verdict === 'failed') return value as Expectation;
+      const key = (['by', 'within'] as const).find((name) => value[name] !== undefined);
+      if (key === undefined) return { verdict: 'passed' };
+      return reject(context, { code: 'conflict', message: `${key} requires verdict: failed` }, [key]);
     }),
   )
   .describe('The expected verdict over all seeds: `passed` if all checks pass, or `failed` if one fails.');
@@ -198,7 +206,7 @@ const limits = map({
   events: whole(1, 1_000_000_000).prefault(5_000_000).describe('Events of the run.'),
   instantEvents: whole(1, 1_000_000_000)
     .prefault(100_000)
-    .describe('Events at the same virtual time. A run that exceeds this has a livelock, and is broken.'),
+    .describe('Events at the same virtual time. A run that exceeds this has a livelock, and fails.'),
 });
 
 const atLeast = map({
@@ -208,7 +216,7 @@ const atLeast = map({
     .describe('The proportion of operations that overlap another one on the same key.'),
   faults: whole(0, 1_000_000).prefault(0).describe('Faults that had an effect.'),
 }).describe(
-  'What must happen in a typical run (the median over all seeds). Otherwise the verdict is unknown.',
+  'What must happen in a typical run (the median over all seeds). Otherwise the verdict is inconclusive.',
 );
 
 const hostCount = whole(1, 1_000);
@@ -238,7 +246,7 @@ export const scenarioFile = map({
   options: z
     .record(z.string(), optionValue)
     .prefault({})
-    .describe('Options of the protocol; `skerry show` lists them.'),
+    .describe('Options of the protocol; `skerry list NAME` shows them.'),
   duration: positiveDuration
     .prefault('10s')
     .describe('The length of the safety phase, in virtual time. Faults occur only in this phase.'),
@@ -246,10 +254,10 @@ export const scenarioFile = map({
     .prefault('5s')
     .describe('The length of the recovery phase after it, in which the system must make progress again.'),
   core: z
-    .union([nameOf('core', ['majority', 'all'], 'a list of hosts: [n1, n2]'), hostList])
+    .union([nameOf('core', ['majority', 'all'], 'a list of machines: [n1, n2]'), hostList])
     .prefault('majority')
     .describe(
-      'The servers that are healed for the recovery phase: a random majority, all, or a list of hosts. Clients are always healed. Faults of all other servers persist, and in half of the runs with a nemesis these servers are down.',
+      'The servers that are healed for the recovery phase: a random majority, all, or a list of machines. Clients are always healed. Faults of all other servers persist, and in half of the runs with a nemesis these servers are down.',
     ),
   network: network.prefault({}),
   clocks: clocks.prefault({}),
@@ -274,7 +282,12 @@ export const scenarioFile = map({
       'Settings that vary between seeds, with their other values: `{ nodes: [4], network.duplicate: [1%, 20%] }`. Each seed uses the value of the file or one of these. Keys are written as for `--set`.',
     ),
   checks: z.array(check).optional().describe('The checks to apply. Default: those of the workload.'),
-  seeds: z.array(seed).prefault([]).describe('Seeds that run first, before any others.'),
+  seeds: z
+    .array(seed)
+    .prefault([])
+    .describe(
+      'Seeds that run first, before any others. A change of the program or of skerry may make them other runs.',
+    ),
   expect: expectation.prefault('passed'),
   limits: limits.prefault({}).describe('A run ends when it exceeds one of these limits.'),
   ties: nameOf('order', ['random', 'fifo'])

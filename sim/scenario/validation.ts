@@ -1,93 +1,94 @@
 /** What can be wrong with the entries of a module. Users may write them in plain JavaScript, so nothing is certain. */
 import type { Protocol } from '../../protocols/protocol.ts';
-import { flawOfPrefixes } from './hosts.ts';
+import { validatePrefixes } from './hosts.ts';
+import { listed } from './nearest.ts';
 
 /** The keys of a scenario's `workload` section that are not options of the workload. */
-export const workloadKeys = [
-  ...(['type', 'clients', 'rate', 'keys', 'script', 'requests', 'model'] as const),
-] as const;
+export const workloadKeys = ['type', 'clients', 'rate', 'keys', 'script', 'requests', 'model'] as const;
 
 type Properties = Readonly<Record<string, unknown>>;
 type Shape = Readonly<Record<string, 'string' | 'number' | 'function' | 'object'>>;
 
-/** The first flaw of what a module exports; undefined if there is none. */
-export function flawOfModule(module: object): string | undefined {
+/** The first validation error in what a module exports; undefined if there is none. */
+export function validateModule(module: object): string | undefined {
   const { protocols, workloads, checks, models } = module as Properties;
   return (
-    flawOfList('protocols', protocols, flawOfProtocol) ??
-    flawOfList('workloads', workloads, flawOfWorkload) ??
-    flawOfList('checks', checks, flawOfCheck) ??
-    flawOfList('models', models, (model) => flawOf('model', model, { about: 'string', step: 'function' }))
+    validateList('protocols', protocols, validateProtocol) ??
+    validateList('workloads', workloads, validateWorkload) ??
+    validateList('checks', checks, validateCheck) ??
+    validateList('models', models, (model) =>
+      validateShape('model', model, { about: 'string', step: 'function' }),
+    )
   );
 }
 
-function flawOfList(
+function validateList(
   name: string,
   list: unknown,
-  flawOfEntry: (entry: unknown) => string | undefined,
+  validateEntry: (entry: unknown) => string | undefined,
 ): string | undefined {
   if (list === undefined) return undefined;
-  return Array.isArray(list) ? firstOf(list, flawOfEntry) : `its export "${name}" is not an array`;
+  return Array.isArray(list) ? firstOf(list, validateEntry) : `its export "${name}" is not an array`;
 }
 
-export function flawOfProtocol(protocol: unknown): string | undefined {
-  const flaw = flawOf('protocol', protocol, {
+export function validateProtocol(protocol: unknown): string | undefined {
+  const error = validateShape('protocol', protocol, {
     about: 'string',
     options: 'object',
     roles: 'object',
     clients: 'object',
   });
-  if (flaw !== undefined) return flaw;
+  if (error !== undefined) return error;
   const { name, roles, options } = protocol as { name: string; roles: Properties; options: Properties };
   const called = `protocol "${name}"`;
   if (Object.keys(roles).length === 0) return `${called} has no role`;
-  const roleFlaw = firstOf(Object.entries(roles), ([role, value]) => {
+  const roleError = firstOf(Object.entries(roles), ([role, value]) => {
     const shape = { prefix: 'string', count: 'number', program: 'function' } as const;
-    return flawOf('role', { name: role, ...(value as object) }, shape);
+    return validateShape('role', { name: role, ...(value as object) }, shape);
   });
-  const flawOfNames = roleFlaw ?? flawOfPrefixes(roles as Protocol['roles']);
-  return flawOfNames === undefined ? flawOfOptions(called, options) : `${called}: ${flawOfNames}`;
+  const nameError = roleError ?? validatePrefixes(roles as Protocol['roles']);
+  return nameError === undefined ? validateOptions(called, options) : `${called}: ${nameError}`;
 }
 
-function flawOfWorkload(workload: unknown): string | undefined {
-  const flaw = flawOf('workload', workload, {
+function validateWorkload(workload: unknown): string | undefined {
+  const error = validateShape('workload', workload, {
     about: 'string',
     needs: 'object',
     options: 'object',
     checks: 'object',
     program: 'function',
   });
-  if (flaw !== undefined) return flaw;
+  if (error !== undefined) return error;
   const { name, options } = workload as { name: string; options: Properties };
   const clash = workloadKeys.find((key) => Object.hasOwn(options, key));
   if (clash !== undefined) return `workload "${name}" cannot have an option called "${clash}"`;
-  return flawOfOptions(`workload "${name}"`, options);
+  return validateOptions(`workload "${name}"`, options);
 }
 
-function flawOfCheck(check: unknown): string | undefined {
-  const flaw = flawOf('check', check, { about: 'string', kind: 'string' });
-  if (flaw !== undefined) return flaw;
+function validateCheck(check: unknown): string | undefined {
+  const error = validateShape('check', check, { about: 'string', kind: 'string' });
+  if (error !== undefined) return error;
   const { name, kind, options = {} } = check as { name: string; kind: string; options?: Properties };
   const called = `check "${name}"`;
   switch (kind) {
     case 'always':
     case 'sometimes':
     case 'finally':
-      return flawOf('check', check, { start: 'function' }) ?? flawOfOptions(called, options);
+      return validateShape('check', check, { start: 'function' }) ?? validateOptions(called, options);
     case 'eventually':
     case 'history':
-      return flawOf('check', check, { judge: 'function' }) ?? flawOfOptions(called, options);
+      return validateShape('check', check, { judge: 'function' }) ?? validateOptions(called, options);
     default:
       return `${called} has an unknown kind, "${kind}"`;
   }
 }
 
-function flawOfOptions(called: string, options: Properties): string | undefined {
-  const types: readonly unknown[] = ['duration', 'integer', 'share', 'flag', 'choice'];
+function validateOptions(called: string, options: Properties): string | undefined {
+  const types: readonly unknown[] = ['duration', 'integer', 'share', 'flag', 'choice', 'text'];
   return firstOf(Object.entries(options), ([name, option]) =>
     types.includes((option as { readonly type?: unknown } | null)?.type)
       ? undefined
-      : `${called}: option "${name}" has no known type`,
+      : `${called}: option "${name}" has no known type; expected ${listed(types as string[], 'or')}`,
   );
 }
 
@@ -96,12 +97,12 @@ const examples: Properties = {
   needs:
     "needs: clientKind('…') with a name from the protocol's `clients`, and clientKind imported from skerry",
   start: 'start: (options) => ({ observe(observation) { … } })',
-  judge: 'judge: ({ history }, options) => held',
+  judge: 'judge: ({ history }, options) => passed',
   program: 'program: (…) => async (host) => { … }',
 };
 
 /** The first property that an entry lacks, or that has the wrong type. */
-function flawOf(noun: string, entry: unknown, shape: Shape): string | undefined {
+function validateShape(noun: string, entry: unknown, shape: Shape): string | undefined {
   const properties = (entry ?? {}) as Properties;
   const { name } = properties;
   if (typeof name !== 'string') return `a ${noun} has no "name"`;
@@ -115,11 +116,11 @@ function flawOf(noun: string, entry: unknown, shape: Shape): string | undefined 
 
 function firstOf<T>(
   entries: readonly T[],
-  flawOfEntry: (entry: T) => string | undefined,
+  validateEntry: (entry: T) => string | undefined,
 ): string | undefined {
   for (const entry of entries) {
-    const flaw = flawOfEntry(entry);
-    if (flaw !== undefined) return flaw;
+    const error = validateEntry(entry);
+    if (error !== undefined) return error;
   }
   return undefined;
 }

@@ -243,17 +243,17 @@ export const parseBandwidth = ({ rate, queue }: { rate: number; queue: number })
 export const hostId = text(64).meta({
   id: 'Host',
   description:
-    'The name of a host. Clients are called `c1`, `c2` and so on, servers mostly `n1`, `n2` and so on.',
+    'The name of a machine. Clients are called `c1`, `c2` and so on, servers mostly `n1`, `n2` and so on.',
 });
 
-/** A list of different hosts. */
+/** A list of different machines. */
 export const hostList = z
   .array(hostId)
   .min(1)
   .superRefine((hosts, context) => {
     for (const [index, host] of hosts.entries()) {
       if (hosts.indexOf(host) === index) continue;
-      const message = `host "${host}" is listed twice`;
+      const message = `machine "${host}" is listed twice`;
       report(context, { code: 'duplicate', name: host, message }, [index]);
     }
   });
@@ -271,10 +271,10 @@ const targetNames = [
 
 /** The documentation of targets. */
 export const targetsAbout =
-  'The hosts that a fault affects, chosen when it starts. Servers: `one`, `minority`, `majority`, `all`, `leader` (a random server if there is no leader), `primaries` (all leaders), `ring` (a different server each time). Clients: `one-client`. Or a list of hosts: `[n1, c2]`.';
+  'The machines that a fault affects, chosen when it starts. Servers: `one`, `minority`, `majority`, `all`, `leader` (a random server if there is no leader), `primaries` (all leaders), `ring` (a different server each time). Clients: `one-client`. Or a list of machines: `[n1, c2]`.';
 
 export const targets = z
-  .union([nameOf('target', targetNames, 'a list of hosts: [n1]'), hostList])
+  .union([nameOf('target', targetNames, 'a list of machines: [n1]'), hostList])
   .transform(whenValid((value): Targets => value))
   .meta({ id: 'Targets', description: targetsAbout });
 

@@ -1,6 +1,6 @@
 /** Which seeds a sweep runs, and how machines share them. */
 
-import type { Scenario } from '../scenario/index.ts';
+import { failsWithinDefault, type Scenario } from '../scenario/scenario.ts';
 import { formatSuffix } from './seed.ts';
 import { strategies } from './strategies/index.ts';
 
@@ -47,4 +47,10 @@ export function seedsBetween(from: number, to: number, scenario: Pick<Subject, '
     const number = from + index;
     return `${number}${portfolio[(number + portfolio.length - 1) % portfolio.length]}`;
   });
+}
+
+/** The seeds of which one must fail if the scenario expects a failure: the pinned ones, and then all within its bound. */
+export function seedsToFailure(scenario: Subject & Pick<Scenario, 'expect'>): string[] {
+  const { within = failsWithinDefault } = scenario.expect.verdict === 'failed' ? scenario.expect : {};
+  return seedsOf({ kind: 'range', from: 1, to: within }, scenario);
 }

@@ -18,7 +18,7 @@ import {
   type Timer,
   type Wire,
 } from '../../protocols/host.ts';
-import { copyMessage } from '../../protocols/message.ts';
+import { copyMessage, invalidReply } from '../../protocols/message.ts';
 import type { RandomStream } from '../kernel/choices.ts';
 import type { EventHandle } from '../kernel/event-queue.ts';
 import { CallRefused, PendingCall } from './call.ts';
@@ -97,10 +97,12 @@ class SimulatedHost<W extends Wire> implements SocketHost<W>, Omit<ProcessHost, 
     kind: K,
     handler: (request: RequestOf<W, K>, from: HostId) => ReplyOf<W, K> | Promise<ReplyOf<W, K>>,
   ): void {
-    const { name, number } = this.#kinds.of(kind);
-    const { handlers } = this.#incarnation;
+    const { name, number, registrations } = this.#kinds.of(kind);
+    const { handlers, machine } = this.#incarnation;
     if (handlers[number] !== undefined) throw new Error(`${this.id} already has a handler for '${name}'`);
     handlers[number] = handler as Handler;
+    // Capturing a stack takes microseconds, so it is not repeated after a restart.
+    registrations[machine.index] ??= new Error();
   }
 
   accept(shapes: Shapes<W>): void {
@@ -247,8 +249,11 @@ function succeeded(incarnation: Incarnation, packet: Packet, value: unknown): vo
   try {
     sendReply(incarnation, packet, value === undefined ? null : value);
   } catch (error) {
-    // The value is not a message.
-    failed(incarnation, packet, error);
+    const invalid = invalidReply(packet.kind.name, error);
+    // The handler has returned, so the stack has no line of the program. The caller of `host.on` is the closest one.
+    const callers = packet.kind.registrations[incarnation.machine.index]?.stack?.split('\n').slice(2) ?? [];
+    invalid.stack = [String(invalid), ...callers].join('\n');
+    failed(incarnation, packet, invalid);
   }
 }
 
@@ -286,7 +291,7 @@ function sendRequest(
 function sendReply(incarnation: Incarnation, request: Packet, body: unknown): void {
   if (!incarnation.effect(request.kind.reply, request)) return;
   const { machine } = incarnation;
-  machine.world.freezer.freeze(body);
+  machine.world.freezer.freeze(body, 'reply');
   sendFrozen(machine, request.from, 'reply', request.kind.reply, body, request.call);
 }
 

@@ -52,6 +52,8 @@ export class MessageKind {
   /** Numbers the kinds of a network from 0, as an index for handlers; -1 for replies, which have none. */
   readonly number: number;
   readonly hash: number;
+  /** By machine: an error whose stack shows where the program has registered its handler. */
+  readonly registrations: (Error | undefined)[] = [];
   /** By sender, then receiver. */
   readonly #sent: (Uint32Array | undefined)[];
   #reply: MessageKind | undefined;

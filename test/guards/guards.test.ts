@@ -26,7 +26,7 @@ function within<T>(guards: HeldGuards, task: () => T): T {
   }
 }
 
-const escapes: [what: string, task: () => unknown][] = [
+const sources: [what: string, task: () => unknown][] = [
   ['Date.now', () => Date.now()],
   ['new Date', () => new Date()],
   ['Date', () => Date()],
@@ -53,7 +53,7 @@ const escapes: [what: string, task: () => unknown][] = [
   ['timers.promises.setTimeout', () => delay(1)],
 ];
 
-test.each(escapes)('%s is out of bounds in a slice, and nowhere else', (what, task) => {
+test.each(sources)('%s is out of bounds in a slice, and nowhere else', (what, task) => {
   const { guards, reports } = held();
   expect(() => within(guards, task)).toThrow(NondeterminismError);
   expect(reports).toHaveLength(1);

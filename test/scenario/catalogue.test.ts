@@ -8,7 +8,7 @@ import {
   withModule,
 } from '../../sim/scenario/catalogue.ts';
 import type { Check, Module, Workload } from '../../sim/scenario/content.ts';
-import { editDistance, hintFor, nearest } from '../../sim/scenario/index.ts';
+import { editDistance, hintFor, nearest, readScenario } from '../../sim/scenario/index.ts';
 import { catalogue, parse } from './fixture.ts';
 
 const check: Check = { name: 'x', about: '', kind: 'always', start: () => ({ observe: () => undefined }) };
@@ -69,6 +69,19 @@ describe("a user's module", () => {
     expect(merged.checks.get('x')).toBe(check);
     expect(merged.workloads.get('w')).toBe(workload);
     expect(catalogue.checks.has('x')).toBe(false);
+  });
+
+  it('may have options that are text, and need not state a guarantee', () => {
+    const { guarantee: _, ...rest } = own;
+    const options = { region: { type: 'text', default: 'eu', pattern: '^[a-z]+$', about: '' } };
+    const withText = added('./mine.ts', { protocol: { ...rest, options } });
+    const read = (region: string) =>
+      readScenario(
+        { schema: 1, name: 'a', protocol: './mine.ts', options: { region } },
+        { file: '', catalogue: withText },
+      );
+    expect(read('us')).toMatchObject({ scenario: { options: { region: 'us' } } });
+    expect(read('US')).toMatchObject({ problems: [{ path: 'options.region', code: 'invalid-value' }] });
   });
 
   it('may replace a built-in entry', () => {

@@ -86,6 +86,13 @@ describe('a call', () => {
     });
   });
 
+  test('with `undefined` in its reply is reported with the handler, its line and the field', async () => {
+    const on = (host: LooseHost) => host.on('ping', async () => ({ value: undefined }));
+    const { message, stack } = (await outcome(on)).errors[0]!.error as Error;
+    expect(message).toMatch(/handler for 'ping'.*reply\.value is undefined/);
+    expect(stack!.split('\n')[1]).toMatch(/host\.test\.ts:\d+:\d+/);
+  });
+
   test('times out after `timeoutMs`', async () => {
     const on = (host: LooseHost) => host.on('ping', () => host.clock.sleep(1_000));
     expect(await outcome(on)).toMatchObject({

@@ -2,7 +2,8 @@
 import { describe, expect, test } from 'vitest';
 import { faultKinds, type Scenario } from '../../sim/index.ts';
 import { loadFromValue } from '../../sim/runner/load.ts';
-import { loadedIn, seedsOf, seedsTo, sweepOver } from './zoo.ts';
+import { pinnedRun } from './pins.ts';
+import { judged, loadedIn, seedsOf, seedsTo, sweepOver } from './zoo.ts';
 
 const seedsWithout = seedsOf(2_000, 5);
 const scenarios = await loadedIn('faults');
@@ -16,12 +17,10 @@ test.each(kinds)('%s has a scenario', (kind) => {
 describe.each(scenarios.map((loaded) => [loaded.name, loaded] as const))('%s', (_, loaded) => {
   const { scenario, name } = loaded;
 
-  test('fails at its pinned seeds, by the expected check', async () => {
+  test('is found within its bound, by the expected check', async () => {
     expect(scenario.expect.verdict).toBe('failed');
-    expect(scenario.seeds.length).toBeGreaterThan(0);
-    const { expected, reasons, outcomes } = await sweepOver(loaded, scenario.seeds);
-    const held = outcomes.filter(({ verdict }) => verdict !== 'failed').map(({ seed }) => seed);
-    expect({ expected, reasons, held }).toEqual({ expected: true, reasons: [], held: [] });
+    const { expected, reasons } = judged(loaded, [await pinnedRun(loaded)]);
+    expect({ expected, reasons }).toEqual({ expected: true, reasons: [] });
   });
 
   test('uses no other kind of fault', () => {
@@ -52,8 +51,8 @@ test.each([...faultFree.values()])(`without faults, $name passes ${seedsWithout}
     await loadFromValue(one.name, one.file, one.scenario),
     seedsTo(seedsWithout),
   );
-  const broken = outcomes.filter(({ verdict }) => verdict === 'failed');
-  expect(broken.map(({ seed, violations }) => `seed ${seed}: ${violations[0]?.message}`)).toEqual([]);
+  const failed = outcomes.filter(({ verdict }) => verdict === 'failed');
+  expect(failed.map(({ seed, violations }) => `seed ${seed}: ${violations[0]?.message}`)).toEqual([]);
   // A run in which nothing succeeded would not fail either.
   expect(outcomes.filter(({ verdict }) => verdict === 'passed').length).toBeGreaterThan(
     outcomes.length * 0.9,

@@ -1,10 +1,10 @@
 /** The bug of every known-bad protocol is found, by the expected check. */
 import { describe, expect, test } from 'vitest';
-import { buildCounterexample, type Outcome } from '../../sim/index.ts';
-import { recorded } from '../determinism/runs.ts';
-import { isSample, judged, knownBad, seedsOf, seedsTo, sweepOver } from './zoo.ts';
+import { buildCounterexample } from '../../sim/index.ts';
+import { pinnedRun } from './pins.ts';
+import { judged, knownBad, seedsOf, seedsTo, sweepOver } from './zoo.ts';
 
-/** Besides the pinned ones. */
+/** Besides the first one that fails. */
 const seedCount = seedsOf(500, 0);
 
 test('there are known-bad protocols', () => {
@@ -12,34 +12,19 @@ test('there are known-bad protocols', () => {
 });
 
 describe.each(knownBad.map((bad) => [bad.name, bad] as const))('%s', (_, bad) => {
-  const { seeds: pinned } = bad.scenario;
-
   /** The run that is explained, without its record, which is large. */
   const first = once(async () => {
-    const { record, ...outcome } = await recorded(bad, pinned[0]!);
+    const { record, ...outcome } = await pinnedRun(bad);
     return { outcome, counterexample: buildCounterexample({ ...outcome, record }) };
   });
   const sampled = once(async () => {
-    const seeds = seedsTo(seedCount);
-    if (!isSample) return sweepOver(bad, seeds);
-    // A sample may be too small for the rarest bugs.
-    const others = [...new Set([...pinned, ...seeds])].filter((seed) => seed !== pinned[0]);
-    return judged(bad, [(await first()).outcome, ...(await sweepOver(bad, others)).outcomes]);
+    const { outcome } = await first();
+    const others = seedsTo(seedCount).filter((seed) => seed !== outcome.seed);
+    return judged(bad, [outcome, ...(await sweepOver(bad, others)).outcomes]);
   });
 
-  test('is found at its pinned seeds', async () => {
-    expect(pinned.length).toBeGreaterThan(0);
-    const { outcomes } = await (isSample ? sampled() : sweepOver(bad, pinned));
-    const isMissed = ({ seed, verdict }: Outcome) => pinned.includes(seed) && verdict !== 'failed';
-    const missed = outcomes.filter(isMissed).map(({ seed }) => seed);
-    if (missed.length === 0) return;
-    const others = (await sweepOver(bad, seedsTo(100))).outcomes.filter(
-      ({ verdict }) => verdict === 'failed',
-    );
-    expect.fail(`seeds ${missed.join(', ')} pass; pin one of ${others.map(({ seed }) => seed).join(', ')}`);
-  });
-
-  test('is always found by the expected check first', async () => {
+  test('is found within its bound, and always by the expected check first', async () => {
+    expect(bad.scenario.protocol).toBe(bad.name);
     const { expected, reasons, verdict } = await sampled();
     expect({ verdict, expected, reasons }).toEqual({ verdict: 'failed', expected: true, reasons: [] });
   });

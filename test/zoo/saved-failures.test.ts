@@ -2,7 +2,8 @@
 import { expect, test } from 'vitest';
 import { catalogue } from '../../scenarios/catalogue.ts';
 import { shrink, type Trial } from '../../sim/index.ts';
-import { outcomeOf, recorded } from '../determinism/runs.ts';
+import { outcomeOf } from '../determinism/runs.ts';
+import { failingRun } from './pins.ts';
 import { correct, environment, isLong, knownBad, share } from './zoo.ts';
 
 /** One for each kind of check: always, eventually, finally, and of histories. */
@@ -22,7 +23,7 @@ test.each(chosen.map((bad) => [bad.name, bad] as const))('%s', async (_, bad) =>
   const good = correct.find(
     (other) => JSON.stringify(environment(other)) === JSON.stringify(environment(bad)),
   )!;
-  const outcome = await recorded(bad, bad.scenario.seeds[0]!);
+  const outcome = await failingRun(bad);
   const options = { catalogue, nowMs: () => 0, budget: { events } };
   const { scenario, seed, check } = (await shrink(bad.scenario, outcome, trial, options))!;
   const { violations } = await outcomeOf(scenario, seed);

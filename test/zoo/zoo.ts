@@ -13,9 +13,6 @@ export const isLong = process.env.SKERRY_LONG === '1';
 /** `SKERRY_LONG_SHARE=4` runs a quarter of the seeds of a long run. */
 export const share = Number(process.env.SKERRY_LONG_SHARE ?? 1);
 
-/** Whether so few seeds run that the rarest bugs may be missed. */
-export const isSample = !isLong || share > 1;
-
 /** The number of seeds to run. */
 export const seedsOf = (long: number, sample: number): number => (isLong ? Math.ceil(long / share) : sample);
 

@@ -5,14 +5,14 @@ import { isDiskError } from '../../../protocols/host.ts';
 /** Number and message, by code. */
 const known = new Map([...getSystemErrorMap()].map(([errno, [code, message]]) => [code, { errno, message }]));
 
-interface Place {
+interface SystemCall {
   readonly syscall: string;
   readonly path?: string | undefined;
   readonly dest?: string | undefined;
 }
 
 /** An error like Node's: `ENOENT: no such file or directory, open '/x'`. */
-export function systemError(code: string, { syscall, path, dest }: Place): NodeJS.ErrnoException {
+export function systemError(code: string, { syscall, path, dest }: SystemCall): NodeJS.ErrnoException {
   const { errno, message } = known.get(code)!;
   const names = [path, dest].filter((name) => name !== undefined).map((name) => `'${name}'`);
   const text = `${code}: ${message}, ${syscall}${names.length > 0 ? ` ${names.join(' -> ')}` : ''}`;
@@ -26,9 +26,9 @@ export function systemError(code: string, { syscall, path, dest }: Place): NodeJ
 }
 
 /** What a program sees of a disk fault. The cause tells the simulator that the disk is to blame if nothing catches the error. */
-export function errorFor(reason: unknown, place: Place): unknown {
+export function errorFor(reason: unknown, call: SystemCall): unknown {
   if (!isDiskError(reason)) return reason;
-  const error = systemError(reason.code === 'full' ? 'ENOSPC' : 'EIO', place);
+  const error = systemError(reason.code === 'full' ? 'ENOSPC' : 'EIO', call);
   return Object.defineProperty(error, 'cause', { value: reason, enumerable: false });
 }
 

@@ -21,7 +21,7 @@ export function createFileSystem(
   host: Host<never>,
   project: Project,
   outputs: Outputs,
-  work: ActiveHandles,
+  activeHandles: ActiveHandles,
 ): object {
   const disk = host.disk as SimulatedDisk;
   const tree = new FileTree(disk.immediate, project, outputs, {
@@ -50,9 +50,9 @@ export function createFileSystem(
   async function inTime<T>(steps: Steps<T>): Promise<T> {
     let next = steps.next();
     while (next.done !== true) {
-      work.count += 1;
+      activeHandles.count += 1;
       await disk.delay(next.value.operation);
-      work.count -= 1;
+      activeHandles.count -= 1;
       // As in Node, these errors have no stack. Recording one takes longer than most operations.
       const { stackTraceLimit } = Error;
       Error.stackTraceLimit = 0;

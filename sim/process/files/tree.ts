@@ -17,7 +17,7 @@ const { O_APPEND, O_CREAT, O_EXCL, O_RDONLY, O_TRUNC, O_WRONLY } = constants;
 /** The bits that say whether a file is read or written. */
 const accessMode = 3;
 
-type Place = Parameters<typeof systemError>[1];
+type SystemCall = Parameters<typeof systemError>[1];
 
 interface OpenFile {
   /** The name on the disk when it was opened. */
@@ -34,11 +34,11 @@ const folderNamed = (path: string): string => (path === '/' ? path : `${path}/`)
 const isFolder = (name: string): boolean => name.endsWith('/');
 const parentOf = (path: string): string => path.slice(0, path.lastIndexOf('/')) || '/';
 
-interface Surroundings {
+interface MachineHooks {
   /** The wall clock. */
   nowMs(): number;
   /** Is called after a name was created, changed or removed. */
-  renamed(place: Place): void;
+  renamed(call: SystemCall): void;
 }
 
 /** The paths of each disk for which the project was consulted. What a program has removed must not come back. */
@@ -47,12 +47,12 @@ const consulted = new WeakMap<StoredFiles, Set<string>>();
 /** All paths are absolute and normalized. */
 export class FileTree {
   readonly #disk: ImmediateDisk;
-  readonly #machine: Surroundings;
+  readonly #machine: MachineHooks;
   readonly #outputs: Outputs;
   readonly #project: Project;
   readonly #open = new Map<number, OpenFile>();
 
-  constructor(disk: ImmediateDisk, project: Project, outputs: Outputs, machine: Surroundings) {
+  constructor(disk: ImmediateDisk, project: Project, outputs: Outputs, machine: MachineHooks) {
     this.#disk = disk;
     this.#project = project;
     this.#machine = machine;
@@ -70,55 +70,55 @@ export class FileTree {
   }
 
   mkdir(path: string): void {
-    const place = { syscall: 'mkdir', path };
-    if (this.exists(path)) throw systemError('EEXIST', place);
-    this.#create(folderNamed(path), path, place);
+    const call = { syscall: 'mkdir', path };
+    if (this.exists(path)) throw systemError('EEXIST', call);
+    this.#create(folderNamed(path), path, call);
   }
 
   rmdir(path: string): void {
-    const place = { syscall: 'rmdir', path };
-    const name = this.#existing(path, place);
-    if (!isFolder(name)) throw systemError('ENOTDIR', place);
+    const call = { syscall: 'rmdir', path };
+    const name = this.#existing(path, call);
+    if (!isFolder(name)) throw systemError('ENOTDIR', call);
     this.#adoptBelow(path);
-    if (this.#files.list(name).length > 1) throw systemError('ENOTEMPTY', place);
-    this.#remove(name, path, place);
+    if (this.#files.list(name).length > 1) throw systemError('ENOTEMPTY', call);
+    this.#remove(name, path, call);
   }
 
   unlink(path: string): void {
-    const place = { syscall: 'unlink', path };
-    const name = this.#existing(path, place);
-    if (isFolder(name)) throw systemError('EISDIR', place);
-    this.#remove(name, path, place);
+    const call = { syscall: 'unlink', path };
+    const name = this.#existing(path, call);
+    if (isFolder(name)) throw systemError('EISDIR', call);
+    this.#remove(name, path, call);
   }
 
   /** The names in a folder, sorted. Those of folders end in `/`. */
   readdir(path: string): string[] {
-    const place = { syscall: 'scandir', path };
-    const name = this.#existing(path, place);
-    if (!isFolder(name)) throw systemError('ENOTDIR', place);
+    const call = { syscall: 'scandir', path };
+    const name = this.#existing(path, call);
+    if (!isFolder(name)) throw systemError('ENOTDIR', call);
     this.#adoptBelow(path);
     return this.#files.list(name).filter((below) => /^[^/]+\/?$/.test(below));
   }
 
   rename(path: string, dest: string): void {
-    const place = { syscall: 'rename', path, dest };
-    this.#parent(path, place);
-    this.#parent(dest, place);
-    const from = this.#existing(path, place);
+    const call = { syscall: 'rename', path, dest };
+    this.#parent(path, call);
+    this.#parent(dest, call);
+    const from = this.#existing(path, call);
     const target = this.#nameOf(dest);
     if (path === dest) return;
     for (const folder of [path, dest]) this.#adoptBelow(folder, true);
-    if (isFolder(from) && dest.startsWith(from)) throw systemError('EINVAL', place);
+    if (isFolder(from) && dest.startsWith(from)) throw systemError('EINVAL', call);
     if (target !== undefined && isFolder(target)) {
-      if (!isFolder(from)) throw systemError('EISDIR', place);
-      if (this.#files.list(target).length > 1) throw systemError('ENOTEMPTY', place);
-    } else if (target !== undefined && isFolder(from)) throw systemError('ENOTDIR', place);
+      if (!isFolder(from)) throw systemError('EISDIR', call);
+      if (this.#files.list(target).length > 1) throw systemError('ENOTEMPTY', call);
+    } else if (target !== undefined && isFolder(from)) throw systemError('ENOTDIR', call);
     if (isFolder(from)) {
       for (const below of this.#files.list(from)) this.#files.rename(from + below, `${dest}/${below}`);
     } else this.#files.rename(from, dest);
     this.#touch(parentOf(path));
     this.#touch(parentOf(dest));
-    this.#machine.renamed(place);
+    this.#machine.renamed(call);
   }
 
   utimes(path: string, modifiedMs: number): void {
@@ -127,17 +127,17 @@ export class FileTree {
 
   /** @param flags a combination of `O_` constants */
   open(path: string, flags: number): number {
-    const place = { syscall: 'open', path };
+    const call = { syscall: 'open', path };
     let name = this.#nameOf(path);
     if (name !== undefined && (flags & O_CREAT) !== 0 && (flags & O_EXCL) !== 0) {
-      throw systemError('EEXIST', place);
+      throw systemError('EEXIST', call);
     }
     if (name === undefined && (flags & O_CREAT) !== 0) {
       name = path;
-      this.#create(name, path, place);
+      this.#create(name, path, call);
     }
-    name ??= this.#existing(path, place);
-    if (isFolder(name) && (flags & accessMode) !== O_RDONLY) throw systemError('EISDIR', place);
+    name ??= this.#existing(path, call);
+    if (isFolder(name) && (flags & accessMode) !== O_RDONLY) throw systemError('EISDIR', call);
     if ((flags & O_TRUNC) !== 0 && this.#files.size(name) > 0) this.#disk.truncate(name, 0);
     let fd = 3;
     while (this.#open.has(fd)) fd += 1;
@@ -249,32 +249,32 @@ export class FileTree {
     }
   }
 
-  #existing(path: string, place: Place): string {
+  #existing(path: string, call: SystemCall): string {
     const name = this.#nameOf(path);
     if (name !== undefined) return name;
-    this.#parent(path, place);
-    throw systemError('ENOENT', place);
+    this.#parent(path, call);
+    throw systemError('ENOENT', call);
   }
 
   /** @throws ENOENT, ENOTDIR there is no folder that could contain this path */
-  #parent(path: string, place: Place): void {
+  #parent(path: string, call: SystemCall): void {
     let above = parentOf(path);
     if (this.exists(above) && isFolder(this.#nameOf(above)!)) return;
     while (!this.exists(above)) above = parentOf(above);
-    throw systemError(isFolder(this.#nameOf(above)!) ? 'ENOENT' : 'ENOTDIR', place);
+    throw systemError(isFolder(this.#nameOf(above)!) ? 'ENOENT' : 'ENOTDIR', call);
   }
 
-  #create(name: string, path: string, place: Place): void {
-    this.#parent(path, place);
+  #create(name: string, path: string, call: SystemCall): void {
+    this.#parent(path, call);
     this.#files.create(name).modifiedMs = this.#machine.nowMs();
     this.#touch(parentOf(path));
-    this.#machine.renamed(place);
+    this.#machine.renamed(call);
   }
 
-  #remove(name: string, path: string, place: Place): void {
+  #remove(name: string, path: string, call: SystemCall): void {
     this.#files.remove(name);
     this.#touch(parentOf(path));
-    this.#machine.renamed(place);
+    this.#machine.renamed(call);
   }
 
   /** A folder changes when its entries do. */

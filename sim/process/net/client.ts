@@ -6,10 +6,10 @@ import { createNetwork } from './modules.ts';
 import type { Socket } from './socket.ts';
 
 export function clientOn(host: Host<never>) {
-  const work = new ActiveHandles();
+  const activeHandles = new ActiveHandles();
   const { modules, fetch } = createNetwork(host, {
-    work,
-    setTimeout: createTimers(host.clock, work).setTimeout,
+    activeHandles,
+    setTimeout: createTimers(host.clock, activeHandles).setTimeout,
     // Clients trust every certificate: scenarios name no authorities for them.
     env: () => ({ NODE_TLS_REJECT_UNAUTHORIZED: '0' }),
     readFile: () => '',

@@ -5,9 +5,9 @@ import type { Host } from '../../../protocols/host.ts';
 import { originalOf, unguarded } from '../../guards/guards.ts';
 import { originals } from './net.ts';
 import { type ServerOptions, serverOn } from './server.ts';
-import { Socket, type Surroundings } from './socket.ts';
+import { Socket, type SocketEnvironment } from './socket.ts';
 import { connectTls, secure } from './tls.ts';
-import { TlsSocket, type TlsSurroundings } from './tls-socket.ts';
+import { type TlsEnvironment, TlsSocket } from './tls-socket.ts';
 import type { Unanswered } from './unanswered.ts';
 
 type Callback = (...args: unknown[]) => void;
@@ -24,33 +24,33 @@ interface Scheme extends Required<ServerOptions> {
   connect(options: object): Socket;
 }
 
-const plain = (surroundings: Surroundings): Scheme => ({
+const plain = (environment: SocketEnvironment): Scheme => ({
   Agent: real.Agent,
-  connect: (options) => new Socket(surroundings, { allowHalfOpen: false }).connect(options),
+  connect: (options) => new Socket(environment, { allowHalfOpen: false }).connect(options),
   created() {},
-  newSocket: (options) => new Socket(surroundings, options),
+  newSocket: (options) => new Socket(environment, options),
 });
 
-const encrypted = (surroundings: TlsSurroundings): Scheme => ({
+const encrypted = (environment: TlsEnvironment): Scheme => ({
   Agent: RealHttpsAgent,
-  connect: (options) => connectTls(surroundings, [options]),
+  connect: (options) => connectTls(environment, [options]),
   created(server, [options]) {
-    secure(surroundings, server, { ALPNProtocols: ['http/1.1'], ...(options as object) });
+    secure(environment, server, { ALPNProtocols: ['http/1.1'], ...(options as object) });
     server.on('tlsClientError', (error, socket: TlsSocket) => {
       if (!server.emit('clientError', error, socket)) socket.destroy();
     });
   },
-  newSocket: (options) => new TlsSocket(surroundings, options),
+  newSocket: (options) => new TlsSocket(environment, options),
 });
 
 /** @param host logs the requests that it has answered */
 export function createHttp(
-  surroundings: TlsSurroundings,
+  environment: TlsEnvironment,
   host: Host<never>,
   unanswered: Unanswered,
   isEncrypted: boolean,
 ): Pick<typeof http, 'request'> {
-  const scheme = isEncrypted ? encrypted(surroundings) : plain(surroundings);
+  const scheme = isEncrypted ? encrypted(environment) : plain(environment);
   /** Node would take the date of responses from the real clock. */
   class ServerResponse extends real.ServerResponse {
     constructor(...args: ConstructorParameters<typeof http.ServerResponse>) {
@@ -68,7 +68,7 @@ export function createHttp(
       response.once('finish', () => host.log('request', { method, url, status: response.statusCode }));
     });
   };
-  const Plain = serverOn(real.Server, surroundings, { created, newSocket: scheme.newSocket });
+  const Plain = serverOn(real.Server, environment, { created, newSocket: scheme.newSocket });
   const withResponse = (args: readonly unknown[]): unknown[] => {
     const [first, ...rest] = args;
     return typeof first === 'object' && first !== null

@@ -6,30 +6,30 @@ import { createHttp } from './http.ts';
 import { createDns, createNet } from './net.ts';
 import { Network } from './network.ts';
 import { createTls } from './tls.ts';
-import type { TlsSurroundings } from './tls-socket.ts';
+import type { TlsEnvironment } from './tls-socket.ts';
 import { Unanswered } from './unanswered.ts';
 
 /** What the network needs to know of a process. */
-interface Process extends Omit<TlsSurroundings, 'network'> {
-  readonly work: ActiveHandles;
+interface Process extends Omit<TlsEnvironment, 'network'> {
+  readonly activeHandles: ActiveHandles;
 }
 
 /** Nothing is created before the program asks for it: many processes start in every run. */
-export function createNetwork(host: Host<never>, { work, ...process }: Process) {
+export function createNetwork(host: Host<never>, { activeHandles, ...process }: Process) {
   let network: Network | undefined;
-  const surroundings = once(() => {
-    network = new Network(host, work);
+  const environment = once(() => {
+    network = new Network(host, activeHandles);
     return { network, ...process };
   });
-  const net = once(() => createNet(surroundings()));
-  const dns = once(() => createDns(surroundings().network));
+  const net = once(() => createNet(environment()));
+  const dns = once(() => createDns(environment().network));
   const http = once(() => {
     const own = host.mount<Record<string, never>>('http');
     const unanswered = new Unanswered(own);
-    const of = (isEncrypted: boolean) => () => createHttp(surroundings(), own, unanswered, isEncrypted);
+    const of = (isEncrypted: boolean) => () => createHttp(environment(), own, unanswered, isEncrypted);
     return { plain: once(of(false)), encrypted: once(of(true)) };
   });
-  const tls = once(() => createTls(surroundings()));
+  const tls = once(() => createTls(environment()));
   const own = once(() => createFetch({ 'http:': http().plain, 'https:': http().encrypted }));
   const fetch: typeof globalThis.fetch = (...args) => own()(...args);
   return {

@@ -4,7 +4,7 @@ import { promisify } from 'node:util';
 import { originalOf } from '../../guards/guards.ts';
 import type { Network } from './network.ts';
 import { serverOn } from './server.ts';
-import { lookUp, Socket, type Surroundings } from './socket.ts';
+import { lookUp, Socket, type SocketEnvironment } from './socket.ts';
 
 type Callback = (...args: unknown[]) => void;
 
@@ -16,10 +16,10 @@ export function originals<T extends object>(module: T): T {
   return Object.fromEntries(Object.entries(module).map(([name, value]) => [name, originalOf(value)])) as T;
 }
 
-export function createNet(surroundings: Surroundings): object {
+export function createNet(environment: SocketEnvironment): object {
   const OwnSocket = class extends Socket {
     constructor(options?: object) {
-      super(surroundings, options);
+      super(environment, options);
     }
   };
   Object.defineProperty(OwnSocket, 'name', { value: 'Socket' });
@@ -27,7 +27,7 @@ export function createNet(surroundings: Surroundings): object {
   Object.defineProperty(OwnSocket, Symbol.hasInstance, {
     value: (value: unknown) => value instanceof Socket,
   });
-  const Server = serverOn(real.Server, surroundings);
+  const Server = serverOn(real.Server, environment);
   const connect = (...args: unknown[]) => {
     const [first] = args;
     return new OwnSocket(typeof first === 'object' && first !== null ? first : {}).connect(...args);
@@ -57,9 +57,9 @@ export function createDns(
   network: Network,
 ): { readonly promises: object } & Readonly<Record<string, unknown>> {
   const all = async (name: string) => {
-    network.work.count += 1;
+    network.activeHandles.count += 1;
     const first = await lookUp(network, name).finally(() => {
-      network.work.count -= 1;
+      network.activeHandles.count -= 1;
     });
     const { names } = network;
     return [...new Set([first, ...names.resolve(name)])].map((host) => names.addressOf(host));

@@ -118,14 +118,14 @@ export class Link {
 export class Network {
   readonly host: SocketHost<SocketWire>;
   readonly names: Names;
-  readonly work: ActiveHandles;
+  readonly activeHandles: ActiveHandles;
   readonly #acceptors = new Map<number, Acceptor>();
   readonly #links = new Map<string, Link>();
   #nextPort: number;
   #channels = 0;
 
-  constructor(host: Host<never>, work: ActiveHandles) {
-    this.work = work;
+  constructor(host: Host<never>, activeHandles: ActiveHandles) {
+    this.activeHandles = activeHandles;
     this.host = host.mount<SocketWire>('tcp') as SocketHost<SocketWire>;
     this.names = new Names(host.id, host.peers);
     this.#nextPort = portsMin + this.host.random.below(portsMax - portsMin, 'first port');

@@ -2,7 +2,7 @@
 import type { EventEmitter } from 'node:events';
 import { unguarded } from '../../guards/guards.ts';
 import { Handle } from '../active-handles.ts';
-import { Socket, type Surroundings } from './socket.ts';
+import { Socket, type SocketEnvironment } from './socket.ts';
 
 type Callback = (...args: unknown[]) => void;
 type Constructor = abstract new (...args: never[]) => EventEmitter;
@@ -30,10 +30,10 @@ export interface ServerOptions {
 /** Derives a class from one of Node's servers that listens on the simulated network. */
 export function serverOn<T extends Constructor>(
   Real: T,
-  surroundings: Surroundings,
-  { created, newSocket = (options) => new Socket(surroundings, options) }: ServerOptions = {},
+  environment: SocketEnvironment,
+  { created, newSocket = (options) => new Socket(environment, options) }: ServerOptions = {},
 ): T {
-  const { network } = surroundings;
+  const { network } = environment;
   const states = new WeakMap<object, Listening>();
   const stateOf = (server: object): Listening => states.get(server)!;
 
@@ -41,7 +41,7 @@ export function serverOn<T extends Constructor>(
   function Server(this: AnyServer | undefined, ...args: unknown[]): unknown {
     if (!(this instanceof (Server as unknown as Constructor))) return Reflect.construct(Server, args);
     unguarded(() => Reflect.apply(Real as unknown as Callback, this, args));
-    const handle = new Handle(network.work);
+    const handle = new Handle(network.activeHandles);
     states.set(this, { handle, port: undefined, sockets: new Set(), isClosing: false });
     created?.(this, args);
     return this;

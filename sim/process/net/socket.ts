@@ -13,7 +13,7 @@ interface Timeout {
 }
 
 /** What sockets need of their process. */
-export interface Surroundings {
+export interface SocketEnvironment {
   readonly network: Network;
   readonly setTimeout: (task: () => void, ms: number) => Timeout;
 }
@@ -38,7 +38,7 @@ export class Socket extends Duplex implements End {
   remoteFamily: string | undefined;
   localAddress: string | undefined;
   localPort: number | undefined;
-  readonly #surroundings: Surroundings;
+  readonly #environment: SocketEnvironment;
   #link: Link | undefined;
   readonly #handle: Handle;
   #idle: Timeout | undefined;
@@ -49,7 +49,7 @@ export class Socket extends Duplex implements End {
   /** Bytes that were passed to the program, and not reported yet. */
   #unreported = 0;
 
-  constructor(surroundings: Surroundings, options: DuplexOptions = {}) {
+  constructor(environment: SocketEnvironment, options: DuplexOptions = {}) {
     const { allowHalfOpen = false, readableHighWaterMark, writableHighWaterMark, signal } = options;
     super({
       allowHalfOpen,
@@ -60,8 +60,8 @@ export class Socket extends Duplex implements End {
       ...(writableHighWaterMark !== undefined && { writableHighWaterMark }),
       ...(signal && { signal }),
     });
-    this.#surroundings = surroundings;
-    this.#handle = new Handle(surroundings.network.work);
+    this.#environment = environment;
+    this.#handle = new Handle(environment.network.activeHandles);
   }
 
   /** Takes over a connection that a server has accepted. */
@@ -107,7 +107,7 @@ export class Socket extends Duplex implements End {
   }
 
   async #open(host: string, port: number): Promise<void> {
-    const { network } = this.#surroundings;
+    const { network } = this.#environment;
     const peer = await lookUp(network, host);
     if (this.destroyed) return;
     this.emit('lookup', null, network.names.addressOf(peer), 4, host);
@@ -118,7 +118,7 @@ export class Socket extends Duplex implements End {
   }
 
   #attach(link: Link): void {
-    const { names, host } = this.#surroundings.network;
+    const { names, host } = this.#environment.network;
     this.#link = link;
     link.end = this;
     this.remoteAddress = names.addressOf(link.peer);
@@ -246,7 +246,7 @@ export class Socket extends Duplex implements End {
     this.#idle?.close();
     this.#idle =
       this.timeout > 0 && !this.destroyed
-        ? this.#surroundings.setTimeout(() => this.emit('timeout'), this.timeout).unref()
+        ? this.#environment.setTimeout(() => this.emit('timeout'), this.timeout).unref()
         : undefined;
   }
 

@@ -5,7 +5,7 @@
 import tls from 'node:tls';
 import { originalOf } from '../../guards/guards.ts';
 import { judge } from './certificates.ts';
-import { Socket, type Surroundings } from './socket.ts';
+import { Socket, type SocketEnvironment } from './socket.ts';
 
 type Callback = (error?: Error | null) => void;
 
@@ -13,7 +13,7 @@ type Callback = (error?: Error | null) => void;
 const checkServerIdentity = originalOf(tls.checkServerIdentity);
 
 /** What TLS needs of its process besides the network. */
-export interface TlsSurroundings extends Surroundings {
+export interface TlsEnvironment extends SocketEnvironment {
   /** The current environment variables. */
   readonly env: () => Readonly<Record<string, string | undefined>>;
   readonly readFile: (path: string) => string;
@@ -63,7 +63,7 @@ export class TlsSocket extends Socket {
   /** The name that the client has asked for. */
   servername: string | false = false;
   alpnProtocol: string | false | null = null;
-  readonly #surroundings: TlsSurroundings;
+  readonly #environment: TlsEnvironment;
   /** Handles the next message of the handshake; undefined afterwards. */
   #next: ((message: Message) => void) | undefined;
   #unread = Buffer.alloc(0);
@@ -71,9 +71,9 @@ export class TlsSocket extends Socket {
   #own = '';
   #peer: object = {};
 
-  constructor(surroundings: TlsSurroundings, options: object = {}) {
-    super(surroundings, options);
-    this.#surroundings = surroundings;
+  constructor(environment: TlsEnvironment, options: object = {}) {
+    super(environment, options);
+    this.#environment = environment;
     // Until a side is chosen, there is nothing to read.
     this.#next = () => {};
   }
@@ -167,7 +167,7 @@ export class TlsSocket extends Socket {
 
   /** Returns why the certificate of the peer is not trusted. */
   #judge(certificates: string, { authorities }: SecureContext): Error | undefined {
-    const { network, env, readFile } = this.#surroundings;
+    const { network, env, readFile } = this.#environment;
     const { NODE_EXTRA_CA_CERTS: extra } = env();
     const trusted = authorities ?? (extra === undefined ? '' : readFile(extra));
     const { peer, error } = judge(certificates, trusted, network.host.clock.now());
@@ -176,7 +176,7 @@ export class TlsSocket extends Socket {
   }
 
   #rejects({ rejectUnauthorized }: TlsOptions): boolean {
-    return rejectUnauthorized ?? this.#surroundings.env().NODE_TLS_REJECT_UNAUTHORIZED !== '0';
+    return rejectUnauthorized ?? this.#environment.env().NODE_TLS_REJECT_UNAUTHORIZED !== '0';
   }
 
   #isSecure(): void {

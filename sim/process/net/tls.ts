@@ -10,9 +10,9 @@ import { connectArguments, Socket } from './socket.ts';
 import {
   type SecureContext,
   type Side,
+  type TlsEnvironment,
   type TlsOptions,
   TlsSocket,
-  type TlsSurroundings,
 } from './tls-socket.ts';
 
 type Listener = (...args: unknown[]) => void;
@@ -55,7 +55,7 @@ const sideOf = (options: Options): Side => ({
  * Makes a server expect TLS on its connections. Its listeners then receive only those that are secure.
  * @param given the options of the server, if it has some
  */
-export function secure({ setTimeout }: TlsSurroundings, server: EventEmitter, given: unknown): void {
+export function secure({ setTimeout }: TlsEnvironment, server: EventEmitter, given: unknown): void {
   const options: Options = typeof given === 'object' && given !== null ? given : {};
   let own = sideOf(options);
   const others: { readonly pattern: RegExp; readonly context: SecureContext }[] = [];
@@ -103,11 +103,11 @@ export function secure({ setTimeout }: TlsSurroundings, server: EventEmitter, gi
 }
 
 /** Opens a connection, with the arguments of `tls.connect`. */
-export function connectTls(surroundings: TlsSurroundings, args: readonly unknown[]): TlsSocket {
+export function connectTls(environment: TlsEnvironment, args: readonly unknown[]): TlsSocket {
   const { options: given, listener } = connectArguments(args);
   const more = args.find((one, index) => index > 0 && typeof one === 'object' && one !== null);
   const options = { ...given, ...(more as Options | undefined) } as Options;
-  const socket = new TlsSocket(surroundings, options);
+  const socket = new TlsSocket(environment, options);
   if (listener !== undefined) socket.once('secureConnect', listener);
   if (options.socket instanceof Socket) socket.takeOver(options.socket);
   else if (options.socket) throw new Error('TLS is simulated only on connections of net');
@@ -116,10 +116,10 @@ export function connectTls(surroundings: TlsSurroundings, args: readonly unknown
   return socket;
 }
 
-export function createTls(surroundings: TlsSurroundings): object {
+export function createTls(environment: TlsEnvironment): object {
   const OwnSocket = class TLSSocket extends TlsSocket {
     constructor(socket: Socket, options: Options & { readonly isServer?: boolean } = {}) {
-      super(surroundings, options);
+      super(environment, options);
       this.takeOver(socket);
       if (options.isServer === true)
         this.awaitGreeting(
@@ -132,9 +132,9 @@ export function createTls(surroundings: TlsSurroundings): object {
   Object.defineProperty(OwnSocket, Symbol.hasInstance, {
     value: (value: unknown) => value instanceof TlsSocket,
   });
-  const Server = serverOn(originals(net).Server, surroundings, {
-    created: (server, [options]) => secure(surroundings, server, options),
-    newSocket: (options) => new TlsSocket(surroundings, options),
+  const Server = serverOn(originals(net).Server, environment, {
+    created: (server, [options]) => secure(environment, server, options),
+    newSocket: (options) => new TlsSocket(environment, options),
   });
   return {
     checkServerIdentity,
@@ -147,7 +147,7 @@ export function createTls(surroundings: TlsSurroundings): object {
     DEFAULT_ECDH_CURVE,
     TLSSocket: OwnSocket,
     Server,
-    connect: (...args: unknown[]) => connectTls(surroundings, args),
+    connect: (...args: unknown[]) => connectTls(environment, args),
     createServer: (...args: unknown[]) => Reflect.construct(Server, args) as tls.Server,
     // No public authority knows simulated machines.
     rootCertificates: [],

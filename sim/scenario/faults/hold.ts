@@ -7,7 +7,7 @@ import { notation, writeTargets } from './notation.ts';
 export const hold = notation({
   kind: 'hold',
   about: 'packets that are held back and then released',
-  text: 'Packets from and to the targets wait until the fault ends; none is lost. They are then delivered in the order in which they arrived (`release: in-order`, the default), or all at the same time in random order (`at-once`). If the fault lasts until the recovery phase, packets from or to hosts outside the core are not released.',
+  text: 'Packets from and to the targets wait until the fault ends; none is lost. They are then delivered in the order in which they arrived (`release: in-order`, the default), or all at the same time in random order (`at-once`). If the fault lasts until the recovery phase, packets from or to machines outside the core are not released.',
   examples: [
     '{ at: 2s, for: 3s, hold: leader }',
     '{ at: 2s, for: 3s, hold: { targets: minority, release: at-once } }',

@@ -19,11 +19,11 @@ export const members = notation({
   ],
   schema: map({
     add: z
-      .union([nameOf('spare server', ['one-spare'], 'a list of hosts: [n4]'), hostList])
+      .union([nameOf('spare server', ['one-spare'], 'a list of machines: [n4]'), hostList])
       .optional()
-      .describe('The spare servers that join: a random one, or a list of hosts.'),
+      .describe('The spare servers that join: a random one, or a list of machines.'),
     addLearner: z
-      .union([nameOf('spare server', ['one-spare'], 'a list of hosts: [n4]'), hostList])
+      .union([nameOf('spare server', ['one-spare'], 'a list of machines: [n4]'), hostList])
       .optional()
       .describe('The spare servers that join as learners, likewise. Only for protocols with learners.'),
     remove: targets.optional().describe('The members that leave.'),

@@ -9,7 +9,7 @@ import { notation, writeTargets } from './notation.ts';
 export const packet = notation({
   kind: 'packet',
   about: 'links that lose, duplicate, delay, reorder or corrupt packets',
-  text: 'Affects all links from and to the targets, in addition to what `network` says. A host drops corrupt packets that it receives; with `network: { checksums: false }` the program gets them, with one value changed. With `rare: true`, all of this happens to the first message of each kind on a link, and less and less often to later ones: an election may suffer, but few heartbeats do.',
+  text: 'Affects all links from and to the targets, in addition to what `network` says. A machine drops corrupt packets that it receives; with `network: { checksums: false }` the program gets them, with one value changed. With `rare: true`, all of this happens to the first message of each kind on a link, and less and less often to later ones: an election may suffer, but few heartbeats do.',
   examples: [
     '{ at: 2s, for: 3s, packet: { targets: minority, loss: 20%, duplicate: 5%, delay: 50ms } }',
     '{ at: 2s, for: 3s, packet: { targets: one, reorder: { odds: 30%, by: 20ms } } }',

@@ -19,16 +19,16 @@ const groups = z
         const before = seen.get(host) ?? group;
         seen.set(host, before);
         if (before === group) continue;
-        const message = `host "${host}" is in two groups`;
+        const message = `machine "${host}" is in two groups`;
         report(context, { code: 'duplicate', name: host, message }, [group, index]);
       }
     }
   })
-  .describe('Groups of hosts that cannot reach each other. Hosts in no group reach all others.');
+  .describe('Groups of machines that cannot reach each other. Machines in no group reach all others.');
 
 export const partition = notation({
   kind: 'partition',
-  about: 'hosts that cannot reach each other',
+  about: 'machines that cannot reach each other',
   text: 'Packets across the partition are lost, including those already under way (unless `network: { partitions: send }`). `isolate` cuts servers off from all other servers; clients still reach them. `one-way` blocks one direction only. `halves` separates a random majority of the servers, as small as possible, from the others; clients are on random sides. `bridge` makes two halves and leaves one server that reaches both. With `ring`, every server reaches a majority, but a different one each. `random` blocks a third of the links between servers, each direction by itself.',
   examples: [
     '{ at: 2s, for: 3s, partition: { groups: [[n1, n2], [n3]] } }',
@@ -59,7 +59,7 @@ export const partition = notation({
         return shape === undefined ? z.NEVER : { kind: 'partition', shape, targets: value.isolate! };
       }),
     )
-    .describe('Separates hosts from each other.'),
+    .describe('Separates machines from each other.'),
   write(fault) {
     switch (fault.shape) {
       case 'groups':

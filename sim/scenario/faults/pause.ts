@@ -6,8 +6,8 @@ import { notation, writeTargets } from './notation.ts';
 
 export const pause = notation({
   kind: 'pause',
-  about: 'hosts that freeze and then continue',
-  text: 'Packets and timers of the targets wait while their clocks advance. When the fault ends, the hosts process everything late, as after a long garbage collection or the suspension of a virtual machine.',
+  about: 'machines that freeze and then continue',
+  text: 'Packets and timers of the targets wait while their clocks advance. When the fault ends, the machines process everything late, as after a long garbage collection or the suspension of a virtual machine.',
   examples: ['{ at: 2s, for: 3s, pause: { targets: one-client } }'],
   schema: z
     .union([targets, map({ targets })])

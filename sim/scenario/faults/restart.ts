@@ -15,11 +15,11 @@ export const restart = notation({
   schema: map({
     targets,
     how: nameOf('way to stop', ['stop', 'crash']).prefault('stop'),
-    down: distribution.prefault('200ms').describe('How long each host is down.'),
+    down: distribution.prefault('200ms').describe('How long each machine is down.'),
     gap: distribution
       .prefault('1s')
-      .describe('The time between the start of a host and the stop of the next.'),
-    rounds: whole(1, 1_000).prefault(1).describe('How often each host is restarted.'),
+      .describe('The time between the start of a machine and the stop of the next.'),
+    rounds: whole(1, 1_000).prefault(1).describe('How often each machine is restarted.'),
   })
     .transform(whenValid((value): FaultOf<'restart'> => ({ kind: 'restart', ...value })))
     .describe('Restarts the targets one after another.'),

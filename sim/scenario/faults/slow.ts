@@ -6,8 +6,8 @@ import { notation, writeTargets } from './notation.ts';
 
 export const slow = notation({
   kind: 'slow',
-  about: 'hosts with a slow processor',
-  text: 'Each event of the targets (a packet, a timer, the end of a disk operation) takes `cost`. A host handles one event at a time, so events queue up if they arrive faster than that.',
+  about: 'machines with a slow processor',
+  text: 'Each event of the targets (a packet, a timer, the end of a disk operation) takes `cost`. A machine handles one event at a time, so events queue up if they arrive faster than that.',
   examples: ['{ at: 2s, for: 3s, slow: { targets: leader, cost: { dist: exponential, mean: 20ms } } }'],
   schema: map({ targets, cost: distribution.describe('The processing time of each event.') })
     .transform(

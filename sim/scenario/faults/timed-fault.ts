@@ -21,13 +21,13 @@ const trigger = z
       event: text(200)
         .optional()
         .describe(
-          'Something that a program logs or that happens to a host, such as `leader elected` or `boot`.',
+          'Something that a program logs or that happens to a machine, such as `leader elected` or `boot`.',
         ),
       state: z
         .record(z.string(), z.union([z.string(), z.number(), z.boolean(), z.null()]))
         .optional()
-        .describe('Fields of the state that a host exposes, such as `{ role: leader }`.'),
-      host: hostId.optional().describe('Only this host. Default: any host.'),
+        .describe('Fields of the state that a machine exposes, such as `{ role: leader }`.'),
+      host: hostId.optional().describe('Only this machine. Default: any machine.'),
     }),
   ])
   .transform(
@@ -45,7 +45,7 @@ const trigger = z
       });
     }),
   )
-  .describe('Starts the fault when an event is logged, or when a host begins to expose a state.');
+  .describe('Starts the fault when an event is logged, or when a machine begins to expose a state.');
 
 const timing = {
   at: duration
@@ -74,7 +74,7 @@ export const timedFault = map(
       .describe(
         'Identifies the random choices of the fault, which otherwise change if it moves to another position in the list.',
       ),
-    restartAfter: positiveDuration.optional().describe('For `kill`: when the hosts restart.'),
+    restartAfter: positiveDuration.optional().describe('For `kill`: when the machines restart.'),
   },
   { noun: 'fault kind', keys: faultKinds },
 )

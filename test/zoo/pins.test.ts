@@ -1,0 +1,26 @@
+/** The known bugs outside the zoo, and what happens when a pin is stale. */
+import { expect, test } from 'vitest';
+import { loadedNamed } from '../determinism/runs.ts';
+import { failingRun, pinnedRun } from './pins.ts';
+import { loadedIn } from './zoo.ts';
+
+const folders = ['demo', 'lessons', 'programs', 'programs/proper-lockfile', 'programs/yjs', 'regressions'];
+const failing = (await Promise.all(folders.map(loadedIn)))
+  .flat()
+  .filter(({ scenario }) => scenario.expect.verdict === 'failed');
+
+test.each(failing)('$name is found within its bound, by the expected check', async (loaded) => {
+  const { violations } = await pinnedRun(loaded);
+  expect({ by: violations[0]!.check, ...loaded.scenario.expect }).toMatchObject({ by: violations[0]!.check });
+});
+
+test('a bug that is gone is not found', async () => {
+  const loaded = await loadedNamed('demo/unsynced');
+  const scenario = {
+    ...loaded.scenario,
+    protocol: 'raft',
+    seeds: [],
+    expect: { verdict: 'failed', within: 2 },
+  } as const;
+  await expect(failingRun({ ...loaded, scenario })).rejects.toThrow('within 2 seeds');
+});
