@@ -3,7 +3,7 @@
  * `npm run bench -- messages "call 5"` selects benchmarks whose names contain one of the words. `ROUNDS` and
  * `ROUND_MS` in the environment make it longer: Raft takes seconds to warm up.
  * `npm run bench -- check` checks histories of `OPERATIONS_MIN` to `OPERATIONS_MAX` operations, once each.
- * `npm run bench -- porcupine` judges histories side by side with Porcupine, if Go is installed.
+ * `npm run bench -- histories` writes histories of up to `OPERATIONS_MAX` operations to `.skerry/histories`, for other checkers.
  * `npm run bench -- processors` runs a sweep of `SEEDS` seeds with 1, 2, 4 … processors.
  * `npm run bench -- processes` measures ordinary Node programs on simulated machines.
  * `npm run bench -- gossip` counts rounds and messages instead of time.
@@ -12,11 +12,11 @@
 import { baseline } from './baseline.ts';
 import { judging } from './check.ts';
 import { spreading } from './gossip.ts';
+import { exportHistories } from './histories.ts';
 import { measure } from './measure.ts';
 import { messages } from './messages.ts';
 import { peers } from './peers.ts';
 import { placement } from './placement.ts';
-import { besidePorcupine } from './porcupine.ts';
 import { processes } from './processes.ts';
 import { processors } from './processors.ts';
 import { raft } from './raft.ts';
@@ -27,8 +27,10 @@ import { transactionJudging } from './transactions.ts';
 const words = process.argv.slice(2);
 if (words.includes('check')) {
   judging(Number(process.env.OPERATIONS_MIN ?? 0), Number(process.env.OPERATIONS_MAX ?? 1_000_000));
-} else if (words.includes('porcupine')) {
-  besidePorcupine(Number(process.env.OPERATIONS_MAX ?? 1_000_000));
+} else if (words.includes('histories')) {
+  console.log(
+    exportHistories('.skerry/histories', Number(process.env.OPERATIONS_MAX ?? 1_000_000)).join('\n'),
+  );
 } else if (words.includes('processors')) {
   await processors(Number(process.env.SEEDS ?? 500));
 } else if (words.includes('processes')) {
