@@ -8,6 +8,7 @@
  * Unhandled rejections, and errors thrown in microtasks and next-ticks, belong to the simulated program during a slice.
  * They go to the slice's `onUnhandled`, and neither end the process nor reach other listeners.
  */
+import { runInThisContext } from 'node:vm';
 import { Heartbeat } from '../kernel/heartbeat.ts';
 import type { Pump } from '../kernel/loop.ts';
 
@@ -32,6 +33,8 @@ const { setImmediate, queueMicrotask } = globalThis;
 const { nextTick } = process;
 const nowMs = performance.now.bind(performance);
 const { memoryUsage } = process;
+/** jest gives each test file a copy of `process`, which hears of no unhandled errors. */
+const realProcess: NodeJS.Process = runInThisContext('process');
 
 /** Measuring the memory takes as long as a tenth of a small run. */
 const memoryEveryMs = 50;
@@ -100,10 +103,10 @@ function closeSlice(slice: Slice): void {
 /** Listens to unhandled errors of this process, and returns a function that stops listening. */
 function takeOver(): () => void {
   const events = ['unhandledRejection', 'uncaughtException'] as const;
-  const listeners = events.map((event) => process.rawListeners(event));
+  const listeners = events.map((event) => realProcess.rawListeners(event));
   for (const event of events) {
-    process.removeAllListeners(event);
-    process.on(event as 'unhandledRejection', unhandled);
+    realProcess.removeAllListeners(event);
+    realProcess.on(event as 'unhandledRejection', unhandled);
   }
   const theirs = { nextTick: process.nextTick, queueMicrotask: globalThis.queueMicrotask };
   process.nextTick = nextTickCaught;
@@ -112,8 +115,8 @@ function takeOver(): () => void {
     process.nextTick = theirs.nextTick;
     globalThis.queueMicrotask = theirs.queueMicrotask;
     for (const [index, event] of events.entries()) {
-      process.removeAllListeners(event);
-      for (const listener of listeners[index]!) process.on(event, listener as () => void);
+      realProcess.removeAllListeners(event);
+      for (const listener of listeners[index]!) realProcess.on(event, listener as () => void);
     }
   };
 }

@@ -60,24 +60,24 @@ expect.extend({
   },
 });
 
-interface SimulationMatchers<R = unknown> {
+interface SimulationMatchers {
   /**
    * A history (operations, events, or text in any format that `skerry check` reads) could have come from one copy that
    * does one thing at a time. `model`: the name of one, or your own.
    */
-  toBeLinearizable(model: string | Model): R;
+  toBeLinearizable(model: string | Model): void;
   /**
    * A check held, or all of them: in the world of a simulation, an outcome, the result of `check`; or in a scenario (a
    * file or a value), which is run for it, so that the matcher must be awaited.
    */
-  toHold(check?: string, options?: CheckOptions): R;
+  toHold(check?: string, options?: CheckOptions): void | Promise<void>;
   /** Runs a scenario (a file or a value) twice with each of three seeds; to be awaited. */
-  toBeDeterministic(options?: CheckOptions): Promise<R>;
+  toBeDeterministic(options?: CheckOptions): Promise<void>;
 }
 
 declare module 'vitest' {
-  // biome-ignore lint/suspicious/noExplicitAny: an interface is merged only with the same parameters.
-  interface Matchers<T = any> extends SimulationMatchers<T> {}
+  // Without type parameters, because they differ between versions of vitest.
+  interface Matchers extends SimulationMatchers {}
 }
 
 export type { HistoryInput } from './matchers.ts';
