@@ -1,42 +1,51 @@
 import { availableParallelism } from 'node:os';
 import { defineConfig } from 'vitest/config';
 import { BaseSequencer, type TestSpecification } from 'vitest/node';
+import { SkippedReporter } from './test/skipped-reporter.ts';
 
 const isLong = process.env.SKERRY_LONG === '1';
 
-/** Tests that start the built program or install the package. They take longer than all others together. */
-const programs = [
-  'test/cli/**/*.test.ts',
-  'test/determinism/versions.test.ts',
-  'test/testing/pools.test.ts',
-  'test/package.test.ts',
-  'test/protocols/real-hosts.test.ts',
-  'test/reports/docs.test.ts',
-  'test/page/**/*.test.ts',
-];
-/** `too` runs them with all others, `only` runs nothing else. By default they run only if the command names them. */
-const asked = process.env.SKERRY_PROGRAMS;
-const named = process.argv.slice(2).filter((word) => word.startsWith('test/'));
-const isNamed = (pattern: string) =>
-  named.some((word) => word.startsWith(pattern.replace('/**/*.test.ts', '')));
-const leftOut = asked === undefined ? programs.filter((pattern) => !isNamed(pattern)) : [];
-
 /**
- * Starts with the sweeps, which take longest. In a fresh checkout, vitest would start with the largest files, and one
- * processor would be idle in the end.
+ * Tests that start the built program or install the package, the slowest first. They take longer than all others together.
+ * They run with `SKERRY_PROGRAMS=1`, or if the command names them.
  */
-class SweepsFirst extends BaseSequencer {
+const programs = [
+  'test/reports/docs.test.ts',
+  'test/package.test.ts',
+  'test/determinism/versions.test.ts',
+  'test/page/',
+  'test/cli/',
+  'test/testing/pools.test.ts',
+  'test/protocols/real-hosts.test.ts',
+];
+const onlyPrograms = process.env.SKERRY_PROGRAMS === '1';
+const named = process.argv.slice(2).filter((word) => word.startsWith('test/'));
+const isNamed = (path: string) => named.some((word) => word.startsWith(path.replace(/\/$/, '')));
+const patternsOf = (paths: readonly string[]) => paths.map((path) => path.replace(/\/$/, '/**/*.test.ts'));
+
+/** In a fresh checkout, vitest would start with the largest files, and one processor would be idle in the end. */
+class SlowestFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
-    const isSweep = ({ moduleId }: TestSpecification) => moduleId.includes('/test/zoo/');
-    return (await super.sort(files)).sort((left, right) => Number(isSweep(right)) - Number(isSweep(left)));
+    const slowest = ['test/zoo/', ...programs, ''];
+    const rank = ({ moduleId }: TestSpecification) =>
+      slowest.findIndex((path) => moduleId.includes(`/${path}`));
+    return (await super.sort(files)).sort((left, right) => rank(left) - rank(right));
   }
 }
 
+const leftOut =
+  onlyPrograms || isLong || named.length > 0
+    ? undefined
+    : 'tests of the built program (npm run test:programs), long sweeps (npm run test:long)';
+
 export default defineConfig({
   test: {
-    include: asked === 'only' ? programs : ['test/**/*.test.ts'],
-    exclude: ['test/**/fixtures/**', '**/node_modules/**', ...leftOut],
-    ...(leftOut.length === programs.length && { globalSetup: 'test/left-out.ts' }),
+    include: patternsOf(onlyPrograms ? programs : ['test/']),
+    exclude: [
+      'test/**/fixtures/**',
+      '**/node_modules/**',
+      ...patternsOf(programs.filter((path) => !onlyPrograms && !isNamed(path))),
+    ],
     setupFiles: 'test/fixed-seed.ts',
     // Not threads: a simulation drains the microtask queue of a main thread, and replaces globals while it does.
     pool: 'forks',
@@ -44,13 +53,13 @@ export default defineConfig({
     isolate: false,
     // The default leaves one processor idle, which is half of a machine of two.
     maxWorkers: availableParallelism(),
-    sequence: { sequencer: SweepsFirst },
+    sequence: { sequencer: SlowestFirst },
     // Long enough for a busy machine.
     testTimeout: isLong ? 60 * 60_000 : 120_000,
     hookTimeout: 120_000,
     expect: { poll: { timeout: 20_000 } },
-    // With a line for each test, a CI log shows where a run hangs.
-    reporters: process.env.CI ? ['verbose'] : ['default'],
+    // Prints failures and a summary, and what a test logs only if it fails.
+    reporters: ['minimal', new SkippedReporter(leftOut)],
     env: { TZ: 'UTC' },
   },
 });

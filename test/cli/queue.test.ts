@@ -65,10 +65,10 @@ describe.skipIf(!hasRedis)('a queue (skipped without redis-server)', { timeout: 
   /** About 3,000 seeds. */
   const bytesPerKill = 2_500_000;
   // SKERRY_LONG=1 npx vitest run test/cli/queue.test.ts -t 'killed and restarted'
-  test.runIf(process.env.SKERRY_LONG === '1')(
-    '20 workers, killed and restarted all the time, report the same as a single process',
-    { timeout: 60 * 60_000 },
-    async () => {
+  if (process.env.SKERRY_LONG === '1')
+    test('20 workers, killed and restarted all the time, report the same as a single process', {
+      timeout: 60 * 60_000,
+    }, async () => {
       write('store.mjs', readOnlyStore('host.random.chance([1, 100], "lie") ? 7 : null'));
       const workload = '{ type: kv, clients: 1, rate: 20, keys: 1 }';
       write(
@@ -104,8 +104,7 @@ describe.skipIf(!hasRedis)('a queue (skipped without redis-server)', { timeout: 
       expect(here!.length).toBeGreaterThan(100_000);
       expect(here!.filter((line, place) => line !== there![place]).slice(0, 3)).toEqual([]);
       expect(there).toHaveLength(here!.length);
-    },
-  );
+    });
 
   test('a worker with another program refuses to work', async () => {
     write('here/store.mjs', readOnlyStore('null'));

@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { describe, expect, test } from 'vitest';
 import { seedsBetween } from '../../sim/search/seeds.ts';
+import { nodeOfVersion } from '../node-versions.ts';
 import { essence, loadedNamed, outcomeOf, root, scenarioNames, shortened } from './runs.ts';
 
 const execute = promisify(execFile);
@@ -36,7 +37,7 @@ interface Elsewhere {
 }
 
 /** `scenario seed fingerprint` for every run in another process. */
-async function fingerprintsOf({ node = process.execPath, cwd = root, env = {} }: Elsewhere = {}) {
+async function fingerprintsOf({ node = process.execPath, cwd = root, env = {} }: Elsewhere) {
   if (!existsSync(program)) throw new Error('there is no compiled command; run npm run build');
   const shorter = ['--set', 'duration=3s'];
   const args = [
@@ -69,20 +70,13 @@ async function fingerprintsOf({ node = process.execPath, cwd = root, env = {} }:
   );
 }
 
-const reference = fingerprintsOf();
+/** The sources and the other versions of Node run in the repository and in UTC, and are compared with this. */
+const reference = fingerprintsOf({
+  cwd: tmpdir(),
+  env: { TZ: 'Asia/Kathmandu', LANG: 'tr_TR.UTF-8', LC_ALL: 'tr_TR.UTF-8' },
+});
 
-/** The path to a version of Node; undefined if it is not installed and cannot be downloaded. */
-async function nodeOfVersion(version: number): Promise<string | undefined> {
-  try {
-    const args = ['-y', '-p', `node@${version}`, 'node', '-p', 'process.execPath'];
-    const { stdout } = await execute('npx', args, { cwd: tmpdir(), timeout: 300_000 });
-    return stdout.trim().split('\n').at(-1);
-  } catch {
-    return undefined;
-  }
-}
-
-test('the compiled command gives the same runs as the sources in this process', async () => {
+test('the compiled command gives the same runs as the sources, whatever its folder, time zone and language', async () => {
   const here: string[] = [];
   for (const name of names) {
     const scenario = shortened((await loadedNamed(name)).scenario);
@@ -95,19 +89,10 @@ test('the compiled command gives the same runs as the sources in this process', 
   expect(found.filter((line) => here.includes(line)).sort()).toEqual(here.sort());
 });
 
-test('a second process gives the same runs, whatever its folder, time zone and language', async () => {
-  const env = { TZ: 'Asia/Kathmandu', LANG: 'tr_TR.UTF-8', LC_ALL: 'tr_TR.UTF-8' };
-  expect(await fingerprintsOf({ cwd: tmpdir(), env })).toEqual(await reference);
-});
-
 const others = [20, 22, 24].filter((version) => !process.versions.node.startsWith(`${version}.`));
 
 describe.each(others)('Node %i', (version) => {
-  test('gives the same runs', { timeout: 600_000 }, async ({ skip }) => {
-    const node = await nodeOfVersion(version);
-    if (node === undefined && process.env.CI)
-      expect.fail(`Node ${version} is not available, but CI requires it`);
-    if (node === undefined) skip(`Node ${version} is not available`);
-    expect(await fingerprintsOf({ node: node! })).toEqual(await reference);
+  test('gives the same runs', { timeout: 600_000 }, async () => {
+    expect(await fingerprintsOf({ node: await nodeOfVersion(version) })).toEqual(await reference);
   });
 });
