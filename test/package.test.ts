@@ -1,72 +1,127 @@
-/** The packed package, installed in a project with nothing but its declared dependencies. */
+/** The packed package, installed by npm in projects with other packages. These tests need the npm registry. */
 import { execFile } from 'node:child_process';
-import { mkdir, mkdtemp, readdir, readFile, rm, symlink, writeFile } from 'node:fs/promises';
+import { mkdir, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
-import { dirname, join } from 'node:path';
+import { delimiter, dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { promisify } from 'node:util';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { nodeOfVersion } from './node-versions.ts';
+import { commandsOf, fencesOf, fits, shape, writeFences } from './reports/fences.ts';
 
-const execute = promisify(execFile);
 const root = fileURLToPath(new URL('..', import.meta.url));
 const manifest = JSON.parse(await readFile(join(root, 'package.json'), 'utf8'));
+const guide = fencesOf(await readFile(join(root, 'docs/guides/testing.md'), 'utf8'));
+const work = await mkdtemp(join(tmpdir(), 'skerry-package-'));
+const tarball = join(work, `skerry-${manifest.version}.tgz`);
+const stryker = '@stryker-mutator/instrumenter';
+const installMs = 600_000;
 
-/** A project that uses skerry. */
-let project: string;
-let installed: string;
+/** A folder in which commands run with one version of Node. */
+class Project {
+  readonly folder: string;
+  node = process.execPath;
+
+  constructor(folder: string) {
+    this.folder = folder;
+  }
+
+  run(command: string): Promise<{ code: unknown; stdout: string; stderr: string }> {
+    // What npm and vitest tell their child processes is about this repository.
+    const inherited = Object.entries(process.env).filter(
+      ([name]) => !/^(VITEST|FORCE_COLOR|NODE_PATH|npm_config_local_prefix)/.test(name),
+    );
+    const PATH = dirname(this.node) + delimiter + process.env.PATH;
+    const env = { ...Object.fromEntries(inherited), PATH, NO_COLOR: '1' };
+    return new Promise((resolve) => {
+      execFile(
+        'bash',
+        ['-c', command],
+        { cwd: this.folder, env, maxBuffer: 1 << 26 },
+        (error, stdout, stderr) => resolve({ code: error?.code ?? 0, stdout, stderr }),
+      );
+    });
+  }
+
+  /** The output of a command that must succeed. */
+  async output(command: string): Promise<string> {
+    const { code, stdout, stderr } = await this.run(command);
+    expect(code, `${command}\n${stdout}${stderr}`).toBe(0);
+    return stdout;
+  }
+
+  write(file: string, text: string): Promise<void> {
+    return writeFile(join(this.folder, file), text);
+  }
+
+  /** Adds skerry to a project that depends on these versions of other packages. */
+  async install(devDependencies: Record<string, string>, flags = ''): Promise<void> {
+    await mkdir(this.folder);
+    await this.write('package.json', JSON.stringify({ type: 'module', private: true, devDependencies }));
+    await this.output(
+      `npm install --save-dev --no-audit --no-fund --no-legacy-peer-deps ${flags} ${tarball}`,
+    );
+  }
+
+  /** The errors that TypeScript finds in files of a strict project. */
+  async typeErrors(files: string, flags: string): Promise<string> {
+    const compiler = join(root, 'node_modules/@typescript/native/bin/tsc');
+    const types = `--typeRoots ${join(root, 'node_modules/@types')} --types node`;
+    const options = '--noEmit --strict --module NodeNext --target ES2022 --allowImportingTsExtensions';
+    const { stdout, stderr } = await this.run(`node ${compiler} ${options} ${types} ${flags} ${files}`);
+    return stdout + stderr;
+  }
+}
 
 beforeAll(async () => {
-  project = await mkdtemp(join(tmpdir(), 'skerry-package-'));
-  installed = join(project, 'node_modules/skerry');
-  await writeFile(
-    join(project, 'package.json'),
-    '{ "name": "project", "type": "module", "private": true }\n',
-  );
   // The test commands have built dist.
-  const pack = ['pack', '--ignore-scripts', '--json', '--pack-destination', project];
-  const [{ filename }] = JSON.parse((await execute('npm', pack, { cwd: root })).stdout);
-  const tarball = join(project, filename);
-  if (process.env.CI) {
-    await execute('npm', ['install', '--no-audit', '--no-fund', tarball], { cwd: project });
-  } else await installOffline(tarball);
-  await link('@types/node');
-}, 300_000);
+  await new Project(root).output(`npm pack --ignore-scripts --pack-destination ${work}`);
+});
 
-afterAll(() => rm(project, { recursive: true }));
+afterAll(() => rm(work, { recursive: true }));
 
-/** Links the declared dependencies of the package, and nothing else. */
-async function installOffline(tarball: string): Promise<void> {
-  await mkdir(installed, { recursive: true });
-  await execute('tar', ['-xzf', tarball, '--strip-components=1', '-C', installed]);
-  for (const name of Object.keys(manifest.dependencies)) await link(name);
-}
-
-async function link(name: string): Promise<void> {
-  const path = join(project, 'node_modules', name);
-  await mkdir(dirname(path), { recursive: true });
-  await symlink(join(root, 'node_modules', name), path);
-}
-
-const node = (...args: string[]) => execute(process.execPath, args, { cwd: project, maxBuffer: 1 << 26 });
-const skerry = (...args: string[]) => node(join(installed, manifest.bin.skerry), ...args);
-
-/** Every import specifier of the package, with `skerry/protocols/*` expanded. */
-async function specifiers(): Promise<string[]> {
-  const files = await readdir(join(installed, 'dist/protocols'));
-  const protocols = files.filter((name) => name.endsWith('.js')).map((name) => name.slice(0, -3));
-  expect(protocols).toContain('raft');
-  const forTests = Object.keys(manifest.peerDependencies).map((name) => `./${name}`);
-  const keys = Object.keys(manifest.exports).filter((key) => !forTests.includes(key));
-  return keys.flatMap((key) => {
-    const specifier = key.replace(/^\./, 'skerry');
-    return specifier.includes('*') ? protocols.map((name) => specifier.replace('*', name)) : [specifier];
+/** Follows the guide to testing, but only its commands that match. */
+function followGuide(project: Project, wanted: RegExp): void {
+  const commands = commandsOf(guide).filter(
+    ({ line }) => /skerry init ledger/.test(line) || wanted.test(line),
+  );
+  test('the guide has examples', () => expect(commands.length).toBeGreaterThan(2));
+  test.each(commands)('$line', async ({ line, output, after }) => {
+    writeFences(guide.slice(0, after), project.folder);
+    if (output === '') await project.output(line);
+    else {
+      const { stdout, stderr } = await project.run(line);
+      if (!fits(stdout, output)) expect(shape(stdout), stderr).toBe(shape(output));
+    }
+  });
+  test('the examples have the right types', async () => {
+    expect(await project.typeErrors('*.test.ts', '--skipLibCheck')).toBe('');
   });
 }
 
-test('it contains the built files, not the sources', async () => {
-  const files = await readdir(installed);
-  expect(files.sort()).toEqual(
-    [
+const mutate = 'npx skerry analyze mutate ledger.yaml --seeds 1 --budget 2s';
+/** Nothing listens on this port. */
+const queue = 'npx skerry cluster work redis://127.0.0.1:1';
+
+async function expectAdvice(project: Project, command: string, ...parts: string[]): Promise<void> {
+  const { code, stderr } = await project.run(command);
+  expect(code, stderr).toBe(64);
+  for (const part of parts) expect(stderr).toContain(part);
+  expect(stderr).not.toMatch(/^\s+at /m);
+}
+
+describe('in an empty project', () => {
+  const project = new Project(join(work, 'empty'));
+  const installed = join(project.folder, 'node_modules/skerry');
+  beforeAll(() => project.install({}), installMs);
+
+  test('it installs at most 30 packages', async () => {
+    const [_project, ...packages] = (await project.output('npm ls --all --parseable')).trim().split('\n');
+    expect(packages.length, packages.join('\n')).toBeLessThanOrEqual(30);
+  });
+
+  test('it contains the built files, not the sources', async () => {
+    const files = await readdir(installed, { recursive: true });
+    expect(files.filter((name) => dirname(name) === '.').sort()).toEqual([
       'CHANGELOG.md',
       'LICENSE',
       'README.md',
@@ -75,163 +130,174 @@ test('it contains the built files, not the sources', async () => {
       'report.schema.json',
       'scenarios',
       'schema.json',
-    ].concat(files.filter((name) => name === 'node_modules')),
-  );
-  const all = await readdir(installed, { recursive: true });
-  expect(all.filter((name) => /(?<!\.d)\.ts$/.test(name) && !name.includes('node_modules'))).toEqual([]);
-  expect(all).toContain(join('scenarios', 'raft', 'partition.yaml'));
-});
-
-test('every export can be imported', async () => {
-  const lines = (await specifiers()).map((specifier) => {
-    const attributes = specifier.endsWith('.json') ? `, { with: { type: 'json' } }` : '';
-    return `console.log('${specifier}', Object.keys(await import('${specifier}'${attributes})).length > 0);`;
-  });
-  await writeFile(join(project, 'imports.mjs'), lines.join('\n'));
-  const { stdout } = await node('imports.mjs');
-  expect(stdout.trim().split('\n')).toEqual((await specifiers()).map((specifier) => `${specifier} true`));
-});
-
-test('internal modules cannot be imported', async () => {
-  await writeFile(join(project, 'inside.mjs'), `await import('skerry/dist/main.js');`);
-  await expect(node('inside.mjs')).rejects.toThrow('ERR_PACKAGE_PATH_NOT_EXPORTED');
-});
-
-test('its types work in a strict project', async () => {
-  const source = `
-    import { loadScenario, type Outcome, sweep } from 'skerry';
-    import { checkers, historyOf } from 'skerry/check';
-    import type { Host, Program } from 'skerry/host';
-    import { Refused } from 'skerry/host';
-    import * as node from 'skerry/node';
-    import { raft } from 'skerry/protocols/raft';
-
-    type Wire = { ping(ask: { round: number }): { round: number } };
-    export const program: Program<Wire> = async (host: Host<Wire>) => {
-      host.on('ping', ({ round }) => ({ round: round + 1 }));
-      const { round } = await host.call('n2', 'ping', { round: 1 }, { timeoutMs: 100 });
-      // @ts-expect-error an answer has the type that the wire says
-      const text: string = round;
-      if (text === '') throw new Refused();
-    };
-
-    export async function seeds(file: string): Promise<readonly Outcome[]> {
-      const loading = await loadScenario(file);
-      if (!loading.ok) return [];
-      const { outcomes } = await sweep(loading.loaded, { seeds: ['1'], jobs: 1 });
-      return outcomes;
-    }
-    export const verdict: 'passed' | 'failed' | 'inconclusive' = checkers.get('kv')!.judge(historyOf([])).verdict;
-    export const rest = { node, raft: raft.options };
-  `;
-  await writeFile(join(project, 'consumer.ts'), source);
-  const compilerOptions = {
-    target: 'ES2022',
-    lib: ['ES2023', 'ESNext.Disposable'],
-    module: 'NodeNext',
-    types: ['node'],
-    strict: true,
-    skipLibCheck: false,
-    noEmit: true,
-    exactOptionalPropertyTypes: true,
-  };
-  await writeFile(
-    join(project, 'tsconfig.json'),
-    JSON.stringify({ compilerOptions, files: ['consumer.ts'] }),
-  );
-  const compiled = await node(join(root, 'node_modules/typescript/bin/tsc'), '-p', '.').catch(
-    (error) => error,
-  );
-  expect(compiled.stdout).toBe('');
-});
-
-test('the program runs a built-in scenario', async () => {
-  const { stdout } = await skerry('run', 'raft/partition', '--seed', '1', '--reporter', 'json');
-  const { tool, version, ok, results } = JSON.parse(stdout);
-  expect({ tool, version, ok }).toEqual({ tool: 'skerry', version: manifest.version, ok: true });
-  expect(results).toMatchObject([{ scenario: 'raft/partition', seed: '1', verdict: 'passed' }]);
-});
-
-describe('with vitest and fast-check installed', () => {
-  test('without them, the error names the missing package', async () => {
-    await writeFile(join(project, 'missing.mjs'), `await import('skerry/fast-check');`);
-    await expect(node('missing.mjs')).rejects.toThrow("Cannot find package 'fast-check'");
+    ]);
+    expect(files.filter((name) => /(?<!\.d)\.ts$/.test(name))).toEqual([]);
+    expect(files).toContain(join('scenarios', 'raft', 'partition.yaml'));
   });
 
-  test('simulations, properties and matchers work, with their types', {
-    timeout: 120_000,
-  }, async () => {
-    for (const name of Object.keys(manifest.peerDependencies)) await link(name);
+  test('every export can be imported', async () => {
+    const files = await readdir(join(installed, 'dist/protocols'));
+    const protocols = files.filter((name) => name.endsWith('.js')).map((name) => name.slice(0, -3));
+    expect(protocols).toContain('raft');
+    const specifiers = Object.keys(manifest.exports)
+      .filter((key) => !(key.slice(2) in manifest.peerDependencies))
+      .map((key) => key.replace('.', 'skerry'))
+      .flatMap((key) => (key.includes('*') ? protocols.map((name) => key.replace('*', name)) : [key]));
+    const lines = specifiers.map((specifier) => {
+      const attributes = specifier.endsWith('.json') ? `, { with: { type: 'json' } }` : '';
+      return `console.log('${specifier}', Object.keys(await import('${specifier}'${attributes})).length > 0);`;
+    });
+    await project.write('imports.mjs', lines.join('\n'));
+    expect(await project.output('node imports.mjs')).toBe(
+      specifiers.map((name) => `${name} true\n`).join(''),
+    );
+  });
+
+  test.each([
+    ['skerry/dist/main.js', 'ERR_PACKAGE_PATH_NOT_EXPORTED'],
+    ['skerry/fast-check', "Cannot find package 'fast-check'"],
+  ])('%s cannot be imported', async (specifier, reason) => {
+    expect((await project.run(`node -e "import('${specifier}')"`)).stderr).toContain(reason);
+  });
+
+  test('its types work in a strict project', async () => {
     const source = `
-      import fc from 'fast-check';
-      import { assertHolds } from 'skerry';
-      import { holds, scenario } from 'skerry/fast-check';
+      import { loadScenario, type Outcome, sweep } from 'skerry';
+      import { checkers, historyOf } from 'skerry/check';
+      import type { Host, Program } from 'skerry/host';
+      import { Refused } from 'skerry/host';
+      import * as node from 'skerry/node';
       import { raft } from 'skerry/protocols/raft';
-      import { simulate } from 'skerry/vitest';
-      import { expect, test } from 'vitest';
 
-      simulate('a write survives its leader', { protocol: raft, seeds: 3 }, async (world) => {
-        await world.client().put('x', 1);
-        world.kill(await world.leader());
-        expect(await world.client('c2').get('x')).toBe(1);
-        expect(world.history).toBeLinearizable('kv');
-      });
+      type Wire = { ping(ask: { round: number }): { round: number } };
+      export const program: Program<Wire> = async (host: Host<Wire>) => {
+        host.on('ping', ({ round }) => ({ round: round + 1 }));
+        const { round } = await host.call('n2', 'ping', { round: 1 }, { timeoutMs: 100 });
+        // @ts-expect-error an answer has the type that the wire says
+        const text: string = round;
+        if (text === '') throw new Refused();
+      };
 
-      test('a property', async () => {
-        const drawn = scenario({ protocol: 'raft', duration: '1s', recovery: '1s', checks: ['linearizable'] });
-        await fc.assert(fc.asyncProperty(drawn, holds()), { numRuns: 3, seed: 1 });
-      });
-
-      test('a scenario', async () => {
-        await expect({ protocol: raft, duration: '1s', checks: ['linearizable'] }).toHold('linearizable', { seeds: 2 });
-        await assertHolds('raft.yaml', { seeds: 2 });
-      });
+      export async function seeds(file: string): Promise<readonly Outcome[]> {
+        const loading = await loadScenario(file);
+        if (!loading.ok) return [];
+        const { outcomes } = await sweep(loading.loaded, { seeds: ['1'], jobs: 1 });
+        return outcomes;
+      }
+      export const verdict: 'passed' | 'failed' | 'inconclusive' = checkers.get('kv')!.judge(historyOf([])).verdict;
+      export const rest = { node, raft: raft.options };
     `;
-    await writeFile(join(project, 'raft.test.ts'), source);
-    await writeFile(
-      join(project, 'raft.yaml'),
-      'schema: 1\nname: raft\nprotocol: raft\nduration: 1s\nchecks: [linearizable]\n',
-    );
-    // It starts workers, which takes more than vitest's five seconds where a machine has other things to do.
-    const command = [join(root, 'node_modules/vitest/vitest.mjs'), 'run', '--test-timeout=60000'] as const;
-    const vitest = await node(...command).catch((error) => error);
-    expect(vitest.stdout + vitest.stderr).toMatch(/Tests .*3 passed/);
-    const options = ['--noEmit', '--strict', '--module', 'NodeNext', '--target', 'ES2022', '--skipLibCheck'];
-    const compiler = join(root, 'node_modules/typescript/bin/tsc');
-    const compiled = await node(compiler, ...options, '--ignoreConfig', 'raft.test.ts').catch(
-      (error) => error,
-    );
-    expect(compiled.stdout).toBe('');
+    await project.write('consumer.ts', source);
+    const flags = '--exactOptionalPropertyTypes --lib ES2023,ESNext.Disposable';
+    expect(await project.typeErrors('consumer.ts', flags)).toBe('');
   });
 
-  test('plain functions serve node:test', async () => {
+  test('the program runs a built-in scenario', async () => {
+    const report = await project.output('npx skerry run raft/partition --seed 1 --reporter json');
+    expect(JSON.parse(report)).toMatchObject({
+      tool: 'skerry',
+      version: manifest.version,
+      ok: true,
+      results: [{ scenario: 'raft/partition', seed: '1', verdict: 'passed' }],
+    });
+  });
+
+  test("the program runs a user's own protocol", async () => {
+    await project.output('npx skerry init ledger');
+    const { results } = JSON.parse(
+      await project.output('npx skerry run ledger.yaml --seeds 3 --reporter json'),
+    );
+    expect(results).toMatchObject([{ verdict: 'passed' }, { verdict: 'passed' }, { verdict: 'passed' }]);
+  });
+
+  test('a failure under node:test says how to repeat it', async () => {
     const source = `
       import { test } from 'node:test';
-      import { assertBody, assertHolds } from 'skerry';
-      import { raft } from 'skerry/protocols/raft';
+      import { assertBody } from 'skerry';
 
-      test('holds', () => assertHolds({ protocol: raft, duration: '1s', checks: ['linearizable'] }, { seeds: 2 }));
-      test('fails', () =>
-        assertBody('a body', { protocol: raft, seeds: 2 }, async (world) => {
-          await world.client().put('x', 1);
-          throw new Error('no');
-        }));
+      test('fails', () => assertBody('a body', { protocol: 'raft', seed: 1 }, () => Promise.reject(new Error('no'))));
     `;
-    await writeFile(join(project, 'raft.test.mjs'), source);
-    const { stdout } = await execute(process.execPath, ['--test', 'raft.test.mjs'], {
-      cwd: project,
-      env: { ...process.env, VITEST: undefined, NODE_TEST_CONTEXT: undefined },
-    }).catch((error) => error);
-    expect(stdout).toMatch(/pass 1\b[\s\S]*fail 1\b/);
-    expect(stdout).toContain('SKERRY_SEED=1 node --test raft.test.mjs');
+    await project.write('raft.test.mjs', source);
+    const { stdout } = await project.run('node --test raft.test.mjs');
+    expect(stdout).toMatch(/fail 1\b/);
+    expect(stdout).toMatch(/SKERRY_SEED=\S+ node --test raft.test.mjs/);
+  });
+
+  test('commands that need another package say what to install', async () => {
+    await expectAdvice(project, mutate, 'not installed', `npm install --save-dev ${stryker}@9`);
+    await expectAdvice(project, queue, 'not installed', 'npm install --save-dev bullmq@6 ioredis@5');
   });
 });
 
-test("its program runs a user's own protocol", async () => {
-  await skerry('init', 'my-protocol');
-  expect(await readFile(join(project, 'my-protocol.yaml'), 'utf8')).toContain('protocol: ./my-protocol.ts');
-  const { stdout } = await skerry('run', 'my-protocol.yaml', '--seeds', '3', '--reporter', 'json');
-  const { ok, results } = JSON.parse(stdout);
-  expect(ok).toBe(true);
-  expect(results.map(({ verdict }: { verdict: string }) => verdict)).toEqual(['passed', 'passed', 'passed']);
+describe('next to the newest versions of its peers, on Node 24', () => {
+  const project = new Project(join(work, 'newest'));
+  beforeAll(async () => {
+    project.node = await nodeOfVersion(24);
+    const names = [...Object.keys(manifest.peerDependencies), 'jest'];
+    await project.install(Object.fromEntries(names.map((name) => [name, 'latest'])));
+    expect(await project.output('node --version')).toMatch(/^v24\./);
+  }, installMs);
+
+  followGuide(project, /\b(npx vitest|npx jest|node --test)\b/);
+
+  test('mutation testing gets mutants from Stryker', async () => {
+    const { stdout } = await project.run(`${mutate} --reporter json`);
+    expect(stdout).toMatch(/"kind": ?"negated"/);
+  });
+
+  test('a queue gets as far as connecting to Redis', () => expectAdvice(project, queue, 'ECONNREFUSED'));
+
+  test('in jest, which has its own globals, runs are the same, and guards and failures work', async () => {
+    const source = `
+      import { assertBody, check } from 'skerry';
+
+      const running = (task) => ({
+        name: 'bad', about: '', guarantee: '', options: {}, clients: {},
+        roles: { node: { prefix: 'n', count: 1, program: () => (host) => void host.clock.after(5, task) } },
+      });
+      test.each([
+        ['Date.now', () => Date.now()],
+        ['setTimeout', () => setTimeout(() => {}, 1)],
+        ['process.hrtime', () => process.hrtime()],
+        ['did not catch Error: lost', () => void Promise.reject(new Error('lost'))],
+      ])('%s', async (what, task) => {
+        const body = assertBody('a body', { protocol: running(task), seeds: 1 }, (world) => world.sleep('1s'));
+        const { message } = await body.catch((error) => error);
+        expect(message).toContain(what);
+        expect(message).toContain('npx jest guards.jest.mjs');
+      });
+      test('a fingerprint', async () => {
+        const { outcomes } = await check('ledger.yaml', { seed: 1, jobs: 1 });
+        expect(outcomes[0].fingerprint).toBe(process.env.FINGERPRINT);
+      });
+    `;
+    await project.write('guards.jest.mjs', source);
+    const { stdout } = await project.run('npx skerry run ledger.yaml --seed 1 --no-shrink --reporter json');
+    const [{ fingerprint }] = JSON.parse(stdout).results;
+    await project.output(`FINGERPRINT=${fingerprint} NODE_OPTIONS=--experimental-vm-modules npx jest guards`);
+  });
+});
+
+describe('next to old versions of its peers', () => {
+  const project = new Project(join(work, 'old'));
+  const versions = { vitest: '3', 'fast-check': '4.0', bullmq: '4', ioredis: '4', [stryker]: '8' };
+  beforeAll(() => project.install(versions), installMs);
+
+  followGuide(project, /\bnpx vitest\b/);
+
+  test('commands that cannot use a version say what to install', async () => {
+    await expectAdvice(project, mutate, '(8.', `npm install --save-dev ${stryker}@9`);
+    await expectAdvice(project, queue, '(4.', 'npm install --save-dev bullmq@6 ioredis@5');
+  });
+});
+
+// All other tests run with these versions, and test/reports/docs.test.ts runs the examples with them.
+test("npm accepts it next to the versions in skerry's own package.json", { timeout: installMs }, async () => {
+  const project = new Project(join(work, 'own'));
+  const names = Object.keys(manifest.peerDependencies);
+  await project.install(
+    Object.fromEntries(names.map((name) => [name, manifest.devDependencies[name]])),
+    '--package-lock-only',
+  );
+  expect(await project.output('npm ls --package-lock-only skerry')).toContain(`skerry@${manifest.version}`);
 });

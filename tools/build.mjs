@@ -5,7 +5,6 @@
 import { execFileSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { chmodSync, existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { createRequire } from 'node:module';
 import { fileURLToPath } from 'node:url';
 import { gzipSync } from 'node:zlib';
 import { build } from 'esbuild';
@@ -176,7 +175,8 @@ function libraryEntries() {
 }
 
 function writeDeclarations() {
-  const compiler = createRequire(import.meta.url).resolve('typescript/bin/tsc');
+  // TypeScript 7. The package `typescript` is version 6, whose programming interface typedoc and the architecture test use.
+  const compiler = 'node_modules/@typescript/native/bin/tsc';
   try {
     execFileSync(process.execPath, [compiler, '-p', 'tsconfig.json'], { stdio: 'inherit' });
   } catch {

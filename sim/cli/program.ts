@@ -1,6 +1,8 @@
 /** From argv to an exit code: finds the command, parses its options, and explains errors. */
+
 import { type ParseArgsConfig, parseArgs } from 'node:util';
 import { version } from '../loader/installation.ts';
+import { MissingPackageError } from '../loader/optional-packages.ts';
 import { hintFor, nearest } from '../scenario/nearest.ts';
 import { quoted, sentence } from './arguments.ts';
 import { type Command, ParsedArgs, type Session } from './command.ts';
@@ -115,6 +117,9 @@ export function explain(error: unknown, argv: readonly string[], terminal: Termi
     terminal.say(`${bad('error:')} ${error.message}`);
     for (const hint of error.hints) terminal.say(`  ${hint}`);
     return exitCodes.usage;
+  }
+  if (error instanceof MissingPackageError) {
+    return explain(new UsageError(error.message, `To install it: ${error.command}`), argv, terminal);
   }
   sayInternalError(error instanceof Error ? (error.stack ?? error.message) : String(error), argv, terminal);
   return exitCodes.internal;

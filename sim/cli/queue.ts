@@ -13,12 +13,6 @@ export function queueUrl(text: string, before: string): string {
 /** Explains why a queue cannot be used. */
 export function queueTrouble(error: unknown, url: string): unknown {
   if (!(error instanceof QueueError)) return error;
-  if (error.code === 'package') {
-    return new UsageError(
-      'queues need the packages bullmq and ioredis',
-      'npm install --save-dev bullmq ioredis',
-    );
-  }
   const { host } = new URL(url);
   return new UsageError(
     `Redis at ${host} cannot be used: ${error.message}`,

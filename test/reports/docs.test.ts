@@ -22,6 +22,7 @@ import { fileURLToPath } from 'node:url';
 import { afterAll, describe, expect, test } from 'vitest';
 import { freePorts } from '../contract/node.ts';
 import { docstringExamples } from '../docstrings.ts';
+import { commandsOf, fencesOf, fits, shape, writeFences } from './fences.ts';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
 const update = process.env.UPDATE_DOCS === '1';
@@ -41,40 +42,10 @@ const notHere = [
   /^git /,
   /^cd /,
   / --open$/,
+  // test/package.test.ts installs jest, and runs these.
+  /\bnpx jest\b/,
   /^npx skerry run raft\b/,
 ];
-
-interface Fence {
-  readonly language: string;
-  readonly file: string | undefined;
-  readonly body: string;
-}
-
-interface Command {
-  readonly line: string;
-  /** The output in the page. */
-  readonly output: string;
-  /** The fences before it. */
-  readonly after: number;
-}
-
-const fencesOf = (text: string): Fence[] =>
-  [...text.matchAll(/^```(\w*)(?: file=(\S+))?\n([\s\S]*?)^```$/gm)].map(
-    ([, language = '', file, body = '']) => ({ language, file, body }),
-  );
-
-const commandsOf = (fences: readonly Fence[]): Command[] =>
-  fences.flatMap(({ language, body }, after) =>
-    language !== 'console'
-      ? []
-      : body
-          .split(/^(?=\$ )/m)
-          .filter((part) => part.startsWith('$ '))
-          .map((part) => {
-            const [first = '', ...rest] = part.split('\n');
-            return { line: first.slice(2).trim(), output: rest.join('\n').trim(), after };
-          }),
-  );
 
 /** Replaces the ports in the pages, which may be in use. */
 const ports = await freePorts(3);
@@ -135,64 +106,13 @@ function run(command: string, folder: string): string {
   return stdout;
 }
 
-/** The file with the lines of a diff (` `, `-`, `+`) applied where its old lines are. */
-function changed(file: string, diff: string): string {
-  const side = (left: string) =>
-    diff
-      .split('\n')
-      .filter((line) => line !== '' && !line.startsWith(left))
-      .map((line) => `${line.slice(1)}\n`)
-      .join('');
-  const text = readFileSync(file, 'utf8');
-  // An earlier command of the page needed the change, too.
-  if (text.includes(side('-'))) return text;
-  expect(text).toContain(side('+'));
-  return text.replace(side('+'), () => side('-'));
-}
-
-/** Without numbers, which differ between machines. */
-const shape = (text: string): string =>
-  text
-    .trim()
-    .split('\n')
-    .map((line) =>
-      line
-        .replace(/(\d[\d.]*(us|ms|s|m|h|k|M)?)+(?=\b|×)/g, '#')
-        .replace(/(# ?)+/g, '#')
-        .replace(/judged by [a-z, ]+ in/, 'judged by # in')
-        .replace(/\s+/g, ' ')
-        .trim(),
-    )
-    .join('\n');
-
-/** Whether a text has the parts of a page, in order, with any lines where the page has `…`. */
-function fits(printed: string, shown: string): boolean {
-  const parts = shape(shown).split(/^…$/m);
-  const text = shape(printed);
-  if (parts.length === 1) return text === parts[0];
-  let at = 0;
-  for (const part of parts) {
-    const found = text.indexOf(part.trim(), at);
-    if (found < 0) return false;
-    at = found + part.trim().length;
-  }
-  return text.startsWith(parts[0]!.trim()) && text.endsWith(parts.at(-1)!.trim());
-}
-
 const folders = new Map(pages.map((page) => [page, page === inRepository ? checkout() : workshop()]));
 
 describe.each(pages)('%s', (page) => {
   const path = join(root, page);
   const fences = fencesOf(readFileSync(path, 'utf8'));
   const folder = folders.get(page)!;
-  const write = (count: number) => {
-    for (const { language, file, body } of fences.slice(0, count)) {
-      if (file === undefined) continue;
-      const target = join(folder, file);
-      mkdirSync(dirname(target), { recursive: true });
-      writeFileSync(target, language === 'diff' ? changed(target, body) : elsewhere(body));
-    }
-  };
+  const write = (count: number) => writeFences(fences.slice(0, count), folder, elsewhere);
   afterAll(() => {
     write(fences.length);
     for (const [index, { language, file, body }] of fences.entries()) {
@@ -255,7 +175,7 @@ test('the TypeScript of all pages and docstrings compiles', { timeout: 120_000 }
   };
   const config = join(dirname([...folders.values()][0]!), 'tsconfig.json');
   writeFileSync(config, JSON.stringify(options));
-  const compiler = join(root, 'node_modules/typescript/bin/tsc');
+  const compiler = join(root, 'node_modules/@typescript/native/bin/tsc');
   const { stdout } = spawnSync(process.execPath, [compiler, '-p', config], { encoding: 'utf8' });
   expect(stdout).toBe('');
 });

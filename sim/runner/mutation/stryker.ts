@@ -1,6 +1,7 @@
 /** The mutants that Stryker knows for any program: changed conditions, operators and methods. */
 import type { Instrumenter } from '@stryker-mutator/instrumenter';
 import { remembered } from '../../loader/cache.ts';
+import { importOptional } from '../../loader/optional-packages.ts';
 import type { MutationKind } from '../../search/mutation.ts';
 
 /** Offsets in the code. */
@@ -30,7 +31,10 @@ const excludedMutations = [
   'UpdateOperator',
 ];
 
-/** @param parts only these are mutated */
+/**
+ * @param parts only these are mutated
+ * @throws MissingPackageError Stryker cannot be used
+ */
 export const replacementsIn = (code: string, parts: readonly Span[]): Promise<readonly Replacement[]> =>
   // Stryker takes a second to load, and each worker needs the result.
   remembered('mutants', [created, kindOf, JSON.stringify(parts), code].join('\n'), () =>
@@ -38,7 +42,11 @@ export const replacementsIn = (code: string, parts: readonly Span[]): Promise<re
   );
 
 async function created(code: string, parts: readonly Span[]): Promise<Replacement[]> {
-  const stryker = await import('@stryker-mutator/instrumenter');
+  const stryker = await importOptional(
+    'mutation testing',
+    [{ name: '@stryker-mutator/instrumenter', major: 9 }],
+    () => import('@stryker-mutator/instrumenter'),
+  );
   const silent = { debug() {}, info() {}, warn() {}, isDebugEnabled: () => false };
   const instrumenter = new stryker.Instrumenter(
     silent as unknown as ConstructorParameters<typeof Instrumenter>[0],

@@ -1,6 +1,7 @@
 /** The connection to Redis, and what the queue in it contains. */
 import type { Redis } from 'ioredis';
 import type { Scenario } from '../../index.ts';
+import { importOptional } from '../../loader/optional-packages.ts';
 import type { ErrorData } from '../../threads/job.ts';
 import type { Job, JobResult } from '../job-data.ts';
 
@@ -35,15 +36,9 @@ export type Answer = { readonly first: number } & (
   | { readonly error: ErrorData }
 );
 
-/** The queue cannot be used. */
+/** Redis does not answer. */
 export class QueueError extends Error {
   override readonly name = 'QueueError';
-  /** `package`: a package is not installed. `connection`: Redis does not answer. */
-  readonly code: 'package' | 'connection';
-  constructor(code: QueueError['code'], message: string) {
-    super(message);
-    this.code = code;
-  }
 }
 
 export interface RedisAccess {
@@ -55,12 +50,18 @@ const patienceMs = 5_000;
 
 /**
  * Loads BullMQ, and opens a connection that survives interruptions.
- * @throws QueueError the packages are missing, or there is no answer at first
+ * @throws MissingPackageError BullMQ or ioredis cannot be used
+ * @throws QueueError there is no answer at first
  */
 export async function openRedis(url: string): Promise<RedisAccess> {
-  const [bullmq, { Redis }] = await Promise.all([import('bullmq'), import('ioredis')]).catch((error) => {
-    throw new QueueError('package', (error as Error).message);
-  });
+  const [bullmq, { Redis }] = await importOptional(
+    'a queue',
+    [
+      { name: 'bullmq', major: 6 },
+      { name: 'ioredis', major: 5 },
+    ],
+    () => Promise.all([import('bullmq'), import('ioredis')]),
+  );
   await mustAnswer(
     new Redis(url, { lazyConnect: true, connectTimeout: patienceMs, retryStrategy: () => null }),
   );
@@ -86,7 +87,7 @@ async function mustAnswer(redis: Redis): Promise<void> {
     await redis.connect();
     await redis.ping();
   } catch (error) {
-    throw new QueueError('connection', reason ?? (error as Error).message);
+    throw new QueueError(reason ?? (error as Error).message);
   } finally {
     redis.disconnect();
   }

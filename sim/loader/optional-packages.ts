@@ -1,0 +1,62 @@
+/**
+ * Packages that only one command needs, and that the user installs. As peer dependencies they accept every version, so that
+ * skerry can be installed next to whatever a project has. The command that needs them checks their versions instead.
+ */
+import { existsSync, readFileSync } from 'node:fs';
+import { createRequire } from 'node:module';
+import { join } from 'node:path';
+
+export interface OptionalPackage {
+  readonly name: string;
+  /** The oldest major version that works. Installing it is the advice, because it runs on every supported version of Node. */
+  readonly major: number;
+}
+
+/** An optional package is not installed, is too old, or does not load. */
+export class MissingPackageError extends Error {
+  override readonly name = 'MissingPackageError';
+  /** The command that installs what is missing. */
+  readonly command: string;
+  constructor(message: string, packages: readonly OptionalPackage[]) {
+    super(message);
+    this.command = `npm install --save-dev ${packages.map(({ name, major }) => `${name}@${major}`).join(' ')}`;
+  }
+}
+
+/**
+ * @param feature what needs the packages, as the subject of a sentence
+ * @param load imports them
+ * @throws MissingPackageError
+ */
+export async function importOptional<T>(
+  feature: string,
+  packages: readonly OptionalPackage[],
+  load: () => Promise<T>,
+): Promise<T> {
+  const found = packages.map((needed) => ({ ...needed, version: installedVersion(needed.name) }));
+  const unusable = found.filter(({ version, major }) => !(Number.parseInt(version ?? '', 10) >= major));
+  if (unusable.length > 0) {
+    const needs = unusable.map(
+      ({ name, major, version }) =>
+        `${name} ${major} or later (${version === undefined ? 'not' : `${version} is`} installed)`,
+    );
+    throw new MissingPackageError(`${feature} needs ${needs.join(' and ')}`, unusable);
+  }
+  try {
+    return await load();
+  } catch (error) {
+    const names = found.map(({ name, version }) => `${name} ${version}`).join(' and ');
+    const [reason] = String(error).split('\n');
+    throw new MissingPackageError(
+      `${feature} cannot load ${names} on Node ${process.version}: ${reason}`,
+      packages,
+    );
+  }
+}
+
+/** Looks where an import would. The `exports` of a package may hide its package.json from `require`. */
+function installedVersion(name: string): string | undefined {
+  const folders = createRequire(import.meta.url).resolve.paths(name) ?? [];
+  const manifest = folders.map((folder) => join(folder, name, 'package.json')).find(existsSync);
+  return manifest && JSON.parse(readFileSync(manifest, 'utf8')).version;
+}
