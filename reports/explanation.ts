@@ -1,64 +1,73 @@
-/** What `skerry explain` prints: what was promised, what happened instead, and how it came about. */
-import type { Shrunk } from '../sim/index.ts';
-import { drawnCounterexample, settingLines, violationsOf, violationText } from './counterexample.ts';
-import { type JsonFinding, jsonFinding } from './json.ts';
-import { withoutLineBreaks } from './printable.ts';
-import type { ReportedFinding } from './result.ts';
+/** A failure explained in full, as `skerry replay` and the verbose report show it. */
+import type { Finding } from '../sim/index.ts';
+import { drawnCounterexample, settingLines, violationsOf } from './counterexample.ts';
+import type { Replay } from './result.ts';
 import { necessityLines, sizes } from './shrunk.ts';
-import { type Style, spoken, wrapped } from './style.ts';
+import { indented, type Style, spoken, wrapped } from './style.ts';
 import { decisionTexts } from './words/decisions.ts';
 import { formatPointOfNoReturn } from './words/point-of-no-return.ts';
 
-const howDecided =
-  'The run was repeated with everything after a certain time left to chance, for many such times.';
-
-/** @param scenario its name: `locks/redlock` */
-export function explanationText(scenario: string, finding: ReportedFinding, style: Style): string {
-  const shown = withoutLineBreaks(finding);
-  const { outcome, counterexample, shrunk, decided, replay } = shown;
-  const { strong, bad, faint, command } = style.palette;
-  const [violation] = violationsOf(shown);
-  const check = spoken(violation?.check ?? 'a check');
-  const promised = counterexample?.guarantee === undefined ? check : `${check}. ${counterexample.guarantee}`;
-  const row = (label: string, text: string) =>
-    `  ${faint(`${label}:`.padEnd(9))} ${wrapped(text, 12, 12, style.columns)}`;
-  return [
-    `${bad('✗')} ${strong(scenario)}  seed ${outcome.seed}`,
-    row('promised', promised),
-    ...(violation === undefined ? [] : [row('seen', violationText(violation))]),
-    '',
-    `  ${wrapped(shrunk === undefined ? formatHeading(finding) : smallestRun(shrunk), 2, 2, style.columns)}`,
-    ...settingLines(shown, style),
-    ...drawnCounterexample(shown, violation, style),
-    ...(shrunk === undefined ? [] : needs(shrunk, finding, style)),
-    ...(decided === undefined
+/** What follows the violation: the guarantee, the diagram, and what the failure needs. Empty if the run was not recorded. */
+export function explanationText(finding: Finding, style: Style): string {
+  const { counterexample, shrunk, decisions = [], pointOfNoReturn } = finding;
+  if (counterexample === undefined) return '';
+  const { guarantee } = counterexample;
+  const choices = decisionTexts(decisions).map((text) => `    ${wrapped(text, 6, 4, style.columns)}`);
+  const paragraphs = [
+    [
+      indented(formatHeading(finding), style),
+      ...settingLines(finding, style),
+      ...drawnCounterexample(finding, violationsOf(finding)[0], style),
+    ],
+    shrunk === undefined ? [] : necessityLines(shrunk, style),
+    choices.length === 0 ? [] : ['  Its faults, operations and decisive random choices:', ...choices],
+    pointOfNoReturn === undefined
       ? []
-      : ['', `  ${wrapped(`${howDecided} ${formatPointOfNoReturn(decided)}`, 2, 2, style.columns)}`]),
+      : [indented(`${howFound} ${formatPointOfNoReturn(pointOfNoReturn)}`, style)],
+  ];
+  return [
+    ...(guarantee === undefined ? [] : [indented(`guarantee: ${guarantee}`, style, style.palette.faint)]),
+    ...paragraphs.flatMap((lines) => (lines.length === 0 ? [] : ['', ...lines])),
     '',
-    `  ${faint('replay:')} ${command(replay)}`,
   ].join('\n');
 }
 
-const formatHeading = ({ counterexample }: ReportedFinding): string =>
-  counterexample === undefined
-    ? 'The run did not end by itself, so there is no record of its events.'
-    : 'How it came about:';
+const howFound =
+  'Point of no return: the original run was repeated with everything after a certain time left to chance, for many such times.';
 
-const smallestRun = ({ before, after, seed }: Shrunk): string =>
-  `How it comes about in the smallest failing run (${sizes(before, after)}; seed ${seed}):`;
-
-/** Which faults are necessary, and everything that would not happen in a fault-free world. */
-function needs(shrunk: Shrunk, { decisions = [] }: ReportedFinding, style: Style): string[] {
-  const necessity = necessityLines(shrunk, style);
-  const texts = decisionTexts(decisions).map((text) => `    ${wrapped(text, 6, 4, style.columns)}`);
-  return [
-    ...(necessity.length === 0 ? [] : ['', ...necessity]),
-    ...(texts.length === 0 ? [] : ['', '  Its faults, operations and decisive random choices:', ...texts]),
-  ];
+function formatHeading({ shrunk }: Finding): string {
+  if (shrunk === undefined) return 'Counterexample:';
+  const { before, after, seed, isCutShort, ranOutOfTime } = shrunk;
+  const stop = isCutShort || ranOutOfTime ? '; a larger --budget may get further' : '';
+  return `Counterexample, shrunk (${sizes(before, after)}; seed ${seed}${stop}):`;
 }
 
-/** The same for machines. */
-export function explanationJson(scenario: string, finding: ReportedFinding): string {
-  const explained: JsonFinding & { tool: 'skerry' } = { tool: 'skerry', ...jsonFinding(scenario, finding) };
-  return JSON.stringify(explained, undefined, 2);
+/**
+ * How a replay compares with what was recorded or expected. Undefined if that goes without saying.
+ * @param check the one that is violated now
+ */
+export function formatReplay(
+  { recorded, isExpected }: Replay,
+  check: string | undefined,
+): string | undefined {
+  if (recorded === undefined) {
+    if (!isExpected) return undefined;
+    return check === undefined
+      ? 'the scenario expects a failure, but this seed does not show it'
+      : 'the scenario expects a failure, so skerry run counts this one as found';
+  }
+  const { original, shrunk = original } = recorded;
+  const then = `it violated ${spoken(recorded.check)} when it was recorded`;
+  if (original === 'passed' && shrunk === 'passed') {
+    const runs =
+      recorded.shrunk === undefined ? 'the run passes' : 'both the shrunk and the original run pass';
+    return `no longer fails: ${then}, and now ${runs}`;
+  }
+  if (original === 'failed' && shrunk !== 'failed') {
+    return 'not fixed: the shrunk run in the file no longer fails, but the original run still does';
+  }
+  if (original !== 'failed' && shrunk === 'failed') {
+    return 'not fixed: the original run no longer fails, but the shrunk run still does';
+  }
+  return check === recorded.check ? undefined : then;
 }

@@ -22,7 +22,7 @@ export interface FailureGroup extends FailureKind {
   readonly seeds: number;
   /** The smallest failure of the group. */
   readonly example: { readonly scenario: string; readonly seed: string; readonly replay: string };
-  /** The regression test that contains a failure of this group. Absent if the group is new. */
+  /** The regression test that still fails in this way. Absent if the group is new. */
   readonly known?: string;
 }
 

@@ -40,7 +40,6 @@ export {
 } from './check.ts';
 export { comparisonText } from './comparison.ts';
 export { type DriveReport, driveData, driveText } from './drive.ts';
-export { explanationJson, explanationText } from './explanation.ts';
 export { bySize, formatTitle, kindOf, kindOfSmallest } from './groups.ts';
 export { type JsonReport, jsonFinding, jsonReport, jsonSweep } from './json.ts';
 export { mutationText } from './mutation.ts';
@@ -51,13 +50,14 @@ export { reference } from './reference.ts';
 export {
   isGood,
   type Origin,
+  type Replay,
   type Report,
   type ReportedFinding,
   type Result,
   type Status,
   statusOf,
 } from './result.ts';
-export { notShrunkLines, shrunkText } from './shrunk.ts';
+export { notShrunkLines } from './shrunk.ts';
 export { logLines, stateText } from './state.ts';
 
 export { type StoredSweep, storedSweeps } from './stored.ts';

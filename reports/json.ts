@@ -40,13 +40,13 @@ export interface JsonReport {
 
 /** A failure with everything that it takes to explain it. */
 export interface JsonFinding
-  extends Pick<Finding, 'settings' | 'decisions' | 'counterexample' | 'repeatedAs' | 'decided'> {
+  extends Pick<Finding, 'settings' | 'decisions' | 'counterexample' | 'repeatedAs' | 'pointOfNoReturn'> {
   readonly scenario: string;
   readonly seed: string;
   readonly violations: Outcome['violations'];
   /** The command that repeats the run. */
   readonly replay: string;
-  /** The path of a regression test for the same kind of failure. */
+  /** The path of a regression test that still fails in the same way. */
   readonly known?: string;
   /** The smallest known run that violates the same check. Absent for expected failures that were not shrunk. */
   readonly run?: JsonRun;
@@ -194,8 +194,18 @@ function jsonResult(scenario: string, outcome: Outcome, expected: boolean): Json
 }
 
 export function jsonFinding(scenario: string, finding: ReportedFinding): JsonFinding {
-  const { outcome, run, shrunk, settings, decisions, decided, counterexample, repeatedAs, replay, known } =
-    finding;
+  const {
+    outcome,
+    run,
+    shrunk,
+    settings,
+    decisions,
+    pointOfNoReturn,
+    counterexample,
+    repeatedAs,
+    replay,
+    known,
+  } = finding;
   return {
     scenario,
     seed: outcome.seed,
@@ -207,7 +217,7 @@ export function jsonFinding(scenario: string, finding: ReportedFinding): JsonFin
     ...(settings !== undefined && { settings }),
     ...(counterexample !== undefined && { counterexample }),
     ...(decisions !== undefined && { decisions }),
-    ...(decided !== undefined && { decided }),
+    ...(pointOfNoReturn !== undefined && { pointOfNoReturn }),
     ...(run?.outcome.record !== undefined && { run: jsonRun(run, run.outcome.record) }),
   };
 }

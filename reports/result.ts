@@ -17,6 +17,19 @@ export interface Result {
   readonly nondeterministic: readonly Nondeterminism[];
   /** What was run. `skerry merge` needs it to combine results. */
   readonly origin?: Origin;
+  /** Set if it is the replay of one run: then its failure is explained in full. */
+  readonly replay?: Replay;
+}
+
+export interface Replay {
+  /** Whether the scenario says that it fails. */
+  readonly isExpected: boolean;
+  /** Of a failure file: the check that was violated then, and the verdicts of its runs now. */
+  readonly recorded?: {
+    readonly check: string;
+    readonly original: Outcome['verdict'];
+    readonly shrunk?: Outcome['verdict'];
+  };
 }
 
 export interface Origin {
@@ -37,7 +50,7 @@ export interface ReportedFinding extends Finding {
   readonly replay: string;
   /** The path of the page that explains it. */
   readonly page?: string;
-  /** The path of a regression test for the same kind of failure. */
+  /** The path of a regression test that still fails in the same way. */
   readonly known?: string;
 }
 

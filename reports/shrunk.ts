@@ -1,34 +1,8 @@
-/** How small a failure became, which faults it needs, and its counterexample. */
-import type { Finding, ShrinkObstacle, Shrunk, Size } from '../sim/index.ts';
-import { counterexampleLines, settingLines, violationText } from './counterexample.ts';
-import { counted, duration, grouped, moment, virtual } from './numbers.ts';
-import { withoutLineBreaks } from './printable.ts';
-import { type Style, wrapped } from './style.ts';
+/** How small a failure became, and which faults it needs. */
+import type { ShrinkObstacle, Shrunk, Size } from '../sim/index.ts';
+import { counted, grouped, moment, virtual } from './numbers.ts';
+import { indented, type Style } from './style.ts';
 import { faultName } from './words/faults.ts';
-
-type Look = Pick<Style, 'palette' | 'columns'>;
-
-/** What `skerry shrink` prints. */
-export function shrunkText(finding: Finding, style: Style): string {
-  const { run, shrunk, counterexample } = withoutLineBreaks(finding);
-  if (run === undefined || shrunk === undefined) return '';
-  const { bad, faint } = style.palette;
-  const { violations, fingerprint } = run.outcome;
-  const cost = `${counted(shrunk.runs, 'run')} in ${duration(shrunk.wallMs)}${formatStop(shrunk)}`;
-  return [
-    ...violations.map((violation) => `  ${bad(wrapped(violationText(violation), 2, 2, style.columns))}`),
-    shrunkLine(shrunk),
-    faint(`  ${cost}; the smallest run has seed ${run.seed} and fingerprint ${fingerprint}`),
-    ...settingLines(finding, style),
-    ...(counterexample === undefined ? [] : counterexampleLines(counterexample, violations[0], style)),
-    ...necessityLines(shrunk, style),
-  ].join('\n');
-}
-
-function formatStop({ isCutShort, ranOutOfTime }: Shrunk): string {
-  if (ranOutOfTime) return ', until the time ran out: a faster machine may get further';
-  return isCutShort ? ', until the budget ran out' : '';
-}
 
 /** `shrunk: 9 faults → 1, 150 operations → 3, 5 nodes → 3`. */
 export const shrunkLine = ({ before, after }: Shrunk): string => `  shrunk: ${sizes(before, after)}`;
@@ -38,7 +12,7 @@ export function sizes(before: Size, after: Size): string {
   const parts = [
     change(before.faults, after.faults, 'fault'),
     change(before.operations, after.operations, 'operation'),
-    change(before.nodes, after.nodes, 'node'),
+    change(before.nodes, after.nodes, 'server'),
     change(before.clients, after.clients, 'client'),
     before.virtualUs === after.virtualUs
       ? undefined
@@ -50,12 +24,12 @@ export function sizes(before: Size, after: Size): string {
 const change = (before: number, after: number, noun: string): string | undefined =>
   before === after ? undefined : `${counted(before, noun)} → ${grouped(after)}`;
 
-/** For each remaining fault, whether the failure needs it: `without the pause of c2 at 5.1 s, the check holds`. */
-export function necessityLines({ necessity }: Shrunk, { palette, columns }: Look): string[] {
+/** For each remaining fault, whether the failure needs it: `without the pause of c2 at 5.1 s, the check passes`. */
+export function necessityLines({ necessity }: Shrunk, style: Style): string[] {
   return necessity.map(({ line, isNeeded }) =>
     isNeeded
-      ? `  ${wrapped(`without ${faultName(line)}, the check holds`, 2, 2, columns)}`
-      : palette.faint(`  ${wrapped(`not tried without ${faultName(line)}`, 2, 2, columns)}`),
+      ? indented(`without ${faultName(line)}, the check passes`, style)
+      : indented(`not tried without ${faultName(line)}`, style, style.palette.faint),
   );
 }
 
@@ -74,7 +48,7 @@ export function notShrunkLines(obstacle: ShrinkObstacle, scenario: string, seed:
     case 'script-differs':
       return [
         `seed ${seed} could not be shrunk: with its faults and operations written out one by one, the run is a different one`,
-        `  To see the whole run: skerry explain ${words} --no-shrink`,
+        `  To see the whole run: skerry replay ${words} --no-shrink`,
         `  To learn which kinds of faults it needs: skerry ablate ${scenario}`,
       ];
     case 'not-deterministic':
@@ -85,7 +59,7 @@ export function notShrunkLines(obstacle: ShrinkObstacle, scenario: string, seed:
     case 'lost':
       return [
         `seed ${seed} could not be shrunk: it hangs or runs out of memory, so its faults and operations are not known`,
-        `  To see the state of every host before that: skerry replay ${words} --until 1s`,
+        `  To see the state of every machine before that: skerry replay ${words} --until 1s`,
       ];
     case 'real-time':
       return [

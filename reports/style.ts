@@ -8,8 +8,8 @@ export interface Style {
   readonly nameWidth: number;
   /** The width for wrapping sentences. Absent for files and pipes, which are not wrapped. */
   readonly columns?: number;
-  /** Whether counterexamples are drawn as space-time diagrams. */
-  readonly isDrawn?: boolean;
+  /** Whether failures are explained in full, with a space-time diagram. */
+  readonly isExplained?: boolean;
   /** Whether diagrams may only contain ASCII characters. */
   readonly isAscii?: boolean;
 }
@@ -51,6 +51,13 @@ export function wrapped(text: string, indent: number, used: number, columns: num
   }
   return [...lines, line].join(`\n${' '.repeat(indent)}`);
 }
+
+/** A sentence below the first line of a result: indented, wrapped and painted. */
+export const indented = (
+  text: string,
+  { columns }: Pick<Style, 'columns'>,
+  paint = (plain: string): string => plain,
+): string => `  ${paint(wrapped(text, 2, 2, columns))}`;
 
 /** `mutual-exclusion` becomes `mutual exclusion`. */
 export const spoken = (name: string): string => name.replaceAll('-', ' ');

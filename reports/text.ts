@@ -1,19 +1,14 @@
 /** The default report: one line per scenario, and for unexpected results the explanation and the next command. */
 import type { Explored, Nondeterminism, Outcome } from '../sim/index.ts';
 import { adviceFor } from './advice.ts';
-import {
-  counterexampleLines,
-  drawnCounterexample,
-  settingLines,
-  violationsOf,
-  violationText,
-} from './counterexample.ts';
+import { counterexampleLines, settingLines, violationsOf, violationText } from './counterexample.ts';
 import { coverageLines } from './coverage.ts';
+import { explanationText, formatReplay } from './explanation.ts';
 import { compact, counted, duration, grouped, moment, virtual } from './numbers.ts';
 import { overviewLines } from './overview.ts';
 import { isGood, type Report, type ReportedFinding, type Result, statusOf, totalsOf } from './result.ts';
 import { necessityLines, shrunkLine } from './shrunk.ts';
-import { type Reporter, type Style, spoken, wrapped } from './style.ts';
+import { indented, type Reporter, type Style, spoken, wrapped } from './style.ts';
 import { gapText, isLong } from './words/availability.ts';
 import { causeLines, differenceText } from './words/difference.ts';
 import { reasonText } from './words/reasons.ts';
@@ -30,8 +25,9 @@ export function resultText(result: Result, style: Style): string {
   // Other shards run the few seeds of this scenario.
   if (outcomes.length === 0 && result.origin?.asked.some(({ shard }) => shard !== undefined)) return '';
   return lines(
-    verdictText(result, style),
-    ...(explored === undefined ? [] : [indented(exploredText(explored), same, style)]),
+    verdictText(result, result.replay === undefined ? style : { ...style, isExplained: true }),
+    replayLine(result, style),
+    ...(explored === undefined ? [] : [indented(exploredText(explored), style)]),
     ...(coverage === undefined ? [] : coverageLines(coverage, style)),
   );
 }
@@ -66,7 +62,7 @@ function unserved({ sweep: { availability, outcomes } }: Result, style: Style): 
   const { medianGap } = availability;
   if (!isLong(medianGap)) return '';
   const typically = outcomes.length === 1 ? '' : `in the median run (seed ${medianGap.seed}), `;
-  return indented(`${typically}${gapText(medianGap)}`, style.palette.faint, style);
+  return indented(`${typically}${gapText(medianGap)}`, style, style.palette.faint);
 }
 
 /** An expected failure is a success: what was found, and how. */
@@ -92,7 +88,7 @@ function failed(result: Result, style: Style): string {
   const { palette } = style;
   const sign = palette.bad('✗');
   if (sweep.verdict !== 'failed') {
-    const reasons = sweep.reasons.map((reason) => indented(reasonText(reason), palette.bad, style));
+    const reasons = sweep.reasons.map((reason) => indented(reasonText(reason), style, palette.bad));
     return lines(`${sign} ${summary(result, style)}`, ...reasons, ...advice(result, style));
   }
   const blocks = findings.map((finding, index) => {
@@ -100,8 +96,8 @@ function failed(result: Result, style: Style): string {
     const seed = `${palette.strong(`seed ${finding.outcome.seed}`)}${all}`;
     return lines(
       index === 0 ? `${sign} ${name(result, style)}  ${seed}` : `  also in ${seed}`,
-      ...violationsOf(finding).map((violation) => indented(violationText(violation), palette.bad, style)),
-      ...finding.outcome.reasons.map((reason) => indented(reasonText(reason), palette.doubt, style)),
+      ...violationsOf(finding).map((violation) => indented(violationText(violation), style, palette.bad)),
+      ...finding.outcome.reasons.map((reason) => indented(reasonText(reason), style, palette.doubt)),
       ...counterexample(finding, style),
       ...next('replay', finding.replay, style),
       ...next('page', finding.page, style),
@@ -115,7 +111,7 @@ function unknown(result: Result, style: Style): string {
   const { doubt } = style.palette;
   return lines(
     `${doubt('?')} ${summary(result, style)}`,
-    ...result.sweep.reasons.map((reason) => indented(`unknown: ${reasonText(reason)}`, doubt, style)),
+    ...result.sweep.reasons.map((reason) => indented(`unknown: ${reasonText(reason)}`, style, doubt)),
     cutShort(result, style),
     ...result.findings.flatMap(({ replay }) => next('replay', replay, style)),
     ...advice(result, style),
@@ -132,16 +128,16 @@ function nondeterministic(result: Result, style: Style): string {
     `${palette.bad('!')} ${name(result, style)}  not deterministic in ${of}`,
     ...result.nondeterministic.flatMap((difference) => parting(difference, style)),
     ...escapes(escaped, style),
-    indented(why, palette.faint, style),
+    indented(why, style, palette.faint),
   );
 }
 
 function parting({ seed, cause, ...difference }: Nondeterminism, style: Style): string[] {
   const { bad, faint } = style.palette;
-  const lines = [indented(`seed ${seed}: ${differenceText(difference)}`, bad, style)];
+  const lines = [indented(`seed ${seed}: ${differenceText(difference)}`, style, bad)];
   const [text, ...stack] = causeLines({ cause });
   if (text === undefined) return lines;
-  return [...lines, indented(text, same, style), ...stack.map((frame) => faint(`    ${frame}`))];
+  return [...lines, indented(text, style), ...stack.map((frame) => faint(`    ${frame}`))];
 }
 
 /** One sentence for each line of code that used real time or randomness, however many seeds reached it. */
@@ -154,7 +150,7 @@ function escapes(outcomes: readonly Outcome[], style: Style): string[] {
     if (told.has(culprit)) continue;
     const place = where === undefined ? '' : `, in ${where}`;
     const text = `seed ${outcome.seed}: ${host} reached for ${what} at ${moment(atUs)}${place}`;
-    told.set(culprit, lines(indented(text, style.palette.bad, style), indented(instead, same, style)));
+    told.set(culprit, lines(indented(text, style, style.palette.bad), indented(instead, style)));
   }
   return [...told.values()];
 }
@@ -183,28 +179,25 @@ function summary(result: Result, style: Style): string {
   return `${name(result, style)}  ${cells.filter((cell) => cell !== '').join('   ')}`;
 }
 
-const same = (text: string): string => text;
-
 const name = ({ sweep }: Result, style: Style): string =>
   style.palette.strong(sweep.scenario.padEnd(style.nameWidth));
 
-const indented = (text: string, paint: (text: string) => string, style: Style): string =>
-  `  ${paint(wrapped(text, 2, 2, style.columns))}`;
-
 function counterexample(finding: ReportedFinding, style: Style): string[] {
+  if (style.isExplained) return [explanationText(finding, style)];
   const { counterexample, shrunk } = finding;
   const [shown] = violationsOf(finding);
   return [
     ...settingLines(finding, style),
-    ...(style.isDrawn
-      ? drawnCounterexample(finding, shown, style)
-      : counterexample === undefined
-        ? []
-        : counterexampleLines(counterexample, shown, style)),
+    ...(counterexample === undefined ? [] : counterexampleLines(counterexample, shown, style)),
     ...(shrunk === undefined
       ? []
       : [...necessityLines(shrunk, style), style.palette.faint(shrunkLine(shrunk))]),
   ];
+}
+
+function replayLine({ replay, sweep }: Result, style: Style): string {
+  const text = replay && formatReplay(replay, sweep.outcomes[0]?.violations[0]?.check);
+  return text === undefined ? '' : indented(text, style);
 }
 
 const next = (label: string, what: string | undefined, { palette }: Style): string[] =>
@@ -214,10 +207,10 @@ const next = (label: string, what: string | undefined, { palette }: Style): stri
 const formatReasons = ({ sweep, scenario }: Result, style: Style): string[] =>
   sweep.reasons
     .filter(({ type }) => scenario.expect.verdict === 'failed' || type === 'missing-shards')
-    .map((reason) => indented(reasonText(reason), same, style));
+    .map((reason) => indented(reasonText(reason), style));
 
 const advice = (result: Result, style: Style): string[] =>
-  adviceFor(result).map((sentence) => indented(sentence, style.palette.faint, style));
+  adviceFor(result).map((sentence) => indented(sentence, style, style.palette.faint));
 
 /** How many seeds failed by which check, if not all of them are shown. */
 function others({ sweep, findings }: Result, style: Style): string[] {
@@ -232,7 +225,7 @@ function others({ sweep, findings }: Result, style: Style): string[] {
   const seeds = broken.slice(0, 8).map(({ seed }) => seed);
   const more = broken.length > seeds.length ? ' …' : '';
   const text = `${counted(broken.length, 'seed')} broke (${parts}): ${seeds.join(', ')}${more}`;
-  return [indented(text, style.palette.faint, style)];
+  return [indented(text, style, style.palette.faint)];
 }
 
 function cutShort({ stopped, sweep, seedsAsked }: Result, style: Style): string {
@@ -243,12 +236,12 @@ function cutShort({ stopped, sweep, seedsAsked }: Result, style: Style): string 
     interrupt: 'interrupted',
   }[stopped];
   const text = `${why} after ${grouped(sweep.outcomes.length)} of ${counted(seedsAsked, 'seed')}`;
-  return indented(text, style.palette.doubt, style);
+  return indented(text, style, style.palette.doubt);
 }
 
 function endText({ results, wallMs, isMerged }: Report, style: Style): string {
   const { palette } = style;
-  if (results.length === 0) return '';
+  if (results.every(({ replay }) => replay !== undefined)) return '';
   const { seeds, events } = totalsOf(results.flatMap(({ sweep }) => sweep.outcomes));
   const counts = new Map<string, number>();
   for (const result of results) {

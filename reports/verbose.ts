@@ -17,7 +17,7 @@ export const verboseReporter: Reporter = {
   about:
     'the default one with diagrams of failures, medians, sometimes-invariants, message counts and fingerprints',
   result: (result, style) =>
-    [resultText(result, { ...style, isDrawn: true }), ...details(result, style)].join('\n'),
+    [resultText(result, { ...style, isExplained: true }), ...details(result, style)].join('\n'),
   end: textReporter.end,
 };
 

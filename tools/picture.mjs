@@ -1,5 +1,5 @@
 /** `node tools/picture.mjs`: draws the picture in the README. Needs Chromium, and the last build. */
-import { execFileSync } from 'node:child_process';
+import { spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -9,8 +9,9 @@ import { chromium } from 'playwright-core';
 const root = fileURLToPath(new URL('..', import.meta.url));
 const folder = mkdtempSync(join(tmpdir(), 'skerry-picture-'));
 const page = join(folder, 'page.html');
-const words = ['explain', 'demo/unsynced', '--seed', '2', '--no-shrink', '--no-moment', '--html', page];
-execFileSync(process.execPath, [join(root, 'dist/skerry.js'), ...words], { stdio: 'ignore' });
+const words = ['replay', 'demo/unsynced', '--seed', '2', '--no-shrink', '--html', page];
+// The run fails, so the exit code is 1.
+spawnSync(process.execPath, [join(root, 'dist/skerry.js'), ...words], { stdio: 'ignore' });
 const browser = await chromium.launch({
   executablePath: process.env.CHROMIUM ?? '/usr/bin/chromium',
   args: ['--no-sandbox'],

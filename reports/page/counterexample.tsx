@@ -55,7 +55,7 @@ export function CounterexampleView({
           <p class="prose">{run.run?.scenario.about}</p>
         </section>
       )}
-      {run.decided !== undefined && <Decided moment={run.decided} />}
+      {run.pointOfNoReturn !== undefined && <Decided moment={run.pointOfNoReturn} />}
       <section aria-label="Repeat it">
         <h2>Run it again</h2>
         <CommandLine text={run.replay} />

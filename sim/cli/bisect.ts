@@ -1,22 +1,24 @@
 /** `skerry bisect`: finds the commit that introduced a failure, in a worktree of its own. */
 import { execFile, spawn } from 'node:child_process';
-import { existsSync, mkdtempSync, rmSync, symlinkSync } from 'node:fs';
+import { cpSync, existsSync, mkdtempSync, realpathSync, rmSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join, relative, resolve } from 'node:path';
+import { dirname, join, relative, resolve } from 'node:path';
 import { promisify } from 'node:util';
+import { type Programs, programsOf } from '../index.ts';
+import { readDraft } from '../runner/drafts.ts';
 import { readFailure } from '../runner/failure-file.ts';
 import { isModulePath } from '../scenario/catalogue.ts';
 import { quoted } from './arguments.ts';
 import type { Command, ParsedArgs, Session } from './command.ts';
 import { type ExitCode, exitCodes } from './exit.ts';
 import { asUsageError } from './failure.ts';
-import { UsageError } from './usage-error.ts';
+import { fileTrouble, UsageError } from './usage-error.ts';
 
 const seedsDefault = '20';
 
 export const bisect: Command = {
   name: 'bisect',
-  takes: '<failure.json>',
+  takes: '<failure.json | regression.yaml>',
   options: {
     good: { value: 'COMMIT', about: 'A commit without the bug', example: 'v1' },
     bad: { value: 'COMMIT', about: 'A commit with the bug. Default: HEAD', example: 'HEAD' },
@@ -26,7 +28,7 @@ export const bisect: Command = {
       example: '200',
     },
   },
-  examples: [['skerry bisect regressions/lost-vote.json --good v1', 'which commit since v1 lost the vote?']],
+  examples: [['skerry bisect regressions/lost-vote.yaml --good v1', 'which commit since v1 lost the vote?']],
   details: `Runs the failure on the commits between the two, as git bisect does, in a temporary worktree: your own files stay as they \
 are. The packages in node_modules are those installed now. Commits that cannot run it are skipped.
 Exit codes: 0 found, 1 not found, 64 bad arguments, 130 interrupted.`,
@@ -40,13 +42,12 @@ async function bisectCommand(given: ParsedArgs, { terminal, signal }: Session): 
   if (file === undefined || good === undefined) {
     const what =
       file === undefined ? 'no failure file was named' : '--good is missing: a commit without the bug';
-    throw new UsageError(what, 'For example: skerry bisect regressions/lost-vote.json --good v1');
+    throw new UsageError(what, 'For example: skerry bisect regressions/lost-vote.yaml --good v1');
   }
-  const { scenario } = await readFailure(file).catch(asUsageError);
-  if (scenario.value.machines === undefined && !isModulePath(scenario.value.protocol)) {
-    throw new UsageError(
-      `${scenario.value.protocol} is a part of skerry, so none of your commits has changed it`,
-    );
+  const isFailureFile = /\.json$/i.test(file);
+  const { protocol, machines } = await programsIn(file, isFailureFile);
+  if (machines === undefined && protocol !== undefined && !isModulePath(protocol)) {
+    throw new UsageError(`${protocol} is a part of skerry, so none of your commits has changed it`);
   }
   const top = await git('.', 'rev-parse', '--show-toplevel').catch(() => {
     throw new UsageError('this folder is not in a git repository');
@@ -62,7 +63,9 @@ async function bisectCommand(given: ParsedArgs, { terminal, signal }: Session): 
     share(top, worktree);
     if (place !== worktree) share(resolve('.'), place);
     const seeds = given.text('seeds') ?? seedsDefault;
-    const command = [process.execPath, process.argv[1]!, 'run', resolve(file), '--seeds', seeds, '--bail'];
+    const test = isFailureFile ? [resolve(file)] : [copyInto(worktree, top, file), '--set', 'expect=passed'];
+    const options = ['--seeds', seeds, '--bail', '--no-shrink'];
+    const command = [process.execPath, process.argv[1]!, 'run', ...test, ...options];
     await mustBe(1, to, place, command, signal);
     await git(worktree, 'checkout', '--quiet', from);
     await mustBe(0, from, place, command, signal);
@@ -90,6 +93,25 @@ async function bisectCommand(given: ParsedArgs, { terminal, signal }: Session): 
   }
 }
 
+/** Reads no program: the one in the working tree may be in the middle of a change. */
+async function programsIn(file: string, isFailureFile: boolean): Promise<Programs> {
+  if (isFailureFile) return (await readFailure(file).catch(asUsageError)).scenario.value;
+  return programsOf(
+    await readDraft(file).catch((error) => {
+      throw new UsageError(`${file} cannot be read: ${fileTrouble(error)}`);
+    }),
+  );
+}
+
+/** A scenario names its program by a relative path, and older commits do not contain it. Returns the path of the copy. */
+function copyInto(worktree: string, top: string, file: string): string {
+  const folder = relative(top, dirname(realpathSync(file)));
+  if (folder.startsWith('..')) throw new UsageError(`${file} is not in this repository`);
+  const copy = join(worktree, folder, 'skerry-bisect.yaml');
+  cpSync(file, copy);
+  return copy;
+}
+
 const git = async (folder: string, ...words: readonly string[]): Promise<string> =>
   (await promisify(execFile)('git', ['-C', folder, ...words])).stdout.trimEnd();
 
@@ -104,7 +126,7 @@ function share(from: string, to: string): void {
   if (existsSync(packages) && !existsSync(link)) symlinkSync(packages, link, 'junction');
 }
 
-/** @throws Mistake the failure does not behave like this at a commit where it must */
+/** @throws UsageError the failure does not behave like this at a commit where it must */
 async function mustBe(
   expected: 0 | 1,
   commit: string,

@@ -26,16 +26,8 @@ export const commands: ReadonlyMap<string, CommandEntry> = new Map<string, Comma
       load: async () => (await import('./work.ts')).work,
     },
     replay: {
-      about: 'Repeat one run: the same events, the same counterexample',
+      about: 'Repeat one run, and show its shrunk failure with a diagram',
       load: async () => (await import('./replay.ts')).replay,
-    },
-    shrink: {
-      about: 'Make a failure smaller: fewer faults, operations and servers, less time',
-      load: async () => (await import('./shrink.ts')).shrink,
-    },
-    explain: {
-      about: 'Explain a violation: what was promised, what was observed, and what led to it',
-      load: async () => (await import('./explain.ts')).explain,
     },
     check: {
       about: 'Judge a recorded history',

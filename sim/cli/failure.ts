@@ -1,40 +1,190 @@
-/** Loads failure files for commands. */
-
+/** The failure that a command names, as a failure file or as a scenario and a seed, and what has become of it. */
+import { existsSync } from 'node:fs';
+import { notShrunkLines, type Replay } from '../../reports/index.ts';
+import { buildFinding, type Finding, type Nondeterminism, type Outcome, type Shrunk } from '../index.ts';
+import { version } from '../loader/installation.ts';
 import { ModuleError } from '../loader/module-error.ts';
-import { type Failure, FailureFileError } from '../runner/failure-file.ts';
-import { type Loaded, loadFromValue, mustBeKnown } from '../runner/load.ts';
-import { shellWord } from './arguments.ts';
+import { runFully } from '../runner/engine.ts';
+import { shrinkFailure } from '../runner/examine.ts';
+import { type Failure, FailureFileError, type KeptShrunk } from '../runner/failure-file.ts';
+import { type Loaded, loadFailure, loadScenario } from '../runner/load.ts';
+import { shellWord } from '../runner/shell.ts';
+import type { WorkerPool } from '../runner/worker-pool.ts';
+import { blamed } from './blame.ts';
+import type { Session } from './command.ts';
+import { failingRun } from './regressions.ts';
+import { type ShrinkCost, shrinkingLine } from './shrinking.ts';
+import { oneScenario } from './targets.ts';
 import { badScenarios, UsageError } from './usage-error.ts';
 
+/** A run that a command names. */
+export interface Subject {
+  /** The scenario of the original run. */
+  readonly loaded: Loaded;
+  readonly seed: string;
+  /** The arguments that name the run, quoted for a shell. */
+  readonly words: string;
+  /** What the failure file has recorded, if one was named. */
+  readonly failure?: Failure;
+}
+
+/**
+ * @param target a failure file or a scenario. With a seed, a failure file counts as a scenario, as it does for `skerry run`.
+ * @throws UsageError the target cannot be loaded, or is a scenario and there is no seed
+ */
+export async function loadSubject(
+  target: string,
+  given: { readonly seed?: string | undefined; readonly set?: readonly string[] | undefined },
+): Promise<Subject> {
+  const { set = [] } = given;
+  if (/\.json$/i.test(target) && given.seed === undefined && set.length === 0) {
+    const { failure, original } = await loadFailure(target).catch(asUsageError);
+    return { loaded: original, seed: failure.seed, words: shellWord(target), failure };
+  }
+  const loaded = await failingRun(await oneScenario(target, set, 'replayed'));
+  const seed = given.seed ?? loaded.scenario.seeds[0];
+  if (seed === undefined) {
+    throw new UsageError(
+      `${target} needs a seed: it pins none`,
+      `To find one that fails: skerry run ${shellWord(target)}`,
+    );
+  }
+  const words = [target, '--seed', seed, ...set.flatMap((value) => ['--set', value])];
+  return { loaded, seed, words: words.map(shellWord).join(' ') };
+}
+
 export function asUsageError(error: unknown): never {
+  if (error instanceof ModuleError) throw badScenarios(error.problems);
   if (!(error instanceof FailureFileError)) throw error;
   throw new UsageError(
-    `${error.message}`,
+    error.message,
     'skerry run writes failure files to .skerry/failures. To replay a scenario: skerry replay <scenario> --seed S.',
   );
 }
 
-/** The scenario as it was when the failure was written. */
-export async function scenarioOf(failure: Failure, file: string): Promise<Loaded> {
-  const { scenario } = failure;
-  let loaded: Loaded;
-  try {
-    loaded = await loadFromValue(scenario.name, scenario.file, scenario.value);
-  } catch (error) {
-    if (error instanceof ModuleError) throw badScenarios(error.problems);
-    if (error instanceof TypeError) throw new UsageError(`${file}: the scenario in it is damaged`);
-    throw error;
+/** Warns if the scenario file, the program or skerry has changed since the failure was recorded. */
+export async function warnOfChanges({ failure, loaded }: Subject, { terminal }: Session): Promise<void> {
+  if (failure === undefined) return;
+  const warn = (text: string): void => terminal.say(terminal.sayPalette.doubt(`warning: ${text}`));
+  const { file, hash, set } = failure.scenario;
+  if (set !== undefined && existsSync(file)) {
+    const now = await loadScenario(file, { set });
+    if (!now.ok || now.loaded.hash !== hash) {
+      warn(`${file} has changed since the failure was recorded; this replays the scenario as it was then`);
+    }
   }
-  if (loaded.hash !== scenario.hash) {
-    throw new UsageError(
-      `${file}: the scenario in it was edited or damaged: it does not match its hash`,
-      `Its seed may still show the failure: skerry replay ${shellWord(scenario.file)} --seed ${shellWord(failure.seed)}`,
-    );
+  if (failure.version !== version()) {
+    warn(`the failure was recorded by skerry ${failure.version}, and this is ${version()}`);
+  } else if (failure.program.hash !== loaded.programHash) {
+    warn('the program has changed since the failure was recorded, so the run may differ');
   }
-  try {
-    mustBeKnown(loaded.scenario, file, loaded.catalogue);
-  } catch (error) {
-    throw error instanceof ModuleError ? badScenarios(error.problems) : error;
+}
+
+export interface ReproduceOptions {
+  /**
+   * Which shrunk run explains the failure. `stored`: the one in the failure file, if it still fails. `any`: that one, or else a
+   * new one. `new`: always a new one.
+   */
+  readonly shrunk: 'none' | 'stored' | 'any' | 'new';
+  readonly budget: ShrinkCost;
+  readonly pool: WorkerPool;
+  readonly watchdogMs?: number;
+}
+
+/** A run as it goes with the program as it is now. */
+export interface Reproduction {
+  /** The original run; or the shrunk run of the failure file, if only that one does not pass. */
+  readonly outcome: Outcome;
+  /** The scenario of `outcome`. */
+  readonly loaded: Loaded;
+  /** Explains `outcome`, whatever its verdict. */
+  readonly finding: Finding;
+  /** Whether `finding.shrunk` was made just now, so that no file contains it. */
+  readonly isNewlyShrunk: boolean;
+  /** The runs of a failure file, then and now. */
+  readonly recorded?: Replay['recorded'];
+  /** Runs that differ from the recorded ones although nothing has changed. */
+  readonly nondeterministic: readonly Nondeterminism[];
+}
+
+/**
+ * Repeats a run. Of a failure file it repeats the original and the shrunk run, because a change that does not fix the bug
+ * can make either of them miss it.
+ */
+export async function reproduce(
+  subject: Subject,
+  options: ReproduceOptions,
+  session: Session,
+): Promise<Reproduction> {
+  const { loaded, seed, failure } = subject;
+  const { checks } = loaded.catalogue;
+  const original = await runOnce(loaded, seed, options);
+  const kept = failure?.shrunk;
+  const small = kept && { ...loaded, scenario: kept.scenario };
+  const again = kept && small && (await runOnce(small, kept.seed, options));
+  const stored = kept && again && withOutcome(kept, again);
+  const check = failure?.violations[0]?.check;
+  const facts = {
+    ...(check !== undefined && {
+      recorded: { check, original: original.verdict, ...(again && { shrunk: again.verdict }) },
+    }),
+    nondeterministic: differences(subject, original, again),
+  };
+  if (original.verdict !== 'failed' && small && again && again.verdict !== 'passed') {
+    const finding = buildFinding(small.scenario, again, checks, stored);
+    return { ...facts, outcome: again, loaded: small, finding, isNewlyShrunk: false };
   }
-  return loaded;
+  const isWanted = options.shrunk === 'new' || (options.shrunk === 'any' && stored === undefined);
+  const isPossible = original.verdict === 'failed' && original.record !== undefined && !loaded.isRealTime;
+  const fresh = isWanted && isPossible ? await shrinkVisibly(loaded, seed, options, session) : undefined;
+  const shrunk = fresh ?? (options.shrunk === 'none' ? undefined : stored);
+  const finding = buildFinding(loaded.scenario, original, checks, shrunk);
+  return { ...facts, outcome: original, loaded, finding, isNewlyShrunk: fresh !== undefined };
+}
+
+/** `runFully`, with the errors of a user's module as usage errors. */
+export const runOnce: typeof runFully = (loaded, seed, options) =>
+  runFully(loaded, seed, options).catch((error) => {
+    throw blamed(error, loaded);
+  });
+
+/** Undefined if the shrunk run no longer fails. What shrinking has learned about a run does not apply to a different one. */
+function withOutcome({ draws, necessity, ...kept }: KeptShrunk, outcome: Outcome): Shrunk | undefined {
+  const check = outcome.violations[0]?.check;
+  if (check === undefined || outcome.record === undefined) return undefined;
+  const { violations: _, events: __, fingerprint, ...sizes } = kept;
+  const learned = fingerprint === outcome.fingerprint ? { necessity, ...(draws && { draws }) } : {};
+  return { ...sizes, check, outcome, necessity: [], ...learned };
+}
+
+function differences({ failure, loaded }: Subject, original: Outcome, shrunk?: Outcome): Nondeterminism[] {
+  if (failure?.program.hash !== loaded.programHash || failure.version !== version()) return [];
+  const pairs = [
+    [failure, original],
+    [failure.shrunk, shrunk],
+  ] as const;
+  return pairs.flatMap(([before, now]): Nondeterminism[] =>
+    before === undefined || now === undefined || before.fingerprint === now.fingerprint
+      ? []
+      : [{ seed: now.seed, fingerprints: [before.fingerprint, now.fingerprint] }],
+  );
+}
+
+async function shrinkVisibly(
+  loaded: Loaded,
+  seed: string,
+  { budget, pool }: ReproduceOptions,
+  { terminal, signal }: Session,
+): Promise<Shrunk | undefined> {
+  const line = shrinkingLine(terminal, loaded.name, seed);
+  const result = await shrinkFailure(loaded, seed, { budget, pool, onProgress: line.show, signal })
+    .catch((error) => {
+      throw blamed(error, loaded);
+    })
+    .finally(line.stop);
+  if (result.shrunk === undefined && !signal.aborted) {
+    const lines = notShrunkLines(result.obstacle, shellWord(loaded.file), shellWord(seed));
+    for (const text of lines) terminal.say(terminal.sayPalette.doubt(text));
+  }
+  return result.shrunk;
 }

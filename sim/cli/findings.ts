@@ -2,16 +2,16 @@
 import { mkdir } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { notShrunkLines, type ReportedFinding } from '../../reports/index.ts';
-import type { Finding, Outcome, Shrunk } from '../index.ts';
+import type { Finding, Outcome } from '../index.ts';
 import { writeWhole } from '../loader/whole-file.ts';
 import { runFully } from '../runner/engine.ts';
 import { examine, shrinkFailure } from '../runner/examine.ts';
-import { failurePath, type KeptShrunk, writeFailure } from '../runner/failure-file.ts';
+import { failurePath, saveFailure } from '../runner/failure-file.ts';
 import type { Loaded } from '../runner/load.ts';
 import { findingPage } from '../runner/page.ts';
 import type { WorkerPool } from '../runner/worker-pool.ts';
 import { shellWord } from './arguments.ts';
-import { type Regressions, regressionFor } from './regressions.ts';
+import type { Regressions } from './regressions.ts';
 import { type ShrinkCost, shrinkingLine } from './shrinking.ts';
 import type { Terminal } from './terminal.ts';
 import { fileTrouble } from './usage-error.ts';
@@ -37,7 +37,7 @@ export interface ExamineOptions {
   readonly terminal: Terminal;
   readonly signal: AbortSignal;
   readonly shrink: Shrinking;
-  readonly regressions: Promise<Regressions>;
+  readonly regressions: Regressions;
 }
 
 /** Which failures are shrunk: at most the first of each scenario. */
@@ -72,7 +72,7 @@ export async function examineFailures(
           warn(options.terminal, `seed ${outcome.seed} could not be repeated: ${error.message}`);
           return { outcome };
         });
-    const known = regressionFor(loaded.scenario, finding, await options.regressions);
+    const known = await options.regressions.find(loaded, finding);
     findings.push({ ...finding, ...(await kept(loaded, finding, options)), ...known });
   }
   return findings;
@@ -83,7 +83,7 @@ function isWorthShrinking(loaded: Loaded, { violations }: Outcome, { what }: Shr
   if (loaded.isRealTime) return false;
   if (what !== 'unexpected') return what === 'all';
   // A regression was shrunk when it was found.
-  if (loaded.regression !== undefined) return false;
+  if (loaded.scenario.regression !== undefined) return false;
   return expect.verdict === 'passed' || (expect.by !== undefined && violations[0]?.check !== expect.by);
 }
 
@@ -112,9 +112,9 @@ async function kept(
   const { seed, verdict } = finding.outcome;
   const command = seedCommand(loaded, seed, set);
   const isRepeatable = verdict === 'failed' && finding.repeatedAs === undefined;
-  if (loaded.regression !== undefined || !isRepeatable) return { replay: command };
+  if (loaded.scenario.regression !== undefined || !isRepeatable) return { replay: command };
   try {
-    const file = loaded.isRealTime ? failurePath(loaded.name, seed) : await keepFailure(loaded, finding);
+    const file = loaded.isRealTime ? failurePath(loaded.name, seed) : await saveFailure(loaded, finding);
     const replay = loaded.isRealTime ? command : `skerry replay ${shellWord(file)}`;
     if (finding.run === undefined) return { replay };
     const page = file.replace(/json$/, 'html');
@@ -130,34 +130,7 @@ async function kept(
 
 const warn = (terminal: Terminal, text: string): void => terminal.say(terminal.sayPalette.doubt(text));
 
-function seedCommand({ file, regression, isRealTime }: Loaded, seed: string, set: readonly string[]): string {
-  if (regression !== undefined) {
-    return `skerry replay ${shellWord(file)}${regression === 'shrunk' ? ' --shrunk' : ''}`;
-  }
+function seedCommand({ file, isRealTime }: Loaded, seed: string, set: readonly string[]): string {
   const values = set.map((value) => ` --set ${shellWord(value)}`).join('');
   return `skerry ${isRealTime ? 'run' : 'replay'} ${shellWord(file)} --seed ${shellWord(seed)}${values}`;
-}
-
-/** What a failure file says about where the failure comes from. */
-export type FailureSource = Pick<Loaded, 'name' | 'file' | 'hash' | 'scenario' | 'programHash' | 'modules'>;
-
-/** Writes the failure file and returns its path. */
-export async function keepFailure(source: FailureSource, { outcome, shrunk }: Finding): Promise<string> {
-  const { name, file, hash, scenario, programHash, modules } = source;
-  const { seed, verdict, violations, fingerprint, events } = outcome;
-  return writeFailure({
-    scenario: { name, file, hash, value: scenario },
-    expect: scenario.expect.verdict,
-    program: { hash: programHash, modules },
-    seed,
-    verdict,
-    violations,
-    fingerprint,
-    events,
-    ...(shrunk !== undefined && { shrunk: keptOf(shrunk) }),
-  });
-}
-
-export function keptOf({ outcome: { violations, fingerprint, events }, ...shrunk }: Shrunk): KeptShrunk {
-  return { ...shrunk, violations, fingerprint, events };
 }

@@ -1,15 +1,15 @@
 /** `skerry merge`: one report of many. */
 import { type JsonReport, type ReportedFinding, type Result, statusOf } from '../../reports/index.ts';
 import { ModuleError } from '../loader/module-error.ts';
+import { saveFailure } from '../runner/failure-file.ts';
 import { type Loaded, loadFromValue } from '../runner/load.ts';
 import { MergeConflict, Merger } from '../runner/merge.ts';
 import { readReport } from '../runner/report-file.ts';
 import { shellWord } from './arguments.ts';
 import type { Command, ParsedArgs, Session } from './command.ts';
 import { codeOf, type ExitCode, exitCodes, exitCodesHelp, worst } from './exit.ts';
-import { keepFailure } from './findings.ts';
 import { Output, outputOptions } from './output.ts';
-import { knownRegressions, regressionFor } from './regressions.ts';
+import { Regressions } from './regressions.ts';
 import { badScenarios, fileTrouble, UsageError } from './usage-error.ts';
 
 export const merge: Command = {
@@ -44,12 +44,12 @@ async function mergeCommand(given: ParsedArgs, { terminal }: Session): Promise<E
     terminal,
     results.map(({ sweep }) => ({ name: sweep.scenario })),
   );
-  const regressions = await knownRegressions();
+  const regressions = new Regressions();
   for (const result of results) {
     const findings = await Promise.all(
       result.findings.map(async ({ known: _, ...finding }) => ({
         ...(await keptHere(result, finding)),
-        ...regressionFor(result.scenario, finding, regressions),
+        ...(await regressions.find({ file: result.sweep.file, scenario: result.scenario }, finding)),
       })),
     );
     output.result({ ...result, findings }, output.hasPage ? await programOf(result) : undefined);
@@ -108,12 +108,12 @@ async function keptHere(
   { sweep, scenario, origin }: Result,
   finding: ReportedFinding,
 ): Promise<ReportedFinding> {
-  const isRegression = sweep.file.endsWith('.json');
+  const isRegression = scenario.regression !== undefined;
   if (isRegression || finding.outcome.verdict !== 'failed' || finding.repeatedAs !== undefined)
     return finding;
   const { hash, program } = origin!;
   const source = { name: sweep.scenario, file: sweep.file, hash, scenario };
-  const file = await keepFailure({ ...source, programHash: program.hash, modules: program.modules }, finding);
+  const file = await saveFailure({ ...source, programHash: program.hash, modules: program.modules }, finding);
   return { ...finding, replay: `skerry replay ${shellWord(file)}` };
 }
 

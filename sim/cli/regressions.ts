@@ -1,38 +1,81 @@
 /** The failures that a project keeps as regression tests. */
 import { existsSync } from 'node:fs';
-import { join } from 'node:path';
-import { formatTitle, kindOf, kindOfSmallest, type ReportedFinding } from '../../reports/index.ts';
-import type { Scenario } from '../index.ts';
-import { readFailure } from '../runner/failure-file.ts';
+import { dirname, join, resolve } from 'node:path';
+import { formatTitle, kindOf, type ReportedFinding } from '../../reports/index.ts';
+import type { Outcome } from '../index.ts';
+import { runFully } from '../runner/engine.ts';
+import { type Loaded, loadScenario } from '../runner/load.ts';
 import { findScenarios } from '../runner/scenario-files.ts';
+import { isModulePath, splitModulePath } from '../scenario/catalogue.ts';
 
 /** Where `skerry keep` writes: next to the other scenarios, so that `skerry run scenarios` includes them. */
 export const regressionFolder = (): string =>
   existsSync('scenarios') ? join('scenarios', 'regressions') : 'regressions';
 
-/** The path of a failure file for each kind of failure, by title. */
-export type Regressions = ReadonlyMap<string, string>;
+/** A scenario and where it comes from. */
+type Source = Pick<Loaded, 'file' | 'scenario' | 'module'>;
 
-export async function knownRegressions(): Promise<Regressions> {
-  const known = new Map<string, string>();
-  const { files } = await findScenarios([regressionFolder()]);
-  for (const file of files.filter((name) => name.endsWith('.json'))) {
-    // `skerry validate` reports damaged files.
-    const failure = await readFailure(file).catch(() => undefined);
-    if (failure === undefined) continue;
-    const { scenario, violations, shrunk } = failure;
-    const kind = kindOfSmallest(scenario.value.protocol, shrunk?.violations ?? violations, shrunk?.scenario);
-    if (kind !== undefined && !known.has(formatTitle(kind))) known.set(formatTitle(kind), file);
+/** The regression tests of the project. None is loaded or run until a failure is looked up. */
+export class Regressions {
+  #all: Promise<Loaded[]> | undefined;
+  readonly #outcomes = new Map<Loaded, Promise<Outcome | undefined>>();
+
+  /**
+   * The regression test that fails in the same way as a finding, if there is one. A test that passes says that its bug is
+   * fixed, so a similar failure is a new bug.
+   */
+  async find(
+    source: Source,
+    finding: Pick<ReportedFinding, 'outcome' | 'shrunk'>,
+  ): Promise<Pick<ReportedFinding, 'known'>> {
+    const kind = kindOf(source.scenario, finding);
+    if (kind === undefined) return {};
+    this.#all ??= loadRegressions();
+    for (const test of await this.#all) {
+      if (test.scenario.regression !== kind.check || programOf(test) !== programOf(source)) continue;
+      if (!this.#outcomes.has(test)) this.#outcomes.set(test, failureOf(test));
+      const outcome = await this.#outcomes.get(test);
+      const own = outcome && kindOf({ ...test.scenario, protocol: kind.protocol }, { outcome });
+      if (own !== undefined && formatTitle(own) === formatTitle(kind)) return { known: test.file };
+    }
+    return {};
   }
-  return known;
 }
 
-export function regressionFor(
-  scenario: Scenario,
-  finding: Pick<ReportedFinding, 'outcome' | 'shrunk'>,
-  regressions: Regressions,
-): Pick<ReportedFinding, 'known'> {
-  const kind = kindOf(scenario, finding);
-  const known = kind && regressions.get(formatTitle(kind));
-  return known === undefined ? {} : { known };
+/** Leaves out files that cannot be loaded: running their folder reports them. */
+async function loadRegressions(): Promise<Loaded[]> {
+  const { files } = await findScenarios([regressionFolder()]);
+  const tests: Loaded[] = [];
+  for (const file of files) {
+    const loading = await loadScenario(file);
+    if (loading.ok) tests.push(loading.loaded);
+  }
+  return tests;
+}
+
+/** The same for two scenarios that run the same code, in whichever folders they are. */
+function programOf({ file, module, scenario: { protocol, machines } }: Source): string {
+  if (machines !== undefined) {
+    const programs = Object.values(machines).map(({ run }) => resolve(module ?? dirname(file), run));
+    return [...new Set(programs)].sort().join();
+  }
+  if (!isModulePath(protocol)) return protocol;
+  const { path, protocol: name = '' } = splitModulePath(protocol);
+  return `${module ?? resolve(dirname(file), path)}#${name}`;
+}
+
+/** The first pinned seed that fails. A program that cannot even start is reported by whoever sweeps it. */
+async function failureOf(loaded: Loaded): Promise<Outcome | undefined> {
+  for (const seed of loaded.scenario.seeds) {
+    const outcome = await runFully(loaded, seed).catch(() => undefined);
+    if (outcome?.verdict === 'failed') return outcome;
+  }
+  return undefined;
+}
+
+/** A failure file stands for its shrunk run, unless only its original run still fails. Any other scenario is returned as it is. */
+export async function failingRun(loaded: Loaded): Promise<Loaded> {
+  const { original } = loaded;
+  if (original === undefined || (await failureOf(loaded)) !== undefined) return loaded;
+  return (await failureOf(original)) === undefined ? loaded : original;
 }

@@ -17,7 +17,7 @@ import { codeOf, type ExitCode, exitCodes, exitCodesHelp, worst } from './exit.t
 import type { Shrinking } from './findings.ts';
 import { sayInternalError } from './internal-error.ts';
 import { Output, outputOptions } from './output.ts';
-import { knownRegressions } from './regressions.ts';
+import { failingRun, Regressions } from './regressions.ts';
 import { shrinkBudget } from './shrinking.ts';
 import { type Plan, resultOf } from './sweep-scenario.ts';
 import { type Context, sweeps } from './sweeps.ts';
@@ -89,11 +89,9 @@ export const run: Command = {
       'more loss than the file says, for a minute',
     ],
   ],
-  details: `Failures are saved in .skerry/failures. skerry replay runs one again; skerry explain shows how it came about. The first \
+  details: `Failures are saved in .skerry/failures. skerry replay shows how one came about; skerry keep turns it into a regression test. The first \
 unexpected failure of each scenario is shrunk before it is reported.
-With --reporter json:PATH, a run that was stopped or killed continues where it was when you repeat the command.
-A failure file that you keep among your scenarios is a regression test: it runs with its own seed, and "expect" in the \
-file says what should happen: "passed" (the default) fails until the bug is fixed; "failed" marks a known bug.\n${exitCodesHelp}`,
+With --reporter json:PATH, a run that was stopped or killed continues where it was when you repeat the command.\n${exitCodesHelp}`,
   run: runCommand,
 };
 
@@ -123,7 +121,7 @@ function buildPlan(given: ParsedArgs): Plan {
     coverage: given.flag('coverage') || given.list('reporter').some((name) => /^lcov(:|$)/.test(name)),
     isRecorded: given.list('reporter').some((name) => /^(prometheus|perfetto|shiviz|jepsen)(:|$)/.test(name)),
     set: given.list('set'),
-    regressions: knownRegressions(),
+    regressions: new Regressions(),
   };
 }
 
@@ -144,7 +142,10 @@ function changesMax(given: ParsedArgs): number | undefined {
 async function runCommand(given: ParsedArgs, session: Session): Promise<ExitCode> {
   const plan = buildPlan(given);
   const filter = given.text('filter');
-  const scenarios = named(await loadScenarios(given.positional, plan), filter);
+  const scenarios = [];
+  for (const loaded of named(await loadScenarios(given.positional, plan), filter)) {
+    scenarios.push(await failingRun(loaded));
+  }
   const output = new Output(given, session.terminal, scenarios);
   const codes: ExitCode[] = [];
   const pool = new WorkerPool();

@@ -31,7 +31,7 @@ export interface Plan {
   readonly isRecorded: boolean;
   readonly set: readonly string[];
   readonly shrink: Shrinking;
-  readonly regressions: Promise<Regressions>;
+  readonly regressions: Regressions;
 }
 
 export interface Place {
@@ -54,7 +54,8 @@ export interface Swept extends Pick<Result, 'seedsAsked' | 'wallMs' | 'origin'> 
 }
 
 function requestFor(loaded: Loaded, { asked, hasSeeds, named }: Plan): SeedRequest {
-  const { regression, isRealTime, file } = loaded;
+  const { isRealTime, file } = loaded;
+  const { regression } = loaded.scenario;
   // Other seeds of a regression test say little. They are for commands that name it, or its folder.
   const isNamed = named.some((path) => [resolve(file), dirname(resolve(file))].includes(resolve(path)));
   if (hasSeeds && (regression === undefined || isNamed)) return asked;

@@ -4,8 +4,7 @@ import { dirname, join } from 'node:path';
 import type { Problem } from '../index.ts';
 import { type Loaded, loadScenario } from '../runner/load.ts';
 import { builtInScenarios, findScenarios } from '../runner/scenario-files.ts';
-import { near, shellWord } from './arguments.ts';
-import type { ParsedArgs } from './command.ts';
+import { near } from './arguments.ts';
 import { badScenarios, UsageError } from './usage-error.ts';
 
 /** `--set network.loss=5%`. */
@@ -93,19 +92,6 @@ async function explained(problem: Problem): Promise<Problem> {
   const names = await scenarioNames();
   const hint = near(problem.file, [...paths, ...names]) ?? 'skerry list shows the built-in scenarios';
   return { ...problem, hint: hint[0]!.toLowerCase() + hint.slice(1) };
-}
-
-/**
- * The given seed, or else the first one that the scenario pins.
- * @throws Mistake there is neither
- */
-export function seedFor({ scenario }: Loaded, target: string, given: ParsedArgs): string {
-  const seed = given.text('seed') ?? scenario.seeds[0];
-  if (seed !== undefined) return seed;
-  throw new UsageError(
-    `${target} needs a seed: it pins none`,
-    `To find one that fails: skerry run ${shellWord(target)}`,
-  );
 }
 
 export const scenarioNames = async (): Promise<string[]> =>

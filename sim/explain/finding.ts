@@ -28,8 +28,8 @@ export interface Finding {
   readonly decisions?: readonly Decision[];
   /** Explains `run`. Absent if nothing was violated. */
   readonly counterexample?: Counterexample;
-  /** When `outcome` was decided; absent if that was not examined. */
-  readonly decided?: PointOfNoReturn;
+  /** The moment after which `outcome` was bound to fail; absent if that was not examined. */
+  readonly pointOfNoReturn?: PointOfNoReturn;
   /** The fingerprint of the repeated run, if it was a different run: then the program depends on more than its seed. */
   readonly repeatedAs?: string;
 }

@@ -3,6 +3,7 @@ import { createHash } from 'node:crypto';
 import { mkdir, open, readFile } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
 import { z } from 'zod';
+import type { Finding } from '../explain/finding.ts';
 import type { Tape } from '../kernel/choices.ts';
 import { version } from '../loader/installation.ts';
 import { near } from '../loader/module-error.ts';
@@ -18,9 +19,11 @@ export interface Failure {
     /** As in reports: `raft/partition`. */
     readonly name: string;
     readonly file: string;
-    /** `hashOf(value)` when it was written. */
+    /** SHA-256 of the JSON of `value`, in hexadecimal. */
     readonly hash: string;
     readonly value: Scenario;
+    /** The `--set` options that turned `file` into `value`. Absent if `value` cannot be compared with the file. */
+    readonly set?: readonly string[] | undefined;
   };
   /** The program that ran; see `LoadedModule` for a user's module. */
   readonly program: { readonly hash: string; readonly modules: readonly string[] };
@@ -31,8 +34,6 @@ export interface Failure {
   readonly events: number;
   /** The smallest failure found for the seed. */
   readonly shrunk?: KeptShrunk;
-  /** The expected verdict when the file is run as a regression test; initially that of its scenario. */
-  readonly expect: 'passed' | 'failed';
 }
 
 /** A shrunk failure. Its scenario and seed reproduce the record of the run. */
@@ -103,10 +104,15 @@ const Stored = z.object({
   schema: z.literal(schemaNumber),
   tool: z.literal('skerry'),
   version: word,
-  scenario: z.object({ name: word, file: word, hash: word, value: z.looseObject({ schema: z.number() }) }),
+  scenario: z.object({
+    name: word,
+    file: word,
+    hash: word,
+    value: z.looseObject({ schema: z.number() }),
+    set: z.array(word).optional(),
+  }),
   program: z.object({ hash: word, modules: z.array(word) }),
   seed: word,
-  expect: z.enum(['passed', 'failed']).default('passed'),
   verdict: z.enum(['passed', 'failed', 'inconclusive']),
   violations: z.array(StoredViolation),
   fingerprint,
@@ -145,15 +151,11 @@ export async function writeFailure(
   folder = '.',
   path = failurePath(failure.scenario.name, failure.seed),
 ): Promise<string> {
-  const { scenario, seed, expect, shrunk, ...rest } = failure;
+  const { shrunk, ...rest } = failure;
   const stored = {
     schema: schemaNumber,
     tool: 'skerry',
     version: version(),
-    // What people may want to change comes first.
-    expect,
-    scenario,
-    seed,
     ...rest,
     ...(shrunk !== undefined && { shrunk: packShrunk(shrunk) }),
   };
@@ -161,6 +163,33 @@ export async function writeFailure(
   await mkdir(dirname(file), { recursive: true });
   await writeWhole(file, `${JSON.stringify(stored, undefined, 2)}\n`);
   return path;
+}
+
+/** What a failure file says about where the failure comes from; a `Loaded` has all of it. */
+export interface FailureSource extends Omit<Failure['scenario'], 'value'> {
+  readonly scenario: Scenario;
+  readonly programHash: string;
+  readonly modules: readonly string[];
+}
+
+/** Writes the failure file of a finding to `.skerry/failures`, and returns its path. */
+export function saveFailure(source: FailureSource, { outcome, shrunk }: Finding): Promise<string> {
+  const { name, file, hash, set, scenario, programHash, modules } = source;
+  const { seed, verdict, violations, fingerprint, events } = outcome;
+  return writeFailure({
+    scenario: { name, file, hash, set, value: scenario },
+    seed,
+    program: { hash: programHash, modules },
+    verdict,
+    violations,
+    fingerprint,
+    events,
+    ...(shrunk !== undefined && { shrunk: keptOf(shrunk) }),
+  });
+}
+
+function keptOf({ outcome: { violations, fingerprint, events }, ...shrunk }: Shrunk): KeptShrunk {
+  return { ...shrunk, violations, fingerprint, events };
 }
 
 /** Whether a file looks like a failure file, judging by its first bytes. */

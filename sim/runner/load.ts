@@ -12,9 +12,10 @@ import {
 } from '../index.ts';
 import { ModuleError } from '../loader/module-error.ts';
 import { missingFrom } from '../scenario/catalogue.ts';
+import { nothingRequired } from '../scenario/regression.ts';
 import { loadCatalogue, type Resolved } from './catalogue.ts';
 import { readDraft } from './drafts.ts';
-import { FailureFileError, readFailure } from './failure-file.ts';
+import { type Failure, FailureFileError, readFailure } from './failure-file.ts';
 import { ownProgramHash } from './program.ts';
 
 /** A scenario, ready to run. */
@@ -36,11 +37,10 @@ export interface Loaded {
   readonly programHash: string;
   /** Its runs take real time and cannot be repeated, because the program is a child process. */
   readonly isRealTime?: true;
-  /**
-   * Set if it comes from a failure file; it then runs with the seed of that file by default. `shrunk`: it is the smallest
-   * failure in the file.
-   */
-  readonly regression?: 'shrunk' | 'whole';
+  /** The `--set` options with which a scenario file was loaded. */
+  readonly set?: readonly string[] | undefined;
+  /** Of a failure file that was loaded as its shrunk run: the run as it was found. */
+  readonly original?: Loaded;
 }
 
 export type Loading =
@@ -55,12 +55,12 @@ export interface LoadOptions {
 /** Loads a scenario file, a module that exports a scenario, or a failure file. */
 export async function loadScenario(file: string, { set = [] }: LoadOptions = {}): Promise<Loading> {
   try {
-    if (/\.json$/i.test(file)) return await loadRegression(file, set);
+    if (/\.json$/i.test(file)) return await loadFailureAsScenario(file, set);
     const draft = await readDraft(file);
     const resolved = await loadCatalogue(programsOf(draft, set), { from: dirname(file) });
     const parsed = parseDraft(draft, { catalogue: resolved.catalogue, set });
     if (!parsed.ok) return parsed;
-    return { ok: true, loaded: await complete(nameOf(file), file, parsed.scenario, resolved) };
+    return { ok: true, loaded: { ...(await complete(nameOf(file), file, parsed.scenario, resolved)), set } };
   } catch (error) {
     if (error instanceof ModuleError) return { ok: false, problems: error.problems };
     if (error instanceof FailureFileError) {
@@ -93,37 +93,44 @@ export async function loadFromValue(name: string, file: string, scenario: Scenar
   return complete(name, file, scenario, resolved);
 }
 
-/** A failure file expects what it says in `expect`. */
-async function loadRegression(file: string, set: readonly string[]): Promise<Loading> {
-  if (set.length > 0) {
-    const message = '--set cannot change a failure file';
-    return { ok: false, problems: [{ file, code: 'unsupported', message }] };
-  }
-  const { scenario, shrunk, seed, expect, violations } = await readFailure(file);
+/**
+ * Loads a failure file, and the scenario of its original run. That scenario pins its seed and expects to pass, so it fails as
+ * long as the bug exists.
+ * @throws FailureFileError the file cannot be read
+ * @throws ModuleError its program cannot be loaded, or it names something that no longer exists
+ */
+export async function loadFailure(file: string): Promise<{ failure: Failure; original: Loaded }> {
+  const failure = await readFailure(file);
+  const { scenario, seed, violations } = failure;
   if (sha256(JSON.stringify(scenario.value)) !== scenario.hash) {
-    const message = 'the scenario in it was edited or damaged: it does not match its hash';
-    return { ok: false, problems: [{ file, code: 'invalid-file', message }] };
+    const reason = 'the scenario in it was edited or damaged: it does not match its hash';
+    throw new FailureFileError(file, 'damaged', reason);
   }
-  const check = shrunk?.check ?? violations[0]?.check;
-  const resolved = await loadCatalogue(scenario.value, { from: dirname(scenario.file) });
-  const whole = shrunk?.scenario ?? scenario.value;
-  mustBeKnown(whole, file, resolved.catalogue);
+  const check = violations[0]?.check;
   const value: Scenario = {
-    ...(check === undefined ? whole : asRegression(whole, check, resolved.catalogue)),
-    seeds: [shrunk?.seed ?? seed],
-    expect:
-      expect === 'passed'
-        ? { verdict: 'passed' }
-        : { verdict: 'failed', ...(check !== undefined && { by: check }) },
+    ...scenario.value,
+    ...(check !== undefined && { regression: check, atLeast: nothingRequired }),
+    seeds: [seed],
+    expect: { verdict: 'passed' },
   };
-  const loaded = await complete(nameOf(file), scenario.file, value, resolved);
-  return { ok: true, loaded: { ...loaded, file, regression: shrunk === undefined ? 'whole' : 'shrunk' } };
+  const original = await loadFromValue(scenario.name, scenario.file, value);
+  const problems = missingFrom(original.catalogue, value).map((details): Problem => ({ file, ...details }));
+  if (problems.length > 0) throw new ModuleError(problems);
+  return { failure, original };
 }
 
-/** @throws ModuleError if a stored scenario names something that no longer exists */
-export function mustBeKnown(scenario: Scenario, file: string, catalogue: Catalogue): void {
-  const problems = missingFrom(catalogue, scenario).map((details): Problem => ({ file, ...details }));
-  if (problems.length > 0) throw new ModuleError(problems);
+async function loadFailureAsScenario(file: string, set: readonly string[]): Promise<Loading> {
+  if (set.length > 0) {
+    const message = '--set cannot change a failure file';
+    const hint = 'skerry keep writes it as a scenario that you can change';
+    return { ok: false, problems: [{ file, code: 'unsupported', message, hint }] };
+  }
+  const { failure, ...runs } = await loadFailure(file);
+  const original = { ...runs.original, name: nameOf(file), file };
+  const { shrunk } = failure;
+  if (shrunk === undefined) return { ok: true, loaded: original };
+  const scenario = asRegression(shrunk.scenario, shrunk.check, original.catalogue);
+  return { ok: true, loaded: { ...original, scenario, hash: sha256(JSON.stringify(scenario)), original } };
 }
 
 async function complete(

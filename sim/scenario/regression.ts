@@ -4,6 +4,9 @@ import { type Catalogue, entryOf } from './catalogue.ts';
 import { withExistingHosts } from './hosts-named.ts';
 import type { Scenario } from './index.ts';
 
+/** A saved failure only has to say whether it still happens, however little it does. */
+export const nothingRequired: Scenario['atLeast'] = { operations: 0, overlapping: [0, 1], faults: 0 };
+
 /**
  * The scenario as a regression test for a violation: it is judged by the check that was violated, and by the invariants that
  * hold at any time. Other checks may need a phase or operations that a shrunk run no longer has.
@@ -13,6 +16,7 @@ export function asRegression(scenario: Scenario, check: string, { checks, protoc
     ...withExistingHosts(scenario, entryOf('protocol', protocols, scenario.protocol)),
     checks: scenario.checks.filter(({ name }) => name === check || checks.get(name)?.kind === 'always'),
     regression: check,
-    atLeast: { operations: 0, overlapping: [0, 1], faults: 0 },
+    atLeast: nothingRequired,
+    expect: { verdict: 'passed' },
   };
 }

@@ -211,19 +211,10 @@ describe('replay', slow, () => {
     const path = failureIn((await reported('run', 'throwing-handler.yaml', '--seed', '5')).report);
     const { fingerprint } = JSON.parse(readFileSync(join(folder, path), 'utf8'));
     for (const words of [[path], ['throwing-handler.yaml', '--seed', '5']]) {
-      const { code, error, report } = await reported('replay', ...words);
+      const { code, error, report } = await reported('replay', ...words, '--no-shrink');
       expect({ code, error }).toEqual({ code: 1, error: '' });
       expect(report.results).toMatchObject([{ fingerprint, violations: [{ check: 'no-uncaught-error' }] }]);
     }
-  });
-
-  test('warns if the scenario has changed', async () => {
-    write('changed.yaml', scenario(fixture('throwing-handler')));
-    const path = failureIn((await reported('run', 'changed.yaml', '--seed', '5', '--no-shrink')).report);
-    write('changed.yaml', scenario(fixture('throwing-handler'), { duration: '4s' }));
-    const { code, error } = await skerry('replay', path);
-    expect(error).toContain('changed.yaml');
-    expect(code).toBe(1);
   });
 
   test('warns if the program has changed', async () => {
@@ -233,7 +224,7 @@ describe('replay', slow, () => {
     const path = failureIn((await reported('run', 'mine.yaml', '--seed', '5', '--no-shrink')).report);
     write('mine.ts', program.replace("throw new Error('the map is upside down');", ''));
     const { code, error, report } = await reported('replay', path);
-    expect(error).toContain('no-uncaught-error');
+    expect(error).toContain('program has changed');
     expect(report.results).toMatchObject([{ verdict: 'passed' }]);
     expect(code).toBe(0);
   });

@@ -3,7 +3,6 @@ import { execFileSync } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, expect, test } from 'vitest';
-import { readFailure } from '../../sim/runner/failure-file.ts';
 import { failureIn, readOnlyStore, scenario, workplace } from './skerry.ts';
 
 const { folder, write, skerry, reported } = workplace();
@@ -41,25 +40,30 @@ beforeAll(async () => {
   failure = failureIn(report);
 }, 60_000);
 
+const kept = join('scenarios', 'regressions', 'invented.yaml');
+
 test('keep shrinks a failure; later reports know it', slow, async () => {
-  const kept = join('scenarios', 'regressions', 'invented.json');
-  expect(await skerry('keep', failure, 'invented', '--expect', 'failed')).toMatchObject({
-    code: 0,
-    out: `${kept}\n`,
-  });
-  const { shrunk, expect: expected } = await readFailure(join(folder, kept));
-  expect(shrunk!.after.operations).toBeLessThan(shrunk!.before.operations);
-  expect(expected).toBe('failed');
+  expect(await skerry('keep', failure, 'invented')).toMatchObject({ code: 0, out: `${kept}\n` });
   expect(await skerry('keep', failure, 'invented')).toMatchObject({ code: 64 });
   const { report } = await reported('run', 'scenarios', '--seeds', '3', '--reporter', 'json:all.json');
   expect(report.sweeps).toMatchObject([
-    { expected: true, seeds: 1 },
+    { expected: false, seeds: 1, medians: { operations: 1 } },
     { expected: false, seeds: 3 },
   ]);
-  expect(report.groups).toMatchObject([{ check: 'linearizable', faults: [], known: kept }]);
-  // Its page needs the program, which is not in the folder of the regression test.
-  expect(await skerry('merge', 'all.json', '--reporter', 'html:all.html')).toMatchObject({ code: 1 });
+  expect(report.groups.map(({ known }) => known)).toEqual([kept, kept]);
+  const merged = await reported('merge', 'all.json', '--reporter', 'html:all.html');
+  expect(merged).toMatchObject({ code: 1, report: { groups: report.groups } });
 });
+
+test(
+  'bisect takes a regression test that no commit contains, even one that expects to fail',
+  slow,
+  async () => {
+    write(kept, readFileSync(join(folder, kept), 'utf8').replace('verdict: passed', 'verdict: failed'));
+    const { code, out } = await skerry('bisect', kept, '--good', 'v1', '--seeds', '1');
+    expect({ code, out }).toEqual({ code: 0, out: expect.stringContaining(culprit.slice(0, 7)) });
+  },
+);
 
 test('bisect finds the commit, and leaves the working tree alone', slow, async () => {
   write('scenarios/store.mjs', 'work in progress');

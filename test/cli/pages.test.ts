@@ -32,9 +32,9 @@ test('replay writes one for a run without a failure, too', async () => {
   expect(isPage('good.html')).toBe(true);
 });
 
-test('explain and check write theirs where they are told', async () => {
-  const explained = await skerry(
-    'explain',
+test('replay and check write theirs where they are told', async () => {
+  const replayed = await skerry(
+    'replay',
     'lessons/redlock-pause',
     '--seed',
     '1',
@@ -42,7 +42,7 @@ test('explain and check write theirs where they are told', async () => {
     '--html',
     'a.html',
   );
-  expect(explained.code).toBe(0);
+  expect(replayed.code).toBe(1);
   expect(isPage('a.html')).toBe(true);
   const events = [
     { process: 0, type: 'invoke', f: 'get', key: 'x' },

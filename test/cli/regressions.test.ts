@@ -1,18 +1,21 @@
-/** Failure files as regression tests, and `skerry replay`. */
-import { copyFileSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+/** The life of a bug: red means that it exists, for every command and every file. */
+import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { beforeAll, describe, expect, test } from 'vitest';
+import { beforeAll, beforeEach, describe, expect, test } from 'vitest';
 import { failureIn, scenario, workplace } from './skerry.ts';
 
 const { folder, write, skerry, reported } = workplace();
 const slow = { timeout: 60_000 };
 
-/** A store on one server that keeps or loses its data in a restart. */
-const store = (remembers: boolean) => `
+/**
+ * A store on one server that keeps or loses its data in a restart.
+ * @param remembers an expression that says which
+ */
+const store = (remembers: boolean | string) => `
 async function server(host) {
   const map = new Map();
   const { disk } = host;
-  const stored = ${remembers} ? await disk.read('store', 0, await disk.size('store')) : new Uint8Array();
+  const stored = (${remembers}) ? await disk.read('store', 0, await disk.size('store')) : new Uint8Array();
   for (const line of new TextDecoder().decode(stored).split('\\n').filter(Boolean)) map.set(...JSON.parse(line));
   let end = stored.length;
   let last = Promise.resolve();
@@ -48,39 +51,90 @@ export const protocol = {
 };
 `;
 
-const regression = 'regressions/forgotten.json';
-const edited = (change: (text: string) => string) =>
-  writeFileSync(join(folder, regression), change(readFileSync(join(folder, regression), 'utf8')));
+const lines = {
+  nodes: '1',
+  workload: '{ type: kv, clients: 2, rate: 30, keys: 1, cas: 0, deletes: 0 }',
+  faults: '[{ at: 2s, kill: { targets: [n1] }, restartAfter: 100ms }]',
+};
+let failure = '';
+const read = (path: string) => readFileSync(join(folder, path), 'utf8');
+
+/** The exit code, and the sign that the report starts with. */
+async function signal(...words: string[]): Promise<string> {
+  const { code, out } = await skerry(...words);
+  return `${out[0]} ${code}`;
+}
+const [red, green] = ['✗ 1', '✓ 0'];
 
 beforeAll(async () => {
   write('store.mjs', store(false));
-  const lines = {
-    nodes: '1',
-    workload: '{ type: kv, clients: 2, rate: 30, keys: 1, cas: 0, deletes: 0 }',
-    faults: '[{ at: 2s, kill: { targets: [n1] }, restartAfter: 100ms }]',
-  };
   write('store.yaml', scenario('./store.mjs', lines));
-  const { report } = await reported('run', 'store.yaml', '--seed', '1');
-  mkdirSync(join(folder, 'regressions'));
-  copyFileSync(join(folder, failureIn(report)), join(folder, regression));
+  failure = failureIn((await reported('run', 'store.yaml', '--seed', '1')).report);
 }, 60_000);
+beforeEach(() => void write('store.mjs', store(false)));
 
-describe('a failure file among scenarios', slow, () => {
-  test('runs the shrunk failure with its own seed, and fails until the bug is fixed', async () => {
-    const { code, report } = await reported('run', 'regressions');
-    expect(code).toBe(1);
-    expect(report.sweeps).toMatchObject([{ scenario: 'regressions/forgotten', verdict: 'failed', seeds: 1 }]);
-    const replay = `skerry replay ${regression} --shrunk`;
-    expect(report.findings).toMatchObject([{ replay, violations: [{ check: 'linearizable' }] }]);
-    expect(report.findings[0]!.shrunk).toBeUndefined();
+describe('the life of a bug', slow, () => {
+  const kept = join('regressions', 'forgotten.yaml');
+  const commands = () => [
+    ['replay', failure],
+    ['replay', failure, '--no-shrink'],
+    ['run', failure],
+    ['run', kept],
+    ['replay', kept],
+  ];
+
+  test('everything is red while it exists, and green once it is fixed', async () => {
+    expect(await signal('run', 'store.yaml', '--seed', '1')).toBe(red);
+    expect(await skerry('keep', failure, 'forgotten')).toMatchObject({ code: 0, out: `${kept}\n` });
+    for (const words of commands()) expect(await signal(...words), words.join(' ')).toBe(red);
+    const reports = async () => {
+      const paths = ['junit', 'json', 'github'].flatMap((name) => ['--reporter', `${name}:out.${name}`]);
+      await skerry('replay', failure, ...paths);
+      const [junit, json, github] = ['junit', 'json', 'github'].map((name) => read(`out.${name}`));
+      return [junit!.includes('<failure'), !JSON.parse(json!).ok, github!.includes('::error')];
+    };
+    expect(await reports()).toEqual([true, true, true]);
 
     write('store.mjs', store(true));
-    const fixed = await reported('run', regression);
-    write('store.mjs', store(false));
-    expect(fixed.report.results).toMatchObject([{ verdict: 'passed' }]);
-    expect(fixed.code).toBe(0);
+    expect(await signal('run', 'store.yaml', '--seed', '1')).toBe(green);
+    for (const words of commands()) expect(await signal(...words), words.join(' ')).toBe(green);
+    expect(await reports()).toEqual([false, false, false]);
+    expect((await skerry('replay', failure)).out).toContain('no longer fails');
   });
 
+  test('it can still be kept after the fix', async () => {
+    write('store.mjs', store(true));
+    const late = (await skerry('keep', failure, 'late')).out.trim();
+    expect(await signal('run', late)).toBe(green);
+    write('store.mjs', store(false));
+    expect(await signal('run', late)).toBe(red);
+    rmSync(join(folder, late));
+  });
+
+  // The file of the shrunk run has one line when the server restarts; that of the original run has many.
+  test.each([
+    ['shrunk', "(await disk.size('store')) < 40"],
+    ['original', "(await disk.size('store')) >= 40"],
+  ])('a change that only makes the %s run pass is not a fix', async (_, remembers) => {
+    const copy = write('copy.json', read(failure));
+    write('store.mjs', store(remembers));
+    const { code, out } = await skerry('replay', copy, '--trace', 'trace.ndjson');
+    expect({ code, out }).toEqual({ code: 1, out: expect.stringMatching(/^✗.*not fixed/s) });
+    expect(await signal('run', copy)).toBe(red);
+  });
+
+  test('a failure is known only while its regression test still fails', async () => {
+    const known = async () => (await reported('run', 'store.yaml', '--seed', '2')).report.groups;
+    const [before] = await known();
+    expect(before).toMatchObject({ known: kept });
+    write('store.mjs', store("(await disk.size('store')) < 40"));
+    const [after] = await known();
+    expect(after).toMatchObject({ title: before!.title });
+    expect(after).not.toHaveProperty('known');
+  });
+});
+
+describe('a failure file as a scenario', slow, () => {
   test('passes once the bug is fixed, even if the scenario has checks that need its recovery phase', async () => {
     await skerry('init', 'started/ledger');
     const program = join(folder, 'started/ledger.ts');
@@ -93,16 +147,8 @@ describe('a failure file among scenarios', slow, () => {
     expect(await skerry('run', 'started/lost.json')).toMatchObject({ code: 0 });
   });
 
-  test('can expect to fail, for a known bug', async () => {
-    edited((text) => text.replace('"expect": "passed"', '"expect": "failed"'));
-    const { code, report } = await reported('run', 'regressions');
-    edited((text) => text.replace('"expect": "failed"', '"expect": "passed"'));
-    expect(report.sweeps).toMatchObject([{ verdict: 'failed', expected: true }]);
-    expect(code).toBe(0);
-  });
-
   test('rejects --set; other JSON files in the folder are ignored', async () => {
-    const refused = await skerry('run', regression, '--set', 'nodes=2');
+    const refused = await skerry('run', failure, '--set', 'nodes=2');
     expect(refused).toMatchObject({ code: 64, error: expect.stringContaining('--set') });
     write('regressions/package.json', '{ "name": "x" }');
     expect(await skerry('validate', 'regressions')).toMatchObject({ code: 0 });
@@ -110,15 +156,15 @@ describe('a failure file among scenarios', slow, () => {
 });
 
 describe('replay', slow, () => {
-  test('--until stops at a virtual time and shows every host; --log prints the events of one host', async () => {
-    const { code, out } = await skerry('replay', regression, '--until', '2.05s', '--log', 'n1');
+  test('--until stops at a virtual time and shows every machine; --log prints the events of one machine', async () => {
+    const { code, out } = await skerry('replay', failure, '--no-shrink', '--until', '2.05s', '--log', 'n1');
     expect(code).toBe(0);
     expect(out).toMatch(/^0\.\d+s {2}n1 {2}.*\n2\.000s {2}n1 {2}.*\n/);
     expect(out).toMatch(/\n.* 2\.050s .*\n {2}down: n1\n.*c1, c2\n$/);
   });
 
   test('--trace writes one JSON line per event', async () => {
-    await skerry('replay', regression, '--shrunk', '--trace', 'trace.ndjson');
+    await skerry('replay', failure, '--trace', 'trace.ndjson');
     const lines = readFileSync(join(folder, 'trace.ndjson'), 'utf8').trim().split('\n');
     const events = lines.map((line) => JSON.parse(line));
     expect(events.map(({ seq }) => seq)).toEqual(events.map((_, index) => index));
@@ -129,10 +175,8 @@ describe('replay', slow, () => {
     });
   });
 
-  test('--log rejects unknown hosts, and --shrunk rejects scenarios', async () => {
-    const noHost = await skerry('replay', regression, '--log', 'n7');
+  test('--log rejects unknown machines', async () => {
+    const noHost = await skerry('replay', failure, '--no-shrink', '--log', 'n7');
     expect(noHost).toMatchObject({ code: 64, error: expect.stringContaining('n1, c1, c2') });
-    const noFile = await skerry('replay', 'store.yaml', '--seed', '1', '--shrunk');
-    expect(noFile).toMatchObject({ code: 64, error: expect.stringContaining('--shrunk') });
   });
 });

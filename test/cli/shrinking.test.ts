@@ -1,4 +1,4 @@
-/** Unexpected failures are shrunk, explained and saved; `shrink` and `explain` do the same on request. */
+/** Unexpected failures are shrunk, explained and saved; `replay` does the same on request. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
@@ -83,44 +83,60 @@ describe('run shrinks the first unexpected failure', slow, () => {
   });
 });
 
-describe('shrink', slow, () => {
-  test('writes a scenario that runs in its new folder and fails in the same way', async () => {
-    const path = 'kept/small.yaml';
-    const shrunk = await skerry(
-      'shrink',
-      'forgetful.yaml',
+describe('replay', slow, () => {
+  test('shows the shrunk run of a failure file, or the original one with --no-shrink', async () => {
+    const path = failureIn((await reported('run', 'forgetful.yaml', '--seed', '1')).report);
+    const [small] = (await reported('replay', path)).report.findings;
+    expect(small).toMatchObject({
+      replay: `skerry replay ${path}`,
+      shrunk: { after: { faults: 1 }, necessity: [{ isNeeded: true }] },
+      counterexample: { check: 'linearizable', guarantee: expect.any(String) },
+    });
+    expect(small!.decisions!.length).toBeLessThanOrEqual(6);
+    const [whole] = (await reported('replay', path, '--no-shrink')).report.findings;
+    expect(whole!.shrunk).toBeUndefined();
+    expect(whole!.replay).toBe(`skerry replay ${path} --no-shrink`);
+    expect(whole!.run!.history.length).toBeGreaterThan(10);
+  });
+
+  test('shrinks a seed of a scenario, and prints a command that shows the same run', async () => {
+    const { code, report } = await reported('replay', 'expected.yaml', '--budget', '20000');
+    expect(code).toBe(1);
+    const { shrunk, run } = report.findings[0]!;
+    expect(shrunk).toMatchObject({ before: { faults: 2 }, after: { faults: 1 } });
+    const again = await reported('replay', failureIn(report));
+    expect(again.report.findings[0]!.run!.fingerprint).toBe(run!.fingerprint);
+  });
+
+  test('a failure of a scenario that expects it is red once it is in a file', async () => {
+    const { code, report } = await reported('run', 'expected.yaml', '--seed', '1');
+    expect(code).toBe(0);
+    expect(await skerry('run', failureIn(report))).toMatchObject({ code: 1 });
+  });
+
+  test('--trace looks at the run of the seed, without shrinking it', async () => {
+    const { report } = await reported('replay', 'forgetful.yaml', '--seed', '1', '--trace', 'whole.ndjson');
+    const { shrunk, run } = report.findings[0]!;
+    expect(shrunk).toBeUndefined();
+    expect(readFileSync(join(folder, 'whole.ndjson'), 'utf8').trim().split('\n')).toHaveLength(
+      run!.trace.length,
+    );
+  });
+
+  test('warns that the scenario file has changed only if it has, also after --set', async () => {
+    write('changing.yaml', scenario(fixture('forgetful'), forgetful));
+    const found = await reported(
+      'run',
+      'changing.yaml',
       '--seed',
       '1',
-      '--budget',
-      '20000',
-      '--output',
-      path,
+      '--set',
+      'duration=4s',
+      '--no-shrink',
     );
-    expect(shrunk).toMatchObject({ code: 0, error: '' });
-    expect(await skerry('run', path)).toMatchObject({ code: 0, error: '' });
-  });
-});
-
-describe('explain', slow, () => {
-  test('repeats the smallest run of a failure file, or the original one', async () => {
-    const path = failureIn((await reported('run', 'forgetful.yaml', '--seed', '1')).report);
-    const { code, out } = await skerry('explain', path, '--reporter', 'json');
-    expect(code).toBe(0);
-    const { shrunk, counterexample, decisions } = JSON.parse(out);
-    expect(shrunk).toMatchObject({ after: { faults: 1 }, necessity: [{ isNeeded: true }] });
-    expect(decisions.length).toBeLessThanOrEqual(6);
-    expect(counterexample).toMatchObject({ check: 'linearizable', promise: expect.any(String) });
-    const whole = JSON.parse((await skerry('explain', path, '--no-shrink', '--reporter', 'json')).out);
-    expect(whole.shrunk).toBeUndefined();
-    expect(whole.run.history.length).toBeGreaterThan(10);
-  });
-
-  test('shrinks a seed of a scenario, and exits with 1 if it does not fail', async () => {
-    const words = ['--seed', '1', '--budget', '5s', '--reporter', 'json'];
-    const { code, out } = await skerry('explain', 'forgetful.yaml', ...words);
-    expect(code).toBe(0);
-    expect(JSON.parse(out).shrunk).toMatchObject({ before: { faults: 2 }, after: { faults: 1 } });
-    write('unharmed.yaml', scenario(fixture('forgetful'), { ...forgetful, faults: '[]' }));
-    expect((await skerry('explain', 'unharmed.yaml', '--seed', '1')).code).toBe(1);
+    const replay = () => skerry('replay', failureIn(found.report), '--no-shrink');
+    expect(await replay()).toMatchObject({ code: 1, error: '' });
+    write('changing.yaml', scenario(fixture('forgetful'), { ...forgetful, recovery: '2s' }));
+    expect(await replay()).toMatchObject({ code: 1, error: expect.stringContaining('changing.yaml') });
   });
 });

@@ -8,7 +8,6 @@ import { afterAll, describe, expect, test } from 'vitest';
 import type { CheckReport, Result } from '../../reports/index.ts';
 import type { PageData, PageRun } from '../../reports/page/data.ts';
 import { course } from '../../scenarios/lessons/course.ts';
-import { scenarioOf } from '../../sim/cli/failure.ts';
 import { makePump } from '../../sim/guards/pump.ts';
 import {
   buildFinding,
@@ -19,8 +18,7 @@ import {
   type Scenario,
   simulate,
 } from '../../sim/index.ts';
-import { readFailure } from '../../sim/runner/failure-file.ts';
-import { loadScenario } from '../../sim/runner/load.ts';
+import { loadFailure, loadScenario } from '../../sim/runner/load.ts';
 import { coursePage, findingPage, historyPage, lessonPage, sweepPage } from '../../sim/runner/page.ts';
 import { bundleSimulator, pageText } from '../../sim/runner/page-simulator.ts';
 import { fixture, scenario as scenarioText } from '../cli/skerry.ts';
@@ -201,8 +199,8 @@ describe.skipIf(browserPath === undefined)('in a browser (skipped without Chromi
     await page.getByRole('button', { name: 'Save it' }).click();
     const file = join(folder, 'changed.json');
     await (await download).saveAs(file);
-    const failure = await readFailure(file);
-    const again = await scenarioOf(failure, file);
+    const { failure, original: again } = await loadFailure(file);
+    expect(again.scenario.expect).toEqual({ verdict: 'passed' });
     expect(again.scenario.faults).toEqual([]);
     expect((await outcomeOf(again.scenario, failure.seed)).fingerprint).toBe(failure.fingerprint);
   });

@@ -30,7 +30,6 @@ function failure(): Omit<Failure, 'version'> {
     scenario: { name: 'locks/lease', file: 'scenarios/locks/lease.yaml', hash: hashOf(value), value },
     program: { hash: 'ab', modules: ['my-lock.ts'] },
     seed: '42',
-    expect: 'passed',
     verdict: 'failed',
     violations: [
       { check: 'mutual-exclusion', message: 'c2 and c5', about: { hosts: ['c2', 'c5'] }, atUs: 7 },

@@ -1,26 +1,27 @@
-/** Failure files survive edits: additional random choices and log events of a program change nothing else. */
+/** Regression tests survive edits: additional random choices and log events of a program change nothing else. */
 import { fileURLToPath } from 'node:url';
-import { describe, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import type { AnyProgram, Host } from '../../protocols/host.ts';
 import { catalogue } from '../../scenarios/catalogue.ts';
 import { makePump } from '../../sim/guards/pump.ts';
 import { type Protocol, simulate } from '../../sim/index.ts';
-import { readFailure } from '../../sim/runner/failure-file.ts';
 import { type Loaded, loadScenario } from '../../sim/runner/load.ts';
 import { findScenarios } from '../../sim/runner/scenario-files.ts';
 import { logged } from '../determinism/runs.ts';
 
 const folder = fileURLToPath(new URL('../../scenarios/regressions', import.meta.url));
 const { files } = await findScenarios([folder]);
-const kept = await Promise.all(
-  files
-    .filter((file) => file.endsWith('.json'))
-    .map(async (file) => {
-      const loading = await loadScenario(file);
-      if (!loading.ok) throw new Error(JSON.stringify(loading.problems));
-      return [loading.loaded.name, loading.loaded, file] as const;
-    }),
+const all = await Promise.all(
+  files.map(async (file) => {
+    const loading = await loadScenario(file);
+    if (!loading.ok) throw new Error(JSON.stringify(loading.problems));
+    return loading.loaded;
+  }),
 );
+/** Those of protocols that keep their bug on purpose. */
+const kept = all.filter(({ scenario }) => scenario.expect.verdict === 'failed');
+/** A pinned seed is only the first one to try: a change of a draw label makes it an ordinary one. */
+const seedsMax = 2000;
 
 /** A host whose handlers draw and log before they do anything. */
 function chatty(host: Host<never>): Host<never> {
@@ -52,30 +53,33 @@ function edited(protocol: Protocol): Protocol {
   return { ...protocol, roles: Object.fromEntries(roles) };
 }
 
-const outcomeWith = async ({ scenario }: Loaded, change: (protocol: Protocol) => Protocol) => {
+const outcomeWith = async ({ scenario }: Loaded, seed: string, change: (protocol: Protocol) => Protocol) => {
   const { protocol } = scenario;
   const protocols = new Map(catalogue.protocols).set(protocol, change(catalogue.protocols.get(protocol)!));
-  return simulate(scenario, scenario.seeds[0]!, { ...catalogue, protocols }, await makePump({}), {
-    record: 'full',
-  });
+  return simulate(scenario, seed, { ...catalogue, protocols }, await makePump({}), { record: 'full' });
 };
 
-test('there are regressions', () => {
+async function failingSeed(loaded: Loaded): Promise<string | undefined> {
+  const others = Array.from({ length: seedsMax }, (_, index) => String(index + 1));
+  for (const seed of [...loaded.scenario.seeds, ...others]) {
+    const { violations } = await outcomeWith(loaded, seed, (protocol) => protocol);
+    if (violations[0]?.check === loaded.scenario.regression) return seed;
+  }
+  return undefined;
+}
+
+test('there are regression tests of known bugs', () => {
   expect(kept.length).toBeGreaterThanOrEqual(3);
 });
 
-describe.each(kept)('%s', (_, loaded, file) => {
-  test('violates the same check, as expected', async () => {
-    const { shrunk } = await readFailure(file);
-    const outcome = await outcomeWith(loaded, (protocol) => protocol);
-    expect(loaded.scenario.expect).toEqual({ verdict: 'failed', by: shrunk!.check });
-    expect(outcome.violations[0]?.check).toBe(shrunk!.check);
-  });
-
-  test('violates the same check after an edit that draws and logs more at every boot and message', async () => {
-    const outcome = await outcomeWith(loaded, edited);
-    const notes = logged(outcome).filter(({ name }) => name === 'something new').length;
-    expect(notes).toBeGreaterThan(0);
-    expect(outcome.violations[0]?.check).toBe((loaded.scenario.expect as { by?: string }).by);
-  });
-});
+test.each(kept)(
+  '$name still fails after an edit that draws and logs more at every step',
+  async (loaded) => {
+    const seed = await failingSeed(loaded);
+    expect(seed).toBeDefined();
+    const outcome = await outcomeWith(loaded, seed!, edited);
+    expect(logged(outcome).map(({ name }) => name)).toContain('something new');
+    expect(outcome.violations[0]?.check).toBe(loaded.scenario.regression);
+  },
+  60_000,
+);

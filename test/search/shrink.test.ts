@@ -166,7 +166,8 @@ describe('a shrunk failure', () => {
     if (!parsed.ok) throw new Error(JSON.stringify(parsed.problems));
     expect(parsed.scenario).toMatchObject({
       seeds: [shrunk.seed],
-      expect: { verdict: 'failed', by: 'election-safety' },
+      expect: { verdict: 'passed' },
+      regression: 'election-safety',
     });
     const again = await outcomeOf(parsed.scenario, shrunk.seed);
     expect(again.fingerprint).toBe(shrunk.outcome.fingerprint);

@@ -35,7 +35,7 @@ export interface ShrinkProgress {
 }
 
 export interface Shrunk {
-  /** The smallest failure. It pins its seed and expects the violation. */
+  /** The smallest failure. It pins its seed and expects to pass, so it fails as long as the bug exists. */
   readonly scenario: Scenario;
   /** Not always the original seed: another one may allow a smaller scenario. */
   readonly seed: string;
@@ -182,11 +182,7 @@ class Search {
     const draws = isCutShort ? undefined : await this.#decisiveDraws(outcome);
     const { runs, wallMs, ranOutOfTime } = this.#spending;
     return {
-      scenario: {
-        ...this.#best,
-        seeds: [this.#seed],
-        expect: { verdict: 'failed', by: this.#check },
-      },
+      scenario: { ...this.#best, seeds: [this.#seed] },
       seed: this.#seed,
       outcome,
       check: this.#check,
