@@ -39,6 +39,7 @@ export {
   checkText,
 } from './check.ts';
 export { comparisonText } from './comparison.ts';
+export { violationText } from './counterexample.ts';
 export { type DriveReport, driveData, driveText } from './drive.ts';
 export { bySize, formatTitle, kindOf, kindOfSmallest } from './groups.ts';
 export { type JsonReport, jsonFinding, jsonReport, jsonSweep } from './json.ts';

@@ -48,6 +48,8 @@ export interface Origin {
 export interface ReportedFinding extends Finding {
   /** The command that repeats the run. */
   readonly replay: string;
+  /** The path of its failure file. */
+  readonly file?: string;
   /** The path of the page that explains it. */
   readonly page?: string;
   /** The path of a regression test that still fails in the same way. */

@@ -1,8 +1,10 @@
 /** The message of a failing test: what failed, how it came about, and what to type next. */
 import type { Finding, Sweep } from '../sim/index.ts';
-import { counterexampleLines, violationText } from './counterexample.ts';
+import { counterexampleLines, settingLines, violationText } from './counterexample.ts';
 import { plainPalette } from './palette.ts';
 import { printableLines } from './printable.ts';
+import type { ReportedFinding } from './result.ts';
+import { shrunkLine } from './shrunk.ts';
 import { reasonText } from './words/reasons.ts';
 
 const style = { palette: plainPalette, nameWidth: 0 };
@@ -16,10 +18,12 @@ export interface Command {
 export interface TestFailure {
   /** The test or scenario. */
   readonly name: string;
-  readonly finding: Finding;
+  readonly finding: Finding & Pick<ReportedFinding, 'file' | 'page'>;
   /** How many seeds were to be run. */
   readonly seeds: number;
   readonly commands: readonly Command[];
+  /** What went wrong while the failure was examined or saved. */
+  readonly warnings?: readonly string[];
   /** What to use instead of real time or randomness. Default: the suggestion of the guard. */
   readonly instead?: string;
   /** Leaves out the violations, which the error of the test has stated already. */
@@ -29,9 +33,10 @@ export interface TestFailure {
 /** One failing seed. */
 export function testFailureText(failure: TestFailure): string {
   const { name, finding, seeds, commands, isStated = false } = failure;
-  const { outcome, counterexample } = finding;
-  const { nondeterminismSource: reached, violations, reasons, verdict } = outcome;
-  const result = { passed: 'passed', failed: 'failed', inconclusive: 'proved nothing' }[verdict];
+  const { outcome, counterexample, shrunk, file, page } = finding;
+  const { nondeterminismSource: reached, reasons, verdict } = outcome;
+  const { violations } = shrunk?.outcome ?? outcome;
+  const result = { passed: 'passed', failed: 'failed', inconclusive: 'is inconclusive' }[verdict];
   const of = seeds > 1 ? ` of ${seeds}` : '';
   const lines = [
     `${name}: seed ${outcome.seed}${of} ${reached === undefined ? result : 'is not deterministic'}`,
@@ -41,11 +46,17 @@ export function testFailureText(failure: TestFailure): string {
     lines.push(`  ${reached.host} used ${reached.what}${where}: ${failure.instead ?? reached.instead}`);
   } else {
     if (!isStated) lines.push(...violations.map((violation) => `  ${violationText(violation)}`));
+    lines.push(...settingLines(finding, style));
     if (counterexample !== undefined)
       lines.push(...counterexampleLines(counterexample, violations[0], style));
+    if (shrunk !== undefined) lines.push(shrunkLine(shrunk));
     lines.push(...reasons.map((reason) => `  ${reasonText(reason)}`));
   }
-  return printableLines([...lines, ...commandLines(commands)]);
+  const files = Object.entries({ 'failure file': file, page }).flatMap(([what, path]) =>
+    path === undefined ? [] : [{ what, command: path }],
+  );
+  const warnings = (failure.warnings ?? []).map((warning) => `  ${warning}`);
+  return printableLines([...lines, ...warnings, ...commandLines([...files, ...commands])]);
 }
 
 /** A sweep that failed although no single seed is to blame. */

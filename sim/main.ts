@@ -3,12 +3,11 @@
  *
  * - {@link assertHolds} and {@link check} run a scenario with many seeds; {@link assertBody} and {@link checkBody} run a test body.
  * - A module that a scenario names exports a {@link Protocol}, and may export {@link Workload}s, {@link Check}s and {@link Model}s.
- * - The last group runs sweeps from your own programs. It is experimental and may change in any release.
+ * - {@link loadScenario}, {@link sweep}, {@link shrinkFailure} and {@link WorkerPool} are for your own programs. They are experimental.
  *
  * @module skerry
  */
 
-// Write protocols and the clients that workloads need.
 export {
   type ClientKind,
   type Connect,
@@ -23,7 +22,6 @@ export {
 export type { OptionsOf, OptionTable, OptionValues } from '../protocols/options.ts';
 export type { Protocol, Role } from '../protocols/protocol.ts';
 export type { History, Operation } from './check/history.ts';
-// Run sweeps from a program. Experimental.
 export { always, type Observation, sometimes } from './check/invariants/invariant.ts';
 export { illegal, type Model } from './check/models/model.ts';
 export { defineModel } from './check/models/own.ts';
@@ -35,11 +33,10 @@ export { type SweepResult, sweep } from './runner/engine.ts';
 export { shrinkFailure } from './runner/examine.ts';
 export { type Loaded, loadScenario } from './runner/load.ts';
 export { WorkerPool } from './runner/worker-pool.ts';
-// Write workloads, checks and models.
 export type { Check, FinishedRun, Workload, WorkloadContext } from './scenario/content.ts';
 export { defineScenario, type ScenarioExtension, type ScenarioFile } from './scenario/index.ts';
-// Test scenarios.
 export { assertBody, type BodyOptions, type BodyResult, checkBody } from './testing/body.ts';
-export { assertHolds, type CheckOptions, type CheckResult, check, SimulationError } from './testing/check.ts';
+export { assertHolds, type CheckOptions, check, SimulationError } from './testing/check.ts';
 export { ScenarioError, type ScenarioValue } from './testing/input.ts';
+export type { CheckResult } from './testing/run-test.ts';
 export type { Seeds } from './testing/seeds.ts';

@@ -98,7 +98,7 @@ async function compareCommand(given: ParsedArgs, session: Session): Promise<Exit
         jobs,
         seeds,
         signal,
-        ...(operation !== undefined && { operation }),
+        ...(operation !== undefined && { settings: { operation } }),
         onOutcome: (outcome) => {
           done += 1;
           events += outcome.events;

@@ -6,7 +6,7 @@ import { version } from '../loader/installation.ts';
 import { ModuleError } from '../loader/module-error.ts';
 import { runFully } from '../runner/engine.ts';
 import { shrinkFailure } from '../runner/examine.ts';
-import { type Failure, FailureFileError, type KeptShrunk } from '../runner/failure-file.ts';
+import { type Failure, FailureFileError, type KeptShrunk, OnlyInTestError } from '../runner/failure-file.ts';
 import { type Loaded, loadFailure, loadScenario } from '../runner/load.ts';
 import { shellWord } from '../runner/shell.ts';
 import type { WorkerPool } from '../runner/worker-pool.ts';
@@ -56,6 +56,7 @@ export async function loadSubject(
 export function asUsageError(error: unknown): never {
   if (error instanceof ModuleError) throw badScenarios(error.problems);
   if (!(error instanceof FailureFileError)) throw error;
+  if (error instanceof OnlyInTestError) throw new UsageError(error.message);
   throw new UsageError(
     error.message,
     'skerry run writes failure files to .skerry/failures. To replay a scenario: skerry replay <scenario> --seed S.',

@@ -1,8 +1,8 @@
 /** `skerry replay`: repeats one run, from a failure file or by its seed, and explains its failure. */
-import { counted, logLines, type ReportedFinding, stateText, statusOf } from '../../reports/index.ts';
+import { counted, logLines, printable, type ReportedFinding, stateText, statusOf } from '../../reports/index.ts';
 import { buildFinding, judgeSweep, operationLine } from '../index.ts';
 import { writeWhole } from '../loader/whole-file.ts';
-import { saveFailure } from '../runner/failure-file.ts';
+import { readFailure, saveFailure } from '../runner/failure-file.ts';
 import type { Loaded } from '../runner/load.ts';
 import { findPointOfNoReturn } from '../runner/point-of-no-return.ts';
 import { withWorkerPool } from '../runner/worker-pool.ts';
@@ -99,6 +99,7 @@ async function replayCommand(given: ParsedArgs, session: Session): Promise<ExitC
   const watchdogMs = milliseconds('watchdog', given.text('watchdog'));
   const untilMs = milliseconds('until', given.text('until'));
   const budget = shrinkBudget('budget', given.text('budget'), shrinkEventsDefault);
+  if (await showIfOnlyInTest(target, session)) return exitCodes.inconclusive;
   const subject = await loadSubject(target, { seed: given.text('seed'), set: given.list('set') });
   const shrunk = shrunkRunWanted(given, subject);
   await warnOfChanges(subject, session);
@@ -108,6 +109,21 @@ async function replayCommand(given: ParsedArgs, session: Session): Promise<ExitC
       ? showResult(subject, options, given, session)
       : showState(subject, { ...options, untilUs: Math.round(untilMs * 1000) }, given, session);
   });
+}
+
+/** A test body, or a protocol that is a value, exists only in its test. Whether the bug still exists is then inconclusive. */
+async function showIfOnlyInTest(target: string, { terminal }: Session): Promise<boolean> {
+  // `loadSubject` reports what is wrong with other files.
+  const { test } = (await readFailure(target).catch(() => undefined)) ?? {};
+  if (test === undefined) return false;
+  const lines = [
+    test.report,
+    '',
+    'inconclusive: this is the failure as it was recorded. Only its test can run it again:',
+    `  ${test.command}`,
+  ];
+  terminal.printText(printable(lines.join('\n')));
+  return true;
 }
 
 function shrunkRunWanted(given: ParsedArgs, subject: Subject): ReproduceOptions['shrunk'] {

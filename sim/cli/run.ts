@@ -1,5 +1,6 @@
 /** `skerry run`: scenarios, each with many seeds. */
 import { counted, type Result, statusOf } from '../../reports/index.ts';
+import type { Shrinking } from '../runner/findings.ts';
 import { Journal } from '../runner/journal.ts';
 import { type JobRunner, WorkerPool } from '../runner/worker-pool.ts';
 import {
@@ -14,13 +15,11 @@ import {
 } from './arguments.ts';
 import type { Command, ParsedArgs, Session } from './command.ts';
 import { codeOf, type ExitCode, exitCodes, exitCodesHelp, worst } from './exit.ts';
-import type { Shrinking } from './findings.ts';
 import { sayInternalError } from './internal-error.ts';
 import { Output, outputOptions } from './output.ts';
 import { failingRun, Regressions } from './regressions.ts';
 import { shrinkBudget } from './shrinking.ts';
-import { type Plan, resultOf } from './sweep-scenario.ts';
-import { type Context, sweeps } from './sweeps.ts';
+import { type Context, type Plan, sweeps } from './sweeps.ts';
 import { loadScenarios, scenarioNames, setOption } from './targets.ts';
 import { fileTrouble, UsageError } from './usage-error.ts';
 
@@ -157,9 +156,8 @@ async function runCommand(given: ParsedArgs, session: Session): Promise<ExitCode
   };
   let isFinished = false;
   try {
-    for await (const swept of sweeps(scenarios, plan, session, means)) {
-      const result = await resultOf(swept, plan, session, pool);
-      output.result(result, swept.loaded);
+    for await (const { loaded, result } of sweeps(scenarios, plan, session, means)) {
+      output.result(result, loaded);
       const status = statusOf(result);
       codes.push(codeOf(status), ...codesOfErrors(result, session));
       if (plan.bail && status === 'failed') break;

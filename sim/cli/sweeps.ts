@@ -1,97 +1,109 @@
-/** Sweeps all scenarios of a command, and shows the progress. */
-import { counted } from '../../reports/index.ts';
-import { Allocation } from '../runner/allocation.ts';
+/** Chooses the seeds of `skerry run`, and shows how its sweeps are going. */
+import { dirname, resolve } from 'node:path';
+import { notShrunkLines, printable, type ReportedFinding, type Result, violationText } from '../../reports/index.ts';
+import type { SeedRequest } from '../index.ts';
+import { seedCommand } from '../runner/findings.ts';
 import type { Loaded } from '../runner/load.ts';
-import type { JobRunner, WorkerPool } from '../runner/worker-pool.ts';
+import { type Listener, type Plan as RunnerPlan, runScenarios, type Target } from '../runner/scenarios.ts';
+import { shellWord } from '../runner/shell.ts';
+import { seedsOf } from '../search/seeds.ts';
 import type { Session } from './command.ts';
-import { type Counted, Progress, type Standing, Tally } from './progress.ts';
-import { type Plan, type Swept, seedsFor, sweepScenario } from './sweep-scenario.ts';
+import { Progress, Tally } from './progress.ts';
+import type { Regressions } from './regressions.ts';
+import { shrinkingLine } from './shrinking.ts';
+import type { Terminal } from './terminal.ts';
+import { fileTrouble } from './usage-error.ts';
 
-export interface Context {
-  readonly pool: WorkerPool;
-  /** See `SweepOptions`. */
-  around(runner: JobRunner): JobRunner;
+/** What the command line asks for. */
+export interface Plan extends Omit<RunnerPlan, keyof Context> {
+  readonly asked: SeedRequest;
+  readonly hasSeeds: boolean;
+  /** The files and folders that the command names. */
+  readonly named: readonly string[];
+  readonly set: readonly string[];
+  readonly regressions: Regressions;
 }
 
-/** A turn of one scenario, if the budget is shared. */
-const turnMsMin = 1_000;
-const turnMsMax = 60_000;
-const turnsPerScenario = 10;
+export type Context = Pick<RunnerPlan, 'pool' | 'around'>;
 
-/** One after the other. With a budget for several scenarios, all of them take turns. */
+/** A failure is announced if its result takes longer than this. */
+const announceAfterMs = 1_000;
+
 export async function* sweeps(
   scenarios: readonly Loaded[],
   plan: Plan,
-  session: Session,
-  means: Context,
-): AsyncGenerator<Swept> {
-  const { budgetMs, coverage, changesMax } = plan;
-  const count = scenarios.length;
-  const canShare = count > 1 && !coverage && changesMax === undefined;
-  if (budgetMs !== undefined && canShare) {
-    yield* await inTurns(scenarios, plan, budgetMs, session, means);
-    return;
+  { terminal, signal }: Session,
+  context: Context,
+): AsyncGenerator<{ readonly loaded: Loaded; readonly result: Result }> {
+  for (const { name } of scenarios.filter(({ isRealTime }) => isRealTime)) {
+    terminal.say(
+      `${name} is not deterministic: its program is a child process, which takes real time. No run can be repeated.`,
+    );
   }
-  const startMs = performance.now();
-  for (const [index, loaded] of scenarios.entries()) {
-    if (session.signal.aborted) return;
-    // Time that one scenario does not use is left for the others.
-    const shareMs =
-      budgetMs && Math.max(1, (budgetMs - (performance.now() - startMs)) / (scenarios.length - index));
-    const tally = new Tally(seedsFor(loaded, plan).length);
-    const progress = shown(session, tally, {
-      scenario: loaded.name,
-      position: [index + 1, count],
-      isFailureExpected: loaded.scenario.expect.verdict === 'failed',
-      ...(shareMs !== undefined && { limitMs: shareMs }),
-    });
-    const notes = { onOutcome: tally.note.bind(tally), onRound: tally.expect.bind(tally) };
-    const swept = await sweepScenario(loaded, plan, session, { ...means, budgetMs: shareMs, ...notes });
-    // From here on, the progress line belongs to shrinking.
-    progress.stop();
-    yield swept;
-  }
-}
-
-/** With `bail`, the first failure ends all sweeps, and those that it has cut short are left out. */
-async function inTurns(
-  scenarios: readonly Loaded[],
-  plan: Plan,
-  budgetMs: number,
-  session: Session,
-  { pool, around }: Context,
-): Promise<Swept[]> {
-  const turnMs = Math.min(turnMsMax, Math.max(turnMsMin, budgetMs / scenarios.length / turnsPerScenario));
-  const allocation = new Allocation(around(pool), turnMs);
-  const tally = new Tally(scenarios.reduce((sum, loaded) => sum + seedsFor(loaded, plan).length, 0));
-  const progress = shown(session, tally, {
-    scenario: counted(scenarios.length, 'scenario'),
-    position: [1, 1],
-    isFailureExpected: false,
-    limitMs: budgetMs,
-  });
-  const place = {
-    pool,
-    budgetMs,
-    findsCode: true,
-    around: () => allocation,
-    onOutcome: tally.note.bind(tally),
+  const announcements = new Map<Loaded, NodeJS.Timeout>();
+  const failed: Listener['failed'] = (loaded, { seed, violations }) => {
+    if (announcements.has(loaded)) return;
+    const announce = () => {
+      terminal.say(
+        terminal.sayPalette.bad(
+          printable(`${loaded.name} fails with seed ${seed}: ${violationText(violations[0]!)}`),
+        ),
+      );
+      terminal.say(
+        terminal.sayPalette.faint(
+          `  the counterexample follows; to see it now: ${seedCommand(loaded, seed)}`,
+        ),
+      );
+    };
+    announcements.set(loaded, setTimeout(announce, announceAfterMs));
   };
-  const failure = new AbortController();
-  const signal = AbortSignal.any([session.signal, failure.signal]);
-  const swept = await Promise.all(
-    scenarios.map(async (loaded) => {
-      const one = await sweepScenario(loaded, plan, { ...session, signal }, place);
-      const { verdict, expected } = one.sweep;
-      const hasFailed = verdict === 'failed' && !expected;
-      if (failure.signal.aborted && !hasFailed) return [];
-      if (plan.bail && hasFailed) failure.abort();
-      return [{ ...one, wallMs: allocation.spentMs(loaded) }];
-    }),
-  );
-  progress.stop();
-  return swept.flat();
+  const targets = scenarios.map((loaded) => createTarget(loaded, plan));
+  const listener = { ...createListener(terminal), failed };
+  try {
+    for await (const { loaded, result } of runScenarios(targets, { ...plan, ...context, signal, listener })) {
+      const findings: ReportedFinding[] = [];
+      for (const finding of result.findings) findings.push({ ...finding, ...(await plan.regressions.find(loaded, finding)) });
+      clearTimeout(announcements.get(loaded));
+      yield { loaded, result: { ...result, findings } };
+    }
+  } finally {
+    for (const timer of announcements.values()) clearTimeout(timer);
+  }
 }
 
-const shown = ({ terminal }: Session, tally: Tally, facts: Omit<Standing, keyof Counted>): Progress =>
-  new Progress(terminal, () => ({ ...facts, ...tally.standing() }));
+function createTarget(loaded: Loaded, plan: Plan): Target {
+  const asked = requestFor(loaded, plan);
+  return { loaded, asked, seeds: seedsOf(asked.seeds, loaded.scenario, asked.shard) };
+}
+
+function requestFor(loaded: Loaded, { asked, hasSeeds, named }: Plan): SeedRequest {
+  const { isRealTime, file } = loaded;
+  const { regression } = loaded.scenario;
+  // Other seeds of a regression test say little. They are for commands that name it, or its folder.
+  const isNamed = named.some((path) => [resolve(file), dirname(resolve(file))].includes(resolve(path)));
+  if (hasSeeds && (regression === undefined || isNamed)) return asked;
+  if (regression !== undefined) return { ...asked, seeds: { kind: 'pinned' } };
+  return isRealTime ? { ...asked, seeds: { kind: 'one', seed: '1' } } : asked;
+}
+
+function createListener(terminal: Terminal): Listener {
+  const warn = (text: string) => terminal.say(terminal.sayPalette.doubt(text));
+  return {
+    sweeping({ seeds, ...facts }) {
+      const tally = new Tally(seeds);
+      const progress = new Progress(terminal, () => ({ ...facts, ...tally.standing() }));
+      return {
+        note: (outcome) => tally.note(outcome),
+        expect: (runs) => tally.expect(runs),
+        stop: () => progress.stop(),
+      };
+    },
+    shrinking: ({ name }, seed) => shrinkingLine(terminal, name, seed),
+    notShrunk({ file }, seed, obstacle) {
+      for (const line of notShrunkLines(obstacle, shellWord(file), shellWord(seed))) warn(line);
+    },
+    notRepeated: (seed, error) => warn(`seed ${seed} could not be repeated: ${error.message}`),
+    notSaved: (seed, error) =>
+      warn(`warning: no failure file for seed ${seed} in .skerry/failures: ${fileTrouble(error)}`),
+  };
+}

@@ -1,10 +1,10 @@
-/** Runs scenarios with many seeds in workers. */
+/** Turns seeds into jobs, and collects their outcomes. */
 import { availableParallelism } from 'node:os';
 import {
   type Difference,
   judgeSweep,
   type Outcome,
-  type RunOptions,
+  type RunSettings,
   type ShrinkBudget,
   type ShrinkProgress,
   type Shrunk,
@@ -14,39 +14,38 @@ import { Branches } from '../search/branching.ts';
 import { combinedCoverage } from '../search/coverage.ts';
 import { WorkerError } from '../threads/workers.ts';
 import { abortedOutcome } from './aborted.ts';
-import { type Job, type JobResult, shrinkIsStopped, shrinkProgressBytes } from './job-data.ts';
+import type { Job, JobResult } from './job-data.ts';
 import type { Loaded } from './load.ts';
+import { SharedShrinkProgress } from './shrink-progress.ts';
 import { SpillFile } from './spill-file.ts';
-import { type JobRunner, type WorkerPool, withWorkerPool } from './worker-pool.ts';
+import { type JobRunner, withWorkerPool } from './worker-pool.ts';
 
-/** `pool` is reused; without it, temporary workers are started. */
 interface PoolOption {
-  readonly pool?: WorkerPool;
+  /** Runs the jobs, and is not closed. Default: temporary workers. */
+  readonly pool?: JobRunner;
 }
 
 export interface SweepOptions extends PoolOption {
   readonly seeds: readonly string[];
   /** The number of workers, which does not affect the result. Default: one per processor. */
   readonly jobs?: number;
-  /** Stop at the first seed that fails, in the order of the seeds. */
+  /** Stop at the first seed that fails or uses a source of nondeterminism, in the order of the seeds. */
   readonly bail?: boolean;
   /** Stop after this many real milliseconds. */
-  readonly budgetMs?: number;
+  readonly budgetMs?: number | undefined;
   /** A run hangs if one event takes this much processor time, in milliseconds. */
-  readonly watchdogMs?: number;
+  readonly watchdogMs?: number | undefined;
   readonly signal?: AbortSignal;
   /** Run every seed twice, with another seed in between, and compare the runs. The first seed always runs twice. */
   readonly checkDeterminism?: boolean;
   /** Measure what the runs exercise. Needs workers that have not loaded the protocol yet, so `pool` is not used. */
   readonly coverage?: boolean;
-  /** See `RunOptions`. */
-  readonly operation?: string;
+  /** For every run. */
+  readonly settings?: RunSettings;
   /** Whether other machines run the rest of the seeds; see `judgeSweep`. */
   readonly isPart?: boolean;
   /** Replaces the workers that run the seeds, or adds to what they do. */
   around?(runner: JobRunner): JobRunner;
-  /** Add `alternatives` to the outcomes. */
-  readonly explores?: boolean;
   /**
    * Also run branches of the runs that have reached rare coverage points: up to one for every eight seeds, after the first 64. Which ones
    * depends on all of `seeds`, but not on the workers.
@@ -58,6 +57,7 @@ export interface SweepOptions extends PoolOption {
   onOutcome?(outcome: Outcome, done: number, total: number): void;
 }
 
+/** The outcomes of a sweep and its verdict. */
 export interface SweepResult extends Sweep {
   /** Seeds whose two runs differed. */
   readonly nondeterministic: readonly ({ readonly seed: string } & Difference)[];
@@ -77,10 +77,28 @@ function* inRounds(seeds: readonly string[]): Generator<readonly string[]> {
   }
 }
 
-/** Runs a scenario with many seeds, in workers. */
+/** Whether `bail` stops at this outcome. */
+export const endsSweep = ({ verdict, nondeterminismSource }: Outcome): boolean =>
+  verdict === 'failed' || nondeterminismSource !== undefined;
+
+/**
+ * Runs a scenario with many seeds, and judges them together. It neither examines nor saves failures; `check` does. Without a budget
+ * or a signal, the result does not depend on the number of workers.
+ *
+ * @example
+ * import { loadScenario, sweep } from 'skerry';
+ *
+ * const loading = await loadScenario('ledger.yaml');
+ * if (loading.ok) console.log((await sweep(loading.loaded, { seeds: ['1', '2+priorities'] })).verdict);
+ *
+ * @throws Error a worker could not be started. A run that hangs or runs out of memory is an outcome, not an error.
+ */
 export async function sweep(loaded: Loaded, options: SweepOptions): Promise<SweepResult> {
   const results: (JobResult | undefined)[] = [];
   const branches = options.branches ? new Branches() : undefined;
+  const settings: RunSettings | undefined = branches
+    ? { ...options.settings, observe: 'coverage-points' }
+    : options.settings;
   const ending = new AbortController();
   const end = () => ending.abort();
   options.signal?.addEventListener('abort', end, { once: true });
@@ -89,26 +107,24 @@ export async function sweep(loaded: Loaded, options: SweepOptions): Promise<Swee
   let last = Number.POSITIVE_INFINITY;
   let total = options.seeds.length;
   let done = 0;
-  const shelf = new SpillFile();
+  const spillFile = new SpillFile();
   const note = (index: number, result: JobResult) => {
     const { observed: _, ...rest } = result.outcome;
-    const outcome = options.explores ? result.outcome : rest;
-    results[index] = { ...result, outcome: shelf.add(outcome) };
+    const outcome = branches === undefined ? result.outcome : rest;
+    results[index] = { ...result, outcome: spillFile.add(outcome) };
     done += 1;
     options.onOutcome?.(outcome, done, total);
-    if (options.bail && outcome.verdict === 'failed') last = Math.min(last, index);
+    if (options.bail && endsSweep(outcome)) last = Math.min(last, index);
     // Earlier seeds are still running: one of them may fail, too.
     if (last < total - 1 && results.slice(0, last + 1).every((known) => known !== undefined)) end();
   };
   try {
     const job = (seed: string, index: number): Job => ({
       seed,
-      ...(options.operation === undefined ? {} : { operation: options.operation }),
+      ...(settings && { settings }),
       ...(options.checkDeterminism ? { twice: 'after another' } : index === 0 && { twice: 'at once' }),
       ...(options.coverage ? { coverage: true } : {}),
-      ...(options.explores ? { observe: 'alternatives' } : {}),
       ...(options.findsCode ? { findsCode: true } : {}),
-      ...(branches && { observe: 'coverage-points' }),
     });
     await withWorkerPool(options.coverage ? undefined : options.pool, async (pool) => {
       const runner = options.around?.(pool) ?? pool;
@@ -155,13 +171,12 @@ export async function sweep(loaded: Loaded, options: SweepOptions): Promise<Swee
 export async function runFully(
   loaded: Loaded,
   seed: string,
-  options: Pick<RunOptions, 'replay' | 'untilUs'> & PoolOption & { readonly watchdogMs?: number } = {},
+  options: Pick<RunSettings, 'replay' | 'untilUs'> & PoolOption & Pick<SweepOptions, 'watchdogMs'> = {},
 ): Promise<Outcome> {
+  const { replay, untilUs } = options;
   const job: Job = {
     seed,
-    record: 'full',
-    ...(options.untilUs !== undefined && { untilUs: options.untilUs }),
-    ...(options.replay === undefined ? {} : { replay: options.replay }),
+    settings: { record: 'full', ...(replay && { replay }), ...(untilUs !== undefined && { untilUs }) },
   };
   return (await runOne(loaded, job, options)).outcome;
 }
@@ -211,29 +226,24 @@ export async function shrinkSeed(
   options: {
     readonly budget?: Partial<ShrinkBudget>;
     readonly onProgress?: (progress: ShrinkProgress) => void;
-    readonly signal?: AbortSignal;
+    readonly signal?: AbortSignal | undefined;
   } & PoolOption = {},
 ): Promise<Shrinking> {
   const { signal, budget = {} } = options;
-  const progress = new Int32Array(new SharedArrayBuffer(shrinkProgressBytes));
-  const stop = () => {
-    progress[shrinkIsStopped] = 1;
-  };
+  const progress = new SharedShrinkProgress();
+  const stop = () => progress.stop();
   signal?.addEventListener('abort', stop, { once: true });
   if (signal?.aborted) stop();
-  const timer = setInterval(() => {
-    const [runs = 0, faults = 0, operations = 0, nodes = 0] = progress;
-    options.onProgress?.({ runs, faults, operations, nodes });
-  }, 100);
+  const timer = setInterval(() => options.onProgress?.(progress.read()), 100);
   const abortedRuns: number[] = [];
   try {
     for (;;) {
       const { outcome, shrunk } = await runOne(
         loaded,
-        { seed, shrink: { budget, progress, abortedRuns } },
+        { seed, shrink: { budget, memory: progress.memory, abortedRuns } },
         options,
       );
-      const run = progress[0]!;
+      const run = progress.read().runs;
       // A smaller run hung or ran out of memory. The search is repeated without it.
       if (!outcome.isLost || run <= 1 || abortedRuns.length === abortedRunsMax) return { outcome, shrunk };
       abortedRuns.push(run);

@@ -40,7 +40,8 @@ export type ShrinkResult =
 
 /**
  * Shrinks the failure of a seed as far as the budget allows, and repeats the result: it has failed twice with the same
- * fingerprint.
+ * fingerprint. If that is not possible, `obstacle` says why. `budget.wallMs` is in real milliseconds; a budget of events gives the same
+ * result on every machine.
  */
 export async function shrinkFailure(
   loaded: Loaded,

@@ -4,7 +4,7 @@ import { type SweepOptions, type SweepResult, sweep } from './engine.ts';
 import type { Loaded } from './load.ts';
 
 /**
- * Runs the fault-free run, then all runs with one change, and so on. Ends before `changesMax` once a run is broken, so that the
+ * Runs the fault-free run, then all runs with one change, and so on. Ends before `changesMax` once a run fails, so that the
  * failure needs as few changes as possible.
  *
  * @param onRound is called with the number of runs in each round
@@ -12,7 +12,7 @@ import type { Loaded } from './load.ts';
 export async function explore(
   loaded: Loaded,
   changesMax: number,
-  { budgetMs, ...options }: Omit<SweepOptions, 'seeds' | 'explores'>,
+  { budgetMs, ...options }: Omit<SweepOptions, 'seeds' | 'settings'>,
   onRound: (runs: number) => void = () => {},
 ): Promise<SweepResult> {
   const startMs = performance.now();
@@ -25,7 +25,7 @@ export async function explore(
     const round = await sweep(loaded, {
       ...options,
       seeds,
-      explores: changes < changesMax,
+      ...(changes < changesMax && { settings: { observe: 'alternatives' } }),
       ...(budgetMs !== undefined && { budgetMs: Math.max(1, budgetMs - (performance.now() - startMs)) }),
     });
     const { outcomes } = round;

@@ -34,6 +34,13 @@ export interface Failure {
   readonly events: number;
   /** The smallest failure found for the seed. */
   readonly shrunk?: KeptShrunk;
+  /** Set if only a test can repeat the run, because the protocol or the test body is a value in that test. */
+  readonly test?: {
+    /** Runs the test with this failure. */
+    readonly command: string;
+    /** The counterexample as the test reported it. */
+    readonly report: string;
+  };
 }
 
 /** A shrunk failure. Its scenario and seed reproduce the record of the run. */
@@ -48,7 +55,7 @@ export class FailureFileError extends Error {
   override readonly name = 'FailureFileError';
   readonly file: string;
   /** `other`: the file was written by another program or command. `damaged`: edited, cut off, or not JSON. */
-  readonly code: 'not-found' | 'unreadable' | 'empty' | 'damaged' | 'other' | 'newer-version';
+  readonly code: 'not-found' | 'unreadable' | 'empty' | 'damaged' | 'other' | 'newer-version' | 'only-in-test';
   /** What is wrong, without the file name. */
   readonly reason: string;
   constructor(file: string, code: FailureFileError['code'], reason: string) {
@@ -56,6 +63,15 @@ export class FailureFileError extends Error {
     this.file = file;
     this.code = code;
     this.reason = reason;
+  }
+}
+
+/** The file is sound, but no command can run it. */
+export class OnlyInTestError extends FailureFileError {
+  readonly test: NonNullable<Failure['test']>;
+  constructor(file: string, test: NonNullable<Failure['test']>) {
+    super(file, 'only-in-test', `only its test can repeat this failure: ${test.command}`);
+    this.test = test;
   }
 }
 
@@ -118,6 +134,7 @@ const Stored = z.object({
   fingerprint,
   events: count,
   shrunk: StoredSmallest.optional(),
+  test: z.object({ command: word, report: word }).optional(),
 });
 
 /** SHA-256 of plain data in hexadecimal. The order of keys does not matter. */
@@ -134,7 +151,7 @@ export function failurePath(scenario: string, seed: string): string {
   const name = `${scenario}-${seed}`;
   let plain = name.replace(/[^\w.]+/g, '-').replace(/^[-.]+/, '');
   // Seeds may be any text, so different names could become the same file name.
-  if (!/^[\w.-]{1,40}$/.test(seed) || plain.length > 120) {
+  if (!/^[\w.-]{1,40}(\+[a-z-]+)?$/.test(seed) || plain.length > 120) {
     plain = `${plain.slice(0, 100)}-${hashOf(name).slice(0, 8)}`;
   }
   return join('.skerry', 'failures', `${plain}.json`);
@@ -173,7 +190,7 @@ export interface FailureSource extends Omit<Failure['scenario'], 'value'> {
 }
 
 /** Writes the failure file of a finding to `.skerry/failures`, and returns its path. */
-export function saveFailure(source: FailureSource, { outcome, shrunk }: Finding): Promise<string> {
+export function saveFailure(source: FailureSource, { outcome, shrunk }: Finding, test?: Failure['test']): Promise<string> {
   const { name, file, hash, set, scenario, programHash, modules } = source;
   const { seed, verdict, violations, fingerprint, events } = outcome;
   return writeFailure({
@@ -185,6 +202,7 @@ export function saveFailure(source: FailureSource, { outcome, shrunk }: Finding)
     fingerprint,
     events,
     ...(shrunk !== undefined && { shrunk: keptOf(shrunk) }),
+    ...(test && { test }),
   });
 }
 

@@ -1,9 +1,5 @@
 /** What the pool and its workers exchange. */
-import type { Coverage, Difference, Outcome, RunOptions, Scenario, ShrinkBudget, Shrunk } from '../index.ts';
-
-/** The element of `progress` that is 1 once the search has to stop. */
-export const shrinkIsStopped = 4;
-export const shrinkProgressBytes = 5 * Int32Array.BYTES_PER_ELEMENT;
+import type { Coverage, Difference, Outcome, RunSettings, Scenario, ShrinkBudget, Shrunk } from '../index.ts';
 
 /** Shared by all jobs of a sweep. */
 export interface Shared {
@@ -22,19 +18,14 @@ export interface Job {
   readonly coverage?: true;
   /** Also report functions that were never called before. Not together with `coverage`. */
   readonly findsCode?: true;
-  readonly record?: 'lean' | 'full';
-  readonly operation?: string;
-  readonly replay?: RunOptions['replay'];
-  readonly untilUs?: number;
-  /** See `RunOptions`. */
-  readonly observe?: RunOptions['observe'];
+  readonly settings?: RunSettings;
   /** Run the seed again, at once or after another seed, and compare. The latter takes longer, and finds more. */
   readonly twice?: 'at once' | 'after another';
   /** Shrink the failure of this seed. */
   readonly shrink?: {
     readonly budget: Partial<ShrinkBudget>;
-    /** Shared memory: runs, faults, operations and servers so far, and whether to stop. */
-    readonly progress: Int32Array;
+    /** The memory of a `SharedShrinkProgress`. */
+    readonly memory: SharedArrayBuffer;
     /** See `ShrinkOptions`. */
     readonly abortedRuns: readonly number[];
   };

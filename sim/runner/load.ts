@@ -11,11 +11,12 @@ import {
   type Scenario,
 } from '../index.ts';
 import { ModuleError } from '../loader/module-error.ts';
+import type { Driver } from '../run/test-body/driver.ts';
 import { missingFrom } from '../scenario/catalogue.ts';
 import { nothingRequired } from '../scenario/regression.ts';
 import { loadCatalogue, type Resolved } from './catalogue.ts';
 import { readDraft } from './drafts.ts';
-import { type Failure, FailureFileError, readFailure } from './failure-file.ts';
+import { type Failure, FailureFileError, OnlyInTestError, readFailure } from './failure-file.ts';
 import { ownProgramHash } from './program.ts';
 
 /** A scenario, ready to run. */
@@ -41,6 +42,10 @@ export interface Loaded {
   readonly set?: readonly string[] | undefined;
   /** Of a failure file that was loaded as its shrunk run: the run as it was found. */
   readonly original?: Loaded;
+  /** Its catalogue or its driver has functions that exist only in this thread, so neither a worker nor a command can run it. */
+  readonly isInMemory?: true;
+  /** Creates the driver that takes the place of the workload in one run: the body of a test. */
+  readonly createDriver?: () => Driver;
 }
 
 export type Loading =
@@ -60,7 +65,7 @@ export async function loadScenario(file: string, { set = [] }: LoadOptions = {})
     const resolved = await loadCatalogue(programsOf(draft, set), { from: dirname(file) });
     const parsed = parseDraft(draft, { catalogue: resolved.catalogue, set });
     if (!parsed.ok) return parsed;
-    return { ok: true, loaded: { ...(await complete(nameOf(file), file, parsed.scenario, resolved)), set } };
+    return { ok: true, loaded: { ...(await createLoaded(nameOf(file), file, parsed.scenario, resolved)), set } };
   } catch (error) {
     if (error instanceof ModuleError) return { ok: false, problems: error.problems };
     if (error instanceof FailureFileError) {
@@ -90,18 +95,19 @@ export async function loadFromValue(name: string, file: string, scenario: Scenar
       )
     : file;
   const resolved = await loadCatalogue(scenario, { from: dirname(home) });
-  return complete(name, file, scenario, resolved);
+  return createLoaded(name, file, scenario, resolved);
 }
 
 /**
  * Loads a failure file, and the scenario of its original run. That scenario pins its seed and expects to pass, so it fails as
  * long as the bug exists.
- * @throws FailureFileError the file cannot be read
+ * @throws FailureFileError the file cannot be read, or only a test can repeat it
  * @throws ModuleError its program cannot be loaded, or it names something that no longer exists
  */
 export async function loadFailure(file: string): Promise<{ failure: Failure; original: Loaded }> {
   const failure = await readFailure(file);
-  const { scenario, seed, violations } = failure;
+  const { scenario, seed, violations, test } = failure;
+  if (test !== undefined) throw new OnlyInTestError(file, test);
   if (sha256(JSON.stringify(scenario.value)) !== scenario.hash) {
     const reason = 'the scenario in it was edited or damaged: it does not match its hash';
     throw new FailureFileError(file, 'damaged', reason);
@@ -133,7 +139,7 @@ async function loadFailureAsScenario(file: string, set: readonly string[]): Prom
   return { ok: true, loaded: { ...original, scenario, hash: sha256(JSON.stringify(scenario)), original } };
 }
 
-async function complete(
+export async function createLoaded(
   name: string,
   file: string,
   scenario: Scenario,

@@ -124,6 +124,7 @@ const dataWith = (simulator: PageSimulator, data: Omit<PageData, 'version'>): Pa
 async function simulatorOf(loaded: readonly Loaded[]): Promise<PageSimulator> {
   const isProgram = ({ scenario: { machines, protocol } }: Loaded) =>
     machines !== undefined || splitModulePath(protocol).protocol === 'maelstrom';
+  if (loaded.some(({ isInMemory }) => isInMemory)) return { obstacle: 'only its test can run it' };
   if (loaded.some(isProgram)) return { obstacle: 'its programs need Node' };
   const names = loaded.flatMap(({ scenario, catalogue: { workloads } }) => [
     ...[scenario.protocol, scenario.workload.type],

@@ -60,8 +60,8 @@ export class WorkerPool implements JobRunner {
 
 /** Uses `pool`, or else a temporary one. */
 export async function withWorkerPool<T>(
-  pool: WorkerPool | undefined,
-  use: (pool: WorkerPool) => Promise<T>,
+  pool: JobRunner | undefined,
+  use: (pool: JobRunner) => Promise<T>,
 ): Promise<T> {
   if (pool !== undefined) return use(pool);
   const own = new WorkerPool();

@@ -1,31 +1,12 @@
 /** Tests whose body controls a simulated cluster, run with many seeds. */
 import type { ClientKind } from '../../protocols/clients.ts';
-import {
-  type Command,
-  printableInColor,
-  reasonText,
-  sweepFailureText,
-  testFailureText,
-} from '../../reports/index.ts';
-import {
-  BodyDriver,
-  type Counterexample,
-  type CounterexampleStep,
-  type Finding,
-  judgeSweep,
-  type Operation,
-  type Outcome,
-  type Sweep,
-  type TestWorld,
-  testHostId,
-  type Workload,
-} from '../index.ts';
-import { examine } from '../runner/examine.ts';
-import { runGuarded } from '../runner/guarded.ts';
+import { printableInColor } from '../../reports/index.ts';
+import { BodyDriver, type TestWorld, type Workload } from '../index.ts';
+import type { Loaded } from '../runner/load.ts';
 import { SimulationError } from './check.ts';
-import { callingPlace, foreignFrames, type Place, showTrace, testCommands } from './commands.ts';
-import { type Input, type InputOptions, loadInput, ScenarioError, type ScenarioValue } from './input.ts';
-import { type SeedOptions, seedInFocus, seedsFor } from './seeds.ts';
+import { callingPlace, foreignFrames, type Place } from './commands.ts';
+import { type InputOptions, loadInput, ScenarioError, type ScenarioValue } from './input.ts';
+import { type CheckResult, runTest, type TestOptions } from './run-test.ts';
 
 /**
  * The world of a body, in the notation of scenario files. `duration` is
@@ -36,7 +17,7 @@ export interface BodyOptions
       ScenarioValue,
       'workload' | 'recovery' | 'core' | 'atLeast' | 'expect' | 'seeds' | 'schema' | 'without'
     >,
-    SeedOptions,
+    Pick<TestOptions, 'seed' | 'seeds' | 'budgetMs' | 'shrink'>,
     Omit<InputOptions, 'checks' | 'set'> {
   /** The number of client machines c1, c2 … Default: 3. */
   readonly clients?: number;
@@ -44,26 +25,19 @@ export interface BodyOptions
   readonly model?: string;
   /** Your own checks; list their names in `checks`. */
   readonly ownChecks?: InputOptions['checks'];
-  /** Start no further seeds after this many real milliseconds. */
-  readonly budgetMs?: number;
 }
 
 /** The result of a body. */
-export interface BodyResult extends Sweep {
-  readonly ok: boolean;
-  /** The first seed that failed. Absent if `ok`. */
-  readonly failure?: Finding;
-  /** The error that the body threw in that seed, if any. */
+export interface BodyResult extends CheckResult {
+  /** The error that the body threw in the seed that failed, if any. */
   readonly thrown?: unknown;
-  /** The explanation for people. Empty if `ok`. */
-  readonly text: string;
-  readonly commands: readonly Command[];
 }
 
 /**
  * Runs a body once for each seed, until one fails because the body throws an error or a check is violated.
- * The body runs in this thread, in virtual time. With more than one seed the first one runs twice,
- * to make sure that the body depends on nothing but its seed.
+ * The body runs in this thread, in virtual time. The first seed runs twice, to make sure that the body depends on nothing else.
+ * After a failure it runs again in ever simpler worlds, as long as it throws the same message. The smallest failure is saved in
+ * `.skerry/failures` as a failure file and a page.
  *
  * @example
  * import { checkBody } from 'skerry';
@@ -107,7 +81,7 @@ export async function assertBodyAt(
   options: BodyOptions,
   body: (world: TestWorld) => unknown,
 ): Promise<void> {
-  const result = await checkBodyAt(place, options, body);
+  const result = await checkBodyAt(place, options, body, true);
   if (!result.ok) throw createError(result, place);
 }
 
@@ -128,141 +102,35 @@ function createError({ text, commands, failure, thrown }: BodyResult, place: Pla
   return error;
 }
 
+/** @param isThrown whether the caller shows the message of the body's error itself */
 async function checkBodyAt(
   place: Place & { readonly test: string },
   options: BodyOptions,
   body: (world: TestWorld) => unknown,
+  isThrown = false,
 ): Promise<BodyResult> {
-  const input = await worldOf(place.test, options);
-  const seeds = seedsFor(options);
-  const startMs = performance.now();
-  const outcomes: Outcome[] = [];
-  let failed: BodyRun | undefined;
-  for (const seed of seeds) {
-    if (
-      options.budgetMs !== undefined &&
-      performance.now() - startMs > options.budgetMs &&
-      outcomes.length > 0
-    )
-      break;
-    const run = await runBody(input, seed, body, seeds.length === 1 ? 'full' : 'lean');
-    outcomes.push(run.outcome);
-    if (run.outcome.verdict !== 'failed' && run.outcome.nondeterminismSource === undefined) continue;
-    failed = run;
-    break;
-  }
-  const judged = judgeSweep(input.scenario, outcomes);
-  const swept: Sweep = { scenario: place.test, file: place.file ?? place.test, outcomes, ...judged };
-  const commands = testCommands(place, failed?.outcome.seed ?? seeds[0]!, seeds);
-  if (failed !== undefined)
-    return { ...swept, ok: false, ...(await failureOf(failed, input, seeds, body, commands)) };
-  if (options.seed === undefined && seedInFocus() !== undefined)
-    showTrace(place.test, await recorded(input, seeds[0]!, body));
-  const failedBecause = (reasons: readonly string[]): BodyResult => ({
-    ...swept,
-    ok: false,
-    text: sweepFailureText(place.test, judged.verdict, reasons, commands),
-    commands,
-  });
-  if (!judged.expected) return failedBecause(judged.reasons.map(reasonText));
-  const [first] = outcomes;
-  const isSame =
-    first === undefined ||
-    seeds.length === 1 ||
-    (await runBody(input, first.seed, body, 'lean')).outcome.fingerprint === first.fingerprint;
-  if (isSame) return { ...swept, ok: true, text: '', commands: [] };
-  return failedBecause([`seed ${first.seed}: ${differsText}`]);
-}
-
-/** Examines the failing seed. */
-async function failureOf(
-  { outcome, thrown }: BodyRun,
-  input: Input,
-  seeds: readonly string[],
-  body: (world: TestWorld) => unknown,
-  commands: readonly Command[],
-): Promise<Pick<BodyResult, 'failure' | 'thrown' | 'text' | 'commands'>> {
-  const finding = await examine(input.scenario, outcome, input.catalogue, () =>
-    recorded(input, outcome.seed, body),
+  // Shrinking throws the same message many times. The first one comes from the run that was found.
+  const errors = new Map<string | undefined, unknown>();
+  const createDriver = () =>
+    new BodyDriver(body, (error, message) => errors.has(message) || errors.set(message, error));
+  const loaded: Loaded = { ...(await loadWorld(place.test, options)), createDriver };
+  const result = await runTest(
+    place,
+    { loaded },
+    { ...options, bail: true },
+    {
+      isStated: ({ message }) => isThrown && errors.get(message) instanceof Error,
+    },
   );
-  const failure = {
-    ...finding,
-    ...(finding.counterexample !== undefined && { counterexample: withOperations(finding) }),
-  };
-  if (seedInFocus() !== undefined && finding.run !== undefined) showTrace(input.name, finding.run.outcome);
-  const text = testFailureText({
-    name: input.name,
-    finding: failure,
-    seeds: seeds.length,
-    commands,
-    isStated: thrown?.error instanceof Error,
-    ...(outcome.nondeterminismSource?.host === testHostId && { instead: insteadInBody }),
-  });
-  return {
-    failure,
-    ...(thrown !== undefined && { thrown: thrown.error }),
-    text: finding.repeatedAs === undefined ? text : `${text}\n  ${differsText}`,
-    commands,
-  };
-}
-
-/** The counterexample of a body contains its last operations, up to this many. */
-const operationsMax = 6;
-
-/** Adds the last operations of the body to the counterexample. */
-function withOperations({ counterexample, run }: Finding): Counterexample | undefined {
-  if (counterexample === undefined) return undefined;
-  const isShown = ({ client, callUs }: Operation) =>
-    counterexample.steps.some(
-      (step) =>
-        step.type === 'operation' && step.operation.client === client && step.operation.callUs === callUs,
-    );
-  const operations = (run?.outcome.record?.history ?? [])
-    .slice(-operationsMax)
-    .filter((operation) => !isShown(operation))
-    .map((operation): CounterexampleStep => {
-      const { returnUs, callUs = 0 } = operation;
-      return { type: 'operation', atUs: returnUs ?? callUs, operation };
-    });
-  // A body takes its next step at the moment at which the previous one ends: operations come first.
-  const steps = [...operations, ...counterexample.steps.slice(0, -1)].sort(
-    (left, right) => left.atUs - right.atUs,
-  );
-  return { ...counterexample, steps: [...steps, ...counterexample.steps.slice(-1)] };
-}
-
-const insteadInBody = 'use world.sleep(…), world.now and world.random in the body of a test';
-
-const differsText =
-  'the seed behaved differently when it was repeated: the body depends on something outside its world';
-
-const recorded = async (input: Input, seed: string, body: (world: TestWorld) => unknown): Promise<Outcome> =>
-  (await runBody(input, seed, body, 'full')).outcome;
-
-interface BodyRun {
-  readonly outcome: Outcome;
-  readonly thrown: { readonly error: unknown } | undefined;
-}
-
-async function runBody(
-  { scenario, catalogue }: Input,
-  seed: string,
-  body: (world: TestWorld) => unknown,
-  record: 'lean' | 'full',
-): Promise<BodyRun> {
-  let driver!: BodyDriver;
-  const outcome = await runGuarded(scenario, seed, catalogue, () => {
-    driver = new BodyDriver(body);
-    return { record, driver };
-  });
-  return { outcome, thrown: driver.thrown };
+  const message = result.failure?.outcome.violations[0]?.message;
+  return { ...result, ...(errors.has(message) && { thrown: errors.get(message) }) };
 }
 
 /** Every protocol has it: a body chooses its clients as it goes. */
 const anyClient: ClientKind<null> = { name: 'any', of: () => () => null };
 
 /** The scenario in which the body takes the place of the workload. */
-async function worldOf(name: string, options: BodyOptions): Promise<Input> {
+async function loadWorld(name: string, options: BodyOptions): Promise<Loaded> {
   const {
     clients = 3,
     model = 'kv',
@@ -272,7 +140,7 @@ async function worldOf(name: string, options: BodyOptions): Promise<Input> {
     protocol,
     ...rest
   } = options;
-  const { seed: _, seeds: __, budgetMs: ___, ...file } = rest;
+  const { seed: _, seeds: __, budgetMs: ___, shrink: ____, ...file } = rest;
   const body: Workload = {
     name: 'body',
     about: 'What the body of a test asks for.',
@@ -282,7 +150,7 @@ async function worldOf(name: string, options: BodyOptions): Promise<Input> {
     checks: [],
     program: () => () => {},
   };
-  const input = await loadInput(
+  const { loaded } = await loadInput(
     {
       duration: '10m',
       checks: [],
@@ -295,13 +163,13 @@ async function worldOf(name: string, options: BodyOptions): Promise<Input> {
     },
     { workloads: [...workloads, body], checks: ownChecks, models },
   );
-  for (const check of input.scenario.checks) {
-    const { kind } = input.catalogue.checks.get(check.name)!;
+  for (const check of loaded.scenario.checks) {
+    const { kind } = loaded.catalogue.checks.get(check.name)!;
     if (kind !== 'eventually' && kind !== 'finally') continue;
     const message = `${check.name} is judged after faults are over, and only the body knows when that is`;
     throw new ScenarioError([
       { file: name, path: 'checks', code: 'unsupported', message, hint: 'await what must come true' },
     ]);
   }
-  return input;
+  return loaded;
 }

@@ -1,12 +1,8 @@
 /** Commands that repeat a failing test, in the syntax of the current test runner. */
-import { join } from 'node:path';
-import { type Command, printableLines, traceLines } from '../../reports/index.ts';
+import { printableLines, traceLines } from '../../reports/index.ts';
 import { framesOf, whereIn } from '../guards/nondeterminism.ts';
-import type { Outcome, Scenario } from '../index.ts';
-import { saveScenario } from '../runner/save.ts';
+import type { Outcome } from '../index.ts';
 import { shellWord } from '../runner/shell.ts';
-import type { Input } from './input.ts';
-import { seedsText } from './seeds.ts';
 
 /** The location of a test. */
 export interface Place {
@@ -40,7 +36,7 @@ export const foreignFrames = (stack: string): string[] =>
 type Environment = Readonly<Record<string, string | undefined>>;
 
 /** The command that runs a test again. */
-function testCommand({ file, test }: Place, environment: Environment = process.env): string {
+export function testCommand({ file, test }: Place, environment: Environment = process.env): string {
   const path = file === undefined ? [] : [shellWord(file)];
   if (environment.VITEST !== undefined) {
     const name = test === undefined ? [] : ['-t', shellWord(test.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&'))];
@@ -52,50 +48,6 @@ function testCommand({ file, test }: Place, environment: Environment = process.e
   return environment.npm_lifecycle_event === undefined
     ? 'npm test'
     : `npm run ${environment.npm_lifecycle_event}`;
-}
-
-/** Commands that run a failing test again, with one seed and with all seeds. */
-export function testCommands(
-  place: Place,
-  seed: string,
-  asked: readonly string[],
-  scenario: Pick<Scenario, 'nemesis'> = {},
-): Command[] {
-  const command = testCommand(place);
-  const all = seedsText(asked, scenario);
-  const range = all === undefined || asked.length < 2 ? '' : `SKERRY_SEEDS=${all} `;
-  return [
-    { what: 'this seed again', command: `SKERRY_SEED=${shellWord(seed)} ${command}` },
-    { what: 'the whole test', command: `${range}${command}` },
-  ];
-}
-
-/**
- * The command that runs a seed of a scenario without the test. Writes the scenario to a file if necessary; undefined if
- * its protocol is a value, which no file can name.
- */
-export async function scenarioCommand(input: Input, seed: string): Promise<Command | undefined> {
-  const { file, set, loaded } = input;
-  const again = (path: string, overrides: readonly string[]): Command => {
-    const words = ['npx skerry run', shellWord(path), '--seed', shellWord(seed)];
-    return {
-      what: 'without the test',
-      command: [...words, ...overrides.flatMap((one) => ['--set', shellWord(one)])].join(' '),
-    };
-  };
-  if (file !== undefined) return again(file, set);
-  if (loaded === undefined) return undefined;
-  const path = join(
-    '.skerry',
-    'failures',
-    `${input.name.replace(/[^\w.]+/g, '-').replace(/^[-.]+/, '')}.yaml`,
-  );
-  try {
-    await saveScenario(path, input.scenario, loaded);
-    return again(path, []);
-  } catch {
-    return undefined;
-  }
 }
 
 /** Prints the events of a run that was selected with `SKERRY_SEED`. */

@@ -3,7 +3,6 @@ import { resolve } from 'node:path';
 import type { HostId } from '../../protocols/host.ts';
 import { printableLines } from '../../reports/index.ts';
 import {
-  type Catalogue,
   type Check,
   formatProblem,
   type Model,
@@ -14,14 +13,13 @@ import {
   type Protocol,
   parseDraft,
   programsOf,
-  type Scenario,
   type Workload,
   withModule,
 } from '../index.ts';
 import { ModuleError } from '../loader/module-error.ts';
-import { loadCatalogue } from '../runner/catalogue.ts';
+import { loadCatalogue, type Resolved } from '../runner/catalogue.ts';
 import { withBases } from '../runner/drafts.ts';
-import { type Loaded, loadFromValue, loadScenario } from '../runner/load.ts';
+import { createLoaded, type Loaded, loadScenario } from '../runner/load.ts';
 import type { ScenarioExtension } from '../scenario/index.ts';
 import { readValue } from '../scenario/source.ts';
 
@@ -64,17 +62,11 @@ export interface InputOptions {
   readonly models?: readonly Model[];
 }
 
-/** A scenario that can run in this thread, and in workers if it is `loaded`. */
+/** A scenario that is ready to run. */
 export interface Input {
-  readonly name: string;
-  readonly scenario: Scenario;
-  readonly catalogue: Catalogue;
-  /** Absent if the catalogue has functions that exist only in this thread. */
-  readonly loaded?: Loaded;
+  readonly loaded: Loaded;
   /** The scenario file, if there is one. */
   readonly file?: string;
-  /** Values that replace those of the scenario. */
-  readonly set: readonly string[];
 }
 
 /**
@@ -102,15 +94,7 @@ export async function loadInput(given: string | ScenarioValue, options: InputOpt
   if (typeof given === 'string') {
     const loading = await loadScenario(given, { set });
     if (!loading.ok) throw new ScenarioError(loading.problems);
-    const { loaded } = loading;
-    return {
-      name: loaded.name,
-      scenario: loaded.scenario,
-      catalogue: loaded.catalogue,
-      loaded,
-      file: given,
-      set,
-    };
+    return { loaded: loading.loaded, file: given };
   }
   const { protocol, ...rest } = given;
   const called = typeof protocol === 'object' ? protocol.name : protocol;
@@ -125,30 +109,30 @@ export async function loadInput(given: string | ScenarioValue, options: InputOpt
   const { workloads = [], checks = [], models = [] } = options;
   const isOwn = typeof protocol === 'object' || workloads.length + checks.length + models.length > 0;
   const draft = await withBases(readValue(value, name), '.');
-  const catalogue = await catalogueWith(name, programsOf(draft), protocol, { workloads, checks, models });
-  const parsed = parseDraft(draft, { catalogue, set });
+  const resolved = await resolveWith(name, programsOf(draft), protocol, { workloads, checks, models });
+  const parsed = parseDraft(draft, { catalogue: resolved.catalogue, set });
   if (!parsed.ok) throw new ScenarioError(parsed.problems);
-  const { scenario } = parsed;
-  if (isOwn) return { name, scenario, catalogue, set };
-  return { name, scenario, catalogue, loaded: await loadFromValue(name, resolve('scenario'), scenario), set };
+  const loaded = await createLoaded(name, resolve('scenario'), parsed.scenario, resolved);
+  return { loaded: { ...loaded, ...(isOwn && { isInMemory: true }) } };
 }
 
-/** @throws ScenarioError the protocol's module, or an entry, is flawed */
-async function catalogueWith(
+/** @throws ScenarioError the protocol's module, or an entry, is invalid */
+async function resolveWith(
   name: string,
   programs: Programs,
   protocol: string | Protocol | undefined,
   own: Module,
-): Promise<Catalogue> {
+): Promise<Resolved> {
   const isOwn = typeof protocol === 'object';
-  const { catalogue } = await loadCatalogue(isOwn ? {} : programs).catch((error) => {
+  const resolved = await loadCatalogue(isOwn ? {} : programs).catch((error) => {
     throw error instanceof ModuleError ? new ScenarioError(error.problems) : error;
   });
+  const { catalogue } = resolved;
   const called = isOwn ? protocol.name : (programs.protocol ?? machinesProtocol);
   const found = isOwn ? protocol : catalogue.protocols.get(called);
   // An unknown name is reported together with the other problems of the scenario.
-  if (found === undefined) return catalogue;
+  if (found === undefined) return resolved;
   const added = withModule(catalogue, called, { ...own, protocol: found });
   if (!added.ok) throw new ScenarioError([{ file: name, code: 'invalid-file', message: added.message }]);
-  return added.catalogue;
+  return { ...resolved, catalogue: added.catalogue };
 }

@@ -16,9 +16,10 @@ import {
   type Verdict,
   type Violation,
 } from '../index.ts';
-import { type CheckOptions, type CheckResult, checkAt } from './check.ts';
+import { type CheckOptions, checkAt } from './check.ts';
 import type { Place } from './commands.ts';
 import type { ScenarioValue } from './input.ts';
+import type { CheckResult } from './run-test.ts';
 
 /** The result of a matcher, as vitest and jest expect it. */
 export interface Match {
@@ -60,8 +61,8 @@ const operationLines = ({ about: { operations = [] } }: Violation): string[] =>
   operations.map((operation) => `  ${operationLine(operation)}`);
 
 /**
- * Whether a check held so far in the world of a body, in an outcome, or in a sweep. A scenario is run first, so the result
- * is a promise. Without a name, all checks must hold.
+ * Whether a check has passed so far in the world of a body, in an outcome, or in a sweep. A scenario is run first, so the result
+ * is a promise. Without a name, all checks must pass.
  * @throws TypeError there is no such check
  */
 export function matchHolds(
@@ -77,7 +78,7 @@ export function matchHolds(
     });
   }
   if (isWorld(received)) {
-    if (check === undefined) throw new TypeError('toHold wants the name of a check of this world');
+    if (check === undefined) throw new TypeError('toHold needs the name of a check of this world');
     const verdict = received.verdictOf(check);
     if (verdict !== undefined) return match(verdict, name(check));
     throw new TypeError(`"${check}" is not checked in this world; add it to the checks of the simulation`);
@@ -95,9 +96,9 @@ function matchSweep(
     throw new TypeError(`"${check}" was not judged; the checks were ${checks.join(', ') || 'none'}`);
   }
   const verdicts = outcomes.map((outcome) => ({ seed: outcome.seed, verdict: verdictOf(outcome, check) }));
-  const broken = verdicts.find((one) => one.verdict.verdict === 'failed');
-  if (broken !== undefined) {
-    return match(broken.verdict, `${name(check)} in seed ${broken.seed}`, text === '' ? [] : ['', text]);
+  const failed = verdicts.find((one) => one.verdict.verdict === 'failed');
+  if (failed !== undefined) {
+    return match(failed.verdict, `${name(check)} in seed ${failed.seed}`, text === '' ? [] : ['', text]);
   }
   return match(
     verdict === 'inconclusive' ? { verdict, reason: reasonsText(reasons) } : { verdict: 'passed' },
@@ -108,14 +109,14 @@ function matchSweep(
 const breaks = ({ violations }: Outcome, check: string): boolean =>
   violations.some((violation) => violation.check === check);
 
-/** A run ends at the first violation, so other checks of that run are unknown. */
+/** A run ends at the first violation, so other checks of that run are inconclusive. */
 function verdictOf(outcome: Outcome, check: string | undefined): Verdict {
   const { verdict, violations, reasons } = outcome;
   if (verdict === 'passed') return { verdict };
   if (verdict === 'inconclusive') return { verdict, reason: reasonsText(reasons) };
   const own = check === undefined ? violations : violations.filter((violation) => violation.check === check);
   if (own.length > 0) return { verdict, violations: own };
-  return { verdict: 'inconclusive', reason: `the run ended when ${violations[0]?.check} broke` };
+  return { verdict: 'inconclusive', reason: `the run ended when ${violations[0]?.check} failed` };
 }
 
 /** Whether every run of a scenario is deterministic. */
@@ -129,6 +130,7 @@ export async function matchDeterministic(
   }
   const { nondeterministic, outcomes } = await checkAt(place, received, {
     seeds: 3,
+    shrink: false,
     ...options,
     twice: true,
   });
@@ -150,7 +152,7 @@ export async function matchDeterministic(
 
 function match(verdict: Verdict, what: string, more: readonly string[] = []): Match {
   const lines = {
-    passed: () => [`${what} was expected not to hold, and held`],
+    passed: () => [`${what} was expected to fail, but passed`],
     failed: () => (verdict.verdict === 'failed' ? verdict.violations.map(({ message }) => message) : []),
     inconclusive: () =>
       verdict.verdict === 'inconclusive' ? [`${what}: the verdict is inconclusive: ${verdict.reason}`] : [],

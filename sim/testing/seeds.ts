@@ -1,8 +1,12 @@
 /** The seeds of a test: those in its code, unless environment variables override them. */
 
-import { type Scenario, seedsBetween } from '../index.ts';
+import { seedsBetween } from '../index.ts';
+import type { Loaded } from '../runner/load.ts';
 
-/** A count (200 means the seeds 1 to 200), a range (`5..80`), or a list. */
+/**
+ * A count (200 means the seeds 1 to 200), a range (`5..80`), or a list. The seeds of a count or range take turns with the search
+ * strategies, and are then called `2+events`, `3+priorities` and so on.
+ */
 export type Seeds = number | string | readonly (number | string)[];
 
 export interface SeedOptions {
@@ -24,7 +28,7 @@ export const seedInFocus = (environment: Environment = process.env): string | un
 /** @throws RangeError the seeds are invalid or empty */
 export function seedsFor(
   { seed, seeds = seedsDefault }: SeedOptions,
-  scenario: Pick<Scenario, 'seeds' | 'nemesis'> = { seeds: [] },
+  loaded: Loaded,
   environment: Environment = process.env,
 ): string[] {
   if (seed !== undefined) return [String(seed)];
@@ -33,12 +37,12 @@ export function seedsFor(
   const asked = environment.SKERRY_SEEDS;
   const chosen =
     asked === undefined || asked === ''
-      ? seedList(seeds, 'seeds', scenario)
-      : seedList(asked, 'SKERRY_SEEDS', scenario);
-  return [...new Set([...scenario.seeds, ...chosen])];
+      ? seedList(seeds, 'seeds', loaded)
+      : seedList(asked, 'SKERRY_SEEDS', loaded);
+  return [...new Set([...loaded.scenario.seeds, ...chosen])];
 }
 
-function seedList(seeds: Seeds, name: string, scenario: Pick<Scenario, 'nemesis'>): string[] {
+function seedList(seeds: Seeds, name: string, loaded: Loaded): string[] {
   if (typeof seeds === 'object') {
     if (seeds.length > 0) return seeds.map(String);
     throw new RangeError(`${name} is an empty list: nothing would be run`);
@@ -52,13 +56,23 @@ function seedList(seeds: Seeds, name: string, scenario: Pick<Scenario, 'nemesis'
   }
   const count = Number(to) - Number(from) + 1;
   if (count > seedsMax) throw new RangeError(`${name} are ${count} seeds, more than ${seedsMax}`);
-  return seedsBetween(Number(from), Number(to), scenario);
+  return seedRange(Number(from), Number(to), loaded);
+}
+
+/**
+ * Without random faults, a scenario has plain seeds only. A body is one schedule of faults as well, but its point is to hold in every
+ * order of events, and priorities reach orders that chance does not. They keep every latency within its distribution.
+ */
+function seedRange(from: number, to: number, { scenario, createDriver }: Loaded): string[] {
+  const seeds = seedsBetween(from, to, scenario);
+  if (createDriver === undefined || scenario.nemesis !== undefined) return seeds;
+  return seeds.map((seed) => (Number(seed) % 2 === 0 ? `${seed}+priorities` : seed));
 }
 
 /** The seeds as `SKERRY_SEEDS` expects them: `1..200` if they are those of a range. */
-export function seedsText(seeds: readonly string[], scenario: Pick<Scenario, 'nemesis'>): string | undefined {
+export function seedsText(seeds: readonly string[], loaded: Loaded): string | undefined {
   const from = Number.parseInt(seeds[0] ?? '', 10);
   const to = from + seeds.length - 1;
-  const isRange = from >= 0 && seedsBetween(from, to, scenario).every((seed, index) => seed === seeds[index]);
+  const isRange = from >= 0 && seedRange(from, to, loaded).every((seed, index) => seed === seeds[index]);
   return isRange ? `${from}..${to}` : undefined;
 }

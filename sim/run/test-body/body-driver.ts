@@ -35,6 +35,7 @@ export type Body = (world: TestWorld) => unknown;
 /** All hosts boot within the first ten milliseconds. */
 const bootedUs = 10_001;
 const withinDefault = '10s';
+const leaderRoles: readonly unknown[] = ['leader', 'primary'];
 
 /** A client host since its last boot. */
 interface ClientHost {
@@ -51,16 +52,17 @@ interface Wait {
 }
 
 export class BodyDriver implements Driver {
-  /** The error that the body threw. */
-  thrown: { readonly error: unknown } | undefined;
   readonly #body: Body;
+  readonly #onError: (error: unknown, message: string) => void;
   readonly #clients = new Map<HostId, ClientHost>();
   readonly #waits = new Set<Wait>();
   #isFinished = false;
   #world: SimulatedTestWorld | undefined;
 
-  constructor(body: Body) {
+  /** @param onError is called with what the body throws, and the message of the violation that results */
+  constructor(body: Body, onError: (error: unknown, message: string) => void) {
     this.#body = body;
+    this.#onError = onError;
   }
 
   start(host: Host<never>, context: DriverContext): void {
@@ -91,13 +93,9 @@ export class BodyDriver implements Driver {
       end();
     } catch (error) {
       this.#isFinished = true;
-      this.thrown = { error };
-      end({
-        check: testCheck,
-        message: messageOf(error),
-        about: {},
-        atUs: Math.round(world.now * 1000),
-      });
+      const message = messageOf(error);
+      this.#onError(error, message);
+      end({ check: testCheck, message, about: {}, atUs: Math.round(world.now * 1000) });
     }
   }
 }
@@ -217,12 +215,18 @@ class SimulatedTestWorld implements TestWorld {
   }
 
   async leader({ within = withinDefault }: { within?: VirtualTime } = {}): Promise<HostId> {
-    const term = (id: HostId): number => Number(this.exposed(id)?.term ?? 0);
+    const term = (id: HostId): number => {
+      const state = this.exposed(id);
+      return Number(state?.term ?? state?.epoch ?? state?.view ?? 0);
+    };
     const leaders = () =>
       this.nodes
-        .filter((id) => this.exposed(id)?.role === 'leader')
+        .filter((id) => leaderRoles.includes(this.exposed(id)?.role))
         .sort((left, right) => term(right) - term(left));
-    await this.until(() => leaders().length > 0, { within, what: 'a leader' });
+    await this.until(() => leaders().length > 0, {
+      within,
+      what: `a server that exposes the role "leader" or "primary"`,
+    });
     return leaders()[0]!;
   }
 

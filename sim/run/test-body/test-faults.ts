@@ -7,6 +7,12 @@ import type { Faults, StartedFault } from '../../world/faults/faults.ts';
 import type { World } from '../../world/world.ts';
 import type { InjectedFault, TestFault, TestTargets } from './test-world.ts';
 
+/** Whether a recorded fault was injected by the body, rather than by its scenario. */
+export const isInjectedByBody = ({ label = '' }: { readonly label?: string }): boolean =>
+  label.endsWith(labelSuffix);
+
+const labelSuffix = ' of the test';
+
 export class TestFaults {
   readonly #world: World;
   readonly #faults: Faults;
@@ -62,9 +68,9 @@ export class TestFaults {
       throw new TypeError(`invalid fault: ${problems.join('; ')}`);
     }
     this.#count += 1;
-    const { forUs, damage, label = `fault ${this.#count} of the test` } = data;
+    const { forUs, damage, label = `fault ${this.#count}` } = data;
     const started = this.#faults.start(data.fault, {
-      label,
+      label: label + labelSuffix,
       ...(forUs !== undefined && { forUs }),
       ...(damage !== undefined && { damage }),
     });

@@ -87,7 +87,11 @@ export interface TestWorld {
     condition: () => boolean,
     options?: { readonly within?: VirtualTime; readonly what?: string },
   ): Promise<void>;
-  /** Waits for a server that exposes `role: 'leader'`. If there are several, it is the one with the highest `term`. */
+  /**
+   * Waits for a server that exposes `role: 'leader'` or `role: 'primary'`. If there are several, it is the one with the highest `term`,
+   * `epoch` or `view`, and then the first.
+   * @throws Error if there is none within the given time (default 10 s)
+   */
   leader(options?: { readonly within?: VirtualTime }): Promise<HostId>;
   /** The state that a host exposes, which changes during the run; undefined if it is down or exposes none. */
   exposed<V extends object = Record<string, unknown>>(id: HostId): V | undefined;

@@ -1,0 +1,159 @@
+/** Examines the failures of a sweep, and saves each as a failure file and a page. */
+import { mkdir } from 'node:fs/promises';
+import { dirname } from 'node:path';
+import type { ReportedFinding } from '../../reports/index.ts';
+import type {
+  Finding,
+  Outcome,
+  Scenario,
+  ShrinkBudget,
+  ShrinkObstacle,
+  ShrinkProgress,
+} from '../index.ts';
+import { writeWhole } from '../loader/whole-file.ts';
+import { runFully } from './engine.ts';
+import { examine, shrinkFailure } from './examine.ts';
+import { type Failure, failurePath, saveFailure } from './failure-file.ts';
+import type { Loaded } from './load.ts';
+import { shellWord } from './shell.ts';
+import { withLastOperations } from './test-body.ts';
+import type { JobRunner } from './worker-pool.ts';
+
+export interface ExamineOptions {
+  readonly pool: JobRunner;
+  readonly watchdogMs?: number | undefined;
+  readonly signal?: AbortSignal;
+  readonly shrink: Shrinking;
+  /** Leaves out the failures that the scenario expects. */
+  readonly skipsExpected?: boolean;
+  /** For a scenario that only its test can run: how to repeat the failure in `file`, and what the test reports. */
+  describeTest?(finding: Finding, file: string): NonNullable<Failure['test']>;
+  readonly listener?: ExamineListener;
+}
+
+/** Which failures are shrunk: at most the first of each scenario. */
+export interface Shrinking {
+  readonly what: 'nothing' | 'unexpected' | 'all';
+  readonly budget: Partial<ShrinkBudget>;
+}
+
+export interface ExamineListener {
+  shrinking?(loaded: Loaded, seed: string): { show(progress: ShrinkProgress): void; stop(): void };
+  notShrunk?(loaded: Loaded, seed: string, obstacle: ShrinkObstacle): void;
+  notRepeated?(seed: string, error: Error): void;
+  notSaved?(seed: string, error: unknown): void;
+}
+
+/** Whether a run failed although its scenario expects no failure, or a violation of another check. */
+export const isUnexpected = ({ expect }: Scenario, { verdict, violations }: Outcome): boolean =>
+  verdict === 'failed' &&
+  (expect.verdict === 'passed' || (expect.by !== undefined && violations[0]?.check !== expect.by));
+
+/**
+ * Repeats the first seed that violated each check, shrinks the first of them, and writes failure files. After an interrupt,
+ * the rest is only written.
+ */
+export async function examineFailures(
+  loaded: Loaded,
+  outcomes: readonly Outcome[],
+  options: ExamineOptions,
+): Promise<ReportedFinding[]> {
+  const { scenario, catalogue } = loaded;
+  const { skipsExpected, signal, listener } = options;
+  const chosen = worthExamining(
+    skipsExpected ? outcomes.filter((outcome) => isUnexpected(scenario, outcome)) : outcomes,
+  );
+  const toShrink = chosen.find((outcome) => isWorthShrinking(loaded, outcome, options.shrink));
+  const findings: ReportedFinding[] = [];
+  for (const outcome of chosen) {
+    const examined = signal?.aborted
+      ? { outcome }
+      : await examine(
+          scenario,
+          outcome,
+          catalogue,
+          () => runFully(loaded, outcome.seed, options),
+          outcome === toShrink ? () => shrunkFailure(loaded, outcome, options) : undefined,
+        ).catch((error: Error): Finding => {
+          listener?.notRepeated?.(outcome.seed, error);
+          return { outcome };
+        });
+    const finding = loaded.createDriver === undefined ? examined : withLastOperations(examined);
+    findings.push({ ...finding, ...(await save(loaded, finding, options)) });
+  }
+  return findings;
+}
+
+/** At most this many different checks of one scenario are examined. */
+const findingsMax = 3;
+
+/** The first seed that violated each check, in the order of the seeds, and the first that was aborted. */
+function worthExamining(outcomes: readonly Outcome[]): Outcome[] {
+  const first = new Map<string, Outcome>();
+  for (const outcome of outcomes) {
+    const check = outcome.violations[0]?.check;
+    if (check !== undefined && !first.has(check)) first.set(check, outcome);
+  }
+  const aborted = outcomes.find(({ isLost, verdict }) => isLost && verdict === 'inconclusive');
+  return [...[...first.values()].slice(0, findingsMax), ...(aborted === undefined ? [] : [aborted])];
+}
+
+function isWorthShrinking(loaded: Loaded, outcome: Outcome, { what }: Shrinking): boolean {
+  if (loaded.isRealTime) return false;
+  if (what !== 'unexpected') return what === 'all';
+  // A regression was shrunk when it was found.
+  return loaded.scenario.regression === undefined && isUnexpected(loaded.scenario, outcome);
+}
+
+async function shrunkFailure(
+  loaded: Loaded,
+  { seed }: Outcome,
+  { pool, signal, shrink, listener }: ExamineOptions,
+) {
+  const line = listener?.shrinking?.(loaded, seed);
+  const result = await shrinkFailure(loaded, seed, {
+    budget: shrink.budget,
+    onProgress: (progress) => line?.show(progress),
+    signal,
+    pool,
+  }).finally(() => line?.stop());
+  if (result.shrunk === undefined && !signal?.aborted) listener?.notShrunk?.(loaded, seed, result.obstacle);
+  return result.shrunk;
+}
+
+/** Writes the failure file and its page, unless there is a file already, and returns the command that repeats the run. */
+async function save(
+  loaded: Loaded,
+  finding: Finding,
+  { describeTest, listener }: ExamineOptions,
+): Promise<Pick<ReportedFinding, 'replay' | 'file' | 'page'>> {
+  const { seed, verdict } = finding.outcome;
+  let saved: { replay: string; file?: string } = { replay: seedCommand(loaded, seed) };
+  const isRepeatable = verdict === 'failed' && finding.repeatedAs === undefined;
+  if (loaded.scenario.regression !== undefined || !isRepeatable) return saved;
+  const file = failurePath(loaded.name, seed);
+  try {
+    if (!loaded.isRealTime) {
+      const test = describeTest?.(finding, file);
+      await saveFailure(loaded, finding, test);
+      saved = { replay: test?.command ?? `skerry replay ${shellWord(file)}`, file };
+    }
+    if (finding.run === undefined) return saved;
+    const page = file.replace(/json$/, 'html');
+    // Tests that pass need not load it.
+    const { findingPage } = await import('./page.ts');
+    await mkdir(dirname(page), { recursive: true });
+    await writeWhole(page, await findingPage(loaded, { ...finding, replay: saved.replay }));
+    return { ...saved, page };
+  } catch (error) {
+    // A folder that cannot be written to must not cost the result.
+    listener?.notSaved?.(seed, error);
+    return saved;
+  }
+}
+
+/** The command that runs one seed of a scenario file. */
+export function seedCommand({ file, isRealTime, set = [] }: Loaded, seed: string): string {
+  const values = set.map((value) => ` --set ${shellWord(value)}`).join('');
+  return `skerry ${isRealTime ? 'run' : 'replay'} ${shellWord(file)} --seed ${shellWord(seed)}${values}`;
+}

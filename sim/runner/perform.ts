@@ -1,0 +1,79 @@
+/** Performs one job in the current thread, which may be a worker. */
+import {
+  type Catalogue,
+  type Outcome,
+  type Probe,
+  type RunOptions,
+  type Scenario,
+  shrink,
+  withoutRecord,
+} from '../index.ts';
+import type { Heartbeat } from '../kernel/heartbeat.ts';
+import { runTwice } from './difference.ts';
+import { runGuarded } from './guarded.ts';
+import type { Job, JobResult } from './job-data.ts';
+import type { Loaded } from './load.ts';
+import type { RealTime } from './real-time.ts';
+import { SharedShrinkProgress } from './shrink-progress.ts';
+import { shrinkAroundBody } from './test-body.ts';
+
+/** What the runs of a job have in common. */
+interface Program extends Pick<Loaded, 'createDriver'> {
+  readonly scenario: Scenario;
+  readonly catalogue: Catalogue;
+  readonly realTime?: RealTime | undefined;
+}
+
+export async function performJob(job: Job, program: Program, heartbeat?: Heartbeat): Promise<JobResult> {
+  const { scenario, catalogue, realTime, createDriver } = program;
+  const { seed, settings, twice } = job;
+  const simulate = (own: Scenario, ownSeed: string, options: () => RunOptions): Promise<Outcome> =>
+    runGuarded(
+      own,
+      ownSeed,
+      catalogue,
+      () => ({ ...(createDriver && { driver: createDriver() }), ...options() }),
+      heartbeat,
+      realTime,
+    );
+
+  if (job.shrink !== undefined && realTime === undefined) {
+    const { budget, memory, abortedRuns } = job.shrink;
+    const progress = new SharedShrinkProgress(memory);
+    const outcome = await simulate(scenario, seed, () => ({ record: 'full' }));
+    const shrunk = await (createDriver === undefined ? shrink : shrinkAroundBody)(
+      scenario,
+      outcome,
+      (own, ownSeed, record, replay) => simulate(own, ownSeed, () => ({ record, ...(replay && { replay }) })),
+      {
+        catalogue,
+        budget,
+        abortedRuns,
+        nowMs: () => performance.now(),
+        onProgress: (now) => progress.write(now),
+        isStopped: () => progress.isStopped,
+      },
+    );
+    return { outcome, ...(shrunk && { shrunk }) };
+  }
+
+  const run = (own: string, record: 'lean' | 'full', probe?: () => Probe) =>
+    simulate(scenario, own, () => ({ ...settings, record, ...(probe && { probe: probe() }) }));
+  const record = settings?.record ?? 'lean';
+  const asAsked = (outcome: Outcome) => (record === 'full' ? outcome : withoutRecord(outcome));
+  if (twice === 'after another') {
+    const result = await runTwice(
+      (probe) => run(seed, 'full', probe),
+      () => run(`${seed}, another`, 'lean'),
+    );
+    return { ...result, outcome: asAsked(result.outcome) };
+  }
+  if (realTime !== undefined) {
+    // No failure can be repeated, so each is recorded at once.
+    const outcome = await run(seed, 'full');
+    return { outcome: outcome.verdict === 'failed' ? outcome : asAsked(outcome) };
+  }
+  return twice === undefined
+    ? { outcome: await run(seed, record) }
+    : runTwice((probe) => run(seed, record, probe));
+}

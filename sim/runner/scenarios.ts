@@ -1,0 +1,200 @@
+/** The loop under `skerry run` and under every test: sweep the seeds, then examine, shrink and save the failures. */
+import { counted, type ReportedFinding, type Result } from '../../reports/index.ts';
+import { judgeSweep, type Nondeterminism, type Outcome, type SeedRequest } from '../index.ts';
+import { errorAsData } from '../threads/job.ts';
+import { abortedOutcome } from './aborted.ts';
+import { Allocation } from './allocation.ts';
+import { callingThread } from './calling-thread.ts';
+import { endsSweep, runFully, type SweepOptions, type SweepResult, sweep } from './engine.ts';
+import { explore } from './explore.ts';
+import { type ExamineListener, type ExamineOptions, examineFailures, isUnexpected } from './findings.ts';
+import type { Loaded } from './load.ts';
+
+/** A scenario with its seeds. */
+export interface Target {
+  readonly loaded: Loaded;
+  readonly seeds: readonly string[];
+  /** How the seeds were asked for, so that the reports of several commands can be merged. */
+  readonly asked?: SeedRequest;
+}
+
+/** What all scenarios of a command or test have in common. */
+export interface Plan
+  extends ExamineOptions,
+    Pick<SweepOptions, 'jobs' | 'bail' | 'budgetMs' | 'checkDeterminism' | 'coverage' | 'around'> {
+  /** Instead of seeds, run every run with up to this many changes; see `explore`. */
+  readonly changesMax?: number | undefined;
+  /** Record the first run if none fails, for reporters that show one. */
+  readonly isRecorded?: boolean;
+  readonly listener?: Listener;
+}
+
+/** Is told what happens, and cannot change it. */
+export interface Listener extends ExamineListener {
+  /** A sweep of one scenario starts, or of several in turns. */
+  sweeping?(sweep: SweepStart): SweepListener;
+  /** A run has failed unexpectedly. It is examined when its sweep is over. */
+  failed?(loaded: Loaded, outcome: Outcome): void;
+}
+
+interface SweepStart {
+  readonly scenario: string;
+  /** The number of the sweep, from 1, and of all sweeps. */
+  readonly position: readonly [index: number, count: number];
+  readonly seeds: number;
+  readonly isFailureExpected: boolean;
+  readonly limitMs?: number;
+}
+
+interface SweepListener {
+  note(outcome: Outcome): void;
+  /** So many runs of an exploration follow. */
+  expect(runs: number): void;
+  stop(): void;
+}
+
+/** Yields the result of each scenario, in order. After an interrupt, scenarios that have not started are left out. */
+export async function* runScenarios(
+  targets: readonly Target[],
+  plan: Plan,
+): AsyncGenerator<{ readonly loaded: Loaded; readonly result: Result }> {
+  const { budgetMs, coverage, changesMax } = plan;
+  const takesTurns = budgetMs !== undefined && targets.length > 1 && !coverage && changesMax === undefined;
+  for await (const swept of takesTurns ? await inTurns(targets, plan, budgetMs) : inOrder(targets, plan)) {
+    yield { loaded: swept.loaded, result: await examined(swept, plan) };
+  }
+}
+
+/** A sweep whose failures were not examined yet. */
+interface Swept extends Pick<Result, 'seedsAsked' | 'wallMs' | 'origin' | 'stopped'> {
+  readonly loaded: Loaded;
+  readonly sweep: SweepResult;
+}
+
+async function* inOrder(targets: readonly Target[], plan: Plan): AsyncGenerator<Swept> {
+  const { budgetMs, signal, listener } = plan;
+  const startMs = performance.now();
+  for (const [index, target] of targets.entries()) {
+    if (signal?.aborted) return;
+    // Time that one scenario does not use is left for the others.
+    const shareMs =
+      budgetMs && Math.max(1, (budgetMs - (performance.now() - startMs)) / (targets.length - index));
+    const progress = listener?.sweeping?.({
+      scenario: target.loaded.name,
+      position: [index + 1, targets.length],
+      seeds: target.seeds.length,
+      isFailureExpected: target.loaded.scenario.expect.verdict === 'failed',
+      ...(shareMs !== undefined && { limitMs: shareMs }),
+    });
+    yield await sweepScenario(target, { ...plan, budgetMs: shareMs }, progress).finally(() =>
+      progress?.stop(),
+    );
+  }
+}
+
+/** A turn of one scenario, if the budget is shared. */
+const turnMsMin = 1_000;
+const turnMsMax = 60_000;
+const turnsPerScenario = 10;
+
+/** With `bail`, the first failure ends all sweeps, and those that it has cut short are left out. */
+async function inTurns(targets: readonly Target[], plan: Plan, budgetMs: number): Promise<Swept[]> {
+  const { pool, around, listener } = plan;
+  const turnMs = Math.min(turnMsMax, Math.max(turnMsMin, budgetMs / targets.length / turnsPerScenario));
+  const allocation = new Allocation(around?.(pool) ?? pool, turnMs);
+  const progress = listener?.sweeping?.({
+    scenario: counted(targets.length, 'scenario'),
+    position: [1, 1],
+    seeds: targets.reduce((sum, { seeds }) => sum + seeds.length, 0),
+    isFailureExpected: false,
+    limitMs: budgetMs,
+  });
+  const failure = new AbortController();
+  const signal = AbortSignal.any([failure.signal, plan.signal ?? failure.signal]);
+  const shared = { ...plan, signal, findsCode: true, around: () => allocation };
+  const swept = await Promise.all(
+    targets.map(async (target) => {
+      const one = await sweepScenario(target, shared, progress);
+      const hasFailed = one.sweep.verdict === 'failed' && !one.sweep.expected;
+      if (failure.signal.aborted && !hasFailed) return [];
+      if (plan.bail && hasFailed) failure.abort();
+      return [{ ...one, wallMs: allocation.spentMs(target.loaded) }];
+    }),
+  );
+  progress?.stop();
+  return swept.flat();
+}
+
+async function sweepScenario(
+  { loaded, seeds, asked }: Target,
+  plan: Plan,
+  progress: SweepListener | undefined,
+): Promise<Swept> {
+  const { name, file, scenario, hash, programHash, modules } = loaded;
+  const { bail, budgetMs, changesMax, signal, listener } = plan;
+  const startMs = performance.now();
+  const options = {
+    ...plan,
+    isPart: asked?.shard !== undefined,
+    onOutcome(outcome: Outcome) {
+      progress?.note(outcome);
+      if (isUnexpected(scenario, outcome)) listener?.failed?.(loaded, outcome);
+    },
+  };
+  // Without a budget, a sweep must make the same runs however it is divided between machines.
+  const branches = budgetMs !== undefined && scenario.nemesis !== undefined && !loaded.isRealTime;
+  const sweeping =
+    changesMax === undefined
+      ? sweep(loaded, { ...options, seeds, branches })
+      : explore(loaded, changesMax, options, (runs) => progress?.expect(runs));
+  const result = await sweeping.catch((error): SweepResult => {
+    // The caller can do more with its own error than with a report of it.
+    if (plan.pool === callingThread) throw error;
+    // The other scenarios must still run, and the report must mention this one.
+    const loss = {
+      cause: 'error',
+      error: errorAsData(error),
+      event: 0,
+      machine: -1,
+      isInProgram: false,
+    } as const;
+    const outcomes = [abortedOutcome(seeds[0] ?? '1', loss, loaded)];
+    return { scenario: name, file, outcomes, ...judgeSweep(scenario, outcomes), nondeterministic: [] };
+  });
+  const { outcomes, explored: { next } = {} } = result;
+  const seedsAsked =
+    changesMax === undefined
+      ? new Set([...seeds, ...outcomes.map(({ seed }) => seed)]).size
+      : outcomes.length + (next === undefined ? 0 : next.runs - next.done);
+  const stopped = bail && outcomes.some(endsSweep) ? 'bail' : signal?.aborted ? 'interrupt' : 'budget';
+  return {
+    loaded,
+    sweep: result,
+    seedsAsked,
+    ...(outcomes.length < seedsAsked && { stopped }),
+    wallMs: performance.now() - startMs,
+    ...(asked &&
+      changesMax === undefined && {
+        origin: { hash, program: { hash: programHash, modules }, asked: [asked] },
+      }),
+  };
+}
+
+async function examined({ loaded, sweep, ...figures }: Swept, plan: Plan): Promise<Result> {
+  const findings = await examineFailures(loaded, sweep.outcomes, plan);
+  const [first, ...others] = sweep.outcomes;
+  const isMissing = plan.isRecorded && findings.length === 0 && first !== undefined && !plan.signal?.aborted;
+  const outcomes = isMissing ? [await runFully(loaded, first.seed, plan), ...others] : sweep.outcomes;
+  return {
+    sweep: { ...sweep, outcomes },
+    scenario: loaded.scenario,
+    ...figures,
+    findings,
+    nondeterministic: [...sweep.nondeterministic, ...findings.flatMap(varying)],
+  };
+}
+
+/** A failure that was a different run when it was repeated. */
+function varying({ outcome: { seed, fingerprint }, repeatedAs }: ReportedFinding): Nondeterminism[] {
+  return repeatedAs === undefined ? [] : [{ seed, fingerprints: [fingerprint, repeatedAs] }];
+}

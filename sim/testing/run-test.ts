@@ -1,0 +1,220 @@
+/** Gives the scenario of a test to the runner, and puts its result into the words of a failing test. */
+import { availableParallelism } from 'node:os';
+import {
+  type Command,
+  causeLines,
+  differenceText,
+  isGood,
+  type ReportedFinding,
+  type Result,
+  reasonText,
+  statusOf,
+  sweepFailureText,
+  testFailureText,
+} from '../../reports/index.ts';
+import {
+  type Finding,
+  type Nondeterminism,
+  type Outcome,
+  type Sweep,
+  testHostId,
+  type Violation,
+} from '../index.ts';
+import { callingThread } from '../runner/calling-thread.ts';
+import { runFully } from '../runner/engine.ts';
+import { isUnexpected, seedCommand } from '../runner/findings.ts';
+import { type Plan, runScenarios } from '../runner/scenarios.ts';
+import { shellWord } from '../runner/shell.ts';
+import { withWorkerPool } from '../runner/worker-pool.ts';
+import { type Place, showTrace, testCommand } from './commands.ts';
+import type { Input } from './input.ts';
+import { type SeedOptions, seedInFocus, seedsFor, seedsText } from './seeds.ts';
+
+export interface TestOptions extends SeedOptions {
+  /**
+   * The number of workers. 0 runs the scenario in this thread, which is the default for a scenario given as a value
+   * and required if the protocol is a value. The default for a file is one worker per processor.
+   */
+  readonly jobs?: number;
+  /**
+   * Real milliseconds after which no more seeds are started. With a budget, a scenario with random faults also branches from runs
+   * that have reached rare coverage points.
+   */
+  readonly budgetMs?: number;
+  /** Stop at the first seed that fails. */
+  readonly bail?: boolean;
+  /** Run every seed twice and compare the runs. The first seed always runs twice. */
+  readonly twice?: boolean;
+  /** Whether the first failure is shrunk, which takes up to a thousand further runs. Default: true. */
+  readonly shrink?: boolean;
+}
+
+/** The result of a scenario. */
+export interface CheckResult extends Sweep {
+  /** The verdict is the expected one (`passed` by default), and every run was deterministic. */
+  readonly ok: boolean;
+  /** Seeds that failed unexpectedly, or violated another check than expected. */
+  readonly failing: readonly string[];
+  /** Seeds whose two runs differed. Seeds that used real time or randomness have a `nondeterminismSource` in their outcome. */
+  readonly nondeterministic: readonly Nondeterminism[];
+  /** The names of the checks. */
+  readonly checks: readonly string[];
+  /** The first seed that is to blame, with the paths of its failure file and its page if it violated a check. Absent if `ok`. */
+  readonly failure?: Finding & Pick<ReportedFinding, 'file' | 'page'>;
+  /** The explanation for people: the message of `assertHolds`. Empty if `ok`. */
+  readonly text: string;
+  /** Commands that repeat the failure. Empty if `ok`. */
+  readonly commands: readonly Command[];
+}
+
+/** How kinds of tests differ. */
+interface TestKind {
+  /** These seeds, whatever the options and the environment say. */
+  readonly seeds?: readonly string[];
+  /** Whether the test's error states this violation itself. */
+  isStated?(violation: Violation): boolean;
+  /** The command that repeats the failure in this file, if a seed is not enough to do so. */
+  repeat?(file: string): string;
+}
+
+/** Smaller than that of the command line, because tests have timeouts. Events and runs make the result the same on every machine. */
+const shrinkBudget = { runs: 1_000, events: 500_000, wallMs: 30_000 };
+
+const insteadInBody = 'use world.sleep(…), world.now and world.random in the body of a test';
+
+export async function runTest(
+  place: Place,
+  input: Input,
+  options: TestOptions,
+  kind: TestKind = {},
+): Promise<CheckResult> {
+  const { loaded, file } = input;
+  const { name, scenario } = loaded;
+  const seeds = kind.seeds ?? seedsFor(options, loaded);
+  const isFixed = options.seed !== undefined || kind.seeds !== undefined;
+  const whole = testCommand(place);
+  const again = (seed: string, saved?: string): string =>
+    (saved && kind.repeat?.(saved)) ?? (isFixed ? whole : `SKERRY_SEED=${shellWord(seed)} ${whole}`);
+  const warnings: string[] = [];
+  const result = await sweepSeeds(input, seeds, options, {
+    ...(loaded.isInMemory && {
+      describeTest: (finding, saved) => ({
+        command: again(finding.outcome.seed, saved),
+        report: testFailureText({ name, finding, seeds: 1, commands: [] }),
+      }),
+    }),
+    listener: {
+      notRepeated: (_, error) => warnings.push(`it could not be repeated: ${error.message}`),
+      notSaved: (_, error) => warnings.push(`it could not be saved: ${(error as Error).message}`),
+    },
+  });
+  if (!isFixed && seedInFocus() !== undefined)
+    showTrace(name, await runFully(loaded, seeds[0]!, { pool: callingThread }));
+
+  const { sweep, findings, nondeterministic } = result;
+  const failing = sweep.outcomes.filter((outcome) => isUnexpected(scenario, outcome));
+  const common = {
+    ...sweep,
+    file: file ?? place.file ?? name,
+    ok: isGood(statusOf(result)),
+    failing: failing.map(({ seed }) => seed),
+    nondeterministic,
+    checks: scenario.checks.map((check) => check.name),
+  };
+  if (common.ok) return { ...common, text: '', commands: [] };
+
+  const range = isFixed || seeds.length < 2 ? undefined : seedsText(seeds, loaded);
+  const all = {
+    what: 'the whole test',
+    command: range === undefined ? whole : `SKERRY_SEEDS=${range} ${whole}`,
+  };
+  const blamed = findBlamed(result, failing);
+  if (blamed === undefined) {
+    return {
+      ...common,
+      text: sweepFailureText(name, sweep.verdict, sweep.reasons.map(reasonText), [all]),
+      commands: [all],
+    };
+  }
+  const {
+    seed,
+    nondeterminismSource,
+    violations: [violation],
+  } = blamed;
+  const saved = findings.find(({ outcome }) => outcome.seed === seed);
+  const failure = saved ?? { outcome: blamed };
+  const outside = saved?.file === undefined ? file && seedCommand(loaded, seed) : saved.replay;
+  const commands = [
+    { what: 'this seed again', command: again(seed, saved?.file) },
+    outside === undefined || loaded.isInMemory
+      ? all
+      : { what: 'without the test', command: `npx ${outside}` },
+  ].filter(({ command }, index, [first]) => index === 0 || command !== first!.command);
+  const [differing] = nondeterministic;
+  if (differing !== undefined && nondeterminismSource === undefined) {
+    const reasons = [
+      `two runs of this seed differed: ${differenceText(differing)}`,
+      ...causeLines(differing),
+    ];
+    return {
+      ...common,
+      failure,
+      commands,
+      text: sweepFailureText(`${name}: seed ${seed}`, 'inconclusive', reasons, commands),
+    };
+  }
+  const text = testFailureText({
+    name,
+    finding: failure,
+    seeds: isFixed ? 1 : seeds.length,
+    commands,
+    warnings,
+    isStated: violation !== undefined && kind.isStated?.(violation) === true,
+    ...(nondeterminismSource?.host === testHostId && { instead: insteadInBody }),
+  });
+  return { ...common, failure, text, commands };
+}
+
+function sweepSeeds(
+  input: Input,
+  seeds: readonly string[],
+  options: TestOptions,
+  plan: Partial<Plan>,
+): Promise<Result> {
+  const jobs = countWorkers(input, options);
+  return withWorkerPool(jobs === 0 ? callingThread : undefined, async (pool) => {
+    const results = runScenarios([{ loaded: input.loaded, seeds }], {
+      ...plan,
+      pool,
+      jobs,
+      bail: options.bail ?? false,
+      budgetMs: options.budgetMs,
+      checkDeterminism: options.twice ?? false,
+      shrink: { what: options.shrink === false ? 'nothing' : 'unexpected', budget: shrinkBudget },
+      skipsExpected: true,
+    });
+    return (await results.next()).value.result;
+  });
+}
+
+function countWorkers({ loaded, file }: Input, { jobs }: TestOptions): number {
+  if (!loaded.isInMemory)
+    return jobs ?? (file === undefined && !loaded.isRealTime ? 0 : availableParallelism());
+  if (jobs === undefined || jobs === 0) return 0;
+  throw new RangeError(
+    'a protocol, workload, check or model that is a value runs only in this thread: omit jobs, or name a module',
+  );
+}
+
+/** Nondeterminism comes first, because it makes every other result doubtful. */
+function findBlamed(
+  { sweep: { outcomes, verdict }, nondeterministic }: Result,
+  failing: readonly Outcome[],
+): Outcome | undefined {
+  return (
+    outcomes.find(({ seed }) => seed === nondeterministic[0]?.seed) ??
+    outcomes.find(({ nondeterminismSource }) => nondeterminismSource !== undefined) ??
+    failing[0] ??
+    outcomes.find((outcome) => verdict === 'inconclusive' && outcome.verdict === verdict)
+  );
+}
