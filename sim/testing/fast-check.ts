@@ -1,6 +1,6 @@
 /**
  * `skerry/fast-check`: random scenarios as plain data, in the notation of scenario files. They shrink towards
- * fewer faults and operations, then earlier and shorter ones, on few hosts, in a fault-free network. All random choices
+ * fewer faults and operations, then earlier and shorter ones, on few machines, in a fault-free network. All random choices
  * are fast-check's, so its seed and path reproduce the scenario.
  *
  * @module skerry/fast-check
@@ -18,17 +18,17 @@ import {
 } from './arbitraries/faults.ts';
 import { type DrawnQuestion, drawnWorkloads, questionsOf } from './arbitraries/operations.ts';
 import { byTime, milliseconds, millisecondsIn } from './arbitraries/times.ts';
-import { type CheckOptions, checkAt, throwUnlessOk } from './check.ts';
-import { callingPlace } from './commands.ts';
 import type { ScenarioValue, ScriptLine, WorkloadValue } from './input.ts';
 
 export type { DrawnKind, FaultLine } from './arbitraries/faults.ts';
+export { holds, type Predicate, type ScenarioCounts } from './holds.ts';
 
-/** A number of hosts, called n1, n2 … (clients: c1, c2 …), or their ids. */
+/** A number of machines, called n1, n2 … (clients: c1, c2 …), or their ids. */
 export type HostCount = number | readonly HostId[];
 
+/** The options of `faultSchedule`. Times are virtual, and written with a unit. */
 export interface FaultScheduleOptions {
-  /** The servers. Default 3. */
+  /** The servers. Default: 3. */
   readonly nodes?: HostCount;
   /** Clients that partitions and pauses may affect, too. Default: none. */
   readonly clients?: HostCount;
@@ -64,9 +64,10 @@ export function faultSchedule(options: FaultScheduleOptions = {}): fc.Arbitrary<
   if (kinds.length === 0 || maxFaults === 0) return fc.constant([]);
   const ground = { servers: hosts('n', nodes), clients: hosts('c', clients) };
   const fault = faultWithin(ground, kinds, millisecondsIn(duration));
-  return fc.array(fault, { maxLength: maxFaults, size: 'max' }).map((faults) => [...faults].sort(byTime));
+  return evenly(fault, maxFaults).map((faults) => [...faults].sort(byTime));
 }
 
+/** The options of `topology`. */
 export interface TopologyOptions {
   /** The number of servers, or its range. Default: 3 to 5. */
   readonly nodes?: number | { readonly min: number; readonly max: number };
@@ -79,14 +80,14 @@ export interface TopologyOptions {
 /** The `nodes` and the `network` of a scenario whose protocol has one role. */
 export type Topology = { nodes: number; network: NonNullable<ScenarioFile['network']> };
 
-/** Shrinks to the fewest nodes, in one region, with low latency. */
+/** A random cluster and its network: latencies, loss, slow links and regions. Shrinks to the fewest servers, in one region, with low latency. */
 export function topology(options: TopologyOptions = {}): fc.Arbitrary<Topology> {
   const { nodes = { min: 3, max: 5 }, clients = 0, lossMax = 5 } = options;
   const count = typeof nodes === 'number' ? fc.constant(nodes) : fc.integer(nodes);
-  const guests = hosts('c', clients);
+  const clientMachines = hosts('c', clients);
   return fc.record({ nodes: count, ...networkParts(lossMax) }).map(({ nodes: size, ...parts }) => ({
     nodes: size,
-    network: networkOf(parts, hosts('n', size), guests),
+    network: networkOf(parts, hosts('n', size), clientMachines),
   }));
 }
 
@@ -113,7 +114,7 @@ const networkParts = (lossMax: number) => ({
   far: fc.option(fc.record({ at: fc.nat(99), latency: milliseconds(20, 150) }), { nil: undefined }),
 });
 
-/** Maps random numbers to existing hosts. */
+/** Maps random numbers to existing machines. */
 function networkOf(
   { latency, loss, links, far }: NetworkParts,
   servers: readonly HostId[],
@@ -137,12 +138,13 @@ function networkOf(
   };
 }
 
+/** The options of `workload`. Times are virtual, and written with a unit. */
 export interface WorkloadOptions {
-  /** Default 3. */
+  /** Default: 3. */
   readonly clients?: number;
   /** The number of keys. Default: 2. */
   readonly keys?: number;
-  /** All begin before this. Default `10s`. */
+  /** All operations start before this time. Default: `10s`. */
   readonly duration?: string;
   /** Default: 20. */
   readonly maxOperations?: number;
@@ -174,7 +176,9 @@ export function workload(name: string, options: WorkloadOptions = {}): fc.Arbitr
     ) ?? questionsOf(name, key);
   const client = fc.constantFrom(...clientIds(clients));
   const operation = fc.record({ client, at: milliseconds(0, millisecondsIn(duration) - 1), question });
-  return fc.array(operation, { maxLength: maxOperations, size: 'max' }).map((drawn) => ({
+  // Without an operation, there is nothing to judge.
+  const script = evenly(operation, maxOperations).filter(({ length }) => length > 0 || maxOperations === 0);
+  return script.map((drawn) => ({
     type: name,
     clients,
     keys,
@@ -185,16 +189,41 @@ export function workload(name: string, options: WorkloadOptions = {}): fc.Arbitr
   }));
 }
 
+/**
+ * Up to `maxLength` items. fast-check would otherwise prefer short lists and extreme times in its first runs, so that most
+ * faults would come before the first operation or after the last.
+ */
+const evenly = <T>(item: fc.Arbitrary<T>, maxLength: number): fc.Arbitrary<T[]> =>
+  fc.noBias(fc.array(item, { maxLength, size: 'max' }));
+
+/** Mostly adds a read of each key at this time. Otherwise a lost write would only show if a read happened to follow it. */
+function withFinalReads(
+  scripts: fc.Arbitrary<ScriptedWorkload>,
+  atMs: number,
+): fc.Arbitrary<ScriptedWorkload> {
+  return fc.tuple(scripts, fc.noBias(fc.nat(19))).map(([drawn, dice]) => {
+    const keys = new Set(
+      drawn.script.flatMap(({ f, key }) => (dice === 0 || f === 'get' ? [] : (key ?? []))),
+    );
+    const reads = [...keys].map((key) => ({ client: 'c1', at: `${atMs}ms`, f: 'get', key }));
+    return { ...drawn, script: [...drawn.script, ...reads] };
+  });
+}
+
 /** A fast disk with constant latency, because a property runs hundreds of scenarios. */
 const fastDisk = { read: '100us', write: '20us', sync: '1ms' };
 
+/** The options of `scenario`. Times are virtual, and written with a unit. */
 export interface ScenarioOptions extends Pick<FaultScheduleOptions, 'kinds' | 'maxFaults'> {
   /** A name of the catalogue, the path of a module, or a protocol. */
   readonly protocol: string | Protocol;
   /** The number of servers or its range, for protocols with one role. Default: that of the protocol. */
   readonly nodes?: TopologyOptions['nodes'];
+  /** Default: 2. */
   readonly clients?: number;
+  /** Default: 2. */
   readonly keys?: number;
+  /** Not counting the final reads. Default: 20. */
   readonly maxOperations?: number;
   /** Default: the first one that the protocol has a client for. */
   readonly workload?: string;
@@ -207,12 +236,21 @@ export interface ScenarioOptions extends Pick<FaultScheduleOptions, 'kinds' | 'm
   readonly checks?: ScenarioFile['checks'];
   /** Options of the protocol. */
   readonly options?: fc.Arbitrary<NonNullable<ScenarioFile['options']>>;
+  /** The highest packet loss in percent. Default: 5. */
   readonly lossMax?: number;
 }
 
 /**
  * A complete scenario for `check` and `assertHolds`. It is plain data if the protocol is given by name. The seed
- * of its runs is not part of it.
+ * of its runs is not part of it. With the `kv` workload, it usually ends with a read of each key that was written.
+ *
+ * @example
+ * import * as fc from 'fast-check';
+ * import { holds, scenario } from 'skerry/fast-check';
+ *
+ * await fc.assert(fc.asyncProperty(scenario({ protocol: 'raft', kinds: ['kill', 'partition'] }), holds()));
+ *
+ * @throws TypeError an option is invalid, or there are no random operations for the workload
  */
 export function scenario(given: ScenarioOptions): fc.Arbitrary<ScenarioValue & { name: string; schema: 1 }> {
   const {
@@ -226,8 +264,9 @@ export function scenario(given: ScenarioOptions): fc.Arbitrary<ScenarioValue & {
     lossMax = 5,
   } = given;
   const { servers, nodes } = placesOf(given);
-  const guests = clientIds(clients);
-  const script = workload(given.workload ?? workloadFor(protocol), {
+  const clientMachines = clientIds(clients);
+  const type = given.workload ?? workloadFor(protocol);
+  const script = workload(type, {
     clients,
     duration,
     keys: given.keys ?? 2,
@@ -237,14 +276,17 @@ export function scenario(given: ScenarioOptions): fc.Arbitrary<ScenarioValue & {
   const parts = fc.record({
     size: nodes,
     network: fc.record(networkParts(lossMax)),
-    workload: script,
+    workload:
+      type === 'kv' && given.operations === undefined
+        ? withFinalReads(script, millisecondsIn(duration) + Math.floor(millisecondsIn(recovery, 0) / 2))
+        : script,
     ...(given.options && { options: given.options }),
   });
   const called = typeof protocol === 'string' ? protocol : protocol.name;
   // Faults affect only the servers that always exist, so they stay valid when the number of servers shrinks.
   const faults = faultSchedule({
     nodes: servers(0),
-    clients: guests,
+    clients: clientMachines,
     duration,
     ...(kinds && { kinds }),
     ...(maxFaults !== undefined && { maxFaults }),
@@ -257,10 +299,12 @@ export function scenario(given: ScenarioOptions): fc.Arbitrary<ScenarioValue & {
       ...(size !== undefined && { nodes: size }),
       duration,
       recovery,
-      network: networkOf(network, servers(size ?? 0), guests),
+      network: networkOf(network, servers(size ?? 0), clientMachines),
       disk: fastDisk,
       ...rest,
       faults: lines,
+      // A small scenario is still a test, and failures must be able to shrink.
+      atLeast: { operations: 1, overlapping: '0%', faults: 0 },
       ...(checks && { checks }),
     }),
   );
@@ -298,23 +342,6 @@ function printed<T extends { readonly protocol: string | Protocol }>(value: T): 
   if (typeof protocol === 'string') return value;
   const text = () => fc.stringify({ ...value, protocol: protocol.name });
   return Object.defineProperty(value, fc.toStringMethod, { value: text });
-}
-
-/**
- * The predicate of a property: `fc.assert(fc.asyncProperty(scenario({ protocol }), holds()))`. It runs seed 1 by
- * default, and throws what `assertHolds` throws. Scenarios that prove nothing because too little happened are
- * discarded with `fc.pre`.
- */
-export function holds(options: CheckOptions = {}): (value: ScenarioValue) => Promise<void> {
-  const place = callingPlace();
-  return async (value) => {
-    const result = await checkAt(place, value, { seed: 1, bail: true, ...options });
-    const isDoubtful =
-      result.nondeterministic.length > 0 ||
-      result.outcomes.some(({ nondeterminismSource: reached }) => reached);
-    fc.pre(result.verdict !== 'inconclusive' || isDoubtful);
-    throwUnlessOk(place, result);
-  };
 }
 
 const hosts = (prefix: string, count: HostCount): readonly HostId[] =>

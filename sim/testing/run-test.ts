@@ -145,7 +145,10 @@ export async function runTest(
   const failure = saved ?? { outcome: blamed };
   const outside = saved?.file === undefined ? file && seedCommand(loaded, seed) : saved.replay;
   const commands = [
-    { what: 'this seed again', command: again(seed, saved?.file) },
+    {
+      what: kind.repeat && saved?.file ? 'this scenario again' : 'this seed again',
+      command: again(seed, saved?.file),
+    },
     outside === undefined || loaded.isInMemory
       ? all
       : { what: 'without the test', command: `npx ${outside}` },

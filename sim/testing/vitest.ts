@@ -1,8 +1,8 @@
 /**
  * `skerry/vitest`: simulations as tests, and matchers for what they show. Importing it registers the matchers.
  *
- * A test runs in vitest's own process or thread, whatever the pool, for a body and a protocol are functions. It takes
- * virtual time only, so vitest's fake timers have nothing to do in it.
+ * A test runs in vitest's own process or thread, whatever the pool, because a body and a protocol are functions. It takes
+ * virtual time only, so it needs no fake timers.
  *
  * @module skerry/vitest
  */
@@ -14,17 +14,15 @@ import type { CheckOptions } from './check.ts';
 import { callingPlace } from './commands.ts';
 import { matchDeterministic, matchHolds, matchLinearizable } from './matchers.ts';
 
+/** The options of `simulate`: the world of the body, its seeds, and vitest's timeout. */
 export interface SimulationOptions extends BodyOptions {
   /** Real milliseconds for all seeds together. Default: two minutes. */
   readonly timeout?: number;
 }
 
+/** Controls the world of one seed. It may await only what `world` returns, and fails by throwing. */
 export type SimulationBody = (world: TestWorld, context: TestContext) => unknown;
 
-/**
- * A test that runs a body in a new world for each of the `seeds` (20 unless given), up to the first that fails.
- * `SKERRY_SEEDS=1..500` runs these instead, `SKERRY_SEED=17` that one alone, and prints what happens in it.
- */
 type Simulate = (name: string, options: SimulationOptions, body: SimulationBody) => void;
 
 const timeoutMsDefault = 120_000;
@@ -43,6 +41,22 @@ type Run = (context: TestContext) => Promise<void>;
 
 const { only, skip } = test;
 
+/**
+ * Declares a test that runs a body in a new world for each of the `seeds` (default: 20), up to the first that fails. That failure is
+ * shrunk and saved in `.skerry/failures`; the test fails with the body's error, the counterexample and the command that repeats it.
+ * `SKERRY_SEEDS=1..500` runs other seeds, and `SKERRY_SEED=17` runs that one alone and prints its events.
+ *
+ * @example
+ * import { simulate } from 'skerry/vitest';
+ * import { expect } from 'vitest';
+ *
+ * simulate('a write survives its leader', { protocol: 'raft', seeds: 100 }, async (world) => {
+ *   await world.client().put('x', 1);
+ *   world.kill(await world.leader());
+ *   await world.leader();
+ *   expect(await world.client().get('x')).toBe(1);
+ * });
+ */
 export const simulate: Simulate & { readonly only: Simulate; readonly skip: Simulate } = Object.assign(
   simulateBy(test),
   { only: simulateBy(only), skip: simulateBy(skip) },
@@ -67,7 +81,7 @@ interface SimulationMatchers {
    */
   toBeLinearizable(model: string | Model): void;
   /**
-   * A check held, or all of them: in the world of a simulation, an outcome, the result of `check`; or in a scenario (a
+   * A check has passed, or all of them: in the world of a simulation, an outcome, the result of `check`; or in a scenario (a
    * file or a value), which is run for it, so that the matcher must be awaited.
    */
   toHold(check?: string, options?: CheckOptions): void | Promise<void>;

@@ -7,9 +7,10 @@ import { violationText } from '../../reports/counterexample.ts';
 import { reasonText } from '../../reports/index.ts';
 import { kv } from '../../sim/check/index.ts';
 import { historyOf } from '../../sim/index.ts';
+import { readFailure } from '../../sim/runner/failure-file.ts';
 import { assertHolds, check, SimulationError } from '../../sim/testing/check.ts';
-import type { CheckResult } from '../../sim/testing/run-test.ts';
 import { ScenarioError, type ScenarioValue } from '../../sim/testing/input.ts';
+import type { CheckResult } from '../../sim/testing/run-test.ts';
 import '../../sim/testing/vitest.ts';
 import { forgetfulPair } from './forgetful.ts';
 
@@ -25,7 +26,7 @@ const split: ScenarioValue = {
   workload: { type: 'kv', clients: 2, script: [put('c1', '200ms', 7), get('c2', '300ms')] },
   checks: ['linearizable'],
 };
-const broken: ScenarioValue = {
+const partitioned: ScenarioValue = {
   ...split,
   faults: [
     {
@@ -55,7 +56,6 @@ const forgets: ScenarioValue = {
 };
 
 let folder: string;
-const home = process.cwd();
 beforeAll(async () => {
   folder = await mkdtemp(join(tmpdir(), 'skerry-check-'));
 });
@@ -81,8 +81,8 @@ describe('check', () => {
     ]);
   });
 
-  test('returns the failing seeds and explains the first one, without throwing', async () => {
-    const { ok, verdict, failing, failure, text, checks } = await check(broken, { seeds: 3 });
+  test('returns the failing seeds and shrinks and explains the first one, without throwing', async () => {
+    const { ok, verdict, failing, failure, text, checks } = await check(partitioned, { seeds: 3 });
     expect({ ok, verdict, failing, checks }).toEqual({
       ok: false,
       verdict: 'failed',
@@ -96,7 +96,7 @@ describe('check', () => {
     expect(failure?.counterexample?.check).toBe('linearizable');
     expect(failure?.counterexample?.steps).toContainEqual(
       expect.objectContaining({
-        event: expect.objectContaining({ type: 'fault', hosts: ['n1', 'c1', 'n2', 'c2'] }),
+        event: expect.objectContaining({ type: 'fault', hosts: ['n1', 'c2'] }),
       }),
     );
     expect(text).toContain(violationText(failure!.outcome.violations[0]!));
@@ -111,7 +111,7 @@ describe('check', () => {
   });
 
   test('supports bail and a time budget', async () => {
-    expect((await check(broken, { seeds: 5, bail: true })).outcomes).toHaveLength(1);
+    expect((await check(partitioned, { seeds: 5, bail: true })).outcomes).toHaveLength(1);
     expect((await check(split, { seeds: 5_000, budgetMs: 1 })).outcomes.length).toBeLessThan(5_000);
   });
 
@@ -120,7 +120,10 @@ describe('check', () => {
       seeds: [17],
       expect: { verdict: 'failed', by: 'linearizable' },
     };
-    expect(await check({ ...broken, ...expects }, { seeds: 2 })).toMatchObject({ ok: true, failing: [] });
+    expect(await check({ ...partitioned, ...expects }, { seeds: 2 })).toMatchObject({
+      ok: true,
+      failing: [],
+    });
     const { ok, reasons } = await check({ ...split, ...expects }, { seeds: 2 });
     expect(ok).toBe(false);
     expect(reasons).toEqual([{ type: 'not-broken', expected: 'linearizable' }]);
@@ -153,7 +156,7 @@ describe('check', () => {
 describe('assertHolds', () => {
   test('throws an error with the explanation, the seed and two commands', async () => {
     await expect(assertHolds(split, { seeds: 3 })).resolves.toBeUndefined();
-    const error = await assertHolds(broken, { seeds: '5..9' }).catch((thrown) => thrown);
+    const error = await assertHolds(partitioned, { seeds: '5..9' }).catch((thrown) => thrown);
     expect(error).toBeInstanceOf(SimulationError);
     expect(error.seed).toBe('5');
     expect(error.message.split('\n').slice(-2)).toEqual([
@@ -164,41 +167,59 @@ describe('assertHolds', () => {
     expect(error.stack).not.toContain('sim/testing');
   });
 
-  test('a scenario object is written to a file that reproduces the failure', async () => {
-    process.chdir(folder);
-    try {
-      const error = await assertHolds(forgets, { seeds: 20 }).catch((thrown) => thrown);
-      const file = '.skerry/failures/restart-of-a-store.yaml';
-      const command = `npx skerry run ${file} --seed ${error.seed}`;
-      expect(error.commands[1]).toEqual({ what: 'without the test', command });
-      expect(await readFile(file, 'utf8')).toContain('protocol: zoo/no-sync');
-      const again = await check(file, { seed: error.seed, jobs: 0 });
-      expect(error.message).toContain(violationText(again.outcomes[0]!.violations[0]!));
-    } finally {
-      process.chdir(home);
-    }
+  test('writes a failure file and a page, and the file fails without the test', async () => {
+    const error = await assertHolds(forgets, { seeds: 50 }).catch((thrown) => thrown);
+    const file = `.skerry/failures/restart-of-a-store-${error.seed}.json`;
+    const page = file.replace(/json$/, 'html');
+    expect(error.commands[1]).toEqual({ what: 'without the test', command: `npx skerry replay ${file}` });
+    expect(error.message).toContain(page);
+    expect(await readFile(page, 'utf8')).toMatch(/^<!doctype html>/i);
+    const { shrunk } = await readFailure(file);
+    expect(shrunk!.after.operations).toBeLessThan(shrunk!.before.operations);
+    expect(await check(file, { jobs: 0, seed: shrunk!.seed })).toMatchObject({ verdict: 'failed' });
   });
 
-  test('a scenario file is used as it is', async () => {
-    const file = relative(home, join(folder, 'forgets.yaml'));
+  test('the failure file of a protocol that is a value names the test that repeats it', async () => {
+    const { failure, commands } = await check(partitioned, { seeds: '5..6' });
+    const { test: saved } = await readFailure(failure!.file!);
+    expect(saved!.command).toBe(commands[0]!.command);
+    expect(saved!.report).toContain(violationText(failure!.run!.outcome.violations[0]!));
+  });
+
+  test('saves the values that replace those of a scenario file', async () => {
+    const file = relative('.', join(folder, 'forgets.yaml'));
     await writeFile(file, JSON.stringify({ ...forgets, schema: 1 }));
-    const options = { seeds: 20, jobs: 0, set: ['recovery=2s'] };
-    const error = await assertHolds(file, options).catch((thrown) => thrown);
-    expect(error.commands[1].command).toBe(`npx skerry run ${file} --seed ${error.seed} --set recovery=2s`);
+    const { failure } = await check(file, {
+      seeds: 50,
+      bail: true,
+      jobs: 0,
+      shrink: false,
+      set: ['recovery=2s'],
+    });
+    expect(failure!.shrunk).toBeUndefined();
+    expect((await readFailure(failure!.file!)).scenario.value.recoveryUs).toBe(2_000_000);
+  });
+
+  test('takes turns with the search strategies, as the command line does', async () => {
+    const { outcomes } = await check(
+      { ...split, nemesis: { faults: ['pause'] } },
+      { seeds: 3, shrink: false },
+    );
+    expect(outcomes.map(({ seed }) => seed)).toEqual(['1', '2+events', '3+priorities']);
   });
 });
 
 describe('toHold', () => {
   test('accepts a result, an outcome, a scenario object and a file', async () => {
-    const [good, bad] = [await check(split, { seeds: 2 }), await check(broken, { seeds: 2 })];
+    const [good, bad] = [await check(split, { seeds: 2 }), await check(partitioned, { seeds: 2 })];
     expect(good).toHold('linearizable');
     expect(good).toHold();
     expect(good.outcomes[0]).toHold('linearizable');
     expect(bad).not.toHold('linearizable');
     expect(bad.outcomes[0]).not.toHold();
     await expect(split).toHold('linearizable', { seeds: 2 });
-    await expect(broken).not.toHold('linearizable', { seeds: 2 });
-    await expect(expect(broken).toHold('linearizable', { seeds: 2 })).rejects.toThrow(
+    await expect(partitioned).not.toHold('linearizable', { seeds: 2 });
+    await expect(expect(partitioned).toHold('linearizable', { seeds: 2 })).rejects.toThrow(
       /this seed again: SKERRY_SEED=1 npx vitest run test\/testing\/check\.test\.ts\n/,
     );
     const [violation] = bad.outcomes[0]!.violations;
@@ -208,8 +229,8 @@ describe('toHold', () => {
     expect(() => expect(17).toHold()).toThrow(TypeError);
   });
 
-  test('a run that ended early is unknown and does not pass', async () => {
-    const [outcome] = (await check(broken, { seeds: 1 })).outcomes;
+  test('a run that ended early is inconclusive and does not pass', async () => {
+    const [outcome] = (await check(partitioned, { seeds: 1 })).outcomes;
     expect(outcome).not.toHold('progress');
     expect(() => expect(outcome).toHold('progress')).toThrow('linearizable');
   });
@@ -217,7 +238,7 @@ describe('toHold', () => {
 
 describe('toBeDeterministic', () => {
   test('runs every seed twice', async () => {
-    await expect(broken).toBeDeterministic();
+    await expect(partitioned).toBeDeterministic();
     await expect('scenarios/caching/writers.yaml').toBeDeterministic({ seeds: 1, jobs: 0 });
   });
 
@@ -293,6 +314,6 @@ describe('toBeLinearizable', () => {
     expect(() => expect(events).toBeLinearizable('kw')).toThrow(RangeError);
     expect(() => expect(17).toBeLinearizable('kv')).toThrow(TypeError);
     expect(() => expect('nonsense').toBeLinearizable('kv')).toThrow('text:1');
-    expect(() => expect([]).toBeLinearizable('kv')).toThrow(/unknown/);
+    expect(() => expect([]).toBeLinearizable('kv')).toThrow(/inconclusive/);
   });
 });

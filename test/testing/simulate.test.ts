@@ -5,6 +5,7 @@ import { lockClients, singleServerLock } from '../../protocols/locks/index.ts';
 import type { Protocol } from '../../protocols/protocol.ts';
 import { raft } from '../../protocols/raft/index.ts';
 import type { TestWorld } from '../../sim/index.ts';
+import { readFailure } from '../../sim/runner/failure-file.ts';
 import { assertBodyAt, type BodyResult, checkBody } from '../../sim/testing/body.ts';
 import { SimulationError } from '../../sim/testing/check.ts';
 import { ScenarioError } from '../../sim/testing/input.ts';
@@ -133,6 +134,20 @@ describe('a test body', () => {
   });
 });
 
+describe('world.leader()', () => {
+  for (const protocol of [
+    'raft',
+    'replication/primary-secondary',
+    'replication/multi-primary',
+    'pbft',
+    'locks/replicated',
+  ]) {
+    simulate(`finds the leader or primary of ${protocol}`, { protocol, seeds: 1 }, async (world) => {
+      expect(world.exposed(await world.leader())?.role).toMatch(/^(leader|primary)$/);
+    });
+  }
+});
+
 const failure = (options: object, body: (world: TestWorld) => unknown): Promise<BodyResult> =>
   checkBody('a test', { ...pair, ...options }, body);
 
@@ -163,6 +178,44 @@ describe('a failing test body', () => {
       "SKERRY_SEEDS=1..50 npx vitest run test/testing/simulate.test.ts -t 'a test'",
     ]);
     expect((result.thrown as Error).message).toContain('expected null to be 1');
+    expect(result.text).toContain('expected null to be 1');
+    expect(result.text).toContain(result.failure!.page);
+    expect((await readFailure(result.failure!.file!)).test!.command).toBe(result.commands[0]!.command);
+  });
+
+  test('is shrunk to the random faults that it needs, without a second copy of its own', async () => {
+    const nemesis = { faults: ['kill', 'clock'], every: '200ms', lasts: '50ms' };
+    const { failure: found } = await failure({ nemesis, seeds: 50 }, async (world) => {
+      world.pause('c3');
+      await world
+        .client()
+        .put('x', 1)
+        .catch(() => {});
+      await world.sleep('5s');
+      await world.until(() => world.isUp('n1'));
+      if (
+        world.history[0]!.type === 'ok' &&
+        world.exposed('n1')?.keys === 0 &&
+        world.exposed('n2')?.keys === 0
+      )
+        throw new Error('x is lost');
+    });
+    const { before, scenario, outcome } = found!.shrunk!;
+    expect(before.faults).toBeGreaterThan(5);
+    expect(scenario.faults.map(({ fault }) => fault.kind)).toEqual(['kill']);
+    expect(outcome.violations).toMatchObject([{ message: 'x is lost' }]);
+  });
+
+  test('is shrunk to fewer servers only if it fails in the same way, and injects no faults itself', async () => {
+    const serversAfter = async (body: (world: TestWorld) => unknown) =>
+      (
+        await failure({ nodes: 5 }, async (world) => {
+          body(world);
+          throw new Error('always');
+        })
+      ).failure!.shrunk!.after.nodes;
+    expect(await serversAfter((world) => world.isUp('n3'))).toBe(3);
+    expect(await serversAfter((world) => world.kill('n1'))).toBe(5);
   });
 
   test('fails the test like its own assertion, with the explanation in the message', async () => {
@@ -220,16 +273,12 @@ describe('a failing test body', () => {
 
   test('a body that depends on outside state is not deterministic', async () => {
     let calls = 0;
-    const {
-      ok,
-      verdict,
-      failure: found,
-    } = await failure({}, async (world) => {
+    const { ok, nondeterministic } = await failure({}, async (world) => {
       calls += 1;
       for (let call = 0; call < calls; call += 1) await world.client().get('x');
     });
     expect(ok).toBe(false);
-    expect({ verdict, found }).toEqual({ verdict: 'passed', found: undefined });
+    expect(nondeterministic).toMatchObject([{ seed: '1' }]);
   });
 });
 
@@ -294,19 +343,19 @@ describe('seeds', () => {
     return { seen, printed };
   };
 
-  test('can be a count, a range or a list, and the first one runs twice', async () => {
-    expect((await seedsOf({ seeds: 3 })).seen).toEqual(['1', '2', '3', '1']);
-    expect((await seedsOf({ seeds: '7..8' })).seen).toEqual(['7', '8', '7']);
-    expect((await seedsOf({ seeds: ['x'] })).seen).toEqual(['x']);
-    expect((await seedsOf({ seed: 5 })).seen).toEqual(['5']);
+  test('can be a count, a range or a list, take turns with priorities, and the first one runs twice', async () => {
+    expect((await seedsOf({ seeds: 3 })).seen).toEqual(['1', '1', '2+priorities', '3']);
+    expect((await seedsOf({ seeds: '7..8' })).seen).toEqual(['7', '7', '8+priorities']);
+    expect((await seedsOf({ seeds: ['x'] })).seen).toEqual(['x', 'x']);
+    expect((await seedsOf({ seed: 5 })).seen).toEqual(['5', '5']);
     await expect(seedsOf({ seeds: 0 })).rejects.toThrow(RangeError);
   });
 
   test('SKERRY_SEEDS overrides the code, and SKERRY_SEED overrides both', async () => {
-    expect((await seedsOf({ seeds: 3 }, { SKERRY_SEEDS: '2' })).seen).toEqual(['1', '2', '1']);
+    expect((await seedsOf({ seeds: 3 }, { SKERRY_SEEDS: '2' })).seen).toEqual(['1', '1', '2+priorities']);
     await expect(seedsOf({ seeds: 3 }, { SKERRY_SEEDS: 'many' })).rejects.toThrow('SKERRY_SEEDS');
     const { seen, printed } = await seedsOf({ seeds: 3 }, { SKERRY_SEEDS: '2', SKERRY_SEED: '17' });
     expect(new Set(seen)).toEqual(new Set(['17']));
-    expect(printed.join('\n')).toMatch(/^seeds, seed 17: held\n {2}0\.\d+s {2}\w+ /);
+    expect(printed.join('\n')).toMatch(/^seeds, seed 17: passed\n {2}0\.\d+s {2}\w+ /);
   });
 });

@@ -9,10 +9,10 @@ export type FaultLine = NonNullable<ScenarioFile['faults']>[number];
 /** A fault without its time. */
 type Breakage = Omit<FaultLine, 'at' | 'for' | 'every' | 'when' | 'after' | 'times'>;
 
-/** Kinds that only need hosts. Membership changes would need spare servers. */
+/** Kinds that only need machines. Membership changes would need spare servers. */
 export type DrawnKind = Exclude<FaultKind, 'members'>;
 
-/** The hosts that faults may affect. */
+/** The machines that faults may affect. */
 export interface Ground {
   readonly servers: readonly HostId[];
   readonly clients: readonly HostId[];
@@ -21,7 +21,7 @@ export interface Ground {
 /** Faults that every correct protocol must survive, because they destroy nothing. */
 export const kindsDefault: readonly DrawnKind[] = ['partition', 'kill', 'pause', 'packet', 'clock'];
 
-/** At least one host, and not all if `isPart`. A minimum length would keep fast-check from trying every single host. */
+/** At least one machine, and not all if `isPart`. A minimum length would keep fast-check from trying every single machine. */
 const some = (hosts: readonly HostId[], isPart = false) =>
   fc.subarray([...hosts]).filter(({ length }) => length > 0 && !(isPart && length === hosts.length));
 const percent = (max: number) => fc.integer({ min: 1, max }).map((value) => `${value}%`);

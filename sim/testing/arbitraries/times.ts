@@ -10,14 +10,14 @@ export function milliseconds(min: number, max: number): fc.Arbitrary<string> {
 }
 
 /** @throws TypeError this is not a duration, or it is too short */
-export function millisecondsIn(duration: string): number {
+export function millisecondsIn(duration: string, minMs = 1): number {
   const reading = parseDuration(duration);
   if (!reading.ok) {
     const { message, hint } = reading.problem;
     throw new TypeError(hint === undefined ? message : `${message} (${hint})`);
   }
   const ms = Math.floor(reading.value / 1000);
-  if (ms < 1) throw new TypeError(`${duration} is too short: nothing could happen in it`);
+  if (ms < minMs) throw new TypeError(`${duration} is too short: nothing could happen in it`);
   return ms;
 }
 

@@ -1,0 +1,103 @@
+/** The predicate that runs a generated scenario. */
+import * as fc from 'fast-check';
+import { reasonText } from '../../reports/index.ts';
+import type { Outcome } from '../index.ts';
+import { readFailure } from '../runner/failure-file.ts';
+import { shellWord } from '../runner/shell.ts';
+import { type CheckOptions, throwUnlessOk } from './check.ts';
+import { callingPlace, testCommand } from './commands.ts';
+import { type Input, loadInput, type ScenarioValue } from './input.ts';
+import { type CheckResult, runTest } from './run-test.ts';
+import { seedsFor } from './seeds.ts';
+
+/** What became of the scenarios that a predicate was given, including those that fast-check tried while shrinking. */
+export interface ScenarioCounts {
+  readonly passed: number;
+  readonly failed: number;
+  /** They proved nothing, for example because no operation succeeded. fast-check generates others in their place. */
+  readonly discarded: number;
+}
+
+/** The predicate of a property, which counts its scenarios. */
+export interface Predicate {
+  (scenario: ScenarioValue): Promise<void>;
+  readonly counts: ScenarioCounts;
+}
+
+/** The scenario says which faults happen, so the only strategy that applies is that of priorities. */
+const seedsDefault = ['1', '2+priorities'];
+/** A predicate warns once it has discarded this many scenarios, and more than it has judged. */
+const discardedMax = 20;
+
+/**
+ * Creates the predicate of a property. It runs a scenario, saves its failure in `.skerry/failures`, and throws what `assertHolds` throws.
+ * By default, each scenario runs with two seeds, and `shrink` is off because fast-check shrinks the scenario.
+ * An inconclusive scenario is discarded with `fc.pre` and counted in `counts`; if most are, the predicate prints a warning.
+ * With `SKERRY_FAILURE=<failure file>`, it runs the scenario of that file in place of the generated ones.
+ *
+ * @example
+ * import * as fc from 'fast-check';
+ * import { holds, scenario } from 'skerry/fast-check';
+ *
+ * const predicate = holds();
+ * await fc.assert(fc.asyncProperty(scenario({ protocol: 'raft' }), predicate));
+ * console.log(`${predicate.counts.discarded} scenarios proved nothing`);
+ */
+export function holds(options: CheckOptions = {}): Predicate {
+  const place = callingPlace();
+  const counts = { passed: 0, failed: 0, discarded: 0 };
+  const repeat = (file: string) => `SKERRY_FAILURE=${shellWord(file)} ${testCommand(place)}`;
+  let hasWarned = false;
+  const predicate = async (value: ScenarioValue): Promise<void> => {
+    const generated = await loadInput(value, options);
+    const isChosen = options.seed !== undefined || options.seeds !== undefined;
+    const { input, seeds } = (await savedInPlaceOf(generated)) ?? {
+      input: generated,
+      seeds: isChosen ? seedsFor(options, generated.loaded) : seedsDefault,
+    };
+    const result = await runTest(place, input, { bail: true, shrink: false, ...options }, { seeds, repeat });
+    const fate = fateOf(result);
+    counts[fate] += 1;
+    const { passed, failed, discarded } = counts;
+    if (
+      fate === 'discarded' &&
+      !hasWarned &&
+      failed === 0 &&
+      discarded >= discardedMax &&
+      discarded > passed
+    ) {
+      hasWarned = true;
+      const why = result.reasons.map(reasonText).join('; ');
+      console.warn(
+        `skerry has discarded ${discarded} of ${discarded + passed} generated scenarios, because they proved nothing. The last one: ${why}`,
+      );
+    }
+    fc.pre(fate !== 'discarded');
+    const text = `${result.text}\n  scenarios so far: ${passed} passed, ${failed} failed, ${discarded} discarded`;
+    if (fate === 'failed') throwUnlessOk(place, { ...result, text });
+  };
+  return Object.assign(predicate, { counts });
+}
+
+function fateOf({ ok, verdict, outcomes, nondeterministic }: CheckResult): keyof ScenarioCounts {
+  if (ok) return 'passed';
+  const isDeterministic =
+    nondeterministic.length === 0 && outcomes.every((outcome) => outcome.nondeterminismSource === undefined);
+  if (verdict !== 'inconclusive' || !isDeterministic) return 'failed';
+  return outcomes.every(hasPassedChecks) && outcomes.some(hasIdleFault) ? 'passed' : 'discarded';
+}
+
+/** In a written scenario, a fault without effect is a mistake. Among generated ones it is common, and the checks have judged the run. */
+const hasIdleFault = ({ reasons }: Outcome): boolean =>
+  reasons.length > 0 && reasons.every(({ type }) => type === 'idle-fault');
+
+const hasPassedChecks = (outcome: Outcome): boolean => outcome.verdict === 'passed' || hasIdleFault(outcome);
+
+/** The run in the file that `SKERRY_FAILURE` names, with the protocol of the generated scenario. Undefined if it belongs to another property. */
+async function savedInPlaceOf({ loaded }: Input): Promise<{ input: Input; seeds: string[] } | undefined> {
+  const file = process.env.SKERRY_FAILURE;
+  if (file === undefined || file === '') return undefined;
+  const { scenario, seed } = await readFailure(file);
+  if (scenario.name !== loaded.name) return undefined;
+  return { input: { loaded: { ...loaded, scenario: scenario.value, hash: scenario.hash } }, seeds: [seed] };
+}
