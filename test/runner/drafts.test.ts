@@ -93,7 +93,7 @@ describe('the base', () => {
     expect((await load({ 'a.scenario.ts': `export default ${JSON.stringify(value)}` })).scenario).toEqual(
       expected,
     );
-    expect((await loadInput(value, {})).scenario).toEqual(expected);
+    expect((await loadInput(value, {})).loaded.scenario).toEqual(expected);
   });
 
   test('may extend another, and its paths are relative to its own file', async () => {

@@ -202,7 +202,7 @@ describe('assertHolds', () => {
 
   test('takes turns with the search strategies, as the command line does', async () => {
     const { outcomes } = await check(
-      { ...split, nemesis: { faults: ['pause'] } },
+      { ...split, nodes: 3, nemesis: { faults: ['pause'] } },
       { seeds: 3, shrink: false },
     );
     expect(outcomes.map(({ seed }) => seed)).toEqual(['1', '2+events', '3+priorities']);

@@ -1,10 +1,16 @@
 /** Arbitraries produce valid scenarios, shrink towards few faults, and reproduce a failure from fast-check's output. */
-import fc from 'fast-check';
-import { beforeAll, describe, expect, test } from 'vitest';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import * as fc from 'fast-check';
+import { beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest';
 import type { Protocol } from '../../protocols/protocol.ts';
 import { raft } from '../../protocols/raft/index.ts';
 import { catalogue } from '../../scenarios/catalogue.ts';
+import { starterProtocol } from '../../sim/cli/starter.ts';
 import { readScenario, type Workload } from '../../sim/index.ts';
+import { loadModule } from '../../sim/loader/modules.ts';
+import type { SimulationError } from '../../sim/testing/check.ts';
 import {
   type FaultLine,
   faultSchedule,
@@ -179,11 +185,17 @@ describe('a property that fails under a partition', () => {
     expect(again.numRuns).toBe(1);
   });
 
-  test('is explained, with the command that repeats it', () => {
+  test('is explained, with a command that repeats it whatever fast-check generates', async () => {
     expect(fc.stringify(found.counterexample)).toContain('"protocol":"forgetful-pair"');
-    const { message } = found.errorInstance as Error;
-    expect(message).toMatch(/^a scenario of forgetful-pair: seed 1/);
-    expect(message).toMatch(/npx vitest run test\/testing\/fast-check\.test\.ts$/);
+    const { message, commands } = found.errorInstance as SimulationError;
+    const [, file] = /^SKERRY_FAILURE=(\S+) npx vitest run test\/testing\/fast-check\.test\.ts$/.exec(
+      commands[0]!.command,
+    )!;
+    const harmless = { ...found.counterexample![0], faults: [] };
+    await holds()(harmless);
+    vi.stubEnv('SKERRY_FAILURE', file);
+    onTestFinished(() => void vi.unstubAllEnvs());
+    await expect(holds()(harmless)).rejects.toThrow(message.split('\n')[1]);
   });
 });
 
@@ -193,19 +205,43 @@ test('a protocol object is shown by its name', () => {
   expect(fc.stringify(value)).toContain('"protocol":"raft"');
 });
 
-test('scenarios with an unknown verdict are skipped', async () => {
+test('the example of the testing guide finds a missing sync in the starter, and discards few scenarios', async () => {
+  const folder = mkdtempSync(join(tmpdir(), 'skerry-property-'));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const file = join(folder, 'ledger.ts');
+  writeFileSync(file, starterProtocol('ledger').replace("await host.disk.sync('map.next');", ''));
+  const { protocol } = (await loadModule(file)).exports as { protocol: Protocol };
+  const scenarios = scenario({ protocol, kinds: ['kill', 'partition'], checks: ['linearizable'] });
+  const predicate = holds();
+  for (const seed of [1, 2, 3, 4, 5]) {
+    const { errorInstance } = await fc.check(fc.asyncProperty(scenarios, predicate), {
+      seed,
+      endOnFailure: true,
+    });
+    expect(errorInstance).toMatchObject({ name: 'SimulationError' });
+  }
+  const { passed, failed, discarded } = predicate.counts;
+  expect(failed).toBe(5);
+  expect(discarded * 5).toBeLessThan(passed + failed);
+});
+
+test('inconclusive scenarios are discarded and counted, and the predicate warns if most are', async () => {
+  const warn = vi.spyOn(console, 'warn').mockImplementation(() => {});
+  onTestFinished(() => warn.mockRestore());
+  const predicate = holds();
   const idle = scenario({
     protocol: forgetfulPair,
     maxOperations: 0,
     maxFaults: 0,
     checks: ['linearizable'],
   });
-  const { failed, numRuns, numSkips } = await fc.check(fc.asyncProperty(idle, holds()), {
+  const { failed, numRuns, numSkips } = await fc.check(fc.asyncProperty(idle, predicate), {
     numRuns: 2,
-    maxSkipsPerRun: 2,
+    maxSkipsPerRun: 12,
   });
   expect({ failed, numRuns }).toEqual({ failed: true, numRuns: 0 });
-  expect(numSkips).toBeGreaterThan(3);
+  expect(predicate.counts).toEqual({ passed: 0, failed: 0, discarded: numSkips });
+  expect(warn).toHaveBeenCalledExactlyOnceWith(expect.stringContaining('20 of 20'));
 });
 
 test('unsupported options are rejected', () => {

@@ -184,7 +184,7 @@ describe('a failing test body', () => {
   });
 
   test('is shrunk to the random faults that it needs, without a second copy of its own', async () => {
-    const nemesis = { faults: ['kill', 'clock'], every: '200ms', lasts: '50ms' };
+    const nemesis = { faults: ['kill', 'clock'], every: '200ms', lasts: '50ms', budget: { down: 'none' } };
     const { failure: found } = await failure({ nemesis, seeds: 50 }, async (world) => {
       world.pause('c3');
       await world

@@ -19,11 +19,11 @@ test.prop({ faults: schedule, seed: fc.nat(99) }, { numRuns: 10 })(
   'schedules and seeds can be part of your own scenario',
   async ({ faults, seed }) => {
     const { verdict } = await check({ protocol: raft, nodes: 3, duration: '9s', faults }, { seed });
-    // A fault without effect leaves the verdict unknown.
+    // A fault without effect leaves the verdict inconclusive.
     expect(verdict).not.toBe('failed');
   },
 );
 
 const forgetful = scenario({ protocol: forgetfulPair, kinds: ['partition'], maxFaults: 5, ...short });
 
-test.fails.prop([forgetful], { numRuns: 300 })('what breaks fails the test', holds());
+test.fails.prop([forgetful], { numRuns: 300, endOnFailure: true })('what breaks fails the test', holds());
