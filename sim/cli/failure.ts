@@ -9,7 +9,7 @@ import { shrinkFailure } from '../runner/examine.ts';
 import { type Failure, FailureFileError, type KeptShrunk, OnlyInTestError } from '../runner/failure-file.ts';
 import { type Loaded, loadFailure, loadScenario } from '../runner/load.ts';
 import { shellWord } from '../runner/shell.ts';
-import type { WorkerPool } from '../runner/worker-pool.ts';
+import type { JobRunner } from '../runner/worker-pool.ts';
 import { blamed } from './blame.ts';
 import type { Session } from './command.ts';
 import { failingRun } from './regressions.ts';
@@ -88,7 +88,7 @@ export interface ReproduceOptions {
    */
   readonly shrunk: 'none' | 'stored' | 'any' | 'new';
   readonly budget: ShrinkCost;
-  readonly pool: WorkerPool;
+  readonly pool: JobRunner;
   readonly watchdogMs?: number;
 }
 

@@ -1,5 +1,12 @@
 /** `skerry replay`: repeats one run, from a failure file or by its seed, and explains its failure. */
-import { counted, logLines, printable, type ReportedFinding, stateText, statusOf } from '../../reports/index.ts';
+import {
+  counted,
+  logLines,
+  printable,
+  type ReportedFinding,
+  stateText,
+  statusOf,
+} from '../../reports/index.ts';
 import { buildFinding, judgeSweep, operationLine } from '../index.ts';
 import { writeWhole } from '../loader/whole-file.ts';
 import { readFailure, saveFailure } from '../runner/failure-file.ts';

@@ -1,6 +1,12 @@
 /** Chooses the seeds of `skerry run`, and shows how its sweeps are going. */
 import { dirname, resolve } from 'node:path';
-import { notShrunkLines, printable, type ReportedFinding, type Result, violationText } from '../../reports/index.ts';
+import {
+  notShrunkLines,
+  printable,
+  type ReportedFinding,
+  type Result,
+  violationText,
+} from '../../reports/index.ts';
 import type { SeedRequest } from '../index.ts';
 import { seedCommand } from '../runner/findings.ts';
 import type { Loaded } from '../runner/load.ts';
@@ -62,7 +68,8 @@ export async function* sweeps(
   try {
     for await (const { loaded, result } of runScenarios(targets, { ...plan, ...context, signal, listener })) {
       const findings: ReportedFinding[] = [];
-      for (const finding of result.findings) findings.push({ ...finding, ...(await plan.regressions.find(loaded, finding)) });
+      for (const finding of result.findings)
+        findings.push({ ...finding, ...(await plan.regressions.find(loaded, finding)) });
       clearTimeout(announcements.get(loaded));
       yield { loaded, result: { ...result, findings } };
     }

@@ -55,7 +55,14 @@ export class FailureFileError extends Error {
   override readonly name = 'FailureFileError';
   readonly file: string;
   /** `other`: the file was written by another program or command. `damaged`: edited, cut off, or not JSON. */
-  readonly code: 'not-found' | 'unreadable' | 'empty' | 'damaged' | 'other' | 'newer-version' | 'only-in-test';
+  readonly code:
+    | 'not-found'
+    | 'unreadable'
+    | 'empty'
+    | 'damaged'
+    | 'other'
+    | 'newer-version'
+    | 'only-in-test';
   /** What is wrong, without the file name. */
   readonly reason: string;
   constructor(file: string, code: FailureFileError['code'], reason: string) {
@@ -190,7 +197,11 @@ export interface FailureSource extends Omit<Failure['scenario'], 'value'> {
 }
 
 /** Writes the failure file of a finding to `.skerry/failures`, and returns its path. */
-export function saveFailure(source: FailureSource, { outcome, shrunk }: Finding, test?: Failure['test']): Promise<string> {
+export function saveFailure(
+  source: FailureSource,
+  { outcome, shrunk }: Finding,
+  test?: Failure['test'],
+): Promise<string> {
   const { name, file, hash, set, scenario, programHash, modules } = source;
   const { seed, verdict, violations, fingerprint, events } = outcome;
   return writeFailure({

@@ -2,14 +2,7 @@
 import { mkdir } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import type { ReportedFinding } from '../../reports/index.ts';
-import type {
-  Finding,
-  Outcome,
-  Scenario,
-  ShrinkBudget,
-  ShrinkObstacle,
-  ShrinkProgress,
-} from '../index.ts';
+import type { Finding, Outcome, Scenario, ShrinkBudget, ShrinkObstacle, ShrinkProgress } from '../index.ts';
 import { writeWhole } from '../loader/whole-file.ts';
 import { runFully } from './engine.ts';
 import { examine, shrinkFailure } from './examine.ts';

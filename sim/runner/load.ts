@@ -65,7 +65,10 @@ export async function loadScenario(file: string, { set = [] }: LoadOptions = {})
     const resolved = await loadCatalogue(programsOf(draft, set), { from: dirname(file) });
     const parsed = parseDraft(draft, { catalogue: resolved.catalogue, set });
     if (!parsed.ok) return parsed;
-    return { ok: true, loaded: { ...(await createLoaded(nameOf(file), file, parsed.scenario, resolved)), set } };
+    return {
+      ok: true,
+      loaded: { ...(await createLoaded(nameOf(file), file, parsed.scenario, resolved)), set },
+    };
   } catch (error) {
     if (error instanceof ModuleError) return { ok: false, problems: error.problems };
     if (error instanceof FailureFileError) {

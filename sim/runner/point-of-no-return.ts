@@ -4,10 +4,10 @@ import { type Outcome, type PointOfNoReturn, pointOfNoReturn, redrawnRunsMax } f
 import { abortedOutcome } from './aborted.ts';
 import type { Job } from './job-data.ts';
 import type { Loaded } from './load.ts';
-import { type WorkerPool, withWorkerPool } from './worker-pool.ts';
+import { type JobRunner, withWorkerPool } from './worker-pool.ts';
 
 export interface PointOfNoReturnOptions {
-  readonly pool?: WorkerPool;
+  readonly pool?: JobRunner;
   /** Events of the loop. Runs that are too long for it are not examined. */
   readonly events: number;
   readonly signal?: AbortSignal;
