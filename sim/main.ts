@@ -27,7 +27,7 @@ export { illegal, type Model } from './check/models/model.ts';
 export { defineModel } from './check/models/own.ts';
 export { failed, inconclusive, passed, type Subject, type Verdict, type Violation } from './check/verdict.ts';
 export type { Counterexample, Finding, Outcome, RunRecord, TraceEvent } from './index.ts';
-export type { Question, Reply, Session } from './run/recorder.ts';
+export type { Question, Reply, Session } from './scenario/session.ts';
 export type { TestWorld } from './run/test-body/test-world.ts';
 export { type SweepResult, sweep } from './runner/engine.ts';
 export { shrinkFailure } from './runner/examine.ts';

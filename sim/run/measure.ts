@@ -1,8 +1,9 @@
 /** Counts what has happened in a run. */
 import { overlap } from '../check/index.ts';
+import type { World } from '../world/world.ts';
 import { measureRunAvailability } from './availability.ts';
 import { finishedRun, type Run } from './build.ts';
-import { exposedNumbers } from './metrics.ts';
+import { numbersIn } from './exposed.ts';
 import type { Outcome } from './outcome.ts';
 
 /** @param operation the only function whose operations count for availability */
@@ -31,7 +32,7 @@ export function measure(
     },
     ...(Object.values(damage).some((total) => total > 0) && { damage }),
     ...(halts > 0 && { halts }),
-    messages: { sent, delivered, lost: world.network.vanished, duplicated },
+    messages: { sent, delivered, lost: world.network.wire.vanished, duplicated },
     syncs: world.syncs,
     figures: checks.figures(() => finishedRun(run)),
     exposed: exposedNumbers(world),
@@ -45,4 +46,18 @@ export function measure(
     ...(availability && { availability }),
     sometimes: { ...checks.sometimes(), ...run.assertions.sometimes },
   };
+}
+
+/**
+ * The numbers that the servers expose at the end of a run, by name: the largest of all servers. Those in nested objects are
+ * left out, because their names may contain keys of the workload.
+ */
+function exposedNumbers({ serverMachines }: World): Record<string, number> {
+  const largest: Record<string, number> = {};
+  for (const machine of serverMachines) {
+    for (const [name, value] of numbersIn(machine.state() ?? {}, 1)) {
+      if (Number.isFinite(value)) largest[name] = Math.max(largest[name] ?? value, value);
+    }
+  }
+  return largest;
 }

@@ -1,26 +1,32 @@
-/** The results of runs and sweeps, as plain data. */
+/** The results of runs, as plain data. */
 import type { HostId } from '../../protocols/host.ts';
 import type { Availability, ClientGap, History, Violation } from '../check/index.ts';
 import type { Tape } from '../kernel/choices.ts';
-import type { Coverage, FaultHit } from '../search/coverage.ts';
 import type { DamageTotals } from '../world/damage-ledger.ts';
 import type { FaultFacts, ScriptedFault, TraceEvent } from '../world/events.ts';
 import type { FaultKind } from '../world/spec.ts';
-import type { RunReason, SweepReason } from './reason.ts';
+import type { RunReason } from './reason.ts';
 
-/** The result of one scenario with one seed. */
+/**
+ * The result of one scenario with one seed, as plain data. The same scenario, code and seed always give the same outcome, apart from
+ * `wallMs`.
+ */
 export interface Outcome {
+  /** Repeats the run: `17`, or with a search strategy, `17+events`. */
   readonly seed: string;
+  /** `inconclusive`: no violation was found, but the run does not show that there is none. */
   readonly verdict: 'passed' | 'failed' | 'inconclusive';
-  /** Empty unless broken. */
+  /** What was violated; empty unless the run has failed. */
   readonly violations: readonly Violation[];
-  /** Why it is unknown; empty otherwise. */
+  /** Why the run is inconclusive; empty otherwise. */
   readonly reasons: readonly RunReason[];
   /** A hash of everything that happened, as 16 hexadecimal digits. */
   readonly fingerprint: string;
-  /** Events of the loop. */
+  /** The number of simulated events: arrivals, timers, file operations and so on. */
   readonly events: number;
+  /** The virtual time at the end of the run, in microseconds. */
   readonly virtualUs: number;
+  /** The real time that the run took, in milliseconds. */
   readonly wallMs: number;
   /** Faults that took effect, by kind. */
   readonly faults: Readonly<Partial<Record<FaultKind, number>>>;
@@ -29,10 +35,11 @@ export interface Outcome {
    * buggify sites.
    */
   readonly drawn?: Readonly<Record<string, string>>;
-  /** The data that the disks of all hosts lost or corrupted. Absent if none. */
+  /** The data that the disks of all machines lost or corrupted. Absent if none. */
   readonly damage?: DamageTotals;
   /** The number of programs that exited because of a disk error. Absent if none. */
   readonly halts?: number;
+  /** The number of packets, including replies. */
   readonly messages: Messages;
   /** How often programs have forced data to disk. */
   readonly syncs?: number;
@@ -40,17 +47,18 @@ export interface Outcome {
   readonly figures?: Readonly<Record<string, number>>;
   /** The numbers that servers exposed at the end, by name: the largest of all servers. */
   readonly exposed?: Readonly<Record<string, number>>;
+  /** The operations of all clients, by result. */
   readonly operations: OperationCounts;
   /** How well clients were served. Absent if they called nothing. */
   readonly availability?: RunAvailability;
   /** Whether each coverage point was true in this run, by name. */
   readonly sometimes: Readonly<Record<string, boolean>>;
-  /** The first use of real time, real randomness or the outside world, which makes the run unknown. */
+  /** The first use of real time, real randomness or the outside world, which makes the run inconclusive. */
   readonly nondeterminismSource?: NondeterminismSource;
   /** What `RunSettings.observe` asked for, as plain data. A search reads it to choose further seeds. */
   readonly observed?: unknown;
   /**
-   * The run ended without a result: it hung, ran out of memory or could not be judged. `events` is the number of its last
+   * The run was aborted: it hung, ran out of memory or could not be judged. `events` is the number of its last
    * event; most other figures are 0.
    */
   readonly isLost?: true;
@@ -58,18 +66,22 @@ export interface Outcome {
   readonly record?: RunRecord;
 }
 
+/** How well clients were served in one run. */
 export interface RunAvailability extends Availability {
   readonly longestGap: GapInRun;
 }
 
+/** A time in which a client had no successful operation. */
 export interface GapInRun extends ClientGap {
   /** Of the faults in force during the gap, the one that overlaps most with it. */
   readonly fault?: FaultFacts;
 }
 
-/** Everything that happened in a run. */
+/** Everything that happened in a run. Only runs that are recorded in full have it; recording does not change a run. */
 export interface RunRecord {
+  /** Every event, in order. */
   readonly trace: readonly TraceEvent[];
+  /** The operations of the clients, as checkers get them. */
   readonly history: History;
   /** Every random choice, by label and ordinal. */
   readonly tape: Tape;
@@ -79,17 +91,25 @@ export interface RunRecord {
   readonly hits: readonly FaultHit[];
   /** How the exposed states changed, in order. */
   readonly states: readonly StateChange[];
-  /** Every host at the end of the run. */
+  /** Every machine at the end of the run. */
   readonly hosts: readonly HostNow[];
 }
 
-/** A change of the state that a host exposes, or of its disk. */
+/** What one fault affected. */
+export interface FaultHit {
+  readonly kind: FaultKind;
+  readonly hosts: readonly string[];
+  /** Whether the fault has changed what happened. */
+  readonly hadEffect: boolean;
+}
+
+/** A change of the state that a machine exposes, or of its disk. */
 export interface StateChange {
   /** The number of the loop's event. */
   readonly event: number;
   readonly atUs: number;
   readonly host: HostId;
-  /** The top-level fields that changed, with their new values; null if the host exposes nothing or is down. */
+  /** The top-level fields that changed, with their new values; null if the machine exposes nothing or is down. */
   readonly fields: Readonly<Record<string, unknown>> | null;
   /** The files on its disk that changed, by name; null if a file is gone. */
   readonly files?: Readonly<Record<string, FileNow | null>>;
@@ -104,6 +124,7 @@ export interface FileNow {
   readonly end: string;
 }
 
+/** A machine at the end of a run. */
 export interface HostNow {
   readonly host: string;
   /** Whether it runs a role of the protocol, rather than a client. */
@@ -127,12 +148,15 @@ interface Messages {
 interface OperationCounts {
   readonly invoked: number;
   readonly ok: number;
+  /** Refused: they had no effect. */
   readonly fail: number;
+  /** Their outcome is unknown. */
   readonly info: number;
   /** Operations that overlapped another one on the same key. */
   readonly overlapping: number;
 }
 
+/** A use of something that the simulator does not control, so that the run cannot be repeated. */
 export interface NondeterminismSource {
   /** What was used: `Date.now`, `Math.random`, `fs.readFileSync` and so on. */
   readonly what: string;
@@ -142,75 +166,4 @@ export interface NondeterminismSource {
   readonly atUs: number;
   /** The place in the program, if it is known: `store.ts:12:7`. */
   readonly where?: string;
-}
-
-export interface Explored {
-  /** Every run that differs from the fault-free one in up to this many choices was made; absent if not even the fault-free one was. */
-  readonly changes?: number;
-  /** How many runs with one more change there are, and how many of them were made; absent if no more were asked for. */
-  readonly next?: { readonly runs: number; readonly done: number };
-}
-
-/** The result of a scenario with many seeds. */
-export interface Sweep {
-  /** The name of the scenario in reports: `raft/partition`. */
-  readonly scenario: string;
-  /** The file, as given. Used in suggested commands. */
-  readonly file: string;
-  /** In the order of the seeds. */
-  readonly outcomes: readonly Outcome[];
-  readonly verdict: 'passed' | 'failed' | 'inconclusive';
-  /** Whether the scenario's `expect` was met. */
-  readonly expected: boolean;
-  /** Why the verdict is unknown, or not the expected one. */
-  readonly reasons: readonly SweepReason[];
-  readonly medians: Medians;
-  /** Of an exhaustive exploration: how far it got. */
-  readonly explored?: Explored;
-  /** What the runs have exercised, if that was measured. */
-  readonly coverage?: Coverage;
-  /** How well clients were served in all runs. Absent if they called nothing. */
-  readonly availability?: SweepAvailability;
-  /** In how many runs each coverage point was true, by name. */
-  readonly sometimes: Readonly<Record<string, number>>;
-  /**
-   * Rates, latencies, and numbers that checks have measured (`figures.…`) or servers exposed at the end (`exposed.…`): percentiles
-   * over the runs, by name.
-   */
-  readonly metrics: Readonly<Record<string, Percentiles>>;
-}
-
-/** Values are rounded to three digits if there are more than 1,000 seeds. */
-export interface Percentiles {
-  /** The number of runs that have a value. */
-  readonly seeds: number;
-  readonly p10: number;
-  readonly p50: number;
-  readonly p90: number;
-  readonly p99: number;
-  readonly max: number;
-}
-
-/**
- * Numbers of operations are sums over all runs. The 50th and 99th percentiles are medians of those of the runs. The maximum
- * latency and the gaps are the largest of any run.
- */
-export interface SweepAvailability extends Availability {
-  readonly longestGap: GapOfSeed;
-  /** The longest gap in the median run. */
-  readonly medianGap: GapOfSeed;
-}
-
-export interface GapOfSeed extends GapInRun {
-  readonly seed: string;
-}
-
-export interface Medians {
-  /** Successful operations. */
-  readonly operations: number;
-  /** The proportion of operations that overlapped another one on the same key, from 0 to 1. */
-  readonly overlapping: number;
-  readonly faults: number;
-  readonly events: number;
-  readonly virtualUs: number;
 }

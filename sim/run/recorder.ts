@@ -1,33 +1,11 @@
 /** Records the operations of the clients: what they ask, when, and what they are answered. */
 import { type Host, type HostId, isRefused } from '../../protocols/host.ts';
 import { type History, type HistoryEvent, historyOf } from '../check/index.ts';
-
-/** An operation that a client asks for. */
-export interface Question {
-  /** The function, as the model names it: `get`, `put`, `cas` and so on. */
-  readonly f: string;
-  readonly key?: string;
-  readonly value?: unknown;
-}
-
-/** The answer, as the model expects it: the value read, or whether a conditional operation took effect. */
-export interface Reply {
-  readonly value?: unknown;
-  readonly ok?: boolean;
-}
+import type { Question, Reply, Session } from '../scenario/session.ts';
 
 const neverSettles = () => new Promise<never>(() => {});
 
 type Writable<T> = { -readonly [Field in keyof T]: T[Field] };
-
-/** A client between two boots of its host. It performs one operation at a time. */
-export interface Session {
-  /**
-   * Performs an operation and records it: `ok` with the reply, `fail` if it was refused, `info` (outcome unknown) for any
-   * other error. Never rejects. Resolves with undefined unless the operation was ok, and not at all if the client is killed.
-   */
-  operate(question: Question, run: () => Promise<Reply>): Promise<Reply | undefined>;
-}
 
 export class Recorder {
   /** The number of successful operations so far. */

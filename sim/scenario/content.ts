@@ -12,7 +12,7 @@ import type {
   Surroundings,
   Verdict,
 } from '../check/index.ts';
-import type { Question, Session } from '../run/recorder.ts';
+import type { Question, Session } from './session.ts';
 
 /** The exports of such a module. */
 export interface Module {

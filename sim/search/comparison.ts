@@ -1,10 +1,10 @@
 /** Compares implementations: the same clients, and one kind of fault at a time. */
 import type { ServiceByPeriod } from '../check/index.ts';
-import { combinedAvailability } from '../run/availability.ts';
 import type { Outcome } from '../run/outcome.ts';
 import type { Catalogue } from '../scenario/catalogue.ts';
 import type { Scenario } from '../scenario/index.ts';
 import { kindsOf } from './ablation.ts';
+import { combinedAvailability } from './statistics.ts';
 
 /** How one implementation did with one kind of fault. */
 export interface ComparisonRow {

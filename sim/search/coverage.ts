@@ -1,6 +1,7 @@
 /** What runs have exercised: operations, faults, and lines of the user's modules. */
 import type { HostId } from '../../protocols/host.ts';
 import type { History } from '../check/index.ts';
+import type { FaultHit } from '../run/outcome.ts';
 import type { FaultKind } from '../world/spec.ts';
 
 export interface Coverage {
@@ -37,14 +38,6 @@ export interface FileCoverage {
   readonly faultFree: readonly number[];
   /** Lines that were executed in the same runs with faults. */
   readonly faults: readonly number[];
-}
-
-/** What one fault affected. */
-export interface FaultHit {
-  readonly kind: FaultKind;
-  readonly hosts: readonly string[];
-  /** Whether the fault has changed what happened. */
-  readonly hadEffect: boolean;
 }
 
 /** The operations and faults of one run. */

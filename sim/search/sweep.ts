@@ -1,20 +1,18 @@
 /** Combines the runs of a scenario into one verdict. */
 
-import { combinedAvailability } from '../run/availability.ts';
-import { median } from '../run/median.ts';
-import { metricsOf } from '../run/metrics.ts';
-import type { Medians, Outcome, Sweep } from '../run/outcome.ts';
-import type { SweepReason } from '../run/reason.ts';
+import type { Outcome } from '../run/outcome.ts';
 import type { Scenario } from '../scenario/index.ts';
 import type { FaultKind } from '../world/spec.ts';
+import { combinedAvailability, median, metricsOf } from './statistics.ts';
+import type { Medians, Sweep, SweepReason } from './sweep-result.ts';
 
 /** The number of seeds of a default run. It is enough to expect that everything rare has happened at least once. */
 const rareSeedsMin = 20;
 
 /**
- * A sweep is broken if any run is. Otherwise it is unknown if a run ended without a result, if more than a tenth of the
- * runs are unknown, if the median run did less than the scenario requires, or if a coverage point was never true or a
- * kind of fault never had an effect in as many seeds as a default run has. Otherwise it has held.
+ * A sweep has failed if any run has. Otherwise it is inconclusive if a run was aborted, if more than a tenth of the
+ * runs are inconclusive, if the median run did less than the scenario requires, or if a coverage point was never true or a
+ * kind of fault never had an effect in as many seeds as a default run has. Otherwise it has passed.
  * @param isPart whether other machines run the rest of the seeds: what all of them together must show is then not required
  */
 export function judgeSweep(
@@ -25,18 +23,18 @@ export function judgeSweep(
   const medians = mediansOf(outcomes);
   const availability = combinedAvailability(outcomes);
   const sometimes = countSometimes(outcomes);
-  const broken = outcomes.filter(({ verdict }) => verdict === 'failed');
-  const lost = lostReasons(outcomes);
-  const isDecided = broken.length + lost.length > 0 || isPart;
-  const unknown = isDecided ? lost : unknownReasons(scenario, outcomes, medians, sometimes);
-  const verdict = broken.length > 0 ? 'failed' : unknown.length > 0 ? 'inconclusive' : 'passed';
+  const failed = outcomes.filter(({ verdict }) => verdict === 'failed');
+  const aborted = abortedReasons(outcomes);
+  const isDecided = failed.length + aborted.length > 0 || isPart;
+  const inconclusive = isDecided ? aborted : inconclusiveReasons(scenario, outcomes, medians, sometimes);
+  const verdict = failed.length > 0 ? 'failed' : inconclusive.length > 0 ? 'inconclusive' : 'passed';
   const isStillMissing = isPart && verdict === 'passed';
-  const unexpected = isStillMissing ? [] : unexpectedReasons(scenario, broken, verdict);
+  const unexpected = isStillMissing ? [] : unexpectedReasons(scenario, failed, verdict);
   return {
     verdict,
     expected:
-      (verdict === scenario.expect.verdict || isStillMissing) && lost.length + unexpected.length === 0,
-    reasons: [...unknown, ...unexpected],
+      (verdict === scenario.expect.verdict || isStillMissing) && aborted.length + unexpected.length === 0,
+    reasons: [...inconclusive, ...unexpected],
     medians,
     ...(availability && { availability }),
     sometimes,
@@ -44,14 +42,16 @@ export function judgeSweep(
   };
 }
 
-function lostReasons(outcomes: readonly Outcome[]): SweepReason[] {
-  const lost = outcomes.filter(({ isLost, verdict }) => isLost && verdict === 'inconclusive');
-  if (lost.length === 0) return [];
-  const { seed, reasons } = lost[0]!;
-  return [{ type: 'aborted-seeds', unknown: lost.length, seeds: outcomes.length, first: { seed, reasons } }];
+function abortedReasons(outcomes: readonly Outcome[]): SweepReason[] {
+  const aborted = outcomes.filter(({ isLost, verdict }) => isLost && verdict === 'inconclusive');
+  if (aborted.length === 0) return [];
+  const { seed, reasons } = aborted[0]!;
+  return [
+    { type: 'aborted-seeds', unknown: aborted.length, seeds: outcomes.length, first: { seed, reasons } },
+  ];
 }
 
-function unknownReasons(
+function inconclusiveReasons(
   scenario: Scenario,
   outcomes: readonly Outcome[],
   medians: Medians,
@@ -59,10 +59,10 @@ function unknownReasons(
 ): SweepReason[] {
   const seeds = outcomes.length;
   if (seeds === 0) return [{ type: 'no-seeds' }];
-  const unknown = outcomes.filter((outcome) => outcome.verdict === 'inconclusive');
-  if (unknown.length * 10 > seeds) {
-    const { seed, reasons } = unknown[0]!;
-    return [{ type: 'inconclusive-seeds', unknown: unknown.length, seeds, first: { seed, reasons } }];
+  const inconclusive = outcomes.filter((outcome) => outcome.verdict === 'inconclusive');
+  if (inconclusive.length * 10 > seeds) {
+    const { seed, reasons } = inconclusive[0]!;
+    return [{ type: 'inconclusive-seeds', unknown: inconclusive.length, seeds, first: { seed, reasons } }];
   }
   const { operations, overlapping, faults } = scenario.atLeast;
   const required = { operations, overlapping: overlapping[0] / overlapping[1], faults };
@@ -96,14 +96,14 @@ function idleKinds({ nemesis, without = [] }: Scenario, outcomes: readonly Outco
 
 function unexpectedReasons(
   { expect }: Scenario,
-  broken: readonly Outcome[],
+  failed: readonly Outcome[],
   verdict: Sweep['verdict'],
 ): SweepReason[] {
   if (expect.verdict === 'passed') return [];
   const { by: expected } = expect;
   if (verdict !== 'failed') return [{ type: 'not-broken', ...(expected !== undefined && { expected }) }];
   if (expected === undefined) return [];
-  for (const { seed, violations } of broken) {
+  for (const { seed, violations } of failed) {
     const check = violations[0]!.check;
     if (check !== expected) return [{ type: 'other-check', seed, check, expected }];
   }

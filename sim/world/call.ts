@@ -6,7 +6,7 @@ import { invariant } from '../kernel/invariant.ts';
 import type { Connection, ConnectionLoss } from './connection.ts';
 import { eventKind } from './context.ts';
 import type { Incarnation } from './incarnation.ts';
-import type { Packet } from './packet.ts';
+import type { Call, Packet } from './packet.ts';
 
 /**
  * The refusal of a call. A handler that lets it through has not refused its own request: it may have done something
@@ -28,10 +28,9 @@ function withoutStack<T>(make: () => T): T {
 }
 
 /** Settles once, and never after the death of the incarnation that made the call. */
-export class PendingCall {
+export class PendingCall implements Call {
   readonly incarnation: Incarnation;
-  /** The connection that carries the request; undefined for datagrams. */
-  connection: Connection | undefined = undefined;
+  connection: Connection<Packet> | undefined = undefined;
   readonly #kind: string;
   readonly #to: HostId;
   readonly #resolve: (reply: unknown) => void;

@@ -7,23 +7,33 @@
  * 2. A call ends with the connection that carries it: its reply cannot arrive over another one.
  */
 import { invariant } from '../kernel/invariant.ts';
-import type { PendingCall } from './call.ts';
-import type { Packet } from './packet.ts';
 
-interface EarlyPacket {
+/** A connection does not look into what it carries. */
+interface Addressed {
+  /** The index of the machine that sent it. */
+  readonly from: number;
+}
+
+/** What waits for a reply over a connection. */
+export interface ConnectionUser {
+  /** Returns false if it was no longer waiting. */
+  loseConnection(why: ConnectionLoss): boolean;
+}
+
+interface EarlyPacket<Packet> {
   readonly packet: Packet;
   /** The event that sent it. */
   readonly cause: number;
 }
 
 /** The packets from one end of a connection to the other. */
-export class Direction {
+class Direction<Packet> {
   /** How many packets were sent. */
   sent = 0;
   /** How many were received, which is the sequence number of the next one. */
   #received = 0;
   /** Packets that arrived before one that was sent earlier, by sequence number. */
-  readonly #early = new Map<number, EarlyPacket>();
+  readonly #early = new Map<number, EarlyPacket<Packet>>();
 
   /** Receives a packet that has arrived. Returns false if it has to wait for earlier ones. */
   receive(sequence: number, packet: Packet, cause: number): boolean {
@@ -37,7 +47,7 @@ export class Direction {
   }
 
   /** Removes and returns the next packet, if it has arrived. */
-  takeNext(): EarlyPacket | undefined {
+  takeNext(): EarlyPacket<Packet> | undefined {
     const next = this.#early.get(this.#received);
     if (next !== undefined) this.#early.delete(this.#received);
     return next;
@@ -49,7 +59,7 @@ export class Direction {
   }
 }
 
-export class Connection {
+export class Connection<Packet extends Addressed> {
   /** The host that opened the connection, and sends requests over it. */
   readonly from: number;
   /** The host that replies. */
@@ -61,15 +71,15 @@ export class Connection {
   isOpen = true;
   /** The host whose program has stopped; -1 if none has. */
   stoppedHost = -1;
-  /** Whether it belongs to a socket of an ordinary program, which is as patient as a real one. */
+  /** Whether it belongs to a socket of an ordinary program, which retransmits for as long as a real one. */
   get isSocket(): boolean {
     return this.channel > 0;
   }
 
   /** The calls that wait for a reply. */
-  readonly calls = new Set<PendingCall>();
-  readonly #requests = new Direction();
-  readonly #replies = new Direction();
+  readonly calls = new Set<ConnectionUser>();
+  readonly #requests = new Direction<Packet>();
+  readonly #replies = new Direction<Packet>();
 
   constructor(from: number, to: number, channel: number, readyUs: number) {
     this.from = from;
@@ -78,7 +88,7 @@ export class Connection {
     this.readyUs = readyUs;
   }
 
-  directionOf(packet: Packet): Direction {
+  directionOf(packet: Packet): Direction<Packet> {
     return packet.from === this.from ? this.#requests : this.#replies;
   }
 
@@ -89,23 +99,23 @@ export class Connection {
 }
 
 /** The connections of a network that are in use. */
-export class Connections {
+export class Connections<Packet extends Addressed> {
   readonly #hosts: number;
   /** By direction and channel. */
-  readonly #byPair = new Map<number, Connection>();
-  readonly #byHost: (Set<Connection> | undefined)[] = [];
+  readonly #byPair = new Map<number, Connection<Packet>>();
+  readonly #byHost: (Set<Connection<Packet>> | undefined)[] = [];
 
   constructor(hosts: number) {
     this.#hosts = hosts;
   }
 
   /** The connection that `from` has opened to `to`. */
-  find(from: number, to: number, channel: number): Connection | undefined {
+  find(from: number, to: number, channel: number): Connection<Packet> | undefined {
     return this.#byPair.get(this.#keyOf(from, to, channel));
   }
 
-  open(from: number, to: number, channel: number, readyUs: number): Connection {
-    const connection = new Connection(from, to, channel, readyUs);
+  open(from: number, to: number, channel: number, readyUs: number): Connection<Packet> {
+    const connection = new Connection<Packet>(from, to, channel, readyUs);
     this.#byPair.set(this.#keyOf(from, to, channel), connection);
     for (const host of [from, to]) {
       const connections = this.#byHost[host];
@@ -116,7 +126,7 @@ export class Connections {
   }
 
   /** The next message between the hosts opens another connection. Packets in transit still arrive over this one. */
-  retire(connection: Connection): void {
+  retire(connection: Connection<Packet>): void {
     const pair = this.#keyOf(connection.from, connection.to, connection.channel);
     if (this.#byPair.get(pair) === connection) this.#byPair.delete(pair);
     this.#byHost[connection.from]?.delete(connection);
@@ -128,7 +138,7 @@ export class Connections {
   }
 
   /** The connections of a host, whichever end opened them. */
-  at(host: number): readonly Connection[] {
+  at(host: number): readonly Connection<Packet>[] {
     return [...(this.#byHost[host] ?? [])];
   }
 }
@@ -138,10 +148,10 @@ export type ConnectionLoss = 'refused' | 'reset' | 'timeout';
 
 /** The payload of the event at which a host learns that a connection is lost: its calls fail. */
 export class LostConnection {
-  readonly #calls: readonly PendingCall[];
+  readonly #calls: readonly ConnectionUser[];
   readonly #why: ConnectionLoss;
 
-  constructor(calls: readonly PendingCall[], why: ConnectionLoss) {
+  constructor(calls: readonly ConnectionUser[], why: ConnectionLoss) {
     this.#calls = calls;
     this.#why = why;
   }

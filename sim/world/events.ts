@@ -22,7 +22,7 @@ export interface PacketFacts {
   readonly to: HostId;
 }
 
-/** What happened on one host, by type. */
+/** What happened on one machine, by type. */
 interface HostEvents {
   /** The program started. `incarnation` counts from 1. */
   readonly boot: { readonly incarnation: number };
@@ -85,6 +85,10 @@ export type WorldEventType = keyof WorldEvents;
 export type HostEventFields<T extends HostEventType> = HostEvents[T];
 export type WorldEventFields<T extends WorldEventType> = WorldEvents[T];
 
+/**
+ * Something that happened in a run, as plain data. `type` says what, `atUs` when (virtual microseconds since the start), and `host` on
+ * which machine; faults and the start of the recovery phase have no `host`. `seq` numbers the events of a trace from 0.
+ */
 export type TraceEvent =
   | {
       [T in HostEventType]: Position & { readonly type: T; readonly host: HostId } & HostEvents[T];
@@ -93,6 +97,7 @@ export type TraceEvent =
       [T in WorldEventType]: Position & { readonly type: T; readonly host?: undefined } & WorldEvents[T];
     }[WorldEventType];
 
+/** The trace events of one type. */
 export type TraceEventOf<T extends TraceEvent['type']> = Extract<TraceEvent, { readonly type: T }>;
 
 /** A fault of a run as a line of a script, which repeats it with the same seed. */

@@ -25,7 +25,7 @@ import { CallRefused, PendingCall } from './call.ts';
 import { eventKind, type MachineContext } from './context.ts';
 import { SimulatedDisk } from './host-disk.ts';
 import { type Handler, type Incarnation, neverSettles } from './incarnation.ts';
-import type { MessageKind, MessageKinds, Packet, PacketRole } from './packet.ts';
+import type { Call, MessageKind, MessageKinds, Packet, PacketRole } from './packet.ts';
 import type { OutputStream, ProcessHost, SocketHost } from './process-host.ts';
 
 /** How much of a line the trace contains. */
@@ -277,13 +277,13 @@ function sendRequest(
   role: PacketRole,
   kind: MessageKind,
   body: unknown,
-  call: PendingCall | undefined,
+  call: Call | undefined,
   channel: number,
 ): boolean {
   const { machine } = incarnation;
   const { network, freezer } = machine.world;
   freezer.freeze(body);
-  if (!network.hasRoom(machine.index, freezer.bytes)) return false;
+  if (!network.wire.hasRoom(machine.index, freezer.bytes)) return false;
   sendFrozen(machine, to, role, kind, body, call, channel);
   return true;
 }
@@ -338,7 +338,7 @@ function sendFrozen(
   role: PacketRole,
   kind: MessageKind,
   body: unknown,
-  call: PendingCall | undefined,
+  call: Call | undefined,
   channel = 0,
 ): void {
   const { network, freezer, fingerprint } = machine.world;

@@ -1,135 +1,41 @@
 /**
- * Carries packets between hosts, which are given by index. `network-path.ts` knows the links and the faults on the way,
- * `stream-transport.ts` the connections of streams. This file sends packets, receives them, and counts those that are
- * lost.
+ * Carries packets between machines, which are given by index: as datagrams, or over the connections of `stream-transport.ts`. Both
+ * put their packets on the `Wire`, and `network-path.ts` knows the links and the faults on the way.
  */
-import type { HostId, Ratio } from '../../protocols/host.ts';
-import type { Choices } from '../kernel/choices.ts';
-import type { EventHandle } from '../kernel/event-queue.ts';
-import type { Connection, LostConnection } from './connection.ts';
-import { withFlippedBit } from './corruption.ts';
-import type { EventOrder } from './event-order.ts';
-import type { HostEventFields, HostEventType, PacketFacts } from './events.ts';
+import type { Ratio } from '../../protocols/host.ts';
+import type { Connection } from './connection.ts';
 import type { Link } from './link.ts';
 import { type BandwidthLimit, type Hold, oddsFor, type QueuePassage } from './link-faults.ts';
-import { NetworkPath } from './network-path.ts';
-import { type LossReason, MessageKind, MessageKinds, type Packet } from './packet.ts';
+import type { NetworkPath } from './network-path.ts';
+import { MessageKind, MessageKinds, type Packet } from './packet.ts';
 import { aspects, type LabelSuffix } from './packet-draws.ts';
 import type { NetworkSpec } from './spec.ts';
 import { StreamTransport } from './stream-transport.ts';
-
-/** Numbers of packets, unless stated otherwise. */
-export interface NetworkCounters {
-  sent: number;
-  delivered: number;
-  /** Lost on a link. */
-  lost: number;
-  duplicated: number;
-  /** Dropped by a partition. */
-  cut: number;
-  /** Arrived at a machine that was down. */
-  unanswered: number;
-  /** Never sent, because the outbox was full or the receiver does not exist. */
-  dropped: number;
-  /** Arrived corrupt. With checksums the receiver drops them. */
-  corrupted: number;
-  /** Dropped because the queue of a link was full. */
-  overflowed: number;
-  /** Waited for the end of a hold. */
-  held: number;
-  /** Transmissions that were repeated on a stream. */
-  retransmitted: number;
-  /** Connections that were reset or refused. */
-  resets: number;
-  /** Lost because their connection was reset. */
-  severed: number;
-}
-
-/** What the network needs of its world. */
-export interface NetworkContext {
-  readonly nowUs: number;
-  /** The number of the current event, and of the event that scheduled it. */
-  readonly event: number;
-  readonly cause: number;
-  readonly order: EventOrder | undefined;
-  /**
-   * Schedules the arrival of a packet.
-   *
-   * @param tie orders packets that arrive at the same instant
-   * @param cause the event that sent the packet; default: the current one
-   */
-  deliverAfter(delayUs: number, tie: number, packet: Packet, cause?: number): EventHandle;
-  /** Returns false if the packet has arrived. */
-  cancelDelivery(delivery: EventHandle): boolean;
-  /** Makes the calls of a host over a lost connection fail. */
-  loseConnectionAfter(delayUs: number, host: number, connection: LostConnection): void;
-  trace<T extends HostEventType>(type: T, host: number, fields: () => HostEventFields<T>): void;
-}
+import { type NetworkContext, type NetworkCounters, Wire } from './wire.ts';
 
 const always: Ratio = [1, 1];
 /** The latency from a host to itself. */
 const loopbackUs = 5;
-/** How much a host may have in transit before its messages are dropped. */
-const outboxBytesMax = 64 * 1024 * 1024;
 /** How many held packets are released at one instant. The loop would take many more for a livelock. */
 const releasedAtOnceMax = 10_000;
 
 export class Network {
-  readonly counters: NetworkCounters = {
-    sent: 0,
-    delivered: 0,
-    lost: 0,
-    duplicated: 0,
-    cut: 0,
-    unanswered: 0,
-    dropped: 0,
-    corrupted: 0,
-    overflowed: 0,
-    held: 0,
-    retransmitted: 0,
-    resets: 0,
-    severed: 0,
-  };
+  readonly wire: Wire;
   readonly path: NetworkPath;
-  /** See `NetworkSpec.checksums`. */
-  readonly hasChecksums: boolean;
-
+  readonly counters: NetworkCounters;
   readonly #context: NetworkContext;
-  readonly #names: readonly HostId[];
   /** By full name. */
   readonly #kinds = new Map<string, MessageKind>();
   /** By prefix. */
   readonly #mounts = new Map<string, MessageKinds>();
-  /** By host: the bytes in transit. */
-  readonly #outboxBytes: Float64Array;
-  readonly #hasRandomTies: boolean;
-  /** See `NetworkSpec.partitions`. */
-  readonly #partitionsAtSend: boolean;
   readonly #streams: StreamTransport | undefined;
 
-  constructor(
-    spec: NetworkSpec,
-    names: readonly HostId[],
-    choices: Choices,
-    context: NetworkContext,
-    ties: 'random' | 'fifo',
-  ) {
+  constructor(spec: NetworkSpec, context: NetworkContext) {
     this.#context = context;
-    this.#names = names;
-    this.#outboxBytes = new Float64Array(names.length);
-    this.#hasRandomTies = ties === 'random';
-    this.hasChecksums = spec.checksums ?? true;
-    this.#partitionsAtSend = spec.partitions === 'send';
-    this.path = new NetworkPath(spec, names, choices);
-    if (spec.transport === 'stream') {
-      this.#streams = new StreamTransport(this, spec, names, choices, context);
-    }
-  }
-
-  /** How many packets were sent but never received. */
-  get vanished(): number {
-    const { lost, cut, overflowed, severed, corrupted } = this.counters;
-    return lost + cut + overflowed + severed + (this.hasChecksums ? corrupted : 0);
+    this.wire = new Wire(spec, context);
+    this.path = this.wire.path;
+    this.counters = this.wire.counters;
+    if (spec.transport === 'stream') this.#streams = new StreamTransport(this.wire, spec, context);
   }
 
   /** The kinds of messages of a mount. The same kind reached by another prefix is the same object. */
@@ -142,20 +48,12 @@ export class Network {
     return kinds;
   }
 
-  /** Whether the outbox of a host takes another message of this size. Counts a dropped message if not. */
-  hasRoom(from: number, bytes: number): boolean {
-    const inTransit = this.#outboxBytes[from]!;
-    if (inTransit === 0 || inTransit + bytes <= outboxBytesMax) return true;
-    this.counters.dropped += 1;
-    return false;
-  }
-
   transmit(original: Packet): void {
     const { from, to } = original;
     const isHonest = from === to || this.path.equivocations.length === 0;
     const packet = isHonest ? original : this.path.altered(original);
     this.counters.sent += 1;
-    this.#outboxBytes[from] = this.#outboxBytes[from]! + packet.bytes;
+    this.wire.enterOutbox(packet);
     if (from === to) {
       this.#context.deliverAfter(loopbackUs, 0, packet);
       return;
@@ -173,7 +71,11 @@ export class Network {
     const { path } = this;
     if ((path.partitions.length > 0 || path.holds.length > 0) && packet.from !== packet.to) {
       const isSocket = packet.transit?.connection?.isSocket === true;
-      if ((isSocket || !this.#partitionsAtSend) && this.#isPartitioned(packet)) return false;
+      if ((isSocket || !this.wire.partitionsAtSend) && this.wire.isStopped(packet)) {
+        if (this.#streams === undefined) this.wire.lose(packet, 'cut');
+        else this.#streams.stoppedByPartition(packet);
+        return false;
+      }
       const hold = path.holdFor(packet);
       if (hold !== undefined) {
         this.#hold(packet, hold);
@@ -183,23 +85,20 @@ export class Network {
     if (packet.transit !== undefined) {
       const { connection, flip } = packet.transit;
       if (connection !== undefined && !this.#streams!.receive(packet)) return false;
-      if (flip !== 0) {
-        this.counters.corrupted += 1;
-        if (this.hasChecksums) {
-          this.lose(packet, 'corrupted');
-          return false;
-        }
+      if (flip !== 0 && this.wire.hasChecksums) {
+        this.wire.lose(packet, 'corrupted');
+        return false;
       }
+      if (flip !== 0) this.counters.corrupted += 1;
     }
-    this.#leaveOutbox(packet);
+    this.wire.leaveOutbox(packet);
     this.counters.delivered += 1;
     return true;
   }
 
   /** A machine was killed before it handled a packet that had arrived. */
   discard(packet: Packet): void {
-    this.counters.unanswered += 1;
-    this.lose(packet, 'killed');
+    this.wire.lose(packet, 'killed');
   }
 
   /** A machine was killed: its connections are reset. */
@@ -217,30 +116,13 @@ export class Network {
    *
    * @param reply 0: none; 1: the connection is refused; 2: it is reset
    */
-  refuseConnection(connection: Connection, reply: number): void {
+  refuseConnection(connection: Connection<Packet>, reply: number): void {
     this.#streams?.refuse(connection, reply);
   }
 
   /** See `SocketHost`. */
   release(host: number, channel: number): void {
     this.#streams?.release(host, channel);
-  }
-
-  /** Whether a partition drops a packet when it is sent; if so, the packet is lost. */
-  isPartitionedAtSend(packet: Packet): boolean {
-    return this.#partitionsAtSend && this.path.partitions.length > 0 && this.#isPartitioned(packet);
-  }
-
-  #isPartitioned(packet: Packet): boolean {
-    const partition = this.path.partitionFor(packet);
-    if (partition === undefined) return false;
-    partition.affected += 1;
-    if (this.#streams?.retransmit(packet) === true) return true;
-    this.counters.cut += 1;
-    this.lose(packet, 'cut');
-    const connection = packet.transit?.connection;
-    if (connection !== undefined) this.#streams?.reset(connection);
-    return true;
   }
 
   /** Delivers some of the packets that wait for a hold. */
@@ -254,7 +136,7 @@ export class Network {
     hold.held = hold.held.filter(({ packet }) => !isReleased(packet));
     const { draws } = this.path;
     for (const [index, { packet, cause }] of released.entries()) {
-      this.#outboxBytes[packet.from] = this.#outboxBytes[packet.from]! + packet.bytes;
+      this.wire.enterOutbox(packet);
       const hash = draws.hashOf(packet);
       // With equal ties the event queue is first in, first out.
       const tie = order === 'in-order' ? 0 : draws.raw(packet, hash, aspects.release, index, suffix);
@@ -273,64 +155,20 @@ export class Network {
     }
   }
 
-  /**
-   * Schedules the arrival of a packet that is being sent.
-   *
-   * @param passage how it gets through queues, if there are any; `delayUs` includes the time
-   */
-  deliver(packet: Packet, delayUs: number, tie: number, passage: QueuePassage | undefined): void {
-    const delivery = this.#context.deliverAfter(delayUs, tie, packet);
-    if (passage === undefined || passage.waits.length === 0) return;
-    const { nowUs, event } = this.#context;
-    const waits = passage.waits.map((wait) => ({ ...wait }));
-    const delayed = {
-      packet,
-      cause: event,
-      tie,
-      enteredUs: passage.enteredUs,
-      waits,
-      delivery,
-      deliveredUs: nowUs + delayUs,
-    };
-    for (const { limit } of waits) limit.track(delayed, nowUs);
-  }
-
-  /** Orders a packet among those that arrive at the same instant. */
-  tie(packet: Packet, hash: number, ordinal: number): number {
-    return this.#hasRandomTies ? this.path.draws.raw(packet, hash, aspects.tie, ordinal) : 0;
-  }
-
-  /** Traces that a packet is lost. The counters are up to the caller. */
-  lose(packet: Packet, why: LossReason): void {
-    this.#leaveOutbox(packet);
-    this.#context.trace('lost', packet.from, () => ({ ...this.describe(packet), why }));
-  }
-
-  describe(packet: Packet): PacketFacts {
-    return {
-      role: packet.role,
-      message: packet.kind.name,
-      from: this.#names[packet.from]!,
-      to: this.#names[packet.to]!,
-    };
-  }
-
   #transmitDatagram(packet: Packet, link: Link, hash: number, ordinal: number): void {
     const { path } = this;
     const { draws } = path;
-    if (this.isPartitionedAtSend(packet)) return;
+    if (this.wire.cutsAtSend(packet)) return;
     let passage: QueuePassage | undefined;
     if (path.hasQueues) {
       passage = path.enqueue(packet, link, this.#context.nowUs, true);
       if (passage === undefined) {
-        this.counters.overflowed += 1;
-        this.lose(packet, 'overflowed');
+        this.wire.lose(packet, 'overflowed');
         return;
       }
     }
     if (link.loss[0] > 0 && draws.hits(packet, hash, aspects.loss, ordinal, link.loss)) {
-      this.counters.lost += 1;
-      this.lose(packet, 'lost');
+      this.wire.lose(packet, 'lost');
       return;
     }
     const queuedUs = passage?.totalUs ?? 0;
@@ -344,9 +182,9 @@ export class Network {
       if (extraUs < 0) return;
       delayUs += extraUs;
     }
-    const tie = this.tie(packet, hash, ordinal);
+    const tie = this.wire.tie(packet, hash, ordinal);
     const flip = hasFaults || link.corrupt[0] > 0 ? path.flip(packet, link, hash, ordinal, 0) : 0;
-    this.deliver(flip === 0 ? packet : this.corrupted(packet, flip), delayUs, tie, passage);
+    this.wire.deliver(flip === 0 ? packet : this.wire.corrupted(packet, flip), delayUs, tie, passage);
     if (link.duplicate[0] > 0 && draws.hits(packet, hash, aspects.duplicate, ordinal, link.duplicate)) {
       const copyUs = link.latency.sample(draws.raw(packet, hash, aspects.copyDelay, ordinal));
       this.#duplicate(packet, queuedUs + copyUs, tie, passage);
@@ -370,8 +208,7 @@ export class Network {
         odds[0] > 0 && draws.hits(packet, hash, aspect, ordinal, oddsFor(fault, odds, ordinal), suffix);
       if (hits(aspects.loss, loss)) {
         fault.affected += 1;
-        this.counters.lost += 1;
-        this.lose(packet, 'lost');
+        this.wire.lose(packet, 'lost');
         return -1;
       }
       const isDelayed = !isRare || hits(aspects.late, always);
@@ -396,42 +233,25 @@ export class Network {
   #duplicate(packet: Packet, delayUs: number, tie: number, passage: QueuePassage | undefined): void {
     packet.hasCopy = true;
     this.counters.duplicated += 1;
-    this.#outboxBytes[packet.from] = this.#outboxBytes[packet.from]! + packet.bytes;
-    this.#context.trace('duplicated', packet.from, () => this.describe(packet));
-    this.deliver(packet, delayUs, tie, passage);
-  }
-
-  /**
-   * A corrupt copy of a packet, to be delivered in its place. Returns the packet itself if there is no checksum and
-   * nothing in the message can change.
-   */
-  corrupted(packet: Packet, flip: number, connection?: Connection, sequence = 0): Packet {
-    const transit = { flip, connection, sequence };
-    // A host that refuses the corrupt request has not refused the original one, hence `hasCopy`.
-    if (this.hasChecksums) return { ...packet, transit, hasCopy: true };
-    const body = withFlippedBit(packet.body, flip);
-    if (body === packet.body) return packet;
-    return { ...packet, body, hash: packet.hash ^ flip, transit, hasCopy: true };
+    this.wire.enterOutbox(packet);
+    this.#context.trace('duplicated', packet.from, () => this.wire.describe(packet));
+    this.wire.deliver(packet, delayUs, tie, passage);
   }
 
   #hold(packet: Packet, hold: Hold): void {
-    this.#leaveOutbox(packet);
+    this.wire.leaveOutbox(packet);
     this.counters.held += 1;
     hold.affected += 1;
     hold.held.push({ packet, cause: this.#context.cause });
-    this.#context.trace('held', packet.from, () => this.describe(packet));
+    this.#context.trace('held', packet.from, () => this.wire.describe(packet));
   }
 
   #kind(name: string): MessageKind {
     let kind = this.#kinds.get(name);
     if (kind === undefined) {
-      kind = new MessageKind(name, this.#kinds.size, this.#names.length);
+      kind = new MessageKind(name, this.#kinds.size, this.#context.names.length);
       this.#kinds.set(name, kind);
     }
     return kind;
-  }
-
-  #leaveOutbox(packet: Packet): void {
-    this.#outboxBytes[packet.from] = this.#outboxBytes[packet.from]! - packet.bytes;
   }
 }

@@ -1,7 +1,6 @@
 /** The packets of the simulated network. */
 import { hashText } from '../kernel/choices.ts';
-import type { PendingCall } from './call.ts';
-import type { Connection } from './connection.ts';
+import type { Connection, ConnectionUser } from './connection.ts';
 
 export type PacketRole =
   | 'send'
@@ -19,11 +18,19 @@ export type LossReason = 'lost' | 'cut' | 'killed' | 'corrupted' | 'overflowed' 
 interface Transit {
   /** 32 random bits that say which bit of the message flipped; 0: none did. */
   readonly flip: number;
-  readonly connection: Connection | undefined;
+  readonly connection: Connection<Packet> | undefined;
   /** Numbers the packets of one direction of the connection, from 0. */
   readonly sequence: number;
   /** How often partitions have stopped it; only for sockets. */
   readonly stopped?: number;
+}
+
+/** A call as the network sees it. */
+export interface Call extends ConnectionUser {
+  /** The connection that carries the request; undefined for datagrams. */
+  connection: Connection<Packet> | undefined;
+  /** Takes a reply, refusal or reset. Returns false if the call was already settled. */
+  receive(packet: Packet): boolean;
 }
 
 export interface Packet {
@@ -33,7 +40,7 @@ export interface Packet {
   readonly from: number;
   readonly to: number;
   /** The call that the packet makes or replies to. */
-  readonly call: PendingCall | undefined;
+  readonly call: Call | undefined;
   readonly body: unknown;
   /** Whether the body contains bytes, which cannot be frozen: each receiver needs a copy. */
   readonly holdsBytes: boolean;

@@ -1,12 +1,11 @@
 /** Sends packets over connections: the transport `stream` of `NetworkSpec.transport`. */
-import type { HostId, Ratio } from '../../protocols/host.ts';
-import type { Choices } from '../kernel/choices.ts';
+import type { Ratio } from '../../protocols/host.ts';
 import { type Connection, type ConnectionLoss, Connections, LostConnection } from './connection.ts';
 import type { Link } from './link.ts';
-import type { Network, NetworkContext } from './network.ts';
 import type { Packet } from './packet.ts';
 import { aspects, labelSuffix } from './packet-draws.ts';
 import type { NetworkSpec } from './spec.ts';
+import type { NetworkContext, Wire } from './wire.ts';
 
 /** How long after a loss a packet is sent again. Doubles with each further loss (RFC 6298 §5.5). */
 const retransmitUsInitial = 200_000;
@@ -21,43 +20,36 @@ const givenUp = -1;
 const back = labelSuffix('back');
 
 export class StreamTransport {
-  readonly #network: Network;
+  readonly #wire: Wire;
   readonly #context: NetworkContext;
-  readonly #choices: Choices;
-  readonly #names: readonly HostId[];
   readonly #resetOdds: Ratio;
-  readonly #connections: Connections;
+  readonly #connections: Connections<Packet>;
 
-  constructor(
-    network: Network,
-    spec: NetworkSpec,
-    names: readonly HostId[],
-    choices: Choices,
-    context: NetworkContext,
-  ) {
-    this.#network = network;
+  constructor(wire: Wire, spec: NetworkSpec, context: NetworkContext) {
+    this.#wire = wire;
     this.#context = context;
-    this.#choices = choices;
-    this.#names = names;
     this.#resetOdds = spec.reset ?? [0, 1];
-    this.#connections = new Connections(names.length);
+    this.#connections = new Connections(context.names.length);
   }
 
   transmit(packet: Packet, link: Link, hash: number, ordinal: number): void {
-    const { draws } = this.#network.path;
+    const { draws } = this.#wire.path;
     const connection = this.#connectionFor(packet, link, hash, ordinal);
     if (connection === undefined || !connection.isOpen) {
-      this.#sever(packet);
+      this.#wire.lose(packet, 'reset');
       return;
     }
     const direction = connection.directionOf(packet);
     const sequence = direction.sent;
     packet.transit = { flip: 0, connection, sequence };
-    if (!connection.isSocket && this.#network.isPartitionedAtSend(packet)) return;
+    if (!connection.isSocket && this.#wire.cutsAtSend(packet)) {
+      this.#reset(connection);
+      return;
+    }
     const odds = this.#resetOdds;
     if (odds[0] > 0 && draws.hits(packet, hash, aspects.reset, ordinal, odds)) {
-      this.#sever(packet);
-      this.reset(connection);
+      this.#wire.lose(packet, 'reset');
+      this.#reset(connection);
       return;
     }
     direction.sent += 1;
@@ -72,18 +64,17 @@ export class StreamTransport {
     const { connection, sequence } = packet.transit!;
     if (connection === undefined) return true;
     if (!connection.isOpen) {
-      this.#sever(packet);
+      this.#wire.lose(packet, 'reset');
       return false;
     }
     if (sequence === givenUp) {
-      this.#network.counters.lost += 1;
-      this.#network.lose(packet, 'lost');
-      this.reset(connection);
+      this.#wire.lose(packet, 'lost');
+      this.#reset(connection);
       return false;
     }
     if (connection.stoppedHost === packet.to) {
-      this.#sever(packet);
-      this.reset(connection);
+      this.#wire.lose(packet, 'reset');
+      this.#reset(connection);
       return false;
     }
     const direction = connection.directionOf(packet);
@@ -93,30 +84,29 @@ export class StreamTransport {
     return true;
   }
 
-  /**
-   * A partition has stopped a packet. A socket sends it again, and later ones wait for it. Returns false if the connection is lost
-   * instead.
-   */
-  retransmit(packet: Packet): boolean {
+  /** A socket sends the packet again, and later ones wait for it. Any other connection is lost. */
+  stoppedByPartition(packet: Packet): void {
     const { connection, sequence = 0, stopped = 0, flip = 0 } = packet.transit ?? {};
-    if (connection === undefined || !connection.isOpen || !connection.isSocket) return false;
-    if (stopped + 1 === socketAttemptsMax) {
+    if (connection?.isOpen && connection.isSocket) {
+      if (stopped + 1 < socketAttemptsMax) {
+        this.#wire.counters.retransmitted += 1;
+        packet.transit = { flip, connection, sequence, stopped: stopped + 1 };
+        const delayUs = retransmitUsInitial * (1 << Math.min(stopped, 10));
+        this.#context.deliverAfter(Math.min(delayUs, retransmitUsMax), 0, packet);
+        return;
+      }
       this.#lose(connection, 'timeout');
-      return false;
     }
-    this.#network.counters.retransmitted += 1;
-    packet.transit = { flip, connection, sequence, stopped: stopped + 1 };
-    const delayUs = retransmitUsInitial * (1 << Math.min(stopped, 10));
-    this.#context.deliverAfter(Math.min(delayUs, retransmitUsMax), 0, packet);
-    return true;
+    this.#wire.lose(packet, 'cut');
+    if (connection !== undefined) this.#reset(connection);
   }
 
   /** The peers of a killed program learn of it, except for sockets behind a partition: they are half-open. */
   killed(host: number): void {
     for (const connection of this.#connections.at(host)) {
       const peer = connection.from === host ? connection.to : connection.from;
-      if (connection.isSocket && this.#network.path.isCut(host, peer)) this.#leave(connection, host);
-      else this.reset(connection);
+      if (connection.isSocket && this.#wire.path.isCut(host, peer)) this.#leave(connection, host);
+      else this.#reset(connection);
     }
   }
 
@@ -125,7 +115,7 @@ export class StreamTransport {
   }
 
   /** The next packet to the host will reset the connection. */
-  #leave(connection: Connection, host: number): void {
+  #leave(connection: Connection<Packet>, host: number): void {
     connection.stoppedHost = host;
     this.#connections.retire(connection);
   }
@@ -136,41 +126,44 @@ export class StreamTransport {
   }
 
   /** See `Network.refuseConnection`. */
-  refuse(connection: Connection, reply: number): void {
+  refuse(connection: Connection<Packet>, reply: number): void {
     if (reply === 0) this.#close(connection);
     else this.#lose(connection, reply === 1 ? 'refused' : 'reset');
   }
 
   /** Ends a connection. Its calls fail when the host that opened it can know. */
-  reset(connection: Connection): void {
+  #reset(connection: Connection<Packet>): void {
     this.#lose(connection, 'reset');
   }
 
-  #lose(connection: Connection, why: ConnectionLoss): void {
+  #lose(connection: Connection<Packet>, why: ConnectionLoss): void {
     if (!connection.isOpen) return;
     const calls = [...connection.calls];
     this.#close(connection);
     if (calls.length === 0) return;
     const { from, to } = connection;
-    const { latency } = this.#network.path.links.of(to, from);
-    const label = `${this.#names[from]}>${this.#names[to]} connection reset`;
-    const delayUs = latency.next(this.#choices.stream(label));
+    const { latency } = this.#wire.path.links.of(to, from);
+    const label = `${this.#context.names[from]}>${this.#context.names[to]} connection reset`;
+    const delayUs = latency.next(this.#context.choices.stream(label));
     this.#context.loseConnectionAfter(delayUs, from, new LostConnection(calls, why));
   }
 
   /** Ends a connection without telling the callers. */
-  #close(connection: Connection): void {
+  #close(connection: Connection<Packet>): void {
     if (!connection.isOpen) return;
     const { from, to } = connection;
     connection.isOpen = false;
     this.#connections.retire(connection);
-    this.#network.counters.resets += 1;
-    this.#context.trace('reset', from, () => ({ from: this.#names[from]!, to: this.#names[to]! }));
-    for (const packet of connection.waiting) this.#sever(packet);
+    this.#wire.counters.resets += 1;
+    this.#context.trace('reset', from, () => ({
+      from: this.#context.names[from]!,
+      to: this.#context.names[to]!,
+    }));
+    for (const packet of connection.waiting) this.#wire.lose(packet, 'reset');
   }
 
   /** The connection for a packet. A reply uses that of its request, undefined if there never was one. */
-  #connectionFor(packet: Packet, link: Link, hash: number, ordinal: number): Connection | undefined {
+  #connectionFor(packet: Packet, link: Link, hash: number, ordinal: number): Connection<Packet> | undefined {
     const { from, to, call, role, channel = 0 } = packet;
     if (role !== 'send' && role !== 'call') return call?.connection;
     const connection =
@@ -187,7 +180,7 @@ export class StreamTransport {
   #readyUs(packet: Packet, link: Link, hash: number, ordinal: number): number {
     const { nowUs } = this.#context;
     if ((packet.channel ?? 0) > 0) return nowUs;
-    const { draws, links } = this.#network.path;
+    const { draws, links } = this.#wire.path;
     const there = link.latency.sample(draws.raw(packet, hash, aspects.handshake, ordinal));
     const { latency } = links.of(packet.to, packet.from);
     return nowUs + there + latency.sample(draws.raw(packet, hash, aspects.handshake, ordinal, back));
@@ -196,13 +189,13 @@ export class StreamTransport {
   /** Decides at once how often the packet has to be sent and when it arrives, and schedules only the arrival. */
   #send(
     packet: Packet,
-    connection: Connection,
+    connection: Connection<Packet>,
     sequence: number,
     link: Link,
     hash: number,
     ordinal: number,
   ): void {
-    const { path, counters, hasChecksums } = this.#network;
+    const { path, counters, hasChecksums } = this.#wire;
     const { nowUs } = this.#context;
     let delayUs = Math.max(0, connection.readyUs - nowUs);
     const passage = path.hasQueues ? path.enqueue(packet, link, nowUs + delayUs, false) : undefined;
@@ -213,7 +206,7 @@ export class StreamTransport {
       const isLost = path.loses(packet, link, hash, ordinal, attempt);
       const flip = isLost ? 0 : path.flip(packet, link, hash, ordinal, attempt);
       if (!isLost && (flip === 0 || !hasChecksums)) {
-        if (flip !== 0) sent = this.#network.corrupted(packet, flip, connection, sequence);
+        if (flip !== 0) sent = this.#wire.corrupted(packet, flip, connection, sequence);
         break;
       }
       // The receiver discards a segment with a wrong checksum (RFC 9293 §3.1).
@@ -234,11 +227,6 @@ export class StreamTransport {
       if (extraUs > 0) fault.affected += 1;
       delayUs += extraUs;
     }
-    this.#network.deliver(sent, delayUs, this.#network.tie(packet, hash, ordinal), passage);
-  }
-
-  #sever(packet: Packet): void {
-    this.#network.counters.severed += 1;
-    this.#network.lose(packet, 'reset');
+    this.#wire.deliver(sent, delayUs, this.#wire.tie(packet, hash, ordinal), passage);
   }
 }

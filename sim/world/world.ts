@@ -27,10 +27,11 @@ import type { SimulatedTimer } from './host.ts';
 import type { PendingDiskOperation } from './host-disk.ts';
 import { Machine } from './machine.ts';
 import type { Membership } from './membership.ts';
-import { Network, type NetworkContext } from './network.ts';
+import { Network } from './network.ts';
 import type { Packet } from './packet.ts';
 import type { BuggifySpec, ClockSpec, DiskSpec, NetworkSpec } from './spec.ts';
 import { TimeService } from './time-service.ts';
+import type { NetworkContext } from './wire.ts';
 
 export interface WorldSpec {
   readonly network: NetworkSpec;
@@ -159,7 +160,7 @@ export class World implements WorldContext, NetworkContext, EventHandler {
       atomicRenames: spec.disk.renames !== 'torn',
     };
     this.ledger = new DamageLedger(this.servers, choices);
-    this.network = new Network(spec.network, this.names, choices, this, spec.ties);
+    this.network = new Network(spec.network, this);
     const shared = new StoredFiles(this.diskTraits);
     this.machines = hosts.map(
       ({ id, program, sharesDisk }, index) =>
@@ -311,7 +312,7 @@ export class World implements WorldContext, NetworkContext, EventHandler {
   #deliver(machine: Machine, packet: Packet): boolean {
     if (!this.network.arrive(packet)) return false;
     this.fingerprint.add(packet.hash);
-    this.#record('deliver', machine.index, () => this.network.describe(packet));
+    this.#record('deliver', machine.index, () => this.network.wire.describe(packet));
     if (this.#subscribers.length > 0)
       for (const subscriber of this.#subscribers) subscriber.arrival?.(packet);
     return machine.receive(packet);

@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
 import type { Outcome } from '../../sim/run/outcome.ts';
-import type { SweepReason } from '../../sim/run/reason.ts';
 import type { AtLeast, Expectation } from '../../sim/scenario/index.ts';
 import { judgeSweep } from '../../sim/search/sweep.ts';
+import type { SweepReason } from '../../sim/search/sweep-result.ts';
 import type { NemesisSpec } from '../../sim/world/spec.ts';
 import { scenarioOf } from '../run/fixture.ts';
 

@@ -88,7 +88,7 @@ describe('with checksums', () => {
     const { corrupted, delivered, lost } = world.network.counters;
     expectRate(corrupted, [1, 5], 4_000);
     expect([delivered, lost, times('n1>n2').length]).toEqual([4_000 - corrupted, 0, 4_000 - corrupted]);
-    expect(world.network.vanished).toBe(corrupted);
+    expect(world.network.wire.vanished).toBe(corrupted);
   });
 
   test('a packet that a partition drops does not count as corrupt', async () => {
@@ -123,7 +123,7 @@ describe('without checksums', () => {
     expect(world.network.counters).toMatchObject({ delivered: 300, corrupted: wrong.length });
     for (const ask of wrong) expect(differences(ask, asked)).toHaveLength(1);
     expect(asked).toEqual({ key: 'x', value: 7 });
-    expect(world.network.vanished).toBe(0);
+    expect(world.network.wire.vanished).toBe(0);
   });
 
   test('a packet fault can corrupt packets, too', async () => {

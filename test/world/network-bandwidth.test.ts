@@ -51,7 +51,7 @@ describe('a link with limited bandwidth', () => {
     const { world, arrivals, trace } = await burst(10, { bandwidth: { ...megabyte, queueBytes: 4_000 } });
     expect(arrivals).toEqual([2, 3, 4, 5].map((time) => time * ms));
     expect(world.network.counters).toMatchObject({ sent: 11, delivered: 5, overflowed: 6, lost: 0 });
-    expect(world.network.vanished).toBe(6);
+    expect(world.network.wire.vanished).toBe(6);
     const reasons = trace.flatMap((event) => (event.type === 'lost' ? [event.why] : []));
     expect(reasons).toEqual(Array(6).fill('overflowed'));
   });

@@ -13,11 +13,11 @@ import {
 import { type Host, type HostId, type Random, TimedOut } from '../../../protocols/host.ts';
 import type { History } from '../../check/index.ts';
 import { formatDuration, parseDuration } from '../../scenario/index.ts';
+import type { Question, Reply, Session } from '../../scenario/session.ts';
 import { alarm } from '../../world/host.ts';
 import type { Incarnation } from '../../world/incarnation.ts';
 import type { Machine } from '../../world/machine.ts';
 import type { Output } from '../../world/process-host.ts';
-import type { Question, Reply, Session } from '../recorder.ts';
 import { type Driver, type DriverContext, testCheck } from './driver.ts';
 import { connectionOn } from './test-connection.ts';
 import { TestFaults } from './test-faults.ts';

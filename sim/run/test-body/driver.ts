@@ -4,9 +4,9 @@ import type { OptionValues } from '../../../protocols/options.ts';
 import type { Protocol } from '../../../protocols/protocol.ts';
 import type { History, Verdict, Violation } from '../../check/index.ts';
 import { testHostId } from '../../scenario/hosts.ts';
+import type { Session } from '../../scenario/session.ts';
 import type { Faults } from '../../world/faults/faults.ts';
 import type { World, WorldHost } from '../../world/world.ts';
-import type { Session } from '../recorder.ts';
 
 /** The check that a run violates if its driver fails or does not finish. */
 export const testCheck = 'test';

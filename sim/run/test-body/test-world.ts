@@ -3,9 +3,9 @@ import type { ClientKind, KvClient } from '../../../protocols/clients.ts';
 import type { Host, HostId, Random } from '../../../protocols/host.ts';
 import type { History } from '../../check/index.ts';
 import type { ScenarioFile } from '../../scenario/index.ts';
+import type { Question, Reply } from '../../scenario/session.ts';
 import type { Output } from '../../world/process-host.ts';
 import type { Fault, Storage } from '../../world/spec.ts';
-import type { Question, Reply } from '../recorder.ts';
 
 /** A duration of virtual time: milliseconds, or text with a unit, such as `2s` or `150ms`. */
 export type VirtualTime = number | string;

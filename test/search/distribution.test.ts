@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { Distribution } from '../../sim/run/distribution.ts';
+import { Distribution } from '../../sim/search/distribution.ts';
 
 const of = (values: readonly number[]): Distribution => {
   const distribution = new Distribution();

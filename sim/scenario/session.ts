@@ -1,0 +1,37 @@
+/** How workloads record what their clients do. */
+
+/** An operation that a client asks for. */
+export interface Question {
+  /** The function, as the model names it: `get`, `put`, `cas` and so on. */
+  readonly f: string;
+  /** Operations on different keys are checked independently. */
+  readonly key?: string;
+  /** The argument, such as the value to write. */
+  readonly value?: unknown;
+}
+
+/** The answer, as the model expects it: the value read, or whether a conditional operation took effect. */
+export interface Reply {
+  readonly value?: unknown;
+  readonly ok?: boolean;
+}
+
+/**
+ * Records the operations of one client in the history that checks judge. It lasts until the client's machine restarts, and performs
+ * one operation at a time.
+ *
+ * @example
+ * ```ts
+ * import type { Session } from 'skerry';
+ *
+ * const read = (session: Session, get: (key: string) => Promise<unknown>) =>
+ *   session.operate({ f: 'get', key: 'x' }, async () => ({ value: await get('x') }));
+ * ```
+ */
+export interface Session {
+  /**
+   * Performs an operation and records it: `ok` with the reply, `fail` if it was refused, `info` (outcome unknown) for any
+   * other error. Never rejects. Resolves with undefined unless the operation was ok, and not at all if the client is killed.
+   */
+  operate(question: Question, run: () => Promise<Reply>): Promise<Reply | undefined>;
+}

@@ -1,0 +1,146 @@
+/** Numbers that describe single runs, and how they are distributed over the seeds of a sweep. */
+import type { Service, ServiceByPeriod } from '../check/index.ts';
+import type { Outcome } from '../run/outcome.ts';
+import { Distribution } from './distribution.ts';
+import type { GapOfSeed, Percentiles, SweepAvailability } from './sweep-result.ts';
+
+/** Percentiles over all runs that have a number, by its name. Aborted runs have none. */
+export function metricsOf(outcomes: readonly Outcome[]): Record<string, Percentiles> {
+  const distributions = new Map<string, Distribution>();
+  for (const outcome of outcomes) {
+    if (outcome.isLost) continue;
+    for (const [name, value] of metricsIn(outcome)) {
+      const distribution = distributions.get(name) ?? new Distribution();
+      distributions.set(name, distribution);
+      distribution.add(value);
+    }
+  }
+  return Object.fromEntries(
+    [...distributions].map(([name, distribution]): [string, Percentiles] => [
+      name,
+      {
+        seeds: distribution.size,
+        p10: distribution.percentile(10)!,
+        p50: distribution.percentile(50)!,
+        p90: distribution.percentile(90)!,
+        p99: distribution.percentile(99)!,
+        max: distribution.percentile(100)!,
+      },
+    ]),
+  );
+}
+
+function* metricsIn(outcome: Outcome): Generator<readonly [name: string, value: number]> {
+  const { operations, virtualUs, messages, syncs, availability, figures = {}, exposed = {} } = outcome;
+  if (virtualUs > 0) yield ['operationsPerSecond', (operations.ok * 1_000_000) / virtualUs];
+  if (operations.ok > 0) {
+    yield ['messagesPerOperation', messages.sent / operations.ok];
+    if (syncs !== undefined) yield ['syncsPerOperation', syncs / operations.ok];
+  }
+  if (availability !== undefined) yield* served(availability.overall);
+  for (const [name, value] of Object.entries(figures)) yield [`figures.${name}`, value];
+  for (const [name, value] of Object.entries(exposed)) yield [`exposed.${name}`, value];
+}
+
+function* served(overall: ServiceByPeriod): Generator<readonly [name: string, value: number]> {
+  for (const period of ['faultFree', 'faults'] as const) {
+    const service = overall[period];
+    if (service === undefined) continue;
+    const { operations, inTime, latencyUsP50, latencyUsP99, gapUs } = service;
+    yield [`${period}.available`, inTime / operations];
+    if (latencyUsP50 !== null) yield [`${period}.latencyUsP50`, latencyUsP50];
+    if (latencyUsP99 !== null) yield [`${period}.latencyUsP99`, latencyUsP99];
+    yield [`${period}.longestGapUs`, gapUs];
+  }
+}
+
+/** Undefined if the clients called nothing in any run. */
+export function combinedAvailability(outcomes: readonly Outcome[]): SweepAvailability | undefined {
+  let withinUs: number | undefined;
+  const overall = new CombinedPeriods();
+  const byClient = new Map<string, CombinedPeriods>();
+  const gaps: { readonly place: number; readonly lengthUs: number }[] = [];
+  for (const [place, { availability }] of outcomes.entries()) {
+    if (availability === undefined) continue;
+    withinUs ??= availability.withinUs;
+    overall.add(availability.overall);
+    for (const { client, ...service } of availability.clients) {
+      const own = byClient.get(client) ?? new CombinedPeriods();
+      byClient.set(client, own);
+      own.add(service);
+    }
+    const { fromUs, toUs } = availability.longestGap;
+    gaps.push({ place, lengthUs: toUs - fromUs });
+  }
+  if (withinUs === undefined) return undefined;
+  gaps.sort((left, right) => left.lengthUs - right.lengthUs);
+  const gapAt = (rank: number): GapOfSeed => {
+    const { seed, availability } = outcomes[gaps[rank]!.place]!;
+    return { seed, ...availability!.longestGap };
+  };
+  return {
+    withinUs,
+    overall: overall.result(),
+    clients: [...byClient]
+      .sort(([left], [right]) => (left.length - right.length || left < right ? -1 : 1))
+      .map(([client, periods]) => ({ client, ...periods.result() })),
+    longestGap: gapAt(gaps.length - 1),
+    medianGap: gapAt(Math.floor((gaps.length - 1) / 2)),
+  };
+}
+
+class CombinedPeriods {
+  readonly #faultFree = new CombinedService();
+  readonly #faults = new CombinedService();
+
+  add({ faultFree, faults }: ServiceByPeriod): void {
+    if (faultFree) this.#faultFree.add(faultFree);
+    if (faults) this.#faults.add(faults);
+  }
+
+  result(): ServiceByPeriod {
+    const [faultFree, faults] = [this.#faultFree.result(), this.#faults.result()];
+    return { ...(faultFree && { faultFree }), ...(faults && { faults }) };
+  }
+}
+
+/** Sums and medians over all runs, in memory that does not grow with their number. */
+class CombinedService {
+  #operations = 0;
+  #inTime = 0;
+  readonly #latenciesUsP50 = new Distribution();
+  readonly #latenciesUsP99 = new Distribution();
+  #latencyUsMax: number | null = null;
+  #longest: Service | undefined;
+
+  add(service: Service): void {
+    const { operations, inTime, latencyUsP50, latencyUsP99, latencyUsMax, gapUs } = service;
+    this.#operations += operations;
+    this.#inTime += inTime;
+    if (latencyUsP50 !== null) this.#latenciesUsP50.add(latencyUsP50);
+    if (latencyUsP99 !== null) this.#latenciesUsP99.add(latencyUsP99);
+    if (latencyUsMax !== null) this.#latencyUsMax = Math.max(this.#latencyUsMax ?? 0, latencyUsMax);
+    if (this.#longest === undefined || gapUs > this.#longest.gapUs) this.#longest = service;
+  }
+
+  /** Undefined if nothing was added. */
+  result(): Service | undefined {
+    if (this.#longest === undefined) return undefined;
+    const { gapUs, gapFromUs } = this.#longest;
+    return {
+      operations: this.#operations,
+      inTime: this.#inTime,
+      latencyUsP50: this.#latenciesUsP50.percentile(50),
+      latencyUsP99: this.#latenciesUsP99.percentile(50),
+      latencyUsMax: this.#latencyUsMax,
+      gapUs,
+      gapFromUs,
+    };
+  }
+}
+
+/** The lower median, if the number of values is even; 0 without any. */
+export function median(values: readonly number[]): number {
+  const sorted = [...values].sort((left, right) => left - right);
+  return sorted[Math.floor((sorted.length - 1) / 2)] ?? 0;
+}

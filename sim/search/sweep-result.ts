@@ -1,0 +1,113 @@
+/** The results of sweeps, as plain data. */
+import type { Availability } from '../check/index.ts';
+import type { GapInRun, Outcome } from '../run/outcome.ts';
+import type { RunReason } from '../run/reason.ts';
+import type { FaultKind } from '../world/spec.ts';
+import type { Coverage } from './coverage.ts';
+
+/** How far an exhaustive exploration got. */
+export interface Explored {
+  /** Every run that differs from the fault-free one in up to this many choices was made; absent if not even the fault-free one was. */
+  readonly changes?: number;
+  /** How many runs with one more change there are, and how many of them were made; absent if no more were asked for. */
+  readonly next?: { readonly runs: number; readonly done: number };
+}
+
+/** The result of a scenario with many seeds. */
+export interface Sweep {
+  /** The name of the scenario in reports: `raft/partition`. */
+  readonly scenario: string;
+  /** The file, as given. Used in suggested commands. */
+  readonly file: string;
+  /** In the order of the seeds. */
+  readonly outcomes: readonly Outcome[];
+  readonly verdict: 'passed' | 'failed' | 'inconclusive';
+  /** Whether the scenario's `expect` was met. */
+  readonly expected: boolean;
+  /** Why the verdict is inconclusive, or not the expected one. */
+  readonly reasons: readonly SweepReason[];
+  readonly medians: Medians;
+  /** Of an exhaustive exploration: how far it got. */
+  readonly explored?: Explored;
+  /** What the runs have exercised, if that was measured. */
+  readonly coverage?: Coverage;
+  /** How well clients were served in all runs. Absent if they called nothing. */
+  readonly availability?: SweepAvailability;
+  /** In how many runs each coverage point was true, by name. */
+  readonly sometimes: Readonly<Record<string, number>>;
+  /**
+   * Rates, latencies, and numbers that checks have measured (`figures.…`) or servers exposed at the end (`exposed.…`): percentiles
+   * over the runs, by name.
+   */
+  readonly metrics: Readonly<Record<string, Percentiles>>;
+}
+
+/** Values are rounded to three digits if there are more than 1,000 seeds. */
+export interface Percentiles {
+  /** The number of runs that have a value. */
+  readonly seeds: number;
+  readonly p10: number;
+  readonly p50: number;
+  readonly p90: number;
+  readonly p99: number;
+  readonly max: number;
+}
+
+/**
+ * Numbers of operations are sums over all runs. The 50th and 99th percentiles are medians of those of the runs. The maximum
+ * latency and the gaps are the largest of any run.
+ */
+export interface SweepAvailability extends Availability {
+  readonly longestGap: GapOfSeed;
+  /** The longest gap in the median run. */
+  readonly medianGap: GapOfSeed;
+}
+
+/** A time without a successful operation, and the run that had it. */
+export interface GapOfSeed extends GapInRun {
+  readonly seed: string;
+}
+
+/** The medians over all runs of a sweep. */
+export interface Medians {
+  /** Successful operations. */
+  readonly operations: number;
+  /** The proportion of operations that overlapped another one on the same key, from 0 to 1. */
+  readonly overlapping: number;
+  readonly faults: number;
+  readonly events: number;
+  readonly virtualUs: number;
+}
+
+/** Why a sweep is inconclusive, or does not have the expected verdict. */
+export type SweepReason =
+  | { readonly type: 'no-seeds' }
+  /** The sweep ran in parts, and the results of these, from 1, are missing. */
+  | { readonly type: 'missing-shards'; readonly shards: readonly number[]; readonly of: number }
+  /** Too many runs are inconclusive. `aborted-seeds`: some runs were aborted; one is enough. */
+  | {
+      readonly type: 'inconclusive-seeds' | 'aborted-seeds';
+      readonly unknown: number;
+      readonly seeds: number;
+      readonly first: { readonly seed: string; readonly reasons: readonly RunReason[] };
+    }
+  /** The median over all seeds is below what the scenario requires (`atLeast`). `overlapping` is a proportion from 0 to 1. */
+  | {
+      readonly type: 'too-few';
+      readonly of: 'operations' | 'overlapping' | 'faults';
+      readonly median: number;
+      readonly required: number;
+    }
+  /** A coverage point was true in no run. */
+  | { readonly type: 'never-true'; readonly check: string; readonly seeds: number }
+  /** The nemesis may use this kind of fault, but it had an effect in no run. */
+  | { readonly type: 'idle-nemesis'; readonly kind: FaultKind; readonly seeds: number }
+  /** A violation, perhaps of a certain check, was expected. */
+  | { readonly type: 'not-broken'; readonly expected?: string }
+  /** A run violated another check than expected. */
+  | {
+      readonly type: 'other-check';
+      readonly seed: string;
+      readonly check: string;
+      readonly expected: string;
+    };
