@@ -37,6 +37,9 @@ interface Layer {
 }
 
 
+/** What a protocol is to the simulator. */
+const interfaces = ['protocols/clients.ts', 'protocols/host.ts', 'protocols/options.ts', 'protocols/protocol.ts'];
+
 /** A file belongs to the first layer that contains its path. */
 const layers: readonly Layer[] = [
   {
@@ -61,32 +64,56 @@ const layers: readonly Layer[] = [
     isPortable: true,
   },
   {
+    name: 'sim/scenario',
+    at: ['sim/scenario/'],
+    mayImport: ['sim/kernel', 'sim/world', 'sim/check', ...interfaces, 'yaml', 'zod'],
+    isPortable: true,
+  },
+  {
+    name: 'sim/run',
+    at: ['sim/run/'],
+    mayImport: ['sim/kernel', 'sim/world', 'sim/check', 'sim/scenario', ...interfaces],
+    isPortable: true,
+  },
+  {
     name: 'sim/search',
-    at: ['sim/scenario/', 'sim/run/', 'sim/search/', 'sim/explain/'],
-    mayImport: [
-      ...['sim/kernel', 'sim/world', 'sim/check', 'protocols/clients.ts', 'protocols/host.ts'],
-      ...['protocols/options.ts', 'protocols/protocol.ts', 'yaml', 'zod'],
-    ],
+    at: ['sim/search/'],
+    mayImport: ['sim/kernel', 'sim/world', 'sim/check', 'sim/scenario', 'sim/run'],
+    mayImportTypes: interfaces,
+    isPortable: true,
+  },
+  {
+    name: 'sim/explain',
+    at: ['sim/explain/'],
+    mayImport: ['sim/kernel', 'sim/world', 'sim/check', 'sim/scenario', 'sim/run', 'sim/search'],
     isPortable: true,
   },
   {
     name: 'sim/index',
     at: ['sim/index.ts'],
-    mayImport: ['sim/kernel', 'sim/world', 'sim/check', 'sim/search', 'protocols/clients.ts'],
-    mayImportTypes: ['protocols/host.ts', 'protocols/options.ts', 'protocols/protocol.ts'],
+    mayImport: ['sim/kernel', 'sim/world', 'sim/check', 'sim/scenario', 'sim/run', 'sim/search', 'sim/explain'],
+    mayImportTypes: interfaces,
     isPortable: true,
   },
+  { name: 'sim/installation', at: ['sim/installation.ts'], mayImport: ['node:'], isPortable: false },
+  { name: 'sim/guards', at: ['sim/guards/'], mayImport: ['sim/kernel', 'sim/installation', 'node:'], isPortable: false },
   {
     name: 'sim/loader',
-    at: ['sim/guards/', 'sim/loader/', 'sim/threads/'],
-    mayImport: ['sim/kernel', 'node:', 'acorn', 'acorn-walk', 'esbuild', 'zod'],
-    mayImportTypes: ['sim/search'],
+    at: ['sim/loader/'],
+    mayImport: ['sim/guards', 'sim/installation', 'node:', 'esbuild'],
+    mayImportTypes: ['sim/scenario', 'sim/search'],
+    isPortable: false,
+  },
+  {
+    name: 'sim/threads',
+    at: ['sim/threads/'],
+    mayImport: ['sim/kernel', 'sim/loader', 'sim/installation', 'node:'],
     isPortable: false,
   },
   {
     name: 'sim/process',
     at: ['sim/process/'],
-    mayImport: ['sim/loader', 'protocols/host.ts', 'node:', 'acorn', 'acorn-walk', 'esbuild'],
+    mayImport: ['sim/guards', 'sim/loader', 'sim/installation', 'protocols/host.ts', 'node:', 'acorn', 'acorn-walk', 'esbuild'],
     mayImportTypes: ['sim/world'],
     isPortable: false,
   },
@@ -126,7 +153,7 @@ const layers: readonly Layer[] = [
     at: ['reports/page/'],
     // Its simulator contains the engine and all protocols.
     mayImport: [
-      ...['reports', 'sim/kernel', 'sim/check', 'sim/search', 'scenarios', 'protocols/clients.ts'],
+      ...['reports', 'sim/kernel', 'sim/check', 'sim/scenario', 'sim/run', 'sim/search', 'sim/explain', 'scenarios', 'protocols/clients.ts'],
       ...['preact', 'preact/hooks'],
     ],
     mayImportTypes: ['sim/index'],
@@ -305,17 +332,9 @@ const layerGraph = (sources: readonly Source[]): Graph =>
     ]),
   );
 
-/** Without dynamic imports. */
+/** Imports of types and dynamic imports count, too. */
 const fileGraph = (sources: readonly Source[]): Graph =>
-  new Map(
-    sources.map((source) => [
-      source.path,
-      importsOf(source)
-        .filter(({ isLazy }) => !isLazy)
-        .filter(({ isType, target }) => !(isType && [source.path, target].every(isPartOfWorld)))
-        .map(({ target }) => target),
-    ]),
-  );
+  new Map(sources.map((source) => [source.path, importsOf(source).map(({ target }) => target)]));
 
 /** Sets of nodes that all lead to each other (Tarjan, *Depth-First Search and Linear Graph Algorithms*, 1972). */
 function cyclesIn(graph: Graph): string[][] {
@@ -341,9 +360,6 @@ function cyclesIn(graph: Graph): string[][] {
   for (const node of graph.keys()) if (!places.has(node)) visit(node);
   return cycles.sort();
 }
-
-/** The parts of a world refer to each other: calls to packets, packets to connections, connections to calls. */
-const isPartOfWorld = (path: string): boolean => path.startsWith('sim/world/');
 
 async function allSources(): Promise<Source[]> {
   const sources: Source[] = [];
@@ -403,7 +419,10 @@ describe('each rule detects violations', () => {
       `export { raft } from '../../scenarios/catalogue.ts';`,
       'scenarios/catalogue.ts, of scenarios',
     ],
-    ['sim/loader/x.ts', `import { simulate } from '../run/run.ts';`, 'more than types from sim/run/run.ts'],
+    ['sim/loader/x.ts', `import { simulate } from '../search/simulate.ts';`, 'more than types from sim/search/simulate.ts'],
+['sim/run/x.ts', `import type { Sweep } from '../search/sweep-result.ts';`, 'of sim/search'],
+['sim/scenario/x.ts', `import type { Outcome } from '../run/outcome.ts';`, 'of sim/run'],
+['sim/guards/x.ts', `import { bundle } from '../loader/bundle.ts';`, 'of sim/loader'],
     ['scenarios/x.ts', `import { Loop } from '../sim/kernel/loop.ts';`, 'sim/kernel/loop.ts, of sim/kernel'],
     ['reports/x.ts', `import { timeline } from '../sim/index.ts';`, 'more than types from sim/index.ts'],
     ['reports/x.ts', `import chalk from 'chalk';`, '"chalk"'],
@@ -415,7 +434,7 @@ describe('each rule detects violations', () => {
   });
 
   test('type imports are allowed where the table says so', () => {
-    const text = `import { type Outcome } from '../search/outcome.ts';\nexport type { Tape } from '../kernel/choices.ts';`;
+    const text = `import { type Outcome } from '../search/outcome.ts';\nexport type { Scenario } from '../scenario/index.ts';`;
     expect(verdict(importsWhatItMay, 'sim/loader/x.ts', text)).toBe('');
   });
 
@@ -477,6 +496,6 @@ describe('each rule detects violations', () => {
       sourceOf('sim/search/d.ts', `const c = await import('./c.ts');`),
     ];
     expect(cyclesIn(layerGraph(sources))).toEqual([['sim/kernel', 'sim/search', 'sim/world']]);
-    expect(cyclesIn(fileGraph(sources))).toEqual([['sim/kernel/a.ts', 'sim/search/c.ts', 'sim/world/b.ts']]);
+    expect(cyclesIn(fileGraph(sources))).toEqual([['sim/kernel/a.ts', 'sim/search/c.ts', 'sim/search/d.ts', 'sim/world/b.ts']]);
   });
 });

@@ -8,7 +8,7 @@
  */
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { parseArgs } from 'node:util';
-import { loadScenario, sweep, WorkerPool } from '../dist/main.js';
+import { listStrategies, loadScenario, sweep, WorkerPool } from '../dist/main.js';
 import { plantedBugs, scenarioFiles, searchFor } from './plant.mjs';
 
 const { values: given } = parseArgs({
@@ -19,18 +19,6 @@ const { values: given } = parseArgs({
   },
 });
 const { version } = JSON.parse(readFileSync('package.json', 'utf8'));
-/** What a seed ends with, and what that means. */
-const strategies = [
-  { suffix: '', name: 'random', about: 'Faults start at random times.' },
-  { suffix: '+events', name: 'events', about: 'Half of the faults wait for an event.' },
-  { suffix: '+priorities', name: 'priorities', about: 'A few activities fall far behind the others.' },
-  { suffix: '+firsts', name: 'firsts', about: 'Like events, and faults follow the first event of a kind.' },
-  {
-    suffix: '+majorities',
-    name: 'majorities',
-    about: 'Only a bare majority is connected, and it keeps changing.',
-  },
-];
 /** For one bug and one strategy. */
 const seedsMax = 128;
 /** Branches are tried on the bugs that take most seeds. */
@@ -41,6 +29,7 @@ const memory = '.skerry/zoo.json';
 const known = existsSync(memory) ? JSON.parse(readFileSync(memory, 'utf8')) : {};
 const pool = new WorkerPool();
 const scenarios = await Promise.all(scenarioFiles.map(load));
+const strategies = listStrategies(scenarios.map(({ scenario }) => scenario));
 const isBad = ({ file }) => file.startsWith('scenarios/zoo/');
 const rows = [];
 for (const bad of scenarios.filter(isBad)) {

@@ -1,7 +1,7 @@
 /** `skerry ablate`: finds out which kinds of faults ever change a verdict. */
 import { type Ablation, ablationJson, ablationText } from '../../reports/index.ts';
 import { ablationRow, variantsOf } from '../index.ts';
-import { version } from '../loader/installation.ts';
+import { version } from '../installation.ts';
 import { sweep } from '../runner/engine.ts';
 import type { Loaded } from '../runner/load.ts';
 import { WorkerPool } from '../runner/worker-pool.ts';

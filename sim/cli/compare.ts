@@ -1,7 +1,7 @@
 /** `skerry compare`: how protocols, or the values of an option, do with each kind of fault. */
 import { comparisonText } from '../../reports/index.ts';
 import { byFault, type ComparisonRow, comparisonRow } from '../index.ts';
-import { version } from '../loader/installation.ts';
+import { version } from '../installation.ts';
 import { sweep } from '../runner/engine.ts';
 import type { Loaded } from '../runner/load.ts';
 import { WorkerPool } from '../runner/worker-pool.ts';

@@ -10,7 +10,7 @@ import {
 } from '../../reports/index.ts';
 import { catalogue } from '../../scenarios/catalogue.ts';
 import { type Checker, checkers, type HistoryEvent, hintFor, listed, type Workload } from '../index.ts';
-import { version } from '../loader/installation.ts';
+import { version } from '../installation.ts';
 import { type Abouts, type Driven, drive as start } from '../real/drive.ts';
 import { LineFile } from '../real/line-file.ts';
 import type { LoadFigures } from '../real/load.ts';

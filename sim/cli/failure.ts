@@ -2,7 +2,7 @@
 import { existsSync } from 'node:fs';
 import { notShrunkLines, type Replay } from '../../reports/index.ts';
 import { buildFinding, type Finding, type Nondeterminism, type Outcome, type Shrunk } from '../index.ts';
-import { version } from '../loader/installation.ts';
+import { version } from '../installation.ts';
 import { ModuleError } from '../loader/module-error.ts';
 import { runFully } from '../runner/engine.ts';
 import { shrinkFailure } from '../runner/examine.ts';

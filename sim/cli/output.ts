@@ -13,7 +13,7 @@ import {
   statusOf,
   withoutLineBreaks,
 } from '../../reports/index.ts';
-import { version } from '../loader/installation.ts';
+import { version } from '../installation.ts';
 import { writeWhole } from '../loader/whole-file.ts';
 import type { Loaded } from '../runner/load.ts';
 import type { LoadedResult } from '../runner/page.ts';

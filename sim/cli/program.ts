@@ -1,7 +1,7 @@
 /** From argv to an exit code: finds the command, parses its options, and explains errors. */
 
 import { type ParseArgsConfig, parseArgs } from 'node:util';
-import { version } from '../loader/installation.ts';
+import { version } from '../installation.ts';
 import { MissingPackageError } from '../loader/optional-packages.ts';
 import { hintFor, nearest } from '../scenario/nearest.ts';
 import { quoted, sentence } from './arguments.ts';

@@ -1,7 +1,7 @@
 /** Errors for programs that use real time, real randomness or the outside world, and the line that did it. */
 import { relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { packageRoot, runsFromSource } from '../loader/installation.ts';
+import { packageRoot, runsFromSource } from '../installation.ts';
 
 export interface NondeterminismReport {
   /** What was used: `Date.now`, `Math.random`, `fs.readFileSync` … */

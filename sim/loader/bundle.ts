@@ -11,7 +11,7 @@ import type { BuildFailure, BuildOptions, Loader, Metafile, Plugin } from 'esbui
 import type { Problem } from '../scenario/problem.ts';
 import type { Mutant } from '../search/mutation.ts';
 import { cached } from './cache.ts';
-import { resolveOwn, runsFromSource } from './installation.ts';
+import { resolveOwn, runsFromSource } from '../installation.ts';
 import { instantiable } from './instances.ts';
 import { ModuleError, near } from './module-error.ts';
 

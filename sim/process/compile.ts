@@ -12,7 +12,7 @@ import { full } from 'acorn-walk';
 import type { Plugin } from 'esbuild';
 import { inOneFile, ownPlaces, stored, withAbsoluteSources } from '../loader/bundle.ts';
 import { remembered } from '../loader/cache.ts';
-import { resolveOwn } from '../loader/installation.ts';
+import { resolveOwn } from '../installation.ts';
 import { ModuleError, near } from '../loader/module-error.ts';
 import { type ComputedNames, loader } from './computed-names.ts';
 import { withDecoratedTypes } from './decorators.ts';

@@ -5,7 +5,7 @@ import { dirname, join, resolve } from 'node:path';
 import { z } from 'zod';
 import type { Finding } from '../explain/finding.ts';
 import type { Tape } from '../kernel/choices.ts';
-import { version } from '../loader/installation.ts';
+import { version } from '../installation.ts';
 import { near } from '../loader/module-error.ts';
 import { writeWhole } from '../loader/whole-file.ts';
 import type { Outcome } from '../run/outcome.ts';

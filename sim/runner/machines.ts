@@ -9,7 +9,7 @@ import { loadProgram } from '../process/process.ts';
 import type { Catalogue } from '../scenario/catalogue.ts';
 import { type MachineSpec, type Machines, machinesProtocol } from '../scenario/scenario.ts';
 import type { ProcessHost } from '../world/process-host.ts';
-import type { Resolved } from './catalogue.ts';
+import type { LoadedModule } from '../loader/modules.ts';
 
 /**
  * Adds the programs of machines to a catalogue.
@@ -20,7 +20,7 @@ export async function loadMachines(
   catalogue: Catalogue,
   machines: Machines,
   folder: string,
-): Promise<Resolved> {
+): Promise<{ readonly catalogue: Catalogue; readonly module: LoadedModule }> {
   const entries = await Promise.all(
     Object.entries(machines).map(async ([name, spec]) => ({
       name,

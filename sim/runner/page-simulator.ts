@@ -4,7 +4,7 @@ import { dirname } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { gzipSync } from 'node:zlib';
 import type { BuildFailure, Plugin } from 'esbuild';
-import { packageRoot } from '../loader/installation.ts';
+import { packageRoot } from '../installation.ts';
 
 /** The code of a simulator for browsers, or why there is none. */
 export type PageSimulator = { readonly code: string } | { readonly obstacle: string };

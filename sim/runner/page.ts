@@ -14,7 +14,7 @@ import { excerptOf } from '../../reports/page/excerpt.ts';
 import { catalogue as builtIn } from '../../scenarios/catalogue.ts';
 import type { Lesson } from '../../scenarios/lessons/course.ts';
 import { formatScenario, type Sweep, splitModulePath } from '../index.ts';
-import { version } from '../loader/installation.ts';
+import { version } from '../installation.ts';
 import type { Loaded } from './load.ts';
 import { bundleSimulator, type PageSimulator, pageText } from './page-simulator.ts';
 

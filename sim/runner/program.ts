@@ -1,7 +1,7 @@
 /** Identifies the code that affects a run, so that failure files can tell whether it has changed. */
 import { createHash } from 'node:crypto';
 import { readdir, readFile } from 'node:fs/promises';
-import { packageRoot, runsFromSource } from '../loader/installation.ts';
+import { packageRoot, runsFromSource } from '../installation.ts';
 
 const sources = [
   'protocols/',

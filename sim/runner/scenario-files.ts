@@ -2,7 +2,7 @@
 import { readdir, stat } from 'node:fs/promises';
 import { join, normalize, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { packageRoot } from '../loader/installation.ts';
+import { packageRoot } from '../installation.ts';
 import { near } from '../loader/module-error.ts';
 import type { Problem, ProblemDetails } from '../scenario/problem.ts';
 import { isFailureFile } from './failure-file.ts';

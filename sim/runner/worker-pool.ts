@@ -1,6 +1,6 @@
 /** Keeps workers between scenarios, with all code loaded and optimized. */
 import { availableParallelism, totalmem } from 'node:os';
-import { runsFromSource } from '../loader/installation.ts';
+import { runsFromSource } from '../installation.ts';
 import { type Batch, Workers } from '../threads/workers.ts';
 import type { Job, JobResult, Shared } from './job-data.ts';
 import type { Loaded } from './load.ts';

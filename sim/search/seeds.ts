@@ -42,7 +42,7 @@ function allSeeds(choice: SeedChoice, scenario: Subject): ReadonlySet<string> {
 
 /** The seeds of a range. They take turns with the strategies that apply to the scenario. */
 export function seedsBetween(from: number, to: number, scenario: Pick<Subject, 'nemesis'>): string[] {
-  const portfolio = strategies.filter((strategy) => strategy.appliesTo(scenario)).map(formatSuffix);
+  const portfolio = listStrategies([scenario]).map(({ suffix }) => suffix);
   return Array.from({ length: to - from + 1 }, (_, index) => {
     const number = from + index;
     return `${number}${portfolio[(number + portfolio.length - 1) % portfolio.length]}`;
@@ -54,3 +54,21 @@ export function seedsToFailure(scenario: Subject & Pick<Scenario, 'expect'>): st
   const { within = failsWithinDefault } = scenario.expect.verdict === 'failed' ? scenario.expect : {};
   return seedsOf({ kind: 'range', from: 1, to: within }, scenario);
 }
+
+/**
+ * The search strategies that sweeps of these scenarios take turns with. A seed that ends with `suffix` runs with that strategy.
+ *
+ * @example
+ * ```ts
+ * import { listStrategies, loadScenario } from 'skerry';
+ *
+ * const loading = await loadScenario('scenario.yaml');
+ * if (loading.ok) console.log(listStrategies([loading.loaded.scenario]).map(({ suffix }) => `17${suffix}`));
+ * ```
+ */
+export const listStrategies = (
+  scenarios: readonly Pick<Scenario, 'nemesis'>[],
+): { readonly name: string; readonly about: string; readonly suffix: string }[] =>
+  strategies
+    .filter((strategy) => scenarios.some((scenario) => strategy.appliesTo(scenario)))
+    .map((strategy) => ({ name: strategy.name, about: strategy.about, suffix: formatSuffix(strategy) }));

@@ -14,7 +14,7 @@
 import { fileURLToPath } from 'node:url';
 import { Worker } from 'node:worker_threads';
 import { Heartbeat } from '../kernel/heartbeat.ts';
-import { runsFromSource } from '../loader/installation.ts';
+import { runsFromSource } from '../installation.ts';
 import { type ErrorData, errorAsData, type ToPool, type ToWorker, type WorkerSetup } from './job.ts';
 import { stackOf } from './thread-stack.ts';
 

@@ -14,22 +14,20 @@ export interface Import {
   /** From the root of the repository if it is relative, else the specifier. */
   readonly target: string;
   readonly isType: boolean;
-  /** `import()`: evaluated when it is called. */
-  readonly isLazy: boolean;
   readonly line: number;
 }
 
 /** Everything a file imports: static, re-exported, dynamic, and in types. */
 export function importsOf({ path, tree }: Source): Import[] {
   const imports: Import[] = [];
-  const add = (node: ts.Node, isType: boolean, isLazy = false) => {
+  const add = (node: ts.Node, isType: boolean) => {
     // Specifiers that are computed at run time are ignored.
     if (!ts.isStringLiteralLike(node)) return;
     const specifier = node.text;
     const target = specifier.startsWith('.')
       ? posix.normalize(posix.join(posix.dirname(path), specifier))
       : specifier;
-    imports.push({ specifier, target, isType, isLazy, line: lineOf(tree, node) });
+    imports.push({ specifier, target, isType, line: lineOf(tree, node) });
   };
   each(tree, (node) => {
     if (ts.isImportDeclaration(node)) add(node.moduleSpecifier, isTypeImport(node.importClause));
@@ -42,7 +40,7 @@ export function importsOf({ path, tree }: Source): Import[] {
       add(node.argument.literal, true);
     } else if (ts.isCallExpression(node) && node.expression.kind === ts.SyntaxKind.ImportKeyword) {
       const [specifier] = node.arguments;
-      if (specifier !== undefined) add(specifier, false, true);
+      if (specifier !== undefined) add(specifier, false);
     }
   });
   return imports;

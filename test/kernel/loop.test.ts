@@ -60,6 +60,21 @@ for (const way of ways) {
     expect(await new Lab().run(way)).toEqual({ reason: 'quiet' });
   });
 
+  test(`${way}: a paused run goes on with the prelude and everything that it made runnable`, async () => {
+    const log: unknown[] = [];
+    const lab = new Lab();
+    const pump = await makePump({ way });
+    lab.in(5, () => lab.loop.stop({ reason: 'paused' }));
+    lab.in(5, () => log.push('next event'));
+    expect(await lab.loop.run(pump)).toEqual({ reason: 'paused' });
+    const stop = await lab.loop.resume(pump, async () => {
+      await null;
+      log.push([lab.loop.event, lab.loop.nowUs]);
+    });
+    expect([stop, log]).toEqual([{ reason: 'quiet' }, [[0, 5], 'next event']]);
+    expect(() => lab.loop.resume(pump, () => {})).toThrow('only a paused run');
+  });
+
   test(`${way}: stop ends the run after the current event and everything that it made runnable`, async () => {
     const log: string[] = [];
     const lab = new Lab();

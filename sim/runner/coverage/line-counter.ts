@@ -3,7 +3,7 @@ import { readFile } from 'node:fs/promises';
 import { type Profiler, Session } from 'node:inspector';
 import { SourceMap } from 'node:module';
 import { fileURLToPath } from 'node:url';
-import { packageRoot } from '../../loader/installation.ts';
+import { packageRoot } from '../../installation.ts';
 import { near } from '../../loader/module-error.ts';
 
 /** The lines with code of one source file, and those that were executed. */

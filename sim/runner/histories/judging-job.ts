@@ -16,7 +16,7 @@ import {
   type JudgingReply,
   progressAt,
   type TracedViolation,
-} from './judging.ts';
+} from './judged.ts';
 
 const complaintsMax = 10;
 /** At most this many violations are returned. */

@@ -7,7 +7,7 @@ import { SourceMap } from 'node:module';
 import { resolve } from 'node:path';
 import { type Expression, getLineInfo, type Node, type PrivateIdentifier, parse, type Super } from 'acorn';
 import { simple } from 'acorn-walk';
-import { packageRoot, runsFromSource } from '../../loader/installation.ts';
+import { packageRoot, runsFromSource } from '../../installation.ts';
 import type { Mutant, MutationKind } from '../../search/mutation.ts';
 import { activeMutant } from './active-mutant.ts';
 import { replacementsIn, type Span } from './stryker.ts';

@@ -2,7 +2,7 @@
 import { randomUUID } from 'node:crypto';
 import { relative } from 'node:path';
 import type { Queue } from 'bullmq';
-import { version } from '../../loader/installation.ts';
+import { version } from '../../installation.ts';
 import type { Loaded } from '../load.ts';
 import type { JobRunner } from '../worker-pool.ts';
 import {

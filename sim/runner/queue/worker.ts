@@ -1,6 +1,6 @@
 /** Performs tasks from the queue; see `sender.ts`. */
 import type { Job as Entry, Queue } from 'bullmq';
-import { version } from '../../loader/installation.ts';
+import { version } from '../../installation.ts';
 import { ModuleError } from '../../loader/module-error.ts';
 import { errorAsData } from '../../threads/job.ts';
 import { abortedOutcome } from '../aborted.ts';

@@ -5,8 +5,8 @@ import { fileURLToPath } from 'node:url';
 /** True in tests. The published package is bundled into `dist`, with all files in one folder. */
 export const runsFromSource: boolean = import.meta.url.endsWith('.ts');
 
-/** The folder of package.json. */
-export const packageRoot = new URL(runsFromSource ? '../../' : '../', import.meta.url);
+/** The folder of package.json: the parent of both `sim` and `dist`. */
+export const packageRoot = new URL('../', import.meta.url);
 
 interface Manifest {
   readonly version: string;
