@@ -86,7 +86,7 @@ interface JsonResult extends Pick<Outcome, 'seed' | 'verdict' | 'fingerprint' | 
   /** Whether each coverage point was true in this run, by name. */
   readonly sometimes: Outcome['sometimes'];
   /** The run ended without a result: it hung, ran out of memory or could not be judged. */
-  readonly isLost?: true;
+  readonly isAborted?: true;
 }
 
 export interface JsonSweep
@@ -189,7 +189,7 @@ function jsonResult(scenario: string, outcome: Outcome, expected: boolean): Json
     ...(outcome.exposed && { exposed: outcome.exposed }),
     ...(outcome.nondeterminismSource && { escape: outcome.nondeterminismSource }),
     sometimes: outcome.sometimes,
-    ...(outcome.isLost && { isLost: true }),
+    ...(outcome.isAborted && { isAborted: true }),
   };
 }
 

@@ -1,5 +1,5 @@
 /** The state of all hosts at a time of a run, and what they had logged. */
-import type { HostNow, Outcome, TraceEvent } from '../sim/index.ts';
+import type { MachineState, Outcome, TraceEvent } from '../sim/index.ts';
 import { grouped, moment } from './numbers.ts';
 import { withoutLineBreaks } from './printable.ts';
 import { type Style, wrapped } from './style.ts';
@@ -50,12 +50,13 @@ function addTo<T>(lists: Map<string, T[]>, name: string, item: T): void {
   else list.push(item);
 }
 
-const formatCondition = ({ isUp, isPaused }: HostNow): string => (isPaused ? 'paused' : isUp ? 'up' : 'down');
+const formatCondition = ({ isUp, isPaused }: MachineState): string =>
+  isPaused ? 'paused' : isUp ? 'up' : 'down';
 
-function fieldsOf(now: HostNow): Fields {
-  const { state, lives } = now;
+function fieldsOf(now: MachineState): Fields {
+  const { state, boots } = now;
   const condition = formatCondition(now);
-  const fields = new Map([['status', lives > 1 ? `${condition}, boot ${lives}` : condition]]);
+  const fields = new Map([['status', boots > 1 ? `${condition}, boot ${boots}` : condition]]);
   if (!isRecord(state)) return fields.set('state', formatCell(state));
   const { role, ...others } = state;
   if (role !== undefined) fields.set('role', formatCell(role));

@@ -36,9 +36,13 @@ interface Layer {
   readonly isPortable: boolean;
 }
 
-
 /** What a protocol is to the simulator. */
-const interfaces = ['protocols/clients.ts', 'protocols/host.ts', 'protocols/options.ts', 'protocols/protocol.ts'];
+const interfaces = [
+  'protocols/clients.ts',
+  'protocols/host.ts',
+  'protocols/options.ts',
+  'protocols/protocol.ts',
+];
 
 /** A file belongs to the first layer that contains its path. */
 const layers: readonly Layer[] = [
@@ -91,12 +95,25 @@ const layers: readonly Layer[] = [
   {
     name: 'sim/index',
     at: ['sim/index.ts'],
-    mayImport: ['sim/kernel', 'sim/world', 'sim/check', 'sim/scenario', 'sim/run', 'sim/search', 'sim/explain'],
+    mayImport: [
+      'sim/kernel',
+      'sim/world',
+      'sim/check',
+      'sim/scenario',
+      'sim/run',
+      'sim/search',
+      'sim/explain',
+    ],
     mayImportTypes: interfaces,
     isPortable: true,
   },
   { name: 'sim/installation', at: ['sim/installation.ts'], mayImport: ['node:'], isPortable: false },
-  { name: 'sim/guards', at: ['sim/guards/'], mayImport: ['sim/kernel', 'sim/installation', 'node:'], isPortable: false },
+  {
+    name: 'sim/guards',
+    at: ['sim/guards/'],
+    mayImport: ['sim/kernel', 'sim/installation', 'node:'],
+    isPortable: false,
+  },
   {
     name: 'sim/loader',
     at: ['sim/loader/'],
@@ -113,7 +130,16 @@ const layers: readonly Layer[] = [
   {
     name: 'sim/process',
     at: ['sim/process/'],
-    mayImport: ['sim/guards', 'sim/loader', 'sim/installation', 'protocols/host.ts', 'node:', 'acorn', 'acorn-walk', 'esbuild'],
+    mayImport: [
+      'sim/guards',
+      'sim/loader',
+      'sim/installation',
+      'protocols/host.ts',
+      'node:',
+      'acorn',
+      'acorn-walk',
+      'esbuild',
+    ],
     mayImportTypes: ['sim/world'],
     isPortable: false,
   },
@@ -153,7 +179,17 @@ const layers: readonly Layer[] = [
     at: ['reports/page/'],
     // Its simulator contains the engine and all protocols.
     mayImport: [
-      ...['reports', 'sim/kernel', 'sim/check', 'sim/scenario', 'sim/run', 'sim/search', 'sim/explain', 'scenarios', 'protocols/clients.ts'],
+      ...[
+        'reports',
+        'sim/kernel',
+        'sim/check',
+        'sim/scenario',
+        'sim/run',
+        'sim/search',
+        'sim/explain',
+        'scenarios',
+        'protocols/clients.ts',
+      ],
       ...['preact', 'preact/hooks'],
     ],
     mayImportTypes: ['sim/index'],
@@ -419,10 +455,14 @@ describe('each rule detects violations', () => {
       `export { raft } from '../../scenarios/catalogue.ts';`,
       'scenarios/catalogue.ts, of scenarios',
     ],
-    ['sim/loader/x.ts', `import { simulate } from '../search/simulate.ts';`, 'more than types from sim/search/simulate.ts'],
-['sim/run/x.ts', `import type { Sweep } from '../search/sweep-result.ts';`, 'of sim/search'],
-['sim/scenario/x.ts', `import type { Outcome } from '../run/outcome.ts';`, 'of sim/run'],
-['sim/guards/x.ts', `import { bundle } from '../loader/bundle.ts';`, 'of sim/loader'],
+    [
+      'sim/loader/x.ts',
+      `import { simulate } from '../search/simulate.ts';`,
+      'more than types from sim/search/simulate.ts',
+    ],
+    ['sim/run/x.ts', `import type { Sweep } from '../search/sweep-result.ts';`, 'of sim/search'],
+    ['sim/scenario/x.ts', `import type { Outcome } from '../run/outcome.ts';`, 'of sim/run'],
+    ['sim/guards/x.ts', `import { bundle } from '../loader/bundle.ts';`, 'of sim/loader'],
     ['scenarios/x.ts', `import { Loop } from '../sim/kernel/loop.ts';`, 'sim/kernel/loop.ts, of sim/kernel'],
     ['reports/x.ts', `import { timeline } from '../sim/index.ts';`, 'more than types from sim/index.ts'],
     ['reports/x.ts', `import chalk from 'chalk';`, '"chalk"'],
@@ -496,6 +536,8 @@ describe('each rule detects violations', () => {
       sourceOf('sim/search/d.ts', `const c = await import('./c.ts');`),
     ];
     expect(cyclesIn(layerGraph(sources))).toEqual([['sim/kernel', 'sim/search', 'sim/world']]);
-    expect(cyclesIn(fileGraph(sources))).toEqual([['sim/kernel/a.ts', 'sim/search/c.ts', 'sim/search/d.ts', 'sim/world/b.ts']]);
+    expect(cyclesIn(fileGraph(sources))).toEqual([
+      ['sim/kernel/a.ts', 'sim/search/c.ts', 'sim/search/d.ts', 'sim/world/b.ts'],
+    ]);
   });
 });

@@ -1,5 +1,5 @@
 /** One event: what it changed on every machine, what caused it, and what it caused. */
-import type { FileNow, TraceEvent } from '../../sim/index.ts';
+import type { FileState, TraceEvent } from '../../sim/index.ts';
 import { traceEventText } from '../words/events.ts';
 import type { HostState, RunModel } from './model.ts';
 import { Named, seconds, short } from './text.tsx';
@@ -198,7 +198,7 @@ function leavesOf(state: object | undefined, disk: HostState['diskAfter']): Map<
   return leaves;
 }
 
-function fileText({ bytes, unsynced, end }: FileNow): string {
+function fileText({ bytes, unsynced, end }: FileState): string {
   const changes = unsynced === 1 ? '1 change' : `${unsynced} changes`;
   return `${bytes} bytes${unsynced === 0 ? '' : `, ${changes} not synced`}: ${end}`;
 }

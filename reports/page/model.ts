@@ -1,5 +1,5 @@
 /** Answers questions about a recorded run: what happened on which host, and what every host exposed at any event. */
-import type { FileNow, TraceEvent } from '../../sim/index.ts';
+import type { FileState, TraceEvent } from '../../sim/index.ts';
 import type { PageRun } from './data.ts';
 import { type Stretch, stretchesOf, TraceIndex } from './trace.ts';
 
@@ -18,7 +18,7 @@ export interface HostState {
   readonly isChanged: boolean;
 }
 
-type Disk = Readonly<Record<string, FileNow | null>>;
+type Disk = Readonly<Record<string, FileState | null>>;
 
 export class RunModel {
   readonly run: Recorded;

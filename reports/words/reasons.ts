@@ -4,7 +4,7 @@ import { counted, duration, grouped, moment, percent, virtual } from '../numbers
 
 export function reasonText(reason: RunReason | SweepReason): string {
   switch (reason.type) {
-    case 'escape':
+    case 'nondeterminism':
       return `${reason.host} used ${reason.what}, which the simulator does not control`;
     case 'limit': {
       const { limit, value, atUs } = reason;
@@ -15,8 +15,8 @@ export function reasonText(reason: RunReason | SweepReason): string {
       }[limit];
       return `the run exceeded its limit of ${what} at ${moment(atUs)}`;
     }
-    case 'lost':
-      return lostText(reason);
+    case 'aborted':
+      return abortedText(reason);
     case 'stopped':
       return `the run was stopped at ${moment(reason.atUs)}`;
     case 'check':
@@ -35,9 +35,9 @@ export function reasonText(reason: RunReason | SweepReason): string {
     }
     case 'aborted-seeds':
     case 'inconclusive-seeds': {
-      const { unknown, seeds, first } = reason;
+      const { inconclusive, seeds, first } = reason;
       const what = reason.type === 'aborted-seeds' ? 'ended without a result' : 'are unknown';
-      return `${unknown} of ${seeds} seeds ${what}; seed ${first.seed}: ${reasonsText(first.reasons)}`;
+      return `${inconclusive} of ${seeds} seeds ${what}; seed ${first.seed}: ${reasonsText(first.reasons)}`;
     }
     case 'too-few':
       return tooFewText(reason);
@@ -45,7 +45,7 @@ export function reasonText(reason: RunReason | SweepReason): string {
       return `${reason.check} was true in none of ${reason.seeds} seeds`;
     case 'idle-nemesis':
       return `${reason.kind} had no effect in any of ${reason.seeds} seeds`;
-    case 'not-broken': {
+    case 'not-failed': {
       const of = reason.expected === undefined ? '' : ` of ${reason.expected}`;
       return `expected a violation${of}, but there was none`;
     }
@@ -57,7 +57,7 @@ export function reasonText(reason: RunReason | SweepReason): string {
 export const reasonsText = (reasons: readonly (RunReason | SweepReason)[]): string =>
   reasons.map(reasonText).join('; ');
 
-function lostText({ cause, text, where }: Extract<RunReason, { type: 'lost' }>): string {
+function abortedText({ cause, text, where }: Extract<RunReason, { type: 'aborted' }>): string {
   switch (cause) {
     case 'error':
       return where === undefined ? `skerry failed: ${text}` : `${where} threw ${text}`;

@@ -215,7 +215,7 @@ async function openJournal(report: string | undefined, { terminal }: Session): P
 function codesOfErrors({ sweep }: Result, { terminal }: Session): ExitCode[] {
   const errors = sweep.outcomes
     .flatMap(({ reasons }) => reasons)
-    .flatMap((reason) => (reason.type === 'lost' && reason.cause === 'error' ? [reason] : []));
+    .flatMap((reason) => (reason.type === 'aborted' && reason.cause === 'error' ? [reason] : []));
   const bug = errors.find(({ where }) => where === undefined);
   if (bug === undefined) return errors.map(() => exitCodes.usage);
   sayInternalError(bug.stack ?? bug.text, process.argv.slice(2), terminal);

@@ -8,10 +8,10 @@ import { readFile } from 'node:fs/promises';
 import { basename, dirname, resolve, sep } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { BuildFailure, BuildOptions, Loader, Metafile, Plugin } from 'esbuild';
+import { resolveOwn, runsFromSource } from '../installation.ts';
 import type { Problem } from '../scenario/problem.ts';
 import type { Mutant } from '../search/mutation.ts';
 import { cached } from './cache.ts';
-import { resolveOwn, runsFromSource } from '../installation.ts';
 import { instantiable } from './instances.ts';
 import { ModuleError, near } from './module-error.ts';
 

@@ -61,7 +61,7 @@ export interface Outcome {
    * The run was aborted: it hung, ran out of memory or could not be judged. `events` is the number of its last
    * event; most other figures are 0.
    */
-  readonly isLost?: true;
+  readonly isAborted?: true;
   /** Only with `record: 'full'`. */
   readonly record?: RunRecord;
 }
@@ -92,7 +92,7 @@ export interface RunRecord {
   /** How the exposed states changed, in order. */
   readonly states: readonly StateChange[];
   /** Every machine at the end of the run. */
-  readonly hosts: readonly HostNow[];
+  readonly hosts: readonly MachineState[];
 }
 
 /** What one fault affected. */
@@ -112,11 +112,11 @@ export interface StateChange {
   /** The top-level fields that changed, with their new values; null if the machine exposes nothing or is down. */
   readonly fields: Readonly<Record<string, unknown>> | null;
   /** The files on its disk that changed, by name; null if a file is gone. */
-  readonly files?: Readonly<Record<string, FileNow | null>>;
+  readonly files?: Readonly<Record<string, FileState | null>>;
 }
 
 /** A file on a simulated disk. */
-export interface FileNow {
+export interface FileState {
   readonly bytes: number;
   /** The number of changes that a power failure could undo. */
   readonly unsynced: number;
@@ -125,14 +125,14 @@ export interface FileNow {
 }
 
 /** A machine at the end of a run. */
-export interface HostNow {
+export interface MachineState {
   readonly host: string;
   /** Whether it runs a role of the protocol, rather than a client. */
   readonly isServer: boolean;
   readonly isUp: boolean;
   readonly isPaused: boolean;
   /** The number of boots. */
-  readonly lives: number;
+  readonly boots: number;
   /** The state that it exposes. Absent if it exposes none or is down. */
   readonly state?: unknown;
 }

@@ -14,7 +14,7 @@ export interface UndecidedCheck {
 /** Why a run is inconclusive. */
 export type RunReason =
   /** The program used something that the simulator does not control. `Outcome.nondeterminismSource` has the details. */
-  | { readonly type: 'escape'; readonly host: string; readonly what: string }
+  | { readonly type: 'nondeterminism'; readonly host: string; readonly what: string }
   | {
       readonly type: 'limit';
       readonly limit: 'events' | 'virtualUs' | 'wallMs';
@@ -26,7 +26,7 @@ export type RunReason =
    * exited. `where` is the line of the user's module that threw; without it, an error is a bug in skerry.
    */
   | {
-      readonly type: 'lost';
+      readonly type: 'aborted';
       readonly cause: 'hang' | 'memory' | 'exit' | 'error';
       readonly text: string;
       readonly where?: string;

@@ -7,7 +7,7 @@ import type { Faults } from '../world/faults/faults.ts';
 import type { Machine } from '../world/machine.ts';
 import type { World } from '../world/world.ts';
 import { toJson } from './exposed.ts';
-import type { FileNow, HostNow, RunRecord, StateChange } from './outcome.ts';
+import type { FileState, MachineState, RunRecord, StateChange } from './outcome.ts';
 
 /** How many bytes at the end of a file are recorded. */
 const endBytes = 60;
@@ -15,7 +15,7 @@ const endBytes = 60;
 export class Recording {
   readonly trace: TraceEvent[] = [];
   readonly #changes: StateChange[] = [];
-  /** Each host's last state: every top-level field as JSON. */
+  /** Each machine's last state: every top-level field as JSON. */
   readonly #last = new Map<HostId, ReadonlyMap<string, string>>();
   readonly #files = new Map<HostId, ReadonlyMap<string, SeenFile>>();
 
@@ -58,7 +58,7 @@ export class Recording {
         hadEffect: tookEffect(),
       })),
       states: this.#changes,
-      hosts: world.machines.map((machine) => hostNow(machine, world)),
+      hosts: world.machines.map((machine) => machineState(machine, world)),
     };
   }
 
@@ -74,7 +74,7 @@ export class Recording {
 }
 
 interface SeenFile {
-  readonly file: FileNow;
+  readonly file: FileState;
   /** The last bytes, which are compared faster than their text is made. */
   readonly raw: Uint8Array;
 }
@@ -90,8 +90,8 @@ function seenNow(files: StoredFiles, name: string, last: SeenFile | undefined): 
   return isSame && end === last.file.end ? last : { file: { bytes, unsynced, end }, raw };
 }
 
-/** A host at the end of the run, as plain data. */
-function hostNow(machine: Machine, { serverMachines }: World): HostNow {
+/** A machine at the end of the run, as plain data. */
+function machineState(machine: Machine, { serverMachines }: World): MachineState {
   const { id, up, paused, boots } = machine;
   const state = machine.state();
   return {
@@ -99,7 +99,7 @@ function hostNow(machine: Machine, { serverMachines }: World): HostNow {
     isServer: serverMachines.includes(machine),
     isUp: up,
     isPaused: paused,
-    lives: boots,
+    boots,
     ...(state !== undefined && { state: JSON.parse(toJson(state)) }),
   };
 }

@@ -25,7 +25,7 @@ export function judge(run: Run, stop: Stop, nondeterminism: NondeterminismSource
   const atUs = world.nowUs;
   // This comes first, because a violation may be no more than the error that a guard has thrown.
   if (nondeterminism !== undefined) {
-    return passedUnless([{ type: 'escape', host: nondeterminism.host, what: nondeterminism.what }]);
+    return passedUnless([{ type: 'nondeterminism', host: nondeterminism.host, what: nondeterminism.what }]);
   }
   if (checks.violations.length > 0) return failed(checks.violations);
   if (stop.reason === 'limit') {

@@ -18,7 +18,7 @@ export function abortedOutcome(seed: string, loss: Loss, loaded: Loaded): Outcom
     violations: violation === undefined ? [] : [violation],
     reasons: violation === undefined ? [reasonOf(loss, loaded.module !== undefined)] : [],
     fingerprint: '0'.repeat(16),
-    isLost: true,
+    isAborted: true,
     events: loss.event,
     virtualUs: 0,
     wallMs: 0,
@@ -64,7 +64,7 @@ function reasonOf({ cause, error }: Loss, isOwnProgram: boolean): RunReason {
   const [innermost] = framesOf(stack ?? '').filter((frame) => !frame.startsWith('node:'));
   const where = isOwnProgram && innermost !== undefined ? whereIn([innermost]) : undefined;
   return {
-    type: 'lost',
+    type: 'aborted',
     cause,
     text: cause === 'error' ? `${name}: ${message}` : message,
     ...(where !== undefined && { where }),

@@ -245,7 +245,7 @@ export async function shrinkSeed(
       );
       const run = progress.read().runs;
       // A smaller run hung or ran out of memory. The search is repeated without it.
-      if (!outcome.isLost || run <= 1 || abortedRuns.length === abortedRunsMax) return { outcome, shrunk };
+      if (!outcome.isAborted || run <= 1 || abortedRuns.length === abortedRunsMax) return { outcome, shrunk };
       abortedRuns.push(run);
     }
   } finally {

@@ -24,10 +24,10 @@ export async function examine(
   repeat: () => Promise<Outcome>,
   shrink?: () => Promise<Shrunk | undefined>,
 ): Promise<Finding> {
-  if (outcome.isLost) return { outcome };
+  if (outcome.isAborted) return { outcome };
   const recorded = outcome.record === undefined ? await repeat() : outcome;
   // The record did not fit into the memory.
-  if (recorded.isLost) return { outcome };
+  if (recorded.isAborted) return { outcome };
   if (recorded.fingerprint !== outcome.fingerprint) {
     return { outcome: withoutRecord(outcome), repeatedAs: recorded.fingerprint };
   }
@@ -50,7 +50,7 @@ export async function shrinkFailure(
 ): Promise<ShrinkResult> {
   const { outcome, shrunk } = await shrinkSeed(loaded, seed, options);
   if (shrunk === undefined) {
-    if (outcome.isLost) return { outcome, obstacle: 'lost' };
+    if (outcome.isAborted) return { outcome, obstacle: 'lost' };
     if (loaded.isRealTime) return { outcome, obstacle: 'real-time' };
     return { outcome, obstacle: outcome.verdict === 'failed' ? 'script-differs' : 'holds' };
   }

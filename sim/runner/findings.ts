@@ -87,7 +87,7 @@ function worthExamining(outcomes: readonly Outcome[]): Outcome[] {
     const check = outcome.violations[0]?.check;
     if (check !== undefined && !first.has(check)) first.set(check, outcome);
   }
-  const aborted = outcomes.find(({ isLost, verdict }) => isLost && verdict === 'inconclusive');
+  const aborted = outcomes.find(({ isAborted, verdict }) => isAborted && verdict === 'inconclusive');
   return [...[...first.values()].slice(0, findingsMax), ...(aborted === undefined ? [] : [aborted])];
 }
 

@@ -56,7 +56,7 @@ export class Journal {
           onResult: (place, result) => {
             const index = missing[place]!;
             // A run that hung or ran out of memory gets another chance.
-            if (!result.outcome.isLost) this.#write(keyOf(loaded, batch.jobs[index]!), result);
+            if (!result.outcome.isAborted) this.#write(keyOf(loaded, batch.jobs[index]!), result);
             batch.onResult(index, result);
           },
         });

@@ -4,12 +4,12 @@ import { dirname, join, relative } from 'node:path';
 import { programClients } from '../../protocols/clients.ts';
 import type { Host } from '../../protocols/host.ts';
 import type { Protocol, Role } from '../../protocols/protocol.ts';
+import type { LoadedModule } from '../loader/modules.ts';
 import { clientOn } from '../process/net/client.ts';
 import { loadProgram } from '../process/process.ts';
 import type { Catalogue } from '../scenario/catalogue.ts';
 import { type MachineSpec, type Machines, machinesProtocol } from '../scenario/scenario.ts';
 import type { ProcessHost } from '../world/process-host.ts';
-import type { LoadedModule } from '../loader/modules.ts';
 
 /**
  * Adds the programs of machines to a catalogue.

@@ -93,11 +93,11 @@ class MergedSweep {
   }
 
   #note(outcome: Outcome): void {
-    const { seed, fingerprint, isLost } = outcome;
+    const { seed, fingerprint, isAborted } = outcome;
     const known = this.#outcomes.get(seed);
     // A slower machine may have ended the run.
-    if (known === undefined || (known.isLost && !isLost)) this.#outcomes.set(seed, outcome);
-    else if (!isLost && known.fingerprint !== fingerprint) {
+    if (known === undefined || (known.isAborted && !isAborted)) this.#outcomes.set(seed, outcome);
+    else if (!isAborted && known.fingerprint !== fingerprint) {
       const fingerprints = [known.fingerprint, fingerprint].sort() as [string, string];
       this.#nondeterministic.set(seed, { seed, fingerprints });
     }

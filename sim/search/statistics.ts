@@ -8,7 +8,7 @@ import type { GapOfSeed, Percentiles, SweepAvailability } from './sweep-result.t
 export function metricsOf(outcomes: readonly Outcome[]): Record<string, Percentiles> {
   const distributions = new Map<string, Distribution>();
   for (const outcome of outcomes) {
-    if (outcome.isLost) continue;
+    if (outcome.isAborted) continue;
     for (const [name, value] of metricsIn(outcome)) {
       const distribution = distributions.get(name) ?? new Distribution();
       distributions.set(name, distribution);

@@ -87,7 +87,7 @@ export type SweepReason =
   /** Too many runs are inconclusive. `aborted-seeds`: some runs were aborted; one is enough. */
   | {
       readonly type: 'inconclusive-seeds' | 'aborted-seeds';
-      readonly unknown: number;
+      readonly inconclusive: number;
       readonly seeds: number;
       readonly first: { readonly seed: string; readonly reasons: readonly RunReason[] };
     }
@@ -103,7 +103,7 @@ export type SweepReason =
   /** The nemesis may use this kind of fault, but it had an effect in no run. */
   | { readonly type: 'idle-nemesis'; readonly kind: FaultKind; readonly seeds: number }
   /** A violation, perhaps of a certain check, was expected. */
-  | { readonly type: 'not-broken'; readonly expected?: string }
+  | { readonly type: 'not-failed'; readonly expected?: string }
   /** A run violated another check than expected. */
   | {
       readonly type: 'other-check';

@@ -43,11 +43,11 @@ export function judgeSweep(
 }
 
 function abortedReasons(outcomes: readonly Outcome[]): SweepReason[] {
-  const aborted = outcomes.filter(({ isLost, verdict }) => isLost && verdict === 'inconclusive');
+  const aborted = outcomes.filter(({ isAborted, verdict }) => isAborted && verdict === 'inconclusive');
   if (aborted.length === 0) return [];
   const { seed, reasons } = aborted[0]!;
   return [
-    { type: 'aborted-seeds', unknown: aborted.length, seeds: outcomes.length, first: { seed, reasons } },
+    { type: 'aborted-seeds', inconclusive: aborted.length, seeds: outcomes.length, first: { seed, reasons } },
   ];
 }
 
@@ -62,7 +62,9 @@ function inconclusiveReasons(
   const inconclusive = outcomes.filter((outcome) => outcome.verdict === 'inconclusive');
   if (inconclusive.length * 10 > seeds) {
     const { seed, reasons } = inconclusive[0]!;
-    return [{ type: 'inconclusive-seeds', unknown: inconclusive.length, seeds, first: { seed, reasons } }];
+    return [
+      { type: 'inconclusive-seeds', inconclusive: inconclusive.length, seeds, first: { seed, reasons } },
+    ];
   }
   const { operations, overlapping, faults } = scenario.atLeast;
   const required = { operations, overlapping: overlapping[0] / overlapping[1], faults };
@@ -101,7 +103,7 @@ function unexpectedReasons(
 ): SweepReason[] {
   if (expect.verdict === 'passed') return [];
   const { by: expected } = expect;
-  if (verdict !== 'failed') return [{ type: 'not-broken', ...(expected !== undefined && { expected }) }];
+  if (verdict !== 'failed') return [{ type: 'not-failed', ...(expected !== undefined && { expected }) }];
   if (expected === undefined) return [];
   for (const { seed, violations } of failed) {
     const check = violations[0]!.check;

@@ -13,8 +13,8 @@
  */
 import { fileURLToPath } from 'node:url';
 import { Worker } from 'node:worker_threads';
-import { Heartbeat } from '../kernel/heartbeat.ts';
 import { runsFromSource } from '../installation.ts';
+import { Heartbeat } from '../kernel/heartbeat.ts';
 import { type ErrorData, errorAsData, type ToPool, type ToWorker, type WorkerSetup } from './job.ts';
 import { stackOf } from './thread-stack.ts';
 

@@ -94,7 +94,7 @@ describe('1: a violation', slow, () => {
 
   test('an expected failure that did not happen', async () => {
     const { code, report } = await reported('run', 'unbroken.yaml', '--seeds', '2');
-    expect(report.sweeps).toMatchObject([{ expected: false, reasons: [{ type: 'not-broken' }] }]);
+    expect(report.sweeps).toMatchObject([{ expected: false, reasons: [{ type: 'not-failed' }] }]);
     expect(code).toBe(1);
   });
 

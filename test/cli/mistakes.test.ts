@@ -40,7 +40,7 @@ describe('scenario files', slow, () => {
     expect(report.results).toMatchObject([
       {
         verdict: 'inconclusive',
-        reasons: [{ type: 'lost', where: expect.stringMatching(/throwing-factory\.ts:\d+/) }],
+        reasons: [{ type: 'aborted', where: expect.stringMatching(/throwing-factory\.ts:\d+/) }],
       },
       { verdict: 'passed' },
     ]);

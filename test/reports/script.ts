@@ -93,7 +93,7 @@ function fact(to: Draft, word: string, rest: readonly string[], value: string): 
         });
       }
       return;
-    case 'escape':
+    case 'nondeterminism':
       change(to, rest[0]!, {
         verdict: 'inconclusive',
         nondeterminismSource: {

@@ -2,12 +2,12 @@
 import { expect, test } from 'vitest';
 import { stateText } from '../../reports/index.ts';
 import { plainPalette } from '../../reports/palette.ts';
-import type { HostNow, Outcome } from '../../sim/index.ts';
+import type { MachineState, Outcome } from '../../sim/index.ts';
 
-const host = (name: string, state?: unknown, more: Partial<HostNow> = {}): HostNow =>
-  ({ host: name, isServer: true, isUp: true, isPaused: false, lives: 1, state, ...more }) as HostNow;
+const host = (name: string, state?: unknown, more: Partial<MachineState> = {}): MachineState =>
+  ({ host: name, isServer: true, isUp: true, isPaused: false, boots: 1, state, ...more }) as MachineState;
 
-const linesOf = (hosts: readonly HostNow[], columns?: number): string[] => {
+const linesOf = (hosts: readonly MachineState[], columns?: number): string[] => {
   const outcome = { seed: '7', virtualUs: 2_000_000, events: 1234, record: { hosts } } as unknown as Outcome;
   const style = { palette: plainPalette, nameWidth: 0, ...(columns !== undefined && { columns }) };
   return stateText('store', outcome, style).split('\n');
@@ -15,7 +15,7 @@ const linesOf = (hosts: readonly HostNow[], columns?: number): string[] => {
 
 test('hosts with the same fields share a table, whose rows are the fields', () => {
   const server = (role: string, lastIndex: number) => ({ log: { lastIndex }, votes: [], role });
-  const hosts = [host('n1', server('leader', 12)), host('n2', server('follower', 9), { lives: 3 })];
+  const hosts = [host('n1', server('leader', 12)), host('n2', server('follower', 9), { boots: 3 })];
   expect(linesOf([...hosts, host('d1', { version: 1.23456, next: undefined })])).toEqual([
     'store  seed 7 at 2.000s  1,234 events',
     '                 n1      n2',

@@ -125,7 +125,7 @@ describe('errors of programs', () => {
     });
     expect(outcome).toMatchObject({
       verdict: 'inconclusive',
-      reasons: [{ type: 'escape', host: 'n2', what: 'Date.now' }],
+      reasons: [{ type: 'nondeterminism', host: 'n2', what: 'Date.now' }],
       nondeterminismSource: { ...found, host: 'n2' },
     });
     expect(outcome.nondeterminismSource!.atUs).toBeGreaterThanOrEqual(600_000);

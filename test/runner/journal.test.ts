@@ -20,7 +20,9 @@ async function ran(journal: Journal, seeds: readonly string[], of: Loaded = load
     run: async (_, { jobs, onResult }) => {
       for (const [index, { seed }] of jobs.entries()) {
         asked.push(seed);
-        onResult(index, { outcome: { seed, isLost: seed === 'lost' || undefined } } as unknown as JobResult);
+        onResult(index, {
+          outcome: { seed, isAborted: seed === 'lost' || undefined },
+        } as unknown as JobResult);
       }
       return 'finished';
     },

@@ -14,7 +14,7 @@ test('a sweep has percentiles of rates, latencies and exposed numbers', async ()
   expect(metrics.operationsPerSecond!.max).toBeGreaterThanOrEqual(rate!);
   expect(metrics['faultFree.latencyUsP99']!.p50).toBeGreaterThan(metrics['faultFree.latencyUsP50']!.p50);
   // A run without a result has no numbers.
-  const { seeds } = judgeSweep(short, [...outcomes, { ...outcomes[0]!, isLost: true }]).metrics
+  const { seeds } = judgeSweep(short, [...outcomes, { ...outcomes[0]!, isAborted: true }]).metrics
     .operationsPerSecond!;
   expect(seeds).toBe(3);
 });

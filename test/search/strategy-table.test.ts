@@ -17,16 +17,26 @@ const pausing: Strategy = {
   about: 'The first server is paused.',
   appliesTo: () => true,
   install({ world, faults }) {
-    world.at(500_000, () => faults.start({ kind: 'pause', targets: ['n1'] }, { label: 'first', forUs: 300_000 }));
+    world.at(500_000, () =>
+      faults.start({ kind: 'pause', targets: ['n1'] }, { label: 'first', forUs: 300_000 }),
+    );
   },
 };
 
 test('an entry in the table is all that a new strategy needs', async () => {
   expect(describeUnknownStrategy('2+first-server')).toContain('events, priorities');
   add(pausing);
-  expect(listStrategies([{}]).at(-1)).toEqual({ name: 'first-server', about: pausing.about, suffix: '+first-server' });
+  expect(listStrategies([{}]).at(-1)).toEqual({
+    name: 'first-server',
+    about: pausing.about,
+    suffix: '+first-server',
+  });
   expect(seedsBetween(1, 3, {})).toEqual(['1', '2+first-server', '3']);
-  expect(parseSeed('2+first-server~5.1')).toMatchObject({ base: '2', strategy: pausing, redraws: [{ atUs: 5 }] });
+  expect(parseSeed('2+first-server~5.1')).toMatchObject({
+    base: '2',
+    strategy: pausing,
+    redraws: [{ atUs: 5 }],
+  });
   expect(describeUnknownStrategy('2+first-server')).toBeUndefined();
   expect(describeUnknownStrategy('2+last-server')).toContain('first-server');
   expect((await runOf({ seed: '2+first-server' })).faults).toEqual({ pause: 1 });

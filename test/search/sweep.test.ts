@@ -44,10 +44,10 @@ const unknown = (seed: number) =>
   outcome(seed, { verdict: 'inconclusive', reasons: [{ type: 'no-operations' }] });
 
 test('one run that ended without a result makes a sweep unknown, and is never expected', () => {
-  const reasons = [{ type: 'lost', cause: 'error', text: 'TypeError: no' }] as const;
-  const lost = outcome(100, { verdict: 'inconclusive', isLost: true, reasons });
+  const reasons = [{ type: 'aborted', cause: 'error', text: 'TypeError: no' }] as const;
+  const lost = outcome(100, { verdict: 'inconclusive', isAborted: true, reasons });
   const first = { seed: '100', reasons };
-  const reason = { type: 'aborted-seeds', unknown: 1, seeds: 100, first };
+  const reason = { type: 'aborted-seeds', inconclusive: 1, seeds: 100, first };
   expect(judgeSweep(scenario, [...held(99), lost])).toMatchObject({
     verdict: 'inconclusive',
     expected: false,
@@ -95,7 +95,7 @@ describe('a sweep is unknown', () => {
     const { verdict, expected, reasons } = judgeSweep(scenario, [...tenth, unknown(21)]);
     expect({ verdict, expected }).toEqual({ verdict: 'inconclusive', expected: false });
     const first = { seed: '19', reasons: [{ type: 'no-operations' }] };
-    expect(reasons).toEqual([{ type: 'inconclusive-seeds', unknown: 3, seeds: 21, first }]);
+    expect(reasons).toEqual([{ type: 'inconclusive-seeds', inconclusive: 3, seeds: 21, first }]);
   });
 
   test.each<[Partial<AtLeast>, Partial<SweepReason>]>([
@@ -141,7 +141,7 @@ describe('a sweep is unknown', () => {
 
 describe('a scenario that expects a violation', () => {
   const knownBad = expecting({ verdict: 'failed', by: 'election-safety' });
-  const notBroken = { type: 'not-broken', expected: 'election-safety' };
+  const notBroken = { type: 'not-failed', expected: 'election-safety' };
 
   test('is satisfied by one broken run', () => {
     const swept = judgeSweep(knownBad, [...held(9), broken(10, 'election-safety')]);
@@ -176,7 +176,7 @@ describe('a scenario that expects a violation', () => {
   test('accepts any check if it names none', () => {
     const any = expecting({ verdict: 'failed' });
     expect(judgeSweep(any, [broken(1, 'linearizable')])).toMatchObject({ expected: true, reasons: [] });
-    expect(judgeSweep(any, held(1)).reasons).toEqual([{ type: 'not-broken' }]);
+    expect(judgeSweep(any, held(1)).reasons).toEqual([{ type: 'not-failed' }]);
   });
 });
 

@@ -126,7 +126,7 @@ describe('check', () => {
     });
     const { ok, reasons } = await check({ ...split, ...expects }, { seeds: 2 });
     expect(ok).toBe(false);
-    expect(reasons).toEqual([{ type: 'not-broken', expected: 'linearizable' }]);
+    expect(reasons).toEqual([{ type: 'not-failed', expected: 'linearizable' }]);
   });
 
   test('a run that did too little does not pass', async () => {

@@ -78,4 +78,3 @@ export const progressAt = {
 } as const;
 
 export type JudgingReply = Judged | { readonly refusal: string };
-

@@ -1,9 +1,9 @@
 /** Judges the history in a file: in a worker if it is large, so that it can be watched and interrupted. */
-import type { Budget } from '../../check/verdict.ts';
-import { type Judged, type JudgingJob, type JudgingReply, progressAt } from './judged.ts';
+import type { Budget, Violation } from '../../check/verdict.ts';
 import { runsFromSource } from '../../installation.ts';
 import { checkerFrom, isModelFile } from './checkers.ts';
 import { findHistory, type HistoryPlace } from './files.ts';
+import { type Judged, type JudgingJob, type JudgingReply, progressAt } from './judged.ts';
 
 export interface JudgingOptions extends Omit<JudgingJob, 'place'> {
   /** A file, the folder of a Jepsen or Maelstrom test, or `-` for standard input. */
