@@ -27,6 +27,10 @@ export const consistencyLevels = {
   one: 'The reply of one server is enough. Reads may be old, and acknowledged writes may be lost.',
 } as const;
 
+/**
+ * What a read may return, from `strong` (linearizable) to `one` (whatever one server has). Each store offers some of
+ * these levels, and its option `consistency` explains them.
+ */
 export type Consistency = keyof typeof consistencyLevels;
 
 /** Explanations of the levels that a store offers, for its options. */
@@ -84,6 +88,7 @@ export const leveledClients = clientKind<LeveledClient>('kv');
  */
 export type Version = number | object;
 
+/** The options of a read that may be stale, but not older than a given version. */
 export interface VersionedRead extends OperationOptions {
   /** A version that `write` or `read` has returned, to this client or another one. */
   readonly atLeast?: Version;

@@ -3,7 +3,7 @@
  * suite (`test/contract`) runs against both, so that a protocol runs unmodified on either.
  *
  * A protocol takes time, randomness, files and messages from its `Host` and from nowhere else, and keeps no state in
- * module variables: many hosts, and many runs, share one process.
+ * module variables: many machines, and many runs, share one process.
  *
  * @module skerry/host
  */
@@ -14,7 +14,7 @@ export type { Message } from './message.ts';
 export * as shape from './shape.ts';
 export type { Shape };
 
-/** The name of a host, unique within a run: `n1`, `n2` … for servers, `c1`, `c2` … for clients. */
+/** The name of a machine, unique within a run: `n1`, `n2` … for servers, `c1`, `c2` … for clients. */
 export type HostId = string;
 
 /**
@@ -37,8 +37,8 @@ export type ReplyOf<W extends Wire, K extends keyof W> = Awaited<ReturnType<W[K]
 export type Shapes<W extends Wire> = { readonly [K in keyof W & string]?: Shape<RequestOf<W, K>> };
 
 /**
- * The code of a host. It is called at every boot, with empty memory and the disk as it was left. It may return at once
- * or run for as long as the host is up; its handlers and timers stay active either way.
+ * The code of a machine. It is called at every boot, with empty memory and the disk as it was left. It may return at once
+ * or run for as long as the machine is up; its handlers and timers stay active either way.
  */
 export type Program<W extends Wire = Wire> = (host: Host<W>) => void | Promise<void>;
 
@@ -50,7 +50,7 @@ export type AnyProgram = Program<any>;
  * Everything that a protocol can do to the outside world.
  *
  * After a crash the code of the old program may run on for a moment, but has no effect: nothing it sends leaves the
- * host, its timers do not fire, and its pending promises never settle.
+ * machine, its timers do not fire, and its pending promises never settle.
  *
  * @example
  * type StoreWire = {
@@ -69,7 +69,7 @@ export type AnyProgram = Program<any>;
  */
 export interface Host<W extends Wire = Wire> {
   readonly id: HostId;
-  /** All servers of the run, in the same order on every host. Includes this host if it is a server. */
+  /** All servers of the run, in the same order on every machine. Includes this machine if it is a server. */
   readonly peers: readonly HostId[];
   readonly clock: Clock;
   readonly disk: Disk;
@@ -77,7 +77,7 @@ export interface Host<W extends Wire = Wire> {
 
   /**
    * Sends a message without waiting for a reply. It may be lost, duplicated, delayed or reordered. It is dropped, and
-   * the drop is counted, if the outbox is full or no host is called `to`. A host may send to itself.
+   * the drop is counted, if the outbox is full or no machine is called `to`. A machine may send to itself.
    *
    * @example
    * for (const peer of host.peers) host.send(peer, 'heartbeat', { term });
@@ -99,7 +99,7 @@ export interface Host<W extends Wire = Wire> {
    *   throw error;
    * }
    *
-   * @throws Refused The request had no effect: it never left this host, `to` has no handler for it, or the handler
+   * @throws Refused The request had no effect: it never left this machine, `to` has no handler for it, or the handler
    * refused it.
    * @throws TimedOut The outcome is unknown: no reply in time, a lost connection, a crash, or an error in the handler.
    * @throws TypeError `request` is not a `Message`
@@ -140,10 +140,10 @@ export interface Host<W extends Wire = Wire> {
 
   /**
    * Declares what requests look like. Those that do not fit are refused before a handler sees them, so that a handler may
-   * rely on the type of its request regardless of the sender. Kinds without a shape accept any message: declare all of them on a host
+   * rely on the type of its request regardless of the sender. Kinds without a shape accept any message: declare all of them on a machine
    * that others than your own programs can reach.
    *
-   * In a simulation all hosts run your program, so a request that does not fit is also reported as an uncaught error.
+   * In a simulation all machines run your program, so a request that does not fit is also reported as an uncaught error.
    *
    * @example
    * host.accept({
@@ -171,7 +171,7 @@ export interface Host<W extends Wire = Wire> {
   mount<V extends Wire>(name: string): Host<V>;
 
   /**
-   * Publishes state for invariants, reports and operators. `view` is called after every event of this host, and once more
+   * Publishes state for invariants, reports and operators. `view` is called after every event of this machine, and once more
    * if a crash interrupts one, so it must be cheap and free of side effects. It may return live data structures instead
    * of copies: the result is not kept until the next event. A second call replaces the view.
    *
@@ -182,7 +182,7 @@ export interface Host<W extends Wire = Wire> {
 
   /**
    * Makes rare but legal behaviour common in tests, after FoundationDB's `BUGGIFY`. Returns true now and then in
-   * simulations that ask for it, and always false on a real host. Each label is active in some of the runs only.
+   * simulations that ask for it, and always false on a real machine. Each label is active in some of the runs only.
    *
    * @example
    * const batchMax = host.buggify('tiny batches') ? 1 : 100;
@@ -199,6 +199,7 @@ export interface Host<W extends Wire = Wire> {
   log(event: string, detail?: object): void;
 }
 
+/** When a `Host.call` stops waiting for its reply. The request may still take effect afterwards. */
 export interface CallOptions {
   /** Milliseconds after which the call rejects with `TimedOut`; greater than 0. */
   readonly timeoutMs: number;
@@ -224,7 +225,7 @@ export interface Clock {
   /**
    * Monotonic time since the program was booted. It never goes back, but may drift. Use it for timeouts and leases.
    *
-   * It starts over with every boot, so a time that was stored on disk or sent by another host means nothing here. A server
+   * It starts over with every boot, so a time that was stored on disk or sent by another machine means nothing here. A server
    * that recovers a lease from its disk must assume that all of it is left.
    */
   elapsed(): number;
@@ -245,13 +246,14 @@ export interface ClockInterval {
   readonly latest: number;
 }
 
+/** A task that `Clock.after` has scheduled. It does not survive a crash. */
 export interface Timer {
   /** Does nothing if the timer has fired. */
   cancel(): void;
 }
 
 /**
- * The files of this host. Names consist of letters, digits and `. _ - /`.
+ * The files of this machine. Names consist of letters, digits and `. _ - /`.
  *
  * Nothing is durable until `sync` (content) or `syncNames` (creation, renaming, removal) resolves. A crash may lose any
  * part of what was not synced. Operations on one file take effect in the order of the calls.
@@ -303,6 +305,7 @@ export interface Random {
   chance(odds: Ratio, label: string): boolean;
 }
 
+/** Why a file operation failed. `DiskError` explains each code. */
 export type DiskErrorCode = 'missing' | 'io' | 'full' | 'corrupt';
 
 const refusedBrand = Symbol.for('skerry.Refused');
@@ -396,8 +399,17 @@ export class DiskError extends Error {
 const isBranded = (error: unknown, brand: symbol): boolean =>
   typeof error === 'object' && error !== null && (error as Record<symbol, unknown>)[brand] === true;
 
+/**
+ * Whether an error is `Refused`: the request had no effect. Unlike `instanceof`, it works across realms and copies of
+ * skerry.
+ */
 export const isRefused = (error: unknown): error is Refused => isBranded(error, refusedBrand);
+/**
+ * Whether an error is `TimedOut`: the outcome is unknown. Unlike `instanceof`, it works across realms and copies of
+ * skerry.
+ */
 export const isTimedOut = (error: unknown): error is TimedOut => isBranded(error, timedOutBrand);
+/** Whether an error is a `DiskError`. Unlike `instanceof`, it works across realms and copies of skerry. */
 export const isDiskError = (error: unknown): error is DiskError => isBranded(error, diskErrorBrand);
 
 /** Whether a call failed in one of the two expected ways. Rethrow everything else: it is a bug. */

@@ -3,6 +3,34 @@ import type { Clients } from './clients.ts';
 import type { AnyProgram } from './host.ts';
 import type { OptionTable } from './options.ts';
 
+/**
+ * A distributed system that skerry can simulate: the program of each role, client libraries, and options. A module that
+ * exports one as `protocol` can be named in a scenario file.
+ *
+ * @example
+ * import type { Protocol } from 'skerry';
+ * import type { Host, HostId } from 'skerry/host';
+ *
+ * type Wire = { generate(request: null): string };
+ *
+ * function server(host: Host<Wire>) {
+ *   let count = 0;
+ *   host.on('generate', () => `${host.id}-${++count}`);
+ * }
+ *
+ * const client = (host: Host<Wire>, [first]: readonly HostId[]) => ({
+ *   generate: () => host.call(first!, 'generate', null, { timeoutMs: 300 }),
+ * });
+ *
+ * export const protocol: Protocol = {
+ *   name: 'counter',
+ *   about: 'Ids from a counter in memory.',
+ *   guarantee: 'Ids are unique until the server restarts.',
+ *   options: {},
+ *   roles: { node: { prefix: 'n', count: 1, program: () => server } },
+ *   clients: { ids: client },
+ * };
+ */
 export interface Protocol {
   readonly name: string;
   /** One line. */
@@ -14,6 +42,10 @@ export interface Protocol {
   readonly clients: Clients;
 }
 
+/**
+ * The machines of a protocol that run the same program, such as the coordinators of a commit protocol. A scenario
+ * chooses their number under `nodes`, by the name of the role.
+ */
 export interface Role {
   /** Machines of this role are called prefix + 1, 2, 3 …; usually `n`. */
   readonly prefix: string;

@@ -24,10 +24,15 @@ const shapeOf =
   (value) =>
     fits(value) ? undefined : ` is not ${what}`;
 
+/** Any string. */
 export const text = shapeOf<string>('a string', (value) => typeof value === 'string');
+/** True or false. */
 export const flag = shapeOf<boolean>('true or false', (value) => typeof value === 'boolean');
+/** Any number, whole or not. */
 export const number = shapeOf<number>('a number', (value) => typeof value === 'number');
+/** Null, for a request without content. */
 export const nothing = shapeOf<null>('null', (value) => value === null);
+/** A `Uint8Array`. */
 export const bytes = shapeOf<Uint8Array>('an array of bytes', (value) => value instanceof Uint8Array);
 /** What a key of a map may hold. */
 export const scalar = shapeOf<string | number | null>(
@@ -37,17 +42,20 @@ export const scalar = shapeOf<string | number | null>(
 /** Any message, but not a missing property. */
 export const anything = shapeOf<Message>('there', (value) => value !== undefined);
 
+/** A whole number from `min` to `max`, inclusive. */
 export const integer = (min: number, max = Number.MAX_SAFE_INTEGER) =>
   shapeOf<number>(
     max === Number.MAX_SAFE_INTEGER ? `an integer from ${min}` : `an integer from ${min} to ${max}`,
     (value) => Number.isSafeInteger(value) && (value as number) >= min && (value as number) <= max,
   );
+/** A whole number from 0, such as a term or an index. */
 export const count = integer(0);
 
 /** One of these values. */
 export const oneOf = <const V extends readonly (string | number)[]>(...values: V) =>
   shapeOf<V[number]>(values.join(' or '), (value) => values.some((one) => one === value));
 
+/** Null, or a value that fits the shape. */
 export const nullable =
   <T>(shape: Shape<T>): Shape<T | null> =>
   (value) =>
@@ -71,6 +79,7 @@ export const either =
   (value) =>
     one(value) && other(value);
 
+/** An array whose items all fit the shape. */
 export const list =
   <T>(item: Shape<T>): Shape<readonly T[]> =>
   (value) => {

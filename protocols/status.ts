@@ -12,6 +12,10 @@ export type StatusWire<S extends ServerReport> = {
   status(request: null): S;
 };
 
+/**
+ * What the servers of a store report about themselves. Each replies at its own time, so this is not a consistent
+ * snapshot.
+ */
 export interface StoreStatus<S extends ServerReport = ServerReport> {
   /** Null for servers that did not reply within `attemptTimeout`. */
   readonly servers: Readonly<Record<HostId, S | null>>;
@@ -19,6 +23,7 @@ export interface StoreStatus<S extends ServerReport = ServerReport> {
   readonly statistics: Readonly<Record<string, number>>;
 }
 
+/** Asks the servers of a store how they are doing. */
 export interface StatusClient<S extends ServerReport = ServerReport> {
   /** Asks all servers. */
   status(): Promise<StoreStatus<S>>;

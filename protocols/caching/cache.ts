@@ -27,6 +27,7 @@ export interface CacheClient {
   statistics(): Promise<Statistics>;
 }
 
+/** Clients of a store behind caches, for `world.use` and workloads. `CacheClient` has their methods and errors. */
 export const cacheClients = clientKind<CacheClient>('cache');
 
 export type Statistics = {

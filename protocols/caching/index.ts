@@ -61,6 +61,12 @@ export function cachingWith(replaced: Partial<CachingRules>) {
   } satisfies Protocol;
 }
 
+/**
+ * `caching`: caches on a ring in front of a linearizable store. No value is served for longer than its ttl, and a client
+ * never sees an older value than it has read or written before.
+ *
+ * Nishtala et al., *Scaling Memcache at Facebook*, NSDI 2013, §3.2.1 and §4.1.
+ */
 export const caching = cachingWith({});
 
 export { type CacheClient, cacheClients } from './cache.ts';

@@ -18,6 +18,7 @@ export interface ClockClient {
   stamp(): Promise<unknown>;
 }
 
+/** Clients of logical clocks, for `world.use` and workloads. `ClockClient` has their methods and errors. */
 export const clockClients = clientKind<ClockClient>('clock');
 
 interface Kind<Timestamp extends Message, Options> {
@@ -59,6 +60,12 @@ export function lamportClocksWith(rules: Partial<LogicalClock<number>>) {
   });
 }
 
+/**
+ * `clocks/lamport`: timestamps that are counters. If a happened before b, its timestamp is smaller, even across
+ * restarts.
+ *
+ * Lamport, *Time, Clocks, and the Ordering of Events in a Distributed System*, CACM 21(7), 1978.
+ */
 export const lamportClocks = lamportClocksWith({});
 
 /** Vector clocks with some of their rules replaced. */
@@ -74,6 +81,12 @@ export function vectorClocksWith(rules: Partial<LogicalClock<VectorTimestamp>>) 
   });
 }
 
+/**
+ * `clocks/vector`: timestamps with a counter for each server. a happened before b if and only if its timestamp is
+ * smaller, even across restarts.
+ *
+ * Mattern, *Virtual Time and Global States of Distributed Systems*, 1989.
+ */
 export const vectorClocks = vectorClocksWith({});
 
 /** Hybrid logical clocks with some of their rules replaced. */
@@ -90,6 +103,12 @@ export function hybridClocksWith(rules: Partial<LogicalClock<HybridTimestamp>>) 
   });
 }
 
+/**
+ * `clocks/hybrid`: timestamps that stay close to the wall clock. If a happened before b, its timestamp is smaller, even
+ * across restarts and when wall clocks jump.
+ *
+ * Kulkarni et al., *Logical Physical Clocks*, OPODIS 2014, figure 5.
+ */
 export const hybridClocks = hybridClocksWith({});
 
 export {

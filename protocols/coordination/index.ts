@@ -69,6 +69,13 @@ export function coordinationWith(
   } satisfies Protocol;
 }
 
+/**
+ * `coordination`: a store with revisions, transactions, sessions and watches, like etcd and ZooKeeper. Transactions are
+ * linearizable, and a watch delivers every change once and in order, or reports that changes are no longer kept.
+ * Available while a majority of the servers is up and connected.
+ *
+ * Hunt et al., *ZooKeeper*, USENIX ATC 2010, §2.
+ */
 export const coordination = coordinationWith({});
 
 export { type Coordination, coordinationClients, type Session, StoreClient } from './client.ts';

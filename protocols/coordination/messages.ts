@@ -27,6 +27,7 @@ export type Item = {
   readonly session: string | null;
 };
 
+/** What a transaction tests before it decides between `do` and `else`. */
 export type Condition =
   /** The key or folder has not changed after this revision. */
   | { readonly key: string; readonly revision: number }
@@ -66,6 +67,7 @@ export type Transaction = {
   readonly else?: readonly Action[] | undefined;
 };
 
+/** The reply to a transaction. */
 export type Outcome = {
   /** Whether the conditions held. */
   readonly held: boolean;
@@ -75,6 +77,7 @@ export type Outcome = {
   readonly results: readonly Result[];
 };
 
+/** What one action of a transaction returns; `Action` says which kind returns what. */
 export type Result = null | boolean | number | string | readonly Item[];
 
 /** The change of a key; null if it was deleted. */
@@ -93,6 +96,7 @@ export type StoreQuery =
     }
   | { readonly kind: 'session'; readonly session: string };
 
+/** Keys and their values, as they were at one revision of the store. */
 export type Contents = { readonly revision: number; readonly items: readonly Item[] };
 
 /** The changes up to a revision, or the last revision whose changes are gone. */
@@ -100,6 +104,7 @@ export type Changes =
   | { readonly revision: number; readonly changes: readonly Change[] }
   | { readonly compacted: number };
 
+/** The ttl of a session, how long it has been open, and how long it has left, in milliseconds; null if it is not open. */
 export type SessionInfo = { readonly ttlMs: number; readonly openMs: number; readonly leftMs: number } | null;
 
 /** A transaction that changed nothing, because of a mistake in it. */

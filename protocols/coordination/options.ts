@@ -28,4 +28,8 @@ export const coordinationOptions = {
   },
 } as const satisfies OptionTable;
 
+/**
+ * A value for every option of `coordination`, with durations in milliseconds. `coordination.options` has their meanings
+ * and defaults.
+ */
 export type CoordinationOptions = OptionsOf<typeof coordinationOptions>;

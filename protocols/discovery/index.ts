@@ -71,8 +71,20 @@ export function gossipDiscoveryWith(replaced: Partial<DiscoveryRules>) {
   } satisfies Protocol;
 }
 
+/**
+ * `discovery/gossip`: service discovery on servers that inform each other by gossip. Unless a clock is slow, no client
+ * uses an instance that stopped more than a ttl ago. Available while one server can be reached.
+ *
+ * Gray & Cheriton, *Leases*, SOSP 1989; Demers et al., *Epidemic Algorithms*, PODC 1987, §1.3.
+ */
 export const gossipDiscovery = gossipDiscoveryWith({});
 
+/**
+ * `discovery/coordination`: service discovery in a coordination service, with a session for each instance. All clients
+ * that reach the registry see the same instances. Available while a majority of the servers is up and connected.
+ *
+ * Hunt et al., *ZooKeeper*, USENIX ATC 2010, §2.4.
+ */
 export const coordinationDiscovery = (() => {
   const { instance, clients } = discoveryBy(
     (host: Host<RaftWire & InstanceWire>, servers, options: CoordinationDiscoveryOptions) => {

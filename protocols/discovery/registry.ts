@@ -15,12 +15,14 @@ export type Instance = {
   readonly metadata: Readonly<Record<string, string>>;
 };
 
+/** An instance of a service, as the registry lists it. */
 export type ListedInstance = Instance & {
   /** Unique to this registration. */
   readonly id: string;
   readonly health: Health;
 };
 
+/** How a registered instance reports its health. */
 export interface RegisterOptions {
   /**
    * Whether the instance works. It is called regularly; false, an error and no answer in time count as a failure. Without
@@ -52,6 +54,7 @@ export interface Watch {
   close(): void;
 }
 
+/** The client of service discovery: instances register with it, and their callers look them up. */
 export interface Registry {
   /**
    * Registers an instance as soon as the registry can be reached, and renews the registration until `deregister`. If this
@@ -76,4 +79,5 @@ export interface DiscoveryClients {
   request(instance: Pick<Instance, 'address'>, value: number): Promise<number>;
 }
 
+/** Clients of service discovery, for `world.use` and workloads. `DiscoveryClients` has their methods and errors. */
 export const discoveryClients = clientKind<DiscoveryClients>('discovery');

@@ -18,6 +18,7 @@ export interface ElectionClient {
   leader(): Promise<{ readonly leader: HostId; readonly term: number } | null>;
 }
 
+/** Clients of leader election, for `world.use` and workloads. `ElectionClient` has their methods and errors. */
 export const electionClients = clientKind<ElectionClient>('election');
 
 type ElectionWire = {
@@ -196,4 +197,10 @@ export function electionWith(replaced: Partial<ElectionRules>) {
   } satisfies Protocol;
 }
 
+/**
+ * `election`: leader election by majority votes, without a log. There is at most one leader in each term. A leader does
+ * not learn at once that it has been replaced, so others must reject what it does in its old term.
+ *
+ * Ongaro & Ousterhout, *In Search of an Understandable Consensus Algorithm* (extended version), 2014, §5.2.
+ */
 export const election = electionWith({});

@@ -31,6 +31,7 @@ export interface EventClient {
   consumer(topic: string, group: string): Consumer;
 }
 
+/** Clients of an event log, for `world.use` and workloads. `EventClient` has their methods and errors. */
 export const eventClients = clientKind<EventClient>('events');
 
 /** One consumer of a group. It does one thing at a time. */

@@ -9,6 +9,7 @@ export type DeadLetter = { readonly partition: string; readonly offset: number; 
 
 const deadTopicOf = (topic: string): string => `${topic}.dead`;
 
+/** Which events a consumer reads, and what it does with each. Delivery is at least once. */
 export interface Consumption {
   readonly topic: string;
   readonly group: string;

@@ -46,4 +46,11 @@ export function eventLogWith(replaced: Partial<EventRules>, replacedOfRaft: Part
   } satisfies Protocol;
 }
 
+/**
+ * `events/log`: partitioned topics and consumer groups, replicated by Raft. An acknowledged event is durable and in its
+ * partition exactly once, and all consumers see a partition in the same order. Available while a majority of the servers
+ * is up and connected.
+ *
+ * Kreps, Narkhede & Rao, *Kafka*, NetDB 2011.
+ */
 export const eventLog = eventLogWith({});

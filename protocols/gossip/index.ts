@@ -27,6 +27,12 @@ export function gossipWith(rules: Partial<TombstoneRules>) {
   } satisfies Protocol;
 }
 
+/**
+ * `gossip/map`: an eventually consistent map with a copy on every server. Of two concurrent writes, the one with the
+ * larger timestamp wins, and a deleted entry never reappears. Available on every server that is up.
+ *
+ * Demers et al., *Epidemic Algorithms for Replicated Database Maintenance*, PODC 1987, §1 and §2.
+ */
 export const gossip = gossipWith({});
 
 export { dominates, type Entry, merged, supersedes, timestampText, type VersionVector } from './entries.ts';

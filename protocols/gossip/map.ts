@@ -13,6 +13,7 @@ export interface MapClient {
   delete(key: string): Promise<void>;
 }
 
+/** Clients of an eventually consistent map, for `world.use` and workloads. `MapClient` has their methods and errors. */
 export const mapClients = clientKind<MapClient>('map');
 
 export function mapClient(

@@ -6,4 +6,5 @@ export interface IdClient {
   generate(): Promise<string>;
 }
 
+/** Clients of id generators, for `world.use` and workloads. `IdClient` has their methods and errors. */
 export const idClients = clientKind<IdClient>('ids');

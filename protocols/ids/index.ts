@@ -36,6 +36,12 @@ export function snowflakeWith(rules: Partial<Rules>) {
   } satisfies Protocol;
 }
 
+/**
+ * `ids/snowflake`: ids that consist of time, worker and sequence, which each server generates alone. They are unique
+ * even across restarts and when wall clocks jump, as long as disks keep synced data.
+ *
+ * Twitter, *Announcing Snowflake*, 2010.
+ */
 export const snowflake = snowflakeWith({});
 
 /** Leased Snowflake with some of its rules replaced. */
@@ -67,6 +73,13 @@ export function leasedSnowflakeWith(replaced: Partial<LeasedRules>) {
   } satisfies Protocol;
 }
 
+/**
+ * `ids/leased`: Snowflake for workers without disks, which lease their numbers from an allocator. Ids are unique,
+ * provided that no clock runs faster than another by more than `driftPpm`, and that the allocator's disk keeps synced
+ * data.
+ *
+ * Twitter, *Announcing Snowflake*, 2010; Gray & Cheriton, *Leases*, SOSP 1989.
+ */
 export const leasedSnowflake = leasedSnowflakeWith({});
 
 export type { AllocatorView } from './allocator.ts';

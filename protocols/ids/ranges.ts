@@ -130,5 +130,17 @@ export function rangesWith(replaced: Partial<CounterRules>) {
   } satisfies Protocol;
 }
 
+/**
+ * `ids/counter`: increasing ids from one server, possibly with gaps. Each costs a write to disk, and there are none
+ * while the server is down.
+ *
+ * Flickr, *Ticket Servers: Distributed Unique Primary Keys on the Cheap*, 2010.
+ */
 export const counter = counterWith({});
+/**
+ * `ids/ranges`: ids that workers reserve in ranges (hi/lo), so that few of them need a message. They are unique as long
+ * as disks keep synced data, and increase within one worker.
+ *
+ * Ambler, *Mapping Objects to Relational Databases*, 2000.
+ */
 export const ranges = rangesWith({});

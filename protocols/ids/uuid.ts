@@ -66,4 +66,10 @@ export function uuidWith(replaced: { readonly entropy?: Entropy } = {}) {
   } satisfies Protocol;
 }
 
+/**
+ * `ids/uuid`: UUIDs of version 7, which need neither a disk nor coordination. With 62 random bits each, they are unique
+ * with overwhelming probability.
+ *
+ * RFC 9562, §5.7 and §6.2.
+ */
 export const uuid = uuidWith();

@@ -53,6 +53,13 @@ export function singleServerLockWith(replaced: Partial<LockRules>) {
   } satisfies Protocol;
 }
 
+/**
+ * `locks/single-node`: locks on one server that survive its restarts, with fencing tokens. Mutual exclusion is
+ * guaranteed, provided that no clock runs faster than another by more than `driftPpm`. None are granted while the server
+ * is down.
+ *
+ * *Distributed Locks with Redis* (redis.io); Kleppmann, *How to Do Distributed Locking*, 2016.
+ */
 export const singleServerLock = singleServerLockWith({});
 
 /** Redlock with some rules replaced, for tests and known-bad protocols. */
@@ -81,6 +88,13 @@ export function redlockWith(replaced: Partial<LockRules>) {
   } satisfies Protocol;
 }
 
+/**
+ * `locks/redlock`: locks on a majority of independent servers that need no disks. Mutual exclusion is guaranteed,
+ * provided that no clock runs faster than another by more than `driftPpm`. There are no fencing tokens, so a holder that
+ * is paused beyond the end of its lock can still write to the guarded resource.
+ *
+ * *Distributed Locks with Redis* (redis.io); Kleppmann, *How to Do Distributed Locking*, 2016.
+ */
 export const redlockLock = redlockWith({});
 
 export { coordinationLock, coordinationLockWith } from './coordination/protocol.ts';

@@ -149,11 +149,13 @@ export interface GuardedResource {
   ): Promise<void>;
 }
 
+/** A lock service, and a resource whose writes show whether its locks exclude each other. */
 export interface LockClients {
   readonly locks: LockClient;
   readonly resource: GuardedResource;
 }
 
+/** Clients of distributed locks, for `world.use` and workloads. `LockClients` has their methods and errors. */
 export const lockClients = clientKind<LockClients>('lock');
 
 /** A machine whose tasks share counters. */
@@ -166,4 +168,8 @@ export interface SectionClient {
   enter(keys: readonly string[], ms: number): Promise<readonly number[]>;
 }
 
+/**
+ * Clients of `localLock`, which run critical sections, for `world.use` and workloads. `SectionClient` has their methods
+ * and errors.
+ */
 export const sectionClients = clientKind<SectionClient>('sections');

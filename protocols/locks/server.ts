@@ -19,7 +19,11 @@ export interface NodeView extends TableState {
 const done = async () => {};
 
 /** @param quorumsOf the quorums that clients need among a number of servers, if there are several */
-export function lockServer(options: NodeOptions, rules: LockRules, quorumsOf?: (nodes: number) => QuorumSizes) {
+export function lockServer(
+  options: NodeOptions,
+  rules: LockRules,
+  quorumsOf?: (nodes: number) => QuorumSizes,
+) {
   return async (host: Host<LockWire>): Promise<void> => {
     const { persistence, ttlMax } = options;
     const { clock } = host;

@@ -14,6 +14,7 @@ export interface MembershipClient {
   alive(): Promise<readonly HostId[]>;
 }
 
+/** Clients of group membership, for `world.use` and workloads. `MembershipClient` has their methods and errors. */
 export const membershipClients = clientKind<MembershipClient>('membership');
 
 const soundRules: Rules = { overrides, joiningIncarnation, probingRound };
@@ -60,6 +61,12 @@ export function swimWith(rules: Partial<Rules>) {
   } satisfies Protocol;
 }
 
+/**
+ * `membership/swim`: group membership and failure detection by probes and gossip. Each of n members detects any failure
+ * within 2n periods plus the time for suspicion, and members that respond are eventually considered alive.
+ *
+ * Das, Gupta & Motivala, *SWIM*, DSN 2002, §3 and §4.
+ */
 export const swim = swimWith({});
 
 export type { SwimView } from './member.ts';

@@ -3,6 +3,7 @@ import type { HostId } from '../host.ts';
 import type { Carrier } from './carried.ts';
 import type { TlsOptions, TransportLimits } from './transport.ts';
 
+/** Bounds on the memory, connections and time that a host on a real machine spends on its peers. */
 export interface NodeHostLimits extends TransportLimits {
   /** How long a graceful shutdown waits for queued messages to be sent. */
   readonly flushMsMax: number;
@@ -27,6 +28,7 @@ export type UncaughtDuring = 'program' | 'handler' | 'timer' | 'stop';
 
 export const clockErrorMsDefault = 500;
 
+/** What `nodeHost` needs: the name of this host, the addresses of the servers, and a folder for its files. */
 export interface NodeHostOptions {
   readonly id: HostId;
   /**
@@ -73,6 +75,7 @@ export interface NodeHostOptions {
   readonly onLog?: (event: string, detail: object | undefined) => void;
 }
 
+/** What a host on a real machine has sent, received and rejected since it was created. */
 export interface NodeHostCounters {
   /** Messages and replies handed to the network. */
   readonly sent: number;

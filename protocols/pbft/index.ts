@@ -36,6 +36,12 @@ export function pbftWith(replaced: Partial<Rules>) {
   } satisfies Protocol;
 }
 
+/**
+ * `pbft`: a linearizable, durable map that tolerates f Byzantine servers among 3f + 1. Available while 2f + 1 correct
+ * servers are up and connected. Messages are not signed, so the transport must authenticate their senders.
+ *
+ * Castro & Liskov, *Practical Byzantine Fault Tolerance*, OSDI 1999, §4.
+ */
 export const pbft = pbftWith({});
 
 export type { PbftOptions } from './options.ts';

@@ -40,4 +40,5 @@ export const pbftOptions = {
   },
 } as const satisfies OptionTable;
 
+/** A value for every option of `pbft`, with durations in milliseconds. `pbft.options` has their meanings and defaults. */
 export type PbftOptions = OptionsOf<typeof pbftOptions>;

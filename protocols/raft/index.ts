@@ -30,6 +30,12 @@ export function raftWith(rules: Partial<Rules>) {
   } satisfies Protocol;
 }
 
+/**
+ * `raft`: a replicated map with snapshots, exactly-once operations, learners and membership changes. It is linearizable,
+ * and durable as long as disks keep synced data. Available while a majority of the servers is up and connected.
+ *
+ * Ongaro & Ousterhout, *In Search of an Understandable Consensus Algorithm* (extended version), 2014, §5, §7 and §8.
+ */
 export const raft = raftWith({});
 
 export type { Entry } from '../log/entry.ts';

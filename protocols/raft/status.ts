@@ -1,6 +1,7 @@
 import type { HostId } from '../host.ts';
 import type { Lag } from '../log/lag.ts';
 
+/** The state of a Raft server (§5.1 of the paper). Every server boots as a follower. */
 export type RaftRole = 'follower' | 'candidate' | 'leader';
 
 /** What a server replies to clients that ask for the state of the cluster. */

@@ -10,6 +10,7 @@ import type { Leader } from './leader.ts';
 import type { Progress } from './progress.ts';
 import type { RaftRole, Statistics } from './status.ts';
 
+/** The state that a Raft server exposes to invariants, reports and `world.exposed`. */
 export interface RaftView extends ReplicaView {
   readonly role: RaftRole;
   /** The latest term that survives a crash. */

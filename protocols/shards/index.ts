@@ -75,6 +75,12 @@ export function shardsWith(replaced: Partial<ShardRules>, replacedOfRaft: Partia
   } satisfies Protocol;
 }
 
+/**
+ * `shards`: a map that is divided among several Raft groups by hash or by range. Transactions across groups are strictly
+ * serializable, even while shards are split or moved, and no single machine can block one.
+ *
+ * Gray & Lamport, *Consensus on Transaction Commit*, 2006, §3; Corbett et al., *Spanner*, OSDI 2012, §4.2.1.
+ */
 export const shards = shardsWith({});
 
 export { type ShardedStore, type ShardServerStatus, shardClients } from './client.ts';

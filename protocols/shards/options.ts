@@ -41,4 +41,8 @@ export const shardOptions = {
   },
 } as const satisfies OptionTable;
 
+/**
+ * A value for every option of `shards`, with durations in milliseconds. `shards.options` has their meanings and
+ * defaults.
+ */
 export type ShardOptions = OptionsOf<typeof shardOptions>;

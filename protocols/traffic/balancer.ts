@@ -52,8 +52,13 @@ export const strategies = {
     rendezvous(servers.map((id) => ({ id, weight: weight(id) }))).owners(key, 1)[0]!,
 } satisfies Record<string, Strategy>;
 
+/**
+ * How a load balancer chooses a server: in turn, at random, by weight, the least busy one, the less busy of two
+ * random ones, or by the hash of the request's key.
+ */
 export type StrategyName = keyof typeof strategies;
 
+/** How a load balancer chooses a server, and when it stops using one that fails. */
 export interface BalancerOptions {
   readonly strategy: StrategyName;
   /** After this many failures in a row a server gets no requests; 0: it always does. */

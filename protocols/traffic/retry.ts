@@ -40,6 +40,7 @@ export class RetryBudget {
 /** What decides whether a call may be repeated. */
 export type Budget = Pick<RetryBudget, 'earn' | 'spend'>;
 
+/** How often a call is attempted, and the exponential backoff between attempts. Times are in milliseconds. */
 export interface RetryLimits {
   /** The most attempts, including the first. */
   readonly attemptsMax: number;

@@ -24,6 +24,7 @@ export interface WorkClient {
   work(key: string): Promise<void>;
 }
 
+/** Clients of the service of `traffic`, for `world.use` and workloads. `WorkClient` has their methods and errors. */
 export const workClients = clientKind<WorkClient>('work');
 
 /** The decisions that let a service recover from an overload; known-bad versions replace one. */
@@ -130,4 +131,11 @@ export function trafficWith(replaced: Partial<TrafficRules>) {
   } satisfies Protocol;
 }
 
+/**
+ * `traffic/service`: servers with limited capacity, and clients that balance, limit, retry and hedge their requests.
+ * Once a fault is over, as many requests succeed as before, provided that the servers can handle the usual load and a
+ * few retries.
+ *
+ * Beyer et al., *Site Reliability Engineering*, 2016, chapters 21 and 22.
+ */
 export const traffic = trafficWith({});

@@ -5,6 +5,7 @@ import { object, text } from '../shape.ts';
 import type { Policy } from './call.ts';
 import { limited, type RateLimit } from './rate-limits.ts';
 
+/** The messages between `sharedLimit` and `keepLimits`. */
 export type LimitWire = {
   /** Answers how long the request has to wait; null if it must not be made. */
   admit(request: { name: string }): { waitMs: number | null };

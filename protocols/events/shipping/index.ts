@@ -34,6 +34,7 @@ const shippingOptions = {
 
 type ShippingOptions = OptionsOf<typeof shippingOptions>;
 
+/** The client of the shop of `shipping`. */
 export interface OrderClient {
   /**
    * Places an order, which will be shipped. Placing it again changes nothing.
@@ -43,6 +44,7 @@ export interface OrderClient {
   place(order: Order): Promise<void>;
 }
 
+/** Clients of the shop of `shipping`, for `world.use` and workloads. `OrderClient` has their methods and errors. */
 export const orderClients = clientKind<OrderClient>('orders');
 
 /** A machine's role follows from the prefix of its name. */
@@ -111,6 +113,12 @@ export function shippingWith(replaced: Partial<ShippingRules>) {
   } satisfies Protocol;
 }
 
+/**
+ * `events/shipping`: a shop with a transactional outbox, and idempotent consumers. Every stored order leads to exactly
+ * one shipment or dead letter, as long as disks keep synced data.
+ *
+ * Richardson, *Microservices Patterns*, §3.3.
+ */
 export const shipping = shippingWith({});
 
 export type { DepotView } from './depot.ts';

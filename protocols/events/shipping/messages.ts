@@ -1,5 +1,6 @@
 import { count, flag, object, text } from '../../shape.ts';
 
+/** An order in the shop of `shipping`. Its id makes placing it idempotent. */
 export type Order = {
   readonly id: number;
   /** The depot cannot ship to an address that does not exist. */

@@ -54,4 +54,11 @@ export function coordinationLockWith(replaced: Partial<LockRules & QueueRules>) 
   } satisfies Protocol;
 }
 
+/**
+ * `locks/coordination`: locks, read-write locks and semaphores in a coordination service, with fencing tokens. Mutual
+ * exclusion is guaranteed, provided that no clock runs faster than another by more than `driftPpm`. Available while a
+ * majority of the servers is up and connected.
+ *
+ * Hunt et al., *ZooKeeper*, USENIX ATC 2010, §2.4.
+ */
 export const coordinationLock = coordinationLockWith({});

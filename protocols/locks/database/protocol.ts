@@ -76,4 +76,10 @@ export function databaseLockWith(replaced: Partial<DeadlockRules>) {
   } satisfies Protocol;
 }
 
+/**
+ * `locks/database`: a database on one server with strict two-phase locking. Transactions are serializable; in a
+ * deadlock, the youngest one is rolled back.
+ *
+ * Bernstein, Hadzilacos & Goodman, *Concurrency Control and Recovery in Database Systems*, 1987, §3.2 and §3.4.
+ */
 export const databaseLock = databaseLockWith({});

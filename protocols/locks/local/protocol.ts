@@ -28,4 +28,10 @@ export function localLockWith(replaced: Partial<LockRules>) {
   } satisfies Protocol;
 }
 
+/**
+ * `locks/local`: reentrant, fair locks between the tasks of one machine. Keys must be acquired in a fixed order, which
+ * prevents deadlocks; other requests are refused.
+ *
+ * Coffman, Elphick & Shoshani, *System Deadlocks*, Computing Surveys, 1971.
+ */
 export const localLock = localLockWith({});

@@ -53,4 +53,10 @@ export function raftLockWith(replaced: Partial<LockRules>, replacedOfRaft: Parti
   } satisfies Protocol;
 }
 
+/**
+ * `locks/raft`: locks as a state machine on Raft, with fencing tokens. Mutual exclusion is guaranteed, provided that no
+ * clock runs faster than another by more than `driftPpm`. Available while a majority of the servers is up and connected.
+ *
+ * Burrows, *The Chubby Lock Service*, OSDI 2006, §2.4.
+ */
 export const raftLock = raftLockWith({});

@@ -31,6 +31,10 @@ export interface DatedClient extends VersionedClient {
   onMode(listener: (mode: Mode | 'unreachable') => void): () => void;
 }
 
+/**
+ * Clients of stores that say how stale a read may be, for `world.use` and workloads. `DatedClient` has their methods and
+ * errors.
+ */
 export const datedClients = clientKind<DatedClient>('dated');
 
 export interface ClientRules {

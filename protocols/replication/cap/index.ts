@@ -52,6 +52,13 @@ export function capWith(replaced: Partial<ClientRules>) {
   } satisfies Protocol;
 }
 
+/**
+ * `replication/cap`: a key-value store whose option `strategy` decides what happens in a partition. `cp` is
+ * linearizable, and the side with a majority continues. With `ap`, all servers continue, and converge afterwards. `ca`
+ * is linearizable, and stops.
+ *
+ * Gilbert & Lynch, *Brewer's Conjecture*, 2002; Brewer, *CAP Twelve Years Later*, 2012.
+ */
 export const cap = capWith({});
 
 export { type Dated, type DatedClient, datedClients } from './client.ts';

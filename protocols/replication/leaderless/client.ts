@@ -26,6 +26,10 @@ export interface SiblingsClient {
   delete(key: string, context: Context, options?: OperationOptions): Promise<Version>;
 }
 
+/**
+ * Clients of stores that keep concurrent values of a key, for `world.use` and workloads. `SiblingsClient` has their
+ * methods and errors.
+ */
 export const siblingsClients = clientKind<SiblingsClient>('siblings');
 
 /**

@@ -6,8 +6,8 @@ import { DurableValue, writeJson } from '../../durable-value.ts';
 import { TimedOut } from '../../host.ts';
 import { majority } from '../../quorum.ts';
 import type { Configuration } from './configuration.ts';
-import type { Acceptance, Ballot, Vote } from './messages.ts';
 import type { ServerContext } from './context.ts';
+import type { Acceptance, Ballot, Vote } from './messages.ts';
 import { poll } from './poll.ts';
 
 const isBefore = ([round, node]: Ballot, [otherRound, other]: Ballot): boolean =>

@@ -43,6 +43,10 @@ export interface ObjectsClient {
   fields(map: string): Promise<ReadonlyMap<string, readonly Value[]>>;
 }
 
+/**
+ * Clients of replicated counters, sets and maps, for `world.use` and workloads. `ObjectsClient` has their methods and
+ * errors.
+ */
 export const objectsClients = clientKind<ObjectsClient>('objects');
 
 /**

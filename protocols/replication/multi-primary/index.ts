@@ -58,6 +58,12 @@ export function multiPrimaryWith({
   } satisfies Protocol;
 }
 
+/**
+ * `replication/multi-primary`: a store in which every server accepts writes, even alone. Reads may be stale, but servers
+ * that have received the same writes have the same state (strong eventual consistency).
+ *
+ * Shapiro et al., *Conflict-free Replicated Data Types*, SSS 2011.
+ */
 export const multiPrimary = multiPrimaryWith({});
 
 export { type ObjectsClient, objectsClients } from './client.ts';

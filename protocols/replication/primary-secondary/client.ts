@@ -11,6 +11,7 @@ import { effective, offeredTo, type PrimarySecondaryOptions, usualLevel } from '
 import type { Rules } from './rules.ts';
 import type { ServerStatus } from './statistics.ts';
 
+/** What the servers of `primarySecondary` report, and which of them is primary. */
 export interface ClusterStatus extends StoreStatus<ServerStatus> {
   /** The primary of the latest epoch; null if no server that replies knows one. */
   readonly primary: HostId | null;

@@ -10,6 +10,7 @@ import type { Statistics } from './statistics.ts';
 
 export type ServerRole = 'primary' | 'secondary';
 
+/** The state that a server of `primarySecondary` exposes to invariants, reports and `world.exposed`. */
 export interface PrimarySecondaryView extends ReplicaView {
   readonly role: ServerRole;
   /** Identifies the incarnation of the server. */

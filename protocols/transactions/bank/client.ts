@@ -15,6 +15,10 @@ export interface BankClient {
   transfer(from: string, to: string, amount: number): Promise<void>;
 }
 
+/**
+ * Clients of accounts with transfers between them, for `world.use` and workloads. `BankClient` has their methods and
+ * errors.
+ */
 export const bankClients = clientKind<BankClient>('bank');
 
 export function bankClient(

@@ -31,6 +31,26 @@ const threePhaseCommitWith = (replaced: Partial<Rules>) =>
 export const tryConfirmCancelWith = (replaced: Partial<Rules>) =>
   createTryConfirmCancel({ ...bankWhere(false), name: 'transactions/tcc' }, replaced);
 
+/**
+ * `transactions/two-phase-commit`: transfers between accounts on different machines, with presumed abort. They are
+ * atomic as long as disks keep synced data, and block while the coordinator is down and all reachable participants are
+ * in doubt.
+ *
+ * Bernstein, Hadzilacos & Goodman, *Concurrency Control and Recovery in Database Systems*, 1987, §7.4.
+ */
 export const twoPhaseCommit = twoPhaseCommitWith({});
+/**
+ * `transactions/three-phase-commit`: transfers between accounts that participants can end without the coordinator. They
+ * are atomic only if machines merely crash: in a partition, some participants may commit and others abort.
+ *
+ * Skeen, *Nonblocking Commit Protocols*, SIGMOD 1981; Bernstein, Hadzilacos & Goodman, *Concurrency Control and Recovery
+ * in Database Systems*, 1987, §7.5.
+ */
 export const threePhaseCommit = threePhaseCommitWith({});
+/**
+ * `transactions/tcc`: transfers between accounts by reservations that expire. In the end, all participants have
+ * confirmed or all have cancelled, or the transfer is reported because an expired reservation could not be made again.
+ *
+ * Pardon & Pautasso, *Atomic Distributed Transactions: a RESTful Design*, WS-REST 2014.
+ */
 export const tryConfirmCancel = tryConfirmCancelWith({});

@@ -16,6 +16,7 @@ export interface BookingClient {
   book(steps: readonly (readonly [service: HostId, item: number])[]): Promise<void>;
 }
 
+/** Clients of the bookings of `saga`, for `world.use` and workloads. `BookingClient` has their methods and errors. */
 export const bookingClients = clientKind<BookingClient>('bookings');
 
 export function bookingClient(

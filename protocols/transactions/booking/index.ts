@@ -26,4 +26,10 @@ export const sagaWith = (replaced: Partial<Rules>) =>
     replaced,
   );
 
+/**
+ * `transactions/saga`: bookings at several services: all succeed, or those that did are compensated. Each step and
+ * compensation takes effect at most once, whatever crashes. Sagas are not isolated from each other.
+ *
+ * Garcia-Molina & Salem, *Sagas*, SIGMOD 1987, §2 and §5.
+ */
 export const saga = sagaWith({});

@@ -22,6 +22,7 @@ export interface ShopClient {
   mend(): Promise<number>;
 }
 
+/** Clients of `order` and `shop`, for `world.use` and workloads. `ShopClient` has their methods and errors. */
 export const shopClients = clientKind<ShopClient>('shop');
 
 /** The prefixes of the machines that every shop has. */

@@ -79,4 +79,10 @@ export function ordersWith(replaced: Partial<OrderRules>) {
   } satisfies Protocol;
 }
 
+/**
+ * `transactions/order`: orders across separate services, executed as sagas. In the end, an order is complete, or nothing
+ * of it remains, or it is parked and reported because a step could not be undone. Others may see it half done.
+ *
+ * Garcia-Molina & Salem, *Sagas*, SIGMOD 1987.
+ */
 export const order = ordersWith({});

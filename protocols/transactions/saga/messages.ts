@@ -23,6 +23,7 @@ import { type Horizon, horizonShape } from '../ids.ts';
  */
 export type StepKind = 'compensatable' | 'query' | 'retriable';
 
+/** One local transaction of a saga: a request to a service, and how the orchestrator retries it. */
 export interface Step {
   readonly service: HostId;
   /** What the service should do, in a form that depends on the service. */
