@@ -22,7 +22,8 @@ export {
 export type { OptionsOf, OptionTable, OptionValues } from '../protocols/options.ts';
 export type { Protocol, Role } from '../protocols/protocol.ts';
 export type { History, Operation } from './check/history.ts';
-export { always, type Observation, sometimes } from './check/invariants/invariant.ts';
+export { always, atTheEnd, type Observation, sometimes } from './check/invariants/invariant.ts';
+export { exposing, type Selector, withRole } from './check/invariants/selector.ts';
 export { illegal, type Model } from './check/models/model.ts';
 export { defineModel } from './check/models/own.ts';
 export { failed, inconclusive, passed, type Subject, type Verdict, type Violation } from './check/verdict.ts';

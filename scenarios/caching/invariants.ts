@@ -6,20 +6,31 @@ import {
   type CacheView,
   type CoveragePoint,
   cacheCoherent,
+  either,
+  exposing,
   type FinalInvariant,
   failed,
   type History,
   inconclusive,
   type Operation,
   passed,
+  select,
   shownByOperations,
   shownByStates,
   sometimes,
   type Verdict,
+  where,
 } from '../../sim/check/index.ts';
 import type { Check } from '../../sim/index.ts';
 
-type Shown = Partial<Omit<CacheServerView, 'version'> & Omit<StoreView, 'version'>> | undefined;
+// Servers of other protocols expose maps as `stored`.
+const storeOf = where(exposing<StoreView>('stored'), ({ stored }) => Array.isArray(stored));
+const cacheOf = exposing<CacheServerView>('cached');
+const feedPositionOf = select(
+  exposing<CacheServerView>('feedPosition'),
+  ({ feedPosition }) => feedPosition ?? undefined,
+);
+const followsFeed = (state: unknown): boolean => feedPositionOf(state) !== undefined;
 
 /** Null and a missing key are the same: caches store null, the store does not. */
 const known = (pairs: Iterable<readonly [key: string, value: unknown]>): [string, unknown][] =>
@@ -28,31 +39,30 @@ const known = (pairs: Iterable<readonly [key: string, value: unknown]>): [string
 const coherent: FinalInvariant = cacheCoherent(
   'cache-coherent',
   'Finally, every cached value equals the stored one.',
-  (state): CacheView | undefined => {
-    const { stored, cached } = state as NonNullable<Shown>;
-    // Servers of other protocols have maps of this name.
-    if (Array.isArray(stored)) return { stored: known(stored) };
-    return cached === undefined ? undefined : { cached: known(cached) };
-  },
+  either(
+    select(storeOf, ({ stored }): CacheView => ({ stored: known(stored) })),
+    select(cacheOf, ({ cached }): CacheView => ({ cached: known(cached) })),
+  ),
 );
 
 const singleFlight = atMostOneInFlight(
   'single-flight',
   'Only one client at a time loads a key.',
-  (state) => (state as NonNullable<Shown>).loading,
+  select(exposing<CacheServerView>('loading'), ({ loading }) => loading),
 );
 
 /** A cache that is ahead of the store misses the changes that reuse these numbers. Later writes usually hide that. */
 const feedDurable = alwaysOver(
   'feed-durable',
   'The store has every change that a cache has received from its feed, also after a restart.',
-  (state) => typeof (state as Shown)?.feedPosition === 'number',
+  followsFeed,
   () => {
     let store: { readonly host: string; readonly sinceUs: number; readonly version: number } | undefined;
     let cache = { host: '', sinceUs: 0, feedPosition: 0 };
-    return ({ host, up, state, atUs: sinceUs }) => {
-      const { stored, version, feedPosition } = ((up && state) || {}) as Partial<CacheServerView & StoreView>;
-      if (Array.isArray(stored)) store = { host, sinceUs, version: version! };
+    return ({ host, state, atUs: sinceUs }) => {
+      const version = storeOf(state)?.version;
+      const feedPosition = feedPositionOf(state);
+      if (version !== undefined) store = { host, sinceUs, version };
       else if (feedPosition && feedPosition > cache.feedPosition) cache = { host, sinceUs, feedPosition };
       if (store === undefined || store.version >= cache.feedPosition) return undefined;
       return {
@@ -67,21 +77,21 @@ const feedDurable = alwaysOver(
 const feedApplied = alwaysOver(
   'feed-applied',
   'A cache has no value that was replaced by a change which it has passed in the feed.',
-  (state) => typeof (state as Shown)?.feedPosition === 'number',
+  followsFeed,
   () => {
     let latest: StoreView['stored'] = [];
     /** By key and value: the version of the store when it was first seen without it. */
     const replaced = new Map<string, number>();
-    return ({ host, up, state, atUs: sinceUs }) => {
-      const { stored, version, cached, feedPosition } = ((up && state) || {}) as Partial<
-        CacheServerView & StoreView
-      >;
-      if (Array.isArray(stored) && stored !== latest) {
-        for (const [key, value] of latest) if (value !== null) replaced.set(`${key} ${value}`, version!);
+    return ({ host, state, atUs: sinceUs }) => {
+      const store = storeOf(state);
+      if (store !== undefined && store.stored !== latest) {
+        const { stored, version } = store;
+        for (const [key, value] of latest) if (value !== null) replaced.set(`${key} ${value}`, version);
         // These have stayed, or have returned because a crash has undone a change.
         for (const [key, value] of stored) replaced.delete(`${key} ${value}`);
         latest = stored;
       }
+      const { cached, feedPosition } = cacheOf(state) ?? {};
       if (typeof feedPosition !== 'number') return undefined;
       for (const [key, value] of cached ?? []) {
         const change = replaced.get(`${key} ${value}`);
@@ -145,9 +155,14 @@ const fresh: Check = {
 };
 
 const counted = (name: string, about: string, of: keyof CacheServerView['statistics']): CoveragePoint =>
-  sometimes(name, about, ({ state }) => ((state as Shown)?.statistics?.[of] ?? 0) > 0);
+  sometimes(
+    name,
+    about,
+    exposing<CacheServerView>('cached', 'statistics'),
+    ({ state }) => state.statistics[of] > 0,
+  );
 
-const rarities: readonly CoveragePoint[] = [
+const coveragePoints: readonly CoveragePoint[] = [
   counted('cache-hit', 'A request is a cache hit.', 'hits'),
   counted('stale-fill-refused', 'A cache refuses an outdated value.', 'refusedFills'),
   counted('entry-evicted', 'An entry is evicted.', 'evictions'),
@@ -160,5 +175,5 @@ export const cachingChecks: readonly Check[] = [
   feedDurable,
   feedApplied,
   fresh,
-  ...rarities,
+  ...coveragePoints,
 ];

@@ -1,36 +1,39 @@
 /** Invariants about the events of hosts with logical clocks. */
+
 import {
   type ClockEvent,
   type ClockView,
   type HybridTimestamp,
   isLessHybrid,
   timestampText,
-  type VectorTimestamp,
   vectorClock,
 } from '../../protocols/clocks/index.ts';
 import {
+  always,
+  exposing,
   type HybridReading,
-  hasAny,
   hybridClockSound,
-  type Invariant,
   type Observation,
   type StampedEvent,
   type Subject,
+  select,
   sometimes,
   type Violation,
   vectorClockProblem,
 } from '../../sim/check/index.ts';
 import type { Check } from '../../sim/index.ts';
 import { epochUs } from '../../sim/world/clock.ts';
+import { withOptions } from '../general/with-options.ts';
 
-/** The order of timestamps, by clock. */
-const orders: Readonly<Record<string, (left: unknown, right: unknown) => boolean>> = {
-  lamport: (left, right) => (left as number) < (right as number),
-  vector: (left, right) => vectorClock.isLess(left as VectorTimestamp, right as VectorTimestamp),
-  hybrid: (left, right) => isLessHybrid(left as HybridTimestamp, right as HybridTimestamp),
+/** The order of timestamps, by clock. A machine exposes the name of its clock together with its timestamps. */
+const orders: Readonly<Record<string, { isLess(left: unknown, right: unknown): boolean }>> = {
+  lamport: { isLess: (left: number, right: number) => left < right },
+  vector: vectorClock,
+  hybrid: { isLess: isLessHybrid },
 };
 
-const hasEvents = (state: unknown): boolean => hasAny((state as Partial<ClockView>).recent);
+const clockUser = exposing<ClockView>('recent');
+const hasEvents = ({ recent }: ClockView): boolean => recent.length > 0;
 
 interface Unread {
   readonly events: readonly ClockEvent<unknown>[];
@@ -42,9 +45,7 @@ interface Unread {
 class Reader {
   readonly #places = new Map<string, { life: number; count: number }>();
 
-  read({ host, state }: Observation): Unread | undefined {
-    const view = state as ClockView | undefined;
-    if (view?.recent === undefined) return undefined;
+  read({ host, state: view }: Observation<ClockView>): Unread | undefined {
     let place = this.#places.get(host);
     const isNew = place === undefined || place.life !== view.life;
     if (place === undefined || isNew) {
@@ -70,40 +71,33 @@ const aboutEvents = (events: readonly Pick<ClockEvent<unknown>, 'name' | 'timest
   ids: events.map(({ timestamp }) => timestampText(timestamp)),
 });
 
-const clockCondition: Invariant = {
-  name: 'clock-condition',
-  about: 'If one event happened before another, its timestamp is less.',
-  kind: 'always',
-  reads: hasEvents,
-  start() {
+const clockCondition = always(
+  'clock-condition',
+  'If one event happened before another, its timestamp is less.',
+  clockUser,
+  () => {
     const reader = new Reader();
     const lastOf = new Map<string, ClockEvent<unknown>>();
-    return {
-      observe(observation) {
-        const { host, state, atUs } = observation;
-        const unread = reader.read(observation);
-        if (unread === undefined) return undefined;
-        const isLess = orders[(state as ClockView).clock]!;
-        for (const event of unread.events) {
-          const last = lastOf.get(host);
-          lastOf.set(host, event);
-          const befores = event.cause === undefined ? [last] : [event.cause, last];
-          const before = befores.find((one) => one !== undefined && !isLess(one.timestamp, event.timestamp));
-          if (before === undefined) continue;
-          const how = before === last ? 'was before' : 'sent the message received in';
-          const message = `${inWords(before)}, ${how} ${inWords(event)}: of these stamps the former must be less`;
-          return {
-            check: 'clock-condition',
-            message,
-            about: aboutEvents([before, event]),
-            atUs,
-          };
-        }
-        return undefined;
-      },
+    return (observation) => {
+      const { host, state } = observation;
+      const unread = reader.read(observation);
+      if (unread === undefined) return undefined;
+      const { isLess } = orders[state.clock]!;
+      for (const event of unread.events) {
+        const last = lastOf.get(host);
+        lastOf.set(host, event);
+        const befores = event.cause === undefined ? [last] : [event.cause, last];
+        const before = befores.find((one) => one !== undefined && !isLess(one.timestamp, event.timestamp));
+        if (before === undefined) continue;
+        const how = before === last ? 'was before' : 'sent the message received in';
+        const message = `${inWords(before)}, ${how} ${inWords(event)}: of these stamps the former must be less`;
+        return { message, about: aboutEvents([before, event]) };
+      }
+      return undefined;
     };
   },
-};
+  hasEvents,
+);
 
 /** Checking takes quadratic time, so it looks at a window of events, whenever there are enough new ones. */
 const windowEvents = 30;
@@ -114,12 +108,11 @@ const newEvents = 20;
  * because its first timestamp covers everything that it may have known before, and when a message comes from an event
  * that was missed.
  */
-const strongClockCondition: Invariant = {
-  name: 'strong-clock-condition',
-  about: 'One event happened before another if and only if its timestamp is less.',
-  kind: 'always',
-  reads: hasEvents,
-  start() {
+const strongClockCondition = always(
+  'strong-clock-condition',
+  'One event happened before another if and only if its timestamp is less.',
+  clockUser,
+  () => {
     const reader = new Reader();
     let stretch: { from: string; event: ClockEvent<unknown> }[] = [];
     let unjudged = 0;
@@ -139,44 +132,46 @@ const strongClockCondition: Invariant = {
           ...(sentAt !== undefined && { sentAt }),
         };
       });
-      const found = vectorClockProblem(events, orders[clock]!, known);
+      const found = vectorClockProblem(events, orders[clock]!.isLess, known);
       if (found === undefined) return undefined;
       return { message: found.message, about: aboutEvents(found.events.map((at) => stretch[at]!.event)) };
     };
-    return {
-      observe(observation) {
-        const { host, state, atUs } = observation;
-        const unread = reader.read(observation);
-        if (unread === undefined) return undefined;
-        const { clock } = state as ClockView;
-        let found: ReturnType<typeof problem>;
-        if (unread.hasGap) {
-          found = problem(clock);
+    return (observation) => {
+      const { host, state } = observation;
+      const unread = reader.read(observation);
+      if (unread === undefined) return undefined;
+      const { clock } = state;
+      let found: ReturnType<typeof problem>;
+      if (unread.hasGap) {
+        found = problem(clock);
+        stretch = [];
+      }
+      for (const event of unread.events) {
+        if (event.cause !== undefined && !seen.has(event.cause.name)) {
+          found ??= problem(clock);
           stretch = [];
         }
-        for (const event of unread.events) {
-          if (event.cause !== undefined && !seen.has(event.cause.name)) {
-            found ??= problem(clock);
-            stretch = [];
-          }
-          seen.add(event.name);
-          stretch.push({ from: host, event });
-          unjudged++;
-        }
-        if (unjudged >= newEvents) {
-          found ??= problem(clock);
-          stretch = stretch.slice(-windowEvents);
-        }
-        return found === undefined ? undefined : { check: 'strong-clock-condition', atUs, ...found };
-      },
+        seen.add(event.name);
+        stretch.push({ from: host, event });
+        unjudged++;
+      }
+      if (unjudged >= newEvents) {
+        found ??= problem(clock);
+        stretch = stretch.slice(-windowEvents);
+      }
+      return found;
     };
   },
-};
+  hasEvents,
+);
 
-const reading = (event: unknown): HybridReading => {
-  const { physicalUs, logical } = (event as ClockEvent<HybridTimestamp>).timestamp;
-  return { physicalUs: physicalUs - epochUs, logical };
-};
+const reading = select(
+  exposing<ClockEvent<HybridTimestamp>>('timestamp'),
+  ({ timestamp }): HybridReading => ({
+    physicalUs: timestamp.physicalUs - epochUs,
+    logical: timestamp.logical,
+  }),
+);
 
 const readingInWords = ({ physicalUs, logical }: HybridReading): string =>
   timestampText({ physicalUs: physicalUs + epochUs, logical });
@@ -185,12 +180,8 @@ const readingInWords = ({ physicalUs, logical }: HybridReading): string =>
  * Once the wall clock of a host has been more than `own` ahead, the bound no longer applies to that host: a hybrid
  * clock never goes back.
  */
-const hybridSound: Check = {
-  name: 'hybrid-clock-sound',
-  about: 'Hybrid clocks never go back, and are not far ahead unless their own wall clocks were.',
-  kind: 'always',
-  reads: (state) => hasEvents(state) && (state as ClockView).clock === 'hybrid',
-  options: {
+const hybridSound: Check = withOptions(
+  {
     ahead: {
       type: 'duration',
       default: 600,
@@ -204,35 +195,40 @@ const hybridSound: Check = {
       about: 'A clock may be further ahead if the wall clock of its host was ever more than this ahead.',
     },
   },
-  start({ ahead, own }) {
-    const { name, about } = hybridSound;
-    const soundWithin = (aheadUsMax: number) =>
-      hybridClockSound(name, about, aheadUsMax, reading, readingInWords).start();
-    const reader = new Reader();
-    const bounded = soundWithin(Number(ahead) * 1000);
-    const monotone = soundWithin(Number.POSITIVE_INFINITY);
-    const exempt = new Set<string>();
-    return {
-      observe(observation) {
-        const { host, state, atUs } = observation;
-        const ownUs = (state as ClockView | undefined)?.physicalUsMax ?? 0;
-        if (ownUs - epochUs - atUs > Number(own) * 1000) exempt.add(host);
-        for (const event of reader.read(observation)?.events ?? []) {
-          const shown = { ...observation, state: event };
-          const violation =
-            monotone.observe(shown) ?? (exempt.has(host) ? undefined : bounded.observe(shown));
-          if (violation !== undefined) return violation;
-        }
-        return undefined;
+  ({ ahead, own }) =>
+    always(
+      'hybrid-clock-sound',
+      'Hybrid clocks never go back, and are not far ahead unless their own wall clocks were.',
+      clockUser,
+      () => {
+        const { name, about } = hybridSound;
+        const soundWithin = (aheadUsMax: number) =>
+          hybridClockSound(name, about, aheadUsMax, reading, readingInWords).start();
+        const reader = new Reader();
+        const bounded = soundWithin(ahead * 1000);
+        const monotone = soundWithin(Number.POSITIVE_INFINITY);
+        const exempt = new Set<string>();
+        return (observation) => {
+          const { host, state, atUs } = observation;
+          if (state.physicalUsMax - epochUs - atUs > own * 1000) exempt.add(host);
+          for (const event of reader.read(observation)?.events ?? []) {
+            const shown = { ...observation, state: event };
+            const violation =
+              monotone.observe(shown) ?? (exempt.has(host) ? undefined : bounded.observe(shown));
+            if (violation !== undefined) return violation;
+          }
+          return undefined;
+        };
       },
-    };
-  },
-};
+      (state) => hasEvents(state) && state.clock === 'hybrid',
+    ),
+);
 
 const resumed = sometimes(
   'clock-resumed',
   'A host uses its clock after a restart.',
-  ({ incarnation, state }) => incarnation > 1 && ((state as ClockView | undefined)?.count ?? 0) > 0,
+  exposing<ClockView>('count'),
+  ({ incarnation, state }) => incarnation > 1 && state.count > 0,
 );
 
 export const clockChecks: readonly Check[] = [clockCondition, strongClockCondition, hybridSound, resumed];

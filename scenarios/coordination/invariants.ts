@@ -1,19 +1,25 @@
 /** Checks of transactions and sessions. */
+
 import type { StoreView } from '../../protocols/coordination/index.ts';
 import type { RaftView } from '../../protocols/raft/index.ts';
 import {
+  always,
+  alwaysOver,
+  exposing,
   hasAny,
-  type Invariant,
   linearizable,
   modelNamed,
   type Operation,
   type Pending,
   pendingAtMost,
+  select,
   shownByStates,
   sometimes,
+  withRole,
 } from '../../sim/check/index.ts';
 import type { Check } from '../../sim/index.ts';
-import { inOffice } from '../general/in-office.ts';
+import { ofCurrentLeader } from '../general/current-leader.ts';
+import { stateMachine } from '../general/log-servers.ts';
 import { watchComplete } from './watch-check.ts';
 import type { Premise, SessionsView, Step, Transacted } from './workload.ts';
 
@@ -39,91 +45,80 @@ function asTransaction({ key, output, ...operation }: Operation): Operation {
 }
 
 /** The store that a server exposes. */
-const storeOf = (state: unknown): StoreView | undefined => {
-  const machine = (state as Partial<RaftView> | undefined)?.machine as Partial<StoreView> | undefined;
-  return machine?.sessions === undefined ? undefined : (machine as StoreView);
-};
+const storeOf = select(stateMachine, exposing<StoreView>('sessions'));
 
 /** The sessions on which a client relies. */
-const reliedOn = (state: unknown): SessionsView['sessions'] =>
-  (state as Partial<SessionsView> | undefined)?.sessions ?? [];
+const reliedOn = select(exposing<SessionsView>('sessions'), ({ sessions }) => sessions);
 
 type Relied = SessionsView['sessions'][number] & { readonly sinceUs: number; readonly untilUs: number };
 
 /** A client that is paused does not rely on its session for longer than it said in its last exposed state. */
-const sessionLasts: Invariant = {
-  name: 'session-lasts',
-  about: 'Neither a session nor its key disappears while the client may still rely on it.',
-  kind: 'always',
-  reads: (state) => reliedOn(state).length > 0,
-  start() {
+const sessionLasts = alwaysOver(
+  'session-lasts',
+  'Neither a session nor its key disappears while the client may still rely on it.',
+  (state) => (reliedOn(state)?.length ?? 0) > 0,
+  () => {
     /** By client. */
     const relied = new Map<string, Relied>();
     /** By server. */
     const open = new Map<string, ReadonlySet<string>>();
-    return {
-      observe({ host, up, state, atUs }) {
-        const [session] = up ? reliedOn(state) : [];
-        if (session !== undefined) {
-          const before = relied.get(host);
-          const sinceUs = before?.id === session.id ? before.sinceUs : atUs;
-          relied.set(host, { ...session, sinceUs, untilUs: atUs + Math.floor(session.remainingMs * 1000) });
-        } else relied.delete(host);
-        const store = up ? storeOf(state) : undefined;
-        const before = open.get(host);
-        if (store === undefined) open.delete(host);
-        else open.set(host, new Set(store.sessions.keys()));
-        if (store === undefined) return undefined;
-        for (const [client, { id, sinceUs, untilUs, key, revision }] of relied) {
-          if (untilUs <= atUs) continue;
-          const isLost = before?.has(id) === true && !store.sessions.has(id);
-          const hasKey =
-            key === undefined || revision! > store.revision || store.items.get(key)?.session === id;
-          if (!isLost && hasKey) continue;
-          const did = isLost
-            ? `ended session ${id}`
-            : `has lost the key ${JSON.stringify(key)} of session ${id}`;
-          const message = `${host} ${did}, on which ${client} may rely for another ${(untilUs - atUs) / 1000} ms`;
-          const states = [
-            { host: client, sinceUs, shows: { session: id, ...(key !== undefined && { key }) } },
-            { host, sinceUs: atUs, shows: { sessions: [...store.sessions.keys()] } },
-          ];
-          return { check: sessionLasts.name, message, atUs, ...shownByStates(states, { ids: [id] }) };
-        }
-        return undefined;
-      },
+    return ({ host, state, atUs }) => {
+      const [session] = reliedOn(state) ?? [];
+      if (session !== undefined) {
+        const before = relied.get(host);
+        const sinceUs = before?.id === session.id ? before.sinceUs : atUs;
+        relied.set(host, { ...session, sinceUs, untilUs: atUs + Math.floor(session.remainingMs * 1000) });
+      } else relied.delete(host);
+      const store = storeOf(state);
+      const before = open.get(host);
+      if (store === undefined) open.delete(host);
+      else open.set(host, new Set(store.sessions.keys()));
+      if (store === undefined) return undefined;
+      for (const [client, { id, sinceUs, untilUs, key, revision }] of relied) {
+        if (untilUs <= atUs) continue;
+        const isLost = before?.has(id) === true && !store.sessions.has(id);
+        const hasKey =
+          key === undefined || revision! > store.revision || store.items.get(key)?.session === id;
+        if (!isLost && hasKey) continue;
+        const did = isLost
+          ? `ended session ${id}`
+          : `has lost the key ${JSON.stringify(key)} of session ${id}`;
+        const message = `${host} ${did}, on which ${client} may rely for another ${(untilUs - atUs) / 1000} ms`;
+        const states = [
+          { host: client, sinceUs, shows: { session: id, ...(key !== undefined && { key }) } },
+          { host, sinceUs: atUs, shows: { sessions: [...store.sessions.keys()] } },
+        ];
+        return { message, ...shownByStates(states, { ids: [id] }) };
+      }
+      return undefined;
     };
   },
-};
+);
 
-const sessionKeysDeleted: Invariant = {
-  name: 'session-keys-deleted',
-  about: 'The keys of a session are deleted when it ends.',
-  kind: 'always',
-  reads: (state) => hasAny(storeOf(state)?.items),
-  start: () => ({
-    observe({ host, up, state, atUs }) {
-      const store = up ? storeOf(state) : undefined;
-      for (const { key, session } of store?.items.values() ?? []) {
-        if (session === null || store!.sessions.has(session)) continue;
+const sessionKeysDeleted = always(
+  'session-keys-deleted',
+  'The keys of a session are deleted when it ends.',
+  storeOf,
+  () =>
+    ({ host, state: store, atUs }) => {
+      for (const { key, session } of store.items.values()) {
+        if (session === null || store.sessions.has(session)) continue;
         const message = `${host} has the key ${JSON.stringify(key)} of session ${session}, which has ended`;
-        const states = [{ host, sinceUs: atUs, shows: { sessions: [...store!.sessions.keys()] } }];
+        const states = [{ host, sinceUs: atUs, shows: { sessions: [...store.sessions.keys()] } }];
         const about = { ids: [session] };
-        return { check: sessionKeysDeleted.name, message, atUs, ...shownByStates(states, about) };
+        return { message, ...shownByStates(states, about) };
       }
       return undefined;
     },
-  }),
-};
+  ({ items }) => items.size > 0,
+);
 
-const pending = (state: unknown): Pending[] | undefined => {
-  const store = (state as Partial<RaftView>).role === 'leader' ? storeOf(state) : undefined;
-  if (store === undefined) return undefined;
-  return [...store.sessions.values()].map(({ id, renewals }) => ({
+const pending = select(select(withRole<RaftView>('leader'), storeOf), ({ sessions }): Pending[] =>
+  [...sessions.values()].map(({ id, renewals }) => ({
     name: `${id}, renewal ${renewals}`,
     about: { ids: [id] },
-  }));
-};
+  })),
+);
 
 const sessionEnds: Check = {
   name: 'session-ends',
@@ -141,7 +136,7 @@ const sessionEnds: Check = {
     },
   },
   start: ({ within }) =>
-    inOffice(
+    ofCurrentLeader(
       pendingAtMost(
         sessionEnds.name,
         sessionEnds.about,
@@ -156,7 +151,8 @@ const sessionEnds: Check = {
 const sessionOutlived = sometimes(
   'session-outlived',
   'A session ends because its client does not renew it.',
-  ({ up, state }) => (up ? (storeOf(state)?.expired ?? 0) : 0) > 0,
+  storeOf,
+  ({ state }) => state.expired > 0,
 );
 
 export const coordinationChecks: readonly Check[] = [

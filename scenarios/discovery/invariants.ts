@@ -1,30 +1,26 @@
 /** Invariants about which instances of a service clients find, and which they call. */
+
 import type { InstanceView } from '../../protocols/discovery/index.ts';
 import {
-  type FinalInvariant,
+  alwaysOver,
+  atTheEnd,
   failed,
-  type Invariant,
   inconclusive,
   passed,
   shownByStates,
   sometimes,
+  withRole,
 } from '../../sim/check/index.ts';
 import type { Check } from '../../sim/index.ts';
+import { withOptions } from '../general/with-options.ts';
 import type { CallerView } from './workload.ts';
 
-const callerIn = (state: unknown): CallerView | undefined =>
-  (state as Partial<CallerView> | undefined)?.role === 'caller' ? (state as CallerView) : undefined;
-
-const instanceIn = (state: unknown): InstanceView | undefined =>
-  (state as Partial<InstanceView> | undefined)?.role === 'instance' ? (state as InstanceView) : undefined;
+const callerIn = withRole<CallerView>('caller');
+const instanceIn = withRole<InstanceView>('instance');
 
 /** Watches which hosts are down when a client calls them. */
-const deadNotCalled: Check = {
-  name: 'dead-not-called',
-  about: 'No client sends a request to an instance that has been down for longer than a bound.',
-  kind: 'always',
-  reads: (state) => (callerIn(state)?.latest.number ?? 0) > 0,
-  options: {
+const deadNotCalled = withOptions(
+  {
     within: {
       type: 'duration',
       default: 2100,
@@ -32,40 +28,41 @@ const deadNotCalled: Check = {
       about: 'The ttl of a registration, and more if clocks are slow.',
     },
   },
-  start: ({ within }): ReturnType<Invariant['start']> => {
-    const downSinceUs = new Map<string, number>();
-    const latest = new Map<string, string>();
-    return {
-      observe({ host, incarnation, up, state, atUs }) {
-        if (!up) {
-          if (!downSinceUs.has(host)) downSinceUs.set(host, atUs);
-          return undefined;
-        }
-        downSinceUs.delete(host);
-        const call = callerIn(state)?.latest;
-        if (call === undefined || call.number === 0) return undefined;
-        const id = `${incarnation} ${call.number}`;
-        if (latest.get(host) === id) return undefined;
-        latest.set(host, id);
-        const sinceUs = downSinceUs.get(call.to);
-        if (sinceUs === undefined || atUs - sinceUs <= Number(within) * 1000) return undefined;
-        const downMs = Math.round((atUs - sinceUs) / 1000);
-        const message = `${host} sent a request to ${call.to}, which had been down for ${downMs} ms`;
-        const states = [
-          { host: call.to, sinceUs, shows: { up: false } },
-          { host, sinceUs: atUs, shows: { calls: call.to } },
-        ];
-        return { check: deadNotCalled.name, message, atUs, ...shownByStates(states) };
+  ({ within }) =>
+    alwaysOver(
+      'dead-not-called',
+      'No client sends a request to an instance that has been down for longer than a bound.',
+      (state) => (callerIn(state)?.latest.number ?? 0) > 0,
+      () => {
+        const downSinceUs = new Map<string, number>();
+        const latest = new Map<string, string>();
+        return ({ host, incarnation, up, state, atUs }) => {
+          if (!up) {
+            if (!downSinceUs.has(host)) downSinceUs.set(host, atUs);
+            return undefined;
+          }
+          downSinceUs.delete(host);
+          const call = callerIn(state)?.latest;
+          if (call === undefined || call.number === 0) return undefined;
+          const id = `${incarnation} ${call.number}`;
+          if (latest.get(host) === id) return undefined;
+          latest.set(host, id);
+          const sinceUs = downSinceUs.get(call.to);
+          if (sinceUs === undefined || atUs - sinceUs <= within * 1000) return undefined;
+          const downMs = Math.round((atUs - sinceUs) / 1000);
+          const message = `${host} sent a request to ${call.to}, which had been down for ${downMs} ms`;
+          const states = [
+            { host: call.to, sinceUs, shows: { up: false } },
+            { host, sinceUs: atUs, shows: { calls: call.to } },
+          ];
+          return { message, ...shownByStates(states) };
+        };
       },
-    };
-  },
-};
+    ),
+);
 
-export const healthyFound = {
-  name: 'healthy-found',
-  about: 'Finally, all clients find all healthy instances.',
-  kind: 'finally',
-  options: {
+const healthyFound: Check = withOptions(
+  {
     within: {
       type: 'duration',
       default: 1000,
@@ -73,55 +70,56 @@ export const healthyFound = {
       about: 'A client may miss an instance for this long, because lost messages can outlast a registration.',
     },
   },
-  start: ({ within }): ReturnType<FinalInvariant['start']> => {
-    const healthy = new Set<string>();
-    /** By client: the instances that it does not find, and since when. */
-    const missing = new Map<string, Map<string, number>>();
-    let lastUs = 0;
-    return {
-      observe({ host, up, state, atUs }) {
-        lastUs = atUs;
-        if (up && instanceIn(state)?.health === 'healthy') healthy.add(host);
-        else if (healthy.delete(host)) for (const own of missing.values()) own.delete(host);
-        const caller = up ? callerIn(state) : undefined;
-        if (caller === undefined) {
-          missing.delete(host);
-          return;
-        }
-        const own = missing.get(host) ?? new Map<string, number>();
-        missing.set(host, own);
-        for (const instance of healthy) {
-          if (caller.found.includes(instance)) own.delete(instance);
-          else if (!own.has(instance)) own.set(instance, atUs);
-        }
-      },
-      judge() {
-        if (healthy.size === 0 || missing.size === 0) {
-          return inconclusive(
-            'at the end there was no healthy instance, or no client that watched the service',
-          );
-        }
-        for (const [client, instances] of missing) {
-          for (const [instance, sinceUs] of instances) {
-            if (lastUs - sinceUs <= Number(within) * 1000) continue;
-            const message = `at the end, ${client} does not find ${instance}, which is healthy`;
-            const states = [
-              { host: instance, sinceUs, shows: { health: 'healthy' } },
-              { host: client, sinceUs, shows: { found: false } },
-            ];
-            return failed({ check: healthyFound.name, message, atUs: lastUs, ...shownByStates(states) });
+  ({ within }) =>
+    atTheEnd('healthy-found', 'Finally, all clients find all healthy instances.', () => {
+      const healthy = new Set<string>();
+      /** By client: the instances that it does not find, and since when. */
+      const missing = new Map<string, Map<string, number>>();
+
+      return {
+        observe({ host, state, atUs }) {
+          if (instanceIn(state)?.health === 'healthy') healthy.add(host);
+          else if (healthy.delete(host)) for (const own of missing.values()) own.delete(host);
+          const caller = callerIn(state);
+          if (caller === undefined) {
+            missing.delete(host);
+            return;
           }
-        }
-        return passed;
-      },
-    };
-  },
-} satisfies Check;
+          const own = missing.get(host) ?? new Map<string, number>();
+          missing.set(host, own);
+          for (const instance of healthy) {
+            if (caller.found.includes(instance)) own.delete(instance);
+            else if (!own.has(instance)) own.set(instance, atUs);
+          }
+        },
+        judge(lastUs) {
+          if (healthy.size === 0 || missing.size === 0) {
+            return inconclusive(
+              'at the end there was no healthy instance, or no client that watched the service',
+            );
+          }
+          for (const [client, instances] of missing) {
+            for (const [instance, sinceUs] of instances) {
+              if (lastUs - sinceUs <= within * 1000) continue;
+              const message = `at the end, ${client} does not find ${instance}, which is healthy`;
+              const states = [
+                { host: instance, sinceUs, shows: { health: 'healthy' } },
+                { host: client, sinceUs, shows: { found: false } },
+              ];
+              return failed({ check: healthyFound.name, message, atUs: lastUs, ...shownByStates(states) });
+            }
+          }
+          return passed;
+        },
+      };
+    }),
+);
 
 const instanceUnhealthy = sometimes(
   'instance-unhealthy',
   'An instance fails its health checks.',
-  ({ up, state }) => up && instanceIn(state)?.health === 'unhealthy',
+  instanceIn,
+  ({ state }) => state.health === 'unhealthy',
 );
 
 export const discoveryChecks: readonly Check[] = [deadNotCalled, healthyFound, instanceUnhealthy];

@@ -30,11 +30,11 @@ vary:
   network.reorder: [{ odds: 10%, by: { dist: exponential, mean: 200ms } }]
   disk.sync: [{ dist: lognormal, median: 10ms, p99: 60ms }]
 checks:
-  - one-leader-per-term
+  - election-safety
   - one-vote
   - same-leader
   - votes-count
   - leader-lasts
-  - next-leader
+  - leader-replaced
   - progress: { within: 3s }
 atLeast: { operations: 100, overlapping: 30%, faults: 3 }

@@ -1,17 +1,34 @@
 /** Invariants about orders, the events that announce them, and their shipment. */
+
 import type { DepotView, EventView, Order, ShopView } from '../../protocols/events/index.ts';
 import { topic } from '../../protocols/events/index.ts';
+import type { RaftView } from '../../protocols/raft/index.ts';
 import {
+  atTheEnd,
+  either,
+  exposing,
   type FinalInvariant,
   failed,
   inconclusive,
   type Observation,
   passed,
+  select,
   sometimes,
+  withRole,
 } from '../../sim/check/index.ts';
 import type { Check } from '../../sim/index.ts';
+import { stateMachine } from '../general/log-servers.ts';
 
-type Shown = Partial<ShopView | DepotView> & { readonly machine?: EventView };
+const anyServer = exposing<ShopView | DepotView | RaftView>('role');
+const shopIn = withRole<ShopView>('shop');
+const depotIn = withRole<DepotView>('depot');
+const eventLogIn = select(stateMachine, exposing<EventView>('partitions'));
+
+/** The order in an event. A dead letter contains the event that could not be handled. */
+const orderIn = either(
+  select(exposing<{ readonly event: Order }>('event'), ({ event }) => event),
+  exposing<Order>('id'),
+);
 
 /** What is left of a run at its end. */
 class Ending {
@@ -23,19 +40,18 @@ class Ending {
   log: EventView | undefined;
 
   observe({ host, state, atUs }: Observation): void {
-    const shown = (state ?? {}) as Shown;
-    if (shown.role !== undefined && !this.hosts.includes(host)) this.hosts.push(host);
-    if (shown.role === 'shop') {
-      this.orders = (shown as ShopView).orders;
+    if (anyServer(state) !== undefined && !this.hosts.includes(host)) this.hosts.push(host);
+    const shop = shopIn(state);
+    if (shop !== undefined) {
+      this.orders = shop.orders;
       if (this.orders.size > this.sinceUs.size) {
         for (const id of this.orders.keys()) if (!this.sinceUs.has(id)) this.sinceUs.set(id, atUs);
       }
     }
-    if (shown.role === 'depot') this.shipped = (shown as DepotView).shipped;
+    this.shipped = depotIn(state)?.shipped ?? this.shipped;
     // Servers may be behind, but never contain anything else.
-    const { machine } = shown;
-    if (machine?.partitions === undefined || machine === this.log) return;
-    if (sizeOf(machine) >= sizeOf(this.log)) this.log = machine;
+    const log = eventLogIn(state);
+    if (log !== undefined && log !== this.log && sizeOf(log) >= sizeOf(this.log)) this.log = log;
   }
 
   /** The orders in events of a topic, each as often as it occurs. */
@@ -43,9 +59,7 @@ class Ending {
     const partitions = [...(this.log?.partitions ?? [])].filter(([partition]) =>
       partition.startsWith(`${name}/`),
     );
-    return partitions.flatMap(([, { events }]) =>
-      events.map((event) => ((event as { event?: Order }).event ?? (event as Order)).id),
-    );
+    return partitions.flatMap(([, { events }]) => events.map((event) => orderIn(event)!.id));
   }
 }
 
@@ -65,38 +79,33 @@ const countsOf = (ids: readonly number[]): ReadonlyMap<number, number> => {
 const counted = (count: number, noun: string): string =>
   `${count === 0 ? 'no' : count} ${noun}${count > 1 ? 's' : ''}`;
 
-function atTheEnd(
+function aboutOrders(
   name: string,
   about: string,
   /** The first order that is wrong, and what is. */
   problemIn: (ending: Ending) => readonly [order: number, problem: string] | undefined,
 ): FinalInvariant {
-  return {
-    name,
-    about,
-    kind: 'finally',
-    start() {
-      const ending = new Ending();
-      return {
-        observe: (observation) => ending.observe(observation),
-        judge() {
-          if (ending.orders.size === 0) return inconclusive('nothing was ordered');
-          const [order, problem] = problemIn(ending) ?? [];
-          if (order === undefined) return passed;
-          const sinceUs = ending.sinceUs.get(order);
-          const about = {
-            hosts: ending.hosts,
-            ids: [String(order)],
-            ...(sinceUs !== undefined && { sinceUs: [sinceUs] }),
-          };
-          return failed({ check: name, message: `order ${order} ${problem}`, about });
-        },
-      };
-    },
-  };
+  return atTheEnd(name, about, () => {
+    const ending = new Ending();
+    return {
+      observe: (observation) => ending.observe(observation),
+      judge() {
+        if (ending.orders.size === 0) return inconclusive('nothing was ordered');
+        const [order, problem] = problemIn(ending) ?? [];
+        if (order === undefined) return passed;
+        const sinceUs = ending.sinceUs.get(order);
+        const about = {
+          hosts: ending.hosts,
+          ids: [String(order)],
+          ...(sinceUs !== undefined && { sinceUs: [sinceUs] }),
+        };
+        return failed({ check: name, message: `order ${order} ${problem}`, about });
+      },
+    };
+  });
 }
 
-const announced = atTheEnd(
+const announced = aboutOrders(
   'orders-announced',
   'Finally, the event log contains one event for each order, and no others.',
   (ending) => {
@@ -110,7 +119,7 @@ const announced = atTheEnd(
   },
 );
 
-const shipped = atTheEnd(
+const shipped = aboutOrders(
   'orders-shipped-once',
   'Finally, each order that was announced has been shipped once, or is a dead letter.',
   (ending) => {
@@ -125,10 +134,14 @@ const shipped = atTheEnd(
   },
 );
 
-const deadLetter = sometimes('dead-letter', 'An event that cannot be handled is set aside.', ({ state }) => {
-  const partitions = (state as Shown | undefined)?.machine?.partitions;
-  for (const name of partitions?.keys() ?? []) if (name.startsWith(`${topic}.dead/`)) return true;
-  return false;
-});
+const deadLetter = sometimes(
+  'dead-letter',
+  'An event that cannot be handled is set aside.',
+  eventLogIn,
+  ({ state }) => {
+    for (const name of state.partitions.keys()) if (name.startsWith(`${topic}.dead/`)) return true;
+    return false;
+  },
+);
 
 export const shippingChecks: readonly Check[] = [announced, shipped, deadLetter];

@@ -1,5 +1,6 @@
 import type { ReplicaView } from '../../protocols/log/view.ts';
-import { type Invariant, type ReplicatedLog, shownByStates } from '../../sim/check/index.ts';
+import { always, type Invariant, shownByStates, wordsOf } from '../../sim/check/index.ts';
+import { type LogServer, leadership, logServer } from './log-servers.ts';
 
 /** Entries that a server must have. */
 interface Kept {
@@ -14,22 +15,14 @@ interface Kept {
  * Committed entries are final. What a server has acknowledged must be durable, and stay until another leader overwrites it (figure 2
  * of Ongaro & Ousterhout, 2014); that leader has a later term, which is durable before the entries are removed.
  *
- * @param acknowledged what a leader believes that other servers have stored: their names and last indices; null for others
  * @param areCommitsFinal false if a failover may lose committed entries; then only acknowledged ones are checked
  */
-export function entriesStay<View extends Pick<ReplicaView, 'savedTo' | 'log'>>(
-  name: string,
-  about: string,
-  replicated: ReplicatedLog<View>,
-  acknowledged: (view: View) => Iterable<readonly [server: string, index: number]> | null,
-  areCommitsFinal = true,
-): Invariant {
-  return {
+export function entriesStay(name: string, about: string, areCommitsFinal = true): Invariant {
+  return always(
     name,
     about,
-    kind: 'always',
-    reads: (state) => (replicated.view(state)?.log.lastIndex ?? 0) > 0,
-    start() {
+    logServer,
+    () => {
       const committed = new Map<string, Kept>();
       const stored = new Map<string, Kept>();
       const keep = (
@@ -37,39 +30,40 @@ export function entriesStay<View extends Pick<ReplicaView, 'savedTo' | 'log'>>(
         host: string,
         during: number,
         index: number,
-        log: View['log'],
+        log: LogServer['log'],
       ) => {
         const last = kept.get(host);
         if (last?.index === index && last.during === during) return;
         kept.set(host, { index, hash: log.prefixHashAt(index), during });
       };
-      return {
-        observe({ host, incarnation, up, state, atUs }) {
-          const view = up ? replicated.view(state) : undefined;
-          if (view === undefined) return undefined;
-          const { log, savedTo } = view;
-          const term = replicated.term(view);
-          const lost =
-            lostFrom(log, committed.get(host), incarnation) ?? lostFrom(log, stored.get(host), term);
-          if (areCommitsFinal) keep(committed, host, incarnation, replicated.commitIndex(view), log);
-          const others = acknowledged(view);
-          if (others !== null) {
-            keep(stored, host, term, savedTo, log);
-            for (const [id, index] of others) keep(stored, id, term, index, log);
-          }
-          if (lost === undefined) return undefined;
-          const noun = replicated.words?.term ?? 'term';
-          const shows = { storedTo: lost.index, lastIndex: log.lastIndex };
-          return {
-            check: name,
-            message: `${host} had stored the entries up to ${lost.index}, and has lost some of them in ${noun} ${term}`,
-            atUs,
-            ...shownByStates([{ host, sinceUs: atUs, shows }], { epoch: term }),
-          };
-        },
+      return ({ host, incarnation, state: view, atUs }) => {
+        const { log, savedTo } = view;
+        const term = leadership.term(view);
+        const lost = lostFrom(log, committed.get(host), incarnation) ?? lostFrom(log, stored.get(host), term);
+        if (areCommitsFinal) keep(committed, host, incarnation, view.commitIndex, log);
+        const others = acknowledged(view);
+        if (others !== null) {
+          keep(stored, host, term, savedTo, log);
+          for (const [id, index] of others) keep(stored, id, term, index, log);
+        }
+        if (lost === undefined) return undefined;
+        const noun = wordsOf(leadership, view).term;
+        const shows = { storedTo: lost.index, lastIndex: log.lastIndex };
+        return {
+          message: `${host} had stored the entries up to ${lost.index}, and has lost some of them in ${noun} ${term}`,
+          ...shownByStates([{ host, sinceUs: atUs, shows }], { epoch: term }),
+        };
       };
     },
-  };
+    ({ log }) => log.lastIndex > 0,
+  );
+}
+
+/** What a leader believes that other servers have stored: their names and last indices. Null for other servers. */
+function acknowledged(view: LogServer): (readonly [server: string, index: number])[] | null {
+  if ('term' in view)
+    return view.followers && [...view.followers].map(([id, { matchIndex }]) => [id, matchIndex]);
+  return view.stored && [...view.stored].map(([id, { storedTo }]) => [id, storedTo]);
 }
 
 function lostFrom(log: ReplicaView['log'], kept: Kept | undefined, during: number): Kept | undefined {

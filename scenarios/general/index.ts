@@ -1,10 +1,12 @@
 /** A workload, checks and models for protocols of many families. */
+
 import { type Model, models as modelsByName } from '../../sim/check/index.ts';
 import type { Check, Workload } from '../../sim/index.ts';
 import { alerts } from './alerts.ts';
 import { generalChecks } from './checks.ts';
 import { consistencyChecks } from './consistency.ts';
 import { fewValues, kv } from './kv.ts';
+import { replicatedLogChecks } from './log-invariants.ts';
 import { logChecks } from './logs.ts';
 import { oneVote } from './one-vote.ts';
 import { outdated, writesKept } from './outdated.ts';
@@ -19,6 +21,7 @@ export const checks: readonly Check[] = [
   ...consistencyChecks,
   ...logChecks,
   ...quorumChecks,
+  ...replicatedLogChecks,
   ...replicaChecks,
   oneVote,
   outdated,

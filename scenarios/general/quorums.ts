@@ -1,32 +1,28 @@
 /** Whether quorums overlap, for all protocols whose hosts expose them. */
+
 import type { QuorumSizes } from '../../protocols/quorum.ts';
+import type { LeaderlessView, PrimarySecondaryView } from '../../protocols/replication/index.ts';
 import {
+  exposing,
   type Invariant,
   type NumberedConfiguration,
   quorumSizesMeet,
+  select,
   successiveQuorumsMeet,
 } from '../../sim/check/index.ts';
 import type { Check } from '../../sim/index.ts';
-import { configurationsOverlap } from '../raft/configurations.ts';
+import { configurationsOverlap } from './configurations.ts';
 
 const name = 'quorums-intersect';
 const about =
   'Quorums share a server: R + W > N, W > N/2, and each quorum of a configuration with those of the one before. Hosts ' +
   'expose quorums: { replicas, read, write }, or { number, groups } for a configuration.';
 
-/** What a host exposes as `quorums`. */
-const shownBy = (state: unknown) =>
-  (state as { readonly quorums?: Partial<QuorumSizes & NumberedConfiguration> } | undefined)?.quorums;
+const quorums = select(exposing<LeaderlessView | PrimarySecondaryView>('quorums'), (view) => view.quorums);
 
 const rules: readonly Invariant[] = [
-  quorumSizesMeet(name, about, (state) => {
-    const shown = shownBy(state);
-    return shown?.replicas === undefined ? undefined : (shown as QuorumSizes);
-  }),
-  successiveQuorumsMeet(name, about, (state) => {
-    const shown = shownBy(state);
-    return shown?.groups === undefined ? undefined : (shown as NumberedConfiguration);
-  }),
+  quorumSizesMeet(name, about, select(quorums, exposing<QuorumSizes>('replicas'))),
+  successiveQuorumsMeet(name, about, select(quorums, exposing<NumberedConfiguration>('groups'))),
   configurationsOverlap,
 ];
 

@@ -1,36 +1,45 @@
 /** Invariants about all protocols that are built on the replicated log of `protocols/log`. */
+
 import type { Configuration } from '../../protocols/log/entry.ts';
 import type { ReplicaView } from '../../protocols/log/view.ts';
 import {
+  always,
+  atTheEnd,
+  exposing,
   type FinalInvariant,
   failed,
-  type Invariant,
   inconclusive,
   passed,
-  type ReplicatedLog,
   shownByStates,
   sometimes,
 } from '../../sim/check/index.ts';
 import type { Check, OperatorView } from '../../sim/index.ts';
+import { type LogServer, leadership, logServer } from './log-servers.ts';
+import { withOptions } from './with-options.ts';
 
 const snapshotInstalled: Check = sometimes(
   'snapshot-installed',
   'A server installs a snapshot, because the leader has discarded the entries that it lacks.',
-  ({ state }) => ((state as Partial<ReplicaView> | undefined)?.snapshots?.installed ?? 0) > 0,
+  exposing<ReplicaView>('snapshots'),
+  ({ state }) => state.snapshots.installed > 0,
 );
 
 /** What a server of a replicated log exposes if its members can change. */
-type MembersView = Pick<ReplicaView, 'lastApplied'> & {
-  readonly configuration: Configuration;
-  readonly role: string;
-};
+type MembersView = Pick<LogServer, 'role' | 'lastApplied' | 'commitIndex' | 'configuration'>;
 
-const leads = ({ role }: MembersView): boolean => role === 'leader' || role === 'primary';
+export const member = exposing<MembersView>('configuration');
 
-const membersIn = (state: unknown): MembersView | undefined =>
-  (state as Partial<MembersView> | undefined)?.configuration === undefined
-    ? undefined
-    : (state as MembersView);
+const leads = ({ role }: Pick<MembersView, 'role'>): boolean => role === 'leader' || role === 'primary';
+
+export const hasChangedMembers = ({ configuration, commitIndex }: MembersView): boolean =>
+  configuration.index > 0 && configuration.index <= commitIndex;
+
+const membersChanged = sometimes(
+  'members-changed',
+  'A configuration other than the first one is committed.',
+  member,
+  ({ state }) => hasChangedMembers(state),
+);
 
 /** How a server belongs to a configuration. */
 const statusIn = ({ voters, learners = [] }: Configuration, server: string) =>
@@ -46,80 +55,68 @@ function serversChanged(before: Configuration, after: Configuration): string[] {
  * Quorums of different members may not share one, even if each server follows its own list correctly. If several servers change
  * at once, the majorities before and after may not share one either (Ongaro's thesis, §4.1).
  */
-const sameMembers: Invariant = {
-  name: 'same-members',
-  about:
-    'Servers that have applied the same entries of the log know the same members, which change one at a time.',
-  kind: 'always',
-  reads: (state) => membersIn(state) !== undefined,
-  start() {
+const sameMembers = always(
+  'same-members',
+  'Servers that have applied the same entries of the log know the same members, which change one at a time.',
+  member,
+  () => {
     /** By the last entry that was applied: the first server that was seen there. */
     const first = new Map<
       number,
       { readonly host: string; readonly atUs: number; readonly members: string }
     >();
-    const last = new Map<string, MembersView>();
-    return {
-      observe({ host, up, state, atUs }) {
-        const view = up ? membersIn(state) : undefined;
-        if (view === undefined) return undefined;
-        const { lastApplied: applied, configuration } = view;
-        const known = last.get(host);
-        if (
-          known?.lastApplied === applied &&
-          known.configuration === configuration &&
-          known.role === view.role
-        )
-          return undefined;
-        last.set(host, { role: view.role, lastApplied: applied, configuration });
-        // Others may take over several changes at once.
-        const atOnce =
-          known && leads(known) && leads(view) ? serversChanged(known.configuration, configuration) : [];
-        if (atOnce.length > 1) {
-          const message = `${host} changed the status of ${atOnce.join(' and ')} in one step`;
-          const { voters, learners = [] } = configuration;
-          const states = [{ host, sinceUs: atUs, shows: { voters, learners } }];
-          return { check: sameMembers.name, message, atUs, ...shownByStates(states) };
-        }
-        // A later one is not committed, and may disappear.
-        if (configuration.index > applied) return undefined;
+    const last = new Map<string, Omit<MembersView, 'commitIndex'>>();
+    return ({ host, state: view, atUs }) => {
+      const { lastApplied: applied, configuration } = view;
+      const known = last.get(host);
+      if (known?.lastApplied === applied && known.configuration === configuration && known.role === view.role)
+        return undefined;
+      last.set(host, { role: view.role, lastApplied: applied, configuration });
+      // Others may take over several changes at once.
+      const atOnce =
+        known && leads(known) && leads(view) ? serversChanged(known.configuration, configuration) : [];
+      if (atOnce.length > 1) {
+        const message = `${host} changed the status of ${atOnce.join(' and ')} in one step`;
         const { voters, learners = [] } = configuration;
-        const members = JSON.stringify([[...voters].sort(), [...learners].sort()]);
-        const other = first.get(applied);
-        if (other === undefined) first.set(applied, { host, atUs, members });
-        if (other === undefined || other.members === members) return undefined;
-        const message = `${other.host} and ${host} have applied the entries up to ${applied}, and know different members`;
-        const states = [
-          { host: other.host, sinceUs: other.atUs, shows: { lastApplied: applied, members: other.members } },
-          { host, sinceUs: atUs, shows: { lastApplied: applied, members } },
-        ];
-        return { check: sameMembers.name, message, atUs, ...shownByStates(states) };
-      },
+        const states = [{ host, sinceUs: atUs, shows: { voters, learners } }];
+        return { message, ...shownByStates(states) };
+      }
+      // A later one is not committed, and may disappear.
+      if (configuration.index > applied) return undefined;
+      const { voters, learners = [] } = configuration;
+      const members = JSON.stringify([[...voters].sort(), [...learners].sort()]);
+      const other = first.get(applied);
+      if (other === undefined) first.set(applied, { host, atUs, members });
+      if (other === undefined || other.members === members) return undefined;
+      const message = `${other.host} and ${host} have applied the entries up to ${applied}, and know different members`;
+      const states = [
+        { host: other.host, sinceUs: other.atUs, shows: { lastApplied: applied, members: other.members } },
+        { host, sinceUs: atUs, shows: { lastApplied: applied, members } },
+      ];
+      return { message, ...shownByStates(states) };
     };
   },
-};
+);
+
+const operator = exposing<OperatorView>('unconfirmed');
 
 /** Operators must be able to replace servers, also after one has failed in the middle of a change. */
-const changesConfirmed: FinalInvariant = {
-  name: 'changes-confirmed',
-  about:
-    'The cluster confirms each change of its members that an operator has begun, once the faults are over.',
-  kind: 'finally',
-  start() {
+const changesConfirmed: FinalInvariant = atTheEnd(
+  'changes-confirmed',
+  'The cluster confirms each change of its members that an operator has begun, once the faults are over.',
+  () => {
     let unconfirmed: OperatorView['unconfirmed'] | undefined;
     let host = '';
-    let nowUs = 0;
     /** Hosts that are down, or have not finished booting. */
     const absent = new Set<string>();
     return {
       observe(observed) {
-        nowUs = observed.atUs;
         if (observed.up && observed.state !== undefined) absent.delete(observed.host);
         else absent.add(observed.host);
-        const view = observed.state as Partial<OperatorView> | undefined;
-        if (view?.unconfirmed !== undefined) [host, unconfirmed] = [observed.host, view.unconfirmed];
+        const view = operator(observed.state);
+        if (view !== undefined) [host, unconfirmed] = [observed.host, view.unconfirmed];
       },
-      judge() {
+      judge(nowUs) {
         if (unconfirmed === undefined) return inconclusive('no operator changes the members');
         if (unconfirmed === null)
           return inconclusive('the operator gave up, because not everything is healed; set core: all');
@@ -135,9 +132,14 @@ const changesConfirmed: FinalInvariant = {
       },
     };
   },
-};
+);
 
-export const replicaChecks: readonly Check[] = [snapshotInstalled, sameMembers, changesConfirmed];
+export const replicaChecks: readonly Check[] = [
+  snapshotInstalled,
+  sameMembers,
+  membersChanged,
+  changesConfirmed,
+];
 
 interface Commit {
   readonly index: number;
@@ -150,85 +152,82 @@ interface Commit {
  * At the end of a run, every healed member has committed what the last leader had committed a while before, and nothing else,
  * and servers that have applied the same entries have the same state. A leader that is not healed may be slow to send its log.
  */
-export function replicasCatchUp<View>(name: string, about: string, replicated: ReplicatedLog<View>): Check {
-  return {
-    name,
-    about,
-    kind: 'finally',
-    options: {
-      within: { type: 'duration', default: 1000, min: 1, about: 'The time that a server has to catch up.' },
-    },
-    start({ within }) {
-      const withinUs = Number(within) * 1000;
-      const lastOf = new Map<string, Commit>();
-      /** Of the leader of the latest term: the prefix hash at each committed index, and when it had committed how much. */
-      let term = 0;
-      let leader = '';
-      let members: readonly string[] | undefined;
-      let hashes: number[] = [];
-      let steps: { readonly atUs: number; readonly index: number }[] = [];
-      let nowUs = 0;
-      return {
-        observe({ host, up, state, atUs }) {
-          nowUs = atUs;
-          const view = up && state !== undefined ? replicated.view(state) : undefined;
-          if (view === undefined) {
-            lastOf.delete(host);
-            return;
-          }
-          const log = replicated.log(view);
-          const index = replicated.commitIndex(view);
-          const hash = log.prefixHashAt(index);
-          const [applied, stateHash] = [replicated.lastApplied(view), replicated.stateHash(view)];
-          lastOf.set(host, { index, hash, applied, stateHash });
-          const itsTerm = replicated.term(view);
-          if (!replicated.leads(view) || itsTerm < term) return;
-          if (itsTerm > term) [term, leader, hashes, steps] = [itsTerm, host, [], []];
-          const { voters, learners = [] } = membersIn(state)?.configuration ?? {};
-          members = voters && [...voters, ...learners];
-          if (index < hashes.length) return;
-          // Compacted entries have no hashes of their own.
-          const shown = Math.max(hashes.length, log.firstIndex - 1);
-          for (let at = shown; at <= index; at++) hashes[at] = log.prefixHashAt(at);
-          steps.push({ atUs, index });
-        },
-        judge(healed) {
-          if (leader !== '' && healed?.has(leader) === false) return passed;
-          const due = steps.findLast(({ atUs }) => atUs <= nowUs - withinUs);
-          if (term === 0) return inconclusive('there was no leader');
-          // A new leader has not had time to send what it has committed.
-          if (due === undefined) return passed;
-          for (const [host, { index, hash }] of lastOf) {
-            if (healed?.has(host) === false || members?.includes(host) === false) continue;
-            const isBehind = index < due.index;
-            if (!isBehind && (hashes[index] === undefined || hashes[index] === hash)) continue;
-            const message = isBehind
-              ? `at the end ${host} has committed ${index} entries, and the leader had committed ${due.index} ` +
-                `${withinUs / 1000} ms before`
-              : `at the end the log of ${host} differs from the leader's, in the first ${index} entries`;
-            const shows = { committed: index, due: due.index };
-            const shown = shownByStates([{ host, sinceUs: nowUs, shows }], { epoch: term });
-            return failed({ check: name, message, atUs: nowUs, ...shown });
-          }
-          const states = new Map<number, { readonly host: string; readonly stateHash: number }>();
-          for (const [host, { applied, stateHash }] of lastOf) {
-            const other = states.get(applied) ?? { host, stateHash };
-            states.set(applied, other);
-            if (other.stateHash === stateHash) continue;
-            const message = `at the end ${other.host} and ${host} have applied the same ${applied} entries, and have different states`;
-            const shown = shownByStates([
-              {
-                host: other.host,
-                sinceUs: nowUs,
-                shows: { lastApplied: applied, stateHash: other.stateHash },
-              },
-              { host, sinceUs: nowUs, shows: { lastApplied: applied, stateHash } },
-            ]);
-            return failed({ check: name, message, atUs: nowUs, ...shown });
-          }
-          return passed;
-        },
-      };
-    },
-  };
-}
+export const followersCatchUp: Check = withOptions(
+  {
+    within: { type: 'duration', default: 1000, min: 1, about: 'The time that a server has to catch up.' },
+  },
+  ({ within }) =>
+    atTheEnd(
+      'followers-catch-up',
+      'At the end every server has the entries that the leader had committed a while before, and no others.',
+      () => {
+        const withinUs = within * 1000;
+        const lastOf = new Map<string, Commit>();
+        /** Of the leader of the latest term: the prefix hash at each committed index, and when it had committed how much. */
+        let term = 0;
+        let leader = '';
+        let members: readonly string[] | undefined;
+        let hashes: number[] = [];
+        let steps: { readonly atUs: number; readonly index: number }[] = [];
+
+        return {
+          observe({ host, state, atUs }) {
+            const view = logServer(state);
+            if (view === undefined) {
+              lastOf.delete(host);
+              return;
+            }
+            const { log, commitIndex: index, lastApplied: applied, stateHash } = view;
+            const hash = log.prefixHashAt(index);
+            lastOf.set(host, { index, hash, applied, stateHash });
+            const itsTerm = leadership.term(view);
+            if (!leadership.leads(view) || itsTerm < term) return;
+            if (itsTerm > term) [term, leader, hashes, steps] = [itsTerm, host, [], []];
+            const { voters, learners = [] } = member(state)?.configuration ?? {};
+            members = voters && [...voters, ...learners];
+            if (index < hashes.length) return;
+            // Compacted entries have no hashes of their own.
+            const shown = Math.max(hashes.length, log.firstIndex - 1);
+            for (let at = shown; at <= index; at++) hashes[at] = log.prefixHashAt(at);
+            steps.push({ atUs, index });
+          },
+          judge(nowUs, healed) {
+            if (leader !== '' && healed?.has(leader) === false) return passed;
+            const due = steps.findLast(({ atUs }) => atUs <= nowUs - withinUs);
+            if (term === 0) return inconclusive('there was no leader');
+            // A new leader has not had time to send what it has committed.
+            if (due === undefined) return passed;
+            for (const [host, { index, hash }] of lastOf) {
+              if (healed?.has(host) === false || members?.includes(host) === false) continue;
+              const isBehind = index < due.index;
+              if (!isBehind && (hashes[index] === undefined || hashes[index] === hash)) continue;
+              const message = isBehind
+                ? `at the end ${host} has committed ${index} entries, and the leader had committed ${due.index} ` +
+                  `${withinUs / 1000} ms before`
+                : `at the end the log of ${host} differs from the leader's, in the first ${index} entries`;
+              const shows = { committed: index, due: due.index };
+              const shown = shownByStates([{ host, sinceUs: nowUs, shows }], { epoch: term });
+              return failed({ check: followersCatchUp.name, message, atUs: nowUs, ...shown });
+            }
+            const states = new Map<number, { readonly host: string; readonly stateHash: number }>();
+            for (const [host, { applied, stateHash }] of lastOf) {
+              const other = states.get(applied) ?? { host, stateHash };
+              states.set(applied, other);
+              if (other.stateHash === stateHash) continue;
+              const message = `at the end ${other.host} and ${host} have applied the same ${applied} entries, and have different states`;
+              const shown = shownByStates([
+                {
+                  host: other.host,
+                  sinceUs: nowUs,
+                  shows: { lastApplied: applied, stateHash: other.stateHash },
+                },
+                { host, sinceUs: nowUs, shows: { lastApplied: applied, stateHash } },
+              ]);
+              return failed({ check: followersCatchUp.name, message, atUs: nowUs, ...shown });
+            }
+            return passed;
+          },
+        };
+      },
+    ),
+);

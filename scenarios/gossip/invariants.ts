@@ -6,18 +6,21 @@ import {
   timestampText,
 } from '../../protocols/gossip/index.ts';
 import {
-  alwaysOver,
+  always,
   deletedStaysDeleted,
   type Entry,
+  exposing,
+  select,
   shownByStates,
   sometimes,
   tableNeverGoesBack,
   viewsConverge,
+  where,
 } from '../../sim/check/index.ts';
 import type { Check } from '../../sim/index.ts';
 
-const view = (state: unknown): GossipView | undefined => state as GossipView | undefined;
-const revision = (state: unknown): number | undefined => view(state)?.revision;
+const gossiper = exposing<GossipView>('entries');
+const revision = select(gossiper, (view) => view.revision);
 
 /** Sorts like the timestamps. */
 const rankOf = ({ version, writer }: GossipEntry): string =>
@@ -26,12 +29,12 @@ const rankOf = ({ version, writer }: GossipEntry): string =>
 const deleted = deletedStaysDeleted(
   'deleted-stays-deleted',
   'An entry that a host has seen deleted does not reappear there unless it is written again.',
-  function* (state): Iterable<Entry> {
-    for (const entry of view(state)?.entries?.values() ?? []) {
+  select(gossiper, function* ({ entries }): Iterable<Entry> {
+    for (const entry of entries.values()) {
       const isDeleted = entry.value === null;
       yield { key: entry.key, version: rankOf(entry), inWords: timestampText(entry), isDeleted };
     }
-  },
+  }),
   revision,
 );
 
@@ -43,22 +46,21 @@ const kept = tableNeverGoesBack(
     noun: 'version',
     of: 'keys',
     restarts: 'keep it',
-    *numbers(state) {
-      for (const { key, version } of view(state)?.entries?.values() ?? []) yield [key, version] as const;
-    },
+    numbers: select(gossiper, function* ({ entries }) {
+      for (const { key, version } of entries.values()) yield [key, version] as const;
+    }),
     revision,
   },
 );
 
 /** The clock condition (Lamport 1978). A write with too low a version is acknowledged and then ignored, until another one hides that. */
-const clockAhead = alwaysOver(
+const clockAhead = always(
   'clock-ahead',
   'The next write of a host gets a higher version than everything that the host has seen.',
-  (state) => view(state)?.seen !== undefined,
+  exposing<GossipView>('version', 'entries', 'seen'),
   () =>
-    ({ host, up, state, atUs }) => {
-      const { version, entries, seen } = (up && view(state)) || {};
-      if (version === undefined || entries === undefined || seen === undefined) return undefined;
+    ({ host, state, atUs }) => {
+      const { version, entries, seen } = state;
       let latest = Math.max(0, ...Object.values(seen));
       for (const entry of entries.values()) latest = Math.max(latest, entry.version);
       if (latest <= version) return undefined;
@@ -70,18 +72,18 @@ const clockAhead = alwaysOver(
 );
 
 /** Entries are exposed only once they are durable, which `entries-never-go-back` checks. */
-const writesStored = alwaysOver(
+const writesStored = always(
   'writes-stored',
   'When a host acknowledges a write, it has that entry or a newer one.',
-  (state) => Boolean(view(state)?.acknowledged),
+  where(gossiper, ({ acknowledged }) => Boolean(acknowledged)),
   () => {
     const last = new Map<string, GossipEntry>();
-    return ({ host, up, state, atUs }) => {
-      const { acknowledged, entries } = (up && view(state)) || {};
+    return ({ host, state, atUs }) => {
+      const { acknowledged, entries } = state;
       if (!acknowledged || last.get(host) === acknowledged) return undefined;
       last.set(host, acknowledged);
       const { key } = acknowledged;
-      if (!supersedes(acknowledged, entries?.get(key))) return undefined;
+      if (!supersedes(acknowledged, entries.get(key))) return undefined;
       return {
         message: `${host} has acknowledged version ${timestampText(acknowledged)} of "${key}", and has not stored it`,
         ...shownByStates([{ host, sinceUs: atUs, shows: { ...acknowledged } }], { key }),
@@ -94,20 +96,19 @@ const converge = viewsConverge(
   'copies-converge',
   'All copies of the map converge.',
   'copy of the map',
-  (state) => {
-    const entries = view(state)?.entries;
-    if (entries === undefined) return undefined;
-    return Object.fromEntries(
+  select(gossiper, ({ entries }) =>
+    Object.fromEntries(
       [...entries.values()].filter(({ value }) => value !== null).map(({ key, value }) => [key, value]),
-    );
-  },
+    ),
+  ),
   revision,
 );
 
 const forgotten = sometimes(
   'tombstone-forgotten',
   'A tombstone is dropped.',
-  ({ state }) => (view(state)?.tombstonesDropped ?? 0) > 0,
+  gossiper,
+  ({ state }) => state.tombstonesDropped > 0,
 );
 
 export const gossipChecks: readonly Check[] = [deleted, kept, clockAhead, writesStored, converge, forgotten];

@@ -1,76 +1,61 @@
 /** Invariants about locks, and about the resource that they protect. */
-import type { ResourceView, TableState } from '../../protocols/locks/index.ts';
+
+import type { ResourceView } from '../../protocols/locks/index.ts';
 import {
+  always,
   type CoveragePoint,
-  type Holding,
+  exposing,
   hasAny,
-  type Invariant,
   mutualExclusion,
   type Pending,
   pendingAtMost,
+  select,
   shownByStates,
   sometimes,
+  sometimesOver,
+  withRole,
 } from '../../sim/check/index.ts';
 import type { Check } from '../../sim/index.ts';
-import { inOffice } from '../general/in-office.ts';
+import { ofCurrentLeader } from '../general/current-leader.ts';
+import { withOptions } from '../general/with-options.ts';
 import { holderNamed, lockKept, lockTaken, lockUsable } from './kept-invariant.ts';
 import { changesStored } from './stored-invariant.ts';
-import { tableOf } from './table-of.ts';
+import { lockTable, tableOf } from './table-of.ts';
 import type { LockHolderView } from './workload.ts';
 
 type Write = ResourceView['accepted'][number];
 
 /** The locks that a client holds. */
-function heldIn(state: unknown): LockHolderView['held'] {
-  const { role, held } = (state ?? {}) as Partial<LockHolderView>;
-  return role === 'client' ? (held ?? []) : [];
-}
+const heldLocks = select(withRole<LockHolderView>('client'), ({ held }) => held);
 
 /** The writes that the resource has accepted in the last turn. */
-function acceptedIn(state: unknown): ResourceView['accepted'] {
-  const { role, accepted } = (state ?? {}) as Partial<ResourceView>;
-  return role === 'resource' ? (accepted ?? []) : [];
-}
+const acceptedWrites = select(withRole<ResourceView>('resource'), ({ accepted }) => accepted);
 
 /**
  * A lease lasts as long as its holder said in its last exposed state. A client that is paused for longer does not hold the
  * lock any more, even if it still believes so when it continues: `fencing` checks what it does then.
  */
-export const leasesDoNotOverlap: Invariant = {
-  name: 'mutual-exclusion',
-  about: 'No two clients hold the same lock at the same time, unless they share it.',
-  kind: 'always',
-  reads: (state) => heldIn(state).length > 0,
-  start() {
-    let nowUs = 0;
-    const holdings = (state: unknown): Holding[] =>
-      heldIn(state).map(({ key, isShared, limit, remainingMs }) => ({
-        resource: key,
-        isShared,
-        ...(limit > 0 && { limit }),
-        untilUs: nowUs + Math.floor(remainingMs * 1000),
-      }));
-    const { name, about } = leasesDoNotOverlap;
-    const fold = mutualExclusion(name, about, holdings).start();
-    return {
-      observe(observation) {
-        nowUs = observation.atUs;
-        return fold.observe(observation);
-      },
-    };
-  },
-};
+export const leasesDoNotOverlap = mutualExclusion(
+  'mutual-exclusion',
+  'No two clients hold the same lock at the same time, unless they share it.',
+  (state, atUs) =>
+    heldLocks(state)?.map(({ key, isShared, limit, remainingMs }) => ({
+      resource: key,
+      isShared,
+      ...(limit > 0 && { limit }),
+      untilUs: atUs + Math.floor(remainingMs * 1000),
+    })),
+);
 
 /**
  * The holders of a lock write to the resource one after another (Kleppmann, *How to do distributed locking*, 2016): tokens
  * never decrease, and no holder writes again after a later one, even if the lock has no tokens.
  */
-export const fencing: Invariant = {
-  name: 'fencing',
-  about: 'The resource accepts no write of a holder after it has accepted one of a later holder.',
-  kind: 'always',
-  reads: (state) => hasAny(acceptedIn(state)),
-  start() {
+export const fencing = always(
+  'fencing',
+  'The resource accepts no write of a holder after it has accepted one of a later holder.',
+  acceptedWrites,
+  () => {
     const lastOf = new Map<string, Write>();
     const followed = new Map<string, Write>();
     const problem = (write: Write): { message: string; other: Write } | undefined => {
@@ -90,220 +75,199 @@ export const fencing: Invariant = {
       followed.set(`${key} ${last.holder}`, write);
       return undefined;
     };
-    return {
-      observe({ host, up, state, atUs }) {
-        for (const write of up ? acceptedIn(state) : []) {
-          const found = problem(write);
-          if (found === undefined) continue;
-          const { message, other } = found;
-          return {
-            check: fencing.name,
-            message: `${host} accepted ${message}`,
-            atUs,
-            ...shownByStates([{ host, sinceUs: atUs, shows: { accepted: write, before: other } }], {
-              key: write.key,
-              ids: [other.holder, write.holder],
-            }),
-          };
-        }
-        return undefined;
-      },
+    return ({ host, state: writes, atUs }) => {
+      for (const write of writes) {
+        const found = problem(write);
+        if (found === undefined) continue;
+        const { message, other } = found;
+        return {
+          message: `${host} accepted ${message}`,
+          ...shownByStates([{ host, sinceUs: atUs, shows: { accepted: write, before: other } }], {
+            key: write.key,
+            ids: [other.holder, write.holder],
+          }),
+        };
+      }
+      return undefined;
     };
   },
-};
+  hasAny,
+);
 
-const lockPassedOn: CoveragePoint = {
-  name: 'lock-passed-on',
-  about: 'Two holders of a lock write to the resource, one after the other.',
-  kind: 'sometimes',
-  start() {
+const lockPassedOn = sometimesOver(
+  'lock-passed-on',
+  'Two holders of a lock write to the resource, one after the other.',
+  () => {
     const lastOf = new Map<string, string>();
     let came = false;
-    return {
-      observe({ state }) {
-        for (const { key, holder } of acceptedIn(state)) {
-          came ||= lastOf.has(key) && lastOf.get(key) !== holder;
-          lastOf.set(key, holder);
-        }
-        return came;
-      },
+    return ({ state }) => {
+      for (const { key, holder } of acceptedWrites(state) ?? []) {
+        came ||= lastOf.has(key) && lastOf.get(key) !== holder;
+        lastOf.set(key, holder);
+      }
+      return came;
     };
   },
-};
+);
 
 /** Without this, locks might end only when their time is over, which makes everything slow and nothing wrong. */
-const lockReleased: CoveragePoint = {
-  name: 'lock-released',
-  about: 'A lock is free long before its time to live has ended, because its client has released it.',
-  kind: 'sometimes',
-  start() {
+const lockReleased = sometimesOver(
+  'lock-released',
+  'A lock is free long before its time to live has ended, because its client has released it.',
+  () => {
     /** By owner. */
     const granted = new Map<string, { readonly by: string; readonly halfUs: number }>();
     let came = false;
-    return {
-      observe({ host, incarnation, up, state, atUs }) {
-        const { locked, waiting } = ((up && state) || {}) as Partial<TableState>;
-        if (locked === undefined || waiting === undefined) return came;
-        // A crash may lose a lock that was not durable.
-        const by = `${host} ${incarnation}`;
-        for (const [owner, lease] of granted) {
-          if (lease.by !== by || locked.some((one) => one.owner === owner)) continue;
-          came ||= atUs < lease.halfUs;
-          granted.delete(owner);
-        }
-        for (const { owner, ttlMs } of locked) {
-          if (ttlMs !== null && !granted.has(owner)) granted.set(owner, { by, halfUs: atUs + 500 * ttlMs });
-        }
-        return came;
-      },
+    return ({ host, incarnation, state, atUs }) => {
+      const locked = lockTable(state)?.locked;
+      if (locked === undefined) return came;
+      // A crash may lose a lock that was not durable.
+      const by = `${host} ${incarnation}`;
+      for (const [owner, lease] of granted) {
+        if (lease.by !== by || locked.some((one) => one.owner === owner)) continue;
+        came ||= atUs < lease.halfUs;
+        granted.delete(owner);
+      }
+      for (const { owner, ttlMs } of locked) {
+        if (ttlMs !== null && !granted.has(owner)) granted.set(owner, { by, halfUs: atUs + 500 * ttlMs });
+      }
+      return came;
     };
   },
-};
+);
 
 /** Without this, a run says nothing about shared locks. */
-const lockShared: CoveragePoint = {
-  name: 'lock-shared',
-  about: 'Two clients share a lock.',
-  kind: 'sometimes',
-  start() {
-    const sharedBy = new Map<string, readonly string[]>();
-    let came = false;
-    return {
-      observe({ host, up, state }) {
-        const shared = up ? heldIn(state).filter(({ isShared }) => isShared) : [];
-        sharedBy.delete(host);
-        const others = [...sharedBy.values()].flat();
-        came ||= shared.some(({ key }) => others.includes(key));
-        if (shared.length > 0)
-          sharedBy.set(
-            host,
-            shared.map(({ key }) => key),
-          );
-        return came;
-      },
-    };
-  },
-};
+const lockShared = sometimesOver('lock-shared', 'Two clients share a lock.', () => {
+  const sharedBy = new Map<string, readonly string[]>();
+  let came = false;
+  return ({ host, state }) => {
+    const shared = heldLocks(state)?.filter(({ isShared }) => isShared) ?? [];
+    sharedBy.delete(host);
+    const others = [...sharedBy.values()].flat();
+    came ||= shared.some(({ key }) => others.includes(key));
+    if (shared.length > 0)
+      sharedBy.set(
+        host,
+        shared.map(({ key }) => key),
+      );
+    return came;
+  };
+});
 
 /** Without this, a run says nothing about fencing. */
 const staleWriteRefused: CoveragePoint = sometimes(
   'stale-write-refused',
   'The resource refuses a write of an earlier holder.',
-  ({ state }) => ((state as Partial<ResourceView> | undefined)?.refused ?? 0) > 0,
+  exposing<ResourceView>('refused'),
+  ({ state }) => state.refused > 0,
 );
 
-const pending = (state: unknown): Pending[] | undefined =>
-  tableOf(state)?.locked.map(({ key, owner, renewals, untilMs }) => ({
+const pending = select(tableOf, ({ locked }): Pending[] =>
+  locked.map(({ key, owner, renewals, untilMs }) => ({
     // A copy of the request may lock the key again when its lock has expired.
     name: `${key} of ${owner}, ${untilMs === null ? `renewal ${renewals}` : `until ${untilMs} ms`}`,
     about: { key, ids: [owner] },
-  }));
+  })),
+);
 
 /** First come, first served, in the order in which the requests reach the node. Clients that stop asking leave the queue. */
-export const noOvertaking: Invariant = {
-  name: 'no-overtaking',
-  about: 'No client gets a lock before one that came earlier and is still waiting.',
-  kind: 'always',
-  // Without fair requests, no client waits in the table.
-  reads: (state) => (tableOf(state)?.locked.length ?? 0) > 0,
-  start: () => ({
-    observe({ host, up, state, atUs }) {
-      const table = up && state !== undefined ? tableOf(state) : undefined;
-      if (table === undefined || table.waiting.length === 0) return undefined;
+export const noOvertaking = always(
+  'no-overtaking',
+  'No client gets a lock before one that came earlier and is still waiting.',
+  tableOf,
+  () =>
+    ({ host, state: table, atUs }) => {
+      // Without fair requests, no client waits in the table.
+      if (table.waiting.length === 0) return undefined;
       for (const { key, owner, ticket, shared } of table.locked) {
-        const passed = table.waiting.find(
+        const overtaken = table.waiting.find(
           // Readers that follow each other are served together.
           (one) => one.key === key && ticket !== null && one.ticket < ticket && !(shared && one.shared),
         );
-        if (passed === undefined) continue;
+        if (overtaken === undefined) continue;
         const message =
           `at ${host} ${owner} got "${key}" with ticket ${ticket}, ` +
-          `while ${passed.owner} still waits with ticket ${passed.ticket}`;
-        const shown = { host, sinceUs: atUs, shows: { locked: { owner, ticket }, waiting: passed } };
-        const about = { key, ids: [owner, passed.owner] };
-        return { check: noOvertaking.name, message, atUs, ...shownByStates([shown], about) };
+          `while ${overtaken.owner} still waits with ticket ${overtaken.ticket}`;
+        const shown = { host, sinceUs: atUs, shows: { locked: { owner, ticket }, waiting: overtaken } };
+        const about = { key, ids: [owner, overtaken.owner] };
+        return { message, ...shownByStates([shown], about) };
       }
       return undefined;
     },
-  }),
-};
+  ({ locked }) => locked.length > 0,
+);
 
 /** Fencing depends on this. Only tokens that reached a client count, because a node may lose others in a crash and reissue them. */
-export const tokensUnique: Invariant = {
-  name: 'tokens-unique',
-  about: 'No fencing token is issued twice.',
-  kind: 'always',
-  reads: (state) => heldIn(state).some(({ token }) => token !== null),
-  start() {
+export const tokensUnique = always(
+  'tokens-unique',
+  'No fencing token is issued twice.',
+  heldLocks,
+  () => {
     const ownerOf = new Map<number, { owner: string; host: string; sinceUs: number }>();
-    return {
-      observe({ host, up, state, atUs }) {
-        for (const { key, owner, token } of up ? heldIn(state) : []) {
-          if (token === null) continue;
-          const other = ownerOf.get(token);
-          if (other?.owner === owner) continue;
-          ownerOf.set(token, { owner, host, sinceUs: atUs });
-          if (other === undefined) continue;
-          const message = `token ${token} was given to ${other.owner}, and for "${key}" to ${owner} at ${host}`;
-          const states = [
-            { host: other.host, sinceUs: other.sinceUs, shows: { token, owner: other.owner } },
-            { host, sinceUs: atUs, shows: { token, owner } },
-          ];
-          const about = { key, ids: [String(token), other.owner, owner] };
-          return { check: tokensUnique.name, message, atUs, ...shownByStates(states, about) };
-        }
-        return undefined;
-      },
+    return ({ host, state: locks, atUs }) => {
+      for (const { key, owner, token } of locks) {
+        if (token === null) continue;
+        const other = ownerOf.get(token);
+        if (other?.owner === owner) continue;
+        ownerOf.set(token, { owner, host, sinceUs: atUs });
+        if (other === undefined) continue;
+        const message = `token ${token} was given to ${other.owner}, and for "${key}" to ${owner} at ${host}`;
+        const states = [
+          { host: other.host, sinceUs: other.sinceUs, shows: { token, owner: other.owner } },
+          { host, sinceUs: atUs, shows: { token, owner } },
+        ];
+        const about = { key, ids: [String(token), other.owner, owner] };
+        return { message, ...shownByStates(states, about) };
+      }
+      return undefined;
     };
   },
-};
+  (locks) => locks.some(({ token }) => token !== null),
+);
 
 /** Without this, a run says nothing about the queue. */
 const lineFormed: CoveragePoint = sometimes(
   'line-formed',
   'Several clients wait for one key.',
-  ({ up, state }) => {
-    const waiting = (up && state !== undefined ? tableOf(state)?.waiting : undefined) ?? [];
-    return waiting.some(({ key }, at) => waiting.findIndex((other) => other.key === key) < at);
-  },
+  tableOf,
+  ({ state: { waiting } }) =>
+    waiting.some(({ key }, at) => waiting.findIndex((other) => other.key === key) < at),
 );
 
 /** Without this, a run says nothing about renewals. */
 const lockRenewed: CoveragePoint = sometimes(
   'lock-renewed',
   'A lock is renewed at least three times.',
-  ({ up, state }) =>
-    (up && state !== undefined ? (tableOf(state)?.locked ?? []) : []).some(({ renewals }) => renewals >= 3),
+  tableOf,
+  ({ state }) => state.locked.some(({ renewals }) => renewals >= 3),
 );
 
-const workStops: Check = {
-  name: 'work-stops',
-  about: 'Work under a lock stops soon after the lock is lost.',
-  kind: 'always',
-  reads: (state) => hasAny((state as Partial<LockHolderView>).working),
-  options: {
-    within: { type: 'duration', default: 50, min: 1, about: 'The longest time that it may continue.' },
-  },
-  start: ({ within }) =>
-    pendingAtMost(
-      workStops.name,
-      workStops.about,
+const worker = exposing<LockHolderView>('working');
+
+const workStops = withOptions(
+  { within: { type: 'duration', default: 50, min: 1, about: 'The longest time that it may continue.' } },
+  ({ within }) => ({
+    ...pendingAtMost(
+      'work-stops',
+      'Work under a lock stops soon after the lock is lost.',
       'work without a lock',
-      { withinUs: Number(within) * 1000 },
-      (state) => {
-        const { working, held } = state as Partial<LockHolderView>;
-        return working
-          ?.filter(({ owner }) => !held?.some((lock) => lock.owner === owner))
-          .map(({ key, owner }) => ({ name: `on ${key} as ${owner}`, about: { key, ids: [owner] } }));
-      },
-    ).start(),
-};
+      { withinUs: within * 1000 },
+      select(worker, ({ working, held }) =>
+        working
+          .filter(({ owner }) => !held.some((lock) => lock.owner === owner))
+          .map(({ key, owner }) => ({ name: `on ${key} as ${owner}`, about: { key, ids: [owner] } })),
+      ),
+    ),
+    reads: (state) => hasAny(worker(state)?.working),
+  }),
+);
 
 /** Without this, a run says nothing about lost locks. */
 const workStopped: CoveragePoint = sometimes(
   'work-stopped',
   'Work stops because its lock is lost.',
-  ({ state }) => ((state as Partial<LockHolderView> | undefined)?.stopped ?? 0) > 0,
+  exposing<LockHolderView>('stopped'),
+  ({ state }) => state.stopped > 0,
 );
 
 const lockFreed: Check = {
@@ -322,7 +286,7 @@ const lockFreed: Check = {
     },
   },
   start: ({ within }) =>
-    inOffice(
+    ofCurrentLeader(
       pendingAtMost(lockFreed.name, lockFreed.about, 'lock', { withinUs: Number(within) * 1000 }, pending),
     ).start(),
 };

@@ -2,6 +2,7 @@
 import type { StoreView } from '../../protocols/coordination/index.ts';
 import { blockerOf, type QueueEntry, queueOf, type TableState } from '../../protocols/locks/index.ts';
 import type { RaftView } from '../../protocols/raft/index.ts';
+import { exposing, type Selector, withRole } from '../../sim/check/index.ts';
 
 export interface LocksView {
   readonly locked: readonly Pick<
@@ -14,22 +15,23 @@ export interface LocksView {
 /** The locks in a coordination service, and the hash of the state that they were read from. */
 const known = new WeakMap<StoreView['items'], { readonly stateHash?: number; readonly locks: LocksView }>();
 
-/** The locks that a node exposes, or the leader of a cluster. The lists are the same as long as no lock changes. */
-export function tableOf(state: unknown): LocksView | undefined {
-  const { role, machine, locked, waiting, stateHash } = state as Partial<TableState> & Partial<RaftView>;
-  const table = (role === 'leader' ? machine : { locked, waiting }) as
-    | Partial<TableState & StoreView>
-    | undefined;
-  if (table?.items !== undefined && table.sessions !== undefined) {
-    const last = known.get(table.items);
-    if (last !== undefined && stateHash !== undefined && last.stateHash === stateHash) return last.locks;
-    const locks = locksIn(table.items, table.sessions);
-    known.set(table.items, { stateHash, locks });
-    return locks;
-  }
-  if (table?.locked === undefined || table.waiting === undefined) return undefined;
-  return { locked: table.locked, waiting: table.waiting };
-}
+const leader = withRole<RaftView>('leader');
+const coordinationStore = exposing<StoreView>('items', 'sessions');
+export const lockTable = exposing<TableState>('locked', 'waiting');
+
+/** The locks that a server exposes, or the leader of a cluster. The lists are the same as long as no lock changes. */
+export const tableOf: Selector<LocksView> = (exposed) => {
+  const server = leader(exposed);
+  if (server === undefined) return lockTable(exposed);
+  const { machine, stateHash } = server;
+  const store = coordinationStore(machine);
+  if (store === undefined) return lockTable(machine);
+  const last = known.get(store.items);
+  if (last !== undefined && stateHash !== undefined && last.stateHash === stateHash) return last.locks;
+  const locks = locksIn(store.items, store.sessions);
+  known.set(store.items, { stateHash, locks });
+  return locks;
+};
 
 /** The locks in a coordination service: a folder for each key, with those that hold it and those that wait. */
 function locksIn(items: StoreView['items'], sessions: StoreView['sessions']): LocksView {

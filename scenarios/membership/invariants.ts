@@ -1,8 +1,10 @@
 /** Invariants about what the members of a group know about each other. */
 import { rankOf, rankText, type SwimView } from '../../protocols/membership/index.ts';
 import {
+  always,
+  exposing,
   failuresDetected,
-  type Invariant,
+  select,
   shownByStates,
   sometimes,
   tableNeverGoesBack,
@@ -10,9 +12,8 @@ import {
 } from '../../sim/check/index.ts';
 import type { Check } from '../../sim/index.ts';
 
-const view = (state: unknown): SwimView | undefined => state as SwimView | undefined;
-
-const revision = (state: unknown): number | undefined => view(state)?.revision;
+const swimMember = exposing<SwimView>('members', 'isMember');
+const revision = select(swimMember, (view) => view.revision);
 
 const standings = tableNeverGoesBack(
   'standing-never-goes-back',
@@ -21,9 +22,9 @@ const standings = tableNeverGoesBack(
     noun: 'standing',
     restarts: 'may take it back',
     of: 'hosts',
-    *numbers(state) {
-      for (const [member, standing] of view(state)?.members ?? []) yield [member, rankOf(standing)] as const;
-    },
+    numbers: select(swimMember, function* ({ members }) {
+      for (const [member, standing] of members) yield [member, rankOf(standing)] as const;
+    }),
     inWords: rankText,
     revision,
   },
@@ -34,14 +35,12 @@ const agreement = viewsConverge(
   'members-agree',
   'Finally, all members agree on the list of members, and on which of them are dead.',
   'list of members',
-  (state) => {
-    const shown = view(state);
-    if (shown?.members === undefined) return undefined;
+  select(swimMember, (shown) => {
     if (!shown.isMember) return null;
     const members = [...shown.members].filter(([, { status }]) => status !== 'left').sort();
     const dead = members.filter(([, { status }]) => status === 'dead');
     return { members: members.map(([member]) => member), dead: dead.map(([member]) => member) };
-  },
+  }),
   revision,
 );
 
@@ -53,7 +52,7 @@ const deathsFound: Check = {
   name: 'deaths-found',
   about: 'Every member detects the failure of any other one in bounded time, whatever the network does.',
   kind: 'always',
-  reads: (state) => view(state)?.members !== undefined,
+  reads: (state) => swimMember(state) !== undefined,
   options: {
     within: {
       type: 'duration',
@@ -67,60 +66,56 @@ const deathsFound: Check = {
   start: ({ within }) =>
     failuresDetected(deathsFound.name, deathsFound.about, {
       withinUs: Number(within) * 1000,
-      *believed(state) {
-        const shown = view(state);
-        if (shown?.isMember !== true) return;
-        for (const [member, { status, incarnation }] of shown.members) {
+      believed: select(swimMember, function* ({ isMember, members }) {
+        if (!isMember) return;
+        for (const [member, { status, incarnation }] of members) {
           if (status === 'alive' || status === 'suspect') yield [member, incarnation] as const;
         }
-      },
+      }),
       revision,
     }).start(),
 };
 
 /** Otherwise others ignore what the member says about itself, because they know something newer about an earlier life. */
-const returnsNewer: Invariant = {
-  name: 'returns-newer',
-  about: 'A member that restarts has a higher incarnation than any other member knows of.',
-  kind: 'always',
-  reads: (state) => view(state)?.members !== undefined,
-  start() {
+const returnsNewer = always(
+  'returns-newer',
+  'A member that restarts has a higher incarnation than any other member knows of.',
+  swimMember,
+  () => {
     const known = new Map<string, number>();
     const lives = new Map<string, number>();
     const revisions = new Map<string, number>();
-    return {
-      observe({ host, incarnation: life, up, state, atUs }) {
-        const shown = up ? view(state) : undefined;
-        const isSeen = lives.get(host) === life && revisions.get(host) === shown?.revision;
-        if (shown?.members === undefined || isSeen) return undefined;
-        revisions.set(host, shown.revision);
-        const hasRestarted = life > (lives.get(host) ?? life);
-        lives.set(host, life);
-        const before = known.get(host) ?? -1;
-        for (const [member, { incarnation }] of shown.members) {
-          if (incarnation > (known.get(member) ?? -1)) known.set(member, incarnation);
-        }
-        if (!hasRestarted || !shown.isMember || shown.incarnation > before) return undefined;
-        const message = `${host} restarted in incarnation ${shown.incarnation}, and others know incarnation ${before}`;
-        const states = [{ host, sinceUs: atUs, shows: { incarnation: shown.incarnation, known: before } }];
-        return { check: returnsNewer.name, message, atUs, ...shownByStates(states) };
-      },
+    return ({ host, incarnation: life, state: shown, atUs }) => {
+      const isSeen = lives.get(host) === life && revisions.get(host) === shown.revision;
+      if (isSeen) return undefined;
+      revisions.set(host, shown.revision);
+      const hasRestarted = life > (lives.get(host) ?? life);
+      lives.set(host, life);
+      const before = known.get(host) ?? -1;
+      for (const [member, { incarnation }] of shown.members) {
+        if (incarnation > (known.get(member) ?? -1)) known.set(member, incarnation);
+      }
+      if (!hasRestarted || !shown.isMember || shown.incarnation > before) return undefined;
+      const message = `${host} restarted in incarnation ${shown.incarnation}, and others know incarnation ${before}`;
+      const states = [{ host, sinceUs: atUs, shows: { incarnation: shown.incarnation, known: before } }];
+      return { message, ...shownByStates(states) };
     };
   },
-};
+);
 
-const condemned = sometimes('member-condemned', 'A member is considered dead.', ({ state }) =>
-  [...(view(state)?.members?.values() ?? [])].some(({ status }) => status === 'dead'),
+const condemned = sometimes('member-condemned', 'A member is considered dead.', swimMember, ({ state }) =>
+  [...state.members.values()].some(({ status }) => status === 'dead'),
 );
 
 const joined = sometimes(
   'member-joined',
   'A server joins that was not among the initial members.',
-  ({ state }) => view(state)?.isMember === true && view(state)?.isNew === true,
+  swimMember,
+  ({ state }) => state.isMember && state.isNew,
 );
 
-const left = sometimes('member-left', 'A member leaves, and another one knows it.', ({ state }) =>
-  [...(view(state)?.members?.values() ?? [])].some(({ status }) => status === 'left'),
+const left = sometimes('member-left', 'A member leaves, and another one knows it.', swimMember, ({ state }) =>
+  [...state.members.values()].some(({ status }) => status === 'left'),
 );
 
 export const membershipChecks: readonly Check[] = [

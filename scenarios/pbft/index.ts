@@ -1,16 +1,16 @@
 /** PBFT. */
 import { type PbftView, pbft } from '../../protocols/pbft/index.ts';
 import type { Protocol } from '../../protocols/protocol.ts';
-import { type ReplicatedLog, sometimes, stateMachineSafety } from '../../sim/check/index.ts';
+import { exposing, type ReplicatedLog, sometimes, stateMachineSafety } from '../../sim/check/index.ts';
 import type { Check } from '../../sim/index.ts';
 import { knownBad } from './known-bad.ts';
 
-const viewOf = (state: unknown): PbftView | undefined =>
-  (state as Partial<PbftView> | undefined)?.executed === undefined ? undefined : (state as PbftView);
+const replica = exposing<PbftView>('executed');
+const words = { leader: 'primary', term: 'view' };
 
 const replicated: ReplicatedLog<PbftView> = {
-  words: { leader: 'primary', term: 'view' },
-  view: viewOf,
+  words: () => words,
+  view: replica,
   leads: ({ role }) => role === 'primary',
   term: ({ view }) => view,
   commitIndex: ({ executed }) => executed,
@@ -27,15 +27,16 @@ export const checks: readonly Check[] = [
     'All servers execute the same requests in the same order, and have the same state after them.',
     replicated,
   ),
-  sometimes('view-changed', 'A later view than the first one begins.', ({ state }) => {
-    const { isActive = false, view = 0 } = viewOf(state) ?? {};
-    return isActive && view > 0;
-  }),
+  sometimes(
+    'view-changed',
+    'A later view than the first one begins.',
+    replica,
+    ({ state }) => state.isActive && state.view > 0,
+  ),
   sometimes(
     'requests-collected',
     'A checkpoint is stable, and the requests before it are discarded.',
-    ({ state }) => {
-      return (viewOf(state)?.stable ?? 0) > 0;
-    },
+    replica,
+    ({ state }) => state.stable > 0,
   ),
 ];

@@ -1,17 +1,19 @@
 /** Invariants about the owners of keys. */
 import type { ServerView } from '../../protocols/placement/index.ts';
 import {
+  always,
   type CoveragePoint,
-  hasAny,
+  exposing,
   type Invariant,
   mutualExclusion,
   needlessMove,
+  select,
   shownByStates,
   sometimes,
 } from '../../sim/check/index.ts';
 import type { Check } from '../../sim/index.ts';
 
-const keysOf = (state: unknown) => (state as Partial<ServerView> | undefined)?.keys;
+const keysOf = select(exposing<ServerView>('keys'), ({ keys }) => keys);
 
 const exclusive: Invariant = mutualExclusion(
   'one-owner',
@@ -27,7 +29,7 @@ const oneOwner: Invariant = {
     const seen = new Map<string, unknown>();
     return {
       observe(observation) {
-        const keys = observation.up ? keysOf(observation.state) : undefined;
+        const keys = keysOf(observation.state);
         if (seen.get(observation.host) === keys) return undefined;
         seen.set(observation.host, keys);
         return fold.observe(observation);
@@ -43,12 +45,11 @@ interface Placed {
 }
 
 /** Monotonicity (Karger et al., STOC 1997, §4), from each view to the next one. */
-export const movesOnlyWhereNeeded: Invariant = {
-  name: 'moves-only-where-needed',
-  about: 'A key has one owner in each view, and moves only to a server that joined or from one that left.',
-  kind: 'always',
-  reads: (state) => hasAny((state as Partial<ServerView>).owners),
-  start() {
+export const movesOnlyWhereNeeded = always(
+  'moves-only-where-needed',
+  'A key has one owner in each view, and moves only to a server that joined or from one that left.',
+  exposing<ServerView>('owners'),
+  () => {
     const views = new Map<number, Placed>();
     const seen = new Map<string, unknown>();
     const problem = (version: number, key: string): string | undefined => {
@@ -65,38 +66,36 @@ export const movesOnlyWhereNeeded: Invariant = {
       if (known !== undefined) return `"${key}" belongs to ${known} and to ${owner}`;
       return problem(version - 1, key) ?? problem(version, key);
     };
-    return {
-      observe({ host, up, state, atUs }) {
-        const { owners, members, version } = (up ? (state ?? {}) : {}) as Partial<ServerView>;
-        if (owners === undefined || seen.get(host) === owners) return undefined;
-        seen.set(host, owners);
-        const placed = views.get(version!) ?? { members: members!, owners: new Map() };
-        views.set(version!, placed);
-        for (const [key, owner] of owners) {
-          const found = take(placed, version!, key, owner);
-          if (found === undefined) continue;
-          const message = `in view ${version}, as ${host} knows it, ${found}`;
-          return {
-            check: movesOnlyWhereNeeded.name,
-            message,
-            atUs,
-            ...shownByStates([{ host, sinceUs: atUs, shows: { version, owner } }], {
-              hosts: [owner],
-              key,
-              epoch: version!,
-            }),
-          };
-        }
-        return undefined;
-      },
+    return ({ host, state, atUs }) => {
+      const { owners, members, version } = state;
+      if (seen.get(host) === owners) return undefined;
+      seen.set(host, owners);
+      const placed = views.get(version) ?? { members, owners: new Map() };
+      views.set(version, placed);
+      for (const [key, owner] of owners) {
+        const found = take(placed, version, key, owner);
+        if (found === undefined) continue;
+        const message = `in view ${version}, as ${host} knows it, ${found}`;
+        return {
+          message,
+          ...shownByStates([{ host, sinceUs: atUs, shows: { version, owner } }], {
+            hosts: [owner],
+            key,
+            epoch: version,
+          }),
+        };
+      }
+      return undefined;
     };
   },
-};
+  ({ owners }) => owners.length > 0,
+);
 
 const keyMoved: CoveragePoint = sometimes(
   'key-moved',
   'A server receives a key from its previous owner.',
-  ({ state }) => ((state as Partial<ServerView> | undefined)?.received ?? 0) > 0,
+  exposing<ServerView>('received'),
+  ({ state }) => state.received > 0,
 );
 
 export const placementChecks: readonly Check[] = [oneOwner, movesOnlyWhereNeeded, keyMoved];

@@ -1,48 +1,48 @@
 /** What is promised for all programs, whatever they do. */
-import type { Observation, Violation } from '../../sim/check/index.ts';
-import type { Check } from '../../sim/index.ts';
+
+import { atTheEnd, exposing, failed, passed, type Violation } from '../../sim/check/index.ts';
+import { withOptions } from '../general/with-options.ts';
 
 /** What programs expose about HTTP requests without a response: those that they have sent, and those that they have received. */
 interface Exposed {
-  readonly http?: { readonly waiting: readonly string[]; readonly unanswered: readonly string[] };
+  readonly http: { readonly waiting: readonly string[]; readonly unanswered: readonly string[] };
 }
+
+const httpUser = exposing<Exposed>('http');
 
 /** What a host has not done yet, with the time at which each was first seen. */
 type Waiting = ReadonlyMap<string, number>;
 
-export const answersRequests: Check = {
-  name: 'requests-answered',
-  about: 'Once faults are over, every HTTP request gets a response.',
-  kind: 'finally',
-  options: {
+export const answersRequests = withOptions(
+  {
     within: { type: 'duration', default: 3000, min: 1, about: 'The longest time for one response.' },
   },
-  start({ within }) {
-    const hosts = new Map<string, Waiting>();
-    let nowUs = 0;
-    return {
-      observe({ host, atUs, state }: Observation) {
-        nowUs = atUs;
-        const { waiting: sent = [], unanswered = [] } = (state as Exposed | undefined)?.http ?? {};
-        const waiting = [
-          ...sent.map((request) => `still waits for a response: ${request}`),
-          ...unanswered.map((request) => `has not answered a request: ${request}`),
-        ];
-        const before = hosts.get(host);
-        if (waiting.length === 0 && before === undefined) return;
-        hosts.set(host, new Map(waiting.map((request) => [request, before?.get(request) ?? atUs])));
-      },
-      judge() {
-        const violations = [...hosts].flatMap(([host, waiting]) =>
-          [...waiting].flatMap(([what, sinceUs]): Violation[] => {
-            if (nowUs - sinceUs <= Number(within) * 1000) return [];
-            const seconds = ((nowUs - sinceUs) / 1_000_000).toFixed(1);
-            const message = `after ${seconds} s, ${host} ${what}`;
-            return [{ check: 'requests-answered', message, about: { hosts: [host] } }];
-          }),
-        );
-        return violations.length === 0 ? { verdict: 'passed' } : { verdict: 'failed', violations };
-      },
-    };
-  },
-};
+  ({ within }) =>
+    atTheEnd('requests-answered', 'Once faults are over, every HTTP request gets a response.', () => {
+      const hosts = new Map<string, Waiting>();
+
+      return {
+        observe({ host, atUs, state }) {
+          const { waiting: sent = [], unanswered = [] } = httpUser(state)?.http ?? {};
+          const waiting = [
+            ...sent.map((request) => `still waits for a response: ${request}`),
+            ...unanswered.map((request) => `has not answered a request: ${request}`),
+          ];
+          const before = hosts.get(host);
+          if (waiting.length === 0 && before === undefined) return;
+          hosts.set(host, new Map(waiting.map((request) => [request, before?.get(request) ?? atUs])));
+        },
+        judge(nowUs) {
+          const violations = [...hosts].flatMap(([host, waiting]) =>
+            [...waiting].flatMap(([what, sinceUs]): Violation[] => {
+              if (nowUs - sinceUs <= within * 1000) return [];
+              const seconds = ((nowUs - sinceUs) / 1_000_000).toFixed(1);
+              const message = `after ${seconds} s, ${host} ${what}`;
+              return [{ check: 'requests-answered', message, about: { hosts: [host] } }];
+            }),
+          );
+          return violations.length === 0 ? passed : failed(...violations);
+        },
+      };
+    }),
+);

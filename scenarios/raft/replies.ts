@@ -1,105 +1,88 @@
 import { reachedByQuorum } from '../../protocols/log/configuration.ts';
 import type { RaftView } from '../../protocols/raft/index.ts';
-import { type Invariant, shownByStates } from '../../sim/check/index.ts';
-import { viewOf } from './view.ts';
-
-const name = 'replies-current';
+import { always, perHost, shownByStates } from '../../sim/check/index.ts';
+import { raftServer } from '../general/log-servers.ts';
 
 /**
  * A late reply says nothing about the present (figure 2 of the paper; thesis §6.4). A leader that counts one seldom does harm,
  * because that also takes another leader at the right moment. This invariant notices the mistake itself.
  */
-export const repliesCurrent: Invariant = {
-  name,
-  about:
-    'A leader counts only replies that were sent after its election, and for a read only those that were sent after the read.',
-  kind: 'always',
-  reads: (state) => viewOf(state) !== undefined,
-  start() {
+export const repliesCurrent = always(
+  'replies-current',
+  'A leader counts only replies that were sent after its election, and for a read only those that were sent after the read.',
+  raftServer,
+  () => {
     /** By leader and follower: the last event after which the one followed the other. */
-    const followed = new Map<string, Map<string, number>>();
+    const followersOf = perHost(() => new Map<string, number>());
     /** By leader: the event in which each round of reads began. Round 0 begins with the election. */
     const rounds = new Map<string, { readonly term: number; readonly began: number[] }>();
     /** By server: its durable term. */
     const terms = new Map<string, number>();
-    return {
-      observe({ host, up, state, seq, atUs }) {
-        const view = up ? viewOf(state) : undefined;
-        if (view === undefined) return undefined;
-        const { leader, term, followers, reads } = view;
-        terms.set(host, term);
-        if (leader === null) return undefined;
-        if (!followed.has(leader)) followed.set(leader, new Map());
-        const last = followed.get(leader)!.set(host, seq);
-        if (followers === null || reads === null) return undefined;
-        if (rounds.get(host)?.term !== term) rounds.set(host, { term, began: [] });
-        const { began } = rounds.get(host)!;
-        while (began.length <= reads.round) began.push(seq);
-        for (const { id, matchIndex, confirmedRound } of followers.values()) {
-          const followedAt = last.get(id) ?? -1;
-          const isOfEarlierTerm = matchIndex > 0 && (followedAt < began[0]! || terms.get(id)! < term);
-          const isBeforeRead = confirmedRound > 0 && followedAt < (began[confirmedRound] ?? seq);
-          if (!isOfEarlierTerm && !isBeforeRead) continue;
-          const since = isOfEarlierTerm ? `the election of term ${term}` : 'the read began';
-          const shows = { follower: id, matchIndex, confirmedRound };
-          return {
-            check: name,
-            message: `${host} counts a reply that ${id} sent before ${since}`,
-            atUs,
-            ...shownByStates([{ host, sinceUs: atUs, shows }], { epoch: term }),
-          };
-        }
-        return undefined;
-      },
+    return ({ host, state: view, seq, atUs }) => {
+      const { leader, term, followers, reads } = view;
+      terms.set(host, term);
+      if (leader === null) return undefined;
+      const last = followersOf(leader).set(host, seq);
+      if (followers === null || reads === null) return undefined;
+      if (rounds.get(host)?.term !== term) rounds.set(host, { term, began: [] });
+      const { began } = rounds.get(host)!;
+      while (began.length <= reads.round) began.push(seq);
+      for (const { id, matchIndex, confirmedRound } of followers.values()) {
+        const followedAt = last.get(id) ?? -1;
+        const isOfEarlierTerm = matchIndex > 0 && (followedAt < began[0]! || terms.get(id)! < term);
+        const isBeforeRead = confirmedRound > 0 && followedAt < (began[confirmedRound] ?? seq);
+        if (!isOfEarlierTerm && !isBeforeRead) continue;
+        const since = isOfEarlierTerm ? `the election of term ${term}` : 'the read began';
+        const shows = { follower: id, matchIndex, confirmedRound };
+        return {
+          message: `${host} counts a reply that ${id} sent before ${since}`,
+          ...shownByStates([{ host, sinceUs: atUs, shows }], { epoch: term }),
+        };
+      }
+      return undefined;
     };
   },
-};
+);
 
 /**
  * Only a quorum of the voters rules out a later leader (thesis §6.4). Clients hardly ever notice if fewer confirm a read, because a
  * leader without a quorum steps down at about the time at which the others replace it.
  */
-export const readsConfirmed: Invariant = {
-  name: 'reads-confirmed',
-  about: 'A leader answers reads only after a quorum of the voters has confirmed that it still leads.',
-  kind: 'always',
-  reads: (state) => viewOf(state) !== undefined,
-  start() {
+export const readsConfirmed = always(
+  'reads-confirmed',
+  'A leader answers reads only after a quorum of the voters has confirmed that it still leads.',
+  raftServer,
+  () => {
     /** By leader: the latest round that a quorum has confirmed, and its members when it was last seen. */
     const known = new Map<string, { term: number; confirmed: number; members: Members }>();
-    return {
-      observe({ host, up, state, atUs }) {
-        const view = up ? viewOf(state) : undefined;
-        if (view === undefined || view.followers === null || view.reads === null) return undefined;
-        const { term, configuration, followers } = view;
-        const { round } = view.reads;
-        const members = () => ({ configuration, followers: new Map(followers) });
-        if (known.get(host)?.term !== term) known.set(host, { term, confirmed: 0, members: members() });
-        const leader = known.get(host)!;
-        const confirmedBy = ({ configuration, followers }: Members) =>
-          reachedByQuorum(configuration, (id) =>
-            id === host ? round : (followers.get(id)?.confirmedRound ?? 0),
-          );
-        if (leader.members.configuration !== configuration) {
-          // The same turn may have ended a round with the former members.
-          leader.confirmed = Math.max(leader.confirmed, confirmedBy(leader.members));
-          leader.members = members();
-        }
-        if (leader.confirmed < round)
-          leader.confirmed = Math.max(leader.confirmed, confirmedBy({ configuration, followers }));
-        // A round begins when the reads of the one before have been answered.
-        if (leader.confirmed >= round - 1) return undefined;
-        const shows = { round, confirmed: leader.confirmed, voters: configuration.voters };
-        return {
-          check: readsConfirmed.name,
-          message: `${host} has answered reads that no quorum of ${configuration.voters.join(', ')} has confirmed`,
-          atUs,
-          ...shownByStates([{ host, sinceUs: atUs, shows }], { epoch: term }),
-        };
-      },
+    return ({ host, state: view, atUs }) => {
+      if (view.followers === null || view.reads === null) return undefined;
+      const { term, configuration, followers } = view;
+      const { round } = view.reads;
+      const members = () => ({ configuration, followers: new Map(followers) });
+      if (known.get(host)?.term !== term) known.set(host, { term, confirmed: 0, members: members() });
+      const leader = known.get(host)!;
+      const confirmedBy = ({ configuration, followers }: Members) =>
+        reachedByQuorum(configuration, (id) =>
+          id === host ? round : (followers.get(id)?.confirmedRound ?? 0),
+        );
+      if (leader.members.configuration !== configuration) {
+        // The same turn may have ended a round with the former members.
+        leader.confirmed = Math.max(leader.confirmed, confirmedBy(leader.members));
+        leader.members = members();
+      }
+      if (leader.confirmed < round)
+        leader.confirmed = Math.max(leader.confirmed, confirmedBy({ configuration, followers }));
+      // A round begins when the reads of the one before have been answered.
+      if (leader.confirmed >= round - 1) return undefined;
+      const shows = { round, confirmed: leader.confirmed, voters: configuration.voters };
+      return {
+        message: `${host} has answered reads that no quorum of ${configuration.voters.join(', ')} has confirmed`,
+        ...shownByStates([{ host, sinceUs: atUs, shows }], { epoch: term }),
+      };
     };
   },
-};
+);
 
 interface Members {
   readonly configuration: RaftView['configuration'];

@@ -1,14 +1,17 @@
 /** Invariants about leaderless replication. */
 import { majority } from '../../protocols/quorum.ts';
-import type { LeaderlessView } from '../../protocols/replication/index.ts';
+import type { LeaderlessView, MultiPrimaryView } from '../../protocols/replication/index.ts';
 import {
-  alwaysOver,
+  always,
+  atTheEnd,
   type CoveragePoint,
+  exposing,
   type FinalInvariant,
   failed,
-  type Invariant,
   inconclusive,
   passed,
+  perHost,
+  select,
   shownByStates,
   siblingsKept,
   sometimes,
@@ -17,28 +20,30 @@ import {
 import type { Check } from '../../sim/index.ts';
 import { settleOption, withQuietReads } from '../general/quiet-reads.ts';
 
-const viewOf = (state: unknown): LeaderlessView | undefined => {
-  const view = state as Partial<LeaderlessView> | undefined;
-  return view?.versions === undefined ? undefined : (view as LeaderlessView);
-};
+/** What the servers of leaderless and multi-primary stores have in common. */
+type StoredVersions = Pick<LeaderlessView | MultiPrimaryView, 'versions' | 'deleted' | 'stores'>;
+
+const replica = exposing<StoredVersions>('versions');
+
+/** Selects the servers of a leaderless store that expose these fields. */
+const serverWith = (...fields: (keyof LeaderlessView)[]) => exposing<LeaderlessView>('versions', ...fields);
+
+const server = serverWith('times');
 
 /** Some replicas may already have dropped a tombstone; otherwise all that are up store the same. */
-const replicasAgree: FinalInvariant = {
-  name: 'replicas-agree',
-  about: 'Finally, all replicas of a key are equal.',
-  kind: 'finally',
-  start() {
-    const views = new Map<string, LeaderlessView>();
-    let lastUs = 0;
+const replicasAgree: FinalInvariant = atTheEnd(
+  'replicas-agree',
+  'Finally, all replicas of a key are equal.',
+  () => {
+    const views = new Map<string, StoredVersions>();
     return {
-      observe({ host, up, state, atUs }) {
-        lastUs = atUs;
-        const view = up ? viewOf(state) : undefined;
+      observe({ host, up, state }) {
+        const view = replica(state);
         // The node keeps updating this object.
         if (view !== undefined) views.set(host, view);
         else if (!up) views.delete(host);
       },
-      judge() {
+      judge(lastUs) {
         const first = new Map<string, { host: string; version: number }>();
         let compared = 0;
         const differ = (message: string, key: string, hosts: readonly string[]) =>
@@ -71,7 +76,7 @@ const replicasAgree: FinalInvariant = {
       },
     };
   },
-};
+);
 
 const storedNeverGoesBack = tableNeverGoesBack(
   'stored-never-goes-back',
@@ -80,26 +85,22 @@ const storedNeverGoesBack = tableNeverGoesBack(
     noun: 'time',
     restarts: 'keep it',
     of: 'keys',
-    numbers: (state) => viewOf(state)?.times,
+    numbers: select(server, ({ times }) => times),
     // A node that becomes a replica again may receive an old hint before it has read from the others.
-    generation: (state, key) => viewOf(state)?.replicaSince?.(key),
+    generation: (state, key) => server(state)?.replicaSince?.(key),
   },
 );
 
 /** `stored-never-goes-back` says nothing about a key that is gone. Read repair usually restores it before a client notices. */
-const valuesKept = alwaysOver(
+const valuesKept = always(
   'values-kept',
   'A replica drops a key only after it has been deleted.',
-  (state) => viewOf(state)?.replicaSince !== undefined,
+  serverWith('replicaSince'),
   () => {
     /** By node: its keys that are not deleted, and since when it has been their replica. */
-    const kept = new Map<string, Map<string, number | undefined>>();
-    return ({ host, up, state, atUs }) => {
-      const view = up ? viewOf(state) : undefined;
-      if (view?.replicaSince === undefined) return undefined;
-      const { versions, deleted, replicaSince } = view;
-      const own = kept.get(host) ?? new Map<string, number | undefined>();
-      kept.set(host, own);
+    const keptBy = perHost(() => new Map<string, number | undefined>());
+    return ({ host, state: { versions, deleted, replicaSince }, atUs }) => {
+      const own = keptBy(host);
       for (const [key, since] of own) {
         if (versions.has(key) && !deleted.has(key)) continue;
         own.delete(key);
@@ -117,57 +118,52 @@ const valuesKept = alwaysOver(
 );
 
 /** Replicas may converge without it, by read repair and anti-entropy, but only later. */
-const hintsDelivered: Invariant = {
-  name: 'hints-delivered',
-  about:
-    'A node that keeps a write for another one drops it only when that one has stored it, or a newer one. It survives restarts.',
-  kind: 'always',
-  reads: (state) => viewOf(state)?.owed !== undefined,
-  start() {
+const hintsDelivered = always(
+  'hints-delivered',
+  'A node that keeps a write for another one drops it only when that one has stored it, or a newer one. It survives restarts.',
+  serverWith('times', 'owed'),
+  () => {
     /** The latest time that each node has stored, by node and key. */
     const stored = new Map<string, number>();
     const last = new Map<string, ReadonlyMap<string, number>>();
-    return {
-      observe({ host, up, state, atUs }) {
-        const { times, owed } = (up && viewOf(state)) || {};
-        if (times === undefined || owed === undefined) return undefined;
-        for (const [key, time] of times) raise(stored, `${host} ${key}`, time);
-        const before = last.get(host);
-        if (before === owed) return undefined;
-        last.set(host, owed);
-        for (const [name, time] of before ?? []) {
-          // After a delivery, the node may keep an older write whose coordinator noticed only now that it was lost.
-          if (Math.max(owed.get(name) ?? -1, stored.get(name) ?? -1) >= time) continue;
-          const [target = '', key = ''] = name.split(' ');
-          const message = `${host} dropped a write of "${key}" that it kept for ${target}, which has not stored it`;
-          const states = [{ host, sinceUs: atUs, shows: { key, time } }];
-          return { check: hintsDelivered.name, message, atUs, ...shownByStates(states, { key }) };
-        }
-        return undefined;
-      },
+    return ({ host, state, atUs }) => {
+      const { times, owed } = state;
+      for (const [key, time] of times) raise(stored, `${host} ${key}`, time);
+      const before = last.get(host);
+      if (before === owed) return undefined;
+      last.set(host, owed);
+      for (const [name, time] of before ?? []) {
+        // After a delivery, the node may keep an older write whose coordinator noticed only now that it was lost.
+        if (Math.max(owed.get(name) ?? -1, stored.get(name) ?? -1) >= time) continue;
+        const [target = '', key = ''] = name.split(' ');
+        const message = `${host} dropped a write of "${key}" that it kept for ${target}, which has not stored it`;
+        const states = [{ host, sinceUs: atUs, shows: { key, time } }];
+        return { message, ...shownByStates(states, { key }) };
+      }
+      return undefined;
     };
   },
-};
+);
+
+const hasReported = ({ reported }: LeaderlessView): boolean => Boolean(reported);
 
 /** A missing copy seldom shows: read repair, hints and the next write add it before a read depends on it. */
-const majoritiesStore = alwaysOver(
+const majoritiesStore = always(
   'majorities-store',
   'With the level quorum, a version is reported to its writer or a reader only when a majority of its replicas has it, or a newer one. While they change, that holds for the old and the new ones.',
-  (state) => Boolean(viewOf(state)?.reported),
+  server,
   () => {
     /** The latest time that each node has stored, by node and key. */
-    const stored = new Map<string, Map<string, number>>();
+    const storedBy = perHost(() => new Map<string, number>());
     const last = new Map<string, LeaderlessView['reported']>();
-    return ({ host, up, state, atUs }) => {
-      const { times, reported } = (up && viewOf(state)) || {};
-      if (times === undefined) return undefined;
-      const own = stored.get(host) ?? new Map<string, number>();
-      stored.set(host, own);
+    return ({ host, state, atUs }) => {
+      const { times, reported } = state;
+      const own = storedBy(host);
       for (const [key, time] of times) raise(own, key, time);
       if (!reported || last.get(host) === reported) return undefined;
       last.set(host, reported);
       const { key, time, replicas } = reported;
-      const has = (node: string) => (stored.get(node)?.get(key) ?? -1) >= time;
+      const has = (node: string) => (storedBy(node).get(key) ?? -1) >= time;
       const lacking = replicas.find((nodes) => nodes.filter(has).length < majority(nodes.length));
       if (lacking === undefined) return undefined;
       return {
@@ -178,21 +174,20 @@ const majoritiesStore = alwaysOver(
       };
     };
   },
+  hasReported,
 );
 
 /** The condition under which RAMBO may retire a configuration (Lynch & Shvartsman, DISC 2002). */
-const takeoverComplete = alwaysOver(
+const takeoverComplete = always(
   'takeover-complete',
   'With the level quorum, a new replica says that it is ready only when it has every version that was reported before the change began, or a newer one.',
-  (state) => Boolean(viewOf(state)?.reported),
+  serverWith('replicaSince'),
   () => {
     /** By key: the latest time that has been reported, and that of the latest tombstone. */
     const [latest, deletions] = [new Map<string, number>(), new Map<string, number>()];
     /** What had been reported when the first node reached a stage. */
     const before = new Map<number, ReadonlyMap<string, number>>();
-    return ({ host, up, state, atUs }) => {
-      const view = up ? viewOf(state) : undefined;
-      if (view?.replicaSince === undefined) return undefined;
+    return ({ host, state: view, atUs }) => {
       const { stage, times, reported, deleted } = view;
       if (!before.has(stage)) before.set(stage, new Map(latest));
       if (reported) raise(latest, reported.key, reported.time);
@@ -210,29 +205,29 @@ const takeoverComplete = alwaysOver(
       return undefined;
     };
   },
+  hasReported,
 );
 
 /** Otherwise a coordinator that has missed a change could use the old replicas alone. Not for sloppy quorums, where others answer for a replica. */
-const answersCurrent = alwaysOver(
+const answersCurrent = always(
   'answers-current',
   'A coordinator counts no answer of a replica that already knew later members when it was asked.',
-  (state) => viewOf(state)?.rounds !== undefined,
+  serverWith('rounds'),
   () => {
     /** By incarnation of a coordinator. */
     const begun = new Map<string, number>();
     /** By node and stage: the rounds that had begun when the node reached that stage. */
-    const reached = new Map<string, Map<number, ReadonlyMap<string, number>>>();
-    return ({ host, incarnation, up, state, atUs }) => {
-      const { stage = 0, rounds } = (up && viewOf(state)) || {};
-      if (rounds === undefined) return undefined;
+    const reachedBy = perHost(() => new Map<number, ReadonlyMap<string, number>>());
+    return ({ host, incarnation, state, atUs }) => {
+      const { stage, rounds } = state;
       const coordinator = `${host} ${incarnation}`;
-      const own = reached.get(host) ?? new Map<number, ReadonlyMap<string, number>>();
-      if (!own.has(stage)) reached.set(host, own.set(stage, new Map(begun)));
+      const own = reachedBy(host);
+      if (!own.has(stage)) own.set(stage, new Map(begun));
       begun.set(coordinator, rounds.begun);
       const { complete } = rounds;
       if (complete === null) return undefined;
       for (const replica of complete.answered) {
-        for (const [later, before] of reached.get(replica) ?? []) {
+        for (const [later, before] of reachedBy(replica)) {
           if (later <= complete.stage || complete.number <= (before.get(coordinator) ?? 0)) continue;
           return {
             message: `${host} has counted an answer of ${replica}, which already knew later members`,
@@ -252,7 +247,7 @@ function raise(times: Map<string, number>, key: string, time: number): void {
 }
 
 const did = (name: string, about: string, statistic: keyof LeaderlessView['statistics']): CoveragePoint =>
-  sometimes(name, about, ({ state }) => (viewOf(state)?.statistics[statistic] ?? 0) > 0);
+  sometimes(name, about, serverWith('statistics'), ({ state }) => state.statistics[statistic] > 0);
 
 const happened: readonly CoveragePoint[] = [
   did('read-written-back', 'A read writes back the version that it returns.', 'writeBacks'),
@@ -263,7 +258,8 @@ const happened: readonly CoveragePoint[] = [
   sometimes(
     'replica-replaced',
     'The members change twice, and keys get other replicas.',
-    ({ up, state }) => (up ? (viewOf(state)?.stage ?? 0) : 0) >= 4,
+    server,
+    ({ state }) => state.stage >= 4,
   ),
   did('deletion-forgotten', 'All replicas drop a tombstone.', 'forgotten'),
 ];

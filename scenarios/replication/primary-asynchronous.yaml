@@ -30,13 +30,13 @@ vary:
   network.duplicate: [20%]
   network.partitions: [send]
 checks:
-  - one-primary-an-epoch
+  - election-safety
   - epoch-fencing
-  - primary-append-only
-  - copies-match
+  - leader-append-only
+  - log-matching
   - replicated-stays
-  - secondaries-catch-up
-  - primary-replaced
+  - followers-catch-up
+  - leader-replaced
   - snapshot-installed
   - tail-cut
   - acknowledged-lost

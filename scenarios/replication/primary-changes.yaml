@@ -26,17 +26,17 @@ vary:
 checks:
   - same-members
   - quorums-intersect
-  - one-primary-an-epoch
+  - election-safety
   - epoch-fencing
-  - primary-append-only
-  - copies-match
-  - acknowledged-kept
-  - committed-equal
+  - leader-append-only
+  - log-matching
+  - leader-completeness
+  - state-machine-safety
   - linearizable
-  - primary-replaced
+  - leader-replaced
   - members-changed
   - changes-confirmed
-  - secondaries-catch-up: { within: 2s }
+  - followers-catch-up: { within: 2s }
   - progress: { within: 5s }
 atLeast: { operations: 50, overlapping: 10%, faults: 3 }
 seeds: [400012+events] # a failover among later members, while a primary who does not know them acknowledges writes

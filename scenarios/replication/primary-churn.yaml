@@ -21,16 +21,16 @@ nemesis:
   targets: [one, primaries, minority, majority]
   budget: { down: none }
 checks:
-  - one-primary-an-epoch
+  - election-safety
   - one-vote
   - epoch-fencing
-  - primary-append-only
-  - copies-match
-  - acknowledged-kept
-  - stored-stays
-  - committed-equal
+  - leader-append-only
+  - log-matching
+  - leader-completeness
+  - entries-stay
+  - state-machine-safety
   - linearizable
-  - primary-replaced
+  - leader-replaced
   - snapshot-installed
   - tail-cut
   - progress: { within: 5s }

@@ -29,17 +29,17 @@ nemesis:
   budget: { down: minority, damage: recoverable }
   swarm: true
 checks:
-  - one-primary-an-epoch
+  - election-safety
   - epoch-fencing
-  - primary-append-only
-  - copies-match
-  - acknowledged-kept
-  - committed-equal
+  - leader-append-only
+  - log-matching
+  - leader-completeness
+  - state-machine-safety
   - causal
-  - primary-replaced
+  - leader-replaced
   - snapshot-installed
   - tail-cut
   - read-at-secondary
-  - secondaries-catch-up
+  - followers-catch-up
   - progress: { within: 4s }
 atLeast: { operations: 50, faults: 1 }

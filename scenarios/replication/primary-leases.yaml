@@ -24,9 +24,9 @@ vary:
   network.latency: [{ dist: lognormal, median: 5ms, p99: 250ms, max: 1s }]
   network.partitions: [send]
 checks:
-  - one-primary-an-epoch
+  - election-safety
   - lease-respected
   - linearizable
-  - primary-replaced
+  - leader-replaced
   - progress: { within: 3s }
 atLeast: { operations: 300, overlapping: 30%, faults: 3 }

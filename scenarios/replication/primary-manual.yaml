@@ -31,14 +31,14 @@ vary:
   options.failover: [automatic]
   workload.promoteEvery: [1s]
 checks:
-  - one-primary-an-epoch
+  - election-safety
   - epoch-fencing
-  - primary-append-only
-  - copies-match
-  - acknowledged-kept
-  - committed-equal
+  - leader-append-only
+  - log-matching
+  - leader-completeness
+  - state-machine-safety
   - lease-respected
   - linearizable
-  - primary-replaced
+  - leader-replaced
   - progress: { within: 5s }
 atLeast: { operations: 50, faults: 1 }

@@ -40,17 +40,17 @@ vary:
 checks:
   - same-members
   - quorums-intersect
-  - one-primary-an-epoch
+  - election-safety
   - epoch-fencing
-  - primary-append-only
-  - copies-match
-  - acknowledged-kept
-  - committed-equal
+  - leader-append-only
+  - log-matching
+  - leader-completeness
+  - state-machine-safety
   - linearizable
-  - primary-replaced
+  - leader-replaced
   - snapshot-installed
   - members-changed
   - changes-confirmed
-  - secondaries-catch-up: { within: 2s }
+  - followers-catch-up: { within: 2s }
   - progress: { within: 5s }
 atLeast: { operations: 50, faults: 1 }

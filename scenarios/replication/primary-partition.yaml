@@ -25,14 +25,14 @@ vary:
   workload.writesUntil: [9s]
 checks:
   - epoch-fencing
-  - primary-append-only
-  - copies-match
-  - acknowledged-kept
-  - committed-equal
+  - leader-append-only
+  - log-matching
+  - leader-completeness
+  - state-machine-safety
   - linearizable
-  - primary-replaced
+  - leader-replaced
   - snapshot-installed
   - tail-cut
-  - secondaries-catch-up: { within: 2s }
+  - followers-catch-up: { within: 2s }
   - progress: { within: 4s }
 atLeast: { operations: 100, overlapping: 30%, faults: 3 }

@@ -22,16 +22,16 @@ nemesis:
 vary:
   workload.writesUntil: [9s]
 checks:
-  - one-primary-an-epoch
+  - election-safety
   - epoch-fencing
-  - copies-match
-  - acknowledged-kept
-  - committed-equal
+  - log-matching
+  - leader-completeness
+  - state-machine-safety
   - read-your-writes
   - monotonic-reads
-  - primary-replaced
+  - leader-replaced
   - snapshot-installed
   - read-at-secondary
-  - secondaries-catch-up: { within: 2s }
+  - followers-catch-up: { within: 2s }
   - progress: { within: 4s }
 atLeast: { operations: 100, overlapping: 30%, faults: 3 }

@@ -51,19 +51,19 @@ vary:
   workload.readers: [40]
   workload.clients: [15]
 checks:
-  - one-primary-an-epoch
+  - election-safety
   - one-vote
   - epoch-fencing
-  - primary-append-only
-  - copies-match
-  - acknowledged-kept
-  - stored-stays
-  - committed-equal
+  - leader-append-only
+  - log-matching
+  - leader-completeness
+  - entries-stay
+  - state-machine-safety
   - lease-respected
   - linearizable
-  - primary-replaced
+  - leader-replaced
   - snapshot-installed
   - tail-cut
-  - secondaries-catch-up: { within: 2s }
+  - followers-catch-up: { within: 2s }
   - progress: { within: 5s }
 atLeast: { operations: 50, faults: 1 }

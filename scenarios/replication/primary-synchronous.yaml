@@ -32,15 +32,15 @@ vary:
   workload.clients: [15]
   workload.readers: [40]
 checks:
-  - one-primary-an-epoch
+  - election-safety
   - epoch-fencing
-  - primary-append-only
-  - copies-match
-  - acknowledged-kept
-  - committed-equal
+  - leader-append-only
+  - log-matching
+  - leader-completeness
+  - state-machine-safety
   - lease-respected
   - linearizable
-  - primary-replaced
-  - secondaries-catch-up
+  - leader-replaced
+  - followers-catch-up
   - progress: { within: 4s }
 atLeast: { operations: 50, faults: 1 }

@@ -1,24 +1,26 @@
 /** Invariants about atomic commitment (Bernstein, Hadzilacos and Goodman, §7.2). */
-import type { AccountsView, CommitmentView } from '../../protocols/transactions/index.ts';
+
+import type { CommitmentView } from '../../protocols/transactions/index.ts';
 import {
+  always,
   atomicCommitment,
   changes,
-  type Invariant,
+  exposing,
   pendingAtMost,
+  select,
   shownByStates,
   sumConserved,
 } from '../../sim/check/index.ts';
 import type { Check } from '../../sim/index.ts';
-
-const viewOf = (state: unknown): CommitmentView | undefined =>
-  (state as CommitmentView).ballots === undefined ? undefined : (state as CommitmentView);
+import { withOptions } from '../general/with-options.ts';
+import { ballotsOf, committer, moneyGained } from './selectors.ts';
 
 /** Clients count as participants that decide: all of them must learn the same outcome. */
 const commitment = atomicCommitment(
   'atomic-commitment',
   'All participants and clients learn the same decision, which never changes, and it is commit only if all voted yes (AC1 to AC3).',
-  (state) => viewOf(state)?.ballots,
-  { revision: (state) => viewOf(state)?.ballots },
+  ballotsOf,
+  { revision: ballotsOf },
 );
 
 const inDoubt = (withinMs: number, fromMs: number, onlySurvivors: boolean) =>
@@ -27,10 +29,9 @@ const inDoubt = (withinMs: number, fromMs: number, onlySurvivors: boolean) =>
     'No running participant is in doubt about a transaction for longer than a bound (AC5).',
     'transaction',
     { withinUs: withinMs * 1000, fromUs: fromMs * 1000 },
-    (state) => {
-      const { inDoubt, recovered = [] } = viewOf(state) ?? {};
-      return onlySurvivors ? inDoubt?.filter((transaction) => !recovered.includes(transaction)) : inDoubt;
-    },
+    select(committer, ({ inDoubt, recovered = [] }) =>
+      onlySurvivors ? inDoubt?.filter((transaction) => !recovered.includes(transaction)) : inDoubt,
+    ),
   );
 
 const conserved = sumConserved(
@@ -38,53 +39,43 @@ const conserved = sumConserved(
   'Finally, the sum of all accounts is what it was at the start.',
   'money that was made or lost',
   0,
-  (state) => (state as Partial<AccountsView>).gained,
+  moneyGained,
 );
 
 /** A participant that has forgotten its vote may vote again, and differently, when a late copy of the request arrives. */
-const votesRecalled: Invariant = {
-  name: 'votes-recalled',
-  about:
-    'After a restart, a participant still knows how it has voted about each transaction that is not finished.',
-  kind: 'always',
-  reads: (state) => viewOf(state)?.recalls !== undefined,
-  start() {
+const votesRecalled = always(
+  'votes-recalled',
+  'After a restart, a participant still knows how it has voted about each transaction that is not finished.',
+  exposing<Required<CommitmentView>>('ballots', 'recalls'),
+  () => {
     /** By participant: its incarnation, and the transactions for which it has voted. */
     const lives = new Map<string, { readonly life: number; readonly voted: Set<string> }>();
-    const hasChanged = changes((state) => viewOf(state)?.ballots);
-    return {
-      observe(observation) {
-        const { host, incarnation: life, up, state, atUs } = observation;
-        const { recalls, ballots = [] } = (up && state !== undefined && viewOf(state)) || {};
-        if (recalls === undefined || !hasChanged(observation)) return undefined;
-        const before = lives.get(host);
-        const voted = before?.life === life ? before.voted : new Set<string>();
-        if (voted !== before?.voted) lives.set(host, { life, voted });
-        for (const { transaction, vote } of ballots) if (vote !== undefined) voted.add(transaction);
-        if (before === undefined || before.voted === voted) return undefined;
-        for (const transaction of before.voted) {
-          if (recalls(transaction)) continue;
-          const message = `${host} has voted about transaction ${transaction}, and has forgotten it in a restart`;
-          const states = [{ host, sinceUs: atUs, shows: { transaction } }];
-          return {
-            check: votesRecalled.name,
-            message,
-            atUs,
-            ...shownByStates(states, { ids: [transaction] }),
-          };
-        }
-        return undefined;
-      },
+    const hasChanged = changes(ballotsOf);
+    return (observation) => {
+      const { host, incarnation: life, state, atUs } = observation;
+      const { recalls, ballots } = state;
+      if (!hasChanged(observation)) return undefined;
+      const before = lives.get(host);
+      const voted = before?.life === life ? before.voted : new Set<string>();
+      if (voted !== before?.voted) lives.set(host, { life, voted });
+      for (const { transaction, vote } of ballots) if (vote !== undefined) voted.add(transaction);
+      if (before === undefined || before.voted === voted) return undefined;
+      for (const transaction of before.voted) {
+        if (recalls(transaction)) continue;
+        const message = `${host} has voted about transaction ${transaction}, and has forgotten it in a restart`;
+        const states = [{ host, sinceUs: atUs, shows: { transaction } }];
+        return { message, ...shownByStates(states, { ids: [transaction] }) };
+      }
+      return undefined;
     };
   },
-};
+);
 
 export const commitmentChecks: readonly Check[] = [
   commitment,
   votesRecalled,
-  {
-    ...inDoubt(0, 0, false),
-    options: {
+  withOptions(
+    {
       within: {
         type: 'duration',
         default: 5000,
@@ -106,8 +97,7 @@ export const commitmentChecks: readonly Check[] = [
           'Judges only participants that have not crashed since they voted. With three-phase commit, these need no coordinator.',
       },
     },
-    start: ({ within, from, onlySurvivors }) =>
-      inDoubt(Number(within), Number(from ?? 0), onlySurvivors === true).start(),
-  },
+    ({ within, from, onlySurvivors }) => inDoubt(within, from, onlySurvivors),
+  ),
   conserved,
 ];

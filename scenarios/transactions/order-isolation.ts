@@ -1,9 +1,11 @@
 /** How much the orders of a shop get in each other's way. */
 import type { HoldingsView } from '../../protocols/transactions/index.ts';
-import { type FinalInvariant, inconclusive, passed } from '../../sim/check/index.ts';
+import { exposing, type FinalInvariant, inconclusive, passed } from '../../sim/check/index.ts';
 
 /** Inventory, payments, orders and notifications. */
 const serviceCount = 4;
+
+const lockingService = exposing<HoldingsView>('held', 'locking');
 
 interface Sight {
   /** The services that show the order. */
@@ -54,12 +56,12 @@ export const orderIsolation: FinalInvariant = {
       observe({ host, state, atUs }) {
         lockedUs += locks * (atUs - lastUs);
         lastUs = atUs;
-        const { held, locking } = (state ?? {}) as Partial<HoldingsView>;
-        if (held === undefined || locking === undefined) return;
-        const size = `${held.size} ${locking.size}`;
+        const holdings = lockingService(state);
+        if (holdings === undefined) return;
+        const size = `${holdings.held.size} ${holdings.locking.size}`;
         if (sizes.get(host) === size) return;
         sizes.set(host, size);
-        update(host, state as HoldingsView, atUs);
+        update(host, holdings, atUs);
       },
       judge: () => (sights.size > 0 ? passed : inconclusive('nothing was ordered')),
       figures() {

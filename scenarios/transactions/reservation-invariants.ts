@@ -1,47 +1,48 @@
 /** Invariants about reservations that expire: Try-Confirm/Cancel. */
+
 import type { AccountsView, CommitmentView } from '../../protocols/transactions/index.ts';
 import {
+  always,
+  atTheEnd,
+  exposing,
   type FinalInvariant,
   failed,
-  type Invariant,
   inconclusive,
   passed,
+  select,
   sumConserved,
   type Violation,
+  withRole,
 } from '../../sim/check/index.ts';
 import type { Check } from '../../sim/index.ts';
+import { ballotsOf, committer, moneyGained } from './selectors.ts';
 
-const viewOf = (state: unknown) => state as Partial<CommitmentView> | undefined;
-
-const cancelledForGood: Invariant = {
-  name: 'cancelled-for-good',
-  about: 'No participant reserves anything for a transaction that it has cancelled.',
-  kind: 'always',
-  reads: (state) => viewOf(state)?.inDoubt !== undefined,
-  start() {
+const cancelledForGood = always(
+  'cancelled-for-good',
+  'No participant reserves anything for a transaction that it has cancelled.',
+  withRole<CommitmentView>('participant'),
+  () => {
     /** By host, since its last restart: a crash may lose a cancellation, and the reservation then expires. */
     const cancelledAt = new Map<string, { incarnation: number; transactions: Set<string> }>();
-    return {
-      observe({ host, incarnation, state, atUs }) {
-        const { role, ballots = [], inDoubt = [] } = viewOf(state) ?? {};
-        if (role !== 'participant') return undefined;
-        let cancelled = cancelledAt.get(host);
-        if (cancelled?.incarnation !== incarnation) {
-          cancelled = { incarnation, transactions: new Set() };
-          cancelledAt.set(host, cancelled);
-        }
-        const { transactions } = cancelled;
-        for (const { transaction, decision } of ballots) {
-          if (decision === 'abort') transactions.add(transaction);
-        }
-        const again = inDoubt.find((transaction) => transactions.has(transaction));
-        if (again === undefined) return undefined;
-        const message = `${host} holds a reservation for transaction ${JSON.stringify(again)}, which it has cancelled`;
-        return { check: 'cancelled-for-good', message, about: { hosts: [host], ids: [again] }, atUs };
-      },
+    return ({ host, incarnation, state }) => {
+      const { ballots, inDoubt = [] } = state;
+      let cancelled = cancelledAt.get(host);
+      if (cancelled?.incarnation !== incarnation) {
+        cancelled = { incarnation, transactions: new Set() };
+        cancelledAt.set(host, cancelled);
+      }
+      const { transactions } = cancelled;
+      for (const { transaction, decision } of ballots) {
+        if (decision === 'abort') transactions.add(transaction);
+      }
+      const again = inDoubt.find((transaction) => transactions.has(transaction));
+      if (again === undefined) return undefined;
+      const message = `${host} holds a reservation for transaction ${JSON.stringify(again)}, which it has cancelled`;
+      return { message, about: { hosts: [host], ids: [again] } };
     };
   },
-};
+  ({ inDoubt }) => inDoubt !== undefined,
+);
 
 interface Parts {
   participants: readonly string[];
@@ -49,18 +50,16 @@ interface Parts {
   isReported: boolean;
 }
 
-const whole: FinalInvariant = {
-  name: 'transactions-whole',
-  about:
-    'Finally, every transaction is committed at all of its participants, at none, or reported as committed in part.',
-  kind: 'finally',
-  start() {
+const whole: FinalInvariant = atTheEnd(
+  'transactions-whole',
+  'Finally, every transaction is committed at all of its participants, at none, or reported as committed in part.',
+  committer,
+  () => {
     const transactions = new Map<string, Parts>();
-    let lastUs = 0;
+
     return {
-      observe({ host, state, atUs }) {
-        lastUs = atUs;
-        const { role, ballots = [] } = viewOf(state) ?? {};
+      observe({ host, state }) {
+        const { role, ballots } = state;
         for (const { transaction, participants, decision, failure } of ballots) {
           let parts = transactions.get(transaction);
           if (parts === undefined) {
@@ -72,7 +71,7 @@ const whole: FinalInvariant = {
           if (role === 'participant' && decision === 'commit') parts.committed.add(host);
         }
       },
-      judge() {
+      judge(lastUs) {
         const violations: Violation[] = [];
         let committed = 0;
         for (const [transaction, { participants, committed: done, isReported }] of transactions) {
@@ -90,14 +89,14 @@ const whole: FinalInvariant = {
       },
     };
   },
-};
+);
 
 const nothingReserved = sumConserved(
   'nothing-reserved',
   'Finally, every reservation has been confirmed or released, once.',
   'reserved money',
   0,
-  (state) => (state as Partial<AccountsView>).reserved,
+  select(exposing<AccountsView>('reserved'), ({ reserved }) => reserved),
 );
 
 const balanced = sumConserved(
@@ -105,7 +104,7 @@ const balanced = sumConserved(
   'Finally, no money has appeared or disappeared, unless a transaction is reported as committed in part.',
   'money gained',
   0,
-  (state) => (state as Partial<AccountsView>).gained,
+  moneyGained,
 );
 
 /** Each participant of a transaction confirms its part once, however often it is asked to. */
@@ -116,9 +115,7 @@ const confirmedOnce: FinalInvariant = {
     let isReported = false;
     return {
       observe(observation) {
-        isReported ||= (viewOf(observation.state)?.ballots ?? []).some(
-          ({ failure }) => failure !== undefined,
-        );
+        isReported ||= (ballotsOf(observation.state) ?? []).some(({ failure }) => failure !== undefined);
         sum.observe(observation);
       },
       judge: () => (isReported ? passed : sum.judge()),

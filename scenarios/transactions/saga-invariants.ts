@@ -1,15 +1,15 @@
 /** Invariants about sagas. */
 import type { ServiceView } from '../../protocols/transactions/index.ts';
-import { type Sagas, sagaOrder, sagasEnd } from '../../sim/check/index.ts';
+import { exposing, type Sagas, sagaOrder, sagasEnd, select } from '../../sim/check/index.ts';
 import type { Check } from '../../sim/index.ts';
 
 const planOf = (saga: string) => saga.slice(saga.lastIndexOf('/') + 1).split(':');
 
 const sagas: Sagas = {
-  effects: (state) => {
-    const { effects: latest, effectsBefore: before } = state as Partial<ServiceView>;
-    return latest === undefined || before === undefined ? undefined : { latest, before };
-  },
+  effects: select(exposing<ServiceView>('effects', 'effectsBefore'), (view) => ({
+    latest: view.effects,
+    before: view.effectsBefore,
+  })),
   // The name of a saga ends with the number of its steps, and which of them start together with the one before: /4:3.
   steps: (saga) => Number(planOf(saga)[0]),
   stage(saga, step) {

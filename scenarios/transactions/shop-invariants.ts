@@ -1,38 +1,45 @@
 /** Invariants about the events and the storefront of a shop. */
+
 import type { EventView } from '../../protocols/events/index.ts';
+import { identityOf, type Order, type StorefrontView } from '../../protocols/transactions/index.ts';
 import {
-  type HoldingsView,
-  identityOf,
-  type Order,
-  type StorefrontView,
-} from '../../protocols/transactions/index.ts';
-import { type FinalInvariant, failed, inconclusive, passed } from '../../sim/check/index.ts';
+  atTheEnd,
+  exposing,
+  type FinalInvariant,
+  failed,
+  inconclusive,
+  passed,
+  select,
+} from '../../sim/check/index.ts';
 import type { Check } from '../../sim/index.ts';
+import { stateMachine } from '../general/log-servers.ts';
+import { orderService } from './selectors.ts';
 
 const topic = 'order.created';
 
-const announced: FinalInvariant = {
-  name: 'order-events',
-  about: 'Finally, every order has been announced by exactly one event, and no other order has.',
-  kind: 'finally',
-  start() {
+const eventLog = select(stateMachine, exposing<EventView>('partitions'));
+const orderIn = exposing<Order>('customer');
+const storefront = exposing<StorefrontView>('cached');
+
+const announced: FinalInvariant = atTheEnd(
+  'order-events',
+  'Finally, every order has been announced by exactly one event, and no other order has.',
+  () => {
     let orders: ReadonlyMap<string, Order> | undefined;
     /** By host of the event log, because some are behind. */
     const logs = new Map<string, EventView['partitions']>();
-    let [desk, lastUs] = ['', 0];
+    let desk = '';
     return {
-      observe({ host, state, atUs }) {
-        lastUs = atUs;
-        const { service, held: created } = (state ?? {}) as Partial<HoldingsView>;
+      observe({ host, state }) {
+        const { service, held: created } = orderService(state) ?? {};
         if (service === 'orders') [desk, orders] = [host, created];
-        const { partitions } = ((state as { machine?: Partial<EventView> } | undefined)?.machine ??
-          {}) as Partial<EventView>;
+        const partitions = eventLog(state)?.partitions;
         if (partitions !== undefined) logs.set(host, partitions);
       },
-      judge() {
+      judge(lastUs) {
         const events = [...logs.values()].map((partitions) =>
           [...partitions].flatMap(([name, partition]) =>
-            name.startsWith(topic) ? (partition.events as readonly Order[]) : [],
+            name.startsWith(topic) ? partition.events.flatMap((event) => orderIn(event) ?? []) : [],
           ),
         );
         const latest = events.sort((left, right) => right.length - left.length)[0] ?? [];
@@ -58,35 +65,30 @@ const announced: FinalInvariant = {
       },
     };
   },
-};
+);
 
-const current: FinalInvariant = {
-  name: 'stock-shown',
-  about: 'Finally, the storefront shows the stock of the inventory.',
-  kind: 'finally',
-  start() {
-    let shown: { readonly host: string; readonly view: StorefrontView } | undefined;
-    let stock: readonly number[] | undefined;
-    let lastUs = 0;
-    return {
-      observe({ host, state, atUs }) {
-        lastUs = atUs;
-        const { service, account, cached } = (state ?? {}) as Partial<HoldingsView & StorefrontView>;
-        if (service === 'inventory') stock = account?.each;
-        if (cached !== undefined) shown = { host, view: state as StorefrontView };
-      },
-      judge() {
-        if (shown === undefined || stock === undefined) return inconclusive('there is no storefront');
-        const { host, view } = shown;
-        for (const [product, { left, untilMs }] of view.cached) {
-          if (untilMs <= view.nowMs || left === stock[product]) continue;
-          const message = `${host} shows ${left} units of product ${product}, but there are ${stock[product]}`;
-          return failed({ check: 'stock-shown', message, about: { hosts: [host] }, atUs: lastUs });
-        }
-        return passed;
-      },
-    };
-  },
-};
+const current = atTheEnd('stock-shown', 'Finally, the storefront shows the stock of the inventory.', () => {
+  let shown: { readonly host: string; readonly view: StorefrontView } | undefined;
+  let stock: readonly number[] | undefined;
+
+  return {
+    observe({ host, state }) {
+      const { service, account } = orderService(state) ?? {};
+      if (service === 'inventory') stock = account?.each;
+      const view = storefront(state);
+      if (view !== undefined) shown = { host, view };
+    },
+    judge(lastUs) {
+      if (shown === undefined || stock === undefined) return inconclusive('there is no storefront');
+      const { host, view } = shown;
+      for (const [product, { left, untilMs }] of view.cached) {
+        if (untilMs <= view.nowMs || left === stock[product]) continue;
+        const message = `${host} shows ${left} units of product ${product}, but there are ${stock[product]}`;
+        return failed({ check: 'stock-shown', message, about: { hosts: [host] }, atUs: lastUs });
+      }
+      return passed;
+    },
+  };
+});
 
 export const shopChecks: readonly Check[] = [announced, current];

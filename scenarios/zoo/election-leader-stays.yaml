@@ -1,4 +1,4 @@
 extends: election/swarm
 protocol: zoo/election-leader-stays
 seeds: [3]
-expect: { verdict: failed, by: one-leader-per-term }
+expect: { verdict: failed, by: election-safety }

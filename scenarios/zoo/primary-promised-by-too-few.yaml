@@ -1,4 +1,4 @@
 extends: replication/primary-few-acknowledgements
 protocol: zoo/primary-promised-by-too-few
 seeds: [8]
-expect: { verdict: failed, by: acknowledged-kept, within: 200 }
+expect: { verdict: failed, by: leader-completeness, within: 200 }

@@ -76,20 +76,25 @@ export { leaderCompleteness } from './invariants/completeness.ts';
 export { failuresDetected } from './invariants/detection.ts';
 export { atMostOneInFlight, type Holding, mutualExclusion } from './invariants/exclusion.ts';
 export {
-  atMostOneHolder,
-  holderReplaced,
+  electionSafety,
+  type Leadership,
+  leaderReplaced,
   neverGoesBack,
-  type Office,
+  wordsOf,
 } from './invariants/holders.ts';
 export {
+  always,
   alwaysOver,
+  atTheEnd,
   type CoveragePoint,
   changes,
   type FinalInvariant,
   hasAny,
   type Invariant,
   type Observation,
+  perHost,
   sometimes,
+  sometimesOver,
 } from './invariants/invariant.ts';
 export {
   leaderAppendOnly,
@@ -108,6 +113,7 @@ export {
   successiveQuorumsMeet,
 } from './invariants/quorums.ts';
 export { type Effect, type Sagas, sagaOrder, sagasEnd } from './invariants/saga.ts';
+export { either, exposing, type Selector, select, where, withRole } from './invariants/selector.ts';
 export { deletedStaysDeleted, type Entry, tableNeverGoesBack } from './invariants/tables.ts';
 export { bank } from './jepsen/bank.ts';
 export { eventLog } from './jepsen/event-log.ts';

@@ -1,6 +1,5 @@
 /** One violation of each checker and of each invariant. */
 import {
-  atMostOneHolder,
   atMostOneInFlight,
   atomicCommitment,
   available,
@@ -11,6 +10,7 @@ import {
   deletedStaysDeleted,
   type Effect,
   type Entry,
+  electionSafety,
   eventuallyWithin,
   failuresDetected,
   goodputRecovers,
@@ -129,12 +129,12 @@ const bound = { withinUs: 3 * second };
 export const violationsOfInvariants: Readonly<Record<string, () => Violation | undefined>> = {
   available: () =>
     violationOf(available(timeline('c1: [put x 1 ?]'), { endUs: 50_000 }, { withinUs: 10_000, share: 0.5 })),
-  atMostOneHolder: () =>
+  electionSafety: () =>
     violationsIn(
-      atMostOneHolder('election-safety', 'At most one leader is elected in a term.', {
-        holder: 'leader',
-        epoch: 'term',
-        held: Number,
+      electionSafety('election-safety', 'At most one leader is elected in a term.', {
+        view: Number,
+        leads: () => true,
+        term: (term) => term,
       }),
       ['n1', 4],
       ['n2', 4],

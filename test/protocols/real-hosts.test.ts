@@ -25,7 +25,7 @@ const families: readonly (Plan & { readonly came?: readonly string[] })[] = [
     workload: 'kv',
     operations: 300,
     killed: 'n2',
-    checks: ['one-primary-an-epoch', 'epoch-fencing', 'copies-match', 'acknowledged-kept', 'linearizable'],
+    checks: ['election-safety', 'epoch-fencing', 'log-matching', 'leader-completeness', 'linearizable'],
   },
   {
     protocol: 'replication/leaderless',

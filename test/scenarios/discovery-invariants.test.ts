@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
-import { healthyFound } from '../../scenarios/discovery/invariants.ts';
-import { endOf } from '../check/watched.ts';
+import { discoveryChecks } from '../../scenarios/discovery/invariants.ts';
+import { endOf, finallyNamed } from '../check/watched.ts';
 
-const invariant = { ...healthyFound, start: () => healthyFound.start({ within: 1000 }) };
+const invariant = finallyNamed(discoveryChecks, 'healthy-found', { within: 1000 });
 const instance = (health: string) => ({ role: 'instance', health });
 const client = (...found: string[]) => ({ role: 'caller', found });
 

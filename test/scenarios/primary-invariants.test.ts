@@ -1,6 +1,9 @@
 import { describe, expect, test } from 'vitest';
+import { replicatedLogChecks } from '../../scenarios/general/log-invariants.ts';
 import { primaryChecks } from '../../scenarios/replication/primary-invariants.ts';
 import type { Observation } from '../../sim/index.ts';
+
+const checks = [...replicatedLogChecks, ...primaryChecks];
 
 type Shown = [atMs: number, host: string, state: object | undefined];
 
@@ -31,7 +34,7 @@ const seen = ([atMs, host, state]: Shown, seq: number): Observation => ({
 
 /** The hosts of each violation of an *always* invariant. */
 function judged(name: string, ...shown: Shown[]): (readonly string[])[] {
-  const check = primaryChecks.find((one) => one.name === name);
+  const check = checks.find((one) => one.name === name);
   if (check?.kind !== 'always') throw new Error(`no invariant ${name}`);
   const fold = check.start({});
   const violations = shown.map((one, seq) => fold.observe(seen(one, seq)));
@@ -57,10 +60,10 @@ describe('epoch-fencing', () => {
   });
 });
 
-describe('one-primary-an-epoch', () => {
+describe('election-safety', () => {
   test('two primaries of one epoch are a violation', () => {
     const shown = judged(
-      'one-primary-an-epoch',
+      'election-safety',
       [1, 'n1', server('primary', 3, '')],
       [2, 'n2', server('primary', 3, '')],
     );
@@ -69,28 +72,24 @@ describe('one-primary-an-epoch', () => {
 
   test('two primaries of different epochs are not: only one of them is followed', () => {
     expect(
-      judged(
-        'one-primary-an-epoch',
-        [1, 'n1', server('primary', 3, '')],
-        [2, 'n2', server('primary', 4, '')],
-      ),
+      judged('election-safety', [1, 'n1', server('primary', 3, '')], [2, 'n2', server('primary', 4, '')]),
     ).toEqual([]);
   });
 });
 
-test('acknowledged-kept: a primary without an entry that was acknowledged in an earlier epoch is a violation', () => {
+test('leader-completeness: a primary without an entry that was acknowledged in an earlier epoch is a violation', () => {
   const shown = judged(
-    'acknowledged-kept',
+    'leader-completeness',
     [1, 'n1', server('primary', 1, 'aa')],
     [2, 'n2', server('primary', 2, 'ab', 0)],
   );
   expect(shown).toEqual([['n1', 'n2']]);
 });
 
-describe('secondaries-catch-up', () => {
+describe('followers-catch-up', () => {
   const atTheEnd = (...shown: Shown[]) => amongHealed(undefined, ...shown);
   const amongHealed = (healed: readonly string[] | undefined, ...shown: Shown[]) => {
-    const check = primaryChecks.find((one) => one.name === 'secondaries-catch-up');
+    const check = checks.find((one) => one.name === 'followers-catch-up');
     if (check?.kind !== 'finally') throw new Error('no such invariant');
     const fold = check.start({ within: 1000 });
     for (const [seq, one] of shown.entries()) fold.observe(seen(one, seq));
@@ -167,7 +166,7 @@ describe('secondaries-catch-up', () => {
   });
 });
 
-describe('stored-stays', () => {
+describe('entries-stay', () => {
   const stored = new Map([['n2', { storedTo: 2 }]]);
   const primary = { ...server('primary', 1, 'aa', 0), savedTo: 2, stored };
   const secondary = (epoch: number, letters: string) => ({
@@ -181,8 +180,8 @@ describe('stored-stays', () => {
       [1, 'n1', primary],
       [2, 'n2', secondary(1, 'aa')],
     ];
-    expect(judged('stored-stays', ...shown, [3, 'n2', secondary(1, 'a')])).toEqual([['n2']]);
-    expect(judged('stored-stays', ...shown, [3, 'n2', secondary(2, 'a')])).toEqual([]);
+    expect(judged('entries-stay', ...shown, [3, 'n2', secondary(1, 'a')])).toEqual([['n2']]);
+    expect(judged('entries-stay', ...shown, [3, 'n2', secondary(2, 'a')])).toEqual([]);
   });
 
   test('an asynchronous failover may lose entries that were committed, but not what was acknowledged to the primary', () => {
@@ -191,20 +190,20 @@ describe('stored-stays', () => {
       [1, 'n1', primary],
       [2, 'n2', committed],
     ];
-    expect(judged('stored-stays', ...shown, [3, 'n2', secondary(1, 'aa')])).toEqual([['n2']]);
+    expect(judged('entries-stay', ...shown, [3, 'n2', secondary(1, 'aa')])).toEqual([['n2']]);
     expect(judged('replicated-stays', ...shown, [3, 'n2', secondary(1, 'aa')])).toEqual([]);
     expect(judged('replicated-stays', ...shown, [3, 'n2', secondary(1, 'ab')])).toEqual([['n2']]);
   });
 });
 
-test('acknowledged-kept: a restarted server does not date its snapshot back to the epoch of its last entry', () => {
+test('leader-completeness: a restarted server does not date its snapshot back to the epoch of its last entry', () => {
   const before: Shown[] = [
     [1, 'n1', server('primary', 2, 'b', 0)],
     [2, 'n2', server('primary', 3, 'ac')],
     [3, 'n1', { ...server('secondary', 3, 'a'), follows: 0 }],
   ];
-  expect(judged('acknowledged-kept', ...before)).toEqual([]);
-  expect(judged('acknowledged-kept', ...before, [4, 'n3', server('primary', 4, 'b', 0)])).toHaveLength(1);
+  expect(judged('leader-completeness', ...before)).toEqual([]);
+  expect(judged('leader-completeness', ...before, [4, 'n3', server('primary', 4, 'b', 0)])).toHaveLength(1);
 });
 
 describe('lease-respected', () => {

@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest';
+import { replicatedLogChecks } from '../../scenarios/general/log-invariants.ts';
 import { replicaChecks } from '../../scenarios/general/replicas.ts';
 import { raftChecks } from '../../scenarios/raft/invariants.ts';
 import { alwaysNamed, endOf, finallyNamed, hostsIn } from '../check/watched.ts';
@@ -10,7 +11,7 @@ const matching = invariantNamed('log-matching');
 const completeness = invariantNamed('leader-completeness');
 const machineSafety = invariantNamed('state-machine-safety');
 const entriesStay = invariantNamed('entries-stay');
-const leaderReplaced = raftChecks.find(({ name }) => name === 'leader-replaced');
+const leaderReplaced = replicatedLogChecks.find(({ name }) => name === 'leader-replaced');
 
 describe('election safety: at most one leader is elected in a term', () => {
   test('leaders of different terms, even at the same time', () => {
@@ -74,7 +75,7 @@ describe('leader append-only: a leader never overwrites or deletes entries in it
   });
   test('a leader that crashed may have lost entries that no other server has', () => {
     holds(appendOnly, lead('n1', 2, '1 2'), lead('n1', 2, '1', { incarnation: 2 }));
-    holds(appendOnly, lead('n1', 2, '1 2'), down('n1'), lead('n1', 2, '1'));
+    holds(appendOnly, lead('n1', 2, '1 2'), down('n1'), lead('n1', 2, '1', { incarnation: 2 }));
   });
   test('it deletes', () => {
     breaks(appendOnly, 'n1', lead('n1', 2, '1 2'), lead('n1', 2, '1'));
@@ -307,7 +308,7 @@ describe('leader-replaced becomes true with a leader of a higher term', () => {
 });
 
 test('invariants ignore hosts that are not servers', () => {
-  for (const check of raftChecks) {
+  for (const check of [...replicatedLogChecks, ...raftChecks]) {
     if (check.kind !== 'always' && check.kind !== 'sometimes') continue;
     const fold = check.start({});
     const client = { seq: 0, atUs: 0, host: 'c1', incarnation: 1, up: true, state: { waiting: 1 } };

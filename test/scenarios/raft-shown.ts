@@ -1,15 +1,17 @@
 /** A short notation for states of Raft servers, and the violations that invariants find in them. */
+
 import { expect } from 'vitest';
 import type { RaftView } from '../../protocols/raft/index.ts';
 import { Progress } from '../../protocols/raft/progress.ts';
 import { Statistics } from '../../protocols/raft/status.ts';
+import { replicatedLogChecks } from '../../scenarios/general/log-invariants.ts';
 import { raftChecks } from '../../scenarios/raft/invariants.ts';
 import type { Check, Observation, Violation } from '../../sim/index.ts';
 
 type Invariant = Extract<Check, { kind: 'always' }>;
 
 export function invariantNamed(name: string): Invariant {
-  const invariant = raftChecks.find((check) => check.name === name);
+  const invariant = [...replicatedLogChecks, ...raftChecks].find((check) => check.name === name);
   if (invariant?.kind !== 'always') throw new Error(`no invariant ${name}`);
   return invariant;
 }

@@ -7,7 +7,7 @@ const seeds = seedCount(2000, 1);
 /** Its check judges reads of keys that a server lacks altogether. That takes many keys, on which operations rarely meet. */
 const withManyKeys = 'replication/cap-ages';
 /** Invariants that leadership, or a lock, passed from one holder to another. */
-const turnovers = ['leader-replaced', 'lock-passed-on', 'primary-replaced'];
+const turnovers = ['leader-replaced', 'lock-passed-on', 'leader-replaced'];
 
 describe.each(correct.map((loaded, at) => [loaded.name, loaded, at] as const))('%s', (_, loaded, at) => {
   /** In a sample, the scenarios take turns with the strategies. */

@@ -1,19 +1,21 @@
 /** What hosts must agree on: at the end of a run, and whenever they have applied the same updates. */
+
 import type { ShownState } from '../evidence.ts';
 import { canonical, show, showUs } from '../plain.ts';
 import { failed, inconclusive, passed, shownByStates, type Verdict } from '../verdict.ts';
 import {
-  alwaysOver,
+  always,
+  atTheEnd,
   changes,
   type FinalInvariant,
   type Invariant,
-  type Observation,
   type Revision,
 } from './invariant.ts';
+import type { Selector } from './selector.ts';
 
 interface FinalView<View> {
   /** Undefined: the host shows no view now, and its last one counts. Null: it has none any more. */
-  view(observation: Observation): View | null | undefined;
+  readonly view: Selector<View | null>;
   /** Whether the last view of a host that is down counts. */
   readonly countsDown: boolean;
   readonly revision?: Revision;
@@ -21,29 +23,22 @@ interface FinalView<View> {
 }
 
 /** An invariant about the last view of each host. */
-function atTheEnd<View>(name: string, about: string, final: FinalView<View>): FinalInvariant {
-  return {
-    name,
-    about,
-    kind: 'finally',
-    start() {
-      const views = new Map<string, View>();
-      let lastUs = 0;
-      const hasChanged = changes(final.revision);
-      return {
-        observe(observation) {
-          const { host, up, state, atUs } = observation;
-          lastUs = atUs;
-          if (up && !hasChanged(observation)) return;
-          const view = up && state !== undefined ? final.view(observation) : undefined;
-          if (view === null) views.delete(host);
-          else if (view !== undefined) views.set(host, view);
-          else if (!up && !final.countsDown) views.delete(host);
-        },
-        judge: () => final.judge(views, lastUs),
-      };
-    },
-  };
+function ofLastViews<View>(name: string, about: string, final: FinalView<View>): FinalInvariant {
+  return atTheEnd(name, about, () => {
+    const views = new Map<string, View>();
+    const hasChanged = changes(final.revision);
+    return {
+      observe(observation) {
+        const { host, up, state } = observation;
+        if (up && !hasChanged(observation)) return;
+        const view = up && state !== undefined ? final.view(state) : undefined;
+        if (view === null) views.delete(host);
+        else if (view !== undefined) views.set(host, view);
+        else if (!up && !final.countsDown) views.delete(host);
+      },
+      judge: (endUs) => final.judge(views, endUs),
+    };
+  });
 }
 
 /**
@@ -55,11 +50,11 @@ export function viewsConverge(
   name: string,
   about: string,
   noun: string,
-  view: (state: unknown) => unknown,
+  view: Selector<unknown>,
   revision?: Revision,
 ): FinalInvariant {
-  return atTheEnd<string>(name, about, {
-    view({ state }) {
+  return ofLastViews<string>(name, about, {
+    view(state) {
       const shown = view(state);
       return shown === undefined || shown === null ? shown : canonical(shown);
     },
@@ -89,14 +84,10 @@ export interface CacheView {
 }
 
 /** At the end, every cached value equals the stored one. Unknown if nothing is cached, or no host exposes a store. */
-export function cacheCoherent(
-  name: string,
-  about: string,
-  view: (state: unknown) => CacheView | undefined,
-): FinalInvariant {
+export function cacheCoherent(name: string, about: string, view: Selector<CacheView>): FinalInvariant {
   type Contents = { stored: Map<string, unknown> | undefined; cached: Map<string, unknown> };
-  return atTheEnd<Contents>(name, about, {
-    view({ state }) {
+  return ofLastViews<Contents>(name, about, {
+    view(state) {
       const shown = view(state);
       if (shown === undefined) return undefined;
       return { stored: shown.stored && new Map(shown.stored), cached: new Map(shown.cached) };
@@ -137,10 +128,10 @@ export function sumConserved(
   about: string,
   noun: string,
   expected: number,
-  amount: (state: unknown) => number | undefined,
+  amount: Selector<number>,
 ): FinalInvariant {
-  return atTheEnd<number>(name, about, {
-    view: ({ state }) => amount(state),
+  return ofLastViews<number>(name, about, {
+    view: amount,
     countsDown: true,
     judge(amounts, atUs) {
       if (amounts.size === 0) return inconclusive(`no host exposed its ${noun}`);
@@ -167,17 +158,10 @@ export interface ReplicaView {
  * Strong eventual consistency (Shapiro et al., *Conflict-free Replicated Data Types*, SSS 2011, definition 2.3):
  * replicas that have delivered the same updates, in any order, have the same state.
  */
-export function sameUpdatesSameState(
-  name: string,
-  about: string,
-  replica: (state: unknown) => ReplicaView | undefined,
-): Invariant {
-  const reads = (state: unknown) => replica(state) !== undefined;
-  return alwaysOver(name, about, reads, () => {
+export function sameUpdatesSameState(name: string, about: string, replica: Selector<ReplicaView>): Invariant {
+  return always(name, about, replica, () => {
     const known = new Map<string, { host: string; state: string; sinceUs: number }>();
-    return ({ host, up, state, atUs }) => {
-      const own = up && state !== undefined ? replica(state) : undefined;
-      if (own === undefined) return undefined;
+    return ({ host, state: own, atUs }) => {
       const other = known.get(own.delivered);
       if (other === undefined) known.set(own.delivered, { host, state: own.state, sinceUs: atUs });
       if (other === undefined || other.state === own.state) return undefined;

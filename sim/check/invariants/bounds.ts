@@ -1,4 +1,5 @@
 /** Invariants with a bound of virtual time: what must happen in time, and what must not happen too often. */
+
 import type { History } from '../history.ts';
 import { counted, show, showUs } from '../plain.ts';
 import { failed, inconclusive, passed, type Subject, shownByStates, type Verdict } from '../verdict.ts';
@@ -12,6 +13,7 @@ import {
   perHost,
 } from './invariant.ts';
 import { type Beginning, RunTime } from './run-time.ts';
+import type { Selector } from './selector.ts';
 
 export interface Bound {
   readonly withinUs: number;
@@ -73,7 +75,7 @@ export function pendingAtMost(
   about: string,
   noun: string,
   { withinUs, fromUs = 0 }: Bound,
-  pending: (state: unknown) => Iterable<string | Pending> | undefined,
+  pending: Selector<Iterable<string | Pending>>,
 ): Invariant {
   const reads = (state: unknown) => pending(state) !== undefined;
   return alwaysOver(name, about, reads, () => {
@@ -105,7 +107,7 @@ export function pendingAtMost(
     return ({ host, up, stalled = false, state, atUs }) => {
       const own = ledgerOf(host);
       own.time.update(up && !stalled, atUs, fromUs);
-      update(own, (up && state !== undefined ? pending(state) : undefined) ?? [], atUs);
+      update(own, (state !== undefined ? pending(state) : undefined) ?? [], atUs);
       if (own.open.size > 0) busy.set(host, own);
       else busy.delete(host);
       for (const [at, ledger] of busy) {
@@ -130,20 +132,18 @@ export interface Growth extends Bound {
   readonly noun: string;
   /** The most that it may grow within the bound. */
   readonly by: number;
-  value(state: unknown): number | undefined;
+  readonly value: Selector<number>;
 }
 
 /** The highest value that any host exposes grows by at most `by` in any period of `withinUs`. */
 export function growsAtMost(name: string, about: string, growth: Growth): Invariant {
   const { noun, by, withinUs, fromUs = 0, value } = growth;
-  const reads = (state: unknown) => value(state) !== undefined;
-  return alwaysOver(name, about, reads, () => {
+  return always(name, about, value, () => {
     /** The highest value so far, and those that it replaced within the period, the oldest first. */
     let highest: { readonly value: number; readonly host: string; readonly sinceUs: number } | undefined;
     const replaced: { readonly atUs: number; readonly before: NonNullable<typeof highest> }[] = [];
-    return ({ host, up, state, atUs }) => {
-      const now = up && state !== undefined ? value(state) : undefined;
-      if (now === undefined || (highest !== undefined && now <= highest.value)) return undefined;
+    return ({ host, state: now, atUs }) => {
+      if (highest !== undefined && now <= highest.value) return undefined;
       if (highest !== undefined) replaced.push({ atUs, before: highest });
       highest = { value: now, host, sinceUs: atUs };
       const startUs = Math.max(fromUs, atUs - withinUs);

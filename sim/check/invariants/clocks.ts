@@ -1,7 +1,9 @@
 /** Logical clocks: how timestamps must follow the happened-before relation. */
+
 import { show, showUs } from '../plain.ts';
 import { shownByStates } from '../verdict.ts';
-import { alwaysOver, type Invariant, perHost } from './invariant.ts';
+import { always, type Invariant, perHost } from './invariant.ts';
+import type { Selector } from './selector.ts';
 
 /** An event with its timestamp. */
 export interface StampedEvent<Stamp> {
@@ -126,15 +128,12 @@ export function hybridClockSound(
   name: string,
   about: string,
   aheadUsMax: number,
-  reading: (state: unknown) => HybridReading | undefined,
+  reading: Selector<HybridReading>,
   inWords: (reading: HybridReading) => string = showReading,
 ): Invariant {
-  const reads = (state: unknown) => reading(state) !== undefined;
-  return alwaysOver(name, about, reads, () => {
+  return always(name, about, reading, () => {
     const lastOf = perHost(() => ({ physicalUs: Number.NEGATIVE_INFINITY, logical: 0, sinceUs: 0 }));
-    return ({ host, up, state, atUs }) => {
-      const now = up && state !== undefined ? reading(state) : undefined;
-      if (now === undefined) return undefined;
+    return ({ host, state: now, atUs }) => {
       const last = lastOf(host);
       const { physicalUs, logical } = now;
       if (physicalUs === last.physicalUs && logical === last.logical) return undefined;

@@ -1,10 +1,12 @@
 /**
  * Atomic commitment (Bernstein, Hadzilacos & Goodman, *Concurrency Control and Recovery*, 1987, §7.3: AC1 to AC5).
  */
+
 import type { ShownState } from '../evidence.ts';
 import { show, showUs } from '../plain.ts';
 import { shownByStates } from '../verdict.ts';
 import { alwaysOver, changes, hasAny, type Invariant, type Revision } from './invariant.ts';
+import type { Selector } from './selector.ts';
 
 /** What a process exposes of one transaction. */
 export interface Ballot {
@@ -54,7 +56,7 @@ interface Transaction {
 export function atomicCommitment(
   name: string,
   about: string,
-  ballots: (state: unknown) => Iterable<Ballot> | undefined,
+  ballots: Selector<Iterable<Ballot>>,
   { isFailureFree = false, revision }: CommitmentOptions = {},
 ): Invariant {
   const reads = (state: unknown) => hasAny(ballots(state));
@@ -62,8 +64,8 @@ export function atomicCommitment(
     const transactions = new Map<string, Transaction>();
     const hasChanged = changes(revision);
     return (observation) => {
-      const { host, up, state, atUs } = observation;
-      if (!up || state === undefined || !hasChanged(observation)) return undefined;
+      const { host, state, atUs } = observation;
+      if (state === undefined || !hasChanged(observation)) return undefined;
       for (const ballot of ballots(state) ?? []) {
         const id = ballot.transaction;
         let transaction = transactions.get(id);

@@ -4,8 +4,9 @@
  */
 import { showUs } from '../plain.ts';
 import { shownByStates } from '../verdict.ts';
-import { alwaysOver, type Invariant, type Observation, perHost } from './invariant.ts';
-import { type LogView, leadsIn, type ReplicatedLog, wordsOf } from './logs.ts';
+import { wordsOf } from './holders.ts';
+import { always, type Invariant, type Observation, perHost } from './invariant.ts';
+import type { LogView, ReplicatedLog } from './logs.ts';
 
 /** The longest prefix that was seen committed in a term. */
 interface Commit {
@@ -32,8 +33,8 @@ interface Leader {
 }
 
 /**
- * An entry that is committed in a term is in the log of the leader of every higher term. Leaders are held both to
- * what was committed before their time and to commits that become known later.
+ * An entry that is committed in a term is in the log of the leader of every higher term. Leaders are checked both against
+ * what was committed before their time and against commits that become known later.
  *
  * An entry counts as committed in the term in which some replica was first seen to know so, or in its own term if
  * that is higher. The real commit may have been earlier, never later.
@@ -43,14 +44,13 @@ export function leaderCompleteness<View>(
   about: string,
   replicated: ReplicatedLog<View>,
 ): Invariant {
-  const words = wordsOf(replicated);
-  const reads = (state: unknown) => leadsIn(replicated, state);
-  return alwaysOver(name, about, reads, () => {
+  const start = () => {
     const watch = new Watch(replicated);
-    return (observation) => {
+    return (observation: Observation<View>) => {
       const missing = watch.observe(observation);
       if (missing === undefined) return undefined;
       const { commit, leader } = missing;
+      const words = wordsOf(replicated, observation.state);
       const message =
         `${leader.host} became ${words.leader} of ${words.term} ${leader.term} (seen at ` +
         `${showUs(leader.sinceUs)}) without some entry up to index ${commit.index}, although ${commit.host} ` +
@@ -69,7 +69,8 @@ export function leaderCompleteness<View>(
       ];
       return { message, ...shownByStates(states, { epoch: leader.term }) };
     };
-  });
+  };
+  return always(name, about, replicated.view, start, replicated.leads);
 }
 
 interface Missing {
@@ -92,10 +93,8 @@ class Watch<View> {
     this.#replicated = replicated;
   }
 
-  observe(observation: Observation): Missing | undefined {
-    const { up, state, host } = observation;
-    const view = up && state !== undefined ? this.#replicated.view(state) : undefined;
-    if (view === undefined) return undefined;
+  observe(observation: Observation<View>): Missing | undefined {
+    const { state: view, host } = observation;
     const memory = this.#memoryOf(host);
     const log = this.#replicated.log(view);
     const term = this.#replicated.term(view);
@@ -106,7 +105,7 @@ class Watch<View> {
       if (leader === undefined || leader.term !== term || leader.incarnation !== observation.incarnation) {
         const commit = this.#committedBefore(term);
         memory.leader = this.#elected(observation, term, log, commit?.index ?? 0);
-        if (commit !== undefined && !holds(log, commit)) missing = { commit, leader: memory.leader };
+        if (commit !== undefined && !contains(log, commit)) missing = { commit, leader: memory.leader };
       }
     }
 
@@ -145,18 +144,18 @@ class Watch<View> {
     const commit: Commit = { term, index, hash: log.prefixHashAt(index), host, atUs };
     this.#commits.set(term, commit);
     if (this.#leaderTermMax <= term) return undefined;
-    const leader = this.#leaders.find((one) => one.term > term && !held(one, commit));
+    const leader = this.#leaders.find((one) => one.term > term && !contained(one, commit));
     return leader === undefined ? undefined : { commit, leader };
   }
 }
 
-function holds(log: LogView, commit: Commit): boolean {
+function contains(log: LogView, commit: Commit): boolean {
   if (commit.index < log.firstIndex - 1) return true;
   return commit.index <= log.lastIndex && log.prefixHashAt(commit.index) === commit.hash;
 }
 
 /** The same for a former leader, from the hashes that were kept. */
-function held(leader: Leader, commit: Commit): boolean {
+function contained(leader: Leader, commit: Commit): boolean {
   if (commit.index <= leader.base) return true;
   return leader.hashes[commit.index - leader.base - 1] === commit.hash;
 }

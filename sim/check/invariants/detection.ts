@@ -1,14 +1,16 @@
 /** Failure detection: strong completeness (Chandra & Toueg, JACM 1996, §2.2) within a bound of time. */
+
 import { showUs } from '../plain.ts';
 import { shownByStates } from '../verdict.ts';
 import { alwaysOver, changes, hasAny, type Invariant, type Revision } from './invariant.ts';
 import { type Beginning, RunTime } from './run-time.ts';
+import type { Selector } from './selector.ts';
 
 export interface Detector {
   /** How long a running member may believe that a host is alive after it went down, in virtual microseconds. */
   readonly withinUs: number;
   /** The hosts that a member believes to be alive, suspects included, each with its incarnation. */
-  believed(state: unknown): Iterable<readonly [host: string, incarnation: number]>;
+  readonly believed: Selector<Iterable<readonly [host: string, incarnation: number]>>;
   readonly revision?: Revision;
 }
 

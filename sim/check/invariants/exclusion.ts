@@ -1,8 +1,10 @@
 /** What only one host at a time may hold or do: locks and leases, and loads of a key. */
+
 import type { ShownState } from '../evidence.ts';
 import { show, showUs } from '../plain.ts';
 import { shownByStates } from '../verdict.ts';
 import { alwaysOver, hasAny, type Invariant } from './invariant.ts';
+import type { Selector } from './selector.ts';
 
 /** A resource that a host believes it holds. */
 export interface Holding {
@@ -23,18 +25,19 @@ interface Holder extends Holding {
 /**
  * Mutual exclusion: no two hosts hold a resource at the same time. A host holds it from the turn in which it first
  * shows it until it no longer does, is down, or the lease that it showed last has ended. So leases never overlap.
+ * @param holdings a selector that also gets the time, to compute when leases end
  */
 export function mutualExclusion(
   name: string,
   about: string,
-  holdings: (state: unknown) => Iterable<Holding> | undefined,
+  holdings: (exposed: unknown, atUs: number) => Iterable<Holding> | undefined,
 ): Invariant {
-  const reads = (state: unknown) => hasAny(holdings(state));
+  const reads = (state: unknown) => hasAny(holdings(state, 0));
   return alwaysOver(name, about, reads, () => {
     const holdersOf = new Map<string, Map<string, Holder>>();
     const heldBy = new Map<string, Set<string>>();
-    return ({ host, up, state, atUs }) => {
-      const now = up && state !== undefined ? [...(holdings(state) ?? [])] : [];
+    return ({ host, state, atUs }) => {
+      const now = state !== undefined ? [...(holdings(state, atUs) ?? [])] : [];
       for (const resource of heldBy.get(host) ?? []) {
         if (!now.some((one) => one.resource === resource)) holdersOf.get(resource)?.delete(host);
       }
@@ -76,16 +79,12 @@ const stateOf = ({ host, sinceUs, ...shows }: Holder): ShownState => ({ host, si
  * At most one load of a key is in flight, over all hosts.
  * @param loads the keys that a host is loading, each as often as it is being loaded
  */
-export function atMostOneInFlight(
-  name: string,
-  about: string,
-  loads: (state: unknown) => Iterable<string> | undefined,
-): Invariant {
+export function atMostOneInFlight(name: string, about: string, loads: Selector<Iterable<string>>): Invariant {
   const reads = (state: unknown) => hasAny(loads(state));
   return alwaysOver(name, about, reads, () => {
     const keysOf = new Map<string, readonly string[]>();
-    return ({ host, up, state, atUs }) => {
-      const keys = up && state !== undefined ? [...(loads(state) ?? [])] : [];
+    return ({ host, state, atUs }) => {
+      const keys = state !== undefined ? [...(loads(state) ?? [])] : [];
       if (keys.length === 0 && (keysOf.get(host) ?? []).length === 0) return undefined;
       keysOf.set(host, keys);
       for (const key of keys) {

@@ -1,41 +1,40 @@
-/** Roles that one host at a time holds, each for an epoch: the leader of a term, the primary of a view. */
+/** Leaders, one in each term, and numbers that never go back. */
 import { showUs } from '../plain.ts';
 import { shownByStates } from '../verdict.ts';
-import { alwaysOver, type CoveragePoint, type Invariant, type Observation, perHost } from './invariant.ts';
+import { always, type CoveragePoint, type Invariant, perHost, sometimesOver } from './invariant.ts';
+import { type Selector, where } from './selector.ts';
 
-/** How to read a role from exposed states. */
-export interface Office {
-  /** The role: `leader`. */
-  readonly holder: string;
-  /** What it is held for: `term`. */
-  readonly epoch: string;
-  /** The epoch for which a host holds the role, a whole number from 0; -1 if it does not. */
-  held(state: unknown): number;
+/** How to read from exposed states who leads: the leader of a term, the primary of a view. */
+export interface Leadership<View> {
+  /** Selects the servers that can lead. */
+  readonly view: Selector<View>;
+  leads(view: View): boolean;
+  /** A whole number from 0. */
+  term(view: View): number;
+  /** What messages call leaders and terms. Default: `leader` and `term`. */
+  words?(view: View): { readonly leader: string; readonly term: string } | undefined;
 }
 
 const none = -1;
 
-const heldIn = (office: Office, { up, state }: Observation): number =>
-  up && state !== undefined ? office.held(state) : none;
+export const wordsOf = <View>({ words }: Leadership<View>, view: View) =>
+  words?.(view) ?? { leader: 'leader', term: 'term' };
 
 /**
- * At most one host holds the role in an epoch, and only once: a host that is elected again in the same epoch after a
+ * At most one server leads in a term, and only once: a server that is elected again in the same term after a
  * restart violates it too.
  */
-export function atMostOneHolder(name: string, about: string, office: Office): Invariant {
-  const { holder, epoch: span } = office;
-  const reads = (state: unknown) => office.held(state) !== none;
-  return alwaysOver(name, about, reads, () => {
+export function electionSafety<View>(name: string, about: string, leadership: Leadership<View>): Invariant {
+  return always(name, about, where(leadership.view, leadership.leads), () => {
     const holders = new Map<number, { host: string; incarnation: number; sinceUs: number }>();
     const lastOf = perHost(() => ({ epoch: none, incarnation: none }));
-    return (observation) => {
-      const epoch = heldIn(office, observation);
-      const { host, incarnation, atUs } = observation;
+    return ({ host, incarnation, state, atUs }) => {
+      const epoch = leadership.term(state);
       const last = lastOf(host);
       if (epoch === last.epoch && incarnation === last.incarnation) return undefined;
       last.epoch = epoch;
       last.incarnation = incarnation;
-      if (epoch === none) return undefined;
+
       const own = { host, incarnation, sinceUs: atUs };
       const first = holders.get(epoch);
       if (first === undefined) {
@@ -43,6 +42,7 @@ export function atMostOneHolder(name: string, about: string, office: Office): In
         return undefined;
       }
       if (first.host === host && first.incarnation === incarnation) return undefined;
+      const { leader: holder, term: span } = wordsOf(leadership, state);
       const [since, now] = [showUs(first.sinceUs), showUs(atUs)];
       const message =
         first.host === host
@@ -59,27 +59,23 @@ export function atMostOneHolder(name: string, about: string, office: Office): In
   });
 }
 
-/** The role changes hands: a host, possibly the same one, holds it in a later epoch than an earlier holder did. */
-export function holderReplaced(name: string, about: string, office: Office): CoveragePoint {
-  return {
-    name,
-    about,
-    kind: 'sometimes',
-    start() {
-      let first = none;
-      let isReplaced = false;
-      return {
-        observe(observation) {
-          if (isReplaced) return true;
-          const epoch = heldIn(office, observation);
-          if (epoch === none) return false;
-          if (first === none || epoch < first) first = epoch;
-          isReplaced = epoch > first;
-          return isReplaced;
-        },
-      };
-    },
-  };
+/** A server, possibly the same one, leads in a later term than an earlier leader did. */
+export function leaderReplaced<View>(
+  name: string,
+  about: string,
+  leadership: Leadership<View>,
+): CoveragePoint {
+  const leader = where(leadership.view, leadership.leads);
+  return sometimesOver(name, about, () => {
+    let first = Number.POSITIVE_INFINITY;
+    return ({ state }) => {
+      const view = leader(state);
+      if (view === undefined) return false;
+      const term = leadership.term(view);
+      first = Math.min(first, term);
+      return term > first;
+    };
+  });
 }
 
 /** How to read a number from exposed states. */
@@ -89,17 +85,14 @@ export interface Counter {
   /** Whether the number survives a restart. */
   readonly restarts: 'may take it back' | 'keep it';
   /** Undefined if the host does not expose it now. */
-  value(state: unknown): number | undefined;
+  readonly value: Selector<number>;
 }
 
 /** A number never decreases, on any host. */
 export function neverGoesBack(name: string, about: string, counter: Counter): Invariant {
-  const reads = (state: unknown) => counter.value(state) !== undefined;
-  return alwaysOver(name, about, reads, () => {
+  return always(name, about, counter.value, () => {
     const lastOf = perHost(() => ({ value: Number.NEGATIVE_INFINITY, incarnation: none, sinceUs: 0 }));
-    return ({ host, incarnation, up, state, atUs }) => {
-      const value = up && state !== undefined ? counter.value(state) : undefined;
-      if (value === undefined) return undefined;
+    return ({ host, incarnation, state: value, atUs }) => {
       const last = lastOf(host);
       const isComparable = counter.restarts === 'keep it' || incarnation === last.incarnation;
       const { value: before, sinceUs } = last;

@@ -1,25 +1,28 @@
-/** Invariants: promises about the state that hosts expose, watched during a run. */
+/** Invariants about the state that machines expose, watched during a run. */
 import type { History } from '../history.ts';
 import type { Verdict, Violation } from '../verdict.ts';
+import type { Selector } from './selector.ts';
 
 /**
- * What one host exposes after one of its turns, or when its program ends, perhaps in the middle of a turn. An
+ * What one machine exposes after one of its turns, or when its program ends, perhaps in the middle of a turn. An
  * observation is valid only during the call: the state is live and the object is reused. Keep numbers and names,
  * never these objects.
  */
-export interface Observation {
+export interface Observation<State = unknown> {
   /** The number of the event that was just processed. */
   readonly seq: number;
   /** Virtual microseconds since the start of the run. */
   readonly atUs: number;
+  /** The name of the machine. */
   readonly host: string;
   /** The number of times this host has booted. */
   readonly incarnation: number;
+  /** Whether its program is running. */
   readonly up: boolean;
   /** Whether the host is paused or its processor is behind, so that it cannot react yet. Default: false. */
   readonly stalled?: boolean;
-  /** The exposed state; `undefined` while the host boots, or if it exposes nothing. */
-  readonly state: unknown;
+  /** The exposed state. Without a selector it is `undefined` while the machine is down or boots, or if it exposes nothing. */
+  readonly state: State;
 }
 
 interface Named {
@@ -33,17 +36,17 @@ export interface Invariant extends Named {
   readonly kind: 'always';
   /**
    * Whether a state has something that the invariant judges. If no host ever exposes such a state, the invariant has seen
-   * nothing, and is unknown. Default: every state has.
+   * nothing, and is inconclusive. Default: every state has.
    */
   reads?(state: unknown): boolean;
   /** A fresh watcher for one run. It should allocate nothing while nothing changes. */
   start(): { observe(observation: Observation): Violation | undefined };
 }
 
-/** Becomes true in at least one run of a sweep; otherwise the sweep has not tested that situation. */
+/** Becomes true in at least one run of a sweep; otherwise the sweep has not tested it. */
 export interface CoveragePoint extends Named {
   readonly kind: 'sometimes';
-  /** A fresh watcher for one run, which says whether the invariant has become true yet. */
+  /** A fresh watcher for one run, which says whether it has become true yet. */
   start(): { observe(observation: Observation): boolean };
 }
 
@@ -64,7 +67,7 @@ export interface FinalInvariant extends Named {
   readonly kind: 'finally';
   /**
    * A fresh watcher for one run; `judge` is called once, at the end. All faults had ended for the hosts `healed`; default: all. `figures` may return what it has measured, by name:
-   * totals of the run, which `skerry compare` shows for each successful operation.
+   * totals of the run, which `skerry analyze compare` shows for each successful operation.
    */
   start(): {
     observe(observation: Observation): void;
@@ -73,54 +76,70 @@ export interface FinalInvariant extends Named {
   };
 }
 
-/**
- * A coverage point that becomes true with the first observation for which `isTrue` returns true.
- *
- * @example
- * import { sometimes } from 'skerry';
- *
- * export const checks = [
- *   sometimes('room-full', 'The room is full at least once.', ({ state }) =>
- *     (state as { inside: number } | undefined)?.inside === 5),
- * ];
- */
-export function sometimes(
-  name: string,
-  about: string,
-  isTrue: (observation: Observation) => boolean,
-): CoveragePoint {
-  return {
-    name,
-    about,
-    kind: 'sometimes',
-    start() {
-      let hasBeenTrue = false;
-      return {
-        observe(observation) {
-          hasBeenTrue ||= isTrue(observation);
-          return hasBeenTrue;
-        },
-      };
-    },
-  };
-}
-
 /** A violation without the fields that `always` fills in. */
 export type Contradiction = Omit<Violation, 'check' | 'atUs'>;
 
+/** Creates a watcher for one run, which returns what is wrong after an observation, if anything. */
+type Start<State> = () => (observation: Observation<State>) => Contradiction | undefined;
+
 /**
- * An *always* invariant from a function that makes a watcher for one run. The watcher returns what is wrong, if anything;
- * the name of the check and the time are added.
+ * An invariant that must hold after every turn of the machines that `selector` selects. `start` is called once per run, so
+ * that its variables can remember earlier observations. The name of the check and the time are added to what its watcher returns.
+ * If no machine ever exposes such a state, or none for which `isJudged` returns true, the verdict is inconclusive.
+ *
+ * @example
+ * import { always, exposing } from 'skerry';
+ *
+ * const door = exposing<{ inside: number }>('inside');
+ *
+ * export const checks = [
+ *   always('not-overfull', 'At most five people are inside.', door, () => ({ host, state }) =>
+ *     state.inside > 5 ? { message: `${state.inside} people are inside`, about: { hosts: [host] } } : undefined),
+ * ];
  */
+export function always<State>(
+  name: string,
+  about: string,
+  selector: Selector<State>,
+  start: Start<State>,
+  isJudged?: (state: State) => boolean,
+): Invariant;
+/** Without a selector, the watcher sees every machine, also when it goes down. Nothing verifies that its state is a `State`. */
+export function always<State = unknown>(
+  name: string,
+  about: string,
+  start: Start<State | undefined>,
+): Invariant;
 export function always(
   name: string,
   about: string,
-  start: () => (observation: Observation) => Contradiction | undefined,
+  ...rest: [Start<unknown>] | [Selector<unknown>, Start<unknown>, ((state: unknown) => boolean)?]
+): Invariant {
+  if (rest.length === 1) return alwaysOver(name, about, undefined, rest[0]);
+  const [selector, start, isJudged = () => true] = rest;
+  const reads = (exposed: unknown) => {
+    const state = selector(exposed);
+    return state !== undefined && isJudged(state);
+  };
+  return alwaysOver(name, about, reads, () => selecting(selector, start()));
+}
+
+/**
+ * For invariants that need to see crashes, or the states of several programs: the watcher sees every observation, and applies
+ * selectors itself.
+ * @param reads see `Invariant.reads`
+ */
+export function alwaysOver(
+  name: string,
+  about: string,
+  reads: Invariant['reads'],
+  start: Start<unknown>,
 ): Invariant {
   return {
     name,
     about,
     kind: 'always',
+    ...(reads && { reads }),
     start() {
       const watch = start();
       return {
@@ -133,13 +152,157 @@ export function always(
   };
 }
 
-/** An invariant that judges only some states; see `Invariant.reads`. */
-export const alwaysOver = (
+type Condition<State> = (observation: Observation<State>) => boolean;
+
+/**
+ * A coverage point: `isTrue` must return true for a machine that `selector` selects, in at least one run of a sweep.
+ * Otherwise the sweep is inconclusive, because it has not tested that case.
+ *
+ * @example
+ * import { exposing, sometimes } from 'skerry';
+ *
+ * const door = exposing<{ inside: number }>('inside');
+ *
+ * export const checks = [sometimes('room-full', 'The room is full at least once.', door, ({ state }) => state.inside === 5)];
+ */
+export function sometimes<State>(
   name: string,
   about: string,
-  reads: NonNullable<Invariant['reads']>,
-  start: Parameters<typeof always>[2],
-): Invariant => ({ ...always(name, about, start), reads });
+  selector: Selector<State>,
+  isTrue: Condition<State>,
+): CoveragePoint;
+/** Without a selector, `isTrue` sees every machine, also when it goes down. Nothing verifies that its state is a `State`. */
+export function sometimes<State = unknown>(
+  name: string,
+  about: string,
+  isTrue: Condition<State | undefined>,
+): CoveragePoint;
+export function sometimes(
+  name: string,
+  about: string,
+  ...rest: [Condition<unknown>] | [Selector<unknown>, Condition<unknown>]
+): CoveragePoint {
+  return sometimesOver(name, about, () => (rest.length === 1 ? rest[0] : selecting(...rest)));
+}
+
+/** A coverage point that depends on earlier observations: `start` is called once per run. */
+export function sometimesOver(
+  name: string,
+  about: string,
+  start: () => (observation: Observation) => boolean | undefined,
+): CoveragePoint {
+  return {
+    name,
+    about,
+    kind: 'sometimes',
+    start() {
+      const isTrue = start();
+      let hasBeenTrue = false;
+      return {
+        observe(observation) {
+          hasBeenTrue ||= Boolean(isTrue(observation));
+          return hasBeenTrue;
+        },
+      };
+    },
+  };
+}
+
+/** Creates a watcher for one run, which collects what it needs in `observe` and gives its verdict at the end. */
+type StartFinal<State> = () => {
+  observe(observation: Observation<State>): void;
+  /**
+   * @param endUs the time of the last observation of any machine, in virtual microseconds
+   * @param healed the machines for which all faults have ended; default: all
+   */
+  judge(endUs: number, healed?: ReadonlySet<string>): Verdict;
+  /** What it has measured, by name; see `FinalInvariant`. */
+  figures?(endUs: number): Readonly<Record<string, number>>;
+};
+
+/**
+ * An invariant that must hold at the end of the recovery phase, when the system is quiet. `start` is called once per run, and its
+ * watcher observes the machines that `selector` selects. It should be inconclusive if it has seen nothing.
+ *
+ * @example
+ * import { atTheEnd, exposing, failed, inconclusive, passed } from 'skerry';
+ *
+ * const door = exposing<{ inside: number }>('inside');
+ *
+ * export const checks = [
+ *   atTheEnd('room-empty', 'In the end, everybody has left.', door, () => {
+ *     let inside: number | undefined;
+ *     return {
+ *       observe({ state }) {
+ *         inside = state.inside;
+ *       },
+ *       judge() {
+ *         if (inside === undefined) return inconclusive('there was no door');
+ *         return inside === 0 ? passed : failed({ check: 'room-empty', message: `${inside} are inside`, about: {} });
+ *       },
+ *     };
+ *   }),
+ * ];
+ */
+export function atTheEnd<State>(
+  name: string,
+  about: string,
+  selector: Selector<State>,
+  start: StartFinal<State>,
+): FinalInvariant;
+/** Without a selector, the watcher sees every machine, also when it goes down. Nothing verifies that its state is a `State`. */
+export function atTheEnd<State = unknown>(
+  name: string,
+  about: string,
+  start: StartFinal<State | undefined>,
+): FinalInvariant;
+export function atTheEnd(
+  name: string,
+  about: string,
+  ...rest: [StartFinal<unknown>] | [Selector<unknown>, StartFinal<unknown>]
+): FinalInvariant {
+  const [selector, start] = rest.length === 1 ? [undefined, ...rest] : rest;
+  return {
+    name,
+    about,
+    kind: 'finally',
+    start() {
+      const watcher = start();
+      const observeAny = watcher.observe.bind(watcher);
+      const observe = selector === undefined ? observeAny : selecting(selector, observeAny);
+      let endUs = 0;
+      return {
+        observe(observation) {
+          endUs = observation.atUs;
+          observe(observation);
+        },
+        judge: (healed) => watcher.judge(endUs, healed),
+        figures: () => watcher.figures?.(endUs) ?? {},
+      };
+    },
+  };
+}
+
+/** Passes on the observations that a selector selects, with the selected state. Allocates nothing after the first one. */
+function selecting<State, Result>(
+  selector: Selector<State>,
+  watch: (observation: Observation<State>) => Result,
+): (observation: Observation) => Result | undefined {
+  let own: { -readonly [Field in keyof Observation]: Observation<State>[Field] } | undefined;
+  return (observation) => {
+    const state = observation.state === undefined ? undefined : selector(observation.state);
+    if (state === undefined) return undefined;
+    own ??= { ...observation, state };
+    own.seq = observation.seq;
+    own.atUs = observation.atUs;
+    own.host = observation.host;
+    own.incarnation = observation.incarnation;
+    own.up = observation.up;
+    own.stalled = observation.stalled;
+    own.state = state;
+    return watch(own);
+  };
+}
 
 /** Whether there is at least one item. */
 export function hasAny(items: Iterable<unknown> | undefined): boolean {
@@ -163,7 +326,7 @@ export function perHost<Memory>(fresh: () => Memory): (host: string) => Memory {
  * A counter that changes whenever the exposed state does, within one incarnation, so that a watcher need not read a
  * state that it has seen; or a list that is replaced instead of changed. Undefined: the state may have changed.
  */
-export type Revision = (state: unknown) => number | object | undefined;
+export type Revision = Selector<number | object>;
 
 /** Whether a host may expose another state than at the last call. Without a revision it always may. */
 export function changes(revision: Revision | undefined): (observation: Observation) => boolean {

@@ -2,9 +2,11 @@
  * Safety properties of replicated logs (Ongaro & Ousterhout, *In Search of an Understandable Consensus Algorithm*,
  * figure 3). Logs expose hashes of their prefixes, so that two prefixes compare in constant time.
  */
+
 import { showUs } from '../plain.ts';
 import { shownByStates } from '../verdict.ts';
-import { alwaysOver, type Invariant, type Observation, perHost } from './invariant.ts';
+import { type Leadership, wordsOf } from './holders.ts';
+import { always, type Invariant, type Observation, perHost } from './invariant.ts';
 
 export interface LogView {
   /** The first entry that has not been compacted; 1 in a complete log. */
@@ -17,13 +19,7 @@ export interface LogView {
 }
 
 /** How to read a replicated log from exposed states. */
-export interface ReplicatedLog<View> {
-  /** The names of leaders and terms in messages. Default: `leader` and `term`. */
-  readonly words?: { readonly leader: string; readonly term: string };
-  /** `undefined` for a state that belongs to no replica, such as that of a client. */
-  view(state: unknown): View | undefined;
-  leads(view: View): boolean;
-  term(view: View): number;
+export interface ReplicatedLog<View> extends Leadership<View> {
   commitIndex(view: View): number;
   lastApplied(view: View): number;
   /** A hash of the state machine after `lastApplied`. */
@@ -33,33 +29,17 @@ export interface ReplicatedLog<View> {
 
 const none = -1;
 
-export const wordsOf = <View>({ words }: ReplicatedLog<View>) => words ?? { leader: 'leader', term: 'term' };
-
-function viewIn<View>(replicated: ReplicatedLog<View>, { up, state }: Observation): View | undefined {
-  return up && state !== undefined ? replicated.view(state) : undefined;
-}
-
-/** Whether a state is that of a leader. */
-export function leadsIn<View>(replicated: ReplicatedLog<View>, state: unknown): boolean {
-  const view = replicated.view(state);
-  return view !== undefined && replicated.leads(view);
-}
-
 /** A leader never overwrites or deletes entries in its log; it only appends (§5.3). */
 export function leaderAppendOnly<View>(
   name: string,
   about: string,
   replicated: ReplicatedLog<View>,
 ): Invariant {
-  const words = wordsOf(replicated);
-  const reads = (state: unknown) => leadsIn(replicated, state);
-  return alwaysOver(name, about, reads, () => {
+  const start = () => {
     const lastOf = perHost(() => ({ term: none, incarnation: none, lastIndex: 0, hash: 0, sinceUs: 0 }));
-    return (observation) => {
-      const { host, incarnation, atUs } = observation;
+    return ({ host, incarnation, state: view, atUs }: Observation<View>) => {
       const last = lastOf(host);
-      const view = viewIn(replicated, observation);
-      if (view === undefined || !replicated.leads(view)) {
+      if (!replicated.leads(view)) {
         last.term = none;
         return undefined;
       }
@@ -76,6 +56,7 @@ export function leaderAppendOnly<View>(
       last.hash = log.prefixHashAt(lastIndex);
       if (!wasLeader || lastIndex !== before) last.sinceUs = atUs;
       if (!wasLeader || isPrefix) return undefined;
+      const words = wordsOf(replicated, view);
       const what =
         lastIndex < before
           ? `deleted entries from its log: it ended at index ${before}, and ends at index ${lastIndex}`
@@ -87,7 +68,8 @@ export function leaderAppendOnly<View>(
       ];
       return { message, ...shownByStates(states, { epoch: term }) };
     };
-  });
+  };
+  return always(name, about, replicated.view, start, replicated.leads);
 }
 
 /** The first host that showed something, and when. */
@@ -111,16 +93,11 @@ const firstShown = (log: LogView): number => Math.max(1, log.firstIndex - 1);
  * (§5.3).
  */
 export function logMatching<View>(name: string, about: string, replicated: ReplicatedLog<View>): Invariant {
-  const words = wordsOf(replicated);
-  const reads = (state: unknown) => replicated.view(state) !== undefined;
-  return alwaysOver(name, about, reads, () => {
+  return always(name, about, replicated.view, () => {
     const lastOf = perHost(() => ({ incarnation: none, lastIndex: 0, hash: 0 }));
     // By index. Once an entry is known, so are all entries before it in the same log.
     const known: (EntrySighting | undefined)[] = [];
-    return (observation) => {
-      const view = viewIn(replicated, observation);
-      if (view === undefined) return undefined;
-      const { host, incarnation, atUs } = observation;
+    return ({ host, incarnation, state: view, atUs }) => {
       const last = lastOf(host);
       const log = replicated.log(view);
       const { lastIndex } = log;
@@ -149,6 +126,7 @@ export function logMatching<View>(name: string, about: string, replicated: Repli
         if (isSame && other.term !== log.termAt(base)) conflict = { index: base, other };
       }
       if (conflict === undefined) return undefined;
+      const words = wordsOf(replicated, view);
       const { index, other } = conflict;
       const message =
         `${other.host} (at ${showUs(other.sinceUs)}) and ${host} (at ${showUs(atUs)}) both have an entry ` +
@@ -174,8 +152,7 @@ export function stateMachineSafety<View>(
   about: string,
   replicated: ReplicatedLog<View>,
 ): Invariant {
-  const reads = (state: unknown) => replicated.view(state) !== undefined;
-  return alwaysOver(name, about, reads, () => {
+  return always(name, about, replicated.view, () => {
     const lastOf = perHost(() => ({ commitIndex: none, hash: 0, applied: none, stateHash: 0 }));
     const committed: (Sighting | undefined)[] = [];
     const applied: (Sighting | undefined)[] = [];
@@ -193,10 +170,7 @@ export function stateMachineSafety<View>(
       return conflict;
     }
 
-    return (observation) => {
-      const view = viewIn(replicated, observation);
-      if (view === undefined) return undefined;
-      const { host, atUs } = observation;
+    return ({ host, state: view, atUs }) => {
       const last = lastOf(host);
       const log = replicated.log(view);
       const { lastIndex } = log;

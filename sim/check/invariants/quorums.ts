@@ -1,8 +1,10 @@
 /** Quorums: sizes that must overlap (Gifford, *Weighted Voting*, SOSP 1979), and successive configurations. */
+
 import type { ShownState } from '../evidence.ts';
 import { canonical, showUs } from '../plain.ts';
 import { shownByStates } from '../verdict.ts';
-import { alwaysOver, type Invariant } from './invariant.ts';
+import { always, type Invariant } from './invariant.ts';
+import type { Selector } from './selector.ts';
 
 /** Describes what is wrong with quorum sizes: R + W > N and W > N/2 are needed. Undefined if nothing is. */
 export function quorumSizesProblem(replicas: number, read: number, write: number): string | undefined {
@@ -29,17 +31,11 @@ export interface QuorumSizes {
 }
 
 /** All quorums that hosts use overlap: R + W > N, and W > N/2. */
-export function quorumSizesMeet(
-  name: string,
-  about: string,
-  sizes: (state: unknown) => QuorumSizes | undefined,
-): Invariant {
-  const reads = (state: unknown) => sizes(state) !== undefined;
-  return alwaysOver(name, about, reads, () => {
+export function quorumSizesMeet(name: string, about: string, sizes: Selector<QuorumSizes>): Invariant {
+  return always(name, about, sizes, () => {
     const lastOf = new Map<string, QuorumSizes>();
-    return ({ host, up, state, atUs }) => {
-      const shown = up && state !== undefined ? sizes(state) : undefined;
-      if (shown === undefined || lastOf.get(host) === shown) return undefined;
+    return ({ host, state: shown, atUs }) => {
+      if (lastOf.get(host) === shown) return undefined;
       lastOf.set(host, shown);
       const { replicas, read, write } = shown;
       const problem = quorumSizesProblem(replicas, read, write);
@@ -113,16 +109,14 @@ interface Known extends NumberedConfiguration {
 export function successiveQuorumsMeet(
   name: string,
   about: string,
-  configuration: (state: unknown) => NumberedConfiguration | undefined,
+  configuration: Selector<NumberedConfiguration>,
 ): Invariant {
-  const reads = (state: unknown) => configuration(state) !== undefined;
-  return alwaysOver(name, about, reads, () => {
+  return always(name, about, configuration, () => {
     /** By number, ascending. */
     const known: Known[] = [];
     const lastOf = new Map<string, Configuration>();
-    return ({ host, up, state, atUs }) => {
-      const shown = up && state !== undefined ? configuration(state) : undefined;
-      if (shown === undefined || lastOf.get(host) === shown.groups) return undefined;
+    return ({ host, state: shown, atUs }) => {
+      if (lastOf.get(host) === shown.groups) return undefined;
       lastOf.set(host, shown.groups);
       const { number } = shown;
       const own: Known = { number, groups: shown.groups.map((group) => [...group]), host, sinceUs: atUs };

@@ -1,14 +1,17 @@
 /** Sagas (Garcia-Molina & Salem, SIGMOD 1987, §2): T1 … Tn, or T1 … Tj followed by Cj … C1. */
+
 import { show, showUs } from '../plain.ts';
 import { failed, inconclusive, passed, shownByStates, type Violation } from '../verdict.ts';
 import {
-  alwaysOver,
+  always,
+  atTheEnd,
   type Contradiction,
   type FinalInvariant,
-  hasAny,
   type Invariant,
+  type Observation,
   perHost,
 } from './invariant.ts';
+import type { Selector } from './selector.ts';
 
 /** A step of a saga that was done, or compensated. */
 export interface Effect {
@@ -26,7 +29,7 @@ interface Effects {
 /** How to read sagas from exposed states. */
 export interface Sagas {
   /** The latest effects at this host, in order, and the number of effects before them. A restart changes neither. */
-  effects(state: unknown): Effects | undefined;
+  readonly effects: Selector<Effects>;
   /** The number of steps of a saga. */
   steps(saga: string): number;
   /**
@@ -111,60 +114,49 @@ const repeated = ({ host, atUs }: Step): string => `although it already had on $
  * each.
  */
 export function sagaOrder(name: string, about: string, sagas: Sagas): Invariant {
-  const reads = (state: unknown) => hasAny(sagas.effects(state)?.latest);
-  return alwaysOver(name, about, reads, () => {
+  const start = () => {
     const progress = new Progress(sagas);
-    return ({ host, state, atUs }) => {
-      const effects = state === undefined ? undefined : sagas.effects(state);
-      return effects === undefined ? undefined : progress.read(effects, host, atUs);
-    };
-  });
+    return ({ host, state, atUs }: Observation<Effects>) => progress.read(state, host, atUs);
+  };
+  return always(name, about, sagas.effects, start, ({ latest }) => latest.length > 0);
 }
 
 /** At the end, every saga is done completely, or all that was done is compensated. Unknown if there are no sagas. */
 export function sagasEnd(name: string, about: string, sagas: Sagas): FinalInvariant {
-  return {
-    name,
-    about,
-    kind: 'finally',
-    start() {
-      const progress = new Progress(sagas);
-      let lastUs = 0;
-      return {
-        observe({ host, state, atUs }) {
-          lastUs = atUs;
-          const effects = state === undefined ? undefined : sagas.effects(state);
-          // Effects in a wrong order violate `sagaOrder`; here they only have to be read.
-          while (effects !== undefined && progress.read(effects, host, atUs) !== undefined);
-        },
-        judge() {
-          const violations: Violation[] = [];
-          for (const [saga, steps] of progress.sagas) {
-            const left = [...steps]
-              .filter(([, one]) => one.isDone && !one.isCompensated)
-              .sort(([a], [b]) => a - b);
-            const count = sagas.steps(saga);
-            if (left.length === 0 || left.length === count) continue;
-            const message =
-              `saga ${show(saga)} is half done at the end: of its ${count} steps, ` +
-              `${left.map(([step]) => step).join(', ')} took effect and ` +
-              `${left.length === 1 ? 'was' : 'were'} not compensated`;
-            const states = left.map(([step, { host, atUs }]) => ({
-              host,
-              sinceUs: atUs,
-              shows: { saga, step },
-            }));
-            violations.push({
-              check: name,
-              message,
-              ...shownByStates(states, { ids: [saga] }),
-              atUs: lastUs,
-            });
-          }
-          if (violations.length > 0) return failed(...violations);
-          return progress.sagas.size > 0 ? passed : inconclusive('no saga took any effect');
-        },
-      };
-    },
-  };
+  return atTheEnd(name, about, sagas.effects, () => {
+    const progress = new Progress(sagas);
+    return {
+      observe({ host, state: effects, atUs }) {
+        // Effects in a wrong order violate `sagaOrder`; here they only have to be read.
+        while (progress.read(effects, host, atUs) !== undefined);
+      },
+      judge(endUs) {
+        const violations: Violation[] = [];
+        for (const [saga, steps] of progress.sagas) {
+          const left = [...steps]
+            .filter(([, one]) => one.isDone && !one.isCompensated)
+            .sort(([a], [b]) => a - b);
+          const count = sagas.steps(saga);
+          if (left.length === 0 || left.length === count) continue;
+          const message =
+            `saga ${show(saga)} is half done at the end: of its ${count} steps, ` +
+            `${left.map(([step]) => step).join(', ')} took effect and ` +
+            `${left.length === 1 ? 'was' : 'were'} not compensated`;
+          const states = left.map(([step, { host, atUs }]) => ({
+            host,
+            sinceUs: atUs,
+            shows: { saga, step },
+          }));
+          violations.push({
+            check: name,
+            message,
+            ...shownByStates(states, { ids: [saga] }),
+            atUs: endUs,
+          });
+        }
+        if (violations.length > 0) return failed(...violations);
+        return progress.sagas.size > 0 ? passed : inconclusive('no saga took any effect');
+      },
+    };
+  });
 }

@@ -1,7 +1,9 @@
 /** Tables that hosts expose: numbers by name, such as fencing tokens by resource, and entries with versions. */
+
 import { show, showUs } from '../plain.ts';
 import { shownByStates } from '../verdict.ts';
 import { alwaysOver, changes, hasAny, type Invariant, perHost, type Revision } from './invariant.ts';
+import type { Selector } from './selector.ts';
 
 /** How to read numbers by name from exposed states. */
 export interface NumberTable {
@@ -11,7 +13,7 @@ export interface NumberTable {
   readonly of: 'keys' | 'hosts';
   /** Whether the numbers survive a restart. */
   readonly restarts: 'may take it back' | 'keep it';
-  numbers(state: unknown): Iterable<readonly [name: string, value: number]> | undefined;
+  readonly numbers: Selector<Iterable<readonly [name: string, value: number]>>;
   /** When this changes, the host has started afresh for that name, and the number may be lower than before. */
   generation?(state: unknown, name: string): unknown;
   /** How messages write a number. Default: in digits. */
@@ -34,8 +36,8 @@ export function tableNeverGoesBack(name: string, about: string, table: NumberTab
     }));
     const hasChanged = changes(table.revision);
     return (observation) => {
-      const { host, incarnation, up, state, atUs } = observation;
-      if (!up || state === undefined || !hasChanged(observation)) return undefined;
+      const { host, incarnation, state, atUs } = observation;
+      if (state === undefined || !hasChanged(observation)) return undefined;
       const numbers = table.numbers(state);
       if (numbers === undefined) return undefined;
       const memory = memoryOf(host);
@@ -78,7 +80,7 @@ export interface Entry {
 export function deletedStaysDeleted(
   name: string,
   about: string,
-  entries: (state: unknown) => Iterable<Entry> | undefined,
+  entries: Selector<Iterable<Entry>>,
   revision?: Revision,
 ): Invariant {
   const reads = (state: unknown) => hasAny(entries(state));
@@ -86,8 +88,8 @@ export function deletedStaysDeleted(
     const deletionsOf = perHost(() => new Map<string, Entry & { readonly sinceUs: number }>());
     const hasChanged = changes(revision);
     return (observation) => {
-      const { host, up, state, atUs } = observation;
-      if (!up || state === undefined || !hasChanged(observation)) return undefined;
+      const { host, state, atUs } = observation;
+      if (state === undefined || !hasChanged(observation)) return undefined;
       const deletions = deletionsOf(host);
       for (const entry of entries(state) ?? []) {
         const { key, version, isDeleted } = entry;

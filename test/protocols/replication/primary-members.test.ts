@@ -5,7 +5,7 @@ import { type PrimarySecondaryView, primarySecondary } from '../../../protocols/
 import type { TestWorld } from '../../../sim/index.ts';
 import { simulate } from '../../../sim/testing/vitest.ts';
 
-const checks = ['one-primary-an-epoch', 'acknowledged-kept', 'committed-equal', 'linearizable'];
+const checks = ['election-safety', 'leader-completeness', 'state-machine-safety', 'linearizable'];
 const stage = { protocol: primarySecondary, nodes: 3, seeds: 5, checks };
 const viewOf = (world: TestWorld, id: string) => world.exposed<PrimarySecondaryView>(id);
 const change = (world: TestWorld, kind: 'add' | 'remove', server: string) =>

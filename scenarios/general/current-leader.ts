@@ -1,16 +1,18 @@
-import type { Invariant } from '../../sim/check/index.ts';
+import type { ReplicatedView } from '../../protocols/locks/replicated/server.ts';
+import type { RaftView } from '../../protocols/raft/index.ts';
+import { either, type Invariant, select, withRole } from '../../sim/check/index.ts';
 
-/** The term or epoch in which a host leads others; -1 if it does not. */
-function termOf(state: object): number {
-  const { role, term, epoch } = state as { role?: string; term?: number; epoch?: number };
-  return role === 'leader' ? (term ?? -1) : role === 'primary' ? (epoch ?? -1) : -1;
-}
+/** The term or epoch in which a server leads others. */
+const termLed = either(
+  select(withRole<RaftView>('leader'), ({ term }) => term),
+  select(withRole<ReplicatedView>('primary'), ({ epoch }) => epoch),
+);
 
 /**
  * Hides deposed leaders from an invariant: a leader may not know that another one has followed it, and its state is outdated.
  * Other hosts are shown unchanged.
  */
-export function inOffice(invariant: Invariant): Invariant {
+export function ofCurrentLeader(invariant: Invariant): Invariant {
   return {
     ...invariant,
     start() {
@@ -18,8 +20,8 @@ export function inOffice(invariant: Invariant): Invariant {
       let latest = { host: '', term: 0 };
       return {
         observe(observation) {
-          const { host, up, state } = observation;
-          const term = up && state !== undefined ? termOf(state as object) : -1;
+          const { host, state } = observation;
+          const term = termLed(state) ?? -1;
           if (term > latest.term || (term === latest.term && latest.host === '')) {
             const former = latest.host;
             latest = { host, term };
