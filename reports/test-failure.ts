@@ -1,5 +1,5 @@
 /** The message of a failing test: what failed, how it came about, and what to type next. */
-import type { Finding, Sweep } from '../sim/index.ts';
+import type { Finding, Shrunk, Sweep } from '../sim/index.ts';
 import { counterexampleLines, settingLines, violationText } from './counterexample.ts';
 import { plainPalette } from './palette.ts';
 import { printableLines } from './printable.ts';
@@ -37,7 +37,7 @@ export function testFailureText(failure: TestFailure): string {
   const { nondeterminismSource: reached, reasons, verdict } = outcome;
   const { violations } = shrunk?.outcome ?? outcome;
   const result = { passed: 'passed', failed: 'failed', inconclusive: 'is inconclusive' }[verdict];
-  const of = seeds > 1 ? ` of ${seeds}` : '';
+  const of = seeds > 1 ? ` (one of ${seeds})` : '';
   const lines = [
     `${name}: seed ${outcome.seed}${of} ${reached === undefined ? result : 'is not deterministic'}`,
   ];
@@ -49,7 +49,7 @@ export function testFailureText(failure: TestFailure): string {
     lines.push(...settingLines(finding, style));
     if (counterexample !== undefined)
       lines.push(...counterexampleLines(counterexample, violations[0], style));
-    if (shrunk !== undefined) lines.push(shrunkLine(shrunk));
+    if (shrunk !== undefined && isSmaller(shrunk)) lines.push(shrunkLine(shrunk));
     lines.push(...reasons.map((reason) => `  ${reasonText(reason)}`));
   }
   const files = Object.entries({ 'failure file': file, page }).flatMap(([what, path]) =>
@@ -58,6 +58,10 @@ export function testFailureText(failure: TestFailure): string {
   const warnings = (failure.warnings ?? []).map((warning) => `  ${warning}`);
   return printableLines([...lines, ...warnings, ...commandLines([...files, ...commands])]);
 }
+
+/** Often nothing can be removed around the body of a test. */
+const isSmaller = ({ before, after }: Shrunk): boolean =>
+  after.faults < before.faults || after.operations < before.operations || after.nodes < before.nodes;
 
 /** A sweep that failed although no single seed is to blame. */
 export function sweepFailureText(

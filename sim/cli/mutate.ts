@@ -108,8 +108,8 @@ async function mutateCommand(given: ParsedArgs, session: Session): Promise<ExitC
         'Name a scenario whose protocol is a smaller module.',
       );
     }
-    if ('flawed' in result) {
-      const { file } = result.flawed;
+    if ('failing' in result) {
+      const { file } = result.failing;
       const settings = given.list('set').flatMap((setting) => ['--set', setting]);
       const command = ['skerry', 'run', file, '--seeds', seeds, ...settings].map(shellWord).join(' ');
       terminal.say(`${file} does not hold even without planted bugs. Find out why first: ${command}`);

@@ -3,23 +3,23 @@ import type { HostId } from '../../protocols/host.ts';
 import { framesOf, whereIn } from '../guards/nondeterminism.ts';
 import type { Outcome, RunReason, Violation } from '../index.ts';
 import { hostsOf } from '../scenario/hosts.ts';
-import type { Loss } from '../threads/workers.ts';
+import type { AbortedJob } from '../threads/workers.ts';
 import type { Loaded } from './load.ts';
 
 /**
- * A program that hangs, uses up the memory or ends its thread has violated a promise. Anything else is unknown: the run
+ * A program that hangs, uses up the memory or ends its thread has failed. Anything else is inconclusive: the run
  * could not be prepared or judged.
  */
-export function abortedOutcome(seed: string, loss: Loss, loaded: Loaded): Outcome {
-  const violation = loss.isInProgram ? buildViolation(loss, hostIn(loaded, loss.machine)) : undefined;
+export function abortedOutcome(seed: string, abort: AbortedJob, loaded: Loaded): Outcome {
+  const violation = abort.isInProgram ? buildViolation(abort, hostIn(loaded, abort.machine)) : undefined;
   return {
     seed,
     verdict: violation === undefined ? 'inconclusive' : 'failed',
     violations: violation === undefined ? [] : [violation],
-    reasons: violation === undefined ? [reasonOf(loss, loaded.module !== undefined)] : [],
+    reasons: violation === undefined ? [reasonOf(abort, loaded.module !== undefined)] : [],
     fingerprint: '0'.repeat(16),
     isAborted: true,
-    events: loss.event,
+    events: abort.event,
     virtualUs: 0,
     wallMs: 0,
     faults: {},
@@ -37,7 +37,7 @@ function hostIn({ scenario, catalogue }: Loaded, index: number): HostId | undefi
   return [...servers.map(({ id }) => id), ...clients][index];
 }
 
-function buildViolation({ cause, event, error }: Loss, host: HostId | undefined): Violation {
+function buildViolation({ cause, event, error }: AbortedJob, host: HostId | undefined): Violation {
   const where = whereIn(framesOf(error.stack ?? ''));
   const place = where === undefined ? '' : ` (at ${where})`;
   const moment = host === undefined ? `event ${event}` : `event ${event} on ${host}`;
@@ -59,7 +59,7 @@ function buildViolation({ cause, event, error }: Loss, host: HostId | undefined)
   }
 }
 
-function reasonOf({ cause, error }: Loss, isOwnProgram: boolean): RunReason {
+function reasonOf({ cause, error }: AbortedJob, isOwnProgram: boolean): RunReason {
   const { name, message, stack } = error;
   const [innermost] = framesOf(stack ?? '').filter((frame) => !frame.startsWith('node:'));
   const where = isOwnProgram && innermost !== undefined ? whereIn([innermost]) : undefined;

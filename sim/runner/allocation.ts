@@ -72,7 +72,7 @@ export class Allocation implements JobRunner {
   async #takeTurns(): Promise<void> {
     while (this.#shares.size > 0) {
       const share = [...this.#shares].reduce((best, other) =>
-        claimOf(other) < claimOf(best) ? other : best,
+        turnOrderOf(other) < turnOrderOf(best) ? other : best,
       );
       try {
         const how = share.batch.signal?.aborted ? 'aborted' : await this.#turn(share);
@@ -97,7 +97,7 @@ export class Allocation implements JobRunner {
     const how = await this.#runner.run(loaded, {
       ...batch,
       jobs: batch.jobs.slice(next, next + count),
-      onLost: (place, loss) => batch.onLost(next + place, loss),
+      onAborted: (place, abort) => batch.onAborted(next + place, abort),
       onResult: (place, result) => {
         account.runs += 1;
         for (const fact of factsOf(result)) {
@@ -123,13 +123,11 @@ export class Allocation implements JobRunner {
 }
 
 /** The sweep with the smallest value is next. */
-const claimOf = ({ account: { spentMs, recent } }: Share): number => spentMs / (1 + recent);
+const turnOrderOf = ({ account: { spentMs, recent } }: Share): number => spentMs / (1 + recent);
 
 /** What a run has shown, apart from figures. */
 const factsOf = ({ outcome }: JobResult): string[] => [
   ...outcome.violations.map(({ check }) => `violates ${check}`),
-  ...Object.entries(outcome.sometimes).flatMap(([invariant, isTrue]) =>
-    isTrue ? [`sometimes ${invariant}`] : [],
-  ),
+  ...Object.entries(outcome.sometimes).flatMap(([point, isTrue]) => (isTrue ? [`sometimes ${point}`] : [])),
   ...Object.keys(outcome.faults).map((kind) => `fault ${kind}`),
 ];

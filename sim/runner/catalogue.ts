@@ -21,7 +21,7 @@ export interface Resolved {
   readonly realTime?: RealTime;
 }
 
-interface ModulePlace {
+interface CatalogueOptions {
   /** The folder that relative paths start from. Default: the working directory. */
   readonly from?: string;
   /** The absolute path of the module, or of the folder of the machines' programs, if it is known. */
@@ -79,7 +79,7 @@ async function isScript(file: string): Promise<boolean> {
  */
 export async function loadCatalogue(
   { protocol, machines }: Programs,
-  { from = '.', module: known, plant }: ModulePlace = {},
+  { from = '.', module: known, plant }: CatalogueOptions = {},
 ): Promise<Resolved> {
   const { catalogue } = await import('../../scenarios/catalogue.ts');
   if (machines !== undefined) {

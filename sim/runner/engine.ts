@@ -141,7 +141,7 @@ export async function sweep(loaded: Loaded, options: SweepOptions): Promise<Swee
             if (branches !== undefined) round[place] = result.outcome;
             note(first + place, result);
           },
-          onLost: (place, loss) => ({ outcome: abortedOutcome(seeds[place]!, loss, loaded) }),
+          onAborted: (place, abort) => ({ outcome: abortedOutcome(seeds[place]!, abort, loaded) }),
           signal: ending.signal,
           ...watched(options.watchdogMs),
         });
@@ -194,9 +194,9 @@ async function runOne(
       onResult: (_, done) => {
         result = done;
       },
-      onLost: (_, loss) => {
-        if (loss.cause === 'error') throw new WorkerError('work', loss.error);
-        return { outcome: abortedOutcome(job.seed, loss, loaded) };
+      onAborted: (_, abort) => {
+        if (abort.cause === 'error') throw new WorkerError('work', abort.error);
+        return { outcome: abortedOutcome(job.seed, abort, loaded) };
       },
       ...watched(watchdogMs),
     }),

@@ -25,9 +25,9 @@ export async function runGuarded(
   let report: Parameters<NonNullable<RunOptions['watchNondeterminism']>>[0] = () => {};
   let remedy: NondeterminismReport['remedy'];
   const isProgram = scenario.machines !== undefined;
-  const guards = holdGuards(({ remedy: found, ...reached }) => {
+  const guards = holdGuards(({ remedy: found, ...source }) => {
     remedy = found;
-    report(isProgram ? { ...reached, instead: insteadOf(reached.what) } : reached);
+    report(isProgram ? { ...source, instead: insteadOf(source.what) } : source);
   });
   try {
     const pump = await makePump({ guards, ...(heartbeat && { heartbeat }) });

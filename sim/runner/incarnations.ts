@@ -1,4 +1,4 @@
-/** Gives every incarnation of a host an instance of the user's module, as if it ran in a process of its own. */
+/** Gives every incarnation of a machine an instance of the user's module, as if it ran in a process of its own. */
 import type { Host } from '../../protocols/host.ts';
 import type { Protocol, Workload } from '../index.ts';
 import type { LoadedModule } from '../loader/modules.ts';
@@ -8,7 +8,7 @@ type Exports = LoadedModule['exports'];
 
 /**
  * The exports of a module, with programs and client libraries that run in an instance which lasts as long as the
- * incarnation of their host. Checks and models observe all hosts, and remain in the instance that was loaded first.
+ * incarnation of their machine. Checks and models observe all machines, and remain in the instance that was loaded first.
  */
 export function perIncarnation({ exports, instance }: Pick<LoadedModule, 'exports' | 'instance'>): Exports {
   if (instance === undefined) return exports;
@@ -49,7 +49,7 @@ export function perIncarnation({ exports, instance }: Pick<LoadedModule, 'export
   });
   const changed: Record<string, unknown> = {};
   const { protocols, workloads } = exports;
-  // A flawed entry is reported later, as it is.
+  // An invalid entry is reported later, as it is.
   for (const name of ['protocol', 'default']) {
     if (validateModule({ protocols: [exports[name]] }) !== undefined) continue;
     changed[name] = protocolAt(exports[name] as Protocol, (own) => own[name] as Protocol);

@@ -52,7 +52,7 @@ export class Journal {
         return runner.run(loaded, {
           ...batch,
           jobs: missing.map((index) => batch.jobs[index]!),
-          onLost: (place, loss) => batch.onLost(missing[place]!, loss),
+          onAborted: (place, abort) => batch.onAborted(missing[place]!, abort),
           onResult: (place, result) => {
             const index = missing[place]!;
             // A run that hung or ran out of memory gets another chance.
@@ -78,13 +78,13 @@ export class Journal {
 
 async function resultsIn(path: string): Promise<Map<string, JobResult>> {
   const known = new Map<string, JobResult>();
-  const shelf = new SpillFile();
+  const spillFile = new SpillFile();
   try {
     for await (const line of createInterface({ input: createReadStream(path) })) {
       const entry = entryOf(line);
       if (entry === undefined) continue;
       const [key, result] = entry;
-      known.set(key, { ...result, outcome: shelf.add(result.outcome) });
+      known.set(key, { ...result, outcome: spillFile.add(result.outcome) });
     }
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code !== 'ENOENT') throw error;

@@ -35,7 +35,7 @@ export class MergeConflict extends Error {
 export class Merger {
   #first: { readonly name: string; readonly version: string } | undefined;
   readonly #sweeps = new Map<string, MergedSweep>();
-  readonly #shelf = new SpillFile();
+  readonly #spillFile = new SpillFile();
 
   /**
    * @param name of the report, for errors
@@ -46,7 +46,7 @@ export class Merger {
     if (this.#first.version !== report.version) {
       throw new MergeConflict('version', [this.#first.name, name]);
     }
-    for (const stored of storedSweeps(report, (outcome) => this.#shelf.add(outcome))) {
+    for (const stored of storedSweeps(report, (outcome) => this.#spillFile.add(outcome))) {
       const { scenario } = stored.sweep;
       const merged = this.#sweeps.get(scenario);
       if (merged === undefined) this.#sweeps.set(scenario, new MergedSweep(name, stored));
@@ -151,7 +151,7 @@ const bySeed = (left: { readonly seed: string }, right: { readonly seed: string 
 
 type Judged = ReturnType<typeof judgeSweep>;
 
-/** Without all results, a sweep can be broken, but not held. */
+/** Without all results, a sweep can fail, but not pass. */
 function withReasons(judged: Judged, missing: readonly SweepReason[]): Judged {
   if (missing.length === 0) return judged;
   const verdict: Sweep['verdict'] = judged.verdict === 'passed' ? 'inconclusive' : judged.verdict;

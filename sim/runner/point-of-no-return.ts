@@ -41,7 +41,7 @@ export async function findPointOfNoReturn(
           done += 1;
           options.onRun?.(done);
         },
-        onLost: (index, loss) => ({ outcome: abortedOutcome(seeds[index]!, loss, loaded) }),
+        onAborted: (index, abort) => ({ outcome: abortedOutcome(seeds[index]!, abort, loaded) }),
         ...(options.signal && { signal: options.signal }),
       });
       return end === 'finished' ? failures : undefined;

@@ -1,5 +1,5 @@
 /**
- * Runs programs in any language on simulated hosts. Network, faults and clients remain simulated, but virtual time passes as
+ * Runs programs in any language on simulated machines. Network, faults and clients remain simulated, but virtual time passes as
  * slowly as real time, and no run can be repeated.
  */
 import { createHash } from 'node:crypto';
@@ -13,7 +13,7 @@ import type { LoadedProgram, StartProcess } from '../process/process.ts';
 import type { ProcessOptions } from '../process/process-object.ts';
 import type { ProcessHost } from '../world/process-host.ts';
 
-/** By then, all hosts have booted, so that their programs start together. */
+/** By then, all machines have booted, so that their programs start together. */
 const bootUsMax = 20_000;
 /** How long a program may take until its first line, in real milliseconds. Virtual time does not pass meanwhile. */
 const startMsMax = 20_000;
@@ -94,7 +94,7 @@ export class RealTime {
     let waiting = 0;
     let errorLines = 0;
     let lastError = '';
-    /** Runs a task on the host at the virtual time that corresponds to now. */
+    /** Runs a task on the machine at the virtual time that corresponds to now. */
     const soon = (task: () => void) =>
       host.clock.after(Math.max(0, this.#allowedUs - this.#virtualUs) / 1000, task);
     const child = new Child(this.#file, {

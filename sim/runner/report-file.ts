@@ -31,14 +31,14 @@ export async function readReport(
 /** Relies on the layout of `reports/json.ts`: every entry of a list is a line that begins with four spaces. */
 async function byLine(path: string): Promise<Partial<JsonReport>> {
   const report: Record<string, unknown> = {};
-  const shelf = new SpillFile();
+  const spillFile = new SpillFile();
   let list: object[] = [];
   let last = '';
   for await (const line of createInterface({ input: createReadStream(path) })) {
     last = line;
     if (line.startsWith('    ')) {
       const entry: object = JSON.parse(line.replace(/,$/, ''));
-      list.push(list === report.results ? shelf.add(entry) : entry);
+      list.push(list === report.results ? spillFile.add(entry) : entry);
       continue;
     }
     const [, name, value = ''] = /^ {2}"(\w+)": (.*?),?$/.exec(line) ?? [];

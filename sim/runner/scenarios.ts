@@ -151,14 +151,14 @@ async function sweepScenario(
     // The caller can do more with its own error than with a report of it.
     if (plan.pool === callingThread) throw error;
     // The other scenarios must still run, and the report must mention this one.
-    const loss = {
+    const abort = {
       cause: 'error',
       error: errorAsData(error),
       event: 0,
       machine: -1,
       isInProgram: false,
     } as const;
-    const outcomes = [abortedOutcome(seeds[0] ?? '1', loss, loaded)];
+    const outcomes = [abortedOutcome(seeds[0] ?? '1', abort, loaded)];
     return { scenario: name, file, outcomes, ...judgeSweep(scenario, outcomes), nondeterministic: [] };
   });
   const { outcomes, explored: { next } = {} } = result;

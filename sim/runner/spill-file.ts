@@ -25,7 +25,7 @@ const plainMaxDefault = 10_000;
 type Details = Readonly<Record<string, unknown>>;
 const place = Symbol('place');
 
-/** Closes the file of a shelf once none of its outcomes is in use. */
+/** Closes the temporary file once none of its outcomes is in use. */
 const files = new FinalizationRegistry<number>((file) => closeSync(file));
 
 export class SpillFile {
@@ -44,14 +44,14 @@ export class SpillFile {
   /** @param plainMax the first outcomes remain as they are */
   constructor(plainMax = plainMaxDefault) {
     this.#plainMax = plainMax;
-    const shelf = this;
+    const spillFile = this;
     this.#properties = new Map(
       [...inFile].map((name) => [
         name,
         {
           enumerable: true,
           get(this: { readonly [place]: number }) {
-            return shelf.#detailsAt(this[place])[name];
+            return spillFile.#detailsAt(this[place])[name];
           },
         },
       ]),

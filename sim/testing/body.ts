@@ -4,7 +4,7 @@ import { printableInColor } from '../../reports/index.ts';
 import { BodyDriver, type TestWorld, type Workload } from '../index.ts';
 import type { Loaded } from '../runner/load.ts';
 import { SimulationError } from './check.ts';
-import { callingPlace, foreignFrames, type Place } from './commands.ts';
+import { callingLocation, foreignFrames, type TestLocation } from './commands.ts';
 import { type InputOptions, loadInput, ScenarioError, type ScenarioValue } from './input.ts';
 import { type CheckResult, runTest, type TestOptions } from './run-test.ts';
 
@@ -53,7 +53,7 @@ export function checkBody(
   options: BodyOptions,
   body: (world: TestWorld) => unknown,
 ): Promise<BodyResult> {
-  return checkBodyAt({ ...callingPlace(), test: name }, options, body);
+  return checkBodyAt({ ...callingLocation(), test: name }, options, body);
 }
 
 /**
@@ -73,23 +73,26 @@ export function assertBody(
   options: BodyOptions,
   body: (world: TestWorld) => unknown,
 ): Promise<void> {
-  return assertBodyAt({ ...callingPlace(), test: name }, options, body);
+  return assertBodyAt({ ...callingLocation(), test: name }, options, body);
 }
 
 export async function assertBodyAt(
-  place: Place & { readonly test: string },
+  location: TestLocation & { readonly test: string },
   options: BodyOptions,
   body: (world: TestWorld) => unknown,
 ): Promise<void> {
-  const result = await checkBodyAt(place, options, body, true);
-  if (!result.ok) throw createError(result, place);
+  const result = await checkBodyAt(location, options, body, true);
+  if (!result.ok) throw createError(result, location);
 }
 
 /** Resembles the error that the body threw, so that test runners show its line and diff, and adds the counterexample. */
-function createError({ text, commands, failure, thrown }: BodyResult, place: Place): SimulationError {
+function createError(
+  { text, commands, failure, thrown }: BodyResult,
+  location: TestLocation,
+): SimulationError {
   const isError = thrown instanceof Error;
   const seed = failure && { seed: failure.outcome.seed };
-  if (!isError) return new SimulationError(text, { commands, frames: place.frames ?? [], ...seed });
+  if (!isError) return new SimulationError(text, { commands, frames: location.frames ?? [], ...seed });
   const frames = foreignFrames(thrown.stack ?? '');
   const error = new SimulationError(`${printableInColor(thrown.message)}\n\n${text}`, {
     commands,
@@ -104,7 +107,7 @@ function createError({ text, commands, failure, thrown }: BodyResult, place: Pla
 
 /** @param isThrown whether the caller shows the message of the body's error itself */
 async function checkBodyAt(
-  place: Place & { readonly test: string },
+  location: TestLocation & { readonly test: string },
   options: BodyOptions,
   body: (world: TestWorld) => unknown,
   isThrown = false,
@@ -113,9 +116,9 @@ async function checkBodyAt(
   const errors = new Map<string | undefined, unknown>();
   const createDriver = () =>
     new BodyDriver(body, (error, message) => errors.has(message) || errors.set(message, error));
-  const loaded: Loaded = { ...(await loadWorld(place.test, options)), createDriver };
+  const loaded: Loaded = { ...(await loadWorld(location.test, options)), createDriver };
   const result = await runTest(
-    place,
+    location,
     { loaded },
     { ...options, bail: true },
     {

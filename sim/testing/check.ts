@@ -1,6 +1,6 @@
 /** Runs scenarios in tests: `check` returns the result, `assertHolds` throws if it is not as expected. */
 import type { Command } from '../../reports/index.ts';
-import { callingPlace, type Place } from './commands.ts';
+import { callingLocation, type TestLocation } from './commands.ts';
 import { type InputOptions, loadInput, type ScenarioValue } from './input.ts';
 import { type CheckResult, runTest, type TestOptions } from './run-test.ts';
 
@@ -53,7 +53,7 @@ interface Blame {
  * @throws ScenarioError the scenario is invalid; RangeError `seeds` is invalid
  */
 export function check(scenario: string | ScenarioValue, options: CheckOptions = {}): Promise<CheckResult> {
-  return checkAt(callingPlace(), scenario, options);
+  return checkAt(callingLocation(), scenario, options);
 }
 
 /**
@@ -69,20 +69,25 @@ export function check(scenario: string | ScenarioValue, options: CheckOptions = 
  * @throws ScenarioError the scenario is invalid
  */
 export function assertHolds(scenario: string | ScenarioValue, options: CheckOptions = {}): Promise<void> {
-  const place = callingPlace();
-  return checkAt(place, scenario, { bail: true, ...options }).then((result) => throwUnlessOk(place, result));
+  const location = callingLocation();
+  return checkAt(location, scenario, { bail: true, ...options }).then((result) =>
+    throwUnlessOk(location, result),
+  );
 }
 
 /** @throws SimulationError the result is not ok */
-export function throwUnlessOk({ frames = [] }: Place, { ok, text, commands, failure }: CheckResult): void {
+export function throwUnlessOk(
+  { frames = [] }: TestLocation,
+  { ok, text, commands, failure }: CheckResult,
+): void {
   if (ok) return;
   throw new SimulationError(text, { commands, frames, ...(failure && { seed: failure.outcome.seed }) });
 }
 
 export async function checkAt(
-  place: Place,
+  location: TestLocation,
   scenario: string | ScenarioValue,
   options: CheckOptions,
 ): Promise<CheckResult> {
-  return runTest(place, await loadInput(scenario, options), options);
+  return runTest(location, await loadInput(scenario, options), options);
 }

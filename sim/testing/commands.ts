@@ -5,7 +5,7 @@ import type { Outcome } from '../index.ts';
 import { shellWord } from '../runner/shell.ts';
 
 /** The location of a test. */
-export interface Place {
+export interface TestLocation {
   /** Relative to the working directory if it is inside. */
   readonly file?: string;
   readonly test?: string;
@@ -14,7 +14,7 @@ export interface Place {
 }
 
 /** The caller of skerry, usually a test. */
-export function callingPlace(): Place {
+export function callingLocation(): TestLocation {
   const limit = Error.stackTraceLimit;
   Error.stackTraceLimit = 50;
   try {
@@ -36,7 +36,7 @@ export const foreignFrames = (stack: string): string[] =>
 type Environment = Readonly<Record<string, string | undefined>>;
 
 /** The command that runs a test again. */
-export function testCommand({ file, test }: Place, environment: Environment = process.env): string {
+export function testCommand({ file, test }: TestLocation, environment: Environment = process.env): string {
   const path = file === undefined ? [] : [shellWord(file)];
   if (environment.VITEST !== undefined) {
     const name = test === undefined ? [] : ['-t', shellWord(test.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&'))];

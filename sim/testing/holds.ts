@@ -5,7 +5,7 @@ import type { Outcome } from '../index.ts';
 import { readFailure } from '../runner/failure-file.ts';
 import { shellWord } from '../runner/shell.ts';
 import { type CheckOptions, throwUnlessOk } from './check.ts';
-import { callingPlace, testCommand } from './commands.ts';
+import { callingLocation, testCommand } from './commands.ts';
 import { type Input, loadInput, type ScenarioValue } from './input.ts';
 import { type CheckResult, runTest } from './run-test.ts';
 import { seedsFor } from './seeds.ts';
@@ -14,7 +14,7 @@ import { seedsFor } from './seeds.ts';
 export interface ScenarioCounts {
   readonly passed: number;
   readonly failed: number;
-  /** They proved nothing, for example because no operation succeeded. fast-check generates others in their place. */
+  /** They proved nothing, for example because no operation succeeded. fast-check generates others in their location. */
   readonly discarded: number;
 }
 
@@ -44,9 +44,9 @@ const discardedMax = 20;
  * console.log(`${predicate.counts.discarded} scenarios proved nothing`);
  */
 export function holds(options: CheckOptions = {}): Predicate {
-  const place = callingPlace();
+  const location = callingLocation();
   const counts = { passed: 0, failed: 0, discarded: 0 };
-  const repeat = (file: string) => `SKERRY_FAILURE=${shellWord(file)} ${testCommand(place)}`;
+  const repeat = (file: string) => `SKERRY_FAILURE=${shellWord(file)} ${testCommand(location)}`;
   let hasWarned = false;
   const predicate = async (value: ScenarioValue): Promise<void> => {
     const generated = await loadInput(value, options);
@@ -55,7 +55,12 @@ export function holds(options: CheckOptions = {}): Predicate {
       input: generated,
       seeds: isChosen ? seedsFor(options, generated.loaded) : seedsDefault,
     };
-    const result = await runTest(place, input, { bail: true, shrink: false, ...options }, { seeds, repeat });
+    const result = await runTest(
+      location,
+      input,
+      { bail: true, shrink: false, ...options },
+      { seeds, repeat },
+    );
     const fate = fateOf(result);
     counts[fate] += 1;
     const { passed, failed, discarded } = counts;
@@ -74,7 +79,7 @@ export function holds(options: CheckOptions = {}): Predicate {
     }
     fc.pre(fate !== 'discarded');
     const text = `${result.text}\n  scenarios so far: ${passed} passed, ${failed} failed, ${discarded} discarded`;
-    if (fate === 'failed') throwUnlessOk(place, { ...result, text });
+    if (fate === 'failed') throwUnlessOk(location, { ...result, text });
   };
   return Object.assign(predicate, { counts });
 }

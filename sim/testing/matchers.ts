@@ -17,7 +17,7 @@ import {
   type Violation,
 } from '../index.ts';
 import { type CheckOptions, checkAt } from './check.ts';
-import type { Place } from './commands.ts';
+import type { TestLocation } from './commands.ts';
 import type { ScenarioValue } from './input.ts';
 import type { CheckResult } from './run-test.ts';
 
@@ -66,13 +66,13 @@ const operationLines = ({ about: { operations = [] } }: Violation): string[] =>
  * @throws TypeError there is no such check
  */
 export function matchHolds(
-  place: Place,
+  location: TestLocation,
   received: unknown,
   check: string | undefined,
   options: CheckOptions,
 ): Match | Promise<Match> {
   if (typeof received === 'string' || isScenario(received)) {
-    return checkAt(place, received, { bail: true, ...options }).then((result) => {
+    return checkAt(location, received, { bail: true, ...options }).then((result) => {
       const match = matchSweep(result, check);
       return match.pass || result.ok ? match : { pass: false, message: () => result.text };
     });
@@ -121,14 +121,14 @@ function verdictOf(outcome: Outcome, check: string | undefined): Verdict {
 
 /** Whether every run of a scenario is deterministic. */
 export async function matchDeterministic(
-  place: Place,
+  location: TestLocation,
   received: unknown,
   options: CheckOptions,
 ): Promise<Match> {
   if (typeof received !== 'string' && !isScenario(received)) {
     throw new TypeError('toBeDeterministic runs a scenario: a file, or a value with a protocol');
   }
-  const { nondeterministic, outcomes } = await checkAt(place, received, {
+  const { nondeterministic, outcomes } = await checkAt(location, received, {
     seeds: 3,
     shrink: false,
     ...options,
@@ -136,8 +136,8 @@ export async function matchDeterministic(
   });
   const differences = [
     ...nondeterministic.map(({ seed, ...difference }) => `  seed ${seed}: ${differenceText(difference)}`),
-    ...outcomes.flatMap(({ seed, nondeterminismSource: reached }) =>
-      reached === undefined ? [] : [`  seed ${seed}: ${reached.host} used ${reached.what}`],
+    ...outcomes.flatMap(({ seed, nondeterminismSource: source }) =>
+      source === undefined ? [] : [`  seed ${seed}: ${source.host} used ${source.what}`],
     ),
   ];
   const pass = differences.length === 0;

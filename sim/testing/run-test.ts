@@ -26,7 +26,7 @@ import { isUnexpected, seedCommand } from '../runner/findings.ts';
 import { type Plan, runScenarios } from '../runner/scenarios.ts';
 import { shellWord } from '../runner/shell.ts';
 import { withWorkerPool } from '../runner/worker-pool.ts';
-import { type Place, showTrace, testCommand } from './commands.ts';
+import { showTrace, type TestLocation, testCommand } from './commands.ts';
 import type { Input } from './input.ts';
 import { type SeedOptions, seedInFocus, seedsFor, seedsText } from './seeds.ts';
 
@@ -83,7 +83,7 @@ const shrinkBudget = { runs: 1_000, events: 500_000, wallMs: 30_000 };
 const insteadInBody = 'use world.sleep(…), world.now and world.random in the body of a test';
 
 export async function runTest(
-  place: Place,
+  location: TestLocation,
   input: Input,
   options: TestOptions,
   kind: TestKind = {},
@@ -92,7 +92,7 @@ export async function runTest(
   const { name, scenario } = loaded;
   const seeds = kind.seeds ?? seedsFor(options, loaded);
   const isFixed = options.seed !== undefined || kind.seeds !== undefined;
-  const whole = testCommand(place);
+  const whole = testCommand(location);
   const again = (seed: string, saved?: string): string =>
     (saved && kind.repeat?.(saved)) ?? (isFixed ? whole : `SKERRY_SEED=${shellWord(seed)} ${whole}`);
   const warnings: string[] = [];
@@ -115,7 +115,7 @@ export async function runTest(
   const failing = sweep.outcomes.filter((outcome) => isUnexpected(scenario, outcome));
   const common = {
     ...sweep,
-    file: file ?? place.file ?? name,
+    file: file ?? location.file ?? name,
     ok: isGood(statusOf(result)),
     failing: failing.map(({ seed }) => seed),
     nondeterministic,

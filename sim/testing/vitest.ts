@@ -11,7 +11,7 @@ import type { Model, TestWorld } from '../index.ts';
 import { near } from '../loader/module-error.ts';
 import { assertBodyAt, type BodyOptions } from './body.ts';
 import type { CheckOptions } from './check.ts';
-import { callingPlace } from './commands.ts';
+import { callingLocation } from './commands.ts';
 import { matchDeterministic, matchHolds, matchLinearizable } from './matchers.ts';
 
 /** The options of `simulate`: the world of the body, its seeds, and vitest's timeout. */
@@ -30,10 +30,10 @@ const timeoutMsDefault = 120_000;
 const simulateBy =
   (api: (name: string, options: { timeout: number }, run: Run) => void): Simulate =>
   (name, { timeout = timeoutMsDefault, ...options }, body) => {
-    const { frames = [] } = callingPlace();
+    const { frames = [] } = callingLocation();
     api(name, { timeout }, (context) => {
-      const place = { file: near(context.task.file.filepath), test: name, frames };
-      return assertBodyAt(place, { ...options, name }, (world) => body(world, context));
+      const location = { file: near(context.task.file.filepath), test: name, frames };
+      return assertBodyAt(location, { ...options, name }, (world) => body(world, context));
     });
   };
 
@@ -67,10 +67,10 @@ expect.extend({
     return matchLinearizable(received, model);
   },
   toHold(received: unknown, check?: string, options: CheckOptions = {}) {
-    return matchHolds(callingPlace(), received, check, options);
+    return matchHolds(callingLocation(), received, check, options);
   },
   toBeDeterministic(received: unknown, options: CheckOptions = {}) {
-    return matchDeterministic(callingPlace(), received, options);
+    return matchDeterministic(callingLocation(), received, options);
   },
 });
 

@@ -33,13 +33,13 @@ export interface Batch<Job, Result> {
   /** Called as results come in, in any order. */
   onResult(index: number, result: Result): void;
   /** Returns the result of a job that ended without one. If it throws, the batch fails. */
-  onLost(index: number, loss: Loss): Result;
+  onAborted(index: number, abort: AbortedJob): Result;
   /** Ends the batch at once. Unfinished jobs are not reported. */
   readonly signal?: AbortSignal;
 }
 
 /** Why a job ended without a result. */
-export interface Loss {
+export interface AbortedJob {
   /** The worker hung, ran out of memory or exited, or the job threw an error. */
   readonly cause: 'hang' | 'memory' | 'exit' | 'error';
   readonly error: ErrorData;
@@ -196,7 +196,7 @@ export class Workers {
     });
     const member: Member = { worker, heartbeat, shared, jobs: [], seen: nowhere };
     this.#members.add(member);
-    const exited = (error: unknown, cause: Loss['cause'] = 'error') => {
+    const exited = (error: unknown, cause: AbortedJob['cause'] = 'error') => {
       if (!this.#members.has(member)) return;
       if (this.#current !== undefined) this.#current.exited(member, errorAsData(error), cause);
       // The result is not needed.
@@ -303,11 +303,11 @@ class Run<Job, Result> {
     this.#report(index, () =>
       message.type === 'done'
         ? (message.result as Result)
-        : this.#batch.onLost(index, lossOf(member, 'error', message.error)),
+        : this.#batch.onAborted(index, describeAbort(member, 'error', message.error)),
     );
   }
 
-  exited(member: Member, error: ErrorData, cause: Loss['cause']): void {
+  exited(member: Member, error: ErrorData, cause: AbortedJob['cause']): void {
     const job = member.heartbeat.job;
     // It has not begun a job, and neither would its successor.
     if (job < 0) this.#settle({ thrown: new WorkerError('crash', error) });
@@ -368,14 +368,14 @@ class Run<Job, Result> {
   }
 
   /** Replaces a worker that can do no more work, and reports its current job. */
-  #replace(member: Member, job: number, cause: Loss['cause'], error: ErrorData): void {
+  #replace(member: Member, job: number, cause: AbortedJob['cause'], error: ErrorData): void {
     this.#threads.terminate(member);
     this.#returned.push(...member.jobs.filter((index) => index !== job));
     if (this.#returned.length > 0 || this.#next < this.#batch.jobs.length) {
       this.#feed(this.#threads.start(this.#batch.shared));
     }
     if (member.jobs.includes(job))
-      this.#report(job, () => this.#batch.onLost(job, lossOf(member, cause, error)));
+      this.#report(job, () => this.#batch.onAborted(job, describeAbort(member, cause, error)));
   }
 }
 
@@ -385,7 +385,7 @@ function whereIs({ worker }: Member): Pick<ErrorData, 'stack'> {
   return stack === undefined ? {} : { stack };
 }
 
-function lossOf({ heartbeat }: Member, cause: Loss['cause'], error: ErrorData): Loss {
+function describeAbort({ heartbeat }: Member, cause: AbortedJob['cause'], error: ErrorData): AbortedJob {
   return {
     cause,
     error,

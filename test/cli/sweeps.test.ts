@@ -1,10 +1,11 @@
 /** Sweeps that run in parts, on several machines, or after an interruption. */
 import { existsSync, readFileSync, rmSync } from 'node:fs';
-import { join } from 'node:path';
+import { join, resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { beforeAll, expect, test } from 'vitest';
 import type { JsonReport } from '../../reports/json.ts';
-import { type Ended, scenario, workplace } from './skerry.ts';
+import { checkBody } from '../../sim/testing/body.ts';
+import { type Ended, readOnlyStore, scenario, workplace } from './skerry.ts';
 
 const { folder, write, skerry, start } = workplace();
 
@@ -81,4 +82,33 @@ test('reporters of recorded runs also get one if nothing fails', { timeout: 60_0
   const lines = readFileSync(join(folder, 'metrics.txt'), 'utf8').split('\n');
   expect(lines.filter((line) => line.startsWith('skerry_available_ratio')).length).toBeGreaterThan(5);
   expect(lines.some((line) => /^skerry_state\{.*name="lags\.n\d\.lagMs"/.test(line))).toBe(true);
+});
+
+test('a failure is shown while its sweep is still running', async () => {
+  write('wrong.ts', readOnlyStore('1'));
+  const file = write('wrong.yaml', scenario('./wrong.ts', { nodes: '1' }));
+  const { child, ended } = start(['run', file, '--seeds', '1000000', '--jobs', '1']);
+  let said = '';
+  child.stderr!.on('data', (text) => {
+    said += text;
+  });
+  await expect.poll(() => said).toContain('skerry replay wrong.yaml --seed 1');
+  child.kill('SIGKILL');
+  expect(said).toContain('linearizable');
+  expect((await ended).out).toBe('');
+});
+
+test('the failure file of a test body is shown with the command that repeats it, and never passes', async () => {
+  const { failure, commands } = await checkBody(
+    'a body',
+    { protocol: 'raft', seeds: 1, shrink: false },
+    () => {
+      throw new Error('the bug');
+    },
+  );
+  const file = resolve(failure!.file!);
+  const [replayed, run] = await Promise.all([skerry('replay', file), skerry('run', file)]);
+  expect([replayed.code, run.code]).toEqual([2, 64]);
+  expect(replayed.out).toContain('the bug');
+  for (const text of [replayed.out, run.error]) expect(text).toContain(commands[0]!.command);
 });

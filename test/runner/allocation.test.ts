@@ -43,7 +43,7 @@ async function shares(...subjects: readonly Subject[]): Promise<number[]> {
         workers: 1,
         signal: limit.signal,
         onResult: () => {},
-        onLost: () => expect.unreachable(),
+        onAborted: () => expect.unreachable(),
       }),
     ),
   );
@@ -94,7 +94,12 @@ test('an error ends only its own sweep', async () => {
     { run: (loaded) => (loaded === bad ? Promise.reject(new Error('no')) : Promise.resolve('finished')) },
     100,
   );
-  const batch = { jobs: [{ seed: '1' }], workers: 1, onResult: () => {}, onLost: () => expect.unreachable() };
+  const batch = {
+    jobs: [{ seed: '1' }],
+    workers: 1,
+    onResult: () => {},
+    onAborted: () => expect.unreachable(),
+  };
   const ends = await Promise.allSettled([bad, good].map((loaded) => allocation.run(loaded, batch)));
   expect(ends).toMatchObject([{ status: 'rejected' }, { status: 'fulfilled', value: 'finished' }]);
 });

@@ -22,7 +22,7 @@ test('the starter scenario catches a lost write, and reports what never ran', as
     signal: new AbortController().signal,
     onProgress: () => {},
   }).finally(() => rmSync(folder, { recursive: true }));
-  if (result === undefined || 'flawed' in result) throw new Error('the scenario does not hold');
+  if (result === undefined || 'failing' in result) throw new Error('the scenario does not hold');
   const statusOf = (kind: string, code: string) =>
     result.mutants.find((mutant) => mutant.kind === kind && mutant.code.includes(code))?.status;
   expect(result.seeds).toBe(2);

@@ -1,5 +1,5 @@
 import { describe, expect, test, vi } from 'vitest';
-import { type Loss, runJobs, WorkerError, Workers } from '../../sim/threads/workers.ts';
+import { type AbortedJob, runJobs, WorkerError, Workers } from '../../sim/threads/workers.ts';
 import type { Job } from './jobs.ts';
 
 const module = new URL('./jobs.ts', import.meta.url);
@@ -14,7 +14,7 @@ async function resultsOf(jobs: readonly Job[], workers: number, shared?: unknown
     expect(results[index]).toBeUndefined();
     results[index] = result;
   };
-  expect(await runJobs({ module, jobs, workers, shared, onResult, onLost: unexpected })).toBe('finished');
+  expect(await runJobs({ module, jobs, workers, shared, onResult, onAborted: unexpected })).toBe('finished');
   return results;
 }
 
@@ -39,7 +39,7 @@ test('a job that hangs is reported with its event, and the other jobs continue',
     onResult: (index, result) => {
       results[index] = result;
     },
-    onLost: (index, { cause, event }) => `job ${index}: ${cause} in event ${event}`,
+    onAborted: (index, { cause, event }) => `job ${index}: ${cause} in event ${event}`,
   });
   expect(end).toBe('finished');
   expect(results).toEqual([
@@ -59,17 +59,17 @@ test('an abort ends all workers, even those that hang, and no more results arriv
       results.push(result);
       controller.abort();
     },
-    onLost: unexpected,
+    onAborted: unexpected,
   });
   expect(end).toBe('aborted');
   expect(results).toEqual([2]);
   const again = { module, jobs: [{ double: 1 }], workers: 1, signal: controller.signal };
-  expect(await runJobs({ ...again, onResult: unexpected, onLost: unexpected })).toBe('aborted');
+  expect(await runJobs({ ...again, onResult: unexpected, onAborted: unexpected })).toBe('aborted');
 });
 
 test('a job that throws, exits or uses up the memory is lost, and the other jobs continue', async () => {
   const workers = new Workers(module, { memoryMb: 100 });
-  const losses: Loss[] = [];
+  const losses: AbortedJob[] = [];
   const results: unknown[] = [];
   await workers.run<Job, unknown>({
     jobs: [
@@ -85,9 +85,9 @@ test('a job that throws, exits or uses up the memory is lost, and the other jobs
     onResult: (index, result) => {
       results[index] = result;
     },
-    onLost: (index, loss) => {
-      losses[index] = loss;
-      return loss.cause;
+    onAborted: (index, abort) => {
+      losses[index] = abort;
+      return abort.cause;
     },
   });
   await workers.close();
@@ -106,7 +106,7 @@ test('only processor time counts: a slow or suspended machine is not taken for a
     workers: 1,
     watchdogMs: 100,
     onResult: () => {},
-    onLost: (index) => lost.push(index),
+    onAborted: (index) => lost.push(index),
   });
   await new Promise((resolve) => setTimeout(resolve, 1500));
   expect(lost).toEqual([]);
@@ -122,7 +122,7 @@ test('a module that does not load fails the batch', async () => {
     jobs: [{ double: 1 }],
     workers: 2,
     onResult: () => {},
-    onLost: unexpected,
+    onAborted: unexpected,
   });
   const error = await failed.then(unexpected as never, (error) => error);
   expect(error).toBeInstanceOf(WorkerError);
@@ -133,7 +133,7 @@ test('an error in the caller’s callback is passed to the caller', async () => 
   const onResult = () => {
     throw new Error('mine');
   };
-  const run = runJobs({ module, jobs: [{ double: 1 }], workers: 1, onResult, onLost: unexpected });
+  const run = runJobs({ module, jobs: [{ double: 1 }], workers: 1, onResult, onAborted: unexpected });
   await expect(run).rejects.toThrow('mine');
 });
 
@@ -150,7 +150,7 @@ describe('reused workers', () => {
       shared,
       watchdogMs: 300,
       onResult,
-      onLost: (index, { cause }) => `${cause} ${index}`,
+      onAborted: (index, { cause }) => `${cause} ${index}`,
     });
     return results;
   }
@@ -192,7 +192,7 @@ describe('reused workers', () => {
       workers: 2,
       signal: controller.signal,
       onResult: () => controller.abort(),
-      onLost: unexpected,
+      onAborted: unexpected,
     });
     expect(await aborted).toBe('aborted');
     expect(await batchOf(workers, [{ double: 1 }, { double: 2 }])).toEqual([2, 4]);

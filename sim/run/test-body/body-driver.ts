@@ -1,6 +1,6 @@
 /**
- * Runs the body of a test inside a simulation. The body has its own host. Every promise that it awaits settles in an
- * event of that host, so the body never runs in the middle of another host's turn.
+ * Runs the body of a test inside a simulation. The body has its own machine. Every promise that it awaits settles in an
+ * event of that machine, so the body never runs in the middle of another machine's turn.
  */
 import {
   type ClientKind,
@@ -32,12 +32,12 @@ import type {
 
 export type Body = (world: TestWorld) => unknown;
 
-/** All hosts boot within the first ten milliseconds. */
+/** All machines boot within the first ten milliseconds. */
 const bootedUs = 10_001;
 const withinDefault = '10s';
 const leaderRoles: readonly unknown[] = ['leader', 'primary'];
 
-/** A client host since its last boot. */
+/** A client machine since its last boot. */
 interface ClientHost {
   readonly host: Host<never>;
   /** Clients of the protocol, by the name of their kind. */
@@ -280,7 +280,7 @@ class SimulatedTestWorld implements TestWorld {
     this.#host.log(text);
   }
 
-  /** @throws TypeError if there is no such client host */
+  /** @throws TypeError if there is no such client machine */
   #clientHost(id: HostId): ClientHost {
     const client = this.#clientHosts.get(id);
     if (client !== undefined) return client;
@@ -298,7 +298,7 @@ class SimulatedTestWorld implements TestWorld {
     );
   }
 
-  /** Each client host has one client of each kind, until it restarts. */
+  /** Each client machine has one client of each kind, until it restarts. */
   #client<Client>({ host, clients }: ClientHost, kind: ClientKind<Client>): Client {
     const known = clients.get(kind.name);
     if (known !== undefined) return known as Client;
@@ -334,7 +334,7 @@ class SimulatedTestWorld implements TestWorld {
     return reply!;
   }
 
-  /** Runs a task in a turn of a client host. Rejects with `TimedOut` if the host is or goes down. */
+  /** Runs a task in a turn of a client machine. Rejects with `TimedOut` if the machine is or goes down. */
   #runOn<T>(id: HostId, what: string, task: (client: ClientHost) => T | Promise<T>): Promise<T> {
     const client = this.#clientHost(id);
     const { incarnation } = this.#context.world.machine(id);
@@ -357,7 +357,7 @@ class SimulatedTestWorld implements TestWorld {
     );
   }
 
-  /** Names what the body waits for until the promise settles. It must settle in a turn of the body's host. */
+  /** Names what the body waits for until the promise settles. It must settle in a turn of the body's machine. */
   async #wait<T>(promise: Promise<T>, what: string): Promise<T> {
     const wait: Wait = { what };
     this.#waits.add(wait);

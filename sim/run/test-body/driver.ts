@@ -1,4 +1,4 @@
-/** A driver controls a run in place of a workload. It has its own host, which no fault affects. */
+/** A driver controls a run in place of a workload. It has its own machine, which no fault affects. */
 import type { AnyProgram, Host, HostId } from '../../../protocols/host.ts';
 import type { OptionValues } from '../../../protocols/options.ts';
 import type { Protocol } from '../../../protocols/protocol.ts';
@@ -12,7 +12,7 @@ import type { World, WorldHost } from '../../world/world.ts';
 export const testCheck = 'test';
 
 export interface Driver {
-  /** Called when the driver's host boots. */
+  /** Called when the driver's machine boots. */
   start(host: Host<never>, context: DriverContext): void;
   /** Called whenever a client boots. */
   clientBooted(host: Host<never>): void;
@@ -37,7 +37,7 @@ export interface DriverContext {
   end(violation?: Violation): void;
 }
 
-/** The hosts of the clients and of the driver. */
+/** The machines of the clients and of the driver. */
 export function driverHosts(
   driver: Driver,
   clients: readonly HostId[],

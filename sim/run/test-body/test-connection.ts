@@ -1,7 +1,7 @@
-/** A stream as the body of a test uses it: with promises, which settle in turns of its own host. */
+/** A stream as the body of a test uses it: with promises, which settle in turns of its own machine. */
 import type { TestConnection } from './test-world.ts';
 
-/** @param run runs a task in a turn of the host with the stream */
+/** @param run runs a task in a turn of the machine with the stream */
 export function connectionOn(
   stream: NodeJS.ReadWriteStream,
   run: <T>(task: () => T | Promise<T>) => Promise<T>,

@@ -28,7 +28,7 @@ export class TestFaults {
     return { hosts: started.hosts, faults: [started.line.fault], heal: () => this.#faults.end(started) };
   }
 
-  /** Starts one fault for each host, so that each can end separately. */
+  /** Starts one fault for each machine, so that each can end separately. */
   injectEach(hosts: TestTargets, fault: (targets: string | readonly HostId[]) => TestFault): InjectedFault {
     const targets = this.targets(hosts);
     if (typeof targets === 'string') return this.inject(fault(targets));
@@ -42,7 +42,7 @@ export class TestFaults {
     };
   }
 
-  /** A single host becomes a list. Other words are the targets of scenario files. */
+  /** A single machine becomes a list. Other words are the targets of scenario files. */
   targets(hosts: TestTargets): string | HostId[] {
     if (typeof hosts !== 'string') return [...hosts];
     return this.#world.find(hosts) === undefined ? hosts : [hosts];
@@ -75,6 +75,6 @@ export class TestFaults {
       ...(damage !== undefined && { damage }),
     });
     if (started !== undefined) return started;
-    throw new TypeError(`there is no host that this ${data.fault.kind} fault could affect`);
+    throw new TypeError(`there is no machine that this ${data.fault.kind} fault could affect`);
   }
 }

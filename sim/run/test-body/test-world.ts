@@ -15,14 +15,14 @@ type Entry = NonNullable<ScenarioFile['faults']>[number];
 /** A fault as a scenario file writes it, without a time: `{ packet: { targets: 'minority', loss: '20%' }, for: '2s' }`. */
 export type TestFault = Omit<Entry, 'at' | 'every' | 'when' | 'after' | 'times'>;
 
-/** A host, a list of hosts, or targets as in scenario files: `leader`, `minority`, `one` and so on. */
+/** A machine, a list of machines, or targets as in scenario files: `leader`, `minority`, `one` and so on. */
 export type TestTargets = HostId | readonly HostId[];
 
 /** A fault that has started. */
 export interface InjectedFault {
-  /** The hosts it affects. */
+  /** The machines it affects. */
   readonly hosts: readonly HostId[];
-  /** What was started, with the hosts and values that were chosen. */
+  /** What was started, with the machines and values that were chosen. */
   readonly faults: readonly Fault[];
   /** Ends the fault. */
   heal(): void;
@@ -38,6 +38,8 @@ export interface TestConnection {
 }
 
 /**
+ * The cluster that the body of a test controls.
+ *
  * Only virtual time passes in a test body. It may await only promises that come from this object, and must not use real
  * time or randomness. Methods that inject faults have taken effect when they return.
  */
@@ -54,33 +56,33 @@ export interface TestWorld {
   readonly random: Random;
 
   /**
-   * The protocol's key-value client on a client host (default `c1`). Its operations are recorded in `history`. Its methods
-   * reject like those of `KvClient`, and with `TimedOut` if the host is killed.
-   * @throws TypeError if the protocol has no such client, or there is no such host
+   * The protocol's key-value client on a client machine (default `c1`). Its operations are recorded in `history`. Its methods
+   * reject like those of `KvClient`, and with `TimedOut` if the machine is killed.
+   * @throws TypeError if the protocol has no such client, or there is no such machine
    */
   client(id?: HostId): KvClient;
   /**
    * Runs a task with another client of the protocol: `await world.use(lockClients, ({ locks }) => locks.acquire('orders'))`.
    * Its operations are not recorded.
-   * @throws TypeError if the protocol has no such client, or there is no such host
+   * @throws TypeError if the protocol has no such client, or there is no such machine
    */
   use<Client, T>(kind: ClientKind<Client>, task: (client: Client) => T | Promise<T>, id?: HostId): Promise<T>;
-  /** Runs a task on a client host, for instance with a client library of your own. */
+  /** Runs a task on a client machine, for instance with a client library of your own. */
   on<T>(id: HostId, task: (host: Host<never>) => T | Promise<T>): Promise<T>;
-  /** Runs a task on a client host, and records it in `history` as the operation `question`. */
+  /** Runs a task on a client machine, and records it in `history` as the operation `question`. */
   operate(question: Question, task: (host: Host<never>) => Promise<Reply>, id?: HostId): Promise<Reply>;
 
   /**
-   * Sends a request to a program from a client host (default `c1`), and resolves when the whole response has arrived.
+   * Sends a request to a program from a client machine (default `c1`), and resolves when the whole response has arrived.
    * @throws TypeError there is no response: its `cause` says why
    */
   fetch(url: string, init?: RequestInit, id?: HostId): Promise<Response>;
-  /** Opens a connection from a client host (default `c1`) to a port of a machine. */
+  /** Opens a connection from a client machine (default `c1`) to a port of a machine. */
   connect(port: number, machine: HostId, id?: HostId): Promise<TestConnection>;
 
   sleep(time: VirtualTime): Promise<void>;
   /**
-   * Waits until a condition is true. It is evaluated after every turn of every host.
+   * Waits until a condition is true. It is evaluated after every turn of every machine.
    * @throws Error if the condition is not true within the given time (default 10 s); `what` names it in the message
    */
   until(
@@ -93,7 +95,7 @@ export interface TestWorld {
    * @throws Error if there is none within the given time (default 10 s)
    */
   leader(options?: { readonly within?: VirtualTime }): Promise<HostId>;
-  /** The state that a host exposes, which changes during the run; undefined if it is down or exposes none. */
+  /** The state that a machine exposes, which changes during the run; undefined if it is down or exposes none. */
   exposed<V extends object = Record<string, unknown>>(id: HostId): V | undefined;
   /**
    * What an ordinary program has printed so far, line by line, including what it printed before it was restarted:
@@ -102,21 +104,21 @@ export interface TestWorld {
   machine(id: HostId): Output;
   isUp(id: HostId): boolean;
 
-  /** Kills hosts. `storage` says what happens to their disks; the default is `lose-unsynced`. */
+  /** Kills machines. `storage` says what happens to their disks; the default is `lose-unsynced`. */
   kill(hosts: TestTargets, options?: { readonly storage?: Storage }): InjectedFault;
-  /** Boots hosts that are down. */
+  /** Boots machines that are down. */
   restart(hosts: HostId | readonly HostId[]): void;
   /** Partitions the network into groups, or as in scenario files: `halves`, `{ isolate: 'leader' }` and so on. */
   partition(shape: readonly (readonly HostId[])[] | Entry['partition']): InjectedFault;
-  /** Cuts hosts off from all other servers and from each other. */
+  /** Cuts machines off from all other servers and from each other. */
   isolate(hosts: TestTargets): InjectedFault;
   pause(hosts: TestTargets): InjectedFault;
   /**
    * Starts any fault that scenario files can contain.
-   * @throws TypeError if the fault is invalid, or there is no host that it could affect
+   * @throws TypeError if the fault is invalid, or there is no machine that it could affect
    */
   fault(fault: TestFault): InjectedFault;
-  /** Ends all faults, and boots all hosts that are down. */
+  /** Ends all faults, and boots all machines that are down. */
   heal(): void;
   /** Adds a line to the counterexample of the run. */
   note(text: string): void;

@@ -109,7 +109,7 @@ async function judged(job: JudgingJob, progress: Float64Array): Promise<Judged> 
 const operationsTwiceMax = 100_000;
 
 /**
- * The first answer on a broken key, if it explains the violations as the value that was there from the start: it is
+ * The first answer on a key with a violation, if it explains the violations as the value that was there from the start: it is
  * easy to forget `--initial 0`.
  */
 function initialFor(

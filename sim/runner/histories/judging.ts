@@ -109,7 +109,7 @@ async function judgeInWorker(
         result = reply;
       },
       watchdogMs: Number.POSITIVE_INFINITY,
-      onLost: (_, { cause, error }) => {
+      onAborted: (_, { cause, error }) => {
         if (cause === 'memory') return unfinished('memory');
         throw new WorkerError('work', error);
       },
@@ -168,6 +168,6 @@ function unfinishedAt(
 /** The progress as a sentence. */
 function soFar({ phase, operations, judged, violations }: JudgingProgress): string {
   if (phase === 'reading') return `${operations} operations were read, and none was judged`;
-  const found = violations === 0 ? 'no violation was found' : `${violations} keys are broken`;
+  const found = violations === 0 ? 'no violation was found' : `${violations} keys have violations`;
   return `${judged} of ${operations} operations were judged, and ${found}`;
 }

@@ -33,9 +33,9 @@ export interface MutationProgress {
   readonly caught: number;
 }
 
-/** A scenario that does not hold even without mutants. */
-interface Flawed {
-  readonly flawed: Loaded;
+/** A scenario that does not pass even without mutants. */
+interface FailingScenario {
+  readonly failing: Loaded;
   readonly verdict: 'failed' | 'inconclusive';
 }
 
@@ -58,7 +58,7 @@ export async function mutateModule(
     mutantBudgetMs = Number.POSITIVE_INFINITY,
     onProgress,
   }: MutationOptions,
-): Promise<Mutation | Flawed | undefined> {
+): Promise<Mutation | FailingScenario | undefined> {
   const { mutants, instance } = await loadModule(module, { plant: plantMutants });
   if (instance === undefined) return undefined;
   const isWanted = (mutant: number) => mutants[mutant]!.file.includes(file);
@@ -84,7 +84,7 @@ export async function mutateModule(
         events += outcome.events;
         onProgress({ done, total, events, caught: caught.size });
       },
-      onLost: (index, loss) => ({ outcome: abortedOutcome(jobs[index]!.seed, loss, loaded) }),
+      onAborted: (index, abort) => ({ outcome: abortedOutcome(jobs[index]!.seed, abort, loaded) }),
     });
   };
   try {
@@ -100,7 +100,7 @@ export async function mutateModule(
       await run(loaded, jobs, executed, (outcome, { seed }) => without.set(seed, outcome));
       if (signal.aborted) break;
       const { verdict } = judgeSweep(loaded.scenario, [...without.values()]);
-      if (verdict !== 'passed') return { flawed: loaded, verdict };
+      if (verdict !== 'passed') return { failing: loaded, verdict };
     }
     const isMeasured = !signal.aborted;
     const seedsMax = Math.max(...subjects.map(({ seeds }) => seeds.length));
@@ -147,9 +147,9 @@ export async function mutateModule(
       if (runs.length === 0) return 'not executed';
       if (runs.some(({ outcomes }) => outcomes[mutant]!.length === 0)) return 'inconclusive';
       const isComplete = !isCutShort(mutant);
-      const isHeld = ({ loaded, outcomes }: (typeof plans)[number]) =>
+      const hasPassed = ({ loaded, outcomes }: (typeof plans)[number]) =>
         judgeSweep(loaded.scenario, outcomes[mutant]!).verdict === 'passed';
-      if (isComplete && !runs.every(isHeld)) return 'caught';
+      if (isComplete && !runs.every(hasPassed)) return 'caught';
       const isSame = runs.every(({ without, outcomes }) =>
         outcomes[mutant]!.every(({ seed, fingerprint }) => without.get(seed)?.fingerprint === fingerprint),
       );

@@ -125,8 +125,8 @@ async function resultsOf(
       onResult: (place, result) => {
         results[place] = result;
       },
-      onLost: (place, loss) => ({
-        outcome: abortedOutcome(jobs[place]!.seed, loss, loaded),
+      onAborted: (place, abort) => ({
+        outcome: abortedOutcome(jobs[place]!.seed, abort, loaded),
       }),
       ...(watchdogMs !== undefined && { watchdogMs }),
     });
