@@ -1,4 +1,4 @@
-/** The output of `skerry compare`: how several implementations do with each kind of fault. */
+/** The output of `skerry analyze compare`: how several implementations do with each kind of fault. */
 import type { ComparisonRow } from '../sim/index.ts';
 import { counted, percent, virtual } from './numbers.ts';
 import { withoutLineBreaks } from './printable.ts';
@@ -63,11 +63,11 @@ const amount = (value: number | null): string =>
 
 /** `yes`, or what was violated in how many seeds. */
 function formatVerdict(
-  { seeds, unknown }: ComparisonRow,
+  { seeds, inconclusive }: ComparisonRow,
   violated: Readonly<Record<string, number>>,
 ): string {
   const checks = Object.entries(violated).sort(([, left], [, right]) => right - left);
   if (checks.length > 0)
     return `no: ${checks.map(([check, count]) => `${spoken(check)} ${count}/${seeds}`).join(', ')}`;
-  return unknown * 2 > seeds ? `unknown in ${counted(unknown, 'seed')}` : 'yes';
+  return inconclusive * 2 > seeds ? `inconclusive in ${counted(inconclusive, 'seed')}` : 'yes';
 }

@@ -1,4 +1,4 @@
-/** The output of `skerry drive`: text and JSON. */
+/** The output of `skerry cluster drive`: text and JSON. */
 import type { Availability } from '../sim/index.ts';
 import { counted, duration, grouped } from './numbers.ts';
 import { withoutLineBreaks } from './printable.ts';

@@ -30,7 +30,7 @@ export const reporters: ReadonlyMap<string, Reporter> = new Map(
   ].map((reporter) => [reporter.name, reporter]),
 );
 
-export { type Ablation, ablationJson, ablationText } from './ablation.ts';
+export { ablationText } from './ablation.ts';
 export { adviceFor } from './advice.ts';
 export {
   type CheckReport,

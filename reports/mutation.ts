@@ -1,4 +1,4 @@
-/** The output of `skerry mutate`: which planted bugs no check noticed, and what would show them. */
+/** The output of `skerry analyze mutate`: which planted bugs no check noticed, and what would show them. */
 import type { JudgedMutant, Mutation, MutationKind } from '../sim/index.ts';
 import { counted, grouped } from './numbers.ts';
 import { withoutLineBreaks } from './printable.ts';

@@ -50,7 +50,7 @@ export function reference({ schema, faults }: ReferenceOf): string {
     '<!-- Generated from the schema of scenario files by `npm run docs`. -->',
     '',
     'A scenario file is YAML with the keys below. Only `schema`, `name` and `protocol` are required. Durations,',
-    'probabilities and so on are written as described under [Values](#values). `skerry validate` checks a file and shows',
+    'probabilities and so on are written as described under [Values](#values). `skerry run --dry-run` checks a file and shows',
     'the line of each problem. `schema.json` in the package is a JSON Schema for editors.',
     '',
     '```yaml',

@@ -49,7 +49,7 @@ export function notShrunkLines(obstacle: ShrinkObstacle, scenario: string, seed:
       return [
         `seed ${seed} could not be shrunk: with its faults and operations written out one by one, the run is a different one`,
         `  To see the whole run: skerry replay ${words} --no-shrink`,
-        `  To learn which kinds of faults it needs: skerry ablate ${scenario}`,
+        `  To learn which kinds of faults it needs: skerry analyze compare --ablate ${scenario}`,
       ];
     case 'not-deterministic':
       return [

@@ -1,5 +1,5 @@
 /** Everything built in that scenario files can name. To add a protocol family, list its folder here. */
-import type { Catalogue } from '../sim/index.ts';
+import type { Catalogue, Module } from '../sim/index.ts';
 import { createCatalogue } from '../sim/scenario/catalogue.ts';
 import * as caching from './caching/index.ts';
 import * as clocks from './clocks/index.ts';
@@ -23,7 +23,8 @@ import * as shards from './shards/index.ts';
 import * as traffic from './traffic/index.ts';
 import * as transactions from './transactions/index.ts';
 
-export const catalogue: Catalogue = createCatalogue(
+/** By the names of their folders. */
+export const families: Readonly<Record<string, Module>> = {
   general,
   raft,
   pbft,
@@ -45,4 +46,6 @@ export const catalogue: Catalogue = createCatalogue(
   maelstrom,
   programs,
   faults,
-);
+};
+
+export const catalogue: Catalogue = createCatalogue(...Object.values(families));

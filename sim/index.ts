@@ -42,6 +42,7 @@ export { type RunOptions, type RunSettings, simulate } from './search/simulate.t
 export { alternativesOf, faultFreeSeed } from './search/strategies/fault-free.ts';
 export { judgeSweep } from './search/sweep.ts';
 export type * from './search/sweep-result.ts';
+export type { Variant } from './search/variants.ts';
 export { epochUs } from './world/clock.ts';
 export type { FaultFacts, TraceEvent, TraceEventOf } from './world/events.ts';
 export type { OperatorView } from './world/membership.ts';

@@ -32,7 +32,7 @@ function readsIn(history: History): { readonly read: Operation; readonly missed:
   });
 }
 
-/** Always holds: it only measures, for `skerry compare`. */
+/** Always holds: it only measures, for `skerry analyze compare`. */
 export const outdated: Check = {
   name: 'outdated',
   about:

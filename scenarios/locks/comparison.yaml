@@ -2,7 +2,7 @@ schema: 1
 name: one lock, six clients
 about: >
   Six clients want the same lock, write to the resource that it guards, and release it, while servers and clients
-  fail. skerry compare runs it with several protocols: it fits all of them, and each has its usual number of servers.
+  fail. skerry analyze compare runs it with several protocols: it fits all of them, and each has its usual number of servers.
 protocol: locks/raft
 options: { ttl: 800ms, ttlMax: 800ms, acquireTimeout: 3s, retryDelay: 20ms, callTimeout: 60ms }
 duration: 10s

@@ -1,7 +1,7 @@
 schema: 1
 name: the price of a partition
 about: >
-  For skerry compare. Three times, one of three servers and client c1 are cut off from the others and c2 for two seconds. The clocks of
+  For skerry analyze compare. Three times, one of three servers and client c1 are cut off from the others and c2 for two seconds. The clocks of
   the servers differ by up to 200 ms. Depending on the strategy, clients are refused, or read old data.
 protocol: replication/cap
 nodes: 3

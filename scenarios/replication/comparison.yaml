@@ -1,7 +1,7 @@
 schema: 1
 name: the price of consistency
 about: >
-  Clients of a replicated store while partitions and crashes come and go, for skerry compare. Reads are older than they should be, or
+  Clients of a replicated store while partitions and crashes come and go, for skerry analyze compare. Reads are older than they should be, or
   requests fail, depending on the protocol and its options.
 protocol: replication/leaderless
 nodes: 3

@@ -1,7 +1,7 @@
 schema: 1
 name: orders, executed in different ways
 about: >
-  Customers place orders while services and coordinators crash and are cut off. skerry compare runs it with several
+  Customers place orders while services and coordinators crash and are cut off. skerry analyze compare runs it with several
   protocols: it fits all of them.
 protocol: transactions/order
 options: { stock: 2000, openingBalance: 20000, requestTimeout: 5s }

@@ -1,6 +1,6 @@
 /** Parses option values. Errors say what was expected. */
 import { cpus } from 'node:os';
-import { hintFor, nearest } from '../scenario/nearest.ts';
+import { nearest } from '../scenario/nearest.ts';
 import { parseDuration } from '../scenario/units.ts';
 import type { SeedChoice, Shard } from '../search/seeds.ts';
 import { commitVariables, currentCommit } from './commit.ts';
@@ -15,12 +15,6 @@ const seedsMax = 10_000_000;
 const jobsMax = 1024;
 
 export function seedChoice(seed: string | undefined, seeds: string | undefined): SeedChoice {
-  if (seed !== undefined && seeds !== undefined) {
-    throw new UsageError(
-      '--seed and --seeds exclude each other',
-      'Give --seed 42 for one seed or --seeds 1..500 for many.',
-    );
-  }
   if (seed !== undefined) return { kind: 'one', seed };
   return seeds === undefined ? { kind: 'range', from: 1, to: seedsDefault } : seedRange(seeds);
 }
@@ -97,8 +91,8 @@ export function milliseconds(option: string, text: string | undefined): number |
     const { message, hint } = read.problem;
     throw new UsageError(`--${option}: ${message}`, hint && sentence(hint));
   }
-  if (read.value === 0)
-    throw new UsageError(`--${option} ${text} leaves no time`, `For example: --${option} 60s`);
+  const typed = `--${option}${option.includes(' ') ? '=' : ' '}`;
+  if (read.value === 0) throw new UsageError(`${typed}${text} leaves no time`, `For example: ${typed}60s`);
   return read.value / 1000;
 }
 
@@ -134,21 +128,6 @@ export function reporting(asked: readonly string[], known: readonly string[]): R
   return { printed: printed.size === 0 ? ['default'] : [...printed], files };
 }
 
-/** Scenarios whose name contains the text, ignoring case. */
-export function named<T extends { readonly name: string }>(
-  scenarios: readonly T[],
-  filter: string | undefined,
-): readonly T[] {
-  if (filter === undefined) return scenarios;
-  const chosen = scenarios.filter(({ name }) => name.toLowerCase().includes(filter.toLowerCase()));
-  if (chosen.length > 0) return chosen;
-  const names = scenarios.map(({ name }) => name);
-  throw new UsageError(
-    `-t ${quoted(filter)} matches none of ${names.length} scenarios`,
-    sentence(hintFor(filter, names) ?? ''),
-  );
-}
-
 /** `Did you mean "x"?`, if a name is similar. */
 export function near(name: string, known: readonly string[]): string | undefined {
   const similar = nearest(name, known);
@@ -162,14 +141,3 @@ export const sentence = (text: string): string =>
     : `${text[0]!.toUpperCase()}${text.slice(1)}${/[.?!:]$/.test(text) || /\d[a-z]*$/.test(text) ? '' : '.'}`;
 
 export const quoted = (text: string): string => JSON.stringify(text);
-
-/** Whether a command whose only reporters are `default` and `json` prints JSON. */
-export function wantsJson(reporter = 'default'): boolean {
-  const known = ['default', 'json'];
-  if (known.includes(reporter)) return reporter === 'json';
-  throw new UsageError(
-    `there is no reporter ${quoted(reporter)} for this command`,
-    near(reporter, known),
-    `Reporters: ${known.join(', ')}.`,
-  );
-}

@@ -1,4 +1,4 @@
-/** `skerry bisect`: finds the commit that introduced a failure, in a worktree of its own. */
+/** `skerry analyze bisect`: finds the commit that introduced a failure, in a worktree of its own. */
 import { execFile, spawn } from 'node:child_process';
 import { cpSync, existsSync, mkdtempSync, realpathSync, rmSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -17,7 +17,7 @@ import { fileTrouble, UsageError } from './usage-error.ts';
 const seedsDefault = '20';
 
 export const bisect: Command = {
-  name: 'bisect',
+  name: 'analyze bisect',
   takes: '<failure.json | regression.yaml>',
   options: {
     good: { value: 'COMMIT', about: 'A commit without the bug', example: 'v1' },
@@ -28,7 +28,9 @@ export const bisect: Command = {
       example: '200',
     },
   },
-  examples: [['skerry bisect regressions/lost-vote.yaml --good v1', 'which commit since v1 lost the vote?']],
+  examples: [
+    ['skerry analyze bisect regressions/lost-vote.yaml --good v1', 'which commit since v1 lost the vote?'],
+  ],
   details: `Runs the failure on the commits between the two, as git bisect does, in a temporary worktree: your own files stay as they \
 are. The packages in node_modules are those installed now. Commits that cannot run it are skipped.
 Exit codes: 0 found, 1 not found, 64 bad arguments, 130 interrupted.`,
@@ -42,7 +44,7 @@ async function bisectCommand(given: ParsedArgs, { terminal, signal }: Session): 
   if (file === undefined || good === undefined) {
     const what =
       file === undefined ? 'no failure file was named' : '--good is missing: a commit without the bug';
-    throw new UsageError(what, 'For example: skerry bisect regressions/lost-vote.yaml --good v1');
+    throw new UsageError(what, 'For example: skerry analyze bisect regressions/lost-vote.yaml --good v1');
   }
   const isFailureFile = /\.json$/i.test(file);
   const { protocol, machines } = await programsIn(file, isFailureFile);

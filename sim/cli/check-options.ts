@@ -16,7 +16,11 @@ export function checkerOptions(): Record<string, OptionSpec> {
   for (const { options } of checkers.values()) {
     for (const [name, option] of Object.entries(options)) {
       const about = `${checkerOptionText(option)} (${takersOf(name)})`;
-      specs[dashed(name)] ??= option.type === 'flag' ? { about } : { about, ...operandOf(option) };
+      specs[dashed(name)] ??= {
+        about,
+        group: 'Options of checkers',
+        ...(option.type !== 'flag' && operandOf(option)),
+      };
     }
   }
   return specs;
@@ -43,7 +47,7 @@ function takersOf(name: string): string {
 
 /**
  * The given options of a checker, by name.
- * @throws Mistake if an option belongs to other checkers, or has an invalid value
+ * @throws UsageError if an option belongs to other checkers, or has an invalid value
  */
 export function givenOptions(
   given: ParsedArgs,
@@ -53,8 +57,7 @@ export function givenOptions(
   const known = new Set([...checkers.values()].flatMap((one) => Object.keys(one.options)));
   for (const name of known) {
     const flag = dashed(name);
-    const isGiven = given.flag(flag) || given.list(flag).length > 0;
-    if (!isGiven) continue;
+    if (!given.flag(flag)) continue;
     const option = Object.hasOwn(options, name) ? options[name] : undefined;
     if (option === undefined) {
       const own = Object.keys(options).map((one) => `--${dashed(one)}`);

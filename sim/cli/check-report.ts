@@ -11,7 +11,7 @@ import { UsageError } from './usage-error.ts';
 
 /**
  * A checker by name, or one for the model in a module.
- * @throws Mistake there is no such checker, or the module cannot be loaded
+ * @throws UsageError there is no such checker, or the module cannot be loaded
  */
 export async function checkerGiven(name: string): Promise<Checker> {
   if (checkers.has(name) || !isModelFile(name)) return checkerNamed(name);
@@ -21,7 +21,7 @@ export async function checkerGiven(name: string): Promise<Checker> {
   });
 }
 
-/** @throws Mistake there is no such checker */
+/** @throws UsageError there is no such checker */
 export function checkerNamed(name: string): Checker {
   const checker = checkers.get(name);
   if (checker !== undefined) return checker;
@@ -29,7 +29,7 @@ export function checkerNamed(name: string): Checker {
   throw new UsageError(`there is no model ${quoted(name)}`, near(name, names), `Models: ${names.join(', ')}`);
 }
 
-/** @throws Mistake the history is invalid, or the checker does not understand it */
+/** @throws UsageError the history is invalid, or the checker does not understand it */
 export function refuse({ file, findings, findingCount, complaints }: Judged): void {
   const lines =
     findingCount > 0

@@ -9,7 +9,7 @@ import { writeWhole } from '../loader/whole-file.ts';
 import { HistoryFileError } from '../runner/histories/files.ts';
 import type { Judged } from '../runner/histories/judged.ts';
 import { judgeFile } from '../runner/histories/judging.ts';
-import { milliseconds, near, quoted, reporting, sentence, shellWord } from './arguments.ts';
+import { milliseconds, reporting, sentence, shellWord } from './arguments.ts';
 import { checkerOptions, givenOptions, sameSettings } from './check-options.ts';
 import { CheckProgress } from './check-progress.ts';
 import { buildReport, checkerGiven, refuse } from './check-report.ts';
@@ -18,6 +18,7 @@ import { codeOfVerdict, type ExitCode } from './exit.ts';
 import { fileTrouble, UsageError } from './usage-error.ts';
 
 const reporterNames = ['default', 'json'];
+const formatNames = ['auto', ...formats.keys()];
 
 export const check: Command = {
   name: 'check',
@@ -25,19 +26,23 @@ export const check: Command = {
   options: {
     model: {
       value: 'M',
-      about: 'The model or checker; see below. Or a module that exports a model of your own: ./bank.ts',
+      about: 'A model or checker, or a module that exports your own: ./bank.ts',
       example: 'kv',
     },
     format: {
       value: 'NAME',
-      about: `auto (by its content), ${[...formats].map(([name, { about }]) => `${name} (${about})`).join(', ')}`,
+      about: `${formatNames.join(', ')}. Default: auto, by its content`,
       example: 'json-lines',
+      choices: formatNames,
     },
-    independent: { about: 'Values of an EDN history are [key value], as of jepsen.independent' },
+    independent: {
+      about: 'Values of an EDN history are [key value], as in jepsen.independent',
+      conflicts: ['no-independent'],
+    },
     'no-independent': { about: 'Values of an EDN history are plain pairs' },
     budget: {
       value: 'TIME|STEPS',
-      about: 'Longest time, or most steps; after that the verdict is unknown',
+      about: 'Longest time, or most steps; after that the verdict is inconclusive',
       example: '60s',
     },
     core: {
@@ -49,8 +54,7 @@ export const check: Command = {
     ...checkerOptions(),
     reporter: {
       value: 'NAME[:PATH]',
-      about:
-        'default: for people; json: one JSON object. With a path, it is written to that file; may be repeated',
+      about: 'What to print, or to write to a file: default, json',
       example: 'json:report.json',
       repeatable: true,
     },
@@ -64,17 +68,11 @@ export const check: Command = {
       'transactions, as Elle judges them',
     ],
   ],
-  details: `Models and other checkers (skerry show <name> describes one in detail):\n${checkerList()}\n
-Exit codes: 0 the history is correct, 1 it is not, 2 unknown, 64 bad arguments or an unreadable history, \
-70 internal error, 130 interrupted.`,
+  details: `Models and other checkers: ${[...checkers.keys()].join(', ')}. skerry list models describes them.
+
+Exit codes: 0 passed, 1 failed, 2 inconclusive, 64 bad arguments or history, 70 internal error, 130 interrupted.`,
   run: checkCommand,
 };
-
-/** All checkers, one per line, for the help page. */
-function checkerList(): string {
-  const width = Math.max(...[...checkers.keys()].map((name) => name.length));
-  return [...checkers.values()].map(({ name, about }) => `  ${name.padEnd(width)}  ${about}`).join('\n');
-}
 
 async function checkCommand(given: ParsedArgs, session: Session): Promise<ExitCode> {
   given.atMost(1);
@@ -84,7 +82,7 @@ async function checkCommand(given: ParsedArgs, session: Session): Promise<ExitCo
   }
   const model = given.text('model');
   const checker = model === undefined ? undefined : await checkerGiven(model);
-  const format = formatNamed(given.text('format'));
+  const format = given.text('format') === 'auto' ? undefined : given.text('format');
   const options = checker === undefined ? {} : givenOptions(given, checker);
   const output = reporting(given.list('reporter'), reporterNames);
   const startMs = performance.now();
@@ -94,7 +92,8 @@ async function checkCommand(given: ParsedArgs, session: Session): Promise<ExitCo
     ...(model !== undefined && { checker: model }),
     options,
     ...(format !== undefined && { format }),
-    ...(isIndependent(given) !== undefined && { independent: isIndependent(given) }),
+    ...(given.flag('independent') && { independent: true }),
+    ...(given.flag('no-independent') && { independent: false }),
     ...parseBudget(given.text('budget')),
     signal: session.signal,
     onStart: (current) => {
@@ -130,24 +129,6 @@ async function checkCommand(given: ParsedArgs, session: Session): Promise<ExitCo
   return codeOfVerdict(report.verdict);
 }
 
-function formatNamed(name: string | undefined): string | undefined {
-  if (name === undefined || name === 'auto') return undefined;
-  if (formats.has(name)) return name;
-  const names = ['auto', ...formats.keys()];
-  throw new UsageError(
-    `there is no format ${quoted(name)}`,
-    near(name, names),
-    `Formats: ${names.join(', ')}`,
-  );
-}
-
-function isIndependent(given: ParsedArgs): boolean | undefined {
-  const [yes, no] = [given.flag('independent'), given.flag('no-independent')];
-  if (yes && no)
-    throw new UsageError('--independent and --no-independent exclude each other', 'Give one of them.');
-  return yes ? true : no ? false : undefined;
-}
-
 function parseBudget(text: string | undefined): { steps?: number; budgetMs?: number } {
   if (text === undefined) return {};
   if (!/^\d+$/.test(text)) return { budgetMs: milliseconds('budget', text) };
@@ -169,11 +150,11 @@ function missingModel({ functions, operations }: Judged): UsageError {
   return new UsageError(
     '--model is missing: what should the history be checked against?',
     hint,
-    'skerry check --help explains them.',
+    'skerry list models describes them.',
   );
 }
 
-/** The next command after a verdict other than *held*. */
+/** The next command after a verdict other than *passed*. */
 function nextOf(
   { verdict, budget, violations }: CheckReport,
   given: ParsedArgs,

@@ -1,6 +1,6 @@
 /** Parses the addresses, names and options of real servers. */
 
-import { type OptionTable, type OptionValues, type Protocol, roleOf } from '../index.ts';
+import { type NamedRole, type OptionTable, type OptionValues, type Protocol, roleOf } from '../index.ts';
 import { ModuleError } from '../loader/module-error.ts';
 import { type Chosen, chooseProtocol, optionValues } from '../real/protocol.ts';
 import { quoted, sentence } from './arguments.ts';
@@ -13,7 +13,7 @@ export interface Address {
 
 /**
  * @param what the option: `--listen 7001`
- * @throws Mistake this is not an address
+ * @throws UsageError this is not an address
  */
 export function parseAddress(text: string, what: string): Address {
   const parts = /^(?:\[([\da-fA-F:.]+)\]|([^:\s[\]]+)):(\d{1,5})$/.exec(text);
@@ -24,19 +24,13 @@ export function parseAddress(text: string, what: string): Address {
   throw new UsageError(`${what}: ${quoted(text)} ${reason}`, `Write host:port, such as ${example}`);
 }
 
-/** `n1, n2 … (node)`: the names that the servers of a protocol may have. */
-export const namesOfRoles = ({ roles }: Protocol): string =>
-  Object.entries(roles)
-    .map(([name, { prefix }]) => `${prefix}1, ${prefix}2 … (${name})`)
-    .join(', ');
-
 /** The address as text. */
 export const addressText = ({ host, port }: Address): string =>
   `${host.includes(':') ? `[${host}]` : host}:${port}`;
 
 /**
  * Parses `n1=127.0.0.1:7001,n2=…`, in one or several arguments.
- * @throws Mistake a part is invalid, or a name or address occurs twice
+ * @throws UsageError a part is invalid, or a name or address occurs twice
  */
 export function parseAddresses(words: readonly string[], option: string): Record<string, string> {
   const addresses: Record<string, string> = {};
@@ -62,17 +56,27 @@ export function parseAddresses(words: readonly string[], option: string): Record
   return addresses;
 }
 
-/** @throws Mistake a name does not fit any role of the protocol */
-export function checkNames(protocol: Protocol, ids: readonly string[], option: string): void {
-  const stranger = ids.find((id) => roleOf(protocol, id) === undefined);
-  if (stranger === undefined) return;
+/** @throws UsageError the name does not fit any role of the protocol */
+export function roleFor(protocol: Protocol, id: string, option: string): NamedRole {
+  const role = roleOf(protocol, id);
+  if (role !== undefined) return role;
+  const names = Object.entries(protocol.roles).map(
+    ([name, { prefix }]) => `${prefix}1, ${prefix}2 … (${name})`,
+  );
   throw new UsageError(
-    `${option}: no role of ${protocol.name} has a host called ${quoted(stranger)}`,
-    `Its hosts are called ${namesOfRoles(protocol)}.`,
+    `${option}: no role of ${protocol.name} has a server called ${quoted(id)}`,
+    `Its servers are called ${names.join(', ')}.`,
   );
 }
 
-/** @throws Mistake there is no such protocol, or its module cannot be loaded */
+/** The addresses in `--servers`, by name. */
+export function parseServers(protocol: Protocol, words: readonly string[]): Record<string, string> {
+  const servers = parseAddresses(words, '--servers');
+  for (const id of Object.keys(servers)) roleFor(protocol, id, '--servers');
+  return servers;
+}
+
+/** @throws UsageError there is no such protocol, or its module cannot be loaded */
 export async function protocolNamed(name: string | undefined, usage: string): Promise<Chosen> {
   if (name === undefined) {
     throw new UsageError(
@@ -92,19 +96,22 @@ export async function protocolNamed(name: string | undefined, usage: string): Pr
   );
 }
 
-/** @throws Mistake there is no such option, or the value is invalid */
+/**
+ * Reads the values of `--set`.
+ * @param owner what `skerry list` calls the protocol or workload that has the options: `protocols raft`
+ * @throws UsageError there is no such option, or the value is invalid
+ */
 export function parseOptionValues(
   words: readonly string[],
   table: OptionTable,
-  option: string,
-  about: string,
+  owner: string,
   defaults: OptionValues = {},
 ): OptionValues {
   const read = optionValues(words, table, defaults);
   if (read.ok) return read.values;
   throw new UsageError(
-    `${option}: ${read.message}`,
+    `--set: ${read.message}`,
     read.hint && sentence(read.hint),
-    `${about} explains them.`,
+    `skerry list ${owner} explains them.`,
   );
 }

@@ -1,9 +1,11 @@
 /** What a command is, and the arguments it receives. */
+import { near, quoted } from './arguments.ts';
 import type { ExitCode } from './exit.ts';
 import type { Terminal } from './terminal.ts';
 import { UsageError } from './usage-error.ts';
 
 export interface Command {
+  /** As it is typed: `cluster serve`. */
   readonly name: string;
   /** Its operands in the usage line: `<scenario.yaml|folder …>`. */
   readonly takes: string;
@@ -11,6 +13,8 @@ export interface Command {
   readonly examples: readonly (readonly [command: string, about: string])[];
   /** Text below the examples in its help. */
   readonly details?: string;
+  /** It runs until it is stopped, so an interrupt is its normal end. */
+  readonly isService?: boolean;
   /** Names that its operands may have, besides files; for shell completion. */
   operands?(): Promise<readonly string[]>;
   run(given: ParsedArgs, session: Session): Promise<ExitCode>;
@@ -23,7 +27,16 @@ export interface OptionSpec {
   readonly short?: string;
   /** A value to suggest when it is missing. */
   readonly example?: string;
+  /** Whether the help says that it may be repeated. */
   readonly repeatable?: boolean;
+  /** The only values that it takes. */
+  readonly choices?: readonly string[];
+  /** `--budget shrink=30s` sets the part `shrink`, which is read as the option `budget shrink`. */
+  readonly parts?: readonly string[];
+  /** Options that cannot be given with it. */
+  readonly conflicts?: readonly string[];
+  /** Its heading in the help. Default: Options. */
+  readonly group?: string;
   readonly hidden?: boolean;
 }
 
@@ -38,9 +51,9 @@ export interface Session {
 export class ParsedArgs {
   readonly positional: readonly string[];
   readonly #command: Command;
-  readonly #values: ReadonlyMap<string, readonly string[]>;
+  readonly #values = new Map<string, readonly string[]>();
 
-  /** @param values of the options; a flag has none, and a missing value is empty */
+  /** @param values of the options that were given; that of a flag is `true` */
   constructor(
     command: Command,
     positional: readonly string[],
@@ -48,7 +61,12 @@ export class ParsedArgs {
   ) {
     this.#command = command;
     this.positional = positional;
-    this.#values = values;
+    for (const [name, texts] of values) {
+      for (const text of texts) {
+        const [key, value] = partOf(command, name, text);
+        this.#values.set(key, [...(this.#values.get(key) ?? []), value]);
+      }
+    }
   }
 
   flag(name: string): boolean {
@@ -58,7 +76,7 @@ export class ParsedArgs {
   /** All values of a repeatable option, in order. */
   list(name: string): readonly string[] {
     const values = this.#values.get(name) ?? [];
-    if (values.includes('')) throw this.#empty(name);
+    if (values.includes('')) throw missingValue(this.#command, name);
     return values;
   }
 
@@ -74,7 +92,7 @@ export class ParsedArgs {
     return values[0];
   }
 
-  /** @throws Mistake if there are more than `most` positional arguments */
+  /** @throws UsageError if there are more than `most` positional arguments */
   atMost(most: number): void {
     const extra = this.positional[most];
     if (extra === undefined) return;
@@ -101,9 +119,22 @@ export class ParsedArgs {
       new Map(values.filter(([name]) => Object.hasOwn(command.options, name))),
     );
   }
+}
 
-  #empty(name: string): UsageError {
-    const { value = 'a value', example } = this.#command.options[name] ?? {};
-    return new UsageError(`--${name} needs ${value}`, example && `For example: --${name} ${example}`);
-  }
+function partOf({ options }: Command, name: string, text: string): readonly [key: string, value: string] {
+  const parts = options[name]?.parts;
+  const [, part, value = ''] = /^(\w+)=(.+)$/.exec(text) ?? [];
+  if (parts === undefined || part === undefined) return [name, text];
+  if (parts.includes(part)) return [`${name} ${part}`, value];
+  throw new UsageError(
+    `--${name} has no part ${quoted(part)}`,
+    near(part, parts),
+    `Its parts: ${parts.join(', ')}`,
+  );
+}
+
+/** The error for an option that was given without its value. */
+export function missingValue({ options }: Command, name: string): UsageError {
+  const { value = 'a value', example } = options[name] ?? {};
+  return new UsageError(`--${name} needs ${value}`, example && `For example: --${name} ${example}`);
 }

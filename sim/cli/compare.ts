@@ -1,56 +1,56 @@
-/** `skerry compare`: how protocols, or the values of an option, do with each kind of fault. */
-import { comparisonText } from '../../reports/index.ts';
-import { byFault, type ComparisonRow, comparisonRow } from '../index.ts';
+/** `skerry analyze compare`: how protocols, or the values of an option, do with each kind of fault, or without it. */
+import { ablationText, comparisonText } from '../../reports/index.ts';
+import { ablationOf, byFault, comparisonRow, type Outcome, type Variant, withoutEach } from '../index.ts';
 import { version } from '../installation.ts';
 import { sweep } from '../runner/engine.ts';
 import type { Loaded } from '../runner/load.ts';
 import { WorkerPool } from '../runner/worker-pool.ts';
 import { seedsOf } from '../search/seeds.ts';
-import { jobCount, seedChoice, seedsDefault, wantsJson } from './arguments.ts';
+import { jobCount, seedChoice, seedsDefault } from './arguments.ts';
 import { blamed } from './blame.ts';
 import type { Command, ParsedArgs, Session } from './command.ts';
 import { type ExitCode, exitCodes } from './exit.ts';
-import { Progress } from './progress.ts';
+import { jobsOption, jsonOption } from './options.ts';
+import { Progress, Tally } from './progress.ts';
 import { loadScenarios, scenarioNames, setOption } from './targets.ts';
 import { UsageError } from './usage-error.ts';
 
 export const compare: Command = {
-  name: 'compare',
+  name: 'analyze compare',
   takes: '<scenario.yaml|folder …>',
   operands: scenarioNames,
   options: {
     by: {
       value: 'KEY=A,B,…',
-      about:
-        'What to compare: the values of a key of the scenario; may be repeated, for all combinations that exist',
+      about: 'The values to compare; several keys give all combinations',
       example: 'protocol=locks/redlock,locks/raft',
       repeatable: true,
     },
-    operation: {
-      value: 'NAME',
-      about: 'Measure only operations of this name. Default: all',
-      example: 'acquire',
+    ablate: {
+      about: 'Leave out one kind of fault at a time, and show which kinds a failure needs',
+      conflicts: ['operation', 'clients'],
     },
-    clients: { about: 'Add a line for each client, for instance to see both sides of a partition' },
-    seeds: {
-      value: 'N|FROM..TO',
-      about: `How many seeds for each line, or which. Default: ${seedsDefault}`,
-      example: '100',
-    },
-    jobs: { value: 'N', about: 'How many runs at a time. Default: one per processor', example: '4' },
+    operation: { value: 'NAME', about: 'Measure only operations of this name', example: 'acquire' },
+    clients: { about: 'Add a line for each client, to see both sides of a partition' },
+    seeds: { value: 'N|FROM..TO', about: `Seeds for each line. Default: ${seedsDefault}`, example: '100' },
+    jobs: jobsOption,
     set: setOption,
-    reporter: { value: 'NAME', about: 'default: a table; json: one object with all lines', example: 'json' },
+    reporter: jsonOption,
   },
   examples: [
-    ['skerry compare locks/comparison --by protocol=locks/redlock,locks/raft', 'two protocols'],
-    ['skerry compare my.yaml --by options.copies=1,3', 'two values of an option'],
+    ['skerry analyze compare locks/comparison --by protocol=locks/redlock,locks/raft', 'two protocols'],
+    ['skerry analyze compare my.yaml --by options.copies=1,3', 'two values of an option'],
+    ['skerry analyze compare zoo/raft-forgets-vote --ablate --seeds 200', 'what it takes for a bug to show'],
   ],
-  details: `Each line is a sweep with one kind of fault: "none", the kinds in the scenario, and "all" together.
-safe: nothing happened that must never happen. live: everything happened in time that has to.
-served: the share of operations that succeeded within a second, while the fault was in force.
-messages: sent by all hosts, for each successful operation. syncs: data forced to disk, likewise.
-p50, p99: latencies of successful operations. Checks may add columns, such as order-isolation: see skerry show.
-Exit codes: 0 done, 64 bad arguments or scenario, 130 interrupted.`,
+  details: `Each line is a sweep with one kind of fault, with "none", or with "all". Columns:
+  safe  \tnothing happened that must never happen
+  live  \teverything that has to happen did so in time
+  served  \toperations that succeeded within a second, during the fault
+  messages  \tmessages for each successful operation
+  syncs  \twrites forced to disk, likewise
+  p50, p99  \tlatencies of successful operations
+
+The table is a measurement; skerry run gives a verdict. Exit codes: 0 done, 64 bad arguments or scenario, 130 interrupted.`,
   run: compareCommand,
 };
 
@@ -59,67 +59,88 @@ interface Subject {
   readonly loaded: Loaded;
 }
 
+/** One line of the table. */
+interface Trial extends Variant {
+  readonly subject: Subject;
+}
+
+type Swept = Trial & { readonly outcomes: readonly Outcome[] };
+
 async function compareCommand(given: ParsedArgs, session: Session): Promise<ExitCode> {
-  const isJson = wantsJson(given.text('reporter'));
+  const { terminal } = session;
+  const isJson = given.text('reporter') === 'json';
+  const subjects = await subjectsOf(given);
+  const variantsOf = given.flag('ablate') ? withoutEach : byFault;
+  const trials = subjects.flatMap((subject) =>
+    variantsOf(subject.loaded.scenario).map((variant) => ({ ...variant, subject })),
+  );
+  const print = (data: object, text: string): ExitCode => {
+    const printed = isJson ? JSON.stringify({ tool: 'skerry', version: version(), ...data }, null, 2) : text;
+    if (printed !== '') terminal.printText(printed);
+    return exitCodes.ok;
+  };
+  if (given.flag('ablate')) {
+    const swept = await sweepAll(trials, given, session);
+    const ablations = subjects.flatMap((subject) => {
+      const [baseline, ...others] = swept.filter((one) => one.subject === subject);
+      return baseline === undefined ? [] : [ablationOf(subject.name, baseline.outcomes, others)];
+    });
+    return print({ ablations }, ablations.map((ablation) => ablationText(ablation, terminal)).join('\n\n'));
+  }
+  const faults = trials.map(({ name }) => name);
+  trials.sort((left, right) => faults.indexOf(left.name) - faults.indexOf(right.name));
+  const rows = (await sweepAll(trials, given, session)).map(({ name, subject, outcomes }) =>
+    comparisonRow(name, subject.name, outcomes, subject.loaded.catalogue),
+  );
+  const meanings = meaningsOf(given, subjects);
+  const table = rows.length === 0 ? '' : comparisonText(rows, terminal, meanings, given.flag('clients'));
+  return print({ rows, meanings }, table);
+}
+
+/** After an interrupt, only the trials that are complete. */
+async function sweepAll(
+  trials: readonly Trial[],
+  given: ParsedArgs,
+  { terminal, signal }: Session,
+): Promise<Swept[]> {
   const choice = seedChoice(undefined, given.text('seeds'));
   const jobs = jobCount(given.text('jobs'));
   const operation = given.text('operation');
-  const { terminal, signal } = session;
-  const subjects = await subjectsOf(given);
-  const sweeps = subjects.flatMap(({ name, loaded }) =>
-    byFault(loaded.scenario).map(({ fault, scenario }) => ({ name, fault, loaded: { ...loaded, scenario } })),
-  );
-  const faults = [...new Set(sweeps.map(({ fault }) => fault))];
-  sweeps.sort((left, right) => faults.indexOf(left.fault) - faults.indexOf(right.fault));
-
-  const rows: ComparisonRow[] = [];
-  const startMs = performance.now();
+  // Measurements need plain seeds: search strategies would distort latencies and availability.
+  const seedsFor = ({ subject: { loaded } }: Trial) =>
+    seedsOf(choice, given.flag('ablate') ? loaded.scenario : { seeds: loaded.scenario.seeds });
+  const tally = new Tally(trials.reduce((sum, trial) => sum + seedsFor(trial).length, 0));
+  const swept: Swept[] = [];
   let title = '';
-  let [done, total, events, failures] = [0, 0, 0, 0];
   const progress = new Progress(terminal, () => ({
+    ...tally.standing(),
     scenario: title,
-    position: [rows.length + 1, sweeps.length],
-    done,
-    total,
-    events,
-    failures,
+    position: [swept.length + 1, trials.length],
     isFailureExpected: true,
-    elapsedMs: performance.now() - startMs,
   }));
   const pool = new WorkerPool();
   try {
-    for (const { name, fault, loaded } of sweeps) {
-      // Plain seeds: search strategies would distort latencies and availability.
-      const seeds = seedsOf(choice, { seeds: loaded.scenario.seeds });
-      title = `${name}, ${fault}`;
-      [done, total] = [0, seeds.length];
+    for (const trial of trials) {
+      title = `${trial.subject.name}, ${trial.name}`;
+      const loaded = { ...trial.subject.loaded, scenario: trial.scenario };
       const { outcomes } = await sweep(loaded, {
         pool,
         jobs,
-        seeds,
+        seeds: seedsFor(trial),
         signal,
         ...(operation !== undefined && { settings: { operation } }),
-        onOutcome: (outcome) => {
-          done += 1;
-          events += outcome.events;
-          if (outcome.verdict === 'failed') failures += 1;
-        },
+        onOutcome: (outcome) => tally.note(outcome),
       }).catch((error) => {
         throw blamed(error, loaded);
       });
       if (signal.aborted) break;
-      rows.push(comparisonRow(fault, name, outcomes, loaded.catalogue));
+      swept.push({ ...trial, outcomes });
     }
   } finally {
     progress.stop();
     await pool.close();
   }
-  const meanings = meaningsOf(given, subjects);
-  if (isJson)
-    terminal.printText(JSON.stringify({ tool: 'skerry', version: version(), rows, meanings }, null, 2));
-  else if (rows.length > 0)
-    terminal.printText(comparisonText(rows, terminal, meanings, given.flag('clients')));
-  return exitCodes.ok;
+  return swept;
 }
 
 /** What the compared values of options mean, as far as their protocols explain them. */
@@ -156,13 +177,13 @@ async function subjectsOf(given: ParsedArgs): Promise<readonly Subject[]> {
   );
   const subjects: Subject[] = [];
   const offered = new Set<string>();
-  const leftOut: { readonly settings: readonly string[]; readonly mistake: unknown }[] = [];
+  const leftOut: { readonly settings: readonly string[]; readonly error: unknown }[] = [];
   for (const settings of combinations) {
     let scenarios: readonly Loaded[];
     try {
       scenarios = await loadScenarios(given.positional, { set: [...given.list('set'), ...settings] });
-    } catch (mistake) {
-      leftOut.push({ settings, mistake });
+    } catch (error) {
+      leftOut.push({ settings, error });
       continue;
     }
     for (const setting of settings) offered.add(setting);
@@ -172,8 +193,8 @@ async function subjectsOf(given: ParsedArgs): Promise<readonly Subject[]> {
       subjects.push({ name: names.join(', '), loaded });
     }
   }
-  for (const { settings, mistake } of leftOut) {
-    if (!settings.every((setting) => offered.has(setting))) throw mistake;
+  for (const { settings, error } of leftOut) {
+    if (!settings.every((setting) => offered.has(setting))) throw error;
   }
   return subjects;
 }

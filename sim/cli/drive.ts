@@ -1,4 +1,4 @@
-/** `skerry drive`: runs the clients of a workload against real servers, and records a history. */
+/** `skerry cluster drive`: runs the clients of a workload against real servers, and records a history. */
 import {
   checkJson,
   checkText,
@@ -9,66 +9,65 @@ import {
   grouped,
 } from '../../reports/index.ts';
 import { catalogue } from '../../scenarios/catalogue.ts';
-import { type Checker, checkers, type HistoryEvent, hintFor, listed, type Workload } from '../index.ts';
+import {
+  type Checker,
+  checkers,
+  type HistoryEvent,
+  hintFor,
+  listed,
+  type OptionValues,
+  type Workload,
+} from '../index.ts';
 import { version } from '../installation.ts';
 import { type Abouts, type Driven, drive as start } from '../real/drive.ts';
 import { LineFile } from '../real/line-file.ts';
 import type { LoadFigures } from '../real/load.ts';
 import type { Chosen } from '../real/protocol.ts';
 import { judgeFile } from '../runner/histories/judging.ts';
-import { milliseconds, quoted, reporting, sentence, shellWord } from './arguments.ts';
+import { milliseconds, quoted, sentence, shellWord } from './arguments.ts';
 import { buildReport, checkerNamed, refuse } from './check-report.ts';
-import { checkNames, parseAddresses, parseOptionValues, protocolNamed } from './cluster.ts';
+import { parseOptionValues, parseServers, protocolNamed } from './cluster.ts';
 import type { Command, ParsedArgs, Session } from './command.ts';
 import { codeOfVerdict, type ExitCode, exitCodes, worst } from './exit.ts';
+import { jsonOption, serversOption } from './options.ts';
 import { loadSecurity, securityOptions } from './security.ts';
 import type { Terminal } from './terminal.ts';
 import { fileTrouble, UsageError } from './usage-error.ts';
 
-const usage = 'skerry drive raft --servers n1=127.0.0.1:7001,n2=127.0.0.1:7002,n3=127.0.0.1:7003';
+const usage = 'skerry cluster drive raft --servers n1=127.0.0.1:7001,n2=127.0.0.1:7002,n3=127.0.0.1:7003';
 const historyDefault = '.skerry/history.jsonl';
 const defaults = { clients: 5, rate: 100, keys: 5, operations: 1000, waitMs: 10_000 };
-const countMax = 1_000_000_000;
-const clientsMax = 1000;
+const protocolPrefix = 'options.';
+/** What every workload has besides its options, as in a scenario. */
+const loadOptions = {
+  clients: { type: 'integer', default: defaults.clients, min: 1, max: 1000, about: 'The number of clients.' },
+  rate: { type: 'integer', default: defaults.rate, min: 1, about: 'Operations per second, of all clients.' },
+  keys: { type: 'integer', default: defaults.keys, min: 1, about: 'The number of keys that they share.' },
+} as const;
 const redrawMs = 200;
 
 export const drive: Command = {
-  name: 'drive',
+  name: 'cluster drive',
   takes: '<protocol|./protocol.ts> --servers …',
   operands: async () => [...catalogue.protocols.keys()],
   options: {
-    servers: {
-      value: 'NAME=HOST:PORT,…',
-      about: 'All servers',
-      example: 'n1=127.0.0.1:7001,n2=127.0.0.1:7002',
-      repeatable: true,
-    },
+    servers: serversOption,
     workload: {
       value: 'NAME',
       about: 'What the clients do. Default: the first one that the protocol has a client for',
       example: 'kv',
     },
-    clients: { value: 'N', about: `The number of clients. Default: ${defaults.clients}`, example: '10' },
-    rate: {
-      value: 'N',
-      about: `Operations per second of all clients together, if the servers keep up. Default: ${defaults.rate}`,
-      example: '500',
-    },
-    keys: {
-      value: 'N',
-      about: `The number of keys that they share. Default: ${defaults.keys}`,
-      example: '1',
-    },
     operations: {
       value: 'N',
-      about: `The number of operations. Default: ${grouped(defaults.operations)}, or as many as --duration allows`,
+      about: `Default: ${grouped(defaults.operations)}, or as many as --budget allows`,
       example: '10000',
     },
-    duration: { value: 'TIME', about: 'How long', example: '30s' },
-    wait: {
+    budget: {
       value: 'TIME',
-      about: `How long to wait for servers that do not answer. Default: ${duration(defaults.waitMs)}`,
+      about: `Stop after this time. wait=TIME limits the wait for servers that do not answer; default: ${duration(defaults.waitMs)}`,
       example: '30s',
+      parts: ['wait'],
+      repeatable: true,
     },
     history: {
       value: 'PATH',
@@ -81,35 +80,29 @@ export const drive: Command = {
       about: 'The model for --check. Default: that of the workload',
       example: 'causal',
     },
-    option: {
-      value: 'NAME=VALUE',
-      about: 'An option of the protocol, if it differs from the servers; may be repeated',
-      example: 'requestTimeout=2s',
-      repeatable: true,
-    },
     set: {
       value: 'NAME=VALUE',
-      about: 'An option of the workload; may be repeated',
-      example: 'gets=8',
+      about: `Set clients (${defaults.clients}), rate (${defaults.rate} a second in all), keys (${defaults.keys}) or an option of \
+the workload. options.NAME sets an option of the protocol, if it is to differ from that of the servers`,
+      example: 'clients=10',
       repeatable: true,
     },
     ...securityOptions,
-    reporter: { value: 'NAME', about: 'default: for people; json: one JSON object', example: 'json' },
+    reporter: jsonOption,
   },
   examples: [
     [`${usage} --check`, 'a thousand operations on a map, judged'],
     [
-      'skerry drive ids/snowflake --servers n1=10.0.0.1:7001 --clients 50 --rate 5000 --duration 1m',
+      'skerry cluster drive ids/snowflake --servers n1=10.0.0.1:7001 --set clients=50 --set rate=5000 --budget 1m',
       'a minute of many clients',
     ],
   ],
   details: `Each run uses its own keys and client names, so its history starts from an empty state. Protocol options are read from \
 the servers. The history is written as JSON Lines, one event per line, with times in microseconds of the monotonic clock; \
 skerry check reads it. An operation whose result is unknown is recorded as "info".
-Exit codes: 0 done, and the history is correct if a check was given; 1 the history is not correct, or a client threw an \
-unexpected error; 2 unknown: no server answered, no operation succeeded, or nothing finished for a minute; 64 bad \
-arguments; 70 internal error; 130 interrupted. A server that never answers is reported, but is not a failure as long as \
-others do.`,
+
+Exit codes: 0 done, and passed if it was checked; 1 the check failed, or a client threw; 2 inconclusive: no server \
+answered, no operation succeeded, or nothing finished for a minute; 64 bad arguments; 70 internal error; 130 interrupted.`,
   run: driveCommand,
 };
 
@@ -118,6 +111,8 @@ interface Plan {
   readonly workload: Workload;
   readonly servers: Readonly<Record<string, string>>;
   readonly history: string;
+  readonly load: Readonly<Record<keyof typeof loadOptions, number>>;
+  readonly workloadOptions: OptionValues;
   /** The checker for the history, with `--check`. */
   readonly checker: Checker | undefined;
 }
@@ -125,7 +120,7 @@ interface Plan {
 async function driveCommand(given: ParsedArgs, session: Session): Promise<ExitCode> {
   given.atMost(1);
   const plan = await buildPlan(given);
-  const [reporter = 'default'] = reporting(given.list('reporter'), ['default', 'json']).printed;
+  const reporter = given.text('reporter') ?? 'default';
   const file = await LineFile.open(plan.history).catch((error) => {
     throw new UsageError(`the history cannot be written to ${plan.history}: ${fileTrouble(error)}`);
   });
@@ -137,7 +132,7 @@ async function driveCommand(given: ParsedArgs, session: Session): Promise<ExitCo
       throw new UsageError(`the history could not be written to ${plan.history}: ${fileTrouble(error)}`);
     });
   }
-  const report = driveReport(plan, given, driven);
+  const report = driveReport(plan, driven);
   const { palette, columns, printText } = session.terminal;
   if (reporter === 'default') printText(driveText(report, { palette, nameWidth: 0, columns }));
   const judged =
@@ -164,19 +159,27 @@ function eventLine({ process, client, type, f, key, value, ok, atUs }: HistoryEv
 
 async function buildPlan(given: ParsedArgs): Promise<Plan> {
   const chosen = await protocolNamed(given.positional[0], usage);
-  const servers = parseAddresses(given.list('servers'), '--servers');
+  const servers = parseServers(chosen.protocol, given.list('servers'));
   if (Object.keys(servers).length === 0) {
     throw new UsageError('--servers is missing: which servers are there?', `For example: ${usage}`);
   }
-  checkNames(chosen.protocol, Object.keys(servers), '--servers');
   const workload = workloadNamed(chosen, given.text('workload'));
   const checker = given.flag('check') ? createChecker(chosen, workload, given.text('model')) : undefined;
-  return { chosen, workload, servers, history: given.text('history') ?? historyDefault, checker };
+  const words = given.list('set').filter((word) => !word.startsWith(protocolPrefix));
+  const table = { ...workload.options, ...loadOptions };
+  const { clients, rate, keys, ...workloadOptions } = parseOptionValues(
+    words,
+    table,
+    `workloads ${workload.name}`,
+  );
+  const load = { clients: Number(clients), rate: Number(rate), keys: Number(keys) };
+  const history = given.text('history') ?? historyDefault;
+  return { chosen, workload, servers, history, load, workloadOptions, checker };
 }
 
 /**
  * By default, the model of the workload, or the first of its checks that only needs a history.
- * @throws Mistake there is no such model, or none was named and the workload has none
+ * @throws UsageError there is no such model, or none was named and the workload has none
  */
 function createChecker({ catalogue }: Chosen, workload: Workload, name: string | undefined): Checker {
   if (name !== undefined) return checkerNamed(name);
@@ -192,7 +195,7 @@ function createChecker({ catalogue }: Chosen, workload: Workload, name: string |
   );
 }
 
-/** @throws Mistake there is no such workload, or the protocol has no client for it */
+/** @throws UsageError there is no such workload, or the protocol has no client for it */
 function workloadNamed({ protocol, catalogue }: Chosen, name: string | undefined): Workload {
   const all = [...catalogue.workloads.values()];
   const served = all.filter(({ needs }) => needs.of(protocol) !== undefined);
@@ -223,41 +226,32 @@ function workloadNamed({ protocol, catalogue }: Chosen, name: string | undefined
   );
 }
 
-function count(
-  given: ParsedArgs,
-  name: string,
-  otherwise: number | undefined,
-  max = countMax,
-): number | undefined {
-  const text = given.text(name);
-  if (text === undefined) return otherwise;
-  const value = /^\d{1,10}$/.test(text) ? Number(text) : 0;
-  if (value >= 1 && value <= max) return value;
-  throw new UsageError(`--${name} ${quoted(text)} is not a whole number from 1 to ${grouped(max)}`);
+function operationCount(text: string | undefined): number | undefined {
+  if (text === undefined) return undefined;
+  if (/^[1-9]\d{0,9}$/.test(text)) return Number(text);
+  throw new UsageError(`--operations ${quoted(text)} is not a whole number above 0`);
 }
 
 async function driveServers(
   given: ParsedArgs,
-  { chosen, workload, servers }: Plan,
+  { chosen, workload, servers, load, workloadOptions }: Plan,
   { terminal, signal }: Session,
   onEvent: (event: HistoryEvent) => void,
 ): Promise<Driven> {
   const { protocol } = chosen;
-  const durationMs = milliseconds('duration', given.text('duration'));
-  const operations = count(given, 'operations', durationMs === undefined ? defaults.operations : undefined);
+  const durationMs = milliseconds('budget', given.text('budget'));
+  const operations =
+    operationCount(given.text('operations')) ?? (durationMs === undefined ? defaults.operations : undefined);
+  const words = given
+    .list('set')
+    .flatMap((word) => (word.startsWith(protocolPrefix) ? word.slice(protocolPrefix.length) : []));
   // Report invalid options before waiting for the servers.
   const own = (abouts: Abouts) => {
     const theirs = [...abouts.values()].find((about) => about !== undefined)?.options;
-    return parseOptionValues(given.list('option'), protocol.options, '--option', show(protocol.name), theirs);
+    return parseOptionValues(words, protocol.options, `protocols ${protocol.name}`, theirs);
   };
   own(new Map());
   const security = await loadSecurity(given);
-  const workloadOptions = parseOptionValues(
-    given.list('set'),
-    workload.options,
-    '--set',
-    show(workload.name),
-  );
   let progress: NodeJS.Timeout | undefined;
   try {
     return await start({
@@ -272,10 +266,8 @@ async function driveServers(
       ...security,
       onPeerFailed: (peer, reason) =>
         terminal.say(terminal.sayPalette.doubt(`no connection to ${peer}: ${reason}`)),
-      clients: count(given, 'clients', defaults.clients, clientsMax)!,
-      rate: count(given, 'rate', defaults.rate)!,
-      keys: count(given, 'keys', defaults.keys)!,
-      waitMs: milliseconds('wait', given.text('wait')) ?? defaults.waitMs,
+      ...load,
+      waitMs: milliseconds('budget wait', given.text('budget wait')) ?? defaults.waitMs,
       options: (abouts) => {
         checkAbouts(protocol.name, servers, abouts);
         return own(abouts);
@@ -298,7 +290,7 @@ async function driveServers(
   }
 }
 
-/** @throws Mistake the servers run another protocol, or know other servers */
+/** @throws UsageError the servers run another protocol, or know other servers */
 function checkAbouts(protocol: string, servers: Plan['servers'], abouts: Abouts): void {
   for (const [id, about] of abouts) {
     if (about === undefined) continue;
@@ -317,8 +309,6 @@ function checkAbouts(protocol: string, servers: Plan['servers'], abouts: Abouts)
   }
 }
 
-const show = (name: string): string => `skerry show ${shellWord(name)}`;
-
 /** A progress line that is rewritten on terminals. */
 function shown(terminal: Terminal, standing: () => LoadFigures, operations: number | undefined) {
   if (!terminal.isLive) return undefined;
@@ -330,14 +320,14 @@ function shown(terminal: Terminal, standing: () => LoadFigures, operations: numb
   }, redrawMs);
 }
 
-function driveReport({ chosen, workload, history }: Plan, given: ParsedArgs, driven: Driven): DriveReport {
+function driveReport({ chosen, workload, history, load }: Plan, driven: Driven): DriveReport {
   const { begun, ok, fail, info, ...rest } = driven;
   return {
     ...rest,
     version: version(),
     protocol: chosen.protocol.name,
     workload: workload.name,
-    clients: count(given, 'clients', defaults.clients, clientsMax)!,
+    clients: load.clients,
     operations: { begun, ok, fail, info },
     history,
   };

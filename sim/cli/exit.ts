@@ -45,5 +45,5 @@ export const codeOfVerdict = (verdict: 'passed' | 'failed' | 'inconclusive'): Ex
   ({ passed: exitCodes.ok, failed: exitCodes.violation, inconclusive: exitCodes.inconclusive })[verdict];
 
 /** The same as text, for `--help`. */
-export const exitCodesHelp = `Exit codes: 0 as expected, 1 a violation or an expected one that did not happen, 2 unknown, \
-3 not deterministic, 64 bad arguments or scenario, 70 internal error, 130 interrupted.`;
+export const exitCodesHelp = `Exit codes: 0 passed, 1 failed, 2 inconclusive, 3 not deterministic, \
+64 bad arguments or scenario, 70 internal error, 130 interrupted.`;

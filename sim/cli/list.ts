@@ -1,102 +1,195 @@
-/** `skerry list`: everything that scenarios and commands can name, one line each. */
-import { wrapped } from '../../reports/index.ts';
-import { catalogue } from '../../scenarios/catalogue.ts';
-import { checkers, faultPages, nearest } from '../index.ts';
-import { builtInScenarios } from '../runner/scenario-files.ts';
-import { shellWord } from './arguments.ts';
+/** `skerry list`: everything that is built in, from an overview down to the page of one entry. */
+import { listed } from '../index.ts';
+import { near, quoted } from './arguments.ts';
 import type { Command, ParsedArgs, Session } from './command.ts';
 import { type ExitCode, exitCodes } from './exit.ts';
-import { titleOf } from './targets.ts';
+import { allEntries, type Entry, type Kind, type Layout, paragraph, section } from './list-entries.ts';
 import { UsageError } from './usage-error.ts';
+
+const kinds: Readonly<Record<Kind, string>> = {
+  protocols: 'what each guarantees, and its options',
+  scenarios: 'ready to run',
+  workloads: 'what clients do',
+  checks: 'what a run must satisfy',
+  faults: 'what can go wrong',
+  models: 'for skerry check',
+  reporters: 'for --reporter',
+  zoo: 'protocols with known bugs, for the checks to find',
+};
 
 export const list: Command = {
   name: 'list',
-  takes: '[protocols|scenarios|lessons|…]',
-  operands: async () => Object.keys(sections),
+  takes: '[kind] [family|name]',
+  operands: async () => namesOf(await allEntries()),
   options: {},
   examples: [
-    ['skerry list protocols', 'what they promise, and the source of each'],
-    ['skerry list lessons', 'the scenarios of one folder'],
+    ['skerry list raft', 'a family: its protocols, scenarios and checks'],
+    ['skerry list raft/partition', 'one scenario'],
+    ['skerry list checks locks', 'the checks of one family'],
+    ['skerry list kill', 'one kind of fault, and how to write it in a scenario'],
   ],
-  details: `Parts: scenarios (or one of their folders), protocols, known-bad, workloads, checks, models, faults. \
-skerry show <name> describes one entry in detail.`,
+  details: `Kinds: ${Object.keys(kinds).join(', ')}.`,
   run: listCommand,
 };
 
-interface Row {
-  readonly name: string;
-  readonly about: string;
-  /** What it promises, and where that comes from. */
-  readonly promise?: string;
-}
-
-interface Section {
-  readonly title: string;
-  rows(): Promise<readonly Row[]> | readonly Row[];
-}
-
-const { protocols, workloads, checks } = catalogue;
-/** Protocols with a planted bug, and protocols that rely on something that production does not guarantee. */
-const isKnownBad = ({ name }: Row): boolean => name.startsWith('zoo/');
-
-const sections: Readonly<Record<string, Section>> = {
-  scenarios: { title: 'Scenarios', rows: () => scenarioRows('') },
-  protocols: {
-    title: 'Protocols, and what they promise',
-    rows: () => [...protocols.values()].filter((protocol) => !isKnownBad(protocol)),
-  },
-  'known-bad': {
-    title: 'Known-bad protocols, for the checks to find',
-    rows: () => rowsOf(protocols).filter(isKnownBad),
-  },
-  workloads: { title: 'Workloads', rows: () => rowsOf(workloads) },
-  checks: { title: 'Checks', rows: () => rowsOf(checks) },
-  models: { title: 'Models, and other checkers of histories', rows: () => rowsOf(checkers) },
-  faults: { title: 'Faults', rows: () => rowsOf(faultPages) },
-};
+/** More entries than these are counted or only named, so that a list can be taken in at once. */
+const entriesMax = 45;
+const suggestionsMax = 6;
+const columnsDefault = 80;
 
 async function listCommand(given: ParsedArgs, { terminal }: Session): Promise<ExitCode> {
-  given.atMost(1);
-  const wanted = await Promise.all(
-    (await wantedOf(given)).map(async ({ title, rows }) => ({ title, rows: await rows() })),
-  );
-  const width = Math.max(...wanted.flatMap(({ rows }) => rows.map(({ name }) => name.length)));
-  const { palette, print, printText, columns } = terminal;
-  const indent = width + 4;
-  for (const [index, { title, rows }] of wanted.entries()) {
-    if (index > 0) print('');
-    print(palette.strong(title));
-    for (const { name, about, promise } of rows) {
-      printText(`  ${name.padEnd(width)}  ${wrapped(about, indent, indent, columns)}`);
-      if (promise === undefined) continue;
-      printText(`${' '.repeat(indent)}${palette.faint(wrapped(promise, indent, indent, columns))}`);
-    }
-  }
-  print('');
-  print(`More about one of them: ${palette.command('skerry show <name>')}`);
+  const [first, second] = given.positional;
+  const kind = first !== undefined && Object.hasOwn(kinds, first) ? first : undefined;
+  given.atMost(kind === undefined ? 1 : 2);
+  const name = (kind === undefined ? first : second)?.replace(/\/$/, '');
+  const entries = (await allEntries()).filter((entry) => kind === undefined || entry.kind === kind);
+  const lines =
+    name !== undefined
+      ? await lookUp(name, kind, entries, terminal)
+      : kind !== undefined
+        ? await kindLines(kind, entries, terminal)
+        : overview(entries, terminal);
+  terminal.printText(lines.join('\n').trimStart());
   return exitCodes.ok;
 }
 
-async function wantedOf({ positional: [part] }: ParsedArgs): Promise<readonly Section[]> {
-  if (part === undefined) return Object.values(sections);
-  const names = Object.keys(sections);
-  const section = Object.hasOwn(sections, part) ? sections[part] : undefined;
-  if (section !== undefined) return [section];
-  const rows = await scenarioRows(`${part}/`);
-  if (rows.length > 0) return [{ title: `Scenarios in ${part}`, rows: () => rows }];
-  const near = nearest(part, names);
-  throw new UsageError(
-    `there is no list of "${part}"`,
-    near === undefined ? undefined : `Did you mean "${near}"?`,
-    `There are ${names.join(', ')}. For one thing: skerry show ${shellWord(part)}`,
+function overview(entries: readonly Entry[], layout: Layout): string[] {
+  const familiesOf = (kind: Kind) => [...byFamily(entries.filter((entry) => entry.kind === kind)).keys()];
+  const families = familiesOf('protocols');
+  const folders = familiesOf('scenarios').filter((name) => !families.includes(name) && !(name in kinds));
+  const rows = Object.entries(kinds).map(([kind, about]) => {
+    const count = entries.filter((entry) => entry.kind === kind).length;
+    return [`${kind.padEnd(9)}${String(count).padStart(5)}`, about] as const;
+  });
+  return [
+    ...grid('Families of protocols', families, layout),
+    ...grid('Other scenarios', folders, layout),
+    ...section('Everything of one kind', rows, layout),
+    ...next(layout, 'list raft', 'list raft/partition', 'list checks'),
+  ];
+}
+
+/** All entries of a kind, by family if they have one. */
+async function kindLines(kind: string, entries: readonly Entry[], layout: Layout): Promise<string[]> {
+  const families = [...byFamily(entries)];
+  const heading = `${capitalized(kind)} by family`;
+  const counts = families.map(([family, { length }]) => `${family} (${length})`);
+  const names = families.map(([family, own]) => [family, joinedNames(own)] as const);
+  const lines =
+    families.length === 0
+      ? await described(capitalized(kind), entries, layout)
+      : entries.length > entriesMax
+        ? grid(heading, counts, layout)
+        : section(heading, names, wrapping(layout));
+  return [
+    ...lines,
+    ...next(
+      layout,
+      ...families.slice(0, 1).map(([family]) => `list ${kind} ${family}`),
+      `list ${entries.find(({ name, family }) => name !== family)!.name}`,
+    ),
+  ];
+}
+
+/** Where a name stands for both a family and an entry, the entry needs its kind: `list protocols raft`. */
+async function lookUp(name: string, kind: string | undefined, entries: readonly Entry[], layout: Layout) {
+  const members = entries.filter(({ family }) => family === name);
+  const named = entries.filter((entry) => entry.name === name);
+  if (members.length > 0 && (kind === undefined || named.length === 0)) {
+    return familyLines(name, members, named, layout);
+  }
+  if (named.length === 0) throw unknownName(name, namesOf(entries));
+  return (await Promise.all(named.map(({ page }) => page(layout)))).flatMap((page) => ['', ...page]);
+}
+
+async function familyLines(
+  family: string,
+  members: readonly Entry[],
+  namesakes: readonly Entry[],
+  layout: Layout,
+) {
+  const ofKind = (kind: string) => members.filter((entry) => entry.kind === kind);
+  const [first = '', ...others] = Object.keys(kinds).filter((kind) => ofKind(kind).length > 0);
+  const rows = others.map((kind) => {
+    const own = ofKind(kind);
+    const isLong = kind === 'zoo' || own.length > entriesMax / 2;
+    return [kind, isLong ? `${own.length}: skerry list ${kind} ${family}` : joinedNames(own)] as const;
+  });
+  const [entry] = ofKind(first);
+  const steps = [
+    ...namesakes.map(({ kind }) => `list ${kind} ${family}`),
+    ...(entry!.name === family ? [] : [`list ${entry!.name}`]),
+    ...others.slice(0, 1).map((kind) => `list ${kind} ${family}`),
+  ];
+  return [
+    ...(await described(`${capitalized(first)} in ${family}`, ofKind(first), layout)),
+    ...section('Also', rows, wrapping(layout)),
+    ...next(layout, ...steps),
+  ];
+}
+
+/** One line for each entry. Terminals get only what fits. */
+async function described(heading: string, entries: readonly Entry[], layout: Layout): Promise<string[]> {
+  if (entries.length > entriesMax) {
+    return [layout.palette.strong(heading), ...paragraph(joinedNames(entries), wrapping(layout))];
+  }
+  const room = (layout.columns ?? Number.POSITIVE_INFINITY) - widest(entries.map(({ name }) => name)) - 4;
+  const rows = entries.map(async ({ name, about }) => {
+    const text = await about();
+    return [name, text.length <= room ? text : `${text.slice(0, room - 1).trimEnd()}…`] as const;
+  });
+  return section(heading, await Promise.all(rows), layout);
+}
+
+function grid(
+  heading: string,
+  cells: readonly string[],
+  { palette, columns = columnsDefault }: Layout,
+): string[] {
+  const width = widest(cells) + 2;
+  const perLine = Math.max(1, Math.floor(columns / width));
+  const lines = Array.from({ length: Math.ceil(cells.length / perLine) }, (_, line) =>
+    cells.slice(line * perLine, (line + 1) * perLine).map((cell) => cell.padEnd(width)),
+  );
+  return ['', palette.strong(heading), ...lines.map((line) => `  ${line.join('')}`.trimEnd())];
+}
+
+const next = ({ palette }: Layout, ...commands: readonly string[]): string[] => [
+  '',
+  `More: ${commands
+    .slice(0, 3)
+    .map((command) => palette.command(`skerry ${command}`))
+    .join(', ')}`,
+];
+
+function byFamily(entries: readonly Entry[]): Map<string, Entry[]> {
+  const families = new Map<string, Entry[]>();
+  for (const entry of entries) {
+    if (entry.family !== undefined)
+      families.set(entry.family, [...(families.get(entry.family) ?? []), entry]);
+  }
+  return families;
+}
+
+function unknownName(name: string, names: readonly string[]): UsageError {
+  // `transactions/saga` contains `saga`.
+  const longer = names.filter(
+    (known) =>
+      !known.startsWith('zoo/') && known.split('/').some((own) => own === name || own.startsWith(`${name}-`)),
+  );
+  const shown = longer.length > suggestionsMax ? [...longer.slice(0, suggestionsMax), 'more'] : longer;
+  return new UsageError(
+    `there is nothing called ${quoted(name)}`,
+    longer.length === 0 ? near(name, names) : `There ${longer.length === 1 ? 'is' : 'are'} ${listed(shown)}.`,
+    'skerry list gives an overview.',
   );
 }
 
-/** Built-in scenarios whose names start with `prefix`. */
-async function scenarioRows(prefix: string): Promise<Row[]> {
-  const scenarios = (await builtInScenarios()).filter(({ name }) => name.startsWith(prefix));
-  return Promise.all(scenarios.map(async ({ name, file }) => ({ name, about: await titleOf(file) })));
-}
-
-const rowsOf = (entries: ReadonlyMap<string, { readonly about: string }>): Row[] =>
-  [...entries].map(([name, { about }]) => ({ name, about }));
+const namesOf = (entries: readonly Entry[]): string[] => [
+  ...new Set(entries.flatMap(({ kind, family, name }) => [kind, family ?? name, name])),
+];
+const joinedNames = (entries: readonly Entry[]): string => entries.map(({ name }) => name).join(', ');
+/** Lists of names are wrapped in pipes, too. */
+const wrapping = ({ palette, columns = columnsDefault }: Layout): Layout => ({ palette, columns });
+const widest = (texts: readonly string[]): number => Math.max(0, ...texts.map(({ length }) => length));
+const capitalized = (word: string): string => word.charAt(0).toUpperCase() + word.slice(1);

@@ -9,17 +9,18 @@ import { parseOptionValues, protocolNamed } from './cluster.ts';
 import type { Command, ParsedArgs, Session } from './command.ts';
 import { type ExitCode, exitCodes } from './exit.ts';
 import { formatScenario, topologies, workloadNames, workloadOf } from './maelstrom-scenario.ts';
+import { protocolOption } from './options.ts';
 import { run } from './run.ts';
 import { fileTrouble, UsageError } from './usage-error.ts';
 
 const folder = '.skerry/maelstrom';
 
 /** Options of `skerry run` that make sense here, too. */
-const { seed, seeds, jobs, reporter, 'no-shrink': noShrink, 'check-determinism': twice } = run.options;
+const runOptions = ['seed', 'seeds', 'jobs', 'reporter', 'no-shrink', 'check-determinism'];
 
-export const maelstrom: Command = {
-  name: 'maelstrom',
-  takes: 'test -w WORKLOAD --bin PROGRAM | node PROTOCOL',
+export const maelstromTest: Command = {
+  name: 'maelstrom test',
+  takes: '-w WORKLOAD --bin PROGRAM',
   options: {
     workload: { value: 'NAME', short: 'w', about: workloadNames.join(', '), example: 'broadcast' },
     bin: {
@@ -91,25 +92,16 @@ export const maelstrom: Command = {
       about: 'For transactions: after so many writes, another key takes the place of a key. Default: never',
       example: '16',
     },
-    'test-count': { value: 'N', about: 'The same as --seeds', example: '10' },
+    'test-count': { value: 'N', about: 'The same as --seeds', example: '10', conflicts: ['seed', 'seeds'] },
     ...Object.fromEntries(
       ['log-stderr', 'log-net-send', 'log-net-recv'].map((name) => [
         name,
         { about: 'The page of a failure shows this anyway', hidden: true },
       ]),
     ),
-    option: {
-      value: 'NAME=VALUE',
-      about: 'For node: an option of the protocol; may be repeated',
-      example: 'electionTimeout=200ms',
-      repeatable: true,
-    },
-    seed: seed!,
-    seeds: seeds!,
-    jobs: jobs!,
-    reporter: reporter!,
-    'no-shrink': noShrink!,
-    'check-determinism': twice!,
+    ...Object.fromEntries(
+      runOptions.map((name) => [name, { ...run.options[name]!, group: 'As in skerry run' }]),
+    ),
   },
   examples: [
     ['skerry maelstrom test -w echo --bin echo.js --node-count 1', 'the first exercise'],
@@ -117,23 +109,22 @@ export const maelstrom: Command = {
       'skerry maelstrom test -w broadcast --bin broadcast.js --nemesis partition --seeds 100',
       'a hundred runs with partitions; the first failure is shrunk and explained',
     ],
-    ['skerry maelstrom node raft', 'a node for the workload lin-kv of the real Maelstrom'],
   ],
   details: `Runs unmodified solutions of the Gossip Glomers and other nodes for Maelstrom on simulated machines. The scenario is written \
 to ${folder}, where you can change it and run it again.`,
-  operands: async () => ['test', 'node'],
-  run: maelstromCommand,
+  run: testCommand,
 };
 
-async function maelstromCommand(given: ParsedArgs, session: Session): Promise<ExitCode> {
-  if (given.positional[0] === 'node') {
-    given.atMost(2);
-    return nodeCommand(given, session);
-  }
-  given.atMost(1);
-  if (given.positional[0] !== 'test') {
-    throw new UsageError('the subcommand is missing', `Write skerry maelstrom test -w echo --bin node.js`);
-  }
+export const maelstromNode: Command = {
+  name: 'maelstrom node',
+  takes: '<protocol|./protocol.ts>',
+  options: { set: protocolOption },
+  examples: [['skerry maelstrom node raft', 'a node for the workload lin-kv of the real Maelstrom']],
+  run: nodeCommand,
+};
+
+async function testCommand(given: ParsedArgs, session: Session): Promise<ExitCode> {
+  given.atMost(0);
   const workload = workloadOf(given);
   const bin = given.text('bin');
   if (bin === undefined)
@@ -153,9 +144,10 @@ async function maelstromCommand(given: ParsedArgs, session: Session): Promise<Ex
 
 /** Runs until Maelstrom closes the standard input. */
 async function nodeCommand(given: ParsedArgs, { terminal, signal }: Session): Promise<ExitCode> {
+  given.atMost(1);
   const { runMaelstromNode } = await import('../real/maelstrom.ts');
   const usage = 'skerry maelstrom node raft';
-  const { protocol } = await protocolNamed(given.positional[1], usage);
+  const { protocol } = await protocolNamed(given.positional[0], usage);
   if (protocol.clients.kv === undefined) {
     throw new UsageError(`${protocol.name} stores no keys and values, as the workload lin-kv needs`);
   }
@@ -164,12 +156,7 @@ async function nodeCommand(given: ParsedArgs, { terminal, signal }: Session): Pr
   await runMaelstromNode({
     protocol,
     input,
-    options: parseOptionValues(
-      given.list('option'),
-      protocol.options,
-      '--option',
-      `skerry show ${protocol.name}`,
-    ),
+    options: parseOptionValues(given.list('set'), protocol.options, `protocols ${protocol.name}`),
     output: (line) => terminal.print(line),
     onLog: (event, detail) => terminal.say(`${event} ${JSON.stringify(detail ?? {})}`),
   });

@@ -24,7 +24,7 @@ export const merge: Command = {
     ],
   ],
   details: `Takes the reports that skerry run --reporter json:PATH wrote, in any order. A seed that occurs in several of them \
-counts once. Of every group of failures, the smallest is reported and saved in .skerry/failures.\n${exitCodesHelp}`,
+counts once. Of every group of failures, the smallest is reported and saved in .skerry/failures.\n\n${exitCodesHelp}`,
   run: mergeCommand,
 };
 

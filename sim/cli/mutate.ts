@@ -1,12 +1,13 @@
-/** `skerry mutate`: finds out which bugs the scenarios of a protocol would miss. */
+/** `skerry analyze mutate`: finds out which bugs the scenarios of a protocol would miss. */
 import { mutationText } from '../../reports/index.ts';
 import { version } from '../installation.ts';
 import type { Loaded } from '../runner/load.ts';
 import { type MutationProgress, mutateModule } from '../runner/mutation/mutate.ts';
 import { seedsOf } from '../search/seeds.ts';
-import { jobCount, milliseconds, seedChoice, shellWord, wantsJson } from './arguments.ts';
+import { jobCount, milliseconds, seedChoice, shellWord } from './arguments.ts';
 import type { Command, ParsedArgs, Session } from './command.ts';
 import { codeOfVerdict, type ExitCode, exitCodes } from './exit.ts';
+import { jobsOption, jsonOption } from './options.ts';
 import { Progress } from './progress.ts';
 import { loadScenarios, setOption } from './targets.ts';
 import { UsageError } from './usage-error.ts';
@@ -16,55 +17,48 @@ const mutationSeeds = '100';
 const budgetDefault = '5m';
 
 export const mutate: Command = {
-  name: 'mutate',
+  name: 'analyze mutate',
   takes: '<scenario.yaml|folder …>',
   options: {
     seeds: {
       value: 'N|FROM..TO',
-      about: `How many seeds for each planted bug, or which. Default: ${mutationSeeds}`,
+      about: `Seeds for each planted bug. Default: ${mutationSeeds}`,
       example: '100',
     },
-    jobs: { value: 'N', about: 'How many runs at a time. Default: one per processor', example: '4' },
+    jobs: jobsOption,
     file: {
       value: 'TEXT',
-      about: 'Plant bugs only in files whose path contains this',
+      about: 'Only in files whose path contains this',
       example: 'server.ts',
     },
     budget: {
       value: 'TIME',
-      about: `Stop after this real time, shared by all protocols. Default: ${budgetDefault}`,
+      about: `Stop after this real time. Default: ${budgetDefault}. mutant=TIME limits the time for each planted bug`,
       example: '5m',
-    },
-    'mutant-budget': {
-      value: 'TIME',
-      about: 'Try no more seeds with a bug that has run for this long without being caught',
-      example: '10s',
+      parts: ['mutant'],
+      repeatable: true,
     },
     set: setOption,
-    reporter: {
-      value: 'NAME',
-      about: 'default: what survived, and why; json: all planted bugs, one object per protocol',
-      example: 'json',
-    },
+    reporter: jsonOption,
   },
   examples: [
-    ['skerry mutate my-store.yaml', 'does this scenario test anything?'],
-    ['skerry mutate my-store.yaml --seeds 1000 --budget 10m', 'as far as ten minutes suffice'],
-    ['skerry mutate scenarios --seeds 100', 'what all scenarios in a folder miss together'],
+    ['skerry analyze mutate my-store.yaml', 'does this scenario test anything?'],
+    ['skerry analyze mutate my-store.yaml --seeds 1000 --budget 10m', 'as far as ten minutes suffice'],
+    ['skerry analyze mutate scenarios --seeds 100', 'what all scenarios in a folder miss together'],
   ],
   details:
-    'Your files are not changed. Scenarios with the same protocol are judged together: a bug is caught if one of them fails.\nExit codes: 0 done, 1 or 2 a scenario fails or is unknown without planted bugs, 64 bad arguments or scenario, 130 interrupted.',
+    'Your files are not changed. Scenarios with the same protocol are judged together: a bug is caught if one of them fails.\n\nExit codes: 0 done, 1 or 2 a scenario fails or is inconclusive without planted bugs, 64 bad arguments or scenario, 130 interrupted.',
   run: mutateCommand,
 };
 
 async function mutateCommand(given: ParsedArgs, session: Session): Promise<ExitCode> {
-  const isJson = wantsJson(given.text('reporter'));
+  const isJson = given.text('reporter') === 'json';
   const seeds = given.text('seeds') ?? mutationSeeds;
   const choice = seedChoice(undefined, seeds);
   const jobs = jobCount(given.text('jobs'));
   const budgetMs = milliseconds('budget', given.text('budget') ?? budgetDefault)!;
   const file = given.text('file');
-  const mutantBudgetMs = milliseconds('mutant-budget', given.text('mutant-budget'));
+  const mutantBudgetMs = milliseconds('budget mutant', given.text('budget mutant'));
   const { terminal, signal } = session;
   const groups = new Map<string, Loaded[]>();
   for (const loaded of await loadScenarios(given.positional, { set: given.list('set') })) {
@@ -112,7 +106,7 @@ async function mutateCommand(given: ParsedArgs, session: Session): Promise<ExitC
       const { file } = result.failing;
       const settings = given.list('set').flatMap((setting) => ['--set', setting]);
       const command = ['skerry', 'run', file, '--seeds', seeds, ...settings].map(shellWord).join(' ');
-      terminal.say(`${file} does not hold even without planted bugs. Find out why first: ${command}`);
+      terminal.say(`${file} does not pass even without planted bugs. Find out why first: ${command}`);
       return codeOfVerdict(result.verdict);
     }
     if (isJson)

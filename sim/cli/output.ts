@@ -24,17 +24,14 @@ import { fileTrouble, UsageError } from './usage-error.ts';
 
 /** Written to a file, never printed. */
 const html = { name: 'html', about: `a page for browsers, in ${join('.skerry', 'report.html')}` };
-const names = [...reporters.keys(), html.name];
-
-/** Of all commands that draw diagrams. */
-export const asciiOption: OptionSpec = { about: 'Draw diagrams with ASCII characters only' };
+export const allReporters = [...reporters.values(), html];
+const names = allReporters.map(({ name }) => name);
 
 /** The options of all commands with reporters. */
 export const outputOptions: Readonly<Record<string, OptionSpec>> = {
-  ascii: asciiOption,
   reporter: {
     value: 'NAME[:PATH]',
-    about: `What to print, or to write to a file; may be repeated. ${[...reporters.values(), html].map(({ name, about }) => `${name}: ${about}`).join('; ')}`,
+    about: `What to print, or to write to a file: ${names.join(', ')}. See skerry list reporters`,
     example: 'junit:report.xml',
     repeatable: true,
   },
@@ -43,7 +40,6 @@ export const outputOptions: Readonly<Record<string, OptionSpec>> = {
 /** Prints results as they arrive; `end` prints the summary and writes the files. */
 export class Output {
   readonly #terminal: Terminal;
-  readonly #isAscii: boolean;
   readonly #printed: readonly Reporter[];
   readonly #files: readonly {
     readonly reporter: Reporter;
@@ -59,7 +55,7 @@ export class Output {
   readonly #pageResults: LoadedResult[] = [];
   readonly #startMs = performance.now();
 
-  /** @throws Mistake there is no such reporter */
+  /** @throws UsageError there is no such reporter */
   constructor(given: ParsedArgs, terminal: Terminal, scenarios: readonly { readonly name: string }[]) {
     const chosen = reporting(given.list('reporter'), names);
     const isPageAsked = chosen.printed.includes(html.name);
@@ -67,7 +63,6 @@ export class Output {
     this.#page = page?.path ?? (isPageAsked ? join('.skerry', 'report.html') : undefined);
     const printed = chosen.printed.filter((name) => name !== html.name);
     this.#terminal = terminal;
-    this.#isAscii = given.flag('ascii') || terminal.isAscii;
     this.#printed = (isPageAsked && printed.length === 0 ? ['default'] : printed).map(
       (name) => reporters.get(name)!,
     );
@@ -100,7 +95,7 @@ export class Output {
     this.#shown.push(shorten(shown));
   }
 
-  /** @throws Mistake a file cannot be written */
+  /** @throws UsageError a file cannot be written */
   async end(about: Partial<Pick<Report, 'isMerged' | 'wallMs'>> = {}): Promise<readonly Result[]> {
     const report: Report = {
       version: version(),
@@ -133,11 +128,11 @@ export class Output {
 
   /** Reporters that write lines do so at the end. */
   #tell(text: (reporter: Reporter, style: Style) => string): void {
-    const { palette, columns } = this.#terminal;
+    const { palette, columns, isAscii } = this.#terminal;
     const style: Style = {
       palette,
       nameWidth: this.#nameWidth,
-      isAscii: this.#isAscii,
+      isAscii,
       ...(columns !== undefined && { columns }),
     };
     for (const reporter of this.#printed) {

@@ -1,125 +1,201 @@
-/** From argv to an exit code: finds the command, parses its options, and explains errors. */
-
-import { type ParseArgsConfig, parseArgs } from 'node:util';
+/** From argv to an exit code. yargs parses, validates, dispatches, and writes the help and the completions. */
+import yargs, { type Argv, type FallbackCompletionFunction } from 'yargs';
 import { version } from '../installation.ts';
 import { MissingPackageError } from '../loader/optional-packages.ts';
-import { hintFor, nearest } from '../scenario/nearest.ts';
-import { quoted, sentence } from './arguments.ts';
 import { type Command, ParsedArgs, type Session } from './command.ts';
-import { commands } from './commands.ts';
-import { type ExitCode, exitCodes, worst } from './exit.ts';
+import { type CommandTable, commands } from './commands.ts';
+import { type ExitCode, exitCodes, exitCodesHelp, worst } from './exit.ts';
 import { sayInternalError } from './internal-error.ts';
-import type { Terminal } from './terminal.ts';
+import { explainRejection, type Reached } from './rejection.ts';
+import { openTerminal, type Terminal } from './terminal.ts';
 import { UsageError } from './usage-error.ts';
+
+declare module 'yargs' {
+  interface Argv<T> {
+    /** Missing from the declarations, which are those of yargs 17.0. */
+    usageConfiguration(configuration: { readonly 'hide-types': boolean }): this;
+  }
+}
+
+const usage = `$0 <command>
+
+A deterministic simulator for distributed systems: it injects faults, checks
+what clients saw, and replays every failure from its seed.`;
+
+const gettingStarted = `Getting started:
+  $0 run raft/partition  \tRaft under network partitions
+  $0 list  \twhat else is built in
+  $0 init  \ta protocol and a scenario of your own
+
+${exitCodesHelp}
+
+More: $0 <command> --help. Tab completion: $0 completion >> ~/.bashrc`;
+
+/** Values stay exactly as typed: `007` is a seed, `a.b` is no object, and `--no-shrink` is an option like any other. */
+const literally = {
+  'parse-numbers': false,
+  'parse-positional-numbers': false,
+  'dot-notation': false,
+  'camel-case-expansion': false,
+  'boolean-negation': false,
+};
+
+const helpColumnsDefault = 80;
+/** `timeout` and `npx` deliver a signal twice, to the process and to its group. */
+const echoMs = 500;
+
+/** Runs the command line in this process, and ends the process. */
+export async function main(argv: readonly string[]): Promise<void> {
+  const terminal = openTerminal();
+  const interruption = new AbortController();
+  let interruptedMs: number | undefined;
+  const interrupt = () => {
+    interruptedMs ??= performance.now();
+    if (performance.now() - interruptedMs > echoMs) process.exit(exitCodes.interrupted);
+    interruption.abort();
+  };
+  process.on('SIGINT', interrupt).on('SIGTERM', interrupt);
+  process.on('uncaughtException', (error) => process.exit(reportError(error, argv, terminal)));
+  process.exitCode = await program(argv, { terminal, signal: interruption.signal });
+  // A timer left behind by a user's module would keep the process alive.
+  process.stdout.write('', () => process.exit());
+}
 
 /** Runs the command line. Never throws: an error becomes an explanation and an exit code. */
 export async function program(argv: readonly string[], session: Session): Promise<ExitCode> {
   try {
-    return await dispatch(argv, session);
+    return await dispatch(argv[0] === 'help' ? [...argv.slice(1), '--help'] : argv, session);
   } catch (error) {
-    return explain(error, argv, session.terminal);
+    return reportError(error, argv, session.terminal);
   }
 }
 
-async function dispatch([first, ...rest]: readonly string[], session: Session): Promise<ExitCode> {
+async function dispatch(argv: readonly string[], session: Session): Promise<ExitCode> {
   const { terminal } = session;
-  if (first === undefined) {
-    for (const line of (await help(terminal)).split('\n')) terminal.say(line);
+  let reached: Reached = { path: [], commands };
+  let operands: readonly string[] = [];
+  let code: ExitCode = exitCodes.ok;
+  let output = '';
+
+  const register = (parser: Argv, table: CommandTable, parents: readonly string[]): void => {
+    for (const [name, entry] of Object.entries(table)) {
+      const path = [...parents, name];
+      if ('commands' in entry) {
+        parser.command(name, entry.about, (inner) => {
+          reached = { path, commands: entry.commands };
+          register(inner.usage(`$0 ${path.join(' ')} <command>\n\n${entry.about}.`), entry.commands, path);
+        });
+        continue;
+      }
+      const builder = async (inner: Argv, wantsHelp?: boolean) => {
+        const command = await entry.load();
+        reached = { path, command };
+        if (argv[0] === '--get-yargs-completions') operands = (await command.operands?.()) ?? [];
+        // yargs lays out the help before every command, and wrapping it is slow.
+        if (!wantsHelp) inner.wrap(null);
+        declare(inner, command, entry.about);
+      };
+      parser.command(name, entry.about, builder, async (parsed) => {
+        const command = await entry.load();
+        code = await perform(command, parsedArgs(command, parsed, parsed._.slice(path.length)), session);
+      });
+    }
+    parser.demandCommand().strictCommands();
+  };
+
+  const complete: FallbackCompletionFunction = (current, _parsed, suggest, done) =>
+    suggest((_error, words = []) => {
+      // Without suggestions, the shell offers file names.
+      done(current.startsWith('-') ? words : [...words.filter((word) => !word.startsWith('-')), ...operands]);
+    });
+
+  const parser = yargs()
+    .scriptName('skerry')
+    .locale('en')
+    .parserConfiguration(literally)
+    .strictOptions()
+    .usage(usage)
+    .epilogue(gettingStarted)
+    .usageConfiguration({ 'hide-types': true })
+    .wrap(terminal.columns ?? helpColumnsDefault)
+    .help('help', 'Show this help')
+    .version('version', 'Show the version', version())
+    .alias({ help: 'h', version: 'v' })
+    .completion('completion', false, complete)
+    .fail((message, error) => {
+      throw message ? explainRejection(message, reached, argv) : error;
+    });
+  register(parser, commands, []);
+  if (argv.length === 0) {
+    for (const line of (await parser.getHelp()).split('\n')) terminal.say(line);
     return exitCodes.usage;
   }
-  if (['--version', '-v', 'version'].includes(first)) {
-    terminal.print(version());
-    return exitCodes.ok;
-  }
-  if (['--help', '-h', 'help'].includes(first)) {
-    terminal.printText(await help(terminal, rest[0]));
-    return exitCodes.ok;
-  }
-  const command = await commandNamed(first);
-  const { given, wantsHelp } = parse(command, rest);
-  if (!wantsHelp) {
-    const code = await command.run(given, session);
-    const isInterrupted = session.signal.aborted && commands.get(first)?.isService !== true;
-    return isInterrupted ? worst([code, exitCodes.interrupted]) : code;
-  }
-  terminal.printText(await help(terminal, first));
-  return exitCodes.ok;
+  await parser
+    .parseAsync(argv, {}, (_error, _parsed, text) => {
+      output = text;
+    })
+    .catch((error) => {
+      // After an asynchronous builder, errors of the parser itself bypass `fail`.
+      throw error?.name === 'YError' ? explainRejection(error.message, reached, argv) : error;
+    });
+  if (output !== '') terminal.printText(output.replace(/^[A-Z][a-z ]+:$/gm, terminal.palette.strong));
+  return code;
 }
 
-async function help(terminal: Terminal, name?: string): Promise<string> {
-  const { commandHelp, mainHelp } = await import('./help.ts');
-  if (name === undefined) return mainHelp(terminal);
-  return commandHelp(await commandNamed(name), terminal);
+/** Tells yargs the options of a command, and the text of its help. */
+function declare(parser: Argv, { name, takes, options, examples, details }: Command, about: string): void {
+  parser
+    .usage(`${['$0', name, takes].join(' ').trim()}\n\n${about}.`)
+    .strictCommands(false)
+    .hide('version');
+  for (const [option, spec] of Object.entries(options)) {
+    const { value, about, short, choices, conflicts, group, hidden, repeatable } = spec;
+    parser.option(option, {
+      // With a fixed number of values, no option swallows an operand.
+      ...(value === undefined
+        ? { type: 'boolean', nargs: 0, describe: about }
+        : { type: 'string', nargs: 1, describe: `<${value}> ${about}${repeatable ? ' (repeatable)' : ''}` }),
+      ...(short && { alias: short }),
+      ...(choices && { choices }),
+      ...(conflicts && { conflicts }),
+      group: `${group ?? 'Options'}:`,
+      hidden,
+    });
+  }
+  // In one column, because yargs would break a command that is wider than half of the terminal.
+  for (const [command, purpose] of examples) parser.example(`# ${purpose}\n${command}`, '');
+  if (details !== undefined) parser.epilogue(details);
 }
 
-function commandNamed(name: string): Promise<Command> {
-  const entry = commands.get(name);
-  if (entry !== undefined) return entry.load();
-  const hint = hintFor(name, [...commands.keys()]);
-  const reason = name.startsWith('-')
-    ? 'the first word is a command, not an option'
-    : 'there is no such command';
-  throw new UsageError(
-    `${quoted(name)}: ${reason}`,
-    hint && sentence(hint),
-    /\.(ya?ml|json)$/.test(name) ? `To run a scenario: skerry run ${name}` : 'skerry --help explains them.',
+function parsedArgs(
+  command: Command,
+  parsed: Readonly<Record<string, unknown>>,
+  operands: readonly unknown[],
+): ParsedArgs {
+  const given = Object.keys(command.options).filter((name) => parsed[name] !== undefined);
+  const values = given.map((name) => [name, [parsed[name]].flat().map(String)] as const);
+  return new ParsedArgs(command, operands.map(String), new Map(values));
+}
+
+async function perform(command: Command, given: ParsedArgs, session: Session): Promise<ExitCode> {
+  const { signal, terminal } = session;
+  if (command.isService) return command.run(given, session);
+  signal.addEventListener('abort', () =>
+    terminal.say('interrupted: these are the results so far (interrupt again to exit at once)'),
   );
+  const code = await command.run(given, session);
+  return signal.aborted ? worst([code, exitCodes.interrupted]) : code;
 }
 
-/** Splits words into options and operands. Values stay text: each command interprets its own. */
-function parse(command: Command, words: readonly string[]): { given: ParsedArgs; wantsHelp: boolean } {
-  const options: ParseArgsConfig['options'] = { help: { type: 'boolean', short: 'h' } };
-  for (const [name, { value, short }] of Object.entries(command.options)) {
-    options[name] = {
-      type: value === undefined ? 'boolean' : 'string',
-      ...(short !== undefined && { short }),
-    };
+/** Explains a usage error; an error of skerry's own gets a stack trace and a request to report it. */
+function reportError(error: unknown, argv: readonly string[], terminal: Terminal): ExitCode {
+  if (error instanceof MissingPackageError) {
+    return reportError(new UsageError(error.message, `To install it: ${error.command}`), argv, terminal);
   }
-  // Not strict: Node's messages would not suggest what to type instead.
-  const { tokens } = parseArgs({ args: [...words], options, strict: false, tokens: true });
-  const positional: string[] = [];
-  const values = new Map<string, string[]>();
-  let wantsHelp = false;
-  for (const token of tokens) {
-    if (token.kind === 'positional') positional.push(token.value);
-    if (token.kind !== 'option') continue;
-    const { name, value = '', inlineValue } = token;
-    if (name === 'help') {
-      wantsHelp = true;
-      continue;
-    }
-    const spec = Object.hasOwn(command.options, name) ? command.options[name] : undefined;
-    if (spec === undefined) throw unknownOption(command, words[token.index]!);
-    if (spec.value === undefined && inlineValue) throw new UsageError(`--${name} takes no value`);
-    // In `--seed --bail` the seed is missing.
-    const isMissing = !inlineValue && value.startsWith('--');
-    values.set(name, [...(values.get(name) ?? []), isMissing ? '' : value]);
-  }
-  return { given: new ParsedArgs(command, positional, values), wantsHelp };
-}
-
-/** @param word as typed: `--sede=5` */
-function unknownOption({ name, options }: Command, word: string): UsageError {
-  const typed = word.replace(/=.*$/s, '');
-  const shown = Object.keys(options).filter((option) => options[option]?.hidden !== true);
-  const near = typed.length > 2 ? nearest(typed.replace(/^-+/, ''), shown) : undefined;
-  return new UsageError(
-    `skerry ${name} has no option ${typed}`,
-    near && `Did you mean "--${near}"?`,
-    `skerry ${name} --help lists them.`,
-  );
-}
-
-/** Explains a user's mistake; an error of skerry's own gets a stack trace and a request to report it. */
-export function explain(error: unknown, argv: readonly string[], terminal: Terminal): ExitCode {
-  const { bad } = terminal.sayPalette;
   if (error instanceof UsageError) {
-    terminal.say(`${bad('error:')} ${error.message}`);
+    terminal.say(`${terminal.sayPalette.bad('error:')} ${error.message}`);
     for (const hint of error.hints) terminal.say(`  ${hint}`);
     return exitCodes.usage;
-  }
-  if (error instanceof MissingPackageError) {
-    return explain(new UsageError(error.message, `To install it: ${error.command}`), argv, terminal);
   }
   sayInternalError(error instanceof Error ? (error.stack ?? error.message) : String(error), argv, terminal);
   return exitCodes.internal;

@@ -44,13 +44,14 @@ export const replay: Command = {
       about: 'With a scenario: the seed. Default: the first one that it pins',
       example: '17',
     },
-    set: { ...setOption, about: 'With a scenario: replace one of its values; may be repeated' },
+    set: { ...setOption, about: 'With a scenario: replace one of its values' },
     'no-shrink': { about: 'Show the original run instead of the shrunk one' },
     shrink: { about: 'Shrink the original run afresh' },
     budget: {
       value: 'EVENTS|TIME',
-      about: `Shrink afresh with this budget, in events or real time. Default: ${shrinkEventsDefault}`,
+      about: `Shrink afresh with this budget, in events or real time. Default: ${shrinkEventsDefault}. event=TIME limits a single event`,
       example: '30s',
+      parts: ['event'],
     },
     until: {
       value: 'TIME',
@@ -59,7 +60,7 @@ export const replay: Command = {
     },
     log: {
       value: 'MACHINE',
-      about: 'Print what a machine logged and what happened to it; may be repeated',
+      about: 'Print what a machine logged and what happened to it',
       example: 'n2',
       repeatable: true,
     },
@@ -76,7 +77,6 @@ export const replay: Command = {
     },
     'point-of-no-return': { about: 'Find the moment after which the original run was bound to fail' },
     ...outputOptions,
-    watchdog: { value: 'TIME', about: 'Longest real time at one event', example: '10s', hidden: true },
   },
   examples: [
     ['skerry replay .skerry/failures/raft-partition-17.json', 'a failure that skerry run has found'],
@@ -103,7 +103,7 @@ async function replayCommand(given: ParsedArgs, session: Session): Promise<ExitC
       'Name a failure file (skerry replay .skerry/failures/….json) or a scenario with a seed.',
     );
   }
-  const watchdogMs = milliseconds('watchdog', given.text('watchdog'));
+  const watchdogMs = milliseconds('budget event', given.text('budget event'));
   const untilMs = milliseconds('until', given.text('until'));
   const budget = shrinkBudget('budget', given.text('budget'), shrinkEventsDefault);
   if (await showIfOnlyInTest(target, session)) return exitCodes.inconclusive;

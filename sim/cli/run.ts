@@ -6,7 +6,6 @@ import { type JobRunner, WorkerPool } from '../runner/worker-pool.ts';
 import {
   jobCount,
   milliseconds,
-  named,
   parseShard,
   quoted,
   seedChoice,
@@ -14,8 +13,10 @@ import {
   shellWord,
 } from './arguments.ts';
 import type { Command, ParsedArgs, Session } from './command.ts';
+import { dryRun } from './dry-run.ts';
 import { codeOf, type ExitCode, exitCodes, exitCodesHelp, worst } from './exit.ts';
 import { sayInternalError } from './internal-error.ts';
+import { jobsOption } from './options.ts';
 import { Output, outputOptions } from './output.ts';
 import { failingRun, Regressions } from './regressions.ts';
 import { shrinkBudget } from './shrinking.ts';
@@ -28,56 +29,46 @@ export const run: Command = {
   takes: '<scenario.yaml|folder …>',
   operands: scenarioNames,
   options: {
-    seed: { value: 'S', about: 'Run this seed and no other', example: '42' },
+    seed: { group: 'Seeds', value: 'S', about: 'Run only this seed', example: '42', conflicts: ['seeds'] },
     seeds: {
+      group: 'Seeds',
       value: 'N|FROM..TO|commit:N',
-      about: `The number or range of seeds, or how many to derive from the git commit; those pinned in the file come first. Default: ${seedsDefault}`,
+      about: `A count, a range, or a count derived from the git commit. Pinned seeds come first. Default: ${seedsDefault}`,
       example: '1..5000',
     },
-    shard: {
-      value: 'I/N',
-      about: 'Run one of N parts of the seeds; skerry merge combines the reports of all parts',
-      example: '3/20',
+    shard: { group: 'Seeds', value: 'I/N', about: 'Run one of N parts; see skerry merge', example: '3/20' },
+    exhaustive: {
+      group: 'Seeds',
+      value: 'N',
+      about: 'Instead of seeds, try every run with up to N lost or late messages, slow disks and crashes',
+      example: '2',
+      conflicts: ['seed', 'seeds', 'shard', 'coverage'],
     },
-    jobs: { value: 'N', about: 'How many runs at a time. Default: one per processor', example: '4' },
+    jobs: { group: 'Effort', ...jobsOption },
     queue: {
+      group: 'Effort',
       value: 'redis://HOST',
-      about: 'Let the machines run the seeds on which skerry work redis://HOST is running',
+      about: 'Hand runs to skerry cluster work',
       example: 'redis://localhost',
+      conflicts: ['coverage'],
     },
-    bail: { about: 'Stop at the first seed that fails' },
     budget: {
+      group: 'Effort',
       value: 'TIME',
       about:
-        'Stop after this real time. Scenarios share it, and those that have shown something new lately get more',
+        'Stop after this real time. shrink=TIME or shrink=EVENTS limits the shrinking of a failure, event=TIME a single event',
       example: '60s',
+      parts: ['shrink', 'event'],
+      repeatable: true,
     },
-    filter: {
-      value: 'TEXT',
-      short: 't',
-      about: 'Only scenarios whose name contains this',
-      example: 'partition',
-    },
+    bail: { group: 'Effort', about: 'Stop at the first seed that fails' },
+    shrink: { group: 'Effort', about: 'Shrink expected failures, too', conflicts: ['no-shrink'] },
+    'no-shrink': { group: 'Effort', about: 'Do not shrink failures' },
     set: setOption,
-    shrink: { about: 'Shrink expected failures, too' },
-    'no-shrink': { about: 'Do not shrink failures' },
-    'shrink-budget': {
-      value: 'EVENTS|TIME',
-      about: 'The budget for shrinking, per failing scenario, in events or real time. Default: 3000000',
-      example: '30s',
-    },
-    exhaustive: {
-      value: 'CHANGES',
-      about:
-        'Instead of seeds, run every run with up to so many lost or late messages, slow disks and crashes; for small scenarios',
-      example: '2',
-    },
-    coverage: {
-      about: 'Measure what the runs exercise: operations, faults, and lines of your protocol',
-    },
-    'check-determinism': { about: 'Run every seed twice and compare the runs' },
+    'dry-run': { about: 'Validate the scenarios, and run nothing' },
+    coverage: { about: 'Measure the operations, faults and lines reached' },
+    'check-determinism': { about: 'Run every seed twice, and compare the runs' },
     ...outputOptions,
-    watchdog: { value: 'TIME', about: 'Longest real time at one event', example: '10s', hidden: true },
   },
   examples: [
     ['skerry run scenarios/raft --seeds 1000', 'all scenarios of a folder, a thousand seeds each'],
@@ -88,9 +79,10 @@ export const run: Command = {
       'more loss than the file says, for a minute',
     ],
   ],
-  details: `Failures are saved in .skerry/failures. skerry replay shows how one came about; skerry keep turns it into a regression test. The first \
-unexpected failure of each scenario is shrunk before it is reported.
-With --reporter json:PATH, a run that was stopped or killed continues where it was when you repeat the command.\n${exitCodesHelp}`,
+  details: `Failures are shrunk, and saved in .skerry/failures for skerry replay. A scenario with "expect: failed" passes if its \
+bug is found. With --reporter json:PATH, an interrupted sweep continues where it was when you repeat the command.
+
+${exitCodesHelp}`,
   run: runCommand,
 };
 
@@ -98,8 +90,7 @@ const shrinkEventsDefault = 3_000_000;
 
 function parseShrinking(given: ParsedArgs): Shrinking {
   const [all, none] = [given.flag('shrink'), given.flag('no-shrink')];
-  if (all && none) throw new UsageError('--shrink and --no-shrink exclude each other', 'Give one of them.');
-  const budget = shrinkBudget('shrink-budget', given.text('shrink-budget'), shrinkEventsDefault);
+  const budget = shrinkBudget('budget shrink', given.text('budget shrink'), shrinkEventsDefault);
   return { what: all ? 'all' : none ? 'nothing' : 'unexpected', budget };
 }
 
@@ -115,7 +106,7 @@ function buildPlan(given: ParsedArgs): Plan {
     jobs: jobCount(given.text('jobs')),
     bail: given.flag('bail'),
     budgetMs: milliseconds('budget', given.text('budget')),
-    watchdogMs: milliseconds('watchdog', given.text('watchdog')),
+    watchdogMs: milliseconds('budget event', given.text('budget event')),
     checkDeterminism: given.flag('check-determinism'),
     coverage: given.flag('coverage') || given.list('reporter').some((name) => /^lcov(:|$)/.test(name)),
     isRecorded: given.list('reporter').some((name) => /^(prometheus|perfetto|shiviz|jepsen)(:|$)/.test(name)),
@@ -133,18 +124,14 @@ function changesMax(given: ParsedArgs): number | undefined {
       'Start with --exhaustive 1.',
     );
   }
-  const others = ['seed', 'seeds', 'shard', 'coverage'].filter((name) => given.flag(name));
-  if (others.length === 0) return Number(text);
-  throw new UsageError(`--exhaustive and --${others[0]} exclude each other`, 'Give one of them.');
+  return Number(text);
 }
 
 async function runCommand(given: ParsedArgs, session: Session): Promise<ExitCode> {
   const plan = buildPlan(given);
-  const filter = given.text('filter');
+  if (given.flag('dry-run')) return dryRun(given, session);
   const scenarios = [];
-  for (const loaded of named(await loadScenarios(given.positional, plan), filter)) {
-    scenarios.push(await failingRun(loaded));
-  }
+  for (const loaded of await loadScenarios(given.positional, plan)) scenarios.push(await failingRun(loaded));
   const output = new Output(given, session.terminal, scenarios);
   const codes: ExitCode[] = [];
   const pool = new WorkerPool();
@@ -187,7 +174,7 @@ async function openQueue(
   const url = queueUrl(text, '--queue');
   let isTold = false;
   const onIdle = () => {
-    if (!isTold) terminal.say(`no worker is connected; to start one: skerry work ${shellWord(url)}`);
+    if (!isTold) terminal.say(`no worker is connected; to start one: skerry cluster work ${shellWord(url)}`);
     isTold = true;
   };
   return QueueRunner.open(url, onIdle).catch((error) => {
@@ -197,7 +184,7 @@ async function openQueue(
 
 /**
  * The journal of a command that writes a JSON report; it lies next to the report.
- * @throws Mistake nothing can be written there: better now than after hours
+ * @throws UsageError nothing can be written there: better now than after hours
  */
 async function openJournal(report: string | undefined, { terminal }: Session): Promise<Journal | undefined> {
   if (report === undefined || report.startsWith('/dev/')) return undefined;

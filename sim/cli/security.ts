@@ -8,17 +8,29 @@ import { fileTrouble, UsageError } from './usage-error.ts';
 
 export const securityOptions: Command['options'] = {
   'secret-file': {
+    group: 'Security',
     value: 'FILE',
     about: 'A file with a secret that all servers and clients share. Default: the variable SKERRY_SECRET',
     example: 'secret.txt',
   },
   'tls-ca': {
+    group: 'Security',
     value: 'FILE',
     about: 'Encrypt connections, and trust certificates that this authority has signed (PEM)',
     example: 'ca.pem',
   },
-  'tls-cert': { value: 'FILE', about: 'The certificate to present (PEM)', example: 'n1.pem' },
-  'tls-key': { value: 'FILE', about: 'The private key of that certificate (PEM)', example: 'n1.key' },
+  'tls-cert': {
+    group: 'Security',
+    value: 'FILE',
+    about: 'The certificate to present (PEM)',
+    example: 'n1.pem',
+  },
+  'tls-key': {
+    group: 'Security',
+    value: 'FILE',
+    about: 'The private key of that certificate (PEM)',
+    example: 'n1.key',
+  },
 };
 
 export interface Security {
@@ -26,7 +38,7 @@ export interface Security {
   readonly tls?: TlsOptions;
 }
 
-/** @throws Mistake a file cannot be read, or does not contain what it should */
+/** @throws UsageError a file cannot be read, or does not contain what it should */
 export async function loadSecurity(given: ParsedArgs): Promise<Security> {
   const [ca, cert, key] = await Promise.all(
     ['tls-ca', 'tls-cert', 'tls-key'].map((name) => contentOf(given, name)),

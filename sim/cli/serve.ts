@@ -1,75 +1,71 @@
-/** `skerry serve`: runs one server of a protocol as a real process. */
+/** `skerry cluster serve`: runs one server of a protocol as a real process. */
 
 import type { AnyProgram } from '../../protocols/host.ts';
 import { catalogue } from '../../scenarios/catalogue.ts';
 import { whereOf } from '../guards/nondeterminism.ts';
-import { isModulePath, type NamedRole, type OptionValues, type Protocol, roleOf } from '../index.ts';
+import { isModulePath, type NamedRole, type OptionValues } from '../index.ts';
 import { FolderInUse } from '../real/folder-lock.ts';
 import { FolderTaken } from '../real/folder-owner.ts';
 import { isFatal, ListenError, type Served, serve as start } from '../real/serve.ts';
-import { near, quoted, shellWord } from './arguments.ts';
 import {
   type Address,
   addressText,
-  checkNames,
-  namesOfRoles,
   parseAddress,
-  parseAddresses,
   parseOptionValues,
+  parseServers,
   protocolNamed,
+  roleFor,
 } from './cluster.ts';
 import type { Command, ParsedArgs, Session } from './command.ts';
 import { type ExitCode, exitCodes } from './exit.ts';
+import { jsonOption, protocolOption, serversOption } from './options.ts';
 import { loadSecurity, securityOptions } from './security.ts';
 import { jsonLog, readableLog, type ServerLog } from './server-log.ts';
 import { fileTrouble, UsageError } from './usage-error.ts';
 
-const usage = 'skerry serve raft --id n1 --listen 127.0.0.1:7001 --data data/n1';
+const usage = 'skerry cluster serve raft --id n1 --listen 127.0.0.1:7001 --data data/n1';
 
 export const serve: Command = {
-  name: 'serve',
+  name: 'cluster serve',
+  isService: true,
   takes: '<protocol|./protocol.ts>',
   operands: async () => [...catalogue.protocols.keys()],
   options: {
     id: { value: 'NAME', about: 'The name of this server: n1, n2 …', example: 'n1' },
     listen: {
       value: 'HOST:PORT',
-      about: 'The address to listen on. Default: its own address in --peers',
+      about: 'The address to listen on. Default: its own address in --servers',
       example: '127.0.0.1:7001',
     },
-    peers: {
-      value: 'NAME=HOST:PORT,…',
-      about: 'All servers; the same list on every server',
-      example: 'n1=127.0.0.1:7001,n2=127.0.0.1:7002',
-      repeatable: true,
-    },
+    servers: serversOption,
     data: { value: 'FOLDER', about: 'The folder for its files', example: 'data/n1' },
-    option: {
-      value: 'NAME=VALUE',
-      about: 'An option of the protocol; may be repeated',
-      example: 'electionTimeout=200ms',
-      repeatable: true,
-    },
-    role: { value: 'NAME', about: 'Its role, if the name fits several', example: 'node' },
+    set: protocolOption,
     metrics: {
       value: '[HOST:]PORT',
       about: 'Answer http://HOST:PORT/metrics in the format of Prometheus. Default host: that of --listen',
       example: '9100',
     },
     ...securityOptions,
-    'tls-mutual': { about: 'Accept only connections with a certificate that the --tls-ca has signed' },
-    reporter: { value: 'NAME', about: 'default: text; json: one JSON object per line', example: 'json' },
+    'tls-mutual': {
+      group: 'Security',
+      about: 'Accept only connections with a certificate that the --tls-ca has signed',
+    },
+    reporter: jsonOption,
   },
   examples: [
     [
-      'skerry serve raft --id n1 --peers n1=127.0.0.1:7001,n2=127.0.0.1:7002,n3=127.0.0.1:7003 --data data/n1',
+      'skerry cluster serve raft --id n1 --servers n1=127.0.0.1:7001,n2=127.0.0.1:7002,n3=127.0.0.1:7003 --data data/n1',
       'one of three servers; start the others with --id n2 and n3',
     ],
-    ['skerry serve ./my-store.ts --id n1 --listen 127.0.0.1:7001 --data data/n1', 'a protocol of your own'],
+    [
+      'skerry cluster serve ./my-store.ts --id n1 --listen 127.0.0.1:7001 --data data/n1',
+      'a protocol of your own',
+    ],
   ],
   details: `Prints a line on standard output once it is listening; the protocol's log goes to standard error. SIGTERM or SIGINT \
-shuts it down cleanly, a second one stops it immediately. skerry state shows the state that a server exposes, and skerry \
-drive sends it operations. Without a secret and TLS, use a network that you trust.
+shuts it down cleanly, a second one stops it immediately. skerry cluster state shows the state that a server exposes, and skerry \
+cluster drive sends it operations. Without a secret and TLS, use a network that you trust.
+
 Exit codes: 0 shut down on request, 1 the protocol's program failed, 64 bad arguments, port taken or folder in use, \
 70 internal error, 130 stopped immediately.`,
   run: serveCommand,
@@ -79,19 +75,13 @@ async function serveCommand(given: ParsedArgs, session: Session): Promise<ExitCo
   given.atMost(1);
   const { name, protocol } = await protocolNamed(given.positional[0], usage);
   const id = required(given, 'id', 'which server is this?');
-  const role = roleFor(protocol, id, given.text('role'));
-  const peers = parseAddresses(given.list('peers'), '--peers');
-  checkNames(protocol, Object.keys(peers), '--peers');
+  const role = roleFor(protocol, id, '--id');
+  const peers = parseServers(protocol, given.list('servers'));
   const listen = listenAddress(given.text('listen'), peers[id]);
   const metrics = metricsAddress(given.text('metrics'), listen);
   const folder = required(given, 'data', 'where are its files?');
-  const options = parseOptionValues(
-    given.list('option'),
-    protocol.options,
-    '--option',
-    `skerry show ${shellWord(protocol.name)}`,
-  );
-  const log = logNamed(given.text('reporter'))(id, session.terminal);
+  const options = parseOptionValues(given.list('set'), protocol.options, `protocols ${protocol.name}`);
+  const log = (given.text('reporter') === 'json' ? jsonLog : readableLog)(id, session.terminal);
   const program = programOf(role, options, name);
   const { secret, tls } = await loadSecurity(given);
   const isMutual = given.flag('tls-mutual');
@@ -160,31 +150,6 @@ function required(given: ParsedArgs, name: 'id' | 'data', question: string): str
   throw new UsageError(`--${name} is missing: ${question}`, `For example: ${usage}`);
 }
 
-function roleFor(protocol: Protocol, id: string, asked: string | undefined): NamedRole {
-  if (asked !== undefined && !Object.hasOwn(protocol.roles, asked)) {
-    const names = Object.keys(protocol.roles);
-    throw new UsageError(
-      `${protocol.name} has no role ${quoted(asked)}`,
-      near(asked, names),
-      `Its roles: ${names.join(', ')}`,
-    );
-  }
-  const own = roleOf(protocol, id);
-  if (own === undefined) {
-    throw new UsageError(
-      `--id: no role of ${protocol.name} has a host called ${quoted(id)}`,
-      `Its hosts are called ${namesOfRoles(protocol)}.`,
-    );
-  }
-  if (asked === undefined || asked === own.name) return own;
-  const role = protocol.roles[asked]!;
-  if (id.startsWith(role.prefix)) return { name: asked, role };
-  throw new UsageError(
-    `--id ${id} is the name of a ${own.name}, not of a ${asked}`,
-    `Omit --role, or call it ${role.prefix}1.`,
-  );
-}
-
 /** A user's module may throw if it does not accept the options. */
 function programOf({ role }: NamedRole, options: OptionValues, name: string): AnyProgram {
   try {
@@ -200,12 +165,12 @@ function programOf({ role }: NamedRole, options: OptionValues, name: string): An
 }
 
 function listenAddress(text: string | undefined, own: string | undefined): Address {
-  const what = text === undefined ? '--peers' : '--listen';
+  const what = text === undefined ? '--servers' : '--listen';
   const address = text ?? own;
   if (address !== undefined) return parseAddress(address, what);
   throw new UsageError(
     '--listen is missing: which address should it listen on?',
-    'Give --listen 127.0.0.1:7001, or its own address among --peers.',
+    'Give --listen 127.0.0.1:7001, or its own address among --servers.',
   );
 }
 
@@ -214,18 +179,6 @@ function metricsAddress(text: string | undefined, listen: Address): Address | un
   return parseAddress(
     /^\d+$/.test(text) ? addressText({ host: listen.host, port: Number(text) }) : text,
     '--metrics',
-  );
-}
-
-const logs = { default: readableLog, json: jsonLog };
-
-function logNamed(name = 'default') {
-  if (name === 'default' || name === 'json') return logs[name];
-  const names = Object.keys(logs);
-  throw new UsageError(
-    `there is no reporter ${quoted(name)}`,
-    near(name, names),
-    `Reporters: ${names.join(', ')}`,
   );
 }
 

@@ -3,7 +3,7 @@
 export const starterScenario = (name: string): string => `# Run it:            skerry run ${name}.yaml
 # More seeds:        skerry run ${name}.yaml --seeds 1000
 # A slower network:  skerry run ${name}.yaml --set network.latency=80ms
-# What you can use:  skerry list, skerry show kill
+# What you can use:  skerry list, skerry list kill
 schema: 1
 name: ${name}
 about: Three servers, of which only the first one stores data. It is killed now and then and must not lose anything.

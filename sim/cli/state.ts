@@ -1,4 +1,4 @@
-/** `skerry state`: prints what running servers expose. */
+/** `skerry cluster state`: prints what running servers expose. */
 import { listed } from '../index.ts';
 import { stateOf } from '../real/state.ts';
 import { milliseconds } from './arguments.ts';
@@ -11,16 +11,16 @@ import { UsageError } from './usage-error.ts';
 const waitMsDefault = 2000;
 
 export const state: Command = {
-  name: 'state',
+  name: 'cluster state',
   takes: '<name=host:port …>',
   options: {
-    wait: { value: 'TIME', about: 'How long to wait for an answer. Default: 2s', example: '10s' },
+    budget: { value: 'TIME', about: 'How long to wait for an answer. Default: 2s', example: '10s' },
     ...securityOptions,
   },
   examples: [
-    ['skerry state n1=127.0.0.1:7001', 'one server'],
+    ['skerry cluster state n1=127.0.0.1:7001', 'one server'],
     [
-      'skerry state n1=127.0.0.1:7001,n2=127.0.0.1:7002',
+      'skerry cluster state n1=127.0.0.1:7001,n2=127.0.0.1:7002',
       'several, by name; null for those that do not answer',
     ],
   ],
@@ -29,12 +29,12 @@ export const state: Command = {
 };
 
 async function stateCommand(given: ParsedArgs, { terminal, signal }: Session): Promise<ExitCode> {
-  const servers = parseAddresses(given.positional, 'skerry state');
+  const servers = parseAddresses(given.positional, 'skerry cluster state');
   const ids = Object.keys(servers);
   if (ids.length === 0) {
-    throw new UsageError('no server was named', 'For example: skerry state n1=127.0.0.1:7001');
+    throw new UsageError('no server was named', 'For example: skerry cluster state n1=127.0.0.1:7001');
   }
-  const timeoutMs = milliseconds('wait', given.text('wait')) ?? waitMsDefault;
+  const timeoutMs = milliseconds('budget', given.text('budget')) ?? waitMsDefault;
   const onPeerFailed = (id: string, reason: string) => terminal.say(`no connection to ${id}: ${reason}`);
   const states = await stateOf(servers, timeoutMs, { ...(await loadSecurity(given)), onPeerFailed }, signal);
   if (signal.aborted) return exitCodes.interrupted;
@@ -46,6 +46,6 @@ async function stateCommand(given: ParsedArgs, { terminal, signal }: Session): P
   const silent = ids.filter((id) => states.get(id) === 'no answer');
   const strange = ids.filter((id) => states.get(id) === 'not served');
   if (silent.length > 0) terminal.say(`${listed(silent)} did not answer`);
-  if (strange.length > 0) terminal.say(`${listed(strange)}: a host that skerry serve does not run`);
+  if (strange.length > 0) terminal.say(`${listed(strange)}: a server that skerry cluster serve does not run`);
   return silent.length + strange.length === 0 ? exitCodes.ok : exitCodes.inconclusive;
 }

@@ -10,14 +10,14 @@ import { badScenarios, UsageError } from './usage-error.ts';
 /** `--set network.loss=5%`. */
 export const setOption = {
   value: 'KEY=VALUE',
-  about: 'Replace a value of the scenario; may be repeated',
+  about: 'Replace a value of the scenario',
   example: 'network.loss=5%',
   repeatable: true,
 };
 
 /**
  * Loads scenarios: files, all files in folders, and built-in ones by name. Without duplicates.
- * @throws Mistake with all problems of all files: nothing runs unless all are valid
+ * @throws UsageError with all problems of all files: nothing runs unless all are valid
  */
 export async function loadScenarios(
   targets: readonly string[],
@@ -54,7 +54,7 @@ function distinct(problems: readonly Problem[]): Problem[] {
   return [...new Map(problems.map((problem) => [JSON.stringify(problem), problem])).values()];
 }
 
-/** @throws Mistake nothing was named, or a name does not exist */
+/** @throws UsageError nothing was named, or a name does not exist */
 export async function scenarioFiles(targets: readonly string[]): Promise<string[]> {
   if (targets.length === 0) {
     throw new UsageError(
@@ -96,9 +96,3 @@ async function explained(problem: Problem): Promise<Problem> {
 
 export const scenarioNames = async (): Promise<string[]> =>
   (await builtInScenarios()).map(({ name }) => name);
-
-/** The `name` of a built-in scenario. */
-export async function titleOf(file: string): Promise<string> {
-  const loading = await loadScenario(file);
-  return loading.ok ? loading.loaded.scenario.name : 'it cannot be read; skerry validate says why';
-}

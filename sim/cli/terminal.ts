@@ -1,5 +1,5 @@
 /** Results go to standard output, everything else to standard error. */
-import { styleText } from 'node:util';
+import { Chalk, type ChalkInstance } from 'chalk';
 import { type Palette, plainPalette } from '../../reports/palette.ts';
 import { onOneLine, printable } from '../../reports/printable.ts';
 import { exitCodes } from './exit.ts';
@@ -86,24 +86,20 @@ export function openTerminal({
  * Stands for the escape character in our own colours until the text is written. It cannot be guessed, so no other text can
  * contain it: every other escape character is shown instead of being interpreted.
  */
-const ownNondeterminism = `\x1b${Math.random()}${Math.random()}`;
+const ownEscape = `\x1b${Math.random()}${Math.random()}`;
 
-const rendered = (text: string): string => text.split(ownNondeterminism).map(printable).join('\x1b');
+const rendered = (text: string): string => text.split(ownEscape).map(printable).join('\x1b');
 
-/** `terminalOf` has decided about colour, so Node must not decide again. */
-function paint(format: Parameters<typeof styleText>[0]): (text: string) => string {
-  const [begin = '', end = ''] = styleText(format, ' ', { validateStream: false })
-    .replaceAll('\x1b', ownNondeterminism)
-    .split(' ');
-  return (text) => `${begin}${text}${end}`;
-}
+/** `detectTerminal` decides about colour for each stream. The sixteen basic colours are readable in every theme. */
+const chalk = new Chalk({ level: 1 });
 
-/** The sixteen basic colours, which every terminal theme keeps readable. */
+const paint = (style: ChalkInstance) => (text: string) => style(rendered(text)).replaceAll('\x1b', ownEscape);
+
 const colors: Palette = {
-  good: paint('green'),
-  bad: paint('red'),
-  doubt: paint('yellow'),
-  strong: paint('bold'),
-  faint: paint('dim'),
-  command: paint('cyan'),
+  good: paint(chalk.green),
+  bad: paint(chalk.red),
+  doubt: paint(chalk.yellow),
+  strong: paint(chalk.bold),
+  faint: paint(chalk.dim),
+  command: paint(chalk.cyan),
 };

@@ -2,7 +2,7 @@
 import { formatProblem, type Problem } from '../scenario/problem.ts';
 
 export class UsageError extends Error {
-  override readonly name = 'Mistake';
+  override readonly name = 'UsageError';
   /** What to do next, one line per hint. */
   readonly hints: readonly string[];
   /** `message` says what happened, where, and what was expected. */

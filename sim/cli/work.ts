@@ -1,21 +1,23 @@
-/** `skerry work`: performs runs for `skerry run --queue`. */
+/** `skerry cluster work`: performs runs for `skerry run --queue`. */
 import { counted } from '../../reports/index.ts';
 import { type Refusal, workForQueue } from '../runner/queue/worker.ts';
 import { jobCount } from './arguments.ts';
 import type { Command, ParsedArgs, Session } from './command.ts';
 import { type ExitCode, exitCodes } from './exit.ts';
+import { jobsOption } from './options.ts';
 import { queueTrouble, queueUrl } from './queue.ts';
 import { badScenarios, UsageError } from './usage-error.ts';
 
 export const work: Command = {
-  name: 'work',
+  name: 'cluster work',
+  isService: true,
   takes: '<redis://host>',
   options: {
-    jobs: { value: 'N', about: 'How many runs at a time. Default: one per processor', example: '4' },
+    jobs: jobsOption,
   },
   examples: [
     ['skerry run scenarios --seeds 1000000 --queue redis://build-1', 'distribute a sweep, on one machine'],
-    ['skerry work redis://build-1', 'take part in it, on any number of others'],
+    ['skerry cluster work redis://build-1', 'take part in it, on any number of others'],
   ],
   details: `Needs Redis 5 or later, and the packages bullmq and ioredis. Start it in the same checkout as skerry run: a worker \
 whose program is another one refuses to work. Workers may come and go at any time. An interrupt lets it finish what it has begun.`,
@@ -24,7 +26,7 @@ whose program is another one refuses to work. Workers may come and go at any tim
 
 async function workCommand(given: ParsedArgs, { terminal, signal }: Session): Promise<ExitCode> {
   given.atMost(1);
-  const url = queueUrl(given.positional[0] ?? '', 'skerry work');
+  const url = queueUrl(given.positional[0] ?? '', 'skerry cluster work');
   const jobs = jobCount(given.text('jobs'));
   let sweep: string | undefined;
   terminal.say(`waiting for work, ${counted(jobs, 'run')} at a time; stop with Ctrl-C`);

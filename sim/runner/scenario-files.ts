@@ -85,7 +85,7 @@ export function fileProblem({ code }: NodeJS.ErrnoException): ProblemDetails {
   }
 }
 
-interface BuiltInScenario {
+export interface BuiltInScenario {
   /** `raft/partition`. */
   readonly name: string;
   readonly file: string;

@@ -4,65 +4,70 @@ import type { Outcome } from '../run/outcome.ts';
 import { type Condition, conditions } from '../scenario/conditions.ts';
 import type { Scenario } from '../scenario/index.ts';
 import type { FaultKind } from '../world/spec.ts';
+import { createVariant, kindsOf, type Variant } from './variants.ts';
 
-/** A scenario without a kind of fault or a condition. All other random choices stay the same. */
-export interface Variant {
-  /** What was removed: a kind of fault, a condition such as `network loss`, or `everything`. */
-  readonly without: string;
-  readonly scenario: Scenario;
+/** The effects of removing each kind of fault and condition from a scenario. */
+export interface Ablation {
+  readonly scenario: string;
+  readonly seeds: number;
+  /** The seeds that fail with all faults. */
+  readonly failed: readonly string[];
+  /** The violated checks, most frequent first. */
+  readonly checks: readonly string[];
+  readonly rows: readonly AblationRow[];
 }
 
 /** The effect of removing something. */
 export interface AblationRow {
+  /** A kind of fault, a condition such as `network loss`, or `everything`. */
   readonly without: string;
   /** The number of seeds that fail without it. */
-  readonly broken: number;
+  readonly failed: number;
   /** The seeds that fail only with it. */
   readonly needed: readonly string[];
   /** The seeds that fail only without it. */
   readonly masked: readonly string[];
 }
 
-/** One variant for each kind of fault and condition, and one without any. Empty if the scenario has none. */
-export function variantsOf(scenario: Scenario): Variant[] {
+/** The scenario as it is; then, if it has any, without each kind of fault and condition, and without all of them. */
+export function withoutEach(scenario: Scenario): Variant[] {
   const parts = [...kindsOf(scenario).map(faultsOf), ...conditions];
   const variants = parts.flatMap(({ name, remove }) => {
     const changed = remove(scenario);
-    return changed === undefined ? [] : [{ without: name, scenario: changed }];
+    return changed === undefined ? [] : [createVariant(name, changed)];
   });
-  if (variants.length === 0) return [];
   const faultFree = parts.reduce((reduced, { remove }) => remove(reduced) ?? reduced, scenario);
-  return [...variants, { without: 'everything', scenario: faultFree }].map((variant) => ({
-    ...variant,
-    // Otherwise a run would be unknown because of the missing faults.
-    scenario: { ...variant.scenario, atLeast: { ...scenario.atLeast, faults: 0 } },
-  }));
+  if (variants.length > 0) variants.push(createVariant('everything', faultFree));
+  return [{ name: 'nothing', scenario }, ...variants];
 }
 
-/** Compares two sweeps over the same seeds. */
-export function ablationRow(
-  without: string,
+/** Compares sweeps of variants with that of the whole scenario, over the same seeds. */
+export function ablationOf(
+  scenario: string,
   baseline: readonly Outcome[],
-  outcomes: readonly Outcome[],
-): AblationRow {
-  const brokenIn = (swept: readonly Outcome[]) =>
-    new Set(swept.filter(({ verdict }) => verdict === 'failed').map(({ seed }) => seed));
-  const [before, after] = [brokenIn(baseline), brokenIn(outcomes)];
-  return {
-    without,
-    broken: after.size,
-    needed: outcomes.map(({ seed }) => seed).filter((seed) => before.has(seed) && !after.has(seed)),
-    masked: [...after].filter((seed) => !before.has(seed)),
-  };
+  sweeps: readonly { readonly name: string; readonly outcomes: readonly Outcome[] }[],
+): Ablation {
+  const failedIn = (outcomes: readonly Outcome[]) =>
+    new Set(outcomes.filter(({ verdict }) => verdict === 'failed').map(({ seed }) => seed));
+  const before = failedIn(baseline);
+  const rows = sweeps.map(({ name, outcomes }) => {
+    const after = failedIn(outcomes);
+    return {
+      without: name,
+      failed: after.size,
+      needed: outcomes.map(({ seed }) => seed).filter((seed) => before.has(seed) && !after.has(seed)),
+      masked: [...after].filter((seed) => !before.has(seed)),
+    };
+  });
+  const counts = new Map<string, number>();
+  for (const { check } of baseline.flatMap(({ violations }) => violations)) {
+    counts.set(check, (counts.get(check) ?? 0) + 1);
+  }
+  const checks = [...counts].sort(([, left], [, right]) => right - left).map(([check]) => check);
+  return { scenario, seeds: baseline.length, failed: [...before], checks, rows };
 }
-
-/** The kinds of faults that can happen in a scenario. */
-export const kindsOf = ({ faults, nemesis }: Scenario): FaultKind[] => [
-  ...new Set([...faults.map(({ fault }) => fault.kind), ...(nemesis?.faults ?? []).map(({ kind }) => kind)]),
-];
 
 const faultsOf = (kind: FaultKind): Condition => ({
   name: kind,
-  // `without` keeps the random choices of the nemesis, so that all other faults stay the same.
   remove: (scenario) => ({ ...scenario, without: [...(scenario.without ?? []), kind] }),
 });

@@ -3,8 +3,8 @@ import type { ServiceByPeriod } from '../check/index.ts';
 import type { Outcome } from '../run/outcome.ts';
 import type { Catalogue } from '../scenario/catalogue.ts';
 import type { Scenario } from '../scenario/index.ts';
-import { kindsOf } from './ablation.ts';
 import { combinedAvailability } from './statistics.ts';
+import { createVariant, kindsOf, type Variant } from './variants.ts';
 
 /** How one implementation did with one kind of fault. */
 export interface ComparisonRow {
@@ -13,7 +13,7 @@ export interface ComparisonRow {
   readonly subject: string;
   readonly seeds: number;
   /** The seeds without a result. */
-  readonly unknown: number;
+  readonly inconclusive: number;
   /** Something happened that must never happen: the number of seeds by check. */
   readonly unsafe: Readonly<Record<string, number>>;
   /** Something did not happen in time, likewise. */
@@ -39,19 +39,10 @@ type ClientShare = { readonly client: string } & Pick<
 >;
 
 /** The scenario without faults, with each kind alone, and with all of them. */
-export function byFault(
-  scenario: Scenario,
-): readonly { readonly fault: string; readonly scenario: Scenario }[] {
+export function byFault(scenario: Scenario): Variant[] {
   const kinds = kindsOf(scenario);
-  const only = (fault: string, kept: readonly string[]) => ({
-    fault,
-    scenario: {
-      ...scenario,
-      without: kinds.filter((kind) => !kept.includes(kind)),
-      // Otherwise a run would be unknown because of the missing faults.
-      atLeast: { ...scenario.atLeast, faults: 0 },
-    },
-  });
+  const only = (name: string, kept: readonly string[]) =>
+    createVariant(name, { ...scenario, without: kinds.filter((kind) => !kept.includes(kind)) });
   const alone = kinds.map((kind) => only(kind, [kind]));
   return [only('none', []), ...alone, ...(kinds.length > 1 ? [only('all', kinds)] : [])];
 }
@@ -64,8 +55,8 @@ export function comparisonRow(
 ): ComparisonRow {
   const unsafe: Record<string, number> = {};
   const late: Record<string, number> = {};
-  const broken = outcomes.flatMap(({ violations }) => [...new Set(violations.map((one) => one.check))]);
-  for (const check of broken) {
+  const violated = outcomes.flatMap(({ violations }) => [...new Set(violations.map((one) => one.check))]);
+  for (const check of violated) {
     const { kind, options = {} } = checks.get(check) ?? {};
     const counts = kind === 'eventually' || 'within' in options ? late : unsafe;
     counts[check] = (counts[check] ?? 0) + 1;
@@ -80,7 +71,7 @@ export function comparisonRow(
     fault,
     subject,
     seeds: outcomes.length,
-    unknown: outcomes.filter(({ verdict }) => verdict === 'inconclusive').length,
+    inconclusive: outcomes.filter(({ verdict }) => verdict === 'inconclusive').length,
     unsafe,
     late,
     ...shareOf({ ...(faultFree && { faultFree }), ...(faults && { faults }) }),

@@ -1,4 +1,4 @@
-/** Bugs that `skerry mutate` plants in a protocol, and what became of them. */
+/** Bugs that `skerry analyze mutate` plants in a protocol, and what became of them. */
 import type { FaultKind } from '../world/spec.ts';
 
 /**

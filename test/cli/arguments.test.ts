@@ -2,7 +2,6 @@ import { describe, expect, test } from 'vitest';
 import {
   jobCount,
   milliseconds,
-  named,
   parseShard,
   reporting,
   seedChoice,
@@ -55,10 +54,6 @@ describe('seeds', () => {
   test.each(['0/3', '4/3', '3', 'a/b', '1/0', '-1/3'])('--shard %s is refused', (text) =>
     expect(() => parseShard(text)).toThrow(UsageError),
   );
-
-  test('--seed and --seeds exclude each other', () => {
-    expect(() => seedChoice('1', '2')).toThrow(UsageError);
-  });
 });
 
 describe('jobs and times', () => {
@@ -99,13 +94,6 @@ describe('reporters', () => {
   });
 
   test('an unknown one is a mistake', () => expect(() => report('jsn')).toThrow(UsageError));
-});
-
-test('-t chooses by a part of the name, and says so if none has it', () => {
-  const scenarios = [{ name: 'raft/partition' }, { name: 'raft/churn' }];
-  expect(named(scenarios, 'PART')).toEqual([{ name: 'raft/partition' }]);
-  expect(named(scenarios, undefined)).toEqual(scenarios);
-  expect(() => named(scenarios, 'paxos')).toThrow(UsageError);
 });
 
 test.each([

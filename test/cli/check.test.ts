@@ -97,7 +97,7 @@ describe('verdicts and exit codes', slow, () => {
   test('every checker can be selected by name', async () => {
     const { out } = await skerry('check', '--help');
     for (const name of checkers.keys()) expect(out).toContain(`  ${name} `);
-    const { code } = await skerry('show', 'bank');
+    const { code } = await skerry('list', 'bank');
     expect(code).toBe(0);
   });
 

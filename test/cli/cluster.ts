@@ -65,7 +65,17 @@ export class Cluster {
   /** Starts a server that is down, on the files that it has; resolves when it listens. */
   async boot(id: string): Promise<void> {
     for (let attempt = 1; ; attempt += 1) {
-      const words = ['serve', this.#protocol, '--id', id, '--peers', this.servers, '--data', `data/${id}`];
+      const words = [
+        'cluster',
+        'serve',
+        this.#protocol,
+        '--id',
+        id,
+        '--servers',
+        this.servers,
+        '--data',
+        `data/${id}`,
+      ];
       const { child, ended } = this.#workplace.start([...words, ...this.#words]);
       this.#lives.set(id, { child, ended });
       const listens = new Promise<true>((resolve) => child.stdout!.once('data', () => resolve(true)));

@@ -9,7 +9,7 @@ async function completed(...words: readonly string[]): Promise<string[]> {
     skerry() { "${process.execPath}" "${main}" "$@"; }
     ${out}
     COMP_WORDS=(skerry "$@"); COMP_CWORD=$#
-    _skerry
+    _skerry_yargs_completions
     printf '%s\\n' "\${COMPREPLY[@]}"`;
   return execFileSync('bash', ['-c', session, 'bash', ...words], { encoding: 'utf8' })
     .trim()
@@ -20,10 +20,15 @@ test.each([
   [['re'], ['replay']],
   [['run', 'raft/part'], ['raft/partition']],
   [
-    ['run', 'raft/partition', '--shrink'],
-    ['--shrink', '--shrink-budget'],
+    ['run', 'raft/partition', '--sh'],
+    ['--shard', '--shrink'],
   ],
-  [['show', 'linea'], ['linearizable']],
+  [
+    ['cluster', 's'],
+    ['serve', 'state'],
+  ],
+  [['check', 'history.jsonl', '--format', 'je'], ['jepsen']],
+  [['list', 'linea'], ['linearizable']],
   [['run', 'README'], ['']],
 ])('%j becomes one of %j', async (words, expected) => {
   expect(await completed(...words)).toEqual(expected);

@@ -1,4 +1,4 @@
-/** `skerry drive` as a child process. */
+/** `skerry cluster drive` as a child process. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, describe, expect, test } from 'vitest';
@@ -16,11 +16,11 @@ let cluster: Cluster | undefined;
 afterEach(() => cluster?.end());
 
 const read = (path: string): string => readFileSync(join(folder, path), 'utf8');
-const brisk = ['--rate', '2000'];
+const brisk = ['--set', 'rate=2000'];
 
-/** Runs `skerry drive` and returns its JSON report. */
+/** Runs `skerry cluster drive` and returns its JSON report. */
 async function driven(...words: readonly string[]) {
-  const { code, out, error } = await skerry('drive', ...words, '--reporter', 'json');
+  const { code, out, error } = await skerry('cluster', 'drive', ...words, '--reporter', 'json');
   return { code, error, report: JSON.parse(out) };
 }
 
@@ -29,7 +29,7 @@ describe('0: done', slow, () => {
     cluster = await Cluster.start(place, 'raft', ['n1', 'n2', 'n3']);
     const { code, error, report } = await driven(
       ...['raft', '--servers', cluster.servers, '--operations', '200', ...brisk, '--check'],
-      ...['--history', 'deep/raft.jsonl', '--clients', '4', '--keys', '2'],
+      ...['--history', 'deep/raft.jsonl', '--set', 'clients=4', '--set', 'keys=2'],
     );
     expect({ code, error }).toEqual({ code: 0, error: '' });
     expect(report).toMatchObject({
@@ -65,16 +65,25 @@ describe('0: done', slow, () => {
   });
 
   test('clients use the options of the servers, except for client options', async () => {
-    cluster = await Cluster.start(place, fixture('diary'), ['w1'], ['--option', 'copies=7']);
-    const words = ['drive', fixture('diary'), '--servers', cluster.servers, '--operations', '3', ...brisk];
+    cluster = await Cluster.start(place, fixture('diary'), ['w1'], ['--set', 'copies=7']);
+    const words = [
+      'cluster',
+      'drive',
+      fixture('diary'),
+      '--servers',
+      cluster.servers,
+      '--operations',
+      '3',
+      ...brisk,
+    ];
     const reads = ['--set', 'puts=0', '--set', 'cas=0', '--set', 'deletes=0'];
     expect(await skerry(...words, ...reads)).toMatchObject({ code: 0 });
     expect(read('.skerry/history.jsonl').match(/"value":\d/g)).toEqual(Array(3).fill('"value":7'));
-    expect(await skerry(...words, ...reads, '--option', 'copies=5')).toMatchObject({ code: 0 });
+    expect(await skerry(...words, ...reads, '--set', 'options.copies=5')).toMatchObject({ code: 0 });
     expect(read('.skerry/history.jsonl').match(/"value":\d/g)).toEqual(Array(3).fill('"value":5'));
   });
 
-  test('a server that is down or not run by skerry serve is reported, but is not a failure', async () => {
+  test('a server that is down or not run by skerry cluster serve is reported, but is not a failure', async () => {
     const node = await nodeHost({
       id: 'n1',
       peers: {},
@@ -87,7 +96,7 @@ describe('0: done', slow, () => {
       const servers = `n1=127.0.0.1:${node.port},n2=127.0.0.1:${port}`;
       const { code, error, report } = await driven(
         ...[fixture('sound'), '--servers', servers, ...brisk],
-        ...['--operations', '50', '--wait', '500ms', '--check'],
+        ...['--operations', '50', '--budget', 'wait=500ms', '--check'],
       );
       expect(error).toContain('n2');
       expect(report).toMatchObject({
@@ -104,7 +113,7 @@ describe('0: done', slow, () => {
   test('--duration limits the run, --set changes the workload', async () => {
     cluster = await Cluster.start(place, fixture('sound'), ['n1']);
     const { code, report } = await driven(
-      ...[fixture('sound'), '--servers', cluster.servers, '--duration', '500ms', ...brisk, '--check'],
+      ...[fixture('sound'), '--servers', cluster.servers, '--budget', '500ms', ...brisk, '--check'],
       ...['--set', 'gets=0', '--set', 'cas=0', '--set', 'deletes=0'],
     );
     expect(report).toMatchObject({
@@ -125,8 +134,18 @@ describe('1: broken', slow, () => {
   test('a store that loses its data when it is killed', async () => {
     cluster = await Cluster.start(place, fixture('sound'), ['n1']);
     const { child, ended } = start([
-      ...['drive', fixture('sound'), '--servers', cluster.servers, '--operations', '100000', '--rate', '300'],
-      ...['--keys', '20', '--set', 'cas=0', '--set', 'deletes=0', '--history', 'lost.jsonl'],
+      ...[
+        'cluster',
+        'drive',
+        fixture('sound'),
+        '--servers',
+        cluster.servers,
+        '--operations',
+        '100000',
+        '--set',
+        'rate=300',
+      ],
+      ...['--set', 'keys=20', '--set', 'cas=0', '--set', 'deletes=0', '--history', 'lost.jsonl'],
     ]);
     // Nothing is deleted, and most keys with a value are read before they are written again.
     const answered = () => read('lost.jsonl').split('"type":"ok"').length;
@@ -165,17 +184,17 @@ describe('2: unknown', slow, () => {
   test('no server answers', async () => {
     const [one, two] = await freePorts(2);
     const servers = `n1=127.0.0.1:${one},n2=127.0.0.1:${two}`;
-    const { code, report } = await driven('raft', '--servers', servers, '--wait', '300ms', '--check');
+    const { code, report } = await driven('raft', '--servers', servers, '--budget', 'wait=300ms', '--check');
     expect(report).toMatchObject({ end: 'no server', silent: ['n1', 'n2'], operations: { begun: 0 } });
     expect(code).toBe(2);
   });
 
   test('too few servers answer for any operation to succeed', async () => {
-    cluster = await Cluster.start(place, 'raft', ['n1', 'n2', 'n3'], ['--option', 'requestTimeout=100ms']);
+    cluster = await Cluster.start(place, 'raft', ['n1', 'n2', 'n3'], ['--set', 'requestTimeout=100ms']);
     await cluster.kill('n2');
     await cluster.kill('n3');
     const { code, report } = await driven(
-      ...['raft', '--servers', cluster.servers, '--operations', '10', '--wait', '300ms', '--check'],
+      ...['raft', '--servers', cluster.servers, '--operations', '10', '--budget', 'wait=300ms', '--check'],
     );
     expect(report).toMatchObject({ silent: ['n2', 'n3'], check: { verdict: 'inconclusive' } });
     expect(code).toBe(2);
@@ -184,7 +203,15 @@ describe('2: unknown', slow, () => {
 
 test('130: interrupted; the history so far is kept', slow, async () => {
   cluster = await Cluster.start(place, fixture('sound'), ['n1']);
-  const words = ['drive', fixture('sound'), '--servers', cluster.servers, '--operations', '1000000'];
+  const words = [
+    'cluster',
+    'drive',
+    fixture('sound'),
+    '--servers',
+    cluster.servers,
+    '--operations',
+    '1000000',
+  ];
   const { child, ended } = start([...words, '--check', '--history', 'cut.jsonl', '--reporter', 'json']);
   await until(() => read('cut.jsonl').split('\n').length > 40);
   child.kill('SIGINT');
@@ -196,9 +223,9 @@ test('130: interrupted; the history so far is kept', slow, async () => {
 
 test('64: servers of another protocol, or too few of them', slow, async () => {
   cluster = await Cluster.start(place, fixture('sound'), ['n1', 'n2']);
-  const other = await skerry('drive', 'raft', '--servers', cluster.servers);
+  const other = await skerry('cluster', 'drive', 'raft', '--servers', cluster.servers);
   expect(other).toMatchObject({ code: 64, out: '', error: expect.stringMatching(/n1 .*store.*raft/) });
-  const few = await skerry('drive', fixture('sound'), '--servers', cluster.servers.split(',')[0]!);
+  const few = await skerry('cluster', 'drive', fixture('sound'), '--servers', cluster.servers.split(',')[0]!);
   expect(few).toMatchObject({ code: 64, out: '', error: expect.stringContaining('n2') });
 });
 

@@ -43,14 +43,14 @@ describe('0: as expected', slow, () => {
     for (const words of [
       ['list'],
       ['list', 'faults'],
-      ['show', 'raft'],
-      ['show', 'kill'],
-      ['show', 'kv'],
-      ['show', 'progress'],
+      ['list', 'raft'],
+      ['list', 'kill'],
+      ['list', 'kv'],
+      ['list', 'progress'],
       ['--help'],
       ['run', '--help'],
       ['help', 'replay'],
-      ['show', '-h'],
+      ['list', '-h'],
     ]) {
       const { code, out, error } = await skerryHere(...words);
       expect({ code, error, prints: out.trim() !== '' }).toEqual({ code: 0, error: '', prints: true });
@@ -85,7 +85,7 @@ describe('1: a violation', slow, () => {
     ['unhandled-rejection', 'no-uncaught-error', 'nobody was listening'],
   ])('%s', async (name, check, thrown) => {
     const file = write(`${name}.yaml`, scenario(fixture(name)));
-    const { code, error, report } = await reported('run', file, '--seed', '1', '--watchdog', '1s');
+    const { code, error, report } = await reported('run', file, '--seed', '1', '--budget', 'event=1s');
     const [violation] = report.results[0]!.violations;
     expect(violation).toMatchObject({ check, message: expect.stringContaining(thrown) });
     expect(violation!.message, 'no stack trace').not.toContain('\n');

@@ -3,7 +3,7 @@ import { catalogue } from '../../scenarios/catalogue.ts';
 import { faultPages, parseScenario } from '../../sim/index.ts';
 import { scenario } from './skerry.ts';
 
-describe('the examples of skerry show work in a scenario file', () => {
+describe('the examples of skerry list work in a scenario file', () => {
   test.each([...faultPages].flatMap(([kind, { examples }]) => examples.map((example) => [kind, example])))(
     '%s: %s',
     (kind, example) => {

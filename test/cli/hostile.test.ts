@@ -44,13 +44,13 @@ function expectHarmless({ out, error }: Ended): void {
 const colored = (...words: string[]): Promise<Ended> => place.start(words, { FORCE_COLOR: '1' }).ended;
 
 test.each([
-  ['run', 'hostile.yaml', '--seed', '1', '--reporter', 'verbose', '--shrink-budget', '100000'],
+  ['run', 'hostile.yaml', '--seed', '1', '--reporter', 'verbose', '--budget', 'shrink=100000'],
   ['run', 'hostile.yaml', '--seed', '1', '--reporter', 'json', '--no-shrink'],
   ['replay', 'hostile.yaml', '--seed', '1', '--log', 'n1'],
   ['replay', 'hostile.yaml', '--seed', '1', '--until', '1s'],
   ['replay', 'hostile.yaml', '--seed', '1', '--budget', '100000'],
-  ['ablate', 'hostile.yaml', '--seeds', '1'],
-  ['validate', 'hostile.yaml'],
+  ['analyze', 'compare', '--ablate', 'hostile.yaml', '--seeds', '1'],
+  ['run', '--dry-run', 'hostile.yaml'],
   ['check', 'history.jsonl', '--model', 'kv'],
 ])('skerry %s %s %s %s %s', async (...words) => {
   const ended = await colored(...words);
@@ -59,7 +59,7 @@ test.each([
 });
 
 test.each([
-  ['validate', '.'],
+  ['run', '--dry-run', '.'],
   ['run', '.'],
   ['check', 'bad.jsonl', '--model', 'kv'],
   ['list', attack],
@@ -73,9 +73,17 @@ test.each([
 test('servers, their states, and clients of them', async () => {
   const cluster = await Cluster.start(place, fixture('hostile'), ['n1']);
   try {
-    expectHarmless(await colored('state', cluster.servers));
+    expectHarmless(await colored('cluster', 'state', cluster.servers));
     expectHarmless(
-      await colored('drive', fixture('hostile'), '--servers', cluster.servers, '--operations', '20'),
+      await colored(
+        'cluster',
+        'drive',
+        fixture('hostile'),
+        '--servers',
+        cluster.servers,
+        '--operations',
+        '20',
+      ),
     );
   } finally {
     expectHarmless(await cluster.kill('n1', 'SIGTERM'));

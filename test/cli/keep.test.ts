@@ -1,4 +1,4 @@
-/** `skerry keep` and `skerry bisect`, in a git repository whose third commit has a bug. */
+/** `skerry keep` and `skerry analyze bisect`, in a git repository whose third commit has a bug. */
 import { execFileSync } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -60,20 +60,20 @@ test(
   slow,
   async () => {
     write(kept, readFileSync(join(folder, kept), 'utf8').replace('verdict: passed', 'verdict: failed'));
-    const { code, out } = await skerry('bisect', kept, '--good', 'v1', '--seeds', '1');
+    const { code, out } = await skerry('analyze', 'bisect', kept, '--good', 'v1', '--seeds', '1');
     expect({ code, out }).toEqual({ code: 0, out: expect.stringContaining(culprit.slice(0, 7)) });
   },
 );
 
 test('bisect finds the commit, and leaves the working tree alone', slow, async () => {
   write('scenarios/store.mjs', 'work in progress');
-  const { code, out } = await skerry('bisect', failure, '--good', 'v1');
+  const { code, out } = await skerry('analyze', 'bisect', failure, '--good', 'v1');
   expect({ code, out }).toEqual({ code: 0, out: expect.stringContaining(culprit.slice(0, 7)) });
   expect(readFileSync(join(folder, 'scenarios/store.mjs'), 'utf8')).toBe('work in progress');
   expect(git('worktree', 'list').split('\n')).toHaveLength(1);
   expect(existsSync(join(folder, '.git', 'BISECT_LOG'))).toBe(false);
   write('scenarios/store.mjs', readOnlyStore('7'));
   for (const wrong of [['--good', 'v2'], ['--good', 'HEAD'], []]) {
-    expect(await skerry('bisect', failure, ...wrong)).toMatchObject({ code: 64 });
+    expect(await skerry('analyze', 'bisect', failure, ...wrong)).toMatchObject({ code: 64 });
   }
 });

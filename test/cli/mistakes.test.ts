@@ -92,11 +92,11 @@ describe('scenario files', slow, () => {
     write('many/b.yaml', scenario('raft', { duration: '5' }));
     write('many/c.yaml', scenario('raft'));
     await refused(['run', 'many'], 'many/a.yaml:4:8: ', 'many/b.yaml:5:11: ');
-    const { code, out } = await skerry('validate', 'many');
+    const { code, out } = await skerry('run', '--dry-run', 'many');
     expect(out).toMatch(/✗ many\/a\.yaml .*\n {2}many\/a\.yaml:4:8: .+\n✗ many\/b\.yaml/);
     expect(out).toContain('✓ many/c.yaml');
     expect(code).toBe(64);
-    expect(await skerry('validate', 'many/c.yaml')).toMatchObject({ code: 0, error: '' });
+    expect(await skerry('run', '--dry-run', 'many/c.yaml')).toMatchObject({ code: 0, error: '' });
   });
 });
 

@@ -1,4 +1,4 @@
-/** `skerry run --queue` and `skerry work`, with a real Redis. */
+/** `skerry run --queue` and `skerry cluster work`, with a real Redis. */
 import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
 import { readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
@@ -19,13 +19,13 @@ test('mistakes are explained', async () => {
   write('good.yaml', scenario('raft'));
   const nowhere = 'redis://127.0.0.1:1';
   for (const words of [
-    ['work', nowhere],
+    ['cluster', 'work', nowhere],
     ['run', 'good.yaml', '--queue', nowhere],
   ]) {
     const { code, error } = await skerry(...words);
     expect({ code, error }).toEqual({ code: 64, error: expect.stringContaining('127.0.0.1:1') });
   }
-  expect(await skerry('work', 'localhost')).toMatchObject({ code: 64 });
+  expect(await skerry('cluster', 'work', 'localhost')).toMatchObject({ code: 64 });
   expect(await skerry('run', 'good.yaml', '--queue', url, '--coverage')).toMatchObject({ code: 64 });
 });
 
@@ -44,7 +44,7 @@ describe.skipIf(!hasRedis)('a queue (skipped without redis-server)', { timeout: 
   test('a killed worker costs no seed, and no seed counts twice', async () => {
     write('small.yaml', scenario('raft', { duration: '1s', recovery: '1s' }));
     const command = ['run', 'small.yaml', '--seeds', '400', '--reporter'];
-    const workers = [1, 2, 3].map(() => start(['work', url, '--jobs', '1']));
+    const workers = [1, 2, 3].map(() => start(['cluster', 'work', url, '--jobs', '1']));
     const run = start([...command, 'json:queue.json', '--queue', url]);
     const [victim, ...others] = workers;
     let said = '';
@@ -76,7 +76,7 @@ describe.skipIf(!hasRedis)('a queue (skipped without redis-server)', { timeout: 
         scenario('./store.mjs', { nodes: '1', duration: '200ms', recovery: '10ms', workload }),
       );
       const command = ['run', 'tiny.yaml', '--seeds', '100000', '--no-shrink', '--reporter'];
-      const begin = () => start(['work', url, '--jobs', '1']).child;
+      const begin = () => start(['cluster', 'work', url, '--jobs', '1']).child;
       const workers = Array.from({ length: 20 }, begin);
       const run = start([...command, 'json:queue.json', '--queue', url]);
       let kills = 0;
@@ -111,9 +111,9 @@ describe.skipIf(!hasRedis)('a queue (skipped without redis-server)', { timeout: 
     write('there/store.mjs', readOnlyStore('7'));
     write('here/store.yaml', scenario('./store.mjs', { nodes: '1' }));
     const run = start(['run', 'store.yaml', '--queue', url], {}, 'here');
-    const refused = await start(['work', url], {}, 'there').ended;
+    const refused = await start(['cluster', 'work', url], {}, 'there').ended;
     expect(refused).toMatchObject({ code: 64, error: expect.stringContaining('here/store') });
-    const worker = start(['work', url], {}, 'here');
+    const worker = start(['cluster', 'work', url], {}, 'here');
     expect((await run.ended).out).toContain('20 seeds');
     worker.child.kill('SIGTERM');
     await worker.ended;

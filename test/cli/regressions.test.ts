@@ -151,7 +151,7 @@ describe('a failure file as a scenario', slow, () => {
     const refused = await skerry('run', failure, '--set', 'nodes=2');
     expect(refused).toMatchObject({ code: 64, error: expect.stringContaining('--set') });
     write('regressions/package.json', '{ "name": "x" }');
-    expect(await skerry('validate', 'regressions')).toMatchObject({ code: 0 });
+    expect(await skerry('run', '--dry-run', 'regressions')).toMatchObject({ code: 0 });
   });
 });
 

@@ -1,4 +1,4 @@
-/** `skerry serve` and `skerry state` as child processes. */
+/** `skerry cluster serve` and `skerry cluster state` as child processes. */
 import { spawn } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { connect, createServer } from 'node:net';
@@ -42,7 +42,7 @@ describe('a signal to stop', slow, () => {
   });
 
   test('the second signal ends it immediately', async () => {
-    const cluster = await diary('w1', '--option', 'delay=1h');
+    const cluster = await diary('w1', '--set', 'delay=1h');
     const again = setInterval(() => void cluster.kill('w1', 'SIGTERM'), 100);
     const { code } = await cluster.kill('w1', 'SIGTERM');
     clearInterval(again);
@@ -87,7 +87,7 @@ describe('files', slow, () => {
   test('can be used by one server at a time', async () => {
     cluster = await Cluster.start(place, fixture('diary'), ['w3']);
     const { code, out, error } = await skerry(
-      ...['serve', fixture('diary'), '--id', 'w3', '--listen', '127.0.0.1:0', '--data', 'data/w3'],
+      ...['cluster', 'serve', fixture('diary'), '--id', 'w3', '--listen', '127.0.0.1:0', '--data', 'data/w3'],
     );
     expect(error).toMatch(/data\/w3 .*\d/);
     expect({ code, out }).toEqual({ code: 64, out: '' });
@@ -102,7 +102,15 @@ describe('files', slow, () => {
       ['raft', '--id', 'n1'],
       [fixture('diary'), '--id', 'w9'],
     ]) {
-      const { code, error } = await skerry('serve', ...words, '--listen', '127.0.0.1:0', '--data', 'data/w8');
+      const { code, error } = await skerry(
+        'cluster',
+        'serve',
+        ...words,
+        '--listen',
+        '127.0.0.1:0',
+        '--data',
+        'data/w8',
+      );
       expect(error).toContain('w8');
       expect(code).toBe(64);
     }
@@ -112,7 +120,17 @@ describe('files', slow, () => {
   test('an invalid folder is an error', async () => {
     writeFileSync(join(folder, 'a-file'), '');
     const { code, error } = await skerry(
-      ...['serve', fixture('diary'), '--id', 'w1', '--listen', '127.0.0.1:0', '--data', 'a-file/inside'],
+      ...[
+        'cluster',
+        'serve',
+        fixture('diary'),
+        '--id',
+        'w1',
+        '--listen',
+        '127.0.0.1:0',
+        '--data',
+        'a-file/inside',
+      ],
     );
     expect(error).toContain('a-file/inside');
     expect(code).toBe(64);
@@ -125,7 +143,7 @@ describe('errors', slow, () => {
     await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
     const { port } = server.address() as { port: number };
     const { code, out, error } = await skerry(
-      ...['serve', 'raft', '--id', 'n1', '--listen', `127.0.0.1:${port}`, '--data', 'data/taken'],
+      ...['cluster', 'serve', 'raft', '--id', 'n1', '--listen', `127.0.0.1:${port}`, '--data', 'data/taken'],
     );
     server.close();
     expect(error).toContain(`127.0.0.1:${port}`);
@@ -135,6 +153,7 @@ describe('errors', slow, () => {
   test('an error that ends the program is printed, and the exit code is 1', async () => {
     const { code, error } = await skerry(
       ...[
+        'cluster',
         'serve',
         fixture('throwing-program'),
         '--id',
@@ -153,7 +172,7 @@ describe('errors', slow, () => {
   test('an unhandled rejection is printed, and the server continues', async () => {
     cluster = await Cluster.start(place, fixture('unhandled-rejection'), ['n1']);
     const words = ['--servers', cluster.servers, '--operations', '20'];
-    await skerry('drive', fixture('unhandled-rejection'), ...words);
+    await skerry('cluster', 'drive', fixture('unhandled-rejection'), ...words);
     const { code, error } = await cluster.kill('n1', 'SIGTERM');
     expect(error).toContain('Error: nobody was listening\n');
     expect(code).toBe(0);
@@ -161,8 +180,8 @@ describe('errors', slow, () => {
 
   test('an error in a handler is printed, and the server continues', async () => {
     cluster = await Cluster.start(place, fixture('diary'), ['w5']);
-    const words = ['--operations', '2', '--clients', '1', '--set', 'gets=0', '--reporter', 'json'];
-    const driven = await skerry('drive', fixture('diary'), '--servers', cluster.servers, ...words);
+    const words = ['--operations', '2', '--set', 'clients=1', '--set', 'gets=0', '--reporter', 'json'];
+    const driven = await skerry('cluster', 'drive', fixture('diary'), '--servers', cluster.servers, ...words);
     expect(driven.code).toBe(2);
     expect(JSON.parse(driven.out)).toMatchObject({ operations: { begun: 2, ok: 0, info: 2 } });
     const { code, error } = await cluster.kill('w5', 'SIGTERM');
@@ -174,7 +193,18 @@ describe('errors', slow, () => {
 test('a server that runs out of file descriptors continues', slow, async () => {
   const [port] = await freePorts(1);
   const address = `n1=127.0.0.1:${port}`;
-  const words = ['serve', 'raft', '--id', 'n1', '--peers', address, '--data', 'data/few', '--option'];
+  const words = [
+    'cluster',
+    'serve',
+    'raft',
+    '--id',
+    'n1',
+    '--servers',
+    address,
+    '--data',
+    'data/few',
+    '--set',
+  ];
   const limited = [
     '-c',
     'ulimit -n 100; exec "$0" "$@"',
@@ -186,7 +216,16 @@ test('a server that runs out of file descriptors continues', slow, async () => {
   const server = spawn('bash', limited, { cwd: folder, stdio: ['ignore', 'pipe', 'ignore'] });
   await new Promise((resolve) => server.stdout.once('data', resolve));
   const hostile = Array.from({ length: 150 }, () => connect(port!, '127.0.0.1').on('error', () => {}));
-  const { code } = await skerry('drive', 'raft', '--servers', address, '--operations', '100', '--check');
+  const { code } = await skerry(
+    'cluster',
+    'drive',
+    'raft',
+    '--servers',
+    address,
+    '--operations',
+    '100',
+    '--check',
+  );
   for (const socket of hostile) socket.destroy();
   server.kill();
   const ended = await new Promise((resolve) => server.once('close', resolve));
@@ -199,25 +238,26 @@ test('connections can be protected by a secret and TLS', slow, async () => {
   const own = ['--tls-cert', pem('localhost.pem'), '--tls-key', pem('localhost.key')];
   const ca = ['--tls-ca', pem('ca.pem')];
   cluster = await Cluster.start(place, 'raft', ['n1'], [...secret, ...ca, ...own, '--tls-mutual']);
-  const state = (...words: string[]) => skerry('state', cluster!.servers, '--wait', '1s', ...words);
+  const state = (...words: string[]) =>
+    skerry('cluster', 'state', cluster!.servers, '--budget', '1s', ...words);
   expect(await state(...secret, ...ca, ...own)).toMatchObject({ code: 0 });
   expect(await state(...secret, ...ca)).toMatchObject({ code: 2 });
   expect(await state(...ca, ...own)).toMatchObject({ code: 2, error: expect.stringContaining('secret') });
   expect(await state('--tls-cert', pem('localhost.pem'))).toMatchObject({ code: 64 });
   const words = ['--servers', cluster.servers, '--operations', '20', ...secret, ...ca, ...own];
-  expect(await skerry('drive', 'raft', ...words)).toMatchObject({ code: 0 });
+  expect(await skerry('cluster', 'drive', 'raft', ...words)).toMatchObject({ code: 0 });
 });
 
-describe('skerry state', slow, () => {
+describe('skerry cluster state', slow, () => {
   test('shows the exposed state of the servers that answer', async () => {
     const cluster = await diary('w6');
-    expect(await skerry('state', cluster.servers)).toMatchObject({
+    expect(await skerry('cluster', 'state', cluster.servers)).toMatchObject({
       code: 0,
       out: expect.stringContaining('"lives": 1'),
       error: '',
     });
     const [port] = await freePorts(1);
-    const { code, out, error } = await skerry('state', cluster.servers, `n1=127.0.0.1:${port}`);
+    const { code, out, error } = await skerry('cluster', 'state', cluster.servers, `n1=127.0.0.1:${port}`);
     expect(JSON.parse(out)).toMatchObject({ w6: { lives: 1 }, n1: null });
     expect({ code, error }).toEqual({ code: 2, error: expect.stringContaining('n1') });
   });

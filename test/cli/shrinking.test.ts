@@ -56,7 +56,7 @@ describe('run shrinks the first unexpected failure', slow, () => {
   });
 
   test('if the budget runs out, the smallest failure so far is reported', async () => {
-    const { report } = await reported('run', 'forgetful.yaml', '--seed', '1', '--shrink-budget', '1ms');
+    const { report } = await reported('run', 'forgetful.yaml', '--seed', '1', '--budget', 'shrink=1ms');
     const { shrunk } = dataOf(failureIn(report));
     expect(shrunk).toMatchObject({ isCutShort: true, ranOutOfTime: true });
     expect(shrunk.after.faults).toBeLessThanOrEqual(shrunk.before.faults);
@@ -65,7 +65,7 @@ describe('run shrinks the first unexpected failure', slow, () => {
 
   test('with a budget in events, the result is always the same', async () => {
     const small = async () => {
-      const { report } = await reported('run', 'forgetful.yaml', '--seed', '1', '--shrink-budget', '2000');
+      const { report } = await reported('run', 'forgetful.yaml', '--seed', '1', '--budget', 'shrink=2000');
       const { wallMs: _, ...rest } = dataOf(failureIn(report)).shrunk;
       return rest;
     };

@@ -11,7 +11,7 @@ import { main, workplace } from './skerry.ts';
 const { folder, write } = workplace();
 
 interface Loaded {
-  /** Characters of JavaScript outside Node itself. */
+  /** Characters of JavaScript outside Node itself and packages. */
   readonly size: number;
   /** Where that code comes from: `sim/check`, `protocols/raft`, `node_modules/zod`. */
   readonly folders: ReadonlySet<string>;
@@ -34,6 +34,10 @@ function loadedBy(...words: readonly string[]): Loaded {
   for (const file of readdirSync(report)) {
     const { result }: Coverage = JSON.parse(readFileSync(join(report, file), 'utf8'));
     for (const { url, functions } of result.filter(({ url }) => url.startsWith('file:'))) {
+      if (url.includes('/node_modules/')) {
+        folders.add(url.slice(url.lastIndexOf('node_modules/')).split('/', 2).join('/'));
+        continue;
+      }
       size += Math.max(...functions.flatMap(({ ranges }) => ranges.map(({ endOffset }) => endOffset)));
       const { sources }: { sources: readonly string[] } = JSON.parse(
         readFileSync(new URL(`${url}.map`), 'utf8'),
@@ -45,16 +49,17 @@ function loadedBy(...words: readonly string[]): Loaded {
 }
 
 test('skerry --version loads almost nothing', () => {
-  const { size } = loadedBy('--version');
+  const { size, folders } = loadedBy('--version');
+  expect(folders).not.toContain('node_modules/yargs');
   expect(size).toBeGreaterThan(1_000);
-  expect(size).toBeLessThan(80_000);
+  expect(size).toBeLessThan(10_000);
 });
 
-test('skerry check loads the checkers, but neither the simulator nor protocols or packages', () => {
+test('skerry check loads the checkers, but neither the simulator nor protocols, nor their packages', () => {
   write('history.jsonl', '{"process":0,"f":"put","key":"x","value":1,"call":10,"return":20}\n');
   const { size, folders } = loadedBy('check', 'history.jsonl', '--model', 'kv');
   expect(size).toBeLessThan(600_000);
   expect(folders).toContain('sim/check');
-  const superfluous = /^(protocols|scenarios|node_modules|sim\/(kernel|world|guest))/;
+  const superfluous = /^(protocols|scenarios|node_modules\/(zod|yaml|esbuild)|sim\/(kernel|world|process))/;
   expect([...folders].filter((name) => superfluous.test(name))).toEqual([]);
 });

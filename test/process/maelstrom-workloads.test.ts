@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, expect, test } from 'vitest';
 import { ParsedArgs } from '../../sim/cli/command.ts';
-import { maelstrom } from '../../sim/cli/maelstrom.ts';
+import { maelstromTest } from '../../sim/cli/maelstrom.ts';
 import { formatScenario, workloadNames } from '../../sim/cli/maelstrom-scenario.ts';
 import { runGuarded } from '../../sim/runner/guarded.ts';
 import { loadScenario } from '../../sim/runner/load.ts';
@@ -20,7 +20,10 @@ async function outcomeOf(workload: string, flags: Readonly<Record<string, string
   const values = Object.entries({ 'time-limit': '3', ...flags }).map(
     ([name, value]) => [name, [value]] as const,
   );
-  writeFileSync(file, formatScenario(workload, bin, file, new ParsedArgs(maelstrom, [], new Map(values))));
+  writeFileSync(
+    file,
+    formatScenario(workload, bin, file, new ParsedArgs(maelstromTest, [], new Map(values))),
+  );
   const loading = await loadScenario(file);
   if (!loading.ok) throw new Error(JSON.stringify(loading.problems));
   const { scenario, catalogue } = loading.loaded;

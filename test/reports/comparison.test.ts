@@ -6,7 +6,7 @@ test('the table of a comparison', () => {
     fault: 'none',
     subject: 'locks/raft',
     seeds: 20,
-    unknown: 0,
+    inconclusive: 0,
     unsafe: {},
     late: {},
     served: 1,
@@ -24,18 +24,18 @@ test('the table of a comparison', () => {
       { ...row, subject: 'locks/redlock', messages: 9.46, figures: { 'locked ms': 12.3 } },
       { ...row, fault: 'pause', served: 0.984, late: { progress: 2 } },
       { ...row, fault: 'pause', subject: 'locks/redlock', unsafe: { fencing: 3, 'mutual-exclusion': 4 } },
-      { ...row, fault: 'kill', unknown: 20, ...nothing },
+      { ...row, fault: 'kill', inconclusive: 20, ...nothing },
     ],
     { palette: plainPalette },
   );
   expect(
     text,
-  ).toBe(`fault                 safe                                     live                 served  messages  syncs  p50   p99  locked ms
-none   locks/raft     yes                                      yes                    100%        32    2.0  8ms  1.2s          -
-       locks/redlock  yes                                      yes                    100%       9.5    2.0  8ms  1.2s         12
-pause  locks/raft     yes                                      no: progress 2/20       98%        32    2.0  8ms  1.2s          -
-       locks/redlock  no: mutual exclusion 4/20, fencing 3/20  yes                    100%        32    2.0  8ms  1.2s          -
-kill   locks/raft     unknown in 20 seeds                      unknown in 20 seeds       -         -      -    -     -          -`);
+  ).toBe(`fault                 safe                                     live                      served  messages  syncs  p50   p99  locked ms
+none   locks/raft     yes                                      yes                         100%        32    2.0  8ms  1.2s          -
+       locks/redlock  yes                                      yes                         100%       9.5    2.0  8ms  1.2s         12
+pause  locks/raft     yes                                      no: progress 2/20            98%        32    2.0  8ms  1.2s          -
+       locks/redlock  no: mutual exclusion 4/20, fencing 3/20  yes                         100%        32    2.0  8ms  1.2s          -
+kill   locks/raft     inconclusive in 20 seeds                 inconclusive in 20 seeds       -         -      -    -     -          -`);
 });
 
 test('below the table, the compared values are explained', () => {
@@ -51,7 +51,7 @@ test('each client may have a line of its own', () => {
     fault: 'partition',
     subject: 'cp',
     seeds: 4,
-    unknown: 0,
+    inconclusive: 0,
     unsafe: {},
     late: {},
     messages: 9,

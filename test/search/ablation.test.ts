@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { ablationRow, type Outcome, variantsOf } from '../../sim/index.ts';
+import { ablationOf, type Outcome, withoutEach } from '../../sim/index.ts';
 import { parseScenario } from '../../sim/scenario/index.ts';
 import { loadedNamed, outcomeOf } from '../determinism/runs.ts';
 import { catalogue, LEAST } from '../scenario/fixture.ts';
@@ -21,10 +21,11 @@ describe('the variants of a scenario', () => {
       '',
     ].join('\n'),
   );
-  const variants = new Map(variantsOf(adverse).map(({ without, scenario }) => [without, scenario]));
+  const variants = new Map(withoutEach(adverse).map(({ name, scenario }) => [name, scenario]));
 
   test('lack one kind of fault or condition each, and the last one lacks all', () => {
     expect([...variants.keys()]).toEqual([
+      'nothing',
       'pause',
       'kill',
       'network loss',
@@ -34,7 +35,7 @@ describe('the variants of a scenario', () => {
       'buggify',
       'everything',
     ]);
-    expect(variantsOf(scenario(''))).toEqual([]);
+    expect(withoutEach(scenario('')).map(({ name }) => name)).toEqual(['nothing']);
   });
 
   test('keep the nemesis, so that its other random choices do not change', () => {
@@ -62,19 +63,26 @@ test('a disabled kind of fault has no effect, while the others continue', async 
 describe('a row of the table', () => {
   const outcomes = (failed: readonly string[]): Outcome[] =>
     ['1', '2', '3', '4'].map(
-      (seed) => ({ seed, verdict: failed.includes(seed) ? 'failed' : 'passed' }) as Outcome,
+      (seed) =>
+        ({
+          seed,
+          verdict: failed.includes(seed) ? 'failed' : 'passed',
+          violations: [] as unknown,
+        }) as Outcome,
     );
+  const row = (baseline: Outcome[], outcomes: Outcome[]) =>
+    ablationOf('x', baseline, [{ name: 'kill', outcomes }]).rows[0]!;
 
   test('lists the seeds that fail only with the fault, and those that fail only without it', () => {
-    expect(ablationRow('kill', outcomes(['1', '2']), outcomes(['2', '4']))).toEqual({
+    expect(row(outcomes(['1', '2']), outcomes(['2', '4']))).toEqual({
       without: 'kill',
-      broken: 2,
+      failed: 2,
       needed: ['1'],
       masked: ['4'],
     });
   });
 
   test('ignores seeds that were not run', () => {
-    expect(ablationRow('kill', outcomes(['1', '2']), outcomes([]).slice(1)).needed).toEqual(['2']);
+    expect(row(outcomes(['1', '2']), outcomes([]).slice(1)).needed).toEqual(['2']);
   });
 });

@@ -6,11 +6,11 @@ const loaded = await loadedNamed('locks/comparison');
 
 test('a scenario is run without faults, with each kind alone, and with all', () => {
   const runs = byFault(loaded.scenario);
-  expect(runs.map(({ fault }) => fault)).toEqual([...['none', 'partition', 'kill', 'pause', 'all']]);
+  expect(runs.map(({ name }) => name)).toEqual([...['none', 'partition', 'kill', 'pause', 'all']]);
   expect(runs[2]!.scenario.without).toEqual(['partition', 'pause']);
   expect(runs.at(-1)!.scenario.without).toEqual([]);
   const { nemesis: _, ...faultFree } = loaded.scenario;
-  expect(byFault(faultFree).map(({ fault }) => fault)).toEqual(['none']);
+  expect(byFault(faultFree).map(({ name }) => name)).toEqual(['none']);
 });
 
 test('a row separates what must never happen from what has to happen in time', async () => {

@@ -1,25 +1,12 @@
-/** `skerry validate`: finds errors in scenario files without running them. */
+/** `skerry run --dry-run`: finds errors in scenario files without running them. */
 import { counted } from '../../reports/index.ts';
 import { formatProblem } from '../index.ts';
 import { loadScenario } from '../runner/load.ts';
-import type { Command, ParsedArgs, Session } from './command.ts';
+import type { ParsedArgs, Session } from './command.ts';
 import { type ExitCode, exitCodes } from './exit.ts';
-import { scenarioFiles, scenarioNames, setOption } from './targets.ts';
+import { scenarioFiles } from './targets.ts';
 
-export const validate: Command = {
-  name: 'validate',
-  takes: '<scenario.yaml|folder …>',
-  operands: scenarioNames,
-  options: {
-    set: setOption,
-  },
-  examples: [['skerry validate scenarios', 'every scenario of a folder']],
-  details:
-    'Protocol modules are loaded, because their options are checked too.\nExit codes: 0 all are valid, 64 some are not.',
-  run: validateCommand,
-};
-
-async function validateCommand(given: ParsedArgs, { terminal }: Session): Promise<ExitCode> {
+export async function dryRun(given: ParsedArgs, { terminal }: Session): Promise<ExitCode> {
   const { palette, print } = terminal;
   const files = await scenarioFiles(given.positional);
   let invalid = 0;

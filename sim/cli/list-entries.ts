@@ -1,0 +1,219 @@
+/** The entries of `skerry list`, each with its page. */
+import { readFile } from 'node:fs/promises';
+import { checkerOptionText, type Style, wrapped } from '../../reports/index.ts';
+import { catalogue, families } from '../../scenarios/catalogue.ts';
+import {
+  type Check,
+  type Checker,
+  checkers,
+  type FaultPage,
+  faultPages,
+  formatDuration,
+  type OptionTable,
+  type Protocol,
+  targetsAbout,
+  type Workload,
+} from '../index.ts';
+import { loadScenario } from '../runner/load.ts';
+import { type BuiltInScenario, builtInScenarios } from '../runner/scenario-files.ts';
+import { dashed } from './check-options.ts';
+import { allReporters } from './output.ts';
+
+export type Kind =
+  | 'protocols'
+  | 'scenarios'
+  | 'workloads'
+  | 'checks'
+  | 'faults'
+  | 'models'
+  | 'reporters'
+  | 'zoo';
+export type Layout = Pick<Style, 'palette' | 'columns'>;
+
+export interface Entry {
+  readonly kind: Kind;
+  /** Entries of different kinds may share a name. */
+  readonly name: string;
+  /** The folder in `scenarios` that it belongs to; models, faults and reporters have none. */
+  readonly family?: string;
+  /** One sentence. */
+  about(): string | Promise<string>;
+  page(layout: Layout): string[] | Promise<string[]>;
+}
+
+export async function allEntries(): Promise<Entry[]> {
+  const owners = new Map<object, string>();
+  for (const [family, { protocols = [], workloads = [], checks = [] }] of Object.entries(families)) {
+    for (const own of [...protocols, ...workloads, ...checks]) owners.set(own, family);
+  }
+  const entries = <T extends { readonly name: string; readonly about: string }>(
+    kind: Kind,
+    values: Iterable<T>,
+    details: (value: T, layout: Layout) => string[],
+  ): Entry[] =>
+    [...values].map((value) => ({
+      kind: value.name.startsWith('zoo/') ? 'zoo' : kind,
+      name: value.name,
+      family: owners.get(value),
+      about: () => value.about,
+      page: (layout) => [
+        title(`${kind.slice(0, -1)} ${value.name}`, value.about, layout),
+        ...details(value, layout),
+      ],
+    }));
+  return [
+    ...entries('protocols', catalogue.protocols.values(), protocolPage),
+    ...(await builtInScenarios()).map(scenarioEntry),
+    ...entries('workloads', catalogue.workloads.values(), workloadPage),
+    ...entries('checks', catalogue.checks.values(), checkPage),
+    ...entries('models', checkers.values(), checkerPage),
+    ...entries(
+      'faults',
+      [...faultPages].map(([name, page]) => ({ ...page, name })),
+      faultPage,
+    ),
+    ...entries('reporters', allReporters, () => []),
+  ];
+}
+
+const scenarioEntry = ({ name, file }: BuiltInScenario): Entry => ({
+  kind: 'scenarios',
+  name,
+  family: name.split('/')[0],
+  about: async () => {
+    const loading = await loadScenario(file);
+    return loading.ok ? loading.loaded.scenario.name : 'it is invalid; skerry run --dry-run says why';
+  },
+  page: async ({ palette }) => [
+    palette.strong(file),
+    '',
+    (await readFile(file, 'utf8')).trimEnd(),
+    '',
+    `Run it: ${palette.command(`skerry run ${name}`)}`,
+  ],
+});
+
+const protocolPage = ({ guarantee, roles, options, clients }: Protocol, layout: Layout): string[] => [
+  ...paragraph(`Guarantee: ${guarantee}`, layout),
+  ...section('Roles', rolesOf(roles), layout),
+  ...section('Options', optionRows(options), layout),
+  ...paragraph(`Clients: ${Object.keys(clients).join(', ')}`, layout),
+];
+
+const workloadPage = (workload: Workload, layout: Layout): string[] => [
+  ...paragraph(
+    workload.takesRequests
+      ? 'Clients send the requests that the scenario lists as workload.requests to its machines.'
+      : `Works through the protocol's ${workload.needs.name} client.`,
+    layout,
+  ),
+  ...(workload.model === undefined ? [] : paragraph(`Checked against the model ${workload.model}.`, layout)),
+  ...paragraph(`Checks unless a scenario names its own: ${workload.checks.join(', ')}`, layout),
+  ...section('Options', optionRows(workload.options), layout),
+];
+
+const checkPage = (check: Check, layout: Layout): string[] => [
+  ...paragraph(whenJudged(check), layout),
+  ...section('Options', [...optionRows(check.options), ...anyOptionRows(check)], layout),
+];
+
+const checkerPage = ({ name, vocabulary, options }: Checker, layout: Layout): string[] => [
+  ...paragraph(`Checks a recorded history: skerry check history.jsonl --model ${name}`, layout),
+  ...section('Functions', Object.entries(vocabulary), layout),
+  ...section(
+    'Options',
+    Object.entries(options).map(([option, spec]) => [`--${dashed(option)}`, checkerOptionText(spec)]),
+    layout,
+  ),
+];
+
+function faultPage(
+  { name, text, examples }: FaultPage & { readonly name: string },
+  layout: Layout,
+): string[] {
+  const { palette } = layout;
+  return [
+    ...paragraph(text, layout),
+    ...paragraph(targetsAbout, layout),
+    '',
+    palette.strong('In a scenario file'),
+    '  faults:',
+    ...examples.map((example) => `    - ${example}`),
+    '  nemesis:',
+    `    faults: [${name}]`,
+    '    every: { dist: exponential, mean: 2s }',
+  ];
+}
+
+function whenJudged({ kind, everywhere }: Check): string {
+  const always = everywhere ? ' It belongs to every run, named or not.' : '';
+  switch (kind) {
+    case 'always':
+      return `An invariant, checked after every step of a machine: one violation ends the run.${always}`;
+    case 'sometimes':
+      return `A coverage point: unless at least one seed of a sweep reaches it, the sweep is inconclusive.${always}`;
+    case 'eventually':
+      return `Checked over the recovery phase, when the faults are over.${always}`;
+    case 'finally':
+      return `Checked at the end of the recovery phase, over the state that the machines expose.${always}`;
+    case 'history':
+      return `Checked over the finished run.${always}`;
+  }
+}
+
+function optionRows(table: OptionTable = {}): [string, string][] {
+  return Object.entries(table).flatMap(([name, option]): [string, string][] => [
+    [name, `${option.about} Default: ${defaultOf(option)}`],
+    ...(option.type === 'choice' ? Object.entries(option.meanings ?? {}) : []).map(
+      ([value, meaning]): [string, string] => [`  ${value}`, meaning],
+    ),
+  ]);
+}
+
+const anyOptionRows = ({ anyOption }: Check): [string, string][] =>
+  anyOption === undefined ? [] : [['any name', anyOption.about]];
+
+function defaultOf(option: OptionTable[string]): string {
+  switch (option.type) {
+    case 'duration':
+      return formatDuration(option.default * 1000);
+    case 'share':
+      return `${option.default * 100}%`;
+    case 'choice':
+      return `${option.default}, of ${option.of.join(', ')}`;
+    case 'text':
+    case 'integer':
+    case 'flag':
+      return String(option.default);
+  }
+}
+
+const rolesOf = (roles: Protocol['roles']): [string, string][] =>
+  Object.entries(roles).map(([name, { prefix, count, countMin = 1, countMax }]) => {
+    if (countMax === 1) return [name, `${prefix}1; there is one`];
+    const atLeast = countMin > 1 ? `, ${countMin} at least` : '';
+    const atMost = countMax === undefined ? '' : `, ${countMax} at most`;
+    return [name, `${prefix}1, ${prefix}2 …; ${count} unless the scenario says otherwise${atLeast}${atMost}`];
+  });
+
+const title = (what: string, about: string, { palette, columns }: Layout): string =>
+  `${palette.strong(what)}  ${wrapped(about, 2, what.length + 2, columns)}`;
+
+export const paragraph = (text: string, { columns }: Layout): string[] => ['', wrapped(text, 0, 0, columns)];
+
+export function section(
+  heading: string,
+  rows: readonly (readonly [string, string])[],
+  layout: Layout,
+): string[] {
+  if (rows.length === 0) return [];
+  const width = Math.max(...rows.map(([name]) => name.length));
+  const indent = width + 4;
+  return [
+    '',
+    layout.palette.strong(heading),
+    ...rows.map(
+      ([name, text]) => `  ${name.padEnd(width)}  ${wrapped(text, indent, indent, layout.columns)}`,
+    ),
+  ];
+}

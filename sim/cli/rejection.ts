@@ -1,0 +1,75 @@
+/** yargs says what is wrong with a command line; this adds what to type instead. */
+import { nearest } from '../scenario/nearest.ts';
+import { near, quoted } from './arguments.ts';
+import { type Command, missingValue } from './command.ts';
+import { type CommandTable, commands } from './commands.ts';
+import { UsageError } from './usage-error.ts';
+
+/** How far yargs has come: to a command, or only to a table of commands. */
+export interface Reached {
+  /** The words that led there. */
+  readonly path: readonly string[];
+  readonly commands?: CommandTable;
+  readonly command?: Command;
+}
+
+/** @param message of yargs, in English */
+export function explainRejection(
+  message: string,
+  { path, commands, command }: Reached,
+  argv: readonly string[],
+): UsageError {
+  const name = ['skerry', ...path].join(' ');
+  if (command === undefined) return noCommand(name, commands ?? {}, argv[path.length]);
+  const { options } = command;
+  const long = (key: string) => Object.keys(options).find((option) => options[option]?.short === key) ?? key;
+
+  const [, unknown] = /^Unknown arguments?: ([^,]*)/.exec(message) ?? [];
+  if (unknown !== undefined) {
+    // `-sed` has become -s, -e and -d.
+    const words = argv.map((word) => word.replace(/=.*$/s, ''));
+    const isTyped = (word: string) =>
+      word === `--${unknown}` || (/^-[^-]/.test(word) && word.includes(unknown));
+    const typed = words.find(isTyped) ?? `--${unknown}`;
+    const shown = Object.keys(options).filter((option) => !options[option]?.hidden);
+    const similar = typed.length > 2 ? nearest(typed.replace(/^-+/, ''), shown) : undefined;
+    return new UsageError(
+      `${name} has no option ${typed}`,
+      similar && `Did you mean "--${similar}"?`,
+      `${name} --help lists them.`,
+    );
+  }
+  const [, empty] = /^Not enough arguments following: (.*)/.exec(message) ?? [];
+  if (empty !== undefined) return missingValue(command, long(empty));
+  const [, flag] = /^Argument unexpected for: (.*)/.exec(message) ?? [];
+  if (flag !== undefined) return new UsageError(`--${long(flag)} takes no value`);
+  const [, one, other] = /^Arguments (\S+) and (\S+) are mutually exclusive/.exec(message) ?? [];
+  if (one !== undefined)
+    return new UsageError(`--${one} and --${other} exclude each other`, 'Give one of them.');
+  const [, option, value = ''] = /Argument: (\S+), Given: "(.*?)", /.exec(message) ?? [];
+  if (option === undefined) return new UsageError(message, `${name} --help explains the options.`);
+  const { choices = [] } = options[long(option)] ?? {};
+  return new UsageError(
+    `--${long(option)} must be one of ${choices.join(', ')}, not ${quoted(value)}`,
+    near(value, choices),
+  );
+}
+
+function noCommand(name: string, table: CommandTable, word: string | undefined): UsageError {
+  const names = Object.keys(table);
+  const help = `${name} --help explains them.`;
+  if (word === undefined || word.startsWith('-')) {
+    return new UsageError(`${name} needs a command first: ${names.join(', ')}`, help);
+  }
+  const [group] = Object.entries(commands).find(([, entry]) => Object.hasOwn(subcommands(entry), word)) ?? [];
+  return new UsageError(
+    `${name} has no command ${quoted(word)}`,
+    group === undefined
+      ? (near(word, names) ?? `Commands: ${names.join(', ')}`)
+      : `Did you mean "skerry ${group} ${word}"?`,
+    /\.(ya?ml|json)$/.test(word) ? `To run a scenario: skerry run ${word}` : help,
+  );
+}
+
+const subcommands = (entry: CommandTable[string]): CommandTable =>
+  'commands' in entry ? entry.commands : {};
