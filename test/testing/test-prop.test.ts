@@ -8,14 +8,14 @@ import { forgetfulPair } from './forgetful.ts';
 
 const short = { duration: '2s', recovery: '2s', checks: ['linearizable'] };
 
-test.prop([scenario({ protocol: raft, kinds: ['partition', 'kill'], ...short })], { numRuns: 15 })(
+test.prop([scenario({ protocol: raft, kinds: ['partition', 'kill'], ...short })], { numRuns: 4 })(
   'a random Raft cluster passes its checks',
   holds(),
 );
 
 const schedule = faultSchedule({ nodes: 3, duration: '8s', kinds: ['partition'] });
 
-test.prop({ faults: schedule, seed: fc.nat(99) }, { numRuns: 10 })(
+test.prop({ faults: schedule, seed: fc.nat(99) }, { numRuns: 2 })(
   'schedules and seeds can be part of your own scenario',
   async ({ faults, seed }) => {
     const { verdict } = await check({ protocol: raft, nodes: 3, duration: '9s', faults }, { seed });

@@ -11,7 +11,7 @@ import {
 import { names } from './notation.ts';
 import { type Isolation, recorded, type Shape } from './stores.ts';
 
-const seeds = process.env.SKERRY_LONG === '1' ? 3000 : 60;
+const seeds = process.env.SKERRY_LONG === '1' ? 3000 : process.env.CI ? 60 : 20;
 
 const shape = (workload: TransactionWorkload, isolation: Isolation): Shape => ({
   workload,

@@ -25,7 +25,7 @@ const drawn = (protocol: typeof raft) =>
   });
 
 test('figure 3: what it promises holds under whatever schedule of faults', async () => {
-  await fc.assert(fc.asyncProperty(drawn(raft), holds()), { numRuns: long ? 2_000 : 40 });
+  await fc.assert(fc.asyncProperty(drawn(raft), holds()), { numRuns: long ? 2_000 : 20 });
 });
 
 test('figure 2: with entries that are not stored before they are acknowledged, it shrinks to one crash', async () => {

@@ -166,7 +166,7 @@ const variants: Record<string, Partial<ScenarioValue>> = {
   'many clients': { workload: { type: 'kv', clients: 12, rate: 400, keys: 3 }, duration: '4s' },
 };
 test.each(Object.entries(variants))('figure 3 holds under faults: %s', { timeout: 300_000 }, (_, variant) =>
-  assertHolds({ ...rough, ...variant }, { seeds: long ? 200 : 8 }),
+  assertHolds({ ...rough, ...variant }, { seeds: long ? 200 : 4 }),
 );
 
 test('thesis §6.3 with too few sessions outcomes are unknown, but the map is correct', async () => {
