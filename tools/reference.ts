@@ -1,12 +1,13 @@
 /**
  * `npm run docs`: writes the generated reference. schema.json and docs/scenarios.md describe scenario files,
- * report.schema.json describes the JSON report, docs/api the TypeScript API.
+ * report.schema.json describes the JSON report, docs/protocols the built-in protocols, docs/api the TypeScript API.
  */
 import { execFileSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { createGenerator } from 'ts-json-schema-generator';
 import { reference } from '../reports/reference.ts';
 import { editorJsonSchema, faultPages, scenarioJsonSchema } from '../sim/scenario/index.ts';
+import { families, familyPage } from './family-pages.ts';
 
 const schema = scenarioJsonSchema();
 const reportSchema = createGenerator({
@@ -23,6 +24,7 @@ const write = (file: string, value: unknown) => writeFileSync(file, `${JSON.stri
 write('schema.json', editorJsonSchema());
 write('report.schema.json', reportSchema);
 writeFileSync('docs/scenarios.md', reference({ schema, faults: faultPages }));
+for (const family of families) writeFileSync(`docs/protocols/${family}.md`, await familyPage(family));
 
 const run = (module: string, ...words: string[]) =>
   execFileSync(process.execPath, [`node_modules/${module}`, ...words], { stdio: 'inherit' });

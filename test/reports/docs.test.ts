@@ -1,25 +1,20 @@
 /**
- * The documentation runs. In README.md and docs/, fences with `file=NAME` are written to a folder (`diff` fences change the
- * file), and every `$` line of a `console` fence is run there; it must print what the page shows, numbers aside. A line `…` in
- * a page stands for any lines.
- * Other `ts` fences must compile. The page on adding a protocol is followed in a copy of the repository.
- * `UPDATE_DOCS=1` writes what commands print into the pages, to be read in review.
+ * The documentation runs. Each page of README.md and docs/ gets a project of its own:
+ *
+ * - A fence with `file=NAME` is written to that file, and a `diff` fence changes it.
+ * - Every `$` line of a `console` fence is run. It must exit with 1 if the page shows a line that starts with ✗, and with 0 otherwise.
+ * - It must print what the page shows, numbers aside. A line `…` stands for any lines.
+ * - Of a command that simulates, only the outline must match: which seed fails, and how, changes with every random draw.
+ * - All TypeScript must compile, and `ts` fences that call `simulate` must pass with one seed.
+ *
+ * `UPDATE_DOCS=1` writes what the commands print into the pages, to be read in review.
  */
-import { execFileSync, spawnSync } from 'node:child_process';
-import {
-  cpSync,
-  existsSync,
-  mkdirSync,
-  mkdtempSync,
-  readdirSync,
-  readFileSync,
-  symlinkSync,
-  writeFileSync,
-} from 'node:fs';
+import { spawnSync } from 'node:child_process';
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { afterAll, describe, expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { freePorts } from '../contract/node.ts';
 import { docstringExamples } from '../docstrings.ts';
 import { commandsOf, fencesOf, fits, shape, writeFences } from './fences.ts';
@@ -36,41 +31,13 @@ const pages = [
     .sort(),
 ];
 
-/** Commands that need a clean clone, take minutes, or open a browser. `.ci/run` runs the ones that the README begins with. */
-const notHere = [
-  /^npm (ci|install|test|run (check|bench|test:\w+))\b/,
-  /^git /,
-  /^cd /,
-  / --open$/,
-  // test/package.test.ts installs jest, and runs these.
-  /\bnpx jest\b/,
-  /^npx skerry run raft\b/,
-];
+/** Commands that need a clean clone, a browser or jest. `.ci/run` runs those that the README begins with, `test/package.test.ts` jest. */
+const notHere = /^npm (ci|install|test)\b| --open$|\bnpx jest\b/;
 
 /** Replaces the ports in the pages, which may be in use. */
 const ports = await freePorts(3);
 const elsewhere = (body: string): string =>
   body.replace(/\b700([1-3])\b/g, (_, number: string) => String(ports[Number(number) - 1]));
-
-/** This page changes skerry itself. */
-const inRepository = 'docs/adding-a-protocol.md';
-
-/** A copy of the repository, with the packages that are installed here. */
-function checkout(): string {
-  const folder = mkdtempSync(join(tmpdir(), 'skerry-checkout-'));
-  const files = execFileSync('git', ['ls-files', '-co', '--exclude-standard'], {
-    cwd: root,
-    encoding: 'utf8',
-  });
-  for (const file of files
-    .trim()
-    .split('\n')
-    .filter((name) => existsSync(join(root, name)))) {
-    cpSync(join(root, file), join(folder, file));
-  }
-  symlinkSync(join(root, 'node_modules'), join(folder, 'node_modules'), 'dir');
-  return folder;
-}
 
 /** A project with skerry, vitest and fast-check installed. */
 function workshop(): string {
@@ -83,75 +50,103 @@ function workshop(): string {
   symlinkSync(root, join(modules, 'skerry'), 'dir');
   for (const name of ['fast-check', 'vitest', '@types'])
     symlinkSync(join(root, 'node_modules', name), join(modules, name), 'dir');
-  symlinkSync(join(root, 'scenarios'), join(folder, 'scenarios'), 'dir');
   writeFileSync(join(folder, 'package.json'), '{ "type": "module" }');
   return folder;
 }
 
-function run(command: string, folder: string): string {
-  const inPlace = command.replace(/^npm ci && npm run demo$/, 'npx skerry run scenarios/demo');
-  const { stdout, stderr, status } = spawnSync('bash', ['-c', inPlace], {
-    cwd: folder,
-    encoding: 'utf8',
-    env: {
-      ...process.env,
-      PATH: `${join(folder, 'node_modules/.bin')}:${process.env.PATH}`,
-      NO_COLOR: '1',
-      FORCE_COLOR: undefined,
-      VITEST: undefined,
-      CI: 'true',
-    },
-  });
-  if (status !== 0 && status !== 1) throw new Error(`${command} exited with ${status}:\n${stderr}`);
-  return stdout;
+function run(command: string, folder: string) {
+  const env = { ...process.env, NO_COLOR: '1', FORCE_COLOR: undefined, VITEST: undefined, CI: 'true' };
+  // npx would take longer to find a program than most of them take to run.
+  const direct = command.replace(/^npx /, 'node_modules/.bin/');
+  return spawnSync('bash', ['-c', direct], { cwd: folder, encoding: 'utf8', env });
 }
 
-const folders = new Map(pages.map((page) => [page, page === inRepository ? checkout() : workshop()]));
+/**
+ * What stays the same if other seeds fail in other ways: verdicts with the names of their scenarios, labels such as `replay:` or the
+ * name of a check, and the first word of other lines that start at the margin, such as the rows of a table.
+ */
+const outline = (text: string): string[] =>
+  [...text.matchAll(/^(?:[✓✗?] [^\s:]+| {2}[a-z]+(?: [a-z]+)?:|[a-z]\S*)/gm)].map(([start]) => start);
+
+/** The parts of the outline in the page that a command has not printed, or not in that order. */
+function missing(printed: string, shown: string): string[] {
+  const parts = outline(printed);
+  let at = 0;
+  return outline(shown).filter((part) => {
+    const found = parts.indexOf(part, at);
+    if (found >= 0) at = found + 1;
+    return found < 0;
+  });
+}
+
+/** A page that ends its output with `…` keeps the number of its lines. */
+function updated(printed: string, shown: string): string {
+  const at = shown.split('\n').indexOf('…');
+  if (at < 0) return printed;
+  return shown.indexOf('…') === shown.length - 1
+    ? [...printed.split('\n').slice(0, at), '…'].join('\n')
+    : shown;
+}
+
+const folders = new Map(pages.map((page) => [page, workshop()]));
+const examples = new Set(docstringExamples().map((code) => code.trim()));
 
 describe.each(pages)('%s', (page) => {
   const path = join(root, page);
   const fences = fencesOf(readFileSync(path, 'utf8'));
   const folder = folders.get(page)!;
-  const write = (count: number) => writeFences(fences.slice(0, count), folder, elsewhere);
-  afterAll(() => {
-    write(fences.length);
-    for (const [index, { language, file, body }] of fences.entries()) {
-      if (language === 'ts' && file === undefined) writeFileSync(join(folder, `fence-${index}.ts`), body);
-    }
-  });
+  let written = 0;
+  const write = (count: number) => {
+    writeFences(fences.slice(written, count), folder, elsewhere);
+    written = count;
+  };
+  for (const { language, file, body } of fences) {
+    if (language === 'ts' && file === undefined) examples.add(body.trim());
+  }
+
+  for (const { line, output, after } of commandsOf(fences)) {
+    if (notHere.test(line)) continue;
+    test(line, { timeout: 300_000 }, () => {
+      write(after);
+      const { stdout, stderr, status } = run(line, folder);
+      const printed = stdout.trim();
+      expect(status, stdout + stderr).toBe(/^✗/m.test(output) ? 1 : 0);
+      if (output === '') return;
+      if (update) {
+        const text = readFileSync(path, 'utf8');
+        const command = (shown: string) => `$ ${line}\n${shown}\n\`\`\``;
+        writeFileSync(
+          path,
+          text.replace(command(output), () => command(updated(printed, output))),
+        );
+      } else if (/skerry (run|replay|analyze|maelstrom)\b/.test(line)) {
+        expect(missing(printed, output), printed).toEqual([]);
+      } else if (!fits(printed, output)) {
+        expect(shape(printed)).toBe(shape(output));
+      }
+    });
+  }
 
   test('every fence is tested', () => {
+    write(fences.length);
     const idle = fences.filter(
       ({ language, file }) => file === undefined && !['console', 'ts', 'text'].includes(language),
     );
     expect(idle.map(({ body }) => body.split('\n')[0])).toEqual([]);
   });
-
-  for (const { line, output, after } of commandsOf(fences)) {
-    if (notHere.some((pattern) => pattern.test(line)) && !line.includes('npm run demo')) continue;
-    test(line, { timeout: 300_000 }, () => {
-      write(after);
-      const printed = run(line, folder).trim();
-      if (output === '' || fits(printed, output)) return;
-      if (!update) expect(shape(printed)).toBe(shape(output));
-      // The page may have been edited since.
-      const text = readFileSync(path, 'utf8');
-      writeFileSync(
-        path,
-        text.replace(`$ ${line}\n${output}\n`, () => `$ ${line}\n${printed}\n`),
-      );
-    });
-  }
 });
 
-const docstrings = workshop();
-for (const [index, code] of docstringExamples().entries()) {
-  const ending = code.includes("from 'skerry/vitest'") ? 'test.ts' : 'ts';
-  writeFileSync(join(docstrings, `example-${index}.${ending}`), code);
-}
-
-test('the simulations in docstrings pass', { timeout: 120_000 }, () => {
-  expect(run('SKERRY_SEEDS=1 npx vitest run', docstrings)).not.toContain('failed');
+describe('the examples of all pages and docstrings', () => {
+  const folder = workshop();
+  folders.set('examples', folder);
+  test('pass', { timeout: 240_000 }, () => {
+    for (const [index, code] of [...examples].entries()) {
+      const ending = code.includes("from 'skerry/vitest'") ? 'test.ts' : 'ts';
+      writeFileSync(join(folder, `example-${index}.${ending}`), code);
+    }
+    const { stdout, stderr, status } = run('SKERRY_SEEDS=1 npx vitest run --no-isolate', folder);
+    expect(status, stdout + stderr).toBe(0);
+  });
 });
 
 test('the TypeScript of all pages and docstrings compiles', { timeout: 120_000 }, () => {
@@ -167,11 +162,7 @@ test('the TypeScript of all pages and docstrings compiles', { timeout: 120_000 }
       types: ['node'],
       typeRoots: [join(root, 'node_modules/@types')],
     },
-    // The build of the repository compiles its own files.
-    include: [
-      docstrings,
-      ...[...folders].flatMap(([page, folder]) => (page === inRepository ? [] : folder)),
-    ].map((folder) => join(folder, '*.ts')),
+    include: [...folders.values()].map((folder) => join(folder, '*.ts')),
   };
   const config = join(dirname([...folders.values()][0]!), 'tsconfig.json');
   writeFileSync(config, JSON.stringify(options));

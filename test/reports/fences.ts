@@ -54,8 +54,6 @@ function changed(file: string, diff: string): string {
       .map((line) => `${line.slice(1)}\n`)
       .join('');
   const text = readFileSync(file, 'utf8');
-  // An earlier command of the page needed the change, too.
-  if (text.includes(side('-'))) return text;
   expect(text).toContain(side('+'));
   return text.replace(side('+'), () => side('-'));
 }
