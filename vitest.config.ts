@@ -20,7 +20,7 @@ const programs = [
 ];
 const onlyPrograms = process.env.SKERRY_PROGRAMS === '1';
 const named = process.argv.slice(2).filter((word) => word.startsWith('test/'));
-const isNamed = (path: string) => named.some((word) => word.startsWith(path.replace(/\/$/, '')));
+const isNamed = (path: string) => named.some((word) => word.startsWith(path.replace(/(\/|\.test\.ts)$/, '')));
 const patternsOf = (paths: readonly string[]) => paths.map((path) => path.replace(/\/$/, '/**/*.test.ts'));
 
 /** In a fresh checkout, vitest would start with the largest files, and one processor would be idle in the end. */

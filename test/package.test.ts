@@ -85,14 +85,17 @@ function followGuide(project: Project, wanted: RegExp): void {
     ({ line }) => /skerry init ledger/.test(line) || wanted.test(line),
   );
   test('the guide has examples', () => expect(commands.length).toBeGreaterThan(2));
-  test.each(commands)('$line', async ({ line, output, after }) => {
-    writeFences(guide.slice(0, after), project.folder);
-    if (output === '') await project.output(line);
-    else {
-      const { stdout, stderr } = await project.run(line);
-      if (!fits(stdout, output)) expect(shape(stdout), stderr).toBe(shape(output));
-    }
-  });
+  test.each(commands.map((command) => [command.line, command] as const))(
+    '%s',
+    async (line, { output, after }) => {
+      writeFences(guide.slice(0, after), project.folder);
+      if (output === '') await project.output(line);
+      else {
+        const { stdout, stderr } = await project.run(line);
+        if (!fits(stdout, output)) expect(shape(stdout), stderr).toBe(shape(output));
+      }
+    },
+  );
   test('the examples have the right types', async () => {
     expect(await project.typeErrors('*.test.ts', '--skipLibCheck')).toBe('');
   });
@@ -215,7 +218,7 @@ describe('in an empty project', () => {
       import { test } from 'node:test';
       import { assertBody } from 'skerry';
 
-      test('fails', () => assertBody('a body', { protocol: 'raft', seed: 1 }, () => Promise.reject(new Error('no'))));
+      test('fails', () => assertBody('a body', { protocol: 'raft', seeds: 2 }, () => Promise.reject(new Error('no'))));
     `;
     await project.write('raft.test.mjs', source);
     const { stdout } = await project.run('node --test raft.test.mjs');
