@@ -78,8 +78,8 @@ const isAvailable: Check = {
       about: 'Whether this is promised to all clients together, or to each of them.',
     },
   },
-  judge: ({ history, surroundings }, { within, share, gap, during, clients }) =>
-    available(history, surroundings, {
+  judge: ({ history, faultTimeline }, { within, share, gap, during, clients }) =>
+    available(history, faultTimeline, {
       withinUs: Number(within) * 1000,
       share: Number(share),
       ...(Number(gap) > 0 && { gapUs: Number(gap) * 1000 }),

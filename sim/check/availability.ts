@@ -22,7 +22,7 @@ export interface FaultPeriod extends PeriodUs {
 }
 
 /** What is known about a run besides its operations. */
-export interface Surroundings {
+export interface FaultTimeline {
   /** Default: none. */
   readonly faults?: readonly FaultPeriod[];
   /** When the observation ended. Default: with the last call or return in the history. */
@@ -91,10 +91,10 @@ const withinUsDefault = 1_000_000;
 /** Undefined if no operation in the history has a time. */
 export function measureAvailability(
   history: History,
-  surroundings?: Surroundings,
+  faultTimeline?: FaultTimeline,
   withinUs: number = withinUsDefault,
 ): Availability | undefined {
-  const measured = new Measurement(history, surroundings, withinUs);
+  const measured = new Measurement(history, faultTimeline, withinUs);
   const byPeriod = (client?: string): ServiceByPeriod => {
     const [faultFree, faults] = [measured.service('fault-free', client), measured.service('faults', client)];
     return { ...(faultFree && { faultFree }), ...(faults && { faults }) };
@@ -114,7 +114,7 @@ export class Measurement {
   readonly #byClient = new Map<string, Attempt[]>();
   readonly #faults: readonly FaultPeriod[];
 
-  constructor(history: History, { faults = [], endUs }: Surroundings = {}, withinUs = withinUsDefault) {
+  constructor(history: History, { faults = [], endUs }: FaultTimeline = {}, withinUs = withinUsDefault) {
     this.#faults = faults;
     const lastUs = endUs ?? lastUsOf(history);
     this.#attempts = history

@@ -9,11 +9,11 @@ export {
   type ClientService,
   type During,
   type FaultPeriod,
+  type FaultTimeline,
   Measurement,
   measureAvailability,
   type Service,
   type ServiceByPeriod,
-  type Surroundings,
 } from './availability.ts';
 export type {
   Checker,

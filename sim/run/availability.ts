@@ -1,17 +1,17 @@
 /** How well clients were served in a run. */
-import { type FaultPeriod, type History, measureAvailability, type Surroundings } from '../check/index.ts';
+import { type FaultPeriod, type FaultTimeline, type History, measureAvailability } from '../check/index.ts';
 import { factsOf, type StartedFault } from '../world/faults/faults.ts';
 import type { FaultKind } from '../world/spec.ts';
 import type { RunAvailability } from './outcome.ts';
 
-/** Faults that stop their hosts. */
+/** Faults that stop their machines. */
 const stopping: readonly FaultKind[] = ['kill', 'pause', 'restart'];
 
 /** @param endUs the end of the run */
-export function surroundingsOf(
+export function createFaultTimeline(
   started: readonly StartedFault[],
   endUs: number,
-): Surroundings & { readonly faults: readonly (FaultPeriod & { readonly started: StartedFault })[] } {
+): FaultTimeline & { readonly faults: readonly (FaultPeriod & { readonly started: StartedFault })[] } {
   const faults = started
     // Membership changes are permanent, and break nothing.
     .filter(({ line }) => line.fault.kind !== 'members')
@@ -35,13 +35,13 @@ export function measureRunAvailability(
   started: readonly StartedFault[],
   endUs: number,
 ): RunAvailability | undefined {
-  const surroundings = surroundingsOf(started, endUs);
-  const availability = measureAvailability(history, surroundings);
+  const faultTimeline = createFaultTimeline(started, endUs);
+  const availability = measureAvailability(history, faultTimeline);
   if (availability === undefined) return undefined;
   const { longestGap } = availability;
   let most: StartedFault | undefined;
   let mostUs = 0;
-  for (const { fromUs, toUs, started: fault } of surroundings.faults) {
+  for (const { fromUs, toUs, started: fault } of faultTimeline.faults) {
     const sharedUs = Math.min(toUs, longestGap.toUs) - Math.max(fromUs, longestGap.fromUs);
     if (sharedUs <= mostUs) continue;
     [most, mostUs] = [fault, sharedUs];

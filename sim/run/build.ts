@@ -13,9 +13,9 @@ import { Faults } from '../world/faults/faults.ts';
 import { Nemesis } from '../world/faults/nemesis.ts';
 import { Script } from '../world/faults/script.ts';
 import { Membership } from '../world/membership.ts';
-import { World, type WorldHost, type WorldObserver, type WorldSpec } from '../world/world.ts';
+import { World, type WorldMachine, type WorldObserver, type WorldSpec } from '../world/world.ts';
 import { Assertions, uncaughtViolation } from './assertions.ts';
-import { surroundingsOf } from './availability.ts';
+import { createFaultTimeline } from './availability.ts';
 import { CheckRunner } from './check-runner.ts';
 import { clientProgram } from './client-program.ts';
 import { Recorder } from './recorder.ts';
@@ -82,12 +82,12 @@ export function buildRun(given: Scenario, seed: Seed, catalogue: Catalogue, opti
     verdictOf: (check) => checks.verdictOf(check, finishedRun(run)),
     end,
   });
-  const { hosts, membership } = createHosts(scenario, protocol, (clients, servers) => {
+  const { machines, membership } = createMachines(scenario, protocol, (clients, servers) => {
     if (driver !== undefined) return driverHosts(driver, clients, driverContext);
     const program = clientProgram(scenario, catalogue, protocol, servers, recorder, () => world);
     return clients.map((id) => ({ id, program, role: 'client' }));
   });
-  const world: World = World.build(worldSpec(scenario), hosts, choices, observer, membership);
+  const world: World = World.build(worldSpec(scenario), machines, choices, observer, membership);
   const faults = new Faults(world, new Set(scenario.without));
   const run: Run = {
     scenario,
@@ -121,7 +121,7 @@ export function finishedRun(run: Run): FinishedRun {
   return {
     isScripted: workload.script !== undefined || run.driver !== undefined,
     history: run.recorder.history(),
-    surroundings: surroundingsOf(run.faults.started, run.world.nowUs),
+    faultTimeline: createFaultTimeline(run.faults.started, run.world.nowUs),
     model: model === undefined ? undefined : entryOf('model', models, model),
     ...(core && { healed: new Set(core.map(({ id }) => id)) }),
     recoveryUs: hasBegun && recoveryUs > 0 ? { from: durationUs, to: durationUs + recoveryUs } : undefined,
@@ -144,33 +144,33 @@ const createRecorder = (world: () => World): Recorder =>
   );
 
 /** The servers, the clients, and the operator that changes the members. */
-function createHosts(
+function createMachines(
   scenario: Scenario,
   protocol: Protocol,
-  createClients: (clients: readonly string[], servers: readonly string[]) => WorldHost[],
-): { readonly hosts: WorldHost[]; readonly membership?: Membership } {
+  createClients: (clients: readonly string[], servers: readonly string[]) => WorldMachine[],
+): { readonly machines: WorldMachine[]; readonly membership?: Membership } {
   const { nodes, spares, options, workload } = scenario;
   const { servers, clients } = hostsOf(protocol, { nodes, spares, clients: workload.clients });
   const ids = servers.map(({ id }) => id);
   const all = servers.map(
-    ({ id, role, isSpare }): WorldHost => ({
+    ({ id, role, isSpare }): WorldMachine => ({
       id,
       program: role.program(options as never),
       role: role.isSheltered === true ? 'operator' : isSpare ? 'spare' : 'server',
       ...(role.sharesDisk === true && { sharesDisk: true }),
     }),
   );
-  const hosts = [
+  const machines = [
     ...all.filter(({ role }) => role !== 'operator'),
     ...createClients(clients, ids),
     ...all.filter(({ role }) => role === 'operator'),
   ];
-  if (!changesMembers(scenario)) return { hosts };
+  if (!changesMembers(scenario)) return { machines };
   const connect = protocol.clients.learners ?? protocol.clients.members;
   if (connect === undefined) throw new TypeError(`${protocol.name} does not support membership changes`);
   const membership = new Membership(servers.filter(({ isSpare }) => !isSpare).map(({ id }) => id));
   const program: AnyProgram = membership.program((host) => connect(host, ids, options as never));
-  return { hosts: [...hosts, { id: operatorId, program, role: 'operator' }], membership };
+  return { machines: [...machines, { id: operatorId, program, role: 'operator' }], membership };
 }
 
 function worldSpec({ network, clocks, disk, ties, buggify, limits }: Scenario): WorldSpec {

@@ -1,4 +1,4 @@
-/** Applies the checks of a scenario: invariants after every turn of a host, all others to the finished run. */
+/** Applies the checks of a scenario: invariants after every turn of a machine, all others to the finished run. */
 
 import type { OptionValues } from '../../protocols/options.ts';
 import {
@@ -25,7 +25,7 @@ interface WatchedInvariant extends Pick<Invariant, 'reads'> {
   readonly fold: ReturnType<Invariant['start']>;
   /** Whether it has seen a state that it judges. */
   hasJudged: boolean;
-  /** Whether it has looked at the state of a host, even if there was none. */
+  /** Whether it has looked at the state of a machine, even if there was none. */
   readsState: boolean;
 }
 
@@ -93,7 +93,7 @@ export class CheckRunner {
     }
   }
 
-  /** Shows a host to the invariants after its turn. Returns whether one was violated. */
+  /** Shows a machine to the invariants after its turn. Returns whether one was violated. */
   observe(machine: Machine, world: World): boolean {
     if (this.#always.length + this.#sometimes.length + this.#finally.size === 0) return false;
     const observation = this.#observation;
@@ -114,10 +114,10 @@ export class CheckRunner {
         invariant.hasJudged = invariant.reads?.(state) ?? (this.#fields.present || !this.#fields.missing);
       }
     }
-    for (const invariant of this.#sometimes) {
-      if (invariant.isTrue || !invariant.fold.observe(observation)) continue;
-      invariant.isTrue = true;
-      world.reach(invariant.name);
+    for (const point of this.#sometimes) {
+      if (point.isTrue || !point.fold.observe(observation)) continue;
+      point.isTrue = true;
+      world.reach(point.name);
     }
     for (const fold of this.#finally.values()) fold.observe(observation);
     return this.violations.length > before;
@@ -132,7 +132,7 @@ export class CheckRunner {
       return this.violations.length === 0 ? this.#unviolated(name) : failed(...this.violations);
     }
     if (check.kind === 'sometimes') {
-      const isTrue = this.#sometimes.some((invariant) => invariant.name === name && invariant.isTrue);
+      const isTrue = this.#sometimes.some((point) => point.name === name && point.isTrue);
       return isTrue
         ? passed
         : failed({ check: name, message: `this has not happened so far: ${check.about}`, about: {} });
@@ -201,7 +201,7 @@ export class CheckRunner {
     if (workload.script !== undefined && atLeast.operations === 0) return passed;
     const hasSeenNothing =
       invariant?.hasJudged === false && (invariant.readsState || invariant.reads !== undefined);
-    return hasSeenNothing ? inconclusive('no host exposed anything that it judges') : passed;
+    return hasSeenNothing ? inconclusive('no machine exposed anything that it judges') : passed;
   }
 
   #final(name: string, { recoveryUs, healed }: FinishedRun): Verdict {

@@ -85,7 +85,7 @@ export interface RunRecord {
   readonly history: History;
   /** Every random choice, by label and ordinal. */
   readonly tape: Tape;
-  /** Every fault as an entry of a script, with its hosts, times and label. */
+  /** Every fault as an entry of a script, with its machines, times and label. */
   readonly faults: readonly ScriptedFault[];
   /** What each of them affected. */
   readonly hits: readonly FaultHit[];

@@ -6,7 +6,7 @@ export interface Moment {
   /** The number of the loop's event. */
   readonly event: number;
   readonly atUs: number;
-  /** The host whose turn it is; undefined between turns. */
+  /** The machine whose turn it is; undefined between turns. */
   readonly host: string | undefined;
 }
 

@@ -11,12 +11,18 @@ export interface Strategy {
   readonly name: string;
   /** One sentence, for lists of strategies. */
   readonly about: string;
-  /** Whether sweeps of this scenario give it a turn. A seed can name it even if they do not. */
-  appliesTo(scenario: Pick<Scenario, 'nemesis'>): boolean;
+  /** Whether a sweep gives it a turn. A seed can name it even if they do not. */
+  appliesTo(subject: SearchSubject): boolean;
   /** How random choices are made. Default: all are drawn from the seed. */
   choices?(seed: Seed): ChoicesOptions;
   /** Called before the first event. It may only cause what the scenario allows, or its failures would not be bugs. */
   install(stage: Stage): void;
+}
+
+/** What decides which strategies suit a sweep. */
+export interface SearchSubject extends Pick<Scenario, 'nemesis'> {
+  /** Whether the body of a test controls the runs. */
+  readonly isDriven?: boolean;
 }
 
 /** A run before its first event. */

@@ -5,11 +5,11 @@ import type { Option, OptionTable, OptionValues } from '../../protocols/options.
 import type { Protocol } from '../../protocols/protocol.ts';
 import type {
   CoveragePoint,
+  FaultTimeline,
   FinalInvariant,
   History,
   Invariant,
   Model,
-  Surroundings,
   Verdict,
 } from '../check/index.ts';
 import type { Question, Session } from './session.ts';
@@ -105,7 +105,7 @@ export type Check =
 export interface FinishedRun {
   readonly history: History;
   /** The end of the run, and when each fault was in force. */
-  readonly surroundings: Surroundings;
+  readonly faultTimeline: FaultTimeline;
   /** The model of the workload, if it has one. */
   readonly model: Model | undefined;
   /** The machines for which all faults ended with the recovery phase. Default: all. */

@@ -19,7 +19,7 @@ interface OperationCoverage {
   readonly info: number;
 }
 
-/** How often one kind of fault hit one host. */
+/** How often one kind of fault hit one machine. */
 interface FaultCoverage {
   readonly kind: FaultKind;
   readonly host: HostId;

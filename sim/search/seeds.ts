@@ -1,5 +1,6 @@
 /** Which seeds a sweep runs, and how machines share them. */
 
+import type { SearchSubject } from '../run/strategy.ts';
 import { failsWithinDefault, type Scenario } from '../scenario/scenario.ts';
 import { formatSuffix } from './seed.ts';
 import { strategies } from './strategies/index.ts';
@@ -41,7 +42,7 @@ function allSeeds(choice: SeedChoice, scenario: Subject): ReadonlySet<string> {
 }
 
 /** The seeds of a range. They take turns with the strategies that apply to the scenario. */
-export function seedsBetween(from: number, to: number, scenario: Pick<Subject, 'nemesis'>): string[] {
+export function seedsBetween(from: number, to: number, scenario: SearchSubject): string[] {
   const portfolio = listStrategies([scenario]).map(({ suffix }) => suffix);
   return Array.from({ length: to - from + 1 }, (_, index) => {
     const number = from + index;
@@ -67,7 +68,7 @@ export function seedsToFailure(scenario: Subject & Pick<Scenario, 'expect'>): st
  * ```
  */
 export const listStrategies = (
-  scenarios: readonly Pick<Scenario, 'nemesis'>[],
+  scenarios: readonly SearchSubject[],
 ): { readonly name: string; readonly about: string; readonly suffix: string }[] =>
   strategies
     .filter((strategy) => scenarios.some((scenario) => strategy.appliesTo(scenario)))

@@ -4,6 +4,7 @@ import { reasonText } from '../../reports/index.ts';
 import type { Outcome } from '../index.ts';
 import { readFailure } from '../runner/failure-file.ts';
 import { shellWord } from '../runner/shell.ts';
+import { seedsBetween } from '../search/seeds.ts';
 import { type CheckOptions, throwUnlessOk } from './check.ts';
 import { callingLocation, testCommand } from './commands.ts';
 import { type Input, loadInput, type ScenarioValue } from './input.ts';
@@ -24,8 +25,8 @@ export interface Predicate {
   readonly counts: ScenarioCounts;
 }
 
-/** The scenario says which faults happen, so the only strategy that applies is that of priorities. */
-const seedsDefault = ['1', '2+priorities'];
+/** The scenario says which faults happen, as the body of a test does, so the same strategies apply. */
+const seedsDefault = seedsBetween(1, 2, { isDriven: true });
 /** A predicate warns once it has discarded this many scenarios, and more than it has judged. */
 const discardedMax = 20;
 

@@ -2,6 +2,7 @@
 
 import { seedsBetween } from '../index.ts';
 import type { Loaded } from '../runner/load.ts';
+import { describeUnknownStrategy } from '../search/seed.ts';
 
 /**
  * A count (200 means the seeds 1 to 200), a range (`5..80`), or a list. The seeds of a count or range take turns with the search
@@ -25,11 +26,22 @@ type Environment = Readonly<Record<string, string | undefined>>;
 export const seedInFocus = (environment: Environment = process.env): string | undefined =>
   environment.SKERRY_SEED === '' ? undefined : environment.SKERRY_SEED;
 
-/** @throws RangeError the seeds are invalid or empty */
+/** @throws RangeError the seeds are invalid or empty, or one names an unknown search strategy */
 export function seedsFor(
-  { seed, seeds = seedsDefault }: SeedOptions,
+  options: SeedOptions,
   loaded: Loaded,
   environment: Environment = process.env,
+): string[] {
+  const seeds = chooseSeeds(options, loaded, environment);
+  const problem = seeds.map(describeUnknownStrategy).find((message) => message !== undefined);
+  if (problem !== undefined) throw new RangeError(problem);
+  return seeds;
+}
+
+function chooseSeeds(
+  { seed, seeds = seedsDefault }: SeedOptions,
+  loaded: Loaded,
+  environment: Environment,
 ): string[] {
   if (seed !== undefined) return [String(seed)];
   const focus = seedInFocus(environment);
@@ -59,15 +71,8 @@ function seedList(seeds: Seeds, name: string, loaded: Loaded): string[] {
   return seedRange(Number(from), Number(to), loaded);
 }
 
-/**
- * Without random faults, a scenario has plain seeds only. A body is one schedule of faults as well, but its point is to hold in every
- * order of events, and priorities reach orders that chance does not. They keep every latency within its distribution.
- */
-function seedRange(from: number, to: number, { scenario, createDriver }: Loaded): string[] {
-  const seeds = seedsBetween(from, to, scenario);
-  if (createDriver === undefined || scenario.nemesis !== undefined) return seeds;
-  return seeds.map((seed) => (Number(seed) % 2 === 0 ? `${seed}+priorities` : seed));
-}
+const seedRange = (from: number, to: number, { scenario, createDriver }: Loaded): string[] =>
+  seedsBetween(from, to, { ...scenario, isDriven: createDriver !== undefined });
 
 /** The seeds as `SKERRY_SEEDS` expects them: `1..200` if they are those of a range. */
 export function seedsText(seeds: readonly string[], loaded: Loaded): string | undefined {

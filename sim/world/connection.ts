@@ -1,5 +1,5 @@
 /**
- * Connections between hosts, with the guarantees of TCP: packets arrive once and in order, or the connection is reset
+ * Connections between machines, with the guarantees of TCP: packets arrive once and in order, or the connection is reset
  * and everything in transit is lost. `NetworkSpec.transport` describes the behaviour in full.
  *
  * Invariants
@@ -60,17 +60,17 @@ class Direction<Packet> {
 }
 
 export class Connection<Packet extends Addressed> {
-  /** The host that opened the connection, and sends requests over it. */
+  /** The machine that opened the connection, and sends requests over it. */
   readonly from: number;
-  /** The host that replies. */
+  /** The machine that replies. */
   readonly to: number;
   /** There is one connection for each channel. */
   readonly channel: number;
   /** When the connection is established. Packets that are sent before wait until then. */
   readonly readyUs: number;
   isOpen = true;
-  /** The host whose program has stopped; -1 if none has. */
-  stoppedHost = -1;
+  /** The machine whose program has stopped; -1 if none has. */
+  stoppedMachine = -1;
   /** Whether it belongs to a socket of an ordinary program, which retransmits for as long as a real one. */
   get isSocket(): boolean {
     return this.channel > 0;
@@ -100,13 +100,13 @@ export class Connection<Packet extends Addressed> {
 
 /** The connections of a network that are in use. */
 export class Connections<Packet extends Addressed> {
-  readonly #hosts: number;
+  readonly #machines: number;
   /** By direction and channel. */
   readonly #byPair = new Map<number, Connection<Packet>>();
-  readonly #byHost: (Set<Connection<Packet>> | undefined)[] = [];
+  readonly #byMachine: (Set<Connection<Packet>> | undefined)[] = [];
 
-  constructor(hosts: number) {
-    this.#hosts = hosts;
+  constructor(machines: number) {
+    this.#machines = machines;
   }
 
   /** The connection that `from` has opened to `to`. */
@@ -117,36 +117,36 @@ export class Connections<Packet extends Addressed> {
   open(from: number, to: number, channel: number, readyUs: number): Connection<Packet> {
     const connection = new Connection<Packet>(from, to, channel, readyUs);
     this.#byPair.set(this.#keyOf(from, to, channel), connection);
-    for (const host of [from, to]) {
-      const connections = this.#byHost[host];
-      if (connections === undefined) this.#byHost[host] = new Set([connection]);
+    for (const machine of [from, to]) {
+      const connections = this.#byMachine[machine];
+      if (connections === undefined) this.#byMachine[machine] = new Set([connection]);
       else connections.add(connection);
     }
     return connection;
   }
 
-  /** The next message between the hosts opens another connection. Packets in transit still arrive over this one. */
+  /** The next message between the machines opens another connection. Packets in transit still arrive over this one. */
   retire(connection: Connection<Packet>): void {
     const pair = this.#keyOf(connection.from, connection.to, connection.channel);
     if (this.#byPair.get(pair) === connection) this.#byPair.delete(pair);
-    this.#byHost[connection.from]?.delete(connection);
-    this.#byHost[connection.to]?.delete(connection);
+    this.#byMachine[connection.from]?.delete(connection);
+    this.#byMachine[connection.to]?.delete(connection);
   }
 
   #keyOf(from: number, to: number, channel: number): number {
-    return (channel * this.#hosts + from) * this.#hosts + to;
+    return (channel * this.#machines + from) * this.#machines + to;
   }
 
-  /** The connections of a host, whichever end opened them. */
-  at(host: number): readonly Connection<Packet>[] {
-    return [...(this.#byHost[host] ?? [])];
+  /** The connections of a machine, whichever end opened them. */
+  at(machine: number): readonly Connection<Packet>[] {
+    return [...(this.#byMachine[machine] ?? [])];
   }
 }
 
 /** Why a connection was lost. `refused`: it was never established. `timeout`: nothing got through for too long. */
 export type ConnectionLoss = 'refused' | 'reset' | 'timeout';
 
-/** The payload of the event at which a host learns that a connection is lost: its calls fail. */
+/** The payload of the event at which a machine learns that a connection is lost: its calls fail. */
 export class LostConnection {
   readonly #calls: readonly ConnectionUser[];
   readonly #why: ConnectionLoss;

@@ -20,7 +20,7 @@ import type { Storage } from './spec.ts';
 
 /**
  * The kinds of events in the queue of a world. `task` belongs to the simulator; the subject of the others is the index
- * of a host.
+ * of a machine.
  */
 export const eventKind = { task: 0, deliver: 1, timer: 2, callTimeout: 3, disk: 4, boot: 5 } as const;
 
@@ -31,7 +31,7 @@ export interface DiskSamplers {
   readonly sync: Sampler;
 }
 
-/** A world as its machines see it. Hosts are given by index unless they have the type `HostId`. */
+/** A world as its machines see it. Machines are given by index unless they have the type `HostId`. */
 export interface WorldContext {
   readonly loop: Loop;
   readonly network: Network;
@@ -43,29 +43,29 @@ export interface WorldContext {
   /** Whether the order of events at one instant is random, rather than first in, first out. */
   readonly hasRandomTies: boolean;
   readonly names: readonly HostId[];
-  /** The `peers` of every host. */
+  /** The `peers` of every machine. */
   readonly servers: readonly HostId[];
   readonly disk: DiskSamplers;
   readonly diskTraits: DiskTraits;
   readonly ledger: DamageLedger;
   readonly buggify: Buggify | undefined;
   readonly order: EventOrder | undefined;
-  /** The index of a host; undefined if there is no such host. */
+  /** The index of a machine; undefined if there is no such machine. */
   find(id: HostId): number | undefined;
   /** Adds an event to the trace. `fields` is called only if someone looks at it. */
-  trace<T extends HostEventType>(type: T, host: number, fields: () => HostEventFields<T>): void;
-  /** The program of a host did not catch an error. A disk error ends the program. */
-  uncaught(host: number, error: unknown): void;
+  trace<T extends HostEventType>(type: T, index: number, fields: () => HostEventFields<T>): void;
+  /** The program of a machine did not catch an error. A disk error ends the program. */
+  uncaught(index: number, error: unknown): void;
   /** Runs a task of the simulator at a virtual time. */
   at(atUs: number, task: () => void): void;
   /** Handles an event that `Machine.defer` took over. */
-  handleDeferred(host: number, kind: number, payload: unknown): void;
+  handleDeferred(index: number, kind: number, payload: unknown): void;
   /** Announces an effect to the subscribers, which may kill the program. */
-  beforeEffect(host: number, kind: unknown, request: Packet | undefined): void;
-  /** Shows a host to the observers after a change outside the turns of its program. */
-  stateChanged(host: number): void;
-  /** Shows a host to the observers right before its program ends. Never throws. */
-  aboutToEnd(host: number): void;
+  beforeEffect(index: number, kind: unknown, request: Packet | undefined): void;
+  /** Shows a machine to the observers after a change outside the turns of its program. */
+  stateChanged(index: number): void;
+  /** Shows a machine to the observers right before its program ends. Never throws. */
+  aboutToEnd(index: number): void;
 }
 
 /** A machine as the incarnation on it sees it. */

@@ -43,7 +43,7 @@ export interface FileDamage extends DamageTotals {
 }
 
 export class DamageLedger {
-  /** The hosts whose synced data was damaged. They may be unable to boot. */
+  /** The machines whose synced data was damaged. They may be unable to boot. */
   readonly damaged: ReadonlySet<HostId>;
   readonly #damaged = new Set<HostId>();
   readonly #counters = new Map<HostId, Map<string, Counters>>();
@@ -58,7 +58,7 @@ export class DamageLedger {
     this.damaged = this.#damaged;
   }
 
-  /** Whether a fault with this budget may damage synced data of a host. */
+  /** Whether a fault with this budget may damage synced data of a machine. */
   allows(host: HostId, budget: DamageBudget): boolean {
     if (budget !== 'recoverable') return budget === 'any';
     this.#minority ??= new Set(

@@ -1,17 +1,17 @@
-/** Byzantine hosts that contradict themselves: they send some hosts other messages than the rest. */
+/** Byzantine machines that contradict themselves: they send some machines other messages than the rest. */
 import type { RandomStream } from '../kernel/choices.ts';
 import type { Packet } from './packet.ts';
 
 /** How many earlier values of a field may take the place of a new one. */
 const earlierMax = 8;
 
-/** Takes the place of any list: a host denies what it did. */
+/** Takes the place of any list: a machine denies what it did. */
 const noItems = Object.freeze([]);
 
 /** A field of messages, by name: `request` is the same field in all kinds of messages. */
 interface Field {
   readonly isAltered: boolean;
-  /** The latest values that the hosts sent, newest first. */
+  /** The latest values that the machines sent, newest first. */
   readonly earlier: unknown[];
   /** What stands for each value, by its text. */
   readonly substitutes: Map<string, unknown>;
@@ -31,7 +31,7 @@ export class Equivocation {
   readonly #fields = new Map<string, Field>();
 
   /**
-   * @param hosts 1 for the index of each host that sends altered messages, otherwise 0; likewise `deceived` for those that receive them
+   * @param hosts 1 for the index of each machine that sends altered messages, otherwise 0; likewise `deceived` for those that receive them
    * @param names the fields that are altered; undefined: a random half
    */
   constructor(

@@ -65,9 +65,9 @@ interface HostEvents {
 export interface FaultFacts {
   /** Identifies the fault in its run, and labels its random choices. */
   readonly label: string;
-  /** With the hosts and values that were chosen at random. */
+  /** With the machines and values that were chosen at random. */
   readonly fault: Fault;
-  /** The hosts that it affects. */
+  /** The machines that it affects. */
   readonly hosts: readonly HostId[];
   readonly forUs?: number;
 }
@@ -76,7 +76,7 @@ export interface FaultFacts {
 interface WorldEvents {
   readonly fault: FaultFacts;
   readonly heal: FaultFacts;
-  /** The recovery phase began: these hosts were healed, and everything else that is broken stays broken. */
+  /** The recovery phase began: these machines were healed, and everything else that is broken stays broken. */
   readonly recovery: { readonly core: readonly HostId[] };
 }
 

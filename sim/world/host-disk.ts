@@ -1,4 +1,4 @@
-/** The `Disk` of a simulated host. */
+/** The `Disk` of a simulated machine. */
 import type { Disk } from '../../protocols/host.ts';
 import type { RandomStream } from '../kernel/choices.ts';
 import { eventKind } from './context.ts';

@@ -13,9 +13,9 @@ export interface Partition {
   affected: number;
 }
 
-/** Makes the links from and to some hosts worse. */
+/** Makes the links from and to some machines worse. */
 export interface PacketFault {
-  /** 1 for the index of each host that it affects, otherwise 0. */
+  /** 1 for the index of each machine that it affects, otherwise 0. */
   readonly hosts: Uint8Array;
   readonly link: {
     readonly loss: Ratio;
@@ -48,7 +48,7 @@ interface StoredPacket {
   readonly cause: number;
 }
 
-/** Holds packets from and to some hosts until it ends. */
+/** Holds packets from and to some machines until it ends. */
 export interface Hold {
   /** Like `PacketFault.hosts`. */
   readonly hosts: Uint8Array;
@@ -80,7 +80,7 @@ export interface DelayedPacket extends StoredPacket, Pick<QueuePassage, 'entered
   deliveredUs: number;
 }
 
-/** Limits the bandwidth of the links from and to some hosts. */
+/** Limits the bandwidth of the links from and to some machines. */
 export class BandwidthLimit {
   /** Like `PacketFault.hosts`. */
   readonly hosts: Uint8Array;

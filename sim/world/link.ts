@@ -21,7 +21,7 @@ interface CompiledLink {
   readonly link: Link;
 }
 
-/** Finds the links between hosts, which are given by index. */
+/** Finds the links between machines, which are given by index. */
 export class Links {
   /** Whether any link has a limited bandwidth. */
   readonly areLimited: boolean;
@@ -34,18 +34,18 @@ export class Links {
   readonly #exceptions = new Map<number, Partial<LinkSpec>>();
   /** By direction; compiled when the first packet needs them. */
   readonly #exceptional = new Map<number, Link>();
-  /** By host: the number of its region, or -1. */
+  /** By machine: the number of its region, or -1. */
   readonly #regionOf: Int16Array;
   /** By the numbers of two regions. */
   readonly #between: (CompiledLink | undefined)[][];
 
-  /** @throws Error `spec` names an unknown host or region, or puts a host into two regions */
+  /** @throws Error `spec` names an unknown machine or region, or puts a machine into two regions */
   constructor(spec: NetworkSpec, names: readonly HostId[]) {
     const { links, regions = {}, between = [] } = spec;
     const indices = new Map(names.map((name, index) => [name, index]));
     const indexOf = (id: HostId): number => {
       const index = indices.get(id);
-      if (index === undefined) throw new Error(`the network names an unknown host '${id}'`);
+      if (index === undefined) throw new Error(`the network names an unknown machine '${id}'`);
       return index;
     };
     this.#default = compiled(spec);
@@ -75,7 +75,7 @@ export class Links {
     this.everywhere = links.length === 0 && between.length === 0 ? this.#default.link : undefined;
   }
 
-  /** A number that identifies one direction between two hosts. */
+  /** A number that identifies one direction between two machines. */
   direction(from: number, to: number): number {
     return from * this.#hosts + to;
   }

@@ -1,4 +1,4 @@
-/** What a packet meets on its way: the link between its hosts, and the faults in force. */
+/** What a packet meets on its way: the link between its machines, and the faults in force. */
 import type { HostId } from '../../protocols/host.ts';
 import type { Choices } from '../kernel/choices.ts';
 import type { Equivocation } from './equivocation.ts';
@@ -27,12 +27,12 @@ export class NetworkPath {
   readonly holds: Hold[] = [];
   readonly bandwidthLimits: BandwidthLimit[] = [];
   readonly equivocations: Equivocation[] = [];
-  /** The indices of hosts that have sent altered messages, or may have. */
+  /** The indices of machines that have sent altered messages, or may have. */
   readonly wereByzantine = new Set<number>();
 
   readonly #hosts: number;
   readonly #queues = new LinkQueues();
-  /** 1 for the index of each host in the recovery core. */
+  /** 1 for the index of each machine in the recovery core. */
   #core: Uint8Array | undefined;
 
   constructor(spec: NetworkSpec, names: readonly HostId[], choices: Choices) {
@@ -41,7 +41,7 @@ export class NetworkPath {
     this.#hosts = names.length;
   }
 
-  /** From now on no fault affects the links among these hosts, given by index. */
+  /** From now on no fault affects the links among these machines, given by index. */
   heal(core: readonly number[]): void {
     const mask = new Uint8Array(this.#hosts);
     for (const index of core) mask[index] = 1;
@@ -66,7 +66,7 @@ export class NetworkPath {
     return this.partitions.find((partition) => partition.blocks(packet.from, packet.to));
   }
 
-  /** Whether a partition drops everything that one host sends to another, both given by index. */
+  /** Whether a partition drops everything that one machine sends to another, both given by index. */
   isCut(from: number, to: number): boolean {
     return this.partitionFor({ from, to }) !== undefined;
   }
@@ -77,7 +77,7 @@ export class NetworkPath {
     return this.holds.find(({ hosts }) => hosts[packet.from] === 1 || hosts[packet.to] === 1);
   }
 
-  /** The packet as Byzantine hosts send it. */
+  /** The packet as Byzantine machines send it. */
   altered(packet: Packet): Packet {
     if (this.#isHealed(packet)) return packet;
     return this.equivocations.reduce((sent, fault) => fault.alter(sent), packet);

@@ -14,7 +14,7 @@ import { StreamTransport } from './stream-transport.ts';
 import { type NetworkContext, type NetworkCounters, Wire } from './wire.ts';
 
 const always: Ratio = [1, 1];
-/** The latency from a host to itself. */
+/** The latency from a machine to itself. */
 const loopbackUs = 5;
 /** How many held packets are released at one instant. The loop would take many more for a livelock. */
 const releasedAtOnceMax = 10_000;
@@ -66,7 +66,7 @@ export class Network {
     else this.#transmitDatagram(packet, link, hash, ordinal);
   }
 
-  /** Called when a packet reaches its host. Returns false if the host does not receive it, at least not now. */
+  /** Called when a packet reaches its machine. Returns false if the machine does not receive it, at least not now. */
   arrive(packet: Packet): boolean {
     const { path } = this;
     if ((path.partitions.length > 0 || path.holds.length > 0) && packet.from !== packet.to) {
@@ -102,13 +102,13 @@ export class Network {
   }
 
   /** A machine was killed: its connections are reset. */
-  killed(host: number): void {
-    this.#streams?.killed(host);
+  killed(machine: number): void {
+    this.#streams?.killed(machine);
   }
 
   /** A program has stopped: its connections are closed after what it sent has arrived. */
-  stopped(host: number): void {
-    this.#streams?.stopped(host);
+  stopped(machine: number): void {
+    this.#streams?.stopped(machine);
   }
 
   /**
@@ -121,8 +121,8 @@ export class Network {
   }
 
   /** See `SocketHost`. */
-  release(host: number, channel: number): void {
-    this.#streams?.release(host, channel);
+  release(machine: number, channel: number): void {
+    this.#streams?.release(machine, channel);
   }
 
   /** Delivers some of the packets that wait for a hold. */

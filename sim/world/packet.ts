@@ -36,7 +36,7 @@ export interface Call extends ConnectionUser {
 export interface Packet {
   readonly role: PacketRole;
   readonly kind: MessageKind;
-  /** The index of a host, as is `to`. */
+  /** The index of a machine, as is `to`. */
   readonly from: number;
   readonly to: number;
   /** The call that the packet makes or replies to. */
@@ -65,11 +65,11 @@ export class MessageKind {
   readonly #sent: (Uint32Array | undefined)[];
   #reply: MessageKind | undefined;
 
-  constructor(name: string, number: number, hosts: number) {
+  constructor(name: string, number: number, machines: number) {
     this.name = name;
     this.number = number;
     this.hash = hashText(name);
-    this.#sent = Array.from({ length: hosts }, () => undefined);
+    this.#sent = Array.from({ length: machines }, () => undefined);
   }
 
   /** The kind of the packets that reply to this one. */

@@ -23,7 +23,7 @@ export interface Bounds {
   readonly maxUs?: number;
 }
 
-/** One direction of a link between two hosts. */
+/** One direction of a link between two machines. */
 export interface LinkSpec {
   readonly latency: Distribution;
   /** The odds that a packet is lost. */
@@ -49,16 +49,16 @@ export interface Bandwidth {
   readonly queueBytes: number;
 }
 
-/** The network between all hosts. The fields of `LinkSpec` apply to every link that has no exception below. */
+/** The network between all machines. The fields of `LinkSpec` apply to every link that has no exception below. */
 export interface NetworkSpec extends LinkSpec {
-  /** Exceptions for one direction between two hosts. They take precedence over `between`. */
+  /** Exceptions for one direction between two machines. They take precedence over `between`. */
   readonly links: readonly (Partial<LinkSpec> & { readonly from: HostId; readonly to: HostId })[];
-  /** Groups of hosts, by name. A host is in one region at most. */
+  /** Groups of machines, by name. A machine is in one region at most. */
   readonly regions?: Readonly<Record<string, readonly HostId[]>>;
   /** Exceptions for all links between two regions, in both directions, or within one region if it is named twice. */
   readonly between?: readonly RegionLink[];
   /**
-   * Whether hosts notice corrupt packets and drop them. Without checksums the program receives the message with one
+   * Whether machines notice corrupt packets and drop them. Without checksums the program receives the message with one
    * value changed to another of the same type. Default: true.
    */
   readonly checksums?: boolean;
@@ -72,20 +72,20 @@ export interface NetworkSpec extends LinkSpec {
    * How messages travel. `datagram` (the default): each packet on its own. `stream`: over connections that behave like
    * TCP.
    *
-   * A host opens a connection when it first sends to another host, which takes one round trip. Replies return on the
-   * same connection; requests of the other host use a connection of their own, as with the sockets of `protocols/node`.
+   * A machine opens a connection when it first sends to another machine, which takes one round trip. Replies return on the
+   * same connection; requests of the other machine use a connection of their own, as with the sockets of `protocols/node`.
    *
    * Packets arrive once and in order. A lost or corrupt packet is sent again after 200 ms, then after twice that, and
    * so on (RFC 6298 §5.5), and later packets wait for it. `duplicate` and `reorder` do not apply, and senders wait
    * where a queue is full.
    *
-   * A connection is reset when a partition drops a packet, when either host crashes, with the odds of `reset`, and when
+   * A connection is reset when a partition drops a packet, when either machine crashes, with the odds of `reset`, and when
    * a packet is lost six times in a row. Everything in transit is then lost, pending calls end with `TimedOut` as soon
-   * as the caller can know, and the next message opens a new connection. A host that is down refuses or resets
+   * as the caller can know, and the next message opens a new connection. A machine that is down refuses or resets
    * connections, or never replies. A program that stops in an orderly way closes its connections after what it sent has
    * arrived.
    *
-   * The sockets of ordinary programs are as patient as real ones: a partition delays what they send, and they give up after a
+   * The sockets of ordinary programs retransmit for as long as real ones: a partition delays what they send, and they give up after a
    * quarter of an hour.
    */
   readonly transport?: 'datagram' | 'stream';
@@ -98,9 +98,9 @@ interface RegionLink extends Partial<LinkSpec> {
 }
 
 export interface ClockSpec {
-  /** The wall clock of each host is off by a random amount of up to this, in either direction. */
+  /** The wall clock of each machine is off by a random amount of up to this, in either direction. */
   readonly skewUs: number;
-  /** Both clocks of each host run fast or slow by a random rate of up to this. Default: 0. */
+  /** Both clocks of each machine run fast or slow by a random rate of up to this. Default: 0. */
   readonly driftPpm?: number;
   /** Half the width of `clock.interval()`. It is wider while the wall clock is further off. Default: 7 ms. */
   readonly uncertaintyUs?: number;
@@ -108,7 +108,7 @@ export interface ClockSpec {
   readonly service?: TimeServiceSpec;
 }
 
-/** An NTP daemon on every host. */
+/** An NTP daemon on every machine. */
 export interface TimeServiceSpec {
   /** The time between two measurements. */
   readonly every: Distribution;
@@ -172,7 +172,7 @@ export type DiskFault =
   /** Syncs succeed but make nothing durable. */
   | { readonly shape: 'lie' };
 
-/** The hosts that a fault affects, chosen when it starts. */
+/** The machines that a fault affects, chosen when it starts. */
 export type Targets =
   /** One random server. */
   | 'one'
@@ -194,7 +194,7 @@ export type Targets =
 
 /** Something that breaks. A fault without a duration lasts until the recovery phase. */
 export type Fault =
-  /** Splits servers and clients into groups that cannot reach each other. A host in no group reaches everyone. */
+  /** Splits servers and clients into groups that cannot reach each other. A machine in no group reaches everyone. */
   | { readonly kind: 'partition'; readonly shape: 'groups'; readonly groups: readonly (readonly HostId[])[] }
   /** Drops packets from `from` to `to`, but none in the other direction. */
   | { readonly kind: 'partition'; readonly shape: 'one-way'; readonly from: Targets; readonly to: Targets }
@@ -262,7 +262,7 @@ export type Fault =
   | { readonly kind: 'pause'; readonly targets: Targets }
   /** Makes every event on the targets take this much processor time. Each target handles one event at a time. */
   | { readonly kind: 'slow'; readonly targets: Targets; readonly cost: Distribution }
-  /** With these odds, a program on the targets cannot resolve the name of a host. Only ordinary programs resolve names. */
+  /** With these odds, a program on the targets cannot resolve the name of a machine. Only ordinary programs resolve names. */
   | { readonly kind: 'dns'; readonly targets: Targets; readonly odds: Ratio }
   /**
    * Restarts the targets one after another, `rounds` times: a rolling restart, or a crash loop if there is one target.
@@ -290,7 +290,7 @@ export type Fault =
       | { readonly freeze: true }
     ))
   /**
-   * Makes the targets Byzantine: what they send to the `deceived` hosts contradicts what they send to all others. Fields of
+   * Makes the targets Byzantine: what they send to the `deceived` machines contradicts what they send to all others. Fields of
    * their messages get values that the same field had in earlier ones, and an altered value is always altered in the same way, by
    * all targets. The programs on the targets do not know. Replies are altered like requests; nothing else is.
    */
@@ -316,13 +316,13 @@ export type Fault =
 export type FaultKind = Fault['kind'];
 export type FaultOf<K extends FaultKind> = Extract<Fault, { readonly kind: K }>;
 
-/** Something that starts a fault, on any host unless `host` is given. */
+/** Something that starts a fault, on any machine unless `host` is given. */
 export type Trigger = { readonly host?: HostId } /**
  * A name that a program logs, or the type of a trace event. `deliver`, `timer`, `timeout` and `disk` start nothing:
  * they are too frequent.
  */ & (
   | { readonly event: string }
-  /** The moment at which a host begins to expose all of these values. */
+  /** The moment at which a machine begins to expose all of these values. */
   | { readonly state: Readonly<Record<string, string | number | boolean | null>> }
 );
 

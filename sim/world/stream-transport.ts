@@ -72,7 +72,7 @@ export class StreamTransport {
       this.#reset(connection);
       return false;
     }
-    if (connection.stoppedHost === packet.to) {
+    if (connection.stoppedMachine === packet.to) {
       this.#wire.lose(packet, 'reset');
       this.#reset(connection);
       return false;
@@ -102,27 +102,27 @@ export class StreamTransport {
   }
 
   /** The peers of a killed program learn of it, except for sockets behind a partition: they are half-open. */
-  killed(host: number): void {
-    for (const connection of this.#connections.at(host)) {
-      const peer = connection.from === host ? connection.to : connection.from;
-      if (connection.isSocket && this.#wire.path.isCut(host, peer)) this.#leave(connection, host);
+  killed(machine: number): void {
+    for (const connection of this.#connections.at(machine)) {
+      const peer = connection.from === machine ? connection.to : connection.from;
+      if (connection.isSocket && this.#wire.path.isCut(machine, peer)) this.#leave(connection, machine);
       else this.#reset(connection);
     }
   }
 
-  stopped(host: number): void {
-    for (const connection of this.#connections.at(host)) this.#leave(connection, host);
+  stopped(machine: number): void {
+    for (const connection of this.#connections.at(machine)) this.#leave(connection, machine);
   }
 
-  /** The next packet to the host will reset the connection. */
-  #leave(connection: Connection<Packet>, host: number): void {
-    connection.stoppedHost = host;
+  /** The next packet to the machine will reset the connection. */
+  #leave(connection: Connection<Packet>, machine: number): void {
+    connection.stoppedMachine = machine;
     this.#connections.retire(connection);
   }
 
-  release(host: number, channel: number): void {
-    for (const connection of this.#connections.at(host))
-      if (connection.from === host && connection.channel === channel) this.#connections.retire(connection);
+  release(machine: number, channel: number): void {
+    for (const connection of this.#connections.at(machine))
+      if (connection.from === machine && connection.channel === channel) this.#connections.retire(connection);
   }
 
   /** See `Network.refuseConnection`. */
@@ -131,7 +131,7 @@ export class StreamTransport {
     else this.#lose(connection, reply === 1 ? 'refused' : 'reset');
   }
 
-  /** Ends a connection. Its calls fail when the host that opened it can know. */
+  /** Ends a connection. Its calls fail when the machine that opened it can know. */
   #reset(connection: Connection<Packet>): void {
     this.#lose(connection, 'reset');
   }

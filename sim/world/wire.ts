@@ -58,9 +58,9 @@ export interface NetworkContext {
   deliverAfter(delayUs: number, tie: number, packet: Packet, cause?: number): EventHandle;
   /** Returns false if the packet has arrived. */
   cancelDelivery(delivery: EventHandle): boolean;
-  /** Makes the calls of a host over a lost connection fail. */
-  loseConnectionAfter(delayUs: number, host: number, connection: LostConnection): void;
-  trace<T extends HostEventType>(type: T, host: number, fields: () => HostEventFields<T>): void;
+  /** Makes the calls of a machine over a lost connection fail. */
+  loseConnectionAfter(delayUs: number, machine: number, connection: LostConnection): void;
+  trace<T extends HostEventType>(type: T, machine: number, fields: () => HostEventFields<T>): void;
 }
 
 /** How much a machine may have in transit before its messages are dropped. */
@@ -118,7 +118,7 @@ export class Wire {
     return lost + cut + overflowed + severed + (this.hasChecksums ? corrupted : 0);
   }
 
-  /** Whether the outbox of a host takes another message of this size. Counts a dropped message if not. */
+  /** Whether the outbox of a machine takes another message of this size. Counts a dropped message if not. */
   hasRoom(from: number, bytes: number): boolean {
     const inTransit = this.#outboxBytes[from]!;
     if (inTransit === 0 || inTransit + bytes <= outboxBytesMax) return true;
@@ -197,7 +197,7 @@ export class Wire {
    */
   corrupted(packet: Packet, flip: number, connection?: Connection<Packet>, sequence = 0): Packet {
     const transit = { flip, connection, sequence };
-    // A host that refuses the corrupt request has not refused the original one, hence `hasCopy`.
+    // A machine that refuses the corrupt request has not refused the original one, hence `hasCopy`.
     if (this.hasChecksums) return { ...packet, transit, hasCopy: true };
     const body = withFlippedBit(packet.body, flip);
     if (body === packet.body) return packet;

@@ -37,21 +37,21 @@ export interface WorldSpec {
   readonly network: NetworkSpec;
   readonly clocks: ClockSpec;
   readonly disk: DiskSpec;
-  /** The order of hosts with events at the same instant. */
+  /** The order of machines with events at the same instant. */
   readonly ties: 'random' | 'fifo';
   readonly buggify?: BuggifySpec;
   readonly limits: Limits;
 }
 
-export interface WorldHost {
+export interface WorldMachine {
   readonly id: HostId;
   readonly program: AnyProgram;
   /**
-   * Only servers are `peers` of every host. Spare servers run the same program and can join later. Random faults are never
-   * aimed at an operator. Hosts are passed to a world in the order of these roles.
+   * Only servers are `peers` of every machine. Spare servers run the same program and can join later. Random faults are never
+   * aimed at an operator. Machines are passed to a world in the order of these roles.
    */
   readonly role: 'server' | 'spare' | 'client' | 'operator';
-  /** All such hosts use one disk together. */
+  /** All such machines use one disk together. */
   readonly sharesDisk?: boolean;
 }
 
@@ -71,13 +71,13 @@ export interface WorldObserver {
 /** Callbacks of faults, strategies and tests that wait for something to happen. They work whether or not the run is traced. */
 export interface Subscriber {
   /**
-   * Called with the name of every event that a program logs, and with the type of most trace events. `host` is -1 for
-   * events of the whole world.
+   * Called with the name of every event that a program logs, and with the type of most trace events. `index` is that of
+   * the machine, or -1 for events of the whole world.
    */
-  event?(name: string, host: number): void;
+  event?(name: string, index: number): void;
   /** Like `WorldObserver.turn`. */
   turn?(machine: Machine): void;
-  /** Called with every packet that a host receives, before the program handles it. */
+  /** Called with every packet that a machine receives, before the program handles it. */
   arrival?(packet: Packet): void;
   /**
    * Called before each effect of a program, and may kill it. `kind` is the `MessageKind` or the name of the file operation, `request`
@@ -103,7 +103,7 @@ export class World implements WorldContext, NetworkContext, EventHandler {
   readonly freezer = new MessageFreezer();
   readonly names: readonly HostId[];
   readonly servers: readonly HostId[];
-  /** By index, as everything that refers to a host by a number. */
+  /** By index, as everything that refers to a machine by a number. */
   readonly machines: readonly Machine[];
   /** Includes spare servers. */
   readonly serverMachines: readonly Machine[];
@@ -124,14 +124,14 @@ export class World implements WorldContext, NetworkContext, EventHandler {
   #subscribers: readonly Subscriber[] = [];
   /** How many events the trace has. */
   #traced = 0;
-  /** The host of the current event; -1 for a task of the simulator. */
+  /** The machine of the current event; -1 for a task of the simulator. */
   #current = -1;
   /** An error of an observer in the middle of a turn, where throwing it would pass it to the program. */
   #observerError: { readonly error: unknown } | undefined;
 
   private constructor(
     spec: WorldSpec,
-    hosts: readonly WorldHost[],
+    machines: readonly WorldMachine[],
     choices: Choices,
     observer: WorldObserver,
     membership: Membership | undefined,
@@ -139,10 +139,10 @@ export class World implements WorldContext, NetworkContext, EventHandler {
     this.#observer = observer;
     this.membership = membership;
     this.choices = choices;
-    this.names = hosts.map(({ id }) => id);
-    this.servers = Object.freeze(hosts.filter(({ role }) => role === 'server').map(({ id }) => id));
+    this.names = machines.map(({ id }) => id);
+    this.servers = Object.freeze(machines.filter(({ role }) => role === 'server').map(({ id }) => id));
     for (const [index, id] of this.names.entries()) {
-      if (this.#indices.has(id)) throw new Error(`two hosts are called '${id}'`);
+      if (this.#indices.has(id)) throw new Error(`two machines are called '${id}'`);
       this.#indices.set(id, index);
     }
     this.loop = new Loop(this, spec.limits);
@@ -162,12 +162,12 @@ export class World implements WorldContext, NetworkContext, EventHandler {
     this.ledger = new DamageLedger(this.servers, choices);
     this.network = new Network(spec.network, this);
     const shared = new StoredFiles(this.diskTraits);
-    this.machines = hosts.map(
+    this.machines = machines.map(
       ({ id, program, sharesDisk }, index) =>
         new Machine(this, index, id, program, sharesDisk === true ? shared : undefined),
     );
-    const inRole = (...roles: readonly WorldHost['role'][]) =>
-      this.machines.filter(({ index }) => roles.includes(hosts[index]!.role));
+    const inRole = (...roles: readonly WorldMachine['role'][]) =>
+      this.machines.filter(({ index }) => roles.includes(machines[index]!.role));
     this.serverMachines = inRole('server', 'spare');
     this.clientMachines = inRole('client');
     for (const machine of this.machines) {
@@ -177,19 +177,19 @@ export class World implements WorldContext, NetworkContext, EventHandler {
   }
 
   /**
-   * Builds a world in which every host is about to boot.
+   * Builds a world in which every machine is about to boot.
    *
-   * @param membership needed for faults that add or remove servers; its program belongs to the operator among `hosts`
-   * @throws Error two hosts have the same id, or `spec.network` names a host that does not exist
+   * @param membership needed for faults that add or remove servers; its program belongs to the operator among `machines`
+   * @throws Error two machines have the same id, or `spec.network` names a machine that does not exist
    */
   static build(
     spec: WorldSpec,
-    hosts: readonly WorldHost[],
+    machines: readonly WorldMachine[],
     choices: Choices,
     observer: WorldObserver = {},
     membership?: Membership,
   ): World {
-    return new World(spec, hosts, choices, observer, membership);
+    return new World(spec, machines, choices, observer, membership);
   }
 
   #setClock({ id, clock }: Machine, { skewUs, driftPpm = 0, uncertaintyUs, service }: ClockSpec): void {
@@ -225,7 +225,7 @@ export class World implements WorldContext, NetworkContext, EventHandler {
     return this.loop.cause;
   }
 
-  /** @throws Error there is no such host */
+  /** @throws Error there is no such machine */
   machine(id: HostId): Machine {
     return this.machines[this.indexOf(id)]!;
   }
@@ -234,15 +234,15 @@ export class World implements WorldContext, NetworkContext, EventHandler {
     return this.#indices.get(id);
   }
 
-  /** @throws Error there is no such host */
+  /** @throws Error there is no such machine */
   indexOf(id: HostId): number {
     const index = this.#indices.get(id);
     if (index === undefined)
-      throw new Error(`there is no host '${id}'; the hosts are ${this.names.join(', ')}`);
+      throw new Error(`there is no machine '${id}'; the machines are ${this.names.join(', ')}`);
     return index;
   }
 
-  /** The host whose program runs now; undefined during a task of the simulator. */
+  /** The machine whose program runs now; undefined during a task of the simulator. */
   runningHost(): HostId | undefined {
     return this.names[this.#current];
   }
@@ -279,8 +279,8 @@ export class World implements WorldContext, NetworkContext, EventHandler {
     return this.#handle(machine, kind, payload);
   }
 
-  handleDeferred(host: number, kind: number, payload: unknown): void {
-    this.#handle(this.machines[host]!, kind, payload);
+  handleDeferred(index: number, kind: number, payload: unknown): void {
+    this.#handle(this.machines[index]!, kind, payload);
   }
 
   /** Returns true if code of the program ran. The kind of an event determines the type of its payload. */
@@ -339,27 +339,27 @@ export class World implements WorldContext, NetworkContext, EventHandler {
     if (this.#current >= 0 && this.machines[this.#current]!.up) this.uncaught(this.#current, reason, true);
   }
 
-  uncaught(host: number, error: unknown, isRejection = false): void {
+  uncaught(index: number, error: unknown, isRejection = false): void {
     // Renaming a file that does not exist is a bug in the program. All other disk errors are the fault of the disk.
     // What ordinary programs see of a disk fault has it as its cause.
     const reason = isDiskError(error) ? error : (error as { cause?: unknown } | null | undefined)?.cause;
     if (isDiskError(reason) && reason.code !== 'missing') {
-      this.machines[host]!.halt(reason);
+      this.machines[index]!.halt(reason);
       return;
     }
-    if (this.machines[host]!.incarnation?.onUncaught?.(error, isRejection) === true) return;
-    this.#observer.uncaught?.(this.machines[host]!, error);
+    if (this.machines[index]!.incarnation?.onUncaught?.(error, isRejection) === true) return;
+    this.#observer.uncaught?.(this.machines[index]!, error);
   }
 
-  stateChanged(host: number): void {
-    const machine = this.machines[host]!;
+  stateChanged(index: number): void {
+    const machine = this.machines[index]!;
     this.#observer.turn?.(machine);
     for (const subscriber of this.#subscribers) subscriber.turn?.(machine);
   }
 
-  beforeEffect(host: number, kind: unknown, request: Packet | undefined): void {
+  beforeEffect(index: number, kind: unknown, request: Packet | undefined): void {
     if (this.#subscribers.length === 0) return;
-    const machine = this.machines[host]!;
+    const machine = this.machines[index]!;
     for (const subscriber of this.#subscribers) if (machine.up) subscriber.effect?.(machine, kind, request);
   }
 
@@ -368,9 +368,9 @@ export class World implements WorldContext, NetworkContext, EventHandler {
     for (const subscriber of this.#subscribers) subscriber.coveragePoint?.(name);
   }
 
-  aboutToEnd(host: number): void {
+  aboutToEnd(index: number): void {
     try {
-      this.stateChanged(host);
+      this.stateChanged(index);
     } catch (error) {
       this.#observerError ??= { error };
     }
@@ -385,16 +385,16 @@ export class World implements WorldContext, NetworkContext, EventHandler {
     return this.loop.queue.cancel(delivery);
   }
 
-  loseConnectionAfter(delayUs: number, host: number, connection: LostConnection): void {
-    this.machines[host]!.schedule(delayUs, eventKind.callTimeout, connection);
+  loseConnectionAfter(delayUs: number, index: number, connection: LostConnection): void {
+    this.machines[index]!.schedule(delayUs, eventKind.callTimeout, connection);
   }
 
-  trace<T extends HostEventType>(type: T, host: number, fields: () => HostEventFields<T>): void {
+  trace<T extends HostEventType>(type: T, index: number, fields: () => HostEventFields<T>): void {
     if (this.#subscribers.length > 0) {
       const name = type === 'log' ? (fields() as HostEventFields<'log'>).name : type;
-      for (const subscriber of this.#subscribers) subscriber.event?.(name, host);
+      for (const subscriber of this.#subscribers) subscriber.event?.(name, index);
     }
-    this.#record(type, host, fields);
+    this.#record(type, index, fields);
   }
 
   /** Adds an event of the whole world to the trace. */
@@ -404,13 +404,13 @@ export class World implements WorldContext, NetworkContext, EventHandler {
   }
 
   /** Adds an event to the trace without calling subscribers, which would cost too much for the most frequent ones. */
-  #record<T extends TraceEvent['type']>(type: T, host: number, fields: () => object): void {
+  #record<T extends TraceEvent['type']>(type: T, index: number, fields: () => object): void {
     const { trace } = this.#observer;
     if (trace === undefined) return;
     const { nowUs, event, cause } = this.loop;
     const position = { seq: this.#traced, event, cause, atUs: nowUs, type };
     this.#traced += 1;
-    const where = host < 0 ? position : Object.assign(position, { host: this.names[host]! });
+    const where = index < 0 ? position : Object.assign(position, { host: this.names[index]! });
     trace.call(this.#observer, Object.assign(where, fields()) as unknown as TraceEvent);
   }
 }

@@ -4,7 +4,7 @@ import { makePump } from '../../sim/guards/pump.ts';
 import { Choices } from '../../sim/kernel/choices.ts';
 import { limitsDefault } from '../../sim/kernel/loop.ts';
 import type { NetworkSpec } from '../../sim/world/spec.ts';
-import { World, type WorldHost } from '../../sim/world/world.ts';
+import { World, type WorldMachine } from '../../sim/world/world.ts';
 import type { Round } from './measure.ts';
 
 const instant = { dist: 'constant', valueUs: 100 } as const;
@@ -35,7 +35,7 @@ export async function runFor(
     },
     Array.from(
       { length: hosts },
-      (_, index): WorldHost => ({ id: `n${index + 1}`, program, role: 'server' }),
+      (_, index): WorldMachine => ({ id: `n${index + 1}`, program, role: 'server' }),
     ),
     new Choices('bench'),
   );

@@ -3,7 +3,7 @@
 import { makePump } from '../../sim/guards/pump.ts';
 import { Choices } from '../../sim/kernel/choices.ts';
 import { limitsDefault } from '../../sim/kernel/loop.ts';
-import type { WorldHost, WorldSpec } from '../../sim/world/world.ts';
+import type { WorldMachine, WorldSpec } from '../../sim/world/world.ts';
 import { World } from '../../sim/world/world.ts';
 import type { Control, Lab, LooseHost, Main, Pausables, Servers } from './lab.ts';
 
@@ -41,7 +41,7 @@ export function simulatedLab(seed: string, transport: 'datagram' | 'stream' = 'd
           (error) => settle({ error }),
         );
       };
-      const hosts: WorldHost[] = Object.entries(servers).map(([id, program]) => ({
+      const hosts: WorldMachine[] = Object.entries(servers).map(([id, program]) => ({
         id,
         program,
         role: 'server',

@@ -127,7 +127,7 @@ class RealHosts {
     while (!this.#judges.isSettled && performance.now() < untilMs) {
       await new Promise((resolve) => setTimeout(resolve, 20));
     }
-    const verdict = this.#judges.judge({ history, surroundings: {}, model, recoveryUs: undefined });
+    const verdict = this.#judges.judge({ history, faultTimeline: {}, model, recoveryUs: undefined });
     watching.stop();
     if (end === 'stalled') throw new Error('the clients were given up');
     if (this.#uncaught.length > 0) throw this.#uncaught[0];

@@ -14,7 +14,7 @@ import { checkOf, runOf, type Setup } from './fixture.ts';
 
 const never = () => new Promise<never>(() => {});
 
-test('a run with successful operations and without violations has held', async () => {
+test('a run with successful operations and without violations has passed', async () => {
   const outcome = await runOf();
   expect(outcome).toMatchObject({ verdict: 'passed', violations: [], reasons: [], virtualUs: 3_000_000 });
   expect(outcome.operations.ok).toBeGreaterThan(20);
@@ -22,7 +22,7 @@ test('a run with successful operations and without violations has held', async (
   expect(outcome.record).toBeUndefined();
 });
 
-describe('a run that shows nothing is unknown', () => {
+describe('a run that shows nothing is inconclusive', () => {
   test('if all operations failed', async () => {
     const { verdict, reasons, operations } = await runOf({ answer: () => new Refused() });
     expect({ verdict, reasons }).toEqual({ verdict: 'inconclusive', reasons: [{ type: 'no-operations' }] });
@@ -105,14 +105,14 @@ describe('errors of programs', () => {
     expect(Math.floor(violations[0]!.atUs! / 10_000)).toBe(50);
   });
 
-  test('a run that exceeds its limit of events is unknown', async () => {
+  test('a run that exceeds its limit of events is inconclusive', async () => {
     const { verdict, reasons, events } = await runOf({ change: (scenario) => limited(scenario, 50, 300) });
     expect(verdict).toBe('inconclusive');
     expect(reasons).toMatchObject([{ type: 'limit', limit: 'events', value: 50 }]);
     expect(events).toBeLessThanOrEqual(52);
   });
 
-  test('the use of real time makes the run unknown and ends it', async () => {
+  test('the use of real time makes the run inconclusive and ends it', async () => {
     let report: (reached: { what: string; instead: string; where?: string }) => void = () => {};
     const found = { what: 'Date.now', instead: 'use host.clock.now()' };
     const outcome = await runOf({
@@ -240,7 +240,7 @@ describe('invariants of the kind `finally`', () => {
     expect(judgedAt[0]).toBeGreaterThan(2_900_000);
   });
 
-  test('can make the run unknown', async () => {
+  test('can make the run inconclusive', async () => {
     const outcome = await runOf({ checks: [lastly(() => inconclusive('no data'))] });
     expect(outcome).toMatchObject({
       verdict: 'inconclusive',
@@ -267,13 +267,13 @@ describe('checks of the finished run', () => {
 
   const undecided = checkOf('undecided', () => inconclusive('out of budget'));
 
-  test('make the run unknown if they cannot decide', async () => {
+  test('make the run inconclusive if they cannot decide', async () => {
     const { verdict, reasons } = await runOf({ checks: [undecided] });
     expect(verdict).toBe('inconclusive');
     expect(reasons).toEqual([{ type: 'check', check: 'undecided', text: 'out of budget' }]);
   });
 
-  test('make it broken if another one is violated', async () => {
+  test('make it fail if another one is violated', async () => {
     const violated = checkOf('violated', () => failed({ check: 'violated', message: '', about: {} }));
     const { verdict, violations, reasons } = await runOf({ checks: [undecided, violated] });
     expect({ verdict, reasons }).toEqual({ verdict: 'failed', reasons: [] });

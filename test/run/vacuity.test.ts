@@ -1,4 +1,4 @@
-/** Checks that see nothing relevant are unknown, and those that cannot judge a scenario are rejected. */
+/** Checks that see nothing relevant are inconclusive, and those that cannot judge a scenario are rejected. */
 import { describe, expect, test } from 'vitest';
 import { catalogue } from '../../scenarios/catalogue.ts';
 import type { Observation } from '../../sim/check/index.ts';
@@ -32,7 +32,7 @@ describe('invariants about exposed state', () => {
     ).toEqual([false, false, false]);
   });
 
-  test('are unknown if no host exposes what they judge', async () => {
+  test('are inconclusive if no machine exposes what they judge', async () => {
     const { verdict, reasons } = await outcomeOf(
       'replication/leaderless',
       'checks: [election-safety, log-matching]',
@@ -51,7 +51,7 @@ describe('invariants about exposed state', () => {
     start: () => ({ observe: (observation) => void observe(observation) }),
   });
 
-  test('of a user are unknown if no host exposes a state, unless they do not look at it', async () => {
+  test('of a user are inconclusive if no machine exposes a state, unless they do not look at it', async () => {
     const looking = own(({ state }) => state);
     const counting = own(({ atUs }) => atUs);
     expect(await runOf({ isSilent: true, checks: [looking] })).toMatchObject({
@@ -62,7 +62,7 @@ describe('invariants about exposed state', () => {
     expect(await runOf({ checks: [looking] })).toMatchObject({ verdict: 'passed' });
   });
 
-  test('of a user are unknown if they look only at fields that no state has', async () => {
+  test('of a user are inconclusive if they look only at fields that no state has', async () => {
     const field = (name: string) =>
       own(({ state }) => (state as Record<string, unknown> | undefined)?.[name]);
     expect((await runOf({ checks: [field('rolle')] })).verdict).toBe('inconclusive');
@@ -76,7 +76,7 @@ test('a history without answers shows nothing', async () => {
   expect(reasons).toMatchObject([{ check: 'linearizable' }, { check: 'monotonic-reads' }]);
 });
 
-test('a check that does not understand the operations of a workload is unknown', async () => {
+test('a check that does not understand the operations of a workload is inconclusive', async () => {
   const { HistoryError } = await import('../../sim/check/index.ts');
   const confused = checkOf('confused', () => {
     throw new HistoryError('it knows only generate', { at: 0, f: 'get' });

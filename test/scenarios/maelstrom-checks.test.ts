@@ -24,7 +24,7 @@ function verdictOf(name: string, before: readonly Entry[], reads: readonly Entry
   if (check.kind !== 'history' && check.kind !== 'eventually') throw new Error(`${name} is judged otherwise`);
   const recoveryUs = { from: before.length * 1_000_000, to: Number.POSITIVE_INFINITY };
   return check.judge(
-    { isScripted: false, history: historyOf([...before, ...reads]), surroundings: [], recoveryUs } as never,
+    { isScripted: false, history: historyOf([...before, ...reads]), faultTimeline: [], recoveryUs } as never,
     { within: 0, level: 'strict-serializable', ...options },
   ).verdict;
 }

@@ -33,7 +33,7 @@ describe('coverage points', () => {
 });
 
 describe('branches', () => {
-  test('begin right after the rarest coverage points, in runs that have held', () => {
+  test('begin right after the rarest coverage points, in runs that have passed', () => {
     const branches = new Branches();
     for (let seed = 0; seed < 30; seed += 1)
       branches.add({ seed: String(seed), verdict: 'passed', observed: [[1, 10]] });

@@ -43,7 +43,7 @@ const broken = (seed: number, ...checks: string[]) =>
 const unknown = (seed: number) =>
   outcome(seed, { verdict: 'inconclusive', reasons: [{ type: 'no-operations' }] });
 
-test('one run that ended without a result makes a sweep unknown, and is never expected', () => {
+test('one aborted run makes a sweep inconclusive, and is never expected', () => {
   const reasons = [{ type: 'aborted', cause: 'error', text: 'TypeError: no' }] as const;
   const lost = outcome(100, { verdict: 'inconclusive', isAborted: true, reasons });
   const first = { seed: '100', reasons };
@@ -70,16 +70,16 @@ test('a part of a sweep need not show what all parts together must', () => {
   expect(judgeSweep(known, [broken(1, 'x')], true)).toMatchObject({ verdict: 'failed', expected: false });
 });
 
-test('a sweep has held if all runs have', () => {
+test('a sweep has passed if all runs have', () => {
   expect(judgeSweep(scenario, held(10))).toMatchObject({ verdict: 'passed', expected: true, reasons: [] });
 });
 
-test('a sweep is broken if a single run is', () => {
+test('a sweep has failed if a single run has', () => {
   const swept = judgeSweep(scenario, [...held(98), unknown(99), broken(100, 'linearizable')]);
   expect(swept).toMatchObject({ verdict: 'failed', expected: false });
 });
 
-describe('a sweep is unknown', () => {
+describe('a sweep is inconclusive', () => {
   test('without seeds', () => {
     const swept = judgeSweep(scenario, []);
     expect(swept).toMatchObject({
@@ -143,7 +143,7 @@ describe('a scenario that expects a violation', () => {
   const knownBad = expecting({ verdict: 'failed', by: 'election-safety' });
   const notBroken = { type: 'not-failed', expected: 'election-safety' };
 
-  test('is satisfied by one broken run', () => {
+  test('is satisfied by one failed run', () => {
     const swept = judgeSweep(knownBad, [...held(9), broken(10, 'election-safety')]);
     expect(swept).toMatchObject({ verdict: 'failed', expected: true, reasons: [] });
   });
@@ -162,12 +162,12 @@ describe('a scenario that expects a violation', () => {
     ]);
   });
 
-  test('is not satisfied by a sweep that held', () => {
+  test('is not satisfied by a sweep that passed', () => {
     const swept = judgeSweep(knownBad, held(5));
     expect(swept).toMatchObject({ verdict: 'passed', expected: false, reasons: [notBroken] });
   });
 
-  test('is not satisfied by an unknown sweep', () => {
+  test('is not satisfied by an inconclusive sweep', () => {
     const swept = judgeSweep(knownBad, [unknown(1)]);
     expect(swept).toMatchObject({ verdict: 'inconclusive', expected: false });
     expect(swept.reasons).toMatchObject([{ type: 'inconclusive-seeds' }, notBroken]);

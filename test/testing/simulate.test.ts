@@ -348,6 +348,7 @@ describe('seeds', () => {
     expect((await seedsOf({ seeds: '7..8' })).seen).toEqual(['7', '7', '8+priorities']);
     expect((await seedsOf({ seeds: ['x'] })).seen).toEqual(['x', 'x']);
     expect((await seedsOf({ seed: 5 })).seen).toEqual(['5', '5']);
+    await expect(seedsOf({ seed: '5+evnets' })).rejects.toThrow('events, priorities');
     await expect(seedsOf({ seeds: 0 })).rejects.toThrow(RangeError);
   });
 

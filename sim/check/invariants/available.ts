@@ -1,5 +1,5 @@
 /** Whether clients were served: often enough in time, and never without a success for too long. */
-import { type Attempt, type During, Measurement, type Service, type Surroundings } from '../availability.ts';
+import { type Attempt, type During, type FaultTimeline, Measurement, type Service } from '../availability.ts';
 import type { History } from '../history.ts';
 import { showUs } from '../plain.ts';
 import { failed, inconclusive, passed, shownByOperations, type Verdict, type Violation } from '../verdict.ts';
@@ -24,9 +24,13 @@ const operationsMax = 5;
  * Enough operations succeed in time. A refused operation has not succeeded. Operations of a client that was down or paused
  * are not judged, nor are those that had no time to end before the observation did. Unknown if there is nothing to judge.
  */
-export function available(history: History, surroundings: Surroundings, options: AvailableOptions): Verdict {
+export function available(
+  history: History,
+  faultTimeline: FaultTimeline,
+  options: AvailableOptions,
+): Verdict {
   const { withinUs, during = 'all', clients = 'together' } = options;
-  const measured = new Measurement(history, surroundings, withinUs);
+  const measured = new Measurement(history, faultTimeline, withinUs);
   const violations: Violation[] = [];
   let isJudged = false;
   for (const client of clients === 'each' ? measured.clients : [undefined]) {

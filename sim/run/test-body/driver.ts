@@ -6,7 +6,7 @@ import type { History, Verdict, Violation } from '../../check/index.ts';
 import { testHostId } from '../../scenario/hosts.ts';
 import type { Session } from '../../scenario/session.ts';
 import type { Faults } from '../../world/faults/faults.ts';
-import type { World, WorldHost } from '../../world/world.ts';
+import type { World, WorldMachine } from '../../world/world.ts';
 
 /** The check that a run violates if its driver fails or does not finish. */
 export const testCheck = 'test';
@@ -42,11 +42,11 @@ export function driverHosts(
   driver: Driver,
   clients: readonly HostId[],
   context: () => DriverContext,
-): WorldHost[] {
+): WorldMachine[] {
   const client: AnyProgram = (host: Host<never>) => driver.clientBooted(host);
   const program: AnyProgram = (host: Host<never>) => driver.start(host, context());
   return [
-    ...clients.map((id): WorldHost => ({ id, program: client, role: 'client' })),
+    ...clients.map((id): WorldMachine => ({ id, program: client, role: 'client' })),
     { id: testHostId, program, role: 'operator' },
   ];
 }

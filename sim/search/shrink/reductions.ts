@@ -113,7 +113,7 @@ function rounded(us: number): number {
   return Math.round(us / unit) * unit;
 }
 
-/** Faults that are shorter or affect fewer hosts. */
+/** Faults that are shorter or affect fewer machines. */
 const faults: Reduction = function* (scenario) {
   for (const [index, line] of scenario.faults.entries()) {
     for (const milder of milderThan(line)) yield replaced(scenario, index, milder);

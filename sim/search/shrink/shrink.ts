@@ -86,8 +86,8 @@ export interface ShrinkOptions {
 }
 
 /**
- * @param outcome a broken run of the scenario, with its record
- * @returns undefined if the run is not broken, or if its script does not violate the same check
+ * @param outcome a failed run of the scenario, with its record
+ * @returns undefined if the run has not failed, or if its script does not violate the same check
  */
 export async function shrink(
   scenario: Scenario,

@@ -15,7 +15,7 @@ import { killOf } from './events/kill-moments.ts';
 export const firsts: Strategy = {
   name: 'firsts',
   about: 'Like events, and faults follow the first event of a kind.',
-  appliesTo: (scenario) => events.appliesTo(scenario),
+  appliesTo: events.appliesTo,
   install({ world, faults, nemesis }) {
     if (nemesis === undefined) return;
     const aimed = new AimedFaults({ world, faults }, nemesis);

@@ -1,4 +1,4 @@
-/** Makes hosts send conflicting messages. */
+/** Makes machines send conflicting messages. */
 import { Equivocation } from '../equivocation.ts';
 import type { Machine } from '../machine.ts';
 import type { FaultContext } from './context.ts';
@@ -6,7 +6,7 @@ import { addTo, aimedAt, type FaultInjector } from './injector.ts';
 
 export const byzantine: FaultInjector<'byzantine'> = {
   inject(fault, context) {
-    // A protocol that tolerates such hosts counts them among those that may be down.
+    // A protocol that tolerates such machines counts them among those that may be down.
     const targets = context.targetsToDown(fault.targets);
     if (targets.length === 0) return undefined;
     const { world, options } = context;

@@ -110,7 +110,7 @@ export class FaultContext {
   /**
    * Chooses targets among some of the servers.
    *
-   * @throws Error `targets` names a host that does not exist
+   * @throws Error `targets` names a machine that does not exist
    */
   choose(targets: Targets, among: readonly Machine[]): Machine[] {
     if (typeof targets !== 'string') return targets.map((id) => this.world.machine(id));
@@ -148,7 +148,7 @@ export class FaultContext {
     return this.world.choices.stream(this.options.label).shuffled(items);
   }
 
-  /** By the index of each host: 1 for these machines, otherwise 0. */
+  /** By the index of each machine: 1 for these machines, otherwise 0. */
   mask(machines: readonly Machine[]): Uint8Array {
     const mask = new Uint8Array(this.world.names.length);
     for (const { index } of machines) mask[index] = 1;

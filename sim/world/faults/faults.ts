@@ -14,7 +14,7 @@ export type { FaultOptions } from './context.ts';
 export interface StartedFault {
   /** The fault as a line of a script, which repeats it with the same seed. */
   readonly line: ScriptedFault;
-  /** The hosts that it affects. */
+  /** The machines that it affects. */
   readonly hosts: readonly HostId[];
   /** The machines that it takes down, pauses or cuts off. */
   readonly down: readonly Machine[];
@@ -59,7 +59,7 @@ export class Faults implements SharedFaultState {
     return this.#ring;
   }
 
-  /** Starts a fault. Returns undefined if there is no host that it could affect. */
+  /** Starts a fault. Returns undefined if there is no machine that it could affect. */
   start(fault: Fault, options: FaultOptions): StartedFault | undefined {
     if (this.without.has(fault.kind)) return undefined;
     const injection = injectorOf(fault.kind).inject(fault, new FaultContext(this.#world, options, this));

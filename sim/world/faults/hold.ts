@@ -8,7 +8,7 @@ const releases = ['in-order', 'at-once'] as const satisfies FaultOf<'hold'>['rel
 
 export const hold: FaultInjector<'hold'> = {
   inject(fault, context) {
-    // For the other hosts the targets are as good as cut off.
+    // For the other machines the targets are as good as cut off.
     const targets = context.targetsToDown(fault.targets);
     if (targets.length === 0) return undefined;
     const { network } = context.world;

@@ -7,7 +7,7 @@ import type { FaultContext } from './context.ts';
 
 /** How one kind of fault works. */
 export interface FaultInjector<K extends FaultKind = FaultKind> {
-  /** Starts a fault. Returns undefined, and does nothing, if there is no host that it could affect. */
+  /** Starts a fault. Returns undefined, and does nothing, if there is no machine that it could affect. */
   inject(fault: FaultOf<K>, context: FaultContext): Injection | undefined;
   /** Chooses the details of a fault for a nemesis. 0 is the mildest choice. */
   draw(random: RandomStream, targets: Targets, spec: NemesisSpec, kind: NemesisKind): FaultOf<K>;

@@ -1,11 +1,11 @@
-/** Kills hosts and restarts them. */
+/** Kills machines and restarts them. */
 import type { Machine } from '../machine.ts';
 import type { Storage } from '../spec.ts';
 import { type FaultInjector, onEach } from './injector.ts';
 
-/** The most effects that a host has between the start of the fault and its death. */
+/** The most effects that a machine has between the start of the fault and its death. */
 const effectsMax = 24;
-/** Kills a host that is to die after some effects, but has too few, after this time. */
+/** Kills a machine that is to die after some effects, but has too few, after this time. */
 const killUsMax = 100_000;
 /** A crash of the process alone is milder than a power loss, and reveals other bugs. */
 const storageChoices: readonly Storage[] = ['keep', 'lose-unsynced', 'lose-unsynced', 'torn'];

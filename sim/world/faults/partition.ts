@@ -1,4 +1,4 @@
-/** Stops hosts from reaching each other. */
+/** Stops machines from reaching each other. */
 import type { HostId } from '../../../protocols/host.ts';
 import { combineHashes, hashText } from '../../kernel/choices.ts';
 import type { Partition } from '../link-faults.ts';
@@ -55,7 +55,7 @@ export const partition: FaultInjector<'partition'> = {
   variants: shapes,
 };
 
-/** @param others hosts that are in no group, and reach all of them */
+/** @param others machines that are in no group, and reach all of them */
 function groups(
   groups: readonly (readonly HostId[])[],
   context: FaultContext,
@@ -93,7 +93,7 @@ function isolate(fault: PartitionOf<'isolate'>, context: FaultContext): Injectio
 }
 
 function oneWay(fault: PartitionOf<'one-way'>, context: FaultContext): Injection | undefined {
-  // The smaller side is chosen first, and the other one among the remaining hosts, so that no host is on both.
+  // The smaller side is chosen first, and the other one among the remaining machines, so that no machine is on both.
   const isFromAll = fault.from === 'all';
   const first = context.targets(isFromAll ? fault.to : fault.from);
   const rest = context.servers.filter((machine) => !first.includes(machine));
@@ -130,7 +130,7 @@ function bridge(context: FaultContext): Injection | undefined {
   return groups(withClients(rest.slice(0, half), rest.slice(half), context), context, [middle.id]);
 }
 
-/** Decides again for every packet, always the same for one link, instead of storing all pairs of hosts. */
+/** Decides again for every packet, always the same for one link, instead of storing all pairs of machines. */
 function random(fault: Fault, context: FaultContext): Injection | undefined {
   if (context.servers.length < 2) return undefined;
   const { choices, names, servers } = context.world;

@@ -1,4 +1,4 @@
-/** Suspends hosts. */
+/** Suspends machines. */
 import type { Machine } from '../machine.ts';
 import { type FaultInjector, onEach } from './injector.ts';
 

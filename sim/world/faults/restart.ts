@@ -1,4 +1,4 @@
-/** Restarts hosts one after another, or one host again and again. */
+/** Restarts machines one after another, or one machine again and again. */
 import { createSampler } from '../distribution.ts';
 import type { Machine } from '../machine.ts';
 import { type FaultInjector, onEach } from './injector.ts';

@@ -1,4 +1,4 @@
-/** Makes every event on a host take processor time. */
+/** Makes every event on a machine take processor time. */
 import { createSampler } from '../distribution.ts';
 import { type FaultInjector, onEach } from './injector.ts';
 

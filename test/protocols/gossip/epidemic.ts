@@ -10,7 +10,7 @@ import { defaultsOf } from '../../../protocols/options.ts';
 import { makePump } from '../../../sim/guards/pump.ts';
 import { Choices } from '../../../sim/kernel/choices.ts';
 import { limitsDefault } from '../../../sim/kernel/loop.ts';
-import { World, type WorldHost } from '../../../sim/world/world.ts';
+import { World, type WorldMachine } from '../../../sim/world/world.ts';
 
 const instant = { dist: 'constant', valueUs: 100 } as const;
 const intervalMs = 1000;
@@ -32,7 +32,7 @@ export async function spreadOf(hosts: number, given: Partial<GossipOptions>, see
   const program = gossip.roles.node.program(options) as AnyProgram;
   const servers = Array.from(
     { length: hosts },
-    (_, index): WorldHost => ({
+    (_, index): WorldMachine => ({
       id: `n${index + 1}`,
       program,
       role: 'server',
