@@ -13,9 +13,9 @@ export function adviceFor(result: Result): string[] {
   const { medians, outcomes } = sweep;
   if (outcomes.length === 0) return ['Give it more time (--budget) or remove the limit.'];
   if (sweep.verdict === 'passed') return [missing(result)];
-  const undecided = outcomes.filter(({ verdict }) => verdict === 'inconclusive');
-  if (undecided.length * 10 > outcomes.length) {
-    const look = `Look at one: skerry run ${sweep.file} --seed ${undecided[0]!.seed} --reporter verbose.`;
+  const inconclusive = outcomes.filter(({ verdict }) => verdict === 'inconclusive');
+  if (inconclusive.length * 10 > outcomes.length) {
+    const look = `Look at one: skerry run ${sweep.file} --seed ${inconclusive[0]!.seed} --reporter verbose.`;
     const why =
       'A checker that gave up wants fewer operations or more keys; a run that did too little wants more time, more ' +
       'clients or milder faults.';
@@ -52,6 +52,6 @@ export function adviceFor(result: Result): string[] {
 function missing({ sweep, seedsAsked }: Result): string {
   const more =
     seedsAsked >= SEEDS_MANY ? '' : `Search further (skerry run ${sweep.file} --seeds ${SEEDS_MANY}) and `;
-  const pin = 'pin the seed that shows it (seeds: [17]); if it cannot break any more, say expect: passed.';
+  const pin = 'pin the seed that shows it (seeds: [17]); if it cannot fail any more, say expect: passed.';
   return more === '' ? `${pin[0]!.toUpperCase()}${pin.slice(1)}` : `${more}${pin}`;
 }

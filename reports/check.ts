@@ -9,7 +9,7 @@ import type {
 } from '../sim/index.ts';
 import { compact, counted, duration, grouped } from './numbers.ts';
 import { withoutLineBreaks } from './printable.ts';
-import { type Style, wrapped } from './style.ts';
+import { indented, type Style, wrapped } from './style.ts';
 import { historyTexts } from './words/availability.ts';
 
 export interface CheckReport {
@@ -23,7 +23,7 @@ export interface CheckReport {
   /** The first violations; `violationCount` counts all. */
   readonly violations: readonly CheckViolation[];
   readonly violationCount: number;
-  /** Why it is unknown. */
+  /** Why it is inconclusive. */
   readonly reason?: string;
   /** The budget that ran out, if one did. */
   readonly budget?: Budget;
@@ -65,11 +65,11 @@ export function checkText(data: CheckReport, style: Style): string {
   const name = palette.strong(report.file);
   switch (report.verdict) {
     case 'passed':
-      lines.push(`${palette.good('✓')} ${name}  held: ${figures(report)}`);
+      lines.push(`${palette.good('✓')} ${name}  passed: ${figures(report)}`);
       break;
     case 'inconclusive':
       lines.push(`${palette.doubt('?')} ${name}  ${palette.doubt('inconclusive')}: ${figures(report)}`);
-      lines.push(`  ${wrapped(report.reason ?? '', 2, 2, style.columns)}`);
+      lines.push(indented(report.reason ?? '', style));
       break;
     case 'failed':
       lines.push(`${palette.bad('✗')} ${name}  ${palette.bad('failed')}: ${figures(report)}`);
@@ -77,8 +77,8 @@ export function checkText(data: CheckReport, style: Style): string {
       lines.push(...others(report, style), '');
   }
   const served = report.availability === undefined ? [] : historyTexts(report.availability);
-  lines.push(...served.map((text) => `  ${wrapped(text, 2, 2, style.columns)}`));
-  lines.push(`  ${palette.faint(wrapped(origin(report), 2, 2, style.columns))}`);
+  lines.push(...served.map((text) => indented(text, style)));
+  lines.push(indented(origin(report), style, palette.faint));
   if (report.next !== undefined) {
     const { command, about } = report.next;
     // The command gets its own line if that keeps it in one piece for copying.
@@ -108,7 +108,7 @@ const whole = (ms: number): string => duration(Math.max(1, Math.round(ms)));
 
 function told(violation: CheckViolation, style: Style): string[] {
   const { palette, columns } = style;
-  const lines = [`  ${palette.bad(wrapped(violation.message, 2, 2, columns))}`];
+  const lines = [indented(violation.message, { columns }, palette.bad)];
   const { witnesses, explanation = [] } = violation;
   if (witnesses.length > 0) lines.push('', ...table(witnesses, style));
   if (explanation.length > 0) {

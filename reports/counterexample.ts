@@ -3,11 +3,9 @@ import type { Counterexample, CounterexampleStep, Finding, Violation } from '../
 import { buildDiagram } from './diagram.ts';
 import { diagramLines } from './diagram-text.ts';
 import { moment } from './numbers.ts';
-import { type Style, spoken, wrapped } from './style.ts';
+import { indented, type Style, spoken, wrapped } from './style.ts';
 import { stepText } from './words/counterexample.ts';
 import { plainContradiction } from './words/plain.ts';
-
-type Look = Pick<Style, 'palette' | 'columns'>;
 
 /** `mutual exclusion: c2 and c5 both held "orders"`. */
 export const violationText = (violation: Violation): string =>
@@ -21,7 +19,7 @@ export function violationsOf({ outcome, run }: Pick<Finding, 'outcome' | 'run'>)
   ].reverse();
 }
 
-/** Whether the counterexample tells of something that happened during an operation. */
+/** Whether the counterexample shows something that happened during an operation. */
 const isOverlapping = (step: CounterexampleStep, steps: Counterexample['steps']): boolean =>
   step.type === 'operation' &&
   steps.some((other) => {
@@ -53,13 +51,10 @@ export function counterexampleLines(
 }
 
 /** How the settings of the run differ from those that the scenario file gives. */
-export function settingLines(
-  { settings = [] }: Pick<Finding, 'settings'>,
-  { palette, columns }: Look,
-): string[] {
+export function settingLines({ settings = [] }: Pick<Finding, 'settings'>, style: Style): string[] {
   if (settings.length === 0) return [];
   const texts = settings.map(({ path, value }) => `${path} ${value}`);
-  return [`  ${palette.faint(wrapped(`with ${texts.join(', ')}`, 2, 2, columns))}`];
+  return [indented(`with ${texts.join(', ')}`, style, style.palette.faint)];
 }
 
 /** The counterexample as a space-time diagram, followed by the violation. Without a record of the run, its steps alone. */

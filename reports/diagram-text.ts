@@ -1,4 +1,4 @@
-/** Draws a space-time diagram for terminals: a column for each host, time downwards, and words at the right. */
+/** Draws a space-time diagram for terminals: a column for each machine, time downwards, and words at the right. */
 import type { Arrow, Diagram, Mark, Span } from './diagram.ts';
 import { moment } from './numbers.ts';
 import { type Style, wrapped } from './style.ts';
@@ -34,7 +34,7 @@ const signs = {
 interface Row {
   readonly event: number;
   readonly atUs: number;
-  /** From one host to one or more others. */
+  /** From one machine to one or more others. */
   readonly arrows: readonly Arrow[];
   readonly mark?: Mark;
   /** An arrow whose line continues in another row, because something happened in between. */
@@ -112,7 +112,7 @@ function rowsOf({ marks, arrows }: Diagram): Row[] {
     const [{ from, sent }] = own;
     const isSplit = own.length === 1 && isOvertaken(own[0], shown, arrows);
     const part = isSplit ? ({ part: 'departure' } as const) : {};
-    // What a host did and sent in one step is one row.
+    // What a machine did and sent in one step is one row.
     const at = rows.findIndex(
       ({ event, mark, arrows }) =>
         event === sent.event && arrows.length === 0 && mark?.hosts.includes(from) === true,
@@ -129,7 +129,7 @@ function rowsOf({ marks, arrows }: Diagram): Row[] {
   return joined(sorted);
 }
 
-/** Messages of one kind that a host sent to several others in one step, and with the same fate. */
+/** Messages of one kind that a machine sent to several others in one step, and with the same fate. */
 function broadcasts(arrows: readonly Arrow[]): (readonly [Arrow, ...Arrow[]])[] {
   const groups = new Map<string, [Arrow, ...Arrow[]]>();
   for (const arrow of arrows) {

@@ -1,6 +1,6 @@
 /**
  * Selects what a space-time diagram shows of a failed run, as plain data: the steps of its counterexample, the messages that connect
- * them, and the condition of each host. The terminal and the HTML page draw the same selection.
+ * them, and the condition of each machine. The terminal and the HTML page draw the same selection.
  */
 import type {
   CounterexampleStep,
@@ -13,7 +13,7 @@ import type {
 } from '../sim/index.ts';
 
 export interface Diagram {
-  /** The hosts from left to right: clients, then servers. */
+  /** The machines from left to right: clients, then servers. */
   readonly lanes: readonly string[];
   /** In the order in which they happened. */
   readonly marks: readonly Mark[];
@@ -25,7 +25,7 @@ export interface Diagram {
   readonly untilUs: number;
 }
 
-/** A point of the run. Points with the same `event` happened in one step of one host. */
+/** A point of the run. Points with the same `event` happened in one step of one machine. */
 interface Point {
   /** The number of the loop's event: sorts points, even those of the same time, so that causes come first. */
   readonly event: number;
@@ -65,19 +65,19 @@ export interface Arrow {
   readonly isCopy?: true;
 }
 
-/** The condition of a host for a while. */
+/** The condition of a machine for a while. */
 export interface Span {
   readonly host: string;
   readonly fromUs: number;
   readonly untilUs: number;
-  /** `cut off`: a partition separated it from most hosts. `busy`: a client waited for an answer. */
+  /** `cut off`: a partition separated it from most machines. `busy`: a client waited for an answer. */
   readonly is: 'down' | 'paused' | 'cut off' | 'busy';
 }
 
 const arrowsMax = 24;
-/** A step that concerns more hosts concerns the whole run: a lane for each would leave no room for anything else. */
+/** A step that concerns more machines concerns the whole run: a lane for each would leave no room for anything else. */
 export const hostsMax = 12;
-/** Of the messages behind one operation, or one event that a host logged. */
+/** Of the messages behind one operation, or one event that a machine logged. */
 const pathMax = { operation: 8, event: 2 };
 /** Of lost messages that did not matter enough for the counterexample. */
 const lostMax = 4;
@@ -236,12 +236,12 @@ function marksOf(step: CounterexampleStep, { trace }: Flow, untilUs: number): Ma
 
 const pointOf = ({ event, atUs }: TraceEvent): Point => ({ event, atUs });
 
-/** Faults of links concern the network, and not the hosts by themselves. */
+/** Faults of links concern the network, and not the machines by themselves. */
 const isOfLinks = (event: TraceEventOf<'fault' | 'heal'>): boolean =>
   ['partition', 'packet', 'hold', 'bandwidth'].includes(event.fault.kind);
 
 /**
- * The messages that matter, in this order: those that the counterexample names, those that carried operations, those that made a host
+ * The messages that matter, in this order: those that the counterexample names, those that carried operations, those that made a machine
  * log something, and others that were lost on the way.
  */
 function arrowsOf(steps: readonly CounterexampleStep[], marks: readonly Mark[], flow: Flow): Arrow[] {
@@ -301,7 +301,7 @@ function lanesOf(
   return [...lanes.filter((host) => clients.has(host)), ...lanes.filter((host) => !clients.has(host))];
 }
 
-/** How the hosts of the diagram fared. */
+/** How the machines of the diagram fared. */
 function spansOf(
   trace: readonly TraceEvent[],
   marks: readonly Mark[],
@@ -341,7 +341,7 @@ function spansOf(
   return spans.sort((left, right) => left.fromUs - right.fromUs);
 }
 
-/** The hosts that a partition separates from the largest group. */
+/** The machines that a partition separates from the largest group. */
 function cutOff({ fault, hosts }: TraceEventOf<'fault' | 'heal'>): readonly string[] {
   if (fault.kind !== 'partition') return [];
   if (fault.shape === 'isolate') return hosts;

@@ -2,7 +2,7 @@
 import type { Availability } from '../sim/index.ts';
 import { counted, duration, grouped } from './numbers.ts';
 import { withoutLineBreaks } from './printable.ts';
-import { type Style, wrapped } from './style.ts';
+import { indented, type Style } from './style.ts';
 import { gapText, isLong } from './words/availability.ts';
 
 export interface DriveReport {
@@ -58,7 +58,7 @@ export function driveText(report: DriveReport, { palette, columns }: Style): str
     lines.push(`  ${palette.doubt(`${silent.join(', ')} never answered`)}`);
   }
   const why = reasons[end];
-  if (why !== undefined) lines.push(`  ${palette.doubt(wrapped(why, 2, 2, columns))}`);
+  if (why !== undefined) lines.push(indented(why, { columns }, palette.doubt));
   for (const error of uncaught) lines.push(`  ${palette.bad(error)}`);
   if (begun > 0) lines.push(`  ${palette.faint(`history: ${history}`)}`);
   return lines.join('\n');

@@ -33,7 +33,7 @@ export function explanationText(finding: Finding, style: Style): string {
 }
 
 const howFound =
-  'Point of no return: the original run was repeated with everything after a certain time left to chance, for many such times.';
+  'To find the point of no return, the original run was repeated with everything after a certain time left to chance, for many such times.';
 
 function formatHeading({ shrunk }: Finding): string {
   if (shrunk === undefined) return 'Counterexample:';

@@ -1,6 +1,6 @@
 /** Groups unexpected failures that probably have one cause: the same check, minimal faults and line of the program. */
 import type { Scenario, Violation } from '../sim/index.ts';
-import { expectedIn, type ReportedFinding, type Result } from './result.ts';
+import { countViolations, expectedIn, type ReportedFinding, type Result } from './result.ts';
 import { spoken } from './style.ts';
 
 /** What failures of one group have in common. */
@@ -95,13 +95,13 @@ export function groupFailures(results: readonly Result[]): FailureGroup[] {
       ...kind,
       title,
       scenarios: failing.map(({ sweep }) => sweep.scenario),
-      seeds: failing.reduce((sum, { sweep }) => sum + seedsViolating(kind.check, sweep), 0),
+      seeds: failing.reduce(
+        (sum, { sweep }) => sum + (countViolations(sweep.outcomes).get(kind.check) ?? 0),
+        0,
+      ),
       example: { scenario: result.sweep.scenario, seed: finding.outcome.seed, replay: finding.replay },
       ...(finding.known !== undefined && { known: finding.known }),
     };
   });
   return all.sort((left, right) => Number(left.known !== undefined) - Number(right.known !== undefined));
 }
-
-const seedsViolating = (check: string, { outcomes }: Result['sweep']): number =>
-  outcomes.filter(({ violations }) => violations[0]?.check === check).length;

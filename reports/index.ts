@@ -49,6 +49,7 @@ export { plainPalette } from './palette.ts';
 export { printable, printableInColor, printableLines, withoutLineBreaks } from './printable.ts';
 export { reference } from './reference.ts';
 export {
+  countViolations,
   isGood,
   type Origin,
   type Replay,

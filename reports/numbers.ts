@@ -68,3 +68,7 @@ export function percent(part: number): string {
   if (part > 0 && part < 0.005) return '<1%';
   return `${Math.round(part * 100)}%`;
 }
+
+/** `3, 17, 20 …`: the first few. */
+export const formatSeeds = (seeds: readonly string[], most = 8): string =>
+  `${seeds.slice(0, most).join(', ')}${seeds.length > most ? ' …' : ''}`;

@@ -1,4 +1,4 @@
-/** What many sweeps say together: groups of failures, rare invariants and slow seeds. */
+/** What many sweeps say together: groups of failures, rare coverage points and slow seeds. */
 import { groupFailures } from './groups.ts';
 import { counted, duration, grouped } from './numbers.ts';
 import type { Result } from './result.ts';
@@ -9,10 +9,10 @@ const shownMax = 10;
 const slowestMax = 3;
 
 export function overviewLines(results: readonly Result[], style: Style): string[] {
-  return [...failures(results, style), ...invariants(results, style), ...slowest(results, style)];
+  return [...failures(results, style), ...coveragePoints(results, style), ...slowest(results, style)];
 }
 
-/** New failures, and those for which there is a regression test. */
+/** New failures, and those whose regression test still fails. */
 function failures(results: readonly Result[], style: Style): string[] {
   const { palette } = style;
   const groups = groupFailures(results);
@@ -30,18 +30,18 @@ function failures(results: readonly Result[], style: Style): string[] {
   ];
 }
 
-/** The rarest invariants first: more seeds or other faults would show more of them. */
-function invariants(results: readonly Result[], style: Style): string[] {
+/** The rarest coverage points first: more seeds or other faults would show more of them. */
+function coveragePoints(results: readonly Result[], style: Style): string[] {
   const all = results.flatMap(({ sweep }) =>
-    Object.entries(sweep.sometimes).map(([invariant, count]) => ({ invariant, count, sweep })),
+    Object.entries(sweep.sometimes).map(([name, count]) => ({ name, count, sweep })),
   );
   const share = ({ count, sweep }: (typeof all)[number]) => count / Math.max(1, sweep.outcomes.length);
   const rare = all.sort((left, right) => share(left) - share(right)).slice(0, shownMax);
-  const rows = rare.map(({ invariant, count, sweep }) => {
-    const text = `${sweep.scenario}: ${spoken(invariant)} in ${grouped(count)} of ${counted(sweep.outcomes.length, 'seed')}`;
+  const rows = rare.map(({ name, count, sweep }) => {
+    const text = `${sweep.scenario}: ${spoken(name)} in ${grouped(count)} of ${counted(sweep.outcomes.length, 'seed')}`;
     return `  ${count === 0 ? style.palette.doubt(text) : text}`;
   });
-  return section('Invariants that were true least often', rows, style);
+  return section('Coverage points that were reached least often', rows, style);
 }
 
 function slowest(results: readonly Result[], style: Style): string[] {

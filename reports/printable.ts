@@ -1,5 +1,5 @@
 /**
- * Keeps text from users and from the network from controlling a terminal: keys, values, logs, errors, names of hosts and
+ * Keeps text from users and from the network from controlling a terminal: keys, values, logs, errors, names of machines and
  * files may contain escape sequences, line breaks, or characters that reverse the direction of writing.
  */
 

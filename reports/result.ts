@@ -66,8 +66,8 @@ export interface Report {
 }
 
 /**
- * `passed`: the checks held, as expected. `found`: a check was violated, as expected. `failed`: an
- * unexpected violation, or an expected one that did not happen. `unknown`: nothing was proved.
+ * `passed`: every check passed, as expected. `found`: a check was violated, as expected. `failed`: an
+ * unexpected violation, or an expected one that did not happen. `inconclusive`: nothing was proved.
  * `nondeterministic`: the runs depended on more than their seeds, so they prove nothing.
  */
 export type Status = 'passed' | 'found' | 'failed' | 'inconclusive' | 'nondeterministic';
@@ -100,6 +100,16 @@ export function expectedIn(result: Result): (outcome: Outcome) => boolean {
   // If no single seed is the reason (an expected violation did not happen, or too little was done), all of them are.
   const isAnyToBlame = result.sweep.outcomes.some(isToBlame);
   return (outcome) => isAnyToBlame && !isToBlame(outcome);
+}
+
+/** How many seeds violated each check before any other, in the order in which the checks first failed. */
+export function countViolations(outcomes: readonly Outcome[]): Map<string, number> {
+  const counts = new Map<string, number>();
+  for (const { violations } of outcomes) {
+    const check = violations[0]?.check;
+    if (check !== undefined) counts.set(check, (counts.get(check) ?? 0) + 1);
+  }
+  return counts;
 }
 
 /** Sums over all seeds. */

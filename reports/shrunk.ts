@@ -4,7 +4,7 @@ import { counted, grouped, moment, virtual } from './numbers.ts';
 import { indented, type Style } from './style.ts';
 import { faultName } from './words/faults.ts';
 
-/** `shrunk: 9 faults → 1, 150 operations → 3, 5 nodes → 3`. */
+/** `shrunk: 9 faults → 1, 150 operations → 3, 5 servers → 3`. */
 export const shrunkLine = ({ before, after }: Shrunk): string => `  shrunk: ${sizes(before, after)}`;
 
 /** `9 faults → 1, 150 operations → 3`, without what did not change. */
@@ -40,7 +40,7 @@ export function necessityLines({ necessity }: Shrunk, style: Style): string[] {
 export function notShrunkLines(obstacle: ShrinkObstacle, scenario: string, seed: string): string[] {
   const words = `${scenario} --seed ${seed}`;
   switch (obstacle) {
-    case 'holds':
+    case 'passes':
       return [
         `seed ${seed} violates no check, so there is nothing to shrink`,
         `  To find a seed that does: skerry run ${scenario}`,

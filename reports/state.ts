@@ -1,4 +1,4 @@
-/** The state of all hosts at a time of a run, and what they had logged. */
+/** The state of all machines at a time of a run, and what they had logged. */
 import type { MachineState, Outcome, TraceEvent } from '../sim/index.ts';
 import { grouped, moment } from './numbers.ts';
 import { withoutLineBreaks } from './printable.ts';
@@ -11,14 +11,14 @@ const valueMax = 120;
 const cellMax = 12;
 /** An object with more fields is one value. */
 const partsMax = 12;
-/** What stands for null, an empty list, or a field that a host does not have. */
+/** What stands for null, an empty list, or a field that a machine does not have. */
 const nothing = '-';
 
-/** The fields of each host, by name, in the order in which the host exposes them. */
+/** The fields of each machine, by name, in the order in which the machine exposes them. */
 type Fields = ReadonlyMap<string, string>;
 
 /**
- * The state of every host: one table for the hosts that expose the same fields, as wide as the terminal. Hosts that expose nothing are
+ * The state of every host: one table for the machines that expose the same fields, as wide as the terminal. Machines that expose nothing are
  * listed together.
  */
 export function stateText(name: string, outcome: Outcome, style: Style): string {
@@ -73,7 +73,7 @@ const isScalar = (value: unknown): boolean => typeof value !== 'object' || value
 const isRecord = (value: unknown): value is Readonly<Record<string, unknown>> =>
   !isScalar(value) && !Array.isArray(value);
 
-/** Fields as rows, and hosts as columns. */
+/** Fields as rows, and machines as columns. */
 function formatTable(hosts: ReadonlyMap<string, Fields>, style: Style): string[] {
   const { strong, faint } = style.palette;
   const valuesOf = (name: string) => [...hosts.values()].map((fields) => fields.get(name) ?? nothing);
@@ -105,7 +105,7 @@ function formatTable(hosts: ReadonlyMap<string, Fields>, style: Style): string[]
   ];
 }
 
-/** One line for each value of a field, with the hosts that have it. */
+/** One line for each value of a field, with the machines that have it. */
 function longValues(name: string, hosts: ReadonlyMap<string, Fields>, style: Style): string[] {
   const byValue = new Map<string, string[]>();
   for (const [host, fields] of hosts) addTo(byValue, fields.get(name) ?? nothing, host);
@@ -130,7 +130,7 @@ function short(value: unknown): string {
   return `${text.slice(0, valueMax)}…${size}`;
 }
 
-/** `6.306s  n1  leader elected (term 3)`: what hosts logged, and what happened to them. */
+/** `6.306s  n1  leader elected (term 3)`: what machines logged, and what happened to them. */
 export function logLines(trace: readonly TraceEvent[], hosts: readonly string[]): string[] {
   const lines = trace.flatMap((event) => {
     const text = event.host !== undefined && hosts.includes(event.host) ? lifeText(event) : undefined;

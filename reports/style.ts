@@ -55,7 +55,7 @@ export function wrapped(text: string, indent: number, used: number, columns: num
 /** A sentence below the first line of a result: indented, wrapped and painted. */
 export const indented = (
   text: string,
-  { columns }: Pick<Style, 'columns'>,
+  { columns }: { readonly columns?: number | undefined },
   paint = (plain: string): string => plain,
 ): string => `  ${paint(wrapped(text, 2, 2, columns))}`;
 

@@ -34,16 +34,16 @@ export interface TestFailure {
 export function testFailureText(failure: TestFailure): string {
   const { name, finding, seeds, commands, isStated = false } = failure;
   const { outcome, counterexample, shrunk, file, page } = finding;
-  const { nondeterminismSource: reached, reasons, verdict } = outcome;
+  const { nondeterminismSource: source, reasons, verdict } = outcome;
   const { violations } = shrunk?.outcome ?? outcome;
   const result = { passed: 'passed', failed: 'failed', inconclusive: 'is inconclusive' }[verdict];
   const of = seeds > 1 ? ` (one of ${seeds})` : '';
   const lines = [
-    `${name}: seed ${outcome.seed}${of} ${reached === undefined ? result : 'is not deterministic'}`,
+    `${name}: seed ${outcome.seed}${of} ${source === undefined ? result : 'is not deterministic'}`,
   ];
-  if (reached !== undefined) {
-    const where = reached.where === undefined ? '' : `, in ${reached.where}`;
-    lines.push(`  ${reached.host} used ${reached.what}${where}: ${failure.instead ?? reached.instead}`);
+  if (source !== undefined) {
+    const where = source.where === undefined ? '' : `, in ${source.where}`;
+    lines.push(`  ${source.host} used ${source.what}${where}: ${failure.instead ?? source.instead}`);
   } else {
     if (!isStated) lines.push(...violations.map((violation) => `  ${violationText(violation)}`));
     lines.push(...settingLines(finding, style));

@@ -4,9 +4,17 @@ import { adviceFor } from './advice.ts';
 import { counterexampleLines, settingLines, violationsOf, violationText } from './counterexample.ts';
 import { coverageLines } from './coverage.ts';
 import { explanationText, formatReplay } from './explanation.ts';
-import { compact, counted, duration, grouped, moment, virtual } from './numbers.ts';
+import { compact, counted, duration, formatSeeds, grouped, moment, virtual } from './numbers.ts';
 import { overviewLines } from './overview.ts';
-import { isGood, type Report, type ReportedFinding, type Result, statusOf, totalsOf } from './result.ts';
+import {
+  countViolations,
+  isGood,
+  type Report,
+  type ReportedFinding,
+  type Result,
+  statusOf,
+  totalsOf,
+} from './result.ts';
 import { necessityLines, shrunkLine } from './shrunk.ts';
 import { indented, type Reporter, type Style, spoken, wrapped } from './style.ts';
 import { gapText, isLong } from './words/availability.ts';
@@ -41,7 +49,7 @@ function verdictText(result: Result, style: Style): string {
     case 'failed':
       return failed(result, style);
     case 'inconclusive':
-      return unknown(result, style);
+      return inconclusive(result, style);
     case 'nondeterministic':
       return nondeterministic(result, style);
   }
@@ -74,7 +82,7 @@ function found(result: Result, style: Style): string {
   const [violation] = violationsOf(first);
   const head = `${name(result, style)}  found in ${palette.strong(`seed ${first.outcome.seed}`)}: `;
   const used = style.nameWidth + `found in seed ${first.outcome.seed}: `.length + 4;
-  const text = violation === undefined ? 'it broke' : violationText(violation);
+  const text = violation === undefined ? 'it failed' : violationText(violation);
   return lines(
     `${sign} ${head}${wrapped(text, 2, used, style.columns)}`,
     ...counterexample(first, style),
@@ -107,11 +115,11 @@ function failed(result: Result, style: Style): string {
   return lines(...blocks, ...others(result, style), ...formatReasons(result, style), cutShort(result, style));
 }
 
-function unknown(result: Result, style: Style): string {
+function inconclusive(result: Result, style: Style): string {
   const { doubt } = style.palette;
   return lines(
     `${doubt('?')} ${summary(result, style)}`,
-    ...result.sweep.reasons.map((reason) => indented(`unknown: ${reasonText(reason)}`, style, doubt)),
+    ...result.sweep.reasons.map((reason) => indented(`inconclusive: ${reasonText(reason)}`, style, doubt)),
     cutShort(result, style),
     ...result.findings.flatMap(({ replay }) => next('replay', replay, style)),
     ...advice(result, style),
@@ -120,19 +128,19 @@ function unknown(result: Result, style: Style): string {
 
 function nondeterministic(result: Result, style: Style): string {
   const { palette } = style;
-  const escaped = result.sweep.outcomes.filter((outcome) => outcome.nondeterminismSource !== undefined);
-  const seeds = new Set([...escaped, ...result.nondeterministic].map(({ seed }) => seed));
+  const uncontrolled = result.sweep.outcomes.filter((outcome) => outcome.nondeterminismSource !== undefined);
+  const seeds = new Set([...uncontrolled, ...result.nondeterministic].map(({ seed }) => seed));
   const of = `${grouped(seeds.size)} of ${counted(result.seedsAsked, 'seed')}`;
   const why = 'A run must depend on its scenario and its seed alone, or it cannot be replayed.';
   return lines(
     `${palette.bad('!')} ${name(result, style)}  not deterministic in ${of}`,
-    ...result.nondeterministic.flatMap((difference) => parting(difference, style)),
-    ...escapes(escaped, style),
+    ...result.nondeterministic.flatMap((difference) => divergence(difference, style)),
+    ...nondeterminismSources(uncontrolled, style),
     indented(why, style, palette.faint),
   );
 }
 
-function parting({ seed, cause, ...difference }: Nondeterminism, style: Style): string[] {
+function divergence({ seed, cause, ...difference }: Nondeterminism, style: Style): string[] {
   const { bad, faint } = style.palette;
   const lines = [indented(`seed ${seed}: ${differenceText(difference)}`, style, bad)];
   const [text, ...stack] = causeLines({ cause });
@@ -141,7 +149,7 @@ function parting({ seed, cause, ...difference }: Nondeterminism, style: Style): 
 }
 
 /** One sentence for each line of code that used real time or randomness, however many seeds reached it. */
-function escapes(outcomes: readonly Outcome[], style: Style): string[] {
+function nondeterminismSources(outcomes: readonly Outcome[], style: Style): string[] {
   const told = new Map<string, string>();
   for (const outcome of outcomes) {
     if (outcome.nondeterminismSource === undefined) continue;
@@ -149,7 +157,7 @@ function escapes(outcomes: readonly Outcome[], style: Style): string[] {
     const culprit = `${what} ${where}`;
     if (told.has(culprit)) continue;
     const place = where === undefined ? '' : `, in ${where}`;
-    const text = `seed ${outcome.seed}: ${host} reached for ${what} at ${moment(atUs)}${place}`;
+    const text = `seed ${outcome.seed}: ${host} used ${what} at ${moment(atUs)}${place}`;
     told.set(culprit, lines(indented(text, style, style.palette.bad), indented(instead, style)));
   }
   return [...told.values()];
@@ -214,17 +222,10 @@ const advice = (result: Result, style: Style): string[] =>
 
 /** How many seeds failed by which check, if not all of them are shown. */
 function others({ sweep, findings }: Result, style: Style): string[] {
-  const broken = sweep.outcomes.filter(({ verdict }) => verdict === 'failed');
-  if (broken.length <= findings.length) return [];
-  const counts = new Map<string, number>();
-  for (const { violations } of broken) {
-    const check = spoken(violations[0]?.check ?? 'unnamed');
-    counts.set(check, (counts.get(check) ?? 0) + 1);
-  }
-  const parts = [...counts].map(([check, count]) => `${check}×${count}`).join(', ');
-  const seeds = broken.slice(0, 8).map(({ seed }) => seed);
-  const more = broken.length > seeds.length ? ' …' : '';
-  const text = `${counted(broken.length, 'seed')} broke (${parts}): ${seeds.join(', ')}${more}`;
+  const seeds = sweep.outcomes.filter(({ verdict }) => verdict === 'failed').map(({ seed }) => seed);
+  if (seeds.length <= findings.length) return [];
+  const parts = [...countViolations(sweep.outcomes)].map(([check, count]) => `${spoken(check)}×${count}`);
+  const text = `${counted(seeds.length, 'seed')} failed (${parts.join(', ')}): ${formatSeeds(seeds)}`;
   return [indented(text, style, style.palette.faint)];
 }
 

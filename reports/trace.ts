@@ -1,4 +1,4 @@
-/** What happened in a run, line by line: operations, faults, and what hosts logged; no packets and timers. */
+/** What happened in a run, line by line: operations, faults, and what machines logged; no packets and timers. */
 import type { Outcome, TraceEvent } from '../sim/index.ts';
 import { moment } from './numbers.ts';
 import { plainPalette } from './palette.ts';
@@ -6,7 +6,7 @@ import { fieldsText, lifeText } from './state.ts';
 import type { Style } from './style.ts';
 import { faultBegan, faultEnded } from './words/faults.ts';
 
-/** One line for each event: its time, its host, and what happened. Empty unless the run was recorded. */
+/** One line for each event: its time, its machine, and what happened. Empty unless the run was recorded. */
 export function traceLines(
   outcome: Outcome,
   { palette }: Pick<Style, 'palette'> = { palette: plainPalette },

@@ -1,6 +1,6 @@
 /** The default report with details below each scenario. */
 import type { Outcome } from '../sim/index.ts';
-import { compact, counted, duration, grouped, percent, virtual } from './numbers.ts';
+import { compact, counted, duration, formatSeeds, grouped, percent, virtual } from './numbers.ts';
 import type { Result } from './result.ts';
 import { type Reporter, type Style, wrapped } from './style.ts';
 import { resultText, textReporter } from './text.ts';
@@ -15,7 +15,7 @@ const LABEL_WIDTH = 13;
 export const verboseReporter: Reporter = {
   name: 'verbose',
   about:
-    'the default one with diagrams of failures, medians, sometimes-invariants, message counts and fingerprints',
+    'the default one with diagrams of failures, medians, coverage points, message counts and fingerprints',
   result: (result, style) =>
     [resultText(result, { ...style, isExplained: true }), ...details(result, style)].join('\n'),
   end: textReporter.end,
@@ -31,8 +31,8 @@ function details(result: Result, style: Style): string[] {
     ['operations', operations(outcomes)],
     ...availability(result),
     ['messages', messages(outcomes)],
-    ...sometimes(result),
-    ...unknowns(result),
+    ...coveragePoints(result),
+    ...inconclusive(result),
     ...disks(outcomes),
     ...drawn(outcomes),
     ...slowest(outcomes),
@@ -46,15 +46,15 @@ function details(result: Result, style: Style): string[] {
 }
 
 function about({ scenario, sweep }: Result): string {
-  const nodes = Object.values(scenario.nodes).reduce((sum, count) => sum + count, 0);
+  const servers = Object.values(scenario.nodes).reduce((sum, count) => sum + count, 0);
   const { workload } = scenario;
   const clients = `${counted(workload.clients, 'client')} of ${workload.type} at ${workload.rate}/s`;
-  return `${sweep.file}: ${scenario.protocol} on ${counted(nodes, 'node')}, ${clients}, ${expectation(scenario.expect)}`;
+  return `${sweep.file}: ${scenario.protocol} on ${counted(servers, 'server')}, ${clients}, ${expectation(scenario.expect)}`;
 }
 
 function expectation(expect: Result['scenario']['expect']): string {
-  if (expect.verdict === 'passed') return 'expected to hold';
-  return expect.by === undefined ? 'expected to break' : `expected to break by ${expect.by}`;
+  if (expect.verdict === 'passed') return 'expected to pass';
+  return expect.by === undefined ? 'expected to fail' : `expected to violate ${expect.by}`;
 }
 
 const checks = ({ scenario }: Result): string => scenario.checks.map(({ name }) => name).join(', ');
@@ -72,7 +72,7 @@ function medians({ sweep: { medians } }: Result): string {
 function operations(outcomes: readonly Outcome[]): string {
   const total = (key: keyof Outcome['operations']): string =>
     grouped(outcomes.reduce((sum, outcome) => sum + outcome.operations[key], 0));
-  return `${total('invoked')} invoked: ${total('ok')} ok, ${total('fail')} failed, ${total('info')} open-ended`;
+  return `${total('invoked')} invoked: ${total('ok')} ok, ${total('fail')} refused, ${total('info')} with unknown outcome`;
 }
 
 function availability({ sweep: { availability, outcomes } }: Result): [string, string][] {
@@ -95,26 +95,20 @@ function messages(outcomes: readonly Outcome[]): string {
   return `${total('sent')} sent, ${total('delivered')} delivered, ${total('lost')} lost, ${total('duplicated')} duplicated`;
 }
 
-function sometimes({ sweep }: Result): [string, string][] {
+function coveragePoints({ sweep }: Result): [string, string][] {
   return Object.entries(sweep.sometimes).map(([name, count]) => [
-    'sometimes',
-    `${name} in ${grouped(count)} of ${counted(sweep.outcomes.length, 'seed')}`,
+    'coverage',
+    `${name} reached in ${grouped(count)} of ${counted(sweep.outcomes.length, 'seed')}`,
   ]);
 }
 
-/** Unknown seeds, if too few to make the sweep unknown. */
-function unknowns({ sweep }: Result): [string, string][] {
-  const unknown = sweep.outcomes.filter(({ verdict }) => verdict === 'inconclusive');
-  const [first] = unknown;
+/** Inconclusive seeds, even if they are too few to make the sweep inconclusive. */
+function inconclusive({ sweep }: Result): [string, string][] {
+  const outcomes = sweep.outcomes.filter(({ verdict }) => verdict === 'inconclusive');
+  const [first] = outcomes;
   if (first === undefined) return [];
-  const seeds = unknown.slice(0, 8).map(({ seed }) => seed);
-  const list = `${seeds.join(', ')}${unknown.length > seeds.length ? ' …' : ''}`;
-  return [
-    [
-      'inconclusive',
-      `${counted(unknown.length, 'seed')} (${list}); seed ${first.seed}: ${reasonsText(first.reasons)}`,
-    ],
-  ];
+  const seeds = `${counted(outcomes.length, 'seed')} (${formatSeeds(outcomes.map(({ seed }) => seed))})`;
+  return [['inconclusive', `${seeds}; seed ${first.seed}: ${reasonsText(first.reasons)}`]];
 }
 
 /** Damage to disks in all runs. */

@@ -4,13 +4,12 @@ export type { Ratio } from '../protocols/host.ts';
 export type { OptionTable, OptionValues } from '../protocols/options.ts';
 export type { Protocol } from '../protocols/protocol.ts';
 export * from './check/index.ts';
+export type { CounterexampleStep, PacketEventType } from './explain/candidates.ts';
 export {
   buildCounterexample,
   type Counterexample,
-  type CounterexampleStep,
 } from './explain/counterexample.ts';
 export * from './explain/finding.ts';
-export type { PacketEventType } from './explain/packets.ts';
 export * from './explain/point-of-no-return.ts';
 export { Choices } from './kernel/choices.ts';
 export * from './run/outcome.ts';

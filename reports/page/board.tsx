@@ -125,7 +125,7 @@ const kindOf = (steps: readonly CounterexampleStep[]): string =>
 
 function sentence(step: CounterexampleStep): string {
   // The reader has just read how; see `Verdict`.
-  if (step.type === 'violation') return 'This breaks the promise.';
+  if (step.type === 'violation') return 'This violates the guarantee.';
   return capitalized(step.type === 'operation' ? plainOperation(step.operation) : stepText(step));
 }
 
@@ -141,7 +141,7 @@ const signTexts: Readonly<Record<Sign, string>> = {
   fault: 'a fault begins',
   heal: 'it ends',
   log: 'logged by the program',
-  violation: 'here the promise is broken',
+  violation: 'the guarantee is violated',
   event: 'something else',
 };
 

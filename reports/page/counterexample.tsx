@@ -1,4 +1,4 @@
-/** The first screen: what was promised, what happened instead, how it came about, and how to repeat it. */
+/** The first screen: the guarantee, what happened instead, the counterexample, and how to repeat it. */
 import type { ComponentChildren } from 'preact';
 import { violationText } from '../counterexample.ts';
 import { spoken } from '../style.ts';
@@ -7,7 +7,7 @@ import { plainViolation } from '../words/plain.ts';
 import { reasonText } from '../words/reasons.ts';
 import { Board } from './board.tsx';
 import type { PageRun } from './data.ts';
-import { Decided } from './decided.tsx';
+import { PointOfNoReturnView } from './point-of-no-return.tsx';
 import { CommandLine, capitalized, Named } from './text.tsx';
 
 export function CounterexampleView({
@@ -30,10 +30,10 @@ export function CounterexampleView({
   return (
     <>
       {intro ?? <Verdict {...{ run, hosts }} />}
-      <section aria-label="How it came about">
-        <h2>{run.verdict === 'failed' ? 'How it came about' : 'What happened'}</h2>
+      <section aria-label="The run">
+        <h2>{run.verdict === 'failed' ? 'Counterexample' : 'What happened'}</h2>
         <p class="faint">
-          {run.shrunk !== undefined && 'This is the smallest run that breaks the promise. '}
+          {run.shrunk !== undefined && 'This is the smallest run found that violates the guarantee. '}
           Time runs downwards. Every column is a machine: clients on the left, servers on the right.
         </p>
         {run.settings !== undefined && (
@@ -43,7 +43,7 @@ export function CounterexampleView({
           </p>
         )}
         {intro !== undefined && run.counterexample?.guarantee !== undefined && (
-          <p class="prose">The promise is: {run.counterexample.guarantee}</p>
+          <p class="prose">The guarantee: {run.counterexample.guarantee}</p>
         )}
         <Board run={run} onOpen={onOpen} />
       </section>
@@ -55,7 +55,7 @@ export function CounterexampleView({
           <p class="prose">{run.run?.scenario.about}</p>
         </section>
       )}
-      {run.pointOfNoReturn !== undefined && <Decided moment={run.pointOfNoReturn} />}
+      {run.pointOfNoReturn !== undefined && <PointOfNoReturnView moment={run.pointOfNoReturn} />}
       <section aria-label="Repeat it">
         <h2>Run it again</h2>
         <CommandLine text={run.replay} />
@@ -71,7 +71,11 @@ export function Verdict({ run, hosts }: { readonly run: PageRun; readonly hosts:
   if (violation === undefined) {
     return (
       <section class={`verdict ${run.verdict}`}>
-        <h1>{run.verdict === 'passed' ? '✓ Every promise was kept' : '? This run proves nothing'}</h1>
+        <h1>
+          {run.verdict === 'passed'
+            ? '✓ Passed: no check was violated'
+            : '? Inconclusive: this run proves nothing'}
+        </h1>
         {run.reasons.map((reason) => (
           <p key={reasonText(reason)}>{reasonText(reason)}</p>
         ))}
@@ -79,11 +83,11 @@ export function Verdict({ run, hosts }: { readonly run: PageRun; readonly hosts:
       </section>
     );
   }
-  const promise = run.counterexample?.guarantee;
+  const guarantee = run.counterexample?.guarantee;
   return (
-    <section class="verdict broken">
+    <section class="verdict failed">
       <h1>
-        <span class="sign">✕</span> A promise was broken: {spoken(violation.check)}
+        <span class="sign">✕</span> Failed: {spoken(violation.check)}
       </h1>
       <dl>
         {run.system !== undefined && (
@@ -92,17 +96,19 @@ export function Verdict({ run, hosts }: { readonly run: PageRun; readonly hosts:
             <dd>{run.system}</dd>
           </div>
         )}
-        {promise !== undefined && (
+        {guarantee !== undefined && (
           <div>
-            <dt>Its promise</dt>
-            <dd>{promise}</dd>
+            <dt>Its guarantee</dt>
+            <dd>{guarantee}</dd>
           </div>
         )}
         <div class="seen">
           <dt>What happened</dt>
           <dd>
             <Named
-              text={capitalized(promise === undefined ? violationText(violation) : plainViolation(violation))}
+              text={capitalized(
+                guarantee === undefined ? violationText(violation) : plainViolation(violation),
+              )}
               names={hosts}
             />
           </dd>
@@ -112,7 +118,7 @@ export function Verdict({ run, hosts }: { readonly run: PageRun; readonly hosts:
   );
 }
 
-/** Faults without which the check holds. */
+/** Faults without which the check passes. */
 function Needs({ run: { shrunk }, onTry }: Pick<Parameters<typeof CounterexampleView>[0], 'run' | 'onTry'>) {
   const faults = shrunk?.necessity ?? [];
   if (!faults.some(({ isNeeded }) => isNeeded)) return null;
@@ -123,7 +129,7 @@ function Needs({ run: { shrunk }, onTry }: Pick<Parameters<typeof Counterexample
         {faults.map(({ line, isNeeded }, place) =>
           isNeeded ? (
             <li key={line.label ?? place}>
-              <Named text={`Without ${faultName(line)}, the promise holds.`} names={[]} />{' '}
+              <Named text={`Without ${faultName(line)}, the check passes.`} names={[]} />{' '}
               {onTry !== undefined && (
                 <button type="button" class="plain" onClick={() => onTry(place)}>
                   Try it

@@ -132,7 +132,7 @@ function Log({
 /** The fields and files that changed, with their values before and after. */
 function Changes({ state }: { readonly state: HostState }) {
   const { host, before, after, diskBefore, diskAfter } = state;
-  // What a host exposed when it went down says nothing about the change, but what its disk has lost does.
+  // What a machine exposed when it went down says nothing about the change, but what its disk has lost does.
   const old = leavesOf(after === undefined ? undefined : before, diskBefore);
   const now = leavesOf(after, diskAfter);
   const names = [...new Set([...old.keys(), ...now.keys()])].filter(
@@ -181,7 +181,7 @@ function Fields({ fields }: { readonly fields: ReadonlyMap<string, string> }) {
   );
 }
 
-/** What a host exposes and stores, by name: `log.lastIndex` → `3`, `disk: votes` → `40 bytes, 1 change not synced …`. */
+/** What a machine exposes and stores, by name: `log.lastIndex` → `3`, `disk: votes` → `40 bytes, 1 change not synced …`. */
 function leavesOf(state: object | undefined, disk: HostState['diskAfter']): Map<string, string> {
   const leaves = new Map<string, string>();
   const visit = (value: object, prefix: string) => {

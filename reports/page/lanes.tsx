@@ -1,4 +1,4 @@
-/** Draws a space-time diagram: time runs downwards, and every host has a lane. */
+/** Draws a space-time diagram: time runs downwards, and every machine has a lane. */
 import type { ComponentChildren } from 'preact';
 import { lossTexts } from '../words/events.ts';
 import type { DiagramArrow, DiagramMark, DiagramStretch, Sign } from './trace.ts';
@@ -95,7 +95,7 @@ export function Lanes({ lanes, laneWidth, height, y, label, ...parts }: LanesPro
   );
 }
 
-/** The line of a host, with a gap while it is down. */
+/** The line of a machine, with a gap while it is down. */
 function lanePath(x: number, height: number, downs: readonly DiagramStretch[], y: LanesProps['y']): string {
   const parts: string[] = [];
   let top = 0;
@@ -107,9 +107,14 @@ function lanePath(x: number, height: number, downs: readonly DiagramStretch[], y
   return parts.join('');
 }
 
-type Place = { readonly x: (host: string) => number | undefined; readonly y: LanesProps['y'] };
+type Coordinates = { readonly x: (host: string) => number | undefined; readonly y: LanesProps['y'] };
 
-function PartitionSide({ stretch, x, y, laneWidth }: Place & { stretch: DiagramStretch; laneWidth: number }) {
+function PartitionSide({
+  stretch,
+  x,
+  y,
+  laneWidth,
+}: Coordinates & { stretch: DiagramStretch; laneWidth: number }) {
   const left = x(stretch.host);
   if (left === undefined) return null;
   const top = y(stretch.from);
@@ -125,7 +130,11 @@ function PartitionSide({ stretch, x, y, laneWidth }: Place & { stretch: DiagramS
   );
 }
 
-function StretchShape({ stretch: { host, kind, from, to }, x, y }: Place & { stretch: DiagramStretch }) {
+function StretchShape({
+  stretch: { host, kind, from, to },
+  x,
+  y,
+}: Coordinates & { stretch: DiagramStretch }) {
   const left = x(host);
   if (left === undefined || kind === 'partition' || kind === 'down') return null;
   const top = y(from);
@@ -151,7 +160,7 @@ function Arrow({
   y,
   hasLabel,
   laneWidth,
-}: Place & { arrow: DiagramArrow; hasLabel: boolean; laneWidth: number }) {
+}: Coordinates & { arrow: DiagramArrow; hasLabel: boolean; laneWidth: number }) {
   const [startX, endX] = [x(from.host), x(to.host)];
   if (startX === undefined || endX === undefined) return null;
   const startY = y(from.moment);

@@ -110,7 +110,7 @@ function Comparison({ run, changed }: { readonly run: PageRun; readonly changed:
   const rows = [...new Set([...here.keys(), ...there.keys()])]
     .flatMap((client) => {
       const [own, other] = [here.get(client) ?? [], there.get(client) ?? []];
-      // A run ends when a promise is broken, so the other one may have more operations.
+      // A run ends at its first violation, so the other one may have more operations.
       const asked = own.length < other.length ? other : own;
       return asked.map((operation, index) => ({ operation, answers: [own[index], other[index]] as const }));
     })
@@ -163,6 +163,6 @@ function Answer({ operation }: { readonly operation: Operation | undefined }) {
 }
 
 function verdictText({ verdict, violations: [violation] }: PageRun): string {
-  if (violation !== undefined) return `✕ promise broken: ${spoken(violation.check)}`;
-  return verdict === 'passed' ? '✓ every promise kept' : '? nothing proved';
+  if (violation !== undefined) return `✕ failed: ${spoken(violation.check)}`;
+  return verdict === 'passed' ? '✓ passed' : '? inconclusive';
 }

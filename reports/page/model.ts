@@ -1,4 +1,4 @@
-/** Answers questions about a recorded run: what happened on which host, and what every host exposed at any event. */
+/** Answers questions about a recorded run: what happened on which machine, and what every machine exposed at any event. */
 import type { FileState, TraceEvent } from '../../sim/index.ts';
 import type { PageRun } from './data.ts';
 import { type Stretch, stretchesOf, TraceIndex } from './trace.ts';
@@ -8,7 +8,7 @@ type State = Readonly<Record<string, unknown>>;
 
 export interface HostState {
   readonly host: string;
-  /** Undefined if the host is down, or exposes nothing. */
+  /** Undefined if the machine is down, or exposes nothing. */
   readonly before: State | undefined;
   readonly after: State | undefined;
   /** The files on its disk, which outlive its programs. */
@@ -44,7 +44,7 @@ export class RunModel {
     this.endUs = run.trace.at(-1)?.atUs ?? 0;
   }
 
-  /** What each host exposed and stored before and after an event of the trace. */
+  /** What each machine exposed and stored before and after an event of the trace. */
   statesAt(seq: number): HostState[] {
     const number = this.trace[seq]?.event ?? -1;
     const hosts = new Map<string, HostState>();

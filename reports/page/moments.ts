@@ -15,7 +15,7 @@ interface Moment {
   /** The first trace event. */
   readonly seq: number;
   readonly atUs: number;
-  /** One for each host. */
+  /** One for each machine. */
   readonly marks: readonly DiagramMark[];
   /** The steps of the counterexample that happened then. */
   readonly steps: readonly CounterexampleStep[];
@@ -78,8 +78,8 @@ function signsOf(mark: Mark): DiagramMark[] {
     case 'violation': {
       const { about, evidence } = mark.step.violation;
       const { hosts = [], operations = [] } = about;
-      const misfit = evidence?.type === 'linearizability' ? evidence.next[0]?.operation : undefined;
-      const last = (misfit ?? operations.findLast(({ callUs = 0 }) => callUs <= mark.atUs))?.client;
+      const unplaced = evidence?.type === 'linearizability' ? evidence.next[0]?.operation : undefined;
+      const last = (unplaced ?? operations.findLast(({ callUs = 0 }) => callUs <= mark.atUs))?.client;
       const shown = hosts.length > 0 || last === undefined ? hosts : [last];
       return shown.length > hostsMax ? [] : shown.map((host) => ({ host, sign: 'violation' }));
     }
@@ -109,7 +109,7 @@ function placedArrow(
   };
 }
 
-/** What lasted on the hosts, between the moments at which it began and ended. */
+/** What lasted on the machines, between the moments at which it began and ended. */
 function stretchesOf(
   { trace, stretches, index }: RunModel,
   steps: readonly CounterexampleStep[],

@@ -82,7 +82,7 @@ export function OperationBars({
   const x = (position: number) => 8 + ((Math.min(position, to) - from) / (to - from)) * (chartWidth - 24);
   const core = new Set(violation?.about.operations?.map(identity));
   const evidence = violation?.evidence?.type === 'linearizability' ? violation.evidence : undefined;
-  const misfits = new Set(evidence?.next.map(({ operation }) => identity(operation)));
+  const unplaced = new Set(evidence?.next.map(({ operation }) => identity(operation)));
   const order = placesOf(evidence?.prefix.last ?? [], startOf);
   const rows = new Map(operations.map((operation, row) => [identity(operation), row]));
   const points = order.flatMap(({ operation, at }, index) => {
@@ -108,8 +108,8 @@ export function OperationBars({
           {operations.map((operation, row) => {
             const [start, end] = [x(startOf(operation)), x(endOf(operation))];
             const isOpen = operation.type === 'info' || !Number.isFinite(endOf(operation));
-            const kind = misfits.has(identity(operation))
-              ? 'misfit'
+            const kind = unplaced.has(identity(operation))
+              ? 'unplaced'
               : core.has(identity(operation))
                 ? 'core'
                 : '';

@@ -11,10 +11,10 @@ import { CommandLine } from './text.tsx';
 const slowFactor = 5;
 
 const statusTexts: Readonly<Record<Status, string>> = {
-  passed: '✓ every promise was kept',
+  passed: '✓ passed',
   found: '✓ the expected failure was found',
   failed: '✕ not as expected',
-  inconclusive: '? nothing was proved',
+  inconclusive: '? inconclusive',
   nondeterministic: '! not deterministic',
 };
 
@@ -32,9 +32,7 @@ export function SweepView({ sweeps }: { readonly sweeps: readonly PageSweep[] })
           </>
         )}
       </h1>
-      <p class="about">
-        Every square is one seed: one complete run. A cross means that a promise was broken.
-      </p>
+      <p class="about">Every square is one seed: one complete run. A cross means that it failed.</p>
       {[...sweeps]
         .sort((left, right) => Number(isGood(left.status)) - Number(isGood(right.status)))
         .map((sweep) => (
@@ -68,7 +66,7 @@ function Sweep({ sweep }: { readonly sweep: PageSweep }) {
                   <>
                     :{' '}
                     <a href={writeRoute({ run: shown.run + 1, view: 'counterexample' })}>
-                      how it came about in seed {shown.seed}
+                      the counterexample of seed {shown.seed}
                     </a>
                   </>
                 )}
@@ -89,7 +87,8 @@ function Sweep({ sweep }: { readonly sweep: PageSweep }) {
         <ul class="sometimes">
           {Object.entries(sometimes).map(([name, count]) => (
             <li key={name}>
-              {count === 0 ? '✕' : '✓'} {spoken(name)}: true in {grouped(count)} of {counted(seeds, 'seed')}
+              {count === 0 ? '✕' : '✓'} {spoken(name)}: reached in {grouped(count)} of{' '}
+              {counted(seeds, 'seed')}
             </li>
           ))}
         </ul>

@@ -9,7 +9,7 @@ export const seconds = (us: number): string => `${(us / 1_000_000).toFixed(3)} s
 const rounded = (text: string): string =>
   text.replace(/\b\d+\.\d+ ?s\b/g, (time) => `${Number(Number.parseFloat(time).toFixed(3))}\u00a0s`);
 
-/** A sentence in which the names of hosts stand out. */
+/** A sentence in which the names of machines stand out. */
 export function Named({ text, names }: { readonly text: string; readonly names: readonly string[] }) {
   const known = new Set(names);
   return (
@@ -23,7 +23,7 @@ export function Named({ text, names }: { readonly text: string; readonly names: 
   );
 }
 
-/** The first letter becomes a capital, unless it belongs to the name of a host. */
+/** The first letter becomes a capital, unless it belongs to the name of a machine. */
 export const capitalized = (text: string): string =>
   /^[a-z]+\d|^\S+:/.test(text) ? text : `${text[0]?.toUpperCase() ?? ''}${text.slice(1)}`;
 

@@ -41,13 +41,13 @@ export interface DiagramStretch extends Omit<Stretch, 'fromSeq' | 'toSeq'> {
   readonly to: number;
 }
 
-/** Something that lasts, on one host. `toSeq` is infinite if it lasts until the end. */
+/** Something that lasts, on one machine. `toSeq` is infinite if it lasts until the end. */
 export interface Stretch {
   readonly host: string;
   readonly kind: 'down' | 'paused' | 'operation' | 'partition' | 'fault';
   readonly fromSeq: number;
   readonly toSeq: number;
-  /** Of a partition: which group the host is in, from 0. */
+  /** Of a partition: which group the machine is in, from 0. */
   readonly side?: number;
   /** Of other faults. */
   readonly fault?: FaultFacts['fault'];
@@ -141,7 +141,7 @@ export function signOfEnd(stage: 'ok' | 'fail' | 'info'): Sign {
   return stage === 'ok' ? 'answer' : stage === 'fail' ? 'refused' : 'unknown';
 }
 
-/** The signs of an event, on each host that it concerns. */
+/** The signs of an event, on each machine that it concerns. */
 export function marksOf(event: TraceEvent): DiagramMark[] {
   switch (event.type) {
     case 'fault':
@@ -169,7 +169,7 @@ export function marksOf(event: TraceEvent): DiagramMark[] {
   }
 }
 
-/** Faults that last, and the time that hosts are down or paused. */
+/** Faults that last, and the time that machines are down or paused. */
 export function stretchesOf(trace: readonly TraceEvent[]): Stretch[] {
   const open = new Map<string, Omit<Stretch, 'toSeq'>[]>();
   const closed: Stretch[] = [];
@@ -210,7 +210,7 @@ export function stretchesOf(trace: readonly TraceEvent[]): Stretch[] {
 
 function faultStretches({ fault, hosts, seq: fromSeq }: TraceEventOf<'fault'>): Omit<Stretch, 'toSeq'>[] {
   switch (fault.kind) {
-    // Shown as the time that the host is down or paused, or too short.
+    // Shown as the time that the machine is down or paused, or too short.
     case 'kill':
     case 'pause':
     case 'restart':

@@ -20,7 +20,7 @@ export function stepText(step: CounterexampleStep, isOverlapping = true): string
   }
 }
 
-/** @param back when the host restarted, if it did */
+/** @param back when the machine restarted, if it did */
 function eventText(event: Extract<CounterexampleStep, { type: 'event' }>['event'], back?: string): string {
   switch (event.type) {
     case 'fault':
@@ -57,13 +57,13 @@ const fileCalls = new Set(['open', 'rename', 'unlink', 'mkdir', 'rmdir']);
 export const exitText = ({ code }: Pick<TraceEventOf<'halt'>, 'code'>): string =>
   typeof code === 'number' ? `exited with status ${code}` : `exited because of a disk error (${code})`;
 
-/** A host that restarts at once was never seen to be down. */
+/** A machine that restarts at once was never seen to be down. */
 const backText = (afterUs: number): string =>
   `restarted ${afterUs < 1000 ? 'at once' : `${span(Math.round(afterUs / 1000) * 1000)} later`}`;
 
 /** `the recovery phase began; n4 stayed down, n5 stayed partitioned`. */
-function recoveryText({ broken }: Extract<CounterexampleStep, { type: 'recovery' }>): string {
-  const parts = broken.flatMap(({ host, is }) =>
+function recoveryText({ unhealed }: Extract<CounterexampleStep, { type: 'recovery' }>): string {
+  const parts = unhealed.flatMap(({ host, is }) =>
     is === 'up' ? [] : [`${host} ${is === 'unable to start' ? 'was' : 'stayed'} ${is}`],
   );
   const rest = parts.length === 0 ? 'no fault was left' : parts.join(', ');
@@ -72,7 +72,7 @@ function recoveryText({ broken }: Extract<CounterexampleStep, { type: 'recovery'
 
 /**
  * `was killed and lost 2 unsynced writes`.
- * @param back when the host restarted, if it did
+ * @param back when the machine restarted, if it did
  */
 export function killText({ storage, changesLost }: TraceEventOf<'kill'>, back?: string): string {
   const parts = [

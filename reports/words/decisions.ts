@@ -1,4 +1,4 @@
-/** What was decided in a shrunk run, in words. */
+/** The faults, operations and random choices of a shrunk run, in words. */
 import type { Decision, FaultOf, PacketDecision, ScriptedOperation, TimedFault } from '../../sim/index.ts';
 import { counted, span } from '../numbers.ts';
 import { faultName } from './faults.ts';

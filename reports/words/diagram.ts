@@ -25,7 +25,7 @@ function answerText({ type, output }: Operation): string {
 const lossTexts: Readonly<Record<NonNullable<Arrow['lost']>, string>> = {
   lost: 'lost',
   cut: 'lost in the partition',
-  killed: 'lost, because a host was down',
+  killed: 'lost, because a machine was down',
   corrupted: 'lost, because it was corrupt',
   overflowed: 'lost in a full queue',
   reset: 'lost with its connection',

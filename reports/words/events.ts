@@ -40,7 +40,7 @@ export function traceEventText(event: TraceEvent): string {
 export const lossTexts: Readonly<Record<TraceEventOf<'lost'>['why'], string>> = {
   lost: 'was lost on the way',
   cut: 'was dropped by a partition',
-  killed: 'reached a host that was down',
+  killed: 'reached a machine that was down',
   corrupted: 'was corrupt and dropped',
   overflowed: 'was dropped from a full queue',
   reset: 'was lost when its connection was reset',

@@ -121,7 +121,7 @@ export function plainOperation(operation: Operation): string {
 /** Of the operations that a violation contradicts, at most this many are named. */
 const namedMax = 3;
 
-/** What broke the promise, and the operations that it contradicts. */
+/** What violated the guarantee, and the operations that it contradicts. */
 export function plainViolation(violation: Violation): string {
   const { evidence, about } = violation;
   const what = plainContradiction(violation);

@@ -1,4 +1,4 @@
-/** When a failure was decided, in words. */
+/** The point of no return of a failure, in words. */
 import type { PointOfNoReturn, RedrawnRuns } from '../../sim/index.ts';
 import { moment } from '../numbers.ts';
 import { traceEventText } from './events.ts';
@@ -9,7 +9,7 @@ export function formatPointOfNoReturn({ jump, events, samples }: PointOfNoReturn
     const [first] = samples;
     const start =
       first === undefined ? '' : ` At the start, ${shareText(first)} failed; later, more and more.`;
-    return `No single moment decided it.${start}`;
+    return `There is no single point of no return.${start}`;
   }
   const { before, after } = jump;
   const [event] = events;

@@ -2,7 +2,7 @@
 import type { TraceEvent } from '../world/events.ts';
 
 /**
- * The numbers of all events that may have influenced the given ones: earlier events of the same host, and the events that
+ * The numbers of all events that may have influenced the given ones: earlier events of the same machine, and the events that
  * sent its packets or set its timers (happened-before: Lamport, *Time, Clocks, and the Ordering of Events*, CACM 1978).
  */
 export function causalPast(trace: readonly TraceEvent[], of: readonly number[]): ReadonlySet<number> {
@@ -18,7 +18,7 @@ export function causalPast(trace: readonly TraceEvent[], of: readonly number[]):
     list.push(event);
   }
   const past = new Set<number>();
-  /** How many events of each host are in the past. They are always its first ones. */
+  /** How many events of each machine are in the past. They are always its first ones. */
   const taken = new Map<string, number>();
   const open = [...of];
   for (let event = open.pop(); event !== undefined; event = open.pop()) {

@@ -43,7 +43,7 @@ interface RecordedRun {
 
 /**
  * @param outcome recorded in full
- * @param checks the catalogue's, for what the violated check promises
+ * @param checks the catalogue's, for what the violated check guarantees
  */
 export function buildFinding(
   scenario: Scenario,
@@ -77,7 +77,7 @@ export function withoutRecord({ record: _, ...outcome }: Outcome): Outcome {
  * Why a failure was not shrunk: the seed violates nothing, its script behaves differently, the small run varies, runs hang or
  * run out of memory, or the program is a child process.
  */
-export type ShrinkObstacle = 'holds' | 'script-differs' | 'not-deterministic' | 'lost' | 'real-time';
+export type ShrinkObstacle = 'passes' | 'script-differs' | 'not-deterministic' | 'lost' | 'real-time';
 
 /** How two runs of one seed differed. */
 export interface Difference {

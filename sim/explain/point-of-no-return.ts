@@ -1,5 +1,5 @@
 /**
- * Finds the moment that decided a failure: the run is kept up to some time, and everything later is drawn afresh, again and
+ * Finds the point of no return of a failure: the run is kept up to some time, and everything later is drawn afresh, again and
  * again. Where the share of runs that fail jumps, something happened that mattered.
  */
 
@@ -14,6 +14,7 @@ export interface RedrawnRuns {
   readonly failures: number;
 }
 
+/** When a run became bound to fail. Times are virtual, in microseconds. */
 export interface PointOfNoReturn {
   /** In the order of time. */
   readonly samples: readonly RedrawnRuns[];

@@ -52,7 +52,7 @@ export async function shrinkFailure(
   if (shrunk === undefined) {
     if (outcome.isAborted) return { outcome, obstacle: 'lost' };
     if (loaded.isRealTime) return { outcome, obstacle: 'real-time' };
-    return { outcome, obstacle: outcome.verdict === 'failed' ? 'script-differs' : 'holds' };
+    return { outcome, obstacle: outcome.verdict === 'failed' ? 'script-differs' : 'passes' };
   }
   const again = await runFully({ ...loaded, scenario: shrunk.scenario }, shrunk.seed, {
     ...(options.pool && { pool: options.pool }),

@@ -2,6 +2,7 @@
 import {
   adviceFor,
   type CheckReport,
+  countViolations,
   isGood,
   jsonFinding,
   jsonSweep,
@@ -55,21 +56,12 @@ export async function sweepPage(results: readonly LoadedResult[]): Promise<strin
           ...(violations[0] !== undefined && { check: violations[0].check }),
           ...(places.has(seed) && { run: places.get(seed)! }),
         })),
-      violations: violationsIn(result.sweep),
+      violations: [...countViolations(result.sweep.outcomes)].map(([check, seeds]) => ({ check, seeds })),
       pace: paceOf(result.sweep),
     };
   });
   const simulator = await simulatorOf(results.map(({ loaded }) => loaded));
   return pageText(dataWith(simulator, { runs, sweeps }), simulator);
-}
-
-function violationsIn({ outcomes }: Sweep): PageSweep['violations'] {
-  const counts = new Map<string, number>();
-  for (const { violations } of outcomes) {
-    const check = violations[0]?.check;
-    if (check !== undefined) counts.set(check, (counts.get(check) ?? 0) + 1);
-  }
-  return [...counts].map(([check, seeds]) => ({ check, seeds }));
 }
 
 function paceOf({ outcomes }: Sweep): PageSweep['pace'] {

@@ -1,4 +1,4 @@
-/** Examines in workers when a failure was decided. */
+/** Finds the point of no return of a failure, in workers. */
 import { availableParallelism } from 'node:os';
 import { type Outcome, type PointOfNoReturn, pointOfNoReturn, redrawnRunsMax } from '../index.ts';
 import { abortedOutcome } from './aborted.ts';

@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { brokenAt } from '../../sim/explain/recovery.ts';
+import { type Candidate, unhealedAt } from '../../sim/explain/candidates.ts';
+import { choose } from '../../sim/explain/counterexample.ts';
 import type { Counterexample, Operation, Outcome, Subject, TraceEvent } from '../../sim/index.ts';
 import { buildCounterexample } from '../../sim/index.ts';
 import type { TraceEventOf } from '../../sim/world/events.ts';
@@ -166,12 +167,12 @@ describe('a stall', () => {
     { isMissing: true },
   )!;
 
-  test('names the hosts that recovery left broken', () => {
-    const [recovery] = steps.flatMap((step) => (step.type === 'recovery' ? [step.broken] : []));
+  test('names the machines that recovery did not heal', () => {
+    const [recovery] = steps.flatMap((step) => (step.type === 'recovery' ? [step.unhealed] : []));
     expect(recovery).toEqual([{ host: 'n2', is: 'down' }]);
   });
 
-  test('names a host of the core that exits whenever it starts', () => {
+  test('names a machine of the core that exits whenever it starts', () => {
     const event = at(2, 2000, { type: 'recovery', core: ['n1', 'n2'] }) as TraceEventOf<'recovery'>;
     const exits = (seq: number, host: string) => [
       boot(seq, seq * 1000, host),
@@ -185,7 +186,7 @@ describe('a stall', () => {
       ...exits(5, 'n2'),
       ...exits(7, 'n2'),
     ];
-    expect(brokenAt(event, trace)).toEqual([{ host: 'n2', is: 'unable to start' }]);
+    expect(unhealedAt(event, trace)).toEqual([{ host: 'n2', is: 'unable to start' }]);
   });
 
   test('a kill is told with its restart', () => {
@@ -214,4 +215,30 @@ test('a stale read after a failover is explained by the crash, the election and 
     step.type === 'operation' && step.operation.f === 'get' ? [step.operation.returnUs] : [],
   );
   expect(reads).toEqual([outcome.violations[0]!.atUs]);
+});
+
+describe('choosing steps', () => {
+  const candidate = (name: string, score: number, group?: string): Candidate => {
+    const event = {
+      type: 'log',
+      seq: 0,
+      event: 0,
+      cause: -1,
+      atUs: 0,
+      host: 'n1',
+      name,
+      fields: {},
+    } as const;
+    return { step: { type: 'event', atUs: 0, event }, seq: 0, score, ...(group && { group }) };
+  };
+
+  test('repetitions make room for something else', () => {
+    const [first, another] = [candidate('first', 5, 'logs'), candidate('another', 5, 'logs')];
+    const rare = candidate('rare', 3);
+    expect(choose([first, first, another, rare, candidate('idle', 0)], 3)).toEqual([first, rare, another]);
+  });
+
+  test('a program that prints a line again and again does not delay the counterexample', () => {
+    expect(choose(Array(200_000).fill(candidate('line', 5, 'logs')), 12)).toHaveLength(1);
+  });
 });

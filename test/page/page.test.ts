@@ -71,7 +71,7 @@ describe.skipIf(browserPath === undefined)('in a browser (skipped without Chromi
     return result.getAttribute('data-fingerprint');
   };
 
-  test('the first screen says what was promised, what happened, and how to repeat it', async () => {
+  test('the first screen states the guarantee, what happened, and how to repeat it', async () => {
     const { page, complaints } = await open(address);
     const shown = await page.locator('main').innerText();
     expect(shown).toContain(finding.counterexample!.guarantee);
@@ -125,7 +125,7 @@ describe.skipIf(browserPath === undefined)('in a browser (skipped without Chromi
       await page.keyboard.press('Tab');
     }
     await page.keyboard.press('Space');
-    await expect.poll(() => page.locator('.verdict.held').count()).toBe(1);
+    await expect.poll(() => page.locator('.verdict.passed').count()).toBe(1);
   });
 
   test('filters leave only matching events', async () => {
@@ -159,7 +159,7 @@ describe.skipIf(browserPath === undefined)('in a browser (skipped without Chromi
     await page.locator('.fault input[type=checkbox]').uncheck();
     const faultFree = { ...scenario, faults: [] };
     await expect.poll(() => simulated(page)).toBe(await fingerprintOf(faultFree));
-    expect(await page.locator('.verdict.held').count()).toBe(1);
+    expect(await page.locator('.verdict.passed').count()).toBe(1);
 
     await page.getByLabel('Seed').fill('7');
     await expect.poll(() => simulated(page)).toBe(await fingerprintOf(faultFree, '7'));
@@ -188,13 +188,13 @@ describe.skipIf(browserPath === undefined)('in a browser (skipped without Chromi
     const { page } = await open(save(pageText(data, simulator)));
     await page.getByRole('button', { name: 'Try it' }).click();
     await simulated(page);
-    expect(await page.locator('.verdict.held').count()).toBe(1);
+    expect(await page.locator('.verdict.passed').count()).toBe(1);
   });
 
   test('a changed run can be saved and replayed', async () => {
     const { page } = await open(address, { at: '1/change' });
     await page.locator('.fault input[type=checkbox]').uncheck();
-    await expect.poll(() => page.locator('.verdict.held').count()).toBe(1);
+    await expect.poll(() => page.locator('.verdict.passed').count()).toBe(1);
     const download = page.waitForEvent('download');
     await page.getByRole('button', { name: 'Save it' }).click();
     const file = join(folder, 'changed.json');
@@ -325,7 +325,7 @@ describe.skipIf(browserPath === undefined)('in a browser (skipped without Chromi
     };
     const { page, complaints } = await open(save(historyPage(report)));
     expect(await page.locator('.bar').count()).toBeGreaterThan(0);
-    expect(await page.locator('.bar.misfit').count()).toBe(1);
+    expect(await page.locator('.bar.unplaced').count()).toBe(1);
     expect(complaints).toEqual([]);
     await page.setViewportSize({ width: 400, height: 800 });
     await page.locator('.bars.above').waitFor();

@@ -202,15 +202,15 @@ describe('steps of a counterexample', () => {
     );
   });
 
-  test('the recovery phase names the hosts that stayed broken', () => {
+  test('the recovery phase names the machines that were not healed', () => {
     const event = { ...position, type: 'recovery', core: ['n1'] } as const;
-    const broken = [
+    const unhealed = [
       { host: 'n2', is: 'down' },
       { host: 'n3', is: 'partitioned' },
       { host: 'n4', is: 'up' },
       { host: 'n5', is: 'unable to start' },
     ] as const;
-    expect(stepText({ type: 'recovery', atUs: 0, event, broken })).toBe(
+    expect(stepText({ type: 'recovery', atUs: 0, event, unhealed })).toBe(
       'the recovery phase began: n2 stayed down, n3 stayed partitioned, n5 was unable to start',
     );
   });

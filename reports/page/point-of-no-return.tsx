@@ -1,4 +1,4 @@
-/** When the failure was decided: how many runs fail if everything after some time is drawn afresh. */
+/** The point of no return: how many runs fail if everything after some time is drawn afresh. */
 import type { PointOfNoReturn } from '../../sim/index.ts';
 import { formatPointOfNoReturn } from '../words/point-of-no-return.ts';
 import { seconds } from './text.tsx';
@@ -8,7 +8,7 @@ const widthMax = 700;
 const height = 150;
 const [left, top, bottom] = [52, 10, height - 24];
 
-export function Decided({ moment }: { readonly moment: PointOfNoReturn }) {
+export function PointOfNoReturnView({ moment }: { readonly moment: PointOfNoReturn }) {
   const { samples, jump } = moment;
   const [frame, frameWidth] = useWidth<HTMLElement>(widthMax);
   const width = Math.min(frameWidth, widthMax);
@@ -21,15 +21,15 @@ export function Decided({ moment }: { readonly moment: PointOfNoReturn }) {
   }));
   const at = jump && points.find(({ atUs }) => atUs === jump.after.atUs);
   return (
-    <section ref={frame} aria-label="When it was decided">
-      <h2>When it was decided</h2>
+    <section ref={frame} aria-label="Point of no return">
+      <h2>Point of no return</h2>
       <p class="faint">
         The run as it was found was kept up to some time, and everything after it was left to chance again.
-        The curve shows how many of these runs broke the same promise.
+        The curve shows how many of these runs violated the same check.
       </p>
       <p>{formatPointOfNoReturn(moment)}</p>
       <svg
-        class="decided"
+        class="point-of-no-return"
         width={width}
         height={height}
         role="img"

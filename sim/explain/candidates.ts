@@ -1,0 +1,344 @@
+/** The steps that a counterexample could have, each with a score: events, operations, packets, and the start of the recovery phase. */
+import type { Operation, Subject, Violation } from '../check/index.ts';
+import type { Tape } from '../kernel/choices.ts';
+import type { TraceEvent, TraceEventOf } from '../world/events.ts';
+import type { FaultKind } from '../world/spec.ts';
+import type { Scene } from './scene.ts';
+
+/** One step of a counterexample. `atUs` is virtual time since the start of the run, in microseconds. */
+export type CounterexampleStep = { readonly atUs: number } & (
+  | {
+      readonly type: 'event';
+      readonly event: TraceEventOf<CounterexampleEventType>;
+      /** Of a kill or exit: the next start of the program, if there was one before the violation. */
+      readonly boot?: TraceEventOf<'boot'>;
+    }
+  /** The recovery phase began. `unhealed`: the servers that were not healed, and in which condition they stayed. */
+  | {
+      readonly type: 'recovery';
+      readonly event: TraceEventOf<'recovery'>;
+      readonly unhealed: readonly Unhealed[];
+    }
+  /** A packet that was lost, duplicated or late, and that mattered. */
+  | { readonly type: 'packet'; readonly event: TraceEventOf<PacketEventType>; readonly underWayUs: number }
+  | { readonly type: 'operation'; readonly operation: Operation }
+  | { readonly type: 'violation'; readonly violation: Violation }
+);
+
+type CounterexampleEventType = 'fault' | 'heal' | 'kill' | 'halt' | 'boot' | 'log';
+
+export type PacketEventType = 'lost' | 'duplicated' | 'deliver';
+
+interface Unhealed {
+  readonly host: string;
+  /** `unable to start`: it exited again and again in the recovery phase, for example because its data is damaged. */
+  readonly is: 'down' | 'paused' | 'partitioned' | 'unable to start' | 'up';
+}
+
+export interface Candidate {
+  readonly step: CounterexampleStep;
+  /** Orders steps of the same time. */
+  readonly seq: number;
+  readonly score: number;
+  /** Candidates of one group resemble each other: each further one counts less. */
+  readonly group?: string;
+}
+
+/** `needed` and `evidence` outweigh everything else; `near`: it happened between the operations in evidence. */
+export const score = { needed: 100, evidence: 50, near: 4 };
+
+/** In a run with at most this many operations, every operation that may have had an influence is considered. */
+const fewOperations = 20;
+
+export const candidatesIn = (scene: Scene): Candidate[] => [
+  ...eventCandidates(scene),
+  ...recoveryCandidates(scene),
+  ...operationCandidates(scene),
+  ...packetCandidates(scene),
+];
+
+/** They affect nearly every operation, so being near one says nothing. */
+const wideFaults: ReadonlySet<FaultKind> = new Set(['partition', 'packet', 'hold', 'bandwidth', 'members']);
+
+/** Whether a fault struck a machine that the operations in evidence reached, while they went on. */
+function isNear(event: TraceEvent, { reach }: Scene): boolean {
+  const isHostFault = event.type === 'fault' && !wideFaults.has(event.fault.kind);
+  if (event.type !== 'kill' && !isHostFault) return false;
+  const lastsUs = event.type === 'fault' ? (event.forUs ?? 0) : 0;
+  if (event.atUs > reach.untilUs || event.atUs + lastsUs < reach.fromUs) return false;
+  return hostsOf(event).some((host) => reach.hosts.has(host));
+}
+
+const hostsOf = (event: TraceEventOf<CounterexampleEventType>): readonly string[] =>
+  event.host === undefined ? event.hosts : [event.host];
+
+function isCounterexampleEvent(event: TraceEvent): event is TraceEventOf<CounterexampleEventType> {
+  switch (event.type) {
+    case 'fault':
+      // A kill is shown when the machine dies, which may be later than the fault.
+      return event.fault.kind !== 'kill';
+    case 'heal':
+      return event.fault.kind !== 'kill' && event.fault.kind !== 'members';
+    case 'kill':
+    case 'halt':
+    case 'log':
+      return true;
+    // The step for the kill mentions the restart.
+    default:
+      return false;
+  }
+}
+
+/** How much an event says by itself: faults most, then what machines log rarely, then the rest. */
+function weightOf(
+  event: TraceEventOf<CounterexampleEventType>,
+  logCounts: ReadonlyMap<string, number>,
+): number {
+  switch (event.type) {
+    case 'fault':
+    case 'halt':
+      return 3;
+    case 'kill':
+      return event.changesLost > 0 || event.storage === 'wipe' ? 3 : 2;
+    case 'boot':
+      return 1.5;
+    case 'heal':
+      return 0.5;
+    case 'log':
+      return 0.5 + 1.5 / (logCounts.get(event.name) ?? 1);
+  }
+}
+
+function eventCandidates(scene: Scene): Candidate[] {
+  const { trace, past, hosts } = scene;
+  const needed = neededEvents(scene);
+  const logCounts = new Map<string, number>();
+  const boots = trace.filter((event): event is TraceEventOf<'boot'> => event.type === 'boot');
+  const restarts = trace.filter(
+    (event): event is TraceEventOf<'fault'> => event.type === 'fault' && event.fault.kind === 'restart',
+  );
+  for (const event of trace) {
+    if (event.type === 'log') logCounts.set(event.name, (logCounts.get(event.name) ?? 0) + 1);
+  }
+  const found: Candidate[] = [];
+  let [loopEvent, firstSeq] = [-1, 0];
+  for (const event of trace) {
+    if (event.event !== loopEvent) [loopEvent, firstSeq] = [event.event, event.seq];
+    if (!isCounterexampleEvent(event)) continue;
+    const isNeeded = needed.has(event.seq);
+    if (event.type === 'kill' && event.changesLost === 0 && restarts.some((fault) => includes(fault, event)))
+      continue;
+    if (event.host !== undefined && !past.has(event.event) && !isNeeded) continue;
+    const fields = event.type === 'log' ? event.fields : {};
+    const values = Object.values(fields).flat();
+    const isOfHosts =
+      hostsOf(event).some((host) => hosts.has(host)) || values.some((value) => hosts.has(value as string));
+    const isNamed = values.some((value) => scene.names.has(value));
+    // It concerns another key, transaction or identifier.
+    if (!isNamed && Object.keys(fields).some((field) => scene.nameFields.has(field))) continue;
+    found.push({
+      step: { type: 'event', atUs: event.atUs, event, ...bootAfter(event, boots) },
+      ...groupOf(event),
+      // What a fault does at once comes after it.
+      seq: event.type === 'fault' ? firstSeq - 0.5 : event.seq,
+      score:
+        weightOf(event, logCounts) +
+        (isOfHosts ? 2 : 0) +
+        (isNamed ? 2 : 0) +
+        (isOfEpoch(fields, scene.about) ? 3 : 0) +
+        (isNear(event, scene) ? score.near : 0) +
+        scene.recency(event.atUs) +
+        (isNeeded ? score.needed : 0),
+    });
+  }
+  return found;
+}
+
+/** The step for a restart fault covers its kills. */
+const includes = (
+  { hosts, atUs, forUs = Number.POSITIVE_INFINITY }: TraceEventOf<'fault'>,
+  kill: TraceEventOf<'kill'>,
+) => hosts.includes(kill.host) && kill.atUs >= atUs && kill.atUs <= atUs + forUs;
+
+function bootAfter(event: TraceEvent, boots: readonly TraceEventOf<'boot'>[]) {
+  if (event.type !== 'kill' && event.type !== 'halt') return {};
+  const boot = boots.find(({ host, seq }) => host === event.host && seq > event.seq);
+  return boot === undefined ? {} : { boot };
+}
+
+function groupOf(event: TraceEventOf<CounterexampleEventType>): { readonly group?: string } {
+  if (event.type === 'log') return { group: `${event.host} ${event.name}` };
+  return event.type === 'heal' ? {} : { group: 'fault' };
+}
+
+/** Programs log the epoch that an event belongs to under one of these names. */
+const epochFields = ['term', 'epoch', 'view', 'ballot'];
+
+const isOfEpoch = (fields: Readonly<Record<string, unknown>>, { epoch }: Subject): boolean =>
+  epoch !== undefined && epochFields.some((name) => fields[name] === epoch);
+
+/** A kill may take effect up to this long after its fault began, between two effects of the machine. */
+const killDelayUsMax = 100_000;
+
+/** The numbers of the trace events that show faults known to be necessary; for kills, the deaths of their machines. */
+function neededEvents({ trace, options }: Scene): ReadonlySet<number> {
+  const labels = new Set(
+    (options.necessity ?? []).flatMap(({ isNeeded, line }) => (isNeeded ? [line.label] : [])),
+  );
+  const needed = new Set<number>();
+  for (const began of trace) {
+    if (began.type !== 'fault' || !labels.has(began.label)) continue;
+    needed.add(began.seq);
+    if (began.fault.kind !== 'kill') continue;
+    for (const { type, host, atUs, seq } of trace) {
+      const isOfFault = atUs >= began.atUs && atUs <= began.atUs + killDelayUsMax;
+      if (type === 'kill' && isOfFault && began.hosts.includes(host)) needed.add(seq);
+    }
+  }
+  return needed;
+}
+
+/** The start of the recovery phase: it says which machines may be counted on. */
+function recoveryCandidates({ trace, options, seenUs }: Scene): Candidate[] {
+  const event = trace.find((own): own is TraceEventOf<'recovery'> => own.type === 'recovery');
+  if (event === undefined || event.atUs >= seenUs || options.isMissing !== true) return [];
+  const step = { type: 'recovery', atUs: event.atUs, event, unhealed: unhealedAt(event, trace) } as const;
+  return [{ step, seq: event.seq, score: score.needed }];
+}
+
+/** The machines outside the recovery core, and the condition in which they stayed. Also machines of the core that could not start again. */
+export function unhealedAt(event: TraceEventOf<'recovery'>, trace: readonly TraceEvent[]): Unhealed[] {
+  const conditions = new Map<string, Unhealed['is']>();
+  const partitions = new Map<string, readonly string[]>();
+  for (const own of trace) {
+    if (own.seq > event.seq) break;
+    if (own.type === 'kill' || own.type === 'halt') conditions.set(own.host, 'down');
+    if (own.type === 'pause') conditions.set(own.host, 'paused');
+    if (own.type === 'boot' || own.type === 'resume') conditions.set(own.host, 'up');
+    if (own.type === 'fault' && own.fault.kind === 'partition') partitions.set(own.label, own.hosts);
+    if (own.type === 'heal') partitions.delete(own.label);
+  }
+  const isPartitioned = (host: string) => [...partitions.values()].some((hosts) => hosts.includes(host));
+  const startsAndExits = trace.filter(
+    (own) => own.seq > event.seq && (own.type === 'boot' || own.type === 'halt'),
+  );
+  const keepsExiting = (host: string) => {
+    const own = startsAndExits.filter((one) => 'host' in one && one.host === host);
+    return own.filter(({ type }) => type === 'halt').length > 1 && own.at(-1)!.type === 'halt';
+  };
+  return [...conditions].flatMap(([host, is]): Unhealed[] => {
+    if (event.core.includes(host)) return keepsExiting(host) ? [{ host, is: 'unable to start' }] : [];
+    return [{ host, is: is === 'up' && isPartitioned(host) ? 'partitioned' : is }];
+  });
+}
+
+/** Whether an operation wrote the value that another one returned. */
+const isSource = ({ value }: Operation, { output }: Operation): boolean =>
+  typeof output !== 'boolean' && output != null && [value].flat().at(-1) === output;
+
+/** The operations in evidence, and others that may have influenced what was seen. */
+function operationCandidates(scene: Scene): Candidate[] {
+  const { record, evidence, past, reach, hosts, about, names, seenUs, trace } = scene;
+  const isSmall = record.history.length <= fewOperations;
+  const calls = new Map<string, TraceEvent>();
+  const returns = new Map<string, TraceEvent>();
+  for (const event of trace) {
+    if (event.type !== 'operation') continue;
+    (event.stage === 'invoke' ? calls : returns).set(`${event.host} ${event.atUs}`, event);
+  }
+  const isInEvidence = ({ client, callUs }: Operation) =>
+    evidence.some((own) => own.client === client && own.callUs === callUs);
+  const others = record.history.filter((operation) => {
+    const { client = '', key, output, callUs = 0 } = operation;
+    if (isInEvidence(operation) || callUs > seenUs) return false;
+    const call = calls.get(`${client} ${callUs}`);
+    if (call === undefined || !past.has(call.event)) return false;
+    const isShown = (about.operations ?? []).length > 0;
+    // A value that was read may come from anywhere.
+    if (evidence.some((own) => isSource(operation, own))) return true;
+    // Operations that contradict each other say enough.
+    if (isShown && (evidence.length > 1 || !isSmall || key !== about.key)) return false;
+    if (isSmall) return true;
+    return names.has(output) || (hosts.has(client) && (key === undefined || key === about.key));
+  });
+  const candidate = (operation: Operation, weight: number): Candidate => {
+    const { returnUs, callUs = 0, client = '', key } = operation;
+    // What returned after the violation was still open when it became visible.
+    const hasReturned = returnUs != null && returnUs <= seenUs;
+    const atUs = hasReturned ? returnUs : callUs;
+    // Operations without a key would all be near.
+    const isNearby = key !== undefined && atUs >= reach.fromUs && atUs <= reach.untilUs;
+    return {
+      step: { type: 'operation', atUs, operation },
+      seq: (hasReturned ? returns : calls).get(`${client} ${atUs}`)?.seq ?? Number.MAX_SAFE_INTEGER,
+      score: weight + (hosts.has(client) ? 2 : 0) + (isNearby ? score.near : 0) + scene.recency(atUs),
+    };
+  };
+  return [
+    ...evidence.map((operation) => candidate(operation, score.evidence)),
+    ...others.map((operation) => candidate(operation, names.has(operation.output) ? 4 : 1)),
+  ];
+}
+
+/** Packets that were lost, duplicated or late because of a choice that matters. */
+const packetCandidates = (scene: Scene): Candidate[] =>
+  decisivePackets(scene.trace, scene.options.draws ?? new Map()).map(({ event, underWayUs }) => ({
+    step: { type: 'packet', atUs: event.atUs, event, underWayUs },
+    seq: event.seq,
+    score: (event.type === 'deliver' ? 1 : 4) + scene.recency(event.atUs),
+  }));
+
+/** A packet is late if it was under way for this many times the median latency. */
+const lateFactor = 3;
+
+/** Which aspect of a packet a random choice decided, by the event that shows it. */
+const aspects = { lost: 'loss', duplicated: 'duplicate', deliver: 'delay' } as const;
+
+/** @param draws the random choices that matter */
+function decisivePackets(trace: readonly TraceEvent[], draws: Tape): TracedPacket[] {
+  const packets = packetsOf(trace);
+  const lateUs = lateFactor * medianDelayUs(packets);
+  return packets.filter(({ event: { from, to, message, type, ...event }, ordinal, underWayUs }) => {
+    const isDecisive = draws.get(`${from}>${to} ${message} ${aspects[type]}`)?.has(ordinal) === true;
+    const isVisible = 'why' in event ? event.why === 'lost' : type === 'duplicated' || underWayUs >= lateUs;
+    return isDecisive && isVisible;
+  });
+}
+
+interface TracedPacket {
+  readonly event: TraceEventOf<PacketEventType>;
+  /** The number of the loop's event that sent it. */
+  readonly sent: number;
+  readonly underWayUs: number;
+  /** Counts the packets of its kind on its link in the order of sending, from 0. */
+  readonly ordinal: number;
+}
+
+const isPacketEvent = (event: TraceEvent): event is TraceEventOf<PacketEventType> => event.type in aspects;
+
+function packetsOf(trace: readonly TraceEvent[]): TracedPacket[] {
+  const atUsOf = new Map<number, number>();
+  const links = new Map<string, Omit<TracedPacket, 'ordinal'>[]>();
+  for (const event of trace) {
+    if (!atUsOf.has(event.event)) atUsOf.set(event.event, event.atUs);
+    if (!isPacketEvent(event)) continue;
+    // A link loses and duplicates packets when they are sent; everything else happens on arrival.
+    const isAtOnce = event.type === 'duplicated' || (event.type === 'lost' && event.why === 'lost');
+    const sent = isAtOnce ? event.event : event.cause;
+    const underWayUs = event.atUs - (atUsOf.get(sent) ?? event.atUs);
+    const link = `${event.from} ${event.to} ${event.message}`;
+    links.set(link, [...(links.get(link) ?? []), { event, sent, underWayUs }]);
+  }
+  return [...links.values()].flatMap((packets) => {
+    const order = [...new Set(packets.map(({ sent }) => sent))].sort((left, right) => left - right);
+    return packets.map((packet) => ({ ...packet, ordinal: order.indexOf(packet.sent) }));
+  });
+}
+
+function medianDelayUs(packets: readonly TracedPacket[]): number {
+  const delays = packets
+    .filter(({ event }) => event.type === 'deliver')
+    .map(({ underWayUs }) => underWayUs)
+    .sort((left, right) => left - right);
+  return delays[Math.floor(delays.length / 2)] ?? 0;
+}
