@@ -38,7 +38,7 @@ const howFound =
 function formatHeading({ shrunk }: Finding): string {
   if (shrunk === undefined) return 'Counterexample:';
   const { before, after, seed, isCutShort, ranOutOfTime } = shrunk;
-  const stop = isCutShort || ranOutOfTime ? '; a larger --budget may get further' : '';
+  const stop = ranOutOfTime ? '; the time ran out' : isCutShort ? '; the budget ran out' : '';
   return `Counterexample, shrunk (${sizes(before, after)}; seed ${seed}${stop}):`;
 }
 

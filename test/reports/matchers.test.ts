@@ -10,7 +10,7 @@ const events = [
 test.each<[() => unknown, string]>([
   [
     () => expect(events).not.toBeLinearizable('kv'),
-    'linearizable as a kv was expected not to hold, and held',
+    'linearizable as a kv was expected to fail, but passed',
   ],
   [() => expect(events).toBeLinearizable('kw'), 'there is no model "kw"'],
   [() => expect(17).toBeLinearizable('kv'), 'a history is a list of operations or of events'],
