@@ -34,7 +34,7 @@ export function resultText(result: Result, style: Style): string {
   if (outcomes.length === 0 && result.origin?.asked.some(({ shard }) => shard !== undefined)) return '';
   return lines(
     verdictText(result, result.replay === undefined ? style : { ...style, isExplained: true }),
-    replayLine(result, style),
+    statusOf(result) === 'failed' ? '' : replayLine(result, style),
     ...(explored === undefined ? [] : [indented(exploredText(explored), style)]),
     ...(coverage === undefined ? [] : coverageLines(coverage, style)),
   );
@@ -107,6 +107,7 @@ function failed(result: Result, style: Style): string {
       ...violationsOf(finding).map((violation) => indented(violationText(violation), style, palette.bad)),
       ...finding.outcome.reasons.map((reason) => indented(reasonText(reason), style, palette.doubt)),
       ...counterexample(finding, style),
+      replayLine(result, style),
       ...next('replay', finding.replay, style),
       ...next('page', finding.page, style),
       ...next('known', finding.known, style),
