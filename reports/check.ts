@@ -238,7 +238,7 @@ export function findingLines(file: string, findings: readonly HistoryProblem[], 
   return count > findings.length ? [...lines, '… and more'] : lines;
 }
 
-/** An option in help: `The promised isolation level: serializable, …. Default: strict-serializable`. */
+/** An option in help: `The guaranteed isolation level: serializable, …. Default: strict-serializable`. */
 export function checkerOptionText(option: CheckerOption): string {
   const text = option.about.replace(/\.$/, '');
   switch (option.type) {

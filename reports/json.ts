@@ -1,4 +1,4 @@
-/** The JSON report. `report.schema.json` describes it. Fields may be added, but are never renamed or removed. */
+/** The JSON report. `report.schema.json` describes it. Once released, its fields are never renamed or removed. */
 import type {
   Finding,
   Nondeterminism,
@@ -82,7 +82,7 @@ interface JsonResult extends Pick<Outcome, 'seed' | 'verdict' | 'fingerprint' | 
   readonly syncs?: Outcome['syncs'];
   readonly figures?: Outcome['figures'];
   readonly exposed?: Outcome['exposed'];
-  readonly escape?: Outcome['nondeterminismSource'];
+  readonly nondeterminismSource?: Outcome['nondeterminismSource'];
   /** Whether each coverage point was true in this run, by name. */
   readonly sometimes: Outcome['sometimes'];
   /** The run ended without a result: it hung, ran out of memory or could not be judged. */
@@ -126,7 +126,7 @@ const withMessage = <R extends RunReason | SweepReason>(reason: R): R & Worded =
 
 export const jsonReporter: Reporter = {
   name: 'json',
-  about: 'one JSON object at the end, for machines',
+  about: 'one JSON object at the end, for programs',
   isForPrograms: true,
   result: () => '',
   end: (report) => [...jsonLines(report)].join('\n'),
@@ -187,7 +187,7 @@ function jsonResult(scenario: string, outcome: Outcome, expected: boolean): Json
     ...(outcome.syncs !== undefined && { syncs: outcome.syncs }),
     ...(outcome.figures && { figures: outcome.figures }),
     ...(outcome.exposed && { exposed: outcome.exposed }),
-    ...(outcome.nondeterminismSource && { escape: outcome.nondeterminismSource }),
+    ...(outcome.nondeterminismSource && { nondeterminismSource: outcome.nondeterminismSource }),
     sometimes: outcome.sometimes,
     ...(outcome.isAborted && { isAborted: true }),
   };

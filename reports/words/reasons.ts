@@ -1,4 +1,4 @@
-/** Why a verdict is unknown or unexpected, in words. */
+/** Why a verdict is inconclusive or unexpected, in words. */
 import type { RunReason, SweepReason } from '../../sim/index.ts';
 import { counted, duration, grouped, moment, percent, virtual } from '../numbers.ts';
 
@@ -36,7 +36,7 @@ export function reasonText(reason: RunReason | SweepReason): string {
     case 'aborted-seeds':
     case 'inconclusive-seeds': {
       const { inconclusive, seeds, first } = reason;
-      const what = reason.type === 'aborted-seeds' ? 'ended without a result' : 'are unknown';
+      const what = reason.type === 'aborted-seeds' ? 'were aborted' : 'are inconclusive';
       return `${inconclusive} of ${seeds} seeds ${what}; seed ${first.seed}: ${reasonsText(first.reasons)}`;
     }
     case 'too-few':

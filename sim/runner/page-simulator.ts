@@ -44,9 +44,9 @@ export function bundleSimulator(
   );
   const families = [...new Set(['general', ...[...names].flatMap((name) => known[name] ?? [])])].sort();
   const code = [
-    `import { catalogueOf, serve, withModule } from 'skerry/serve';`,
+    `import { createCatalogue, serve, withModule } from 'skerry/serve';`,
     ...families.map((name, number) => `import * as family${number} from 'skerry/families/${name}';`),
-    `let catalogue = catalogueOf(${families.map((_, number) => `family${number}`).join(', ')});`,
+    `let catalogue = createCatalogue(${families.map((_, number) => `family${number}`).join(', ')});`,
     ...[...modules].flatMap(([protocol, file], number) => [
       `import * as module${number} from ${JSON.stringify(file)};`,
       `const added${number} = withModule(catalogue, ${JSON.stringify(protocol)}, module${number});`,

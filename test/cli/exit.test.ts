@@ -137,7 +137,7 @@ describe('2 and 3: no verdict', slow, () => {
 
   test('3: a program reads the real clock', async () => {
     const { code, report } = await reported('run', 'real-time.yaml', '--seeds', '2');
-    expect(report.results[0]!.escape).toMatchObject({
+    expect(report.results[0]!.nondeterminismSource).toMatchObject({
       what: 'Date.now',
       host: 'n1',
       instead: expect.stringContaining('host.clock.now()'),
