@@ -15,4 +15,4 @@ faults:
 checks:
   - linearizable
 seeds: [2]
-expect: { verdict: failed, by: linearizable }
+expect: { verdict: failed, by: linearizable, within: 500 }

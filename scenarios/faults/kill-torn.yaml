@@ -19,4 +19,4 @@ nemesis:
   storage: [torn]
 checks: [linearizable]
 seeds: [2]
-expect: { verdict: failed, by: linearizable }
+expect: { verdict: failed, by: linearizable, within: 200 }

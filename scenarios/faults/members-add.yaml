@@ -14,4 +14,4 @@ faults:
   - { at: 3s, members: { add: [n6, n7] } }
 checks: [linearizable]
 seeds: [1]
-expect: { verdict: failed, by: linearizable }
+expect: { verdict: failed, by: linearizable, within: 500 }

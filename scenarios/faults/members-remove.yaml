@@ -14,4 +14,4 @@ faults:
   - { at: 3s, members: { remove: [n2] } }
 checks: [linearizable]
 seeds: [4]
-expect: { verdict: failed, by: linearizable }
+expect: { verdict: failed, by: linearizable, within: 500 }

@@ -15,4 +15,4 @@ nemesis:
   targets: [[n2], [n3]]
 checks: [linearizable]
 seeds: [8]
-expect: { verdict: failed, by: linearizable }
+expect: { verdict: failed, by: linearizable, within: 500 }

@@ -12,4 +12,4 @@ faults:
   - { every: { dist: uniform, min: 3s, max: 6s }, for: 2500ms, slow: { targets: [n2], cost: { dist: exponential, mean: 250ms } } }
 checks: [linearizable]
 seeds: [8]
-expect: { verdict: failed, by: linearizable }
+expect: { verdict: failed, by: linearizable, within: 1000 }

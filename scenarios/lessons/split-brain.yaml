@@ -25,4 +25,4 @@ faults:
   - { at: 1s, for: 3s, partition: { groups: [[n1, c1], [n2, n3, c2]] } }
 checks: [linearizable]
 seeds: [107]
-expect: { verdict: failed, by: linearizable }
+expect: { verdict: failed, by: linearizable, within: 200 }

@@ -19,4 +19,4 @@ workload:
 nemesis: { faults: [packet, pause, slow], every: 2s, lasts: 1s }
 atLeast: { operations: 50, faults: 1 }
 seeds: [15]
-expect: { verdict: failed, by: linearizable }
+expect: { verdict: failed, by: linearizable, within: 500 }

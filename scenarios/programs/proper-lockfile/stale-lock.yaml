@@ -17,4 +17,4 @@ nemesis:
   budget: { damage: none }
 atLeast: { operations: 0 }
 seeds: [3]
-expect: { verdict: failed, by: assertions }
+expect: { verdict: failed, by: assertions, within: 500 }
