@@ -1,4 +1,5 @@
 /** A course of about an hour for readers who know nothing about distributed systems: the scenarios of this folder, in order. */
+import type { Scenario } from '../../sim/index.ts';
 
 export interface Lesson {
   /** Of the scenario in this folder. */
@@ -20,6 +21,10 @@ export interface Lesson {
   /** The task is about the run with the change. */
   readonly isTaskAboutChange?: true;
 }
+
+/** Whether a lesson needs a seed with which this scenario fails. Both of its runs then use that seed. */
+export const showsFailure = ({ expect, protocol }: Scenario): boolean =>
+  expect.verdict === 'failed' || protocol.startsWith('zoo/');
 
 export const course: readonly Lesson[] = [
   {

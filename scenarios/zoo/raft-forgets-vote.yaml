@@ -1,4 +1,4 @@
 extends: raft/churn
 protocol: zoo/raft-forgets-vote
 seeds: [111]
-expect: failed
+expect: { verdict: failed, within: 500 }

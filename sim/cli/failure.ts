@@ -4,10 +4,10 @@ import { notShrunkLines, type Replay } from '../../reports/index.ts';
 import { buildFinding, type Finding, type Nondeterminism, type Outcome, type Shrunk } from '../index.ts';
 import { version } from '../installation.ts';
 import { ModuleError } from '../loader/module-error.ts';
-import { runFully } from '../runner/engine.ts';
+import { findFailingSeed, runFully } from '../runner/engine.ts';
 import { shrinkFailure } from '../runner/examine.ts';
 import { type Failure, FailureFileError, type KeptShrunk, OnlyInTestError } from '../runner/failure-file.ts';
-import { type Loaded, loadFailure, loadScenario } from '../runner/load.ts';
+import { expectsFailure, type Loaded, loadFailure, loadScenario } from '../runner/load.ts';
 import { shellWord } from '../runner/shell.ts';
 import type { JobRunner } from '../runner/worker-pool.ts';
 import { blamed } from './blame.ts';
@@ -42,7 +42,10 @@ export async function loadSubject(
     return { loaded: original, seed: failure.seed, words: shellWord(target), failure };
   }
   const loaded = await failingRun(await oneScenario(target, set, 'replayed'));
-  const seed = given.seed ?? loaded.scenario.seeds[0];
+  // A pinned seed may have become another run.
+  const isSought = given.seed === undefined && expectsFailure(loaded);
+  const seed =
+    given.seed ?? (isSought ? await findFailingSeed(loaded) : undefined) ?? loaded.scenario.seeds[0];
   if (seed === undefined) {
     throw new UsageError(
       `${target} needs a seed: it pins none`,

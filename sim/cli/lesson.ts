@@ -3,10 +3,11 @@ import { spawn } from 'node:child_process';
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { wrapped } from '../../reports/index.ts';
-import { course, type Lesson } from '../../scenarios/lessons/course.ts';
+import { course, type Lesson, showsFailure } from '../../scenarios/lessons/course.ts';
 import { buildFinding } from '../index.ts';
 import { writeWhole } from '../loader/whole-file.ts';
-import { runFully } from '../runner/engine.ts';
+import { findFailingSeed, runFully } from '../runner/engine.ts';
+import type { Loaded } from '../runner/load.ts';
 import { coursePage, type LoadedFinding, lessonPage } from '../runner/page.ts';
 import { WorkerPool } from '../runner/worker-pool.ts';
 import { near, quoted, shellWord } from './arguments.ts';
@@ -117,16 +118,23 @@ async function writeLesson(
   pool: WorkerPool,
   site?: readonly Lesson[],
 ): Promise<string> {
-  const runs = [await recorded(chosen, [], pool), await recorded(chosen, chosen.change.set, pool)];
+  const target = `lessons/${chosen.name}`;
+  const original = await oneScenario(target, [], 'shown');
+  const changed = await oneScenario(target, chosen.change.set, 'shown');
+  const failing = [original, changed].find(({ scenario }) => showsFailure(scenario));
+  const seed = (failing && (await findFailingSeed(failing, { pool }))) ?? original.scenario.seeds[0] ?? '1';
+  const runs = [await recorded(target, original, seed, pool), await recorded(target, changed, seed, pool)];
   const number = course.indexOf(chosen) + 1;
   return write(folder, chosen.name, await lessonPage({ ...chosen, number }, runs, site));
 }
 
-async function recorded({ name }: Lesson, set: readonly string[], pool: WorkerPool): Promise<LoadedFinding> {
-  const target = `lessons/${name}`;
-  const loaded = await oneScenario(target, set, 'shown');
-  const { scenario, catalogue } = loaded;
-  const seed = scenario.seeds[0] ?? '1';
+async function recorded(
+  target: string,
+  loaded: Loaded,
+  seed: string,
+  pool: WorkerPool,
+): Promise<LoadedFinding> {
+  const { scenario, catalogue, set = [] } = loaded;
   const outcome = await runFully(loaded, seed, { pool });
   const values = set.map((value) => ` --set ${shellWord(value)}`).join('');
   const replay = `skerry replay ${target} --seed ${seed}${values}`;

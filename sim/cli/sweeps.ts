@@ -80,7 +80,8 @@ export async function* sweeps(
 
 function createTarget(loaded: Loaded, plan: Plan): Target {
   const asked = requestFor(loaded, plan);
-  return { loaded, asked, seeds: seedsOf(asked.seeds, loaded.scenario, asked.shard) };
+  const seeds = seedsOf(asked.seeds, loaded.scenario, asked.shard);
+  return { loaded, asked, seeds, hasDefaultSeeds: !plan.hasSeeds };
 }
 
 function requestFor(loaded: Loaded, { asked, hasSeeds, named }: Plan): SeedRequest {

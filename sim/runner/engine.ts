@@ -12,6 +12,7 @@ import {
 } from '../index.ts';
 import { Branches } from '../search/branching.ts';
 import { combinedCoverage } from '../search/coverage.ts';
+import { seedsToFailure } from '../search/seeds.ts';
 import { WorkerError } from '../threads/workers.ts';
 import { abortedOutcome } from './aborted.ts';
 import type { Job, JobResult } from './job-data.ts';
@@ -27,6 +28,8 @@ interface PoolOption {
 
 export interface SweepOptions extends PoolOption {
   readonly seeds: readonly string[];
+  /** Further seeds, which run only if none of `seeds` has failed, and only until one of them does. */
+  readonly reserve?: readonly string[];
   /** The number of workers, which does not affect the result. Default: one per processor. */
   readonly jobs?: number;
   /** Stop at the first seed that fails or uses a source of nondeterminism, in the order of the seeds. */
@@ -107,6 +110,7 @@ export async function sweep(loaded: Loaded, options: SweepOptions): Promise<Swee
   let last = Number.POSITIVE_INFINITY;
   let total = options.seeds.length;
   let done = 0;
+  let { bail } = options;
   const spillFile = new SpillFile();
   const note = (index: number, result: JobResult) => {
     const { observed: _, ...rest } = result.outcome;
@@ -114,10 +118,18 @@ export async function sweep(loaded: Loaded, options: SweepOptions): Promise<Swee
     results[index] = { ...result, outcome: spillFile.add(outcome) };
     done += 1;
     options.onOutcome?.(outcome, done, total);
-    if (options.bail && endsSweep(outcome)) last = Math.min(last, index);
+    if (bail && endsSweep(outcome)) last = Math.min(last, index);
     // Earlier seeds are still running: one of them may fail, too.
     if (last < total - 1 && results.slice(0, last + 1).every((known) => known !== undefined)) end();
   };
+  function* rounds(): Generator<readonly string[]> {
+    const { seeds, reserve = [] } = options;
+    yield* branches === undefined ? [seeds] : inRounds(seeds);
+    if (reserve.length === 0 || results.some((result) => result && endsSweep(result.outcome))) return;
+    bail = true;
+    total += reserve.length;
+    yield reserve;
+  }
   try {
     const job = (seed: string, index: number): Job => ({
       seed,
@@ -128,7 +140,7 @@ export async function sweep(loaded: Loaded, options: SweepOptions): Promise<Swee
     });
     await withWorkerPool(options.coverage ? undefined : options.pool, async (pool) => {
       const runner = options.around?.(pool) ?? pool;
-      for (const given of branches === undefined ? [options.seeds] : inRounds(options.seeds)) {
+      for (const given of rounds()) {
         const seeds = [...(branches?.take(Math.floor(given.length / seedsPerBranch)) ?? []), ...given];
         const first = results.length;
         const round: Outcome[] = [];
@@ -165,6 +177,13 @@ export async function sweep(loaded: Loaded, options: SweepOptions): Promise<Swee
       difference === undefined ? [] : [{ seed, ...difference }],
     ),
   };
+}
+
+/** The first seed that fails: a pinned one, or one within the bound of the scenario's `expect`. Undefined if there is none. */
+export async function findFailingSeed(loaded: Loaded, options: PoolOption = {}): Promise<string | undefined> {
+  const [first, ...reserve] = seedsToFailure(loaded.scenario);
+  const { outcomes } = await sweep(loaded, { ...options, seeds: [first!], reserve });
+  return outcomes.find(({ verdict }) => verdict === 'failed')?.seed;
 }
 
 /** Runs one seed and records everything. */

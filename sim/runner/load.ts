@@ -48,6 +48,10 @@ export interface Loaded {
   readonly createDriver?: () => Driver;
 }
 
+/** Whether it is worth searching for a failure: the scenario expects one, and `--set` cannot have removed its cause. */
+export const expectsFailure = ({ scenario, set = [], isRealTime }: Loaded): boolean =>
+  scenario.expect.verdict === 'failed' && set.length === 0 && !isRealTime;
+
 export type Loading =
   | { readonly ok: true; readonly loaded: Loaded }
   | { readonly ok: false; readonly problems: readonly Problem[] };

@@ -1,6 +1,7 @@
 /** The loop under `skerry run` and under every test: sweep the seeds, then examine, shrink and save the failures. */
 import { counted, type ReportedFinding, type Result } from '../../reports/index.ts';
 import { judgeSweep, type Nondeterminism, type Outcome, type SeedRequest } from '../index.ts';
+import { seedsToFailure } from '../search/seeds.ts';
 import { errorAsData } from '../threads/job.ts';
 import { abortedOutcome } from './aborted.ts';
 import { Allocation } from './allocation.ts';
@@ -8,12 +9,14 @@ import { callingThread } from './calling-thread.ts';
 import { endsSweep, runFully, type SweepOptions, type SweepResult, sweep } from './engine.ts';
 import { explore } from './explore.ts';
 import { type ExamineListener, type ExamineOptions, examineFailures, isUnexpected } from './findings.ts';
-import type { Loaded } from './load.ts';
+import { expectsFailure, type Loaded } from './load.ts';
 
 /** A scenario with its seeds. */
 export interface Target {
   readonly loaded: Loaded;
   readonly seeds: readonly string[];
+  /** The user has not chosen the seeds, so more may run until one fails, if the scenario expects that. */
+  readonly hasDefaultSeeds?: boolean;
   /** How the seeds were asked for, so that the reports of several commands can be merged. */
   readonly asked?: SeedRequest;
 }
@@ -126,7 +129,7 @@ async function inTurns(targets: readonly Target[], plan: Plan, budgetMs: number)
 }
 
 async function sweepScenario(
-  { loaded, seeds, asked }: Target,
+  { loaded, seeds, asked, hasDefaultSeeds }: Target,
   plan: Plan,
   progress: SweepListener | undefined,
 ): Promise<Swept> {
@@ -143,9 +146,11 @@ async function sweepScenario(
   };
   // Without a budget, a sweep must make the same runs however it is divided between machines.
   const branches = budgetMs !== undefined && scenario.nemesis !== undefined && !loaded.isRealTime;
+  const maySearch = hasDefaultSeeds && expectsFailure(loaded) && !options.isPart;
+  const reserve = maySearch ? seedsToFailure(scenario).filter((seed) => !seeds.includes(seed)) : [];
   const sweeping =
     changesMax === undefined
-      ? sweep(loaded, { ...options, seeds, branches })
+      ? sweep(loaded, { ...options, seeds, reserve, branches })
       : explore(loaded, changesMax, options, (runs) => progress?.expect(runs));
   const result = await sweeping.catch((error): SweepResult => {
     // The caller can do more with its own error than with a report of it.

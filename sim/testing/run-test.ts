@@ -186,7 +186,8 @@ function sweepSeeds(
 ): Promise<Result> {
   const jobs = countWorkers(input, options);
   return withWorkerPool(jobs === 0 ? callingThread : undefined, async (pool) => {
-    const results = runScenarios([{ loaded: input.loaded, seeds }], {
+    const hasDefaultSeeds = (options.seed ?? options.seeds ?? seedInFocus()) === undefined;
+    const results = runScenarios([{ loaded: input.loaded, seeds, hasDefaultSeeds }], {
       ...plan,
       pool,
       jobs,

@@ -4,14 +4,15 @@ import { choose } from '../../sim/explain/counterexample.ts';
 import type { Counterexample, Operation, Outcome, Subject, TraceEvent } from '../../sim/index.ts';
 import { buildCounterexample } from '../../sim/index.ts';
 import type { TraceEventOf } from '../../sim/world/events.ts';
-import { loadedNamed, logged, recorded } from '../determinism/runs.ts';
+import { loadedNamed, logged } from '../determinism/runs.ts';
+import { failingRun } from '../zoo/pins.ts';
 
 const logsIn = ({ steps }: Counterexample) =>
   steps.flatMap((step) => (step.type === 'event' && step.event.type === 'log' ? [step.event] : []));
 
 test('a counterexample leaves out what cannot have influenced the violation', async () => {
   const loaded = await loadedNamed('zoo/raft-forgets-vote');
-  const outcome = await recorded(loaded, loaded.scenario.seeds[0]!);
+  const outcome = await failingRun(loaded);
   const shown = logsIn(buildCounterexample(outcome)!);
   expect(shown.length).toBeGreaterThan(0);
   expect(shown.length).toBeLessThan(logged(outcome).length);
@@ -45,7 +46,7 @@ test.each<[string, RegExp, RegExp, string?]>([
 ])('the counterexample of %s shows the events in conflict', async (name, one, other, protocol) => {
   const loaded = await loadedNamed(name);
   const scenario = protocol === undefined ? loaded.scenario : { ...loaded.scenario, protocol };
-  const outcome = await recorded({ scenario }, scenario.seeds[0] ?? '1');
+  const outcome = await failingRun({ ...loaded, scenario });
   const ids = outcome.violations[0]?.about?.ids ?? [];
   expect(ids.length).toBeGreaterThan(0);
   const shown = logsIn(buildCounterexample(outcome)!).filter(({ fields }) =>
@@ -206,7 +207,7 @@ describe('a stall', () => {
 
 test('a stale read after a failover is explained by the crash, the election and the read itself', async () => {
   const loaded = await loadedNamed('lessons/asynchronous-failover');
-  const outcome = await recorded(loaded, loaded.scenario.seeds[0]!);
+  const outcome = await failingRun(loaded);
   const { steps } = buildCounterexample(outcome)!;
   expect(steps.some((step) => step.type === 'event' && step.event.type === 'kill')).toBe(true);
   const elected = logsIn(buildCounterexample(outcome)!).filter(({ name }) => name === 'primary elected');

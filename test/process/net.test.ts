@@ -2,6 +2,8 @@
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
 import { assertBody, type BodyOptions, check, type ScenarioValue, type TestWorld } from '../../sim/main.ts';
+import { loadedNamed } from '../determinism/runs.ts';
+import { failingRun } from '../zoo/pins.ts';
 
 const program = (name: string) => fileURLToPath(new URL(`fixtures/machines/${name}`, import.meta.url));
 const api = program('api.ts');
@@ -115,9 +117,9 @@ describe('requests of the scenario', () => {
     fileURLToPath(new URL(`../../scenarios/programs/${name}.yaml`, import.meta.url));
 
   test('find the bug of a service that repeats writes, and none in one that does not', async () => {
-    const { outcomes } = await check(notes('notes-with-retries'), { seeds: ['15'], jobs: 0 });
-    expect(outcomes[0]?.violations[0]?.check).toBe('linearizable');
-    const correct = await check(notes('notes'), { seeds: ['15', '2+events'], jobs: 0 });
+    const { seed, violations } = await failingRun(await loadedNamed('programs/notes-with-retries'));
+    expect(violations[0]?.check).toBe('linearizable');
+    const correct = await check(notes('notes'), { seeds: [seed, '2+events'], jobs: 0 });
     expect(correct.verdict).toBe('passed');
   });
 
@@ -131,9 +133,9 @@ describe('requests of the scenario', () => {
 test('copies of a Yjs document converge, unless they do not catch up', async () => {
   const editors = (name: string) =>
     fileURLToPath(new URL(`../../scenarios/programs/yjs/${name}.yaml`, import.meta.url));
-  expect((await check(editors('convergence'), { seeds: ['2+events'], jobs: 0 })).verdict).toBe('passed');
-  const { outcomes } = await check(editors('no-catching-up'), { seeds: ['2+events'], jobs: 0 });
-  expect(outcomes[0]?.violations[0]?.check).toBe('convergence');
+  const { seed, violations } = await failingRun(await loadedNamed('programs/yjs/no-catching-up'));
+  expect(violations[0]?.check).toBe('convergence');
+  expect((await check(editors('convergence'), { seeds: [seed], jobs: 0 })).verdict).toBe('passed');
 });
 
 test('a request that is never answered violates a check', async () => {

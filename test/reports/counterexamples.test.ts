@@ -2,22 +2,26 @@
  * Explanations of known bugs, for review. Each failure is shrunk with a fixed number of runs, so the result is the
  * same on every machine.
  */
+
+import { expect } from 'vitest';
 import { plainPalette } from '../../reports/palette.ts';
 import { resultText } from '../../reports/text.ts';
 import { catalogue } from '../../scenarios/catalogue.ts';
 import { buildFinding, judgeSweep, shrink, type Trial } from '../../sim/index.ts';
 import { loadedNamed, outcomeOf } from '../determinism/runs.ts';
 import { transcript } from '../transcripts/transcript.ts';
+import { failingRun } from '../zoo/pins.ts';
 
 const trial: Trial = (own, seed, record, replay) =>
   outcomeOf(own, seed, { record, ...(replay && { replay }) });
 
-// `replay lessons/redlock-pause 400 runs`: the first seed that its scenario pins. `60 columns ascii` may follow.
+// `replay lessons/redlock-pause 400 runs`: the first seed that fails. `60 columns ascii` may follow.
 transcript('reports/counterexamples', async (script) => {
   const [, name = '', runs = '', columns] =
     /^replay (\S+) (\d+) runs(?: (\d+) columns ascii)?$/.exec(script.join(' ')) ?? [];
-  const { scenario } = await loadedNamed(name);
-  const outcome = await trial(scenario, scenario.seeds[0]!, 'full');
+  const loaded = await loadedNamed(name);
+  const { scenario } = loaded;
+  const outcome = await failingRun(loaded);
   const budget = { runs: Number(runs) };
   const shrunk = await shrink(scenario, outcome, trial, { catalogue, nowMs: () => 0, budget });
   const finding = {
@@ -34,7 +38,7 @@ transcript('reports/counterexamples', async (script) => {
     findings: [finding],
     nondeterministic: [],
   };
-  return resultText(
+  const text = resultText(
     { ...result, replay: { isExpected: false } },
     {
       palette: plainPalette,
@@ -42,4 +46,6 @@ transcript('reports/counterexamples', async (script) => {
       ...(columns !== undefined && { columns: Number(columns), isAscii: true }),
     },
   );
+  expect(text).toContain(outcome.violations[0]!.check);
+  return `run ${outcome.fingerprint}\n${text}`;
 });

@@ -4,7 +4,8 @@ import { type Report, reporters } from '../../reports/index.ts';
 import { plainPalette } from '../../reports/palette.ts';
 import { catalogue } from '../../scenarios/catalogue.ts';
 import { buildFinding, judgeSweep, readHistory } from '../../sim/index.ts';
-import { loadedNamed, recorded } from '../determinism/runs.ts';
+import { loadedNamed } from '../determinism/runs.ts';
+import { failingRun } from '../zoo/pins.ts';
 
 let report: Report;
 const text = (name: string, own = report): string => {
@@ -16,8 +17,9 @@ const text = (name: string, own = report): string => {
 };
 
 beforeAll(async () => {
-  const { scenario } = await loadedNamed('lessons/asynchronous-failover');
-  const outcome = await recorded({ scenario }, scenario.seeds[0]!);
+  const loaded = await loadedNamed('lessons/asynchronous-failover');
+  const { scenario } = loaded;
+  const outcome = await failingRun(loaded);
   const expected = { ...scenario, expect: { verdict: 'passed' } } as const;
   const finding = { ...buildFinding(scenario, outcome, catalogue.checks), replay: 'skerry replay <&">' };
   report = {

@@ -4,8 +4,9 @@ import { describe, expect, test } from 'vitest';
 import { jsonReport, type Result } from '../../reports/index.ts';
 import { catalogue } from '../../scenarios/catalogue.ts';
 import { buildFinding, judgeSweep } from '../../sim/index.ts';
-import { loadedNamed, recorded } from '../determinism/runs.ts';
+import { loadedNamed } from '../determinism/runs.ts';
 import { transcript } from '../transcripts/transcript.ts';
+import { failingRun } from '../zoo/pins.ts';
 import { report } from './script.ts';
 
 transcript('reports/json', report);
@@ -15,8 +16,9 @@ describe('report.schema.json', () => {
   const validate = new Ajv({ strict: false }).compile(schema);
 
   test('describes a report with a finding and its record', async () => {
-    const { name, file, scenario } = await loadedNamed('zoo/raft-forgets-vote');
-    const outcome = await recorded({ scenario }, scenario.seeds[0]!);
+    const loaded = await loadedNamed('zoo/raft-forgets-vote');
+    const { name, file, scenario } = loaded;
+    const outcome = await failingRun(loaded);
     const finding = { ...buildFinding(scenario, outcome, catalogue.checks), replay: 'skerry replay x' };
     const sweep = { scenario: name, file, outcomes: [finding.outcome], ...judgeSweep(scenario, [outcome]) };
     const result: Result = {

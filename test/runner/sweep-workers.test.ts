@@ -4,13 +4,14 @@ import { type SweepOptions, sweep } from '../../sim/runner/engine.ts';
 import { shrinkFailure } from '../../sim/runner/examine.ts';
 import { WorkerPool } from '../../sim/runner/worker-pool.ts';
 import { loadedNamed, shortened } from '../determinism/runs.ts';
+import { failingSeed } from '../zoo/pins.ts';
 
 /** Starting workers takes longer than these runs. */
 const pool = new WorkerPool();
 afterAll(() => pool.close());
 
 const canary = await loadedNamed('zoo/raft-acknowledges-unsynced');
-const pinned = canary.scenario.seeds[0]!;
+const pinned = await failingSeed(canary);
 const twin = await loadedNamed('raft/churn');
 const short = { ...twin, scenario: shortened(twin.scenario) };
 

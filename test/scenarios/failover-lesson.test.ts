@@ -14,7 +14,7 @@ async function told(seed: string, options: object) {
   const [, write, ...reads] = record!.history;
   const cut = logged(outcome).filter(({ name }) => name === 'divergent tail cut');
   return {
-    broken: violations.map(({ check }) => check),
+    violated: violations.map(({ check }) => check),
     write: write!.type,
     read: reads.map(({ output }) => output),
     cut: cut.map(({ fields }) => fields.entries),
@@ -23,14 +23,15 @@ async function told(seed: string, options: object) {
 
 test('asynchronous: the write was acknowledged, the next primary lacks it, and the old one discards it', async () => {
   for (const seed of seeds) {
-    expect(await told(seed, {})).toEqual({ broken: ['linearizable'], write: 'ok', read: [1, 1], cut: [1] });
+    expect(await told(seed, {})).toEqual({ violated: ['linearizable'], write: 'ok', read: [1, 1], cut: [1] });
   }
 });
 
 test('semi-synchronous: the write is not acknowledged while only one server has it', async () => {
   for (const seed of seeds) {
-    const { broken, read } = await told(seed, { mode: 'semi-synchronous' });
-    // The client keeps retrying, and the next primary accepts the write.
-    expect({ broken, read }).toEqual({ broken: [], read: [2, 2] });
+    const { violated, write, read } = await told(seed, { mode: 'semi-synchronous' });
+    expect(violated).toEqual([]);
+    // The client retries. If the next primary accepts the write, both reads see it; if not, it was never acknowledged.
+    expect(read).toEqual(write === 'ok' ? [2, 2] : [read[0], read[0]]);
   }
 });

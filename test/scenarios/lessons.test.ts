@@ -1,10 +1,11 @@
 /** The lessons show what their descriptions say. */
 import { expect, test } from 'vitest';
 import { loadedNamed, logged, recorded } from '../determinism/runs.ts';
+import { failingRun } from '../zoo/pins.ts';
 
 test('two-phase commit blocks: all participants are in doubt while the coordinator is down', async () => {
   const loaded = await loadedNamed('lessons/commit-blocked');
-  const outcome = await recorded(loaded, loaded.scenario.seeds[0]!);
+  const outcome = await failingRun(loaded);
   expect(outcome.violations.map(({ check }) => check)).toEqual(['in-doubt']);
   expect(logged(outcome).filter(({ name }) => name === 'in doubt')).toHaveLength(2);
 });

@@ -22,6 +22,7 @@ import { minimal } from '../../sim/search/shrink/minimal.ts';
 import { nodes } from '../../sim/search/shrink/reductions.ts';
 import { toScript } from '../../sim/search/shrink/script.ts';
 import { loadedNamed, outcomeOf } from '../determinism/runs.ts';
+import { failingRun } from '../zoo/pins.ts';
 
 describe('delta debugging', () => {
   const items = Array.from({ length: 40 }, (_, index) => index);
@@ -104,13 +105,17 @@ describe('a shrunk failure', () => {
   let shrunk: Shrunk;
   const trial: Trial = (own, seed, record, replay) =>
     outcomeOf(own, seed, { record, ...(replay && { replay }) });
+  let outcome: Outcome;
   /** Real time has no influence. */
   const fixed = { catalogue, nowMs: () => 0 };
 
   beforeAll(async () => {
     const loaded = await loadedNamed('zoo/raft-forgets-vote');
     scenario = loaded.scenario;
-    const outcome = await trial(scenario, scenario.seeds[0]!, 'full');
+    outcome = await failingRun(
+      loaded,
+      ({ violations, record }) => violations[0]?.check === 'election-safety' && record!.faults.length > 10,
+    );
     const options = { ...fixed, budget: { runs: 700 } };
     shrunk = (await shrink(scenario, outcome, trial, options))!;
   });
@@ -118,7 +123,7 @@ describe('a shrunk failure', () => {
   test('violates the same check with at most 3 faults and 10 operations', () => {
     expect(shrunk.check).toBe('election-safety');
     expect(shrunk.outcome.violations[0]?.check).toBe('election-safety');
-    expect(shrunk.before.faults).toBeGreaterThan(10);
+    expect(shrunk.after.faults).toBeLessThan(shrunk.before.faults);
     expect(shrunk.after.faults).toBeLessThanOrEqual(3);
     expect(shrunk.after.operations).toBeLessThanOrEqual(10);
     expect(shrunk.after.nodes).toBeLessThan(shrunk.before.nodes);
@@ -214,7 +219,6 @@ describe('a shrunk failure', () => {
         ms += lookMs;
         return ms;
       };
-      const outcome = await trial(scenario, scenario.seeds[0]!, 'full');
       const options = { catalogue, nowMs, budget: { events: 20_000, wallMs } };
       const found = (await shrink(scenario, outcome, trial, options))!;
       const { wallMs: _, outcome: run, ...small } = found;
@@ -238,7 +242,6 @@ describe('a shrunk failure', () => {
   });
 
   test('exists even if the budget ends soon', async () => {
-    const outcome = await trial(scenario, scenario.seeds[0]!, 'full');
     const options = { ...fixed, budget: { runs: 25 } };
     const early = (await shrink(scenario, outcome, trial, options))!;
     expect(early.isCutShort).toBe(true);

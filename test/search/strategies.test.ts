@@ -144,7 +144,14 @@ test.each(['+priorities', '+firsts', '+majorities'])(
       8,
       3,
     );
-    for (const outcome of outcomes) {
+    // A script cannot say that a machine crashes after a packet has arrived but before its first effect.
+    const isScriptable = ({ record }: (typeof outcomes)[number]) =>
+      !record!.trace.some(({ type, event }, at, trace) => {
+        return type === 'kill' && trace[at - 1]?.type === 'deliver' && trace[at - 1]!.event === event;
+      });
+    const scriptable = outcomes.filter(isScriptable);
+    expect(scriptable.length).toBeGreaterThan(0);
+    for (const outcome of scriptable) {
       const change = () => toScript(scenarioOf(setup), outcome, false);
       const { record, damage } = await runOf({
         ...setup,

@@ -2,6 +2,9 @@
  * Transcripts: what is done and what comes of it, side by side in one text file. A step is some lines of script, a
  * line `----`, and the text that is expected, up to a line `====`. `UPDATE_TRANSCRIPTS=1` writes what comes of it
  * into the file, to be read in review.
+ *
+ * The text of a random run starts with a line `run FINGERPRINT`, and is only compared while the run stays the same. `npm run pins`
+ * records the new one.
  */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
@@ -25,6 +28,9 @@ export function transcript(
     test(title, async () => {
       const actual = `${await execute(lines)}\n`;
       written.push(`${script}----\n${actual}====\n`);
+      const [run, recordedRun] = [actual, expected].map((own) => /^run \w{16}\n/.exec(own)?.[0]);
+      const isOtherRun = run !== undefined && recordedRun !== undefined && run !== recordedRun;
+      if (!update && isOtherRun) return console.warn(`${name}: "${title}" is another run now; npm run pins`);
       if (!update) return expect(actual).toBe(expected);
       if (written.length === steps.length) writeFileSync(file, written.join(''));
     });

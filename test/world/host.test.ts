@@ -142,8 +142,8 @@ describe('a call', () => {
     // The boot, the sleep and the first reply to each call. Second replies run no code.
     expect(turns).toBe(22);
     expect(answers).toHaveLength(20);
-    // Either copy may be the first to be answered.
-    expect(new Set(answers.map((number) => Math.floor(number / 2))).size).toBe(20);
+    // Either copy may be the first to be answered, and the other may arrive after the next request.
+    expect(answers).toEqual([...new Set(answers)].sort((left, right) => left - right));
     expect(errors).toEqual([]);
   });
 

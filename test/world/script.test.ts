@@ -103,7 +103,7 @@ describe('the recovery core', () => {
     chooseCore(world(seed, size), core).map(({ id }) => id);
 
   test('is a random majority of the servers, and all clients', () => {
-    const cores = Array.from({ length: 40 }, (_, seed) => ids(String(seed)));
+    const cores = Array.from({ length: 200 }, (_, seed) => ids(String(seed)));
     for (const core of cores) expect(core).toEqual([...core.slice(0, 3).sort(), 'c1', 'c2']);
     expect(new Set(cores.map(String)).size).toBe(10);
     expect(ids('1', 'majority', 4).length).toBe(3 + 2);

@@ -31,7 +31,12 @@ async function received(fault: Partial<FaultOf<'slow'>>, heal?: number) {
   });
   if (heal !== undefined) world.at(heal * ms, () => faults.endAll());
   await run(world);
-  return { startMs: atMs[0]!, gaps: atMs.slice(1).map((at, i) => at - atMs[i]!), order, faults };
+  return {
+    startMs: atMs[0]!,
+    gaps: atMs.slice(1).map((at, i) => Math.round((at - atMs[i]!) * ms) / ms),
+    order,
+    faults,
+  };
 }
 
 test('each event takes processor time, and the host handles one at a time', async () => {
@@ -109,7 +114,7 @@ test('a fault on an idle host takes no effect', async () => {
 });
 
 test('the host is stalled from the first waiting event to the last, and observers see it at once', async () => {
-  const seen: [atMs: number, stalled: boolean][] = [];
+  const seen: [atUs: number, stalled: boolean][] = [];
   const world = worldOf({
     servers: {
       n1: (host) => host.on('work', () => {}),
@@ -122,7 +127,7 @@ test('the host is stalled from the first waiting event to the last, and observer
     ties: 'fifo',
     observer: {
       turn({ id, stalled }) {
-        if (id === 'n1' && world.nowUs > 50 * ms) seen.push([world.nowUs / ms, stalled]);
+        if (id === 'n1' && world.nowUs > 50 * ms) seen.push([world.nowUs, stalled]);
       },
     },
   });
@@ -131,7 +136,7 @@ test('the host is stalled from the first waiting event to the last, and observer
     faults.start({ kind: 'slow', targets: ['n1'], cost: constant(10 * ms) }, { label: 'fault 1' });
   });
   await run(world);
-  expect(seen.map(([atMs, stalled]) => [atMs - seen[0]![0], stalled])).toEqual([
+  expect(seen.map(([atUs, stalled]) => [(atUs - seen[0]![0]) / ms, stalled])).toEqual([
     [0, true],
     [10, true],
     [20, true],
