@@ -46,6 +46,6 @@ transcript('reports/counterexamples', async (script) => {
       ...(columns !== undefined && { columns: Number(columns), isAscii: true }),
     },
   );
-  expect(text).toContain(outcome.violations[0]!.check);
+  expect(text).toContain(finding.replay);
   return `run ${outcome.fingerprint}\n${text}`;
 });
