@@ -1,7 +1,11 @@
-/** Every value that the package exports has an example, in a docstring or in the documentation, which `test/reports/docs.test.ts` compiles. */
+/**
+ * Everything that the package exports has a docstring. Every value also has an example, in a docstring or in the documentation, which
+ * `test/reports/docs.test.ts` compiles.
+ */
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import ts from 'typescript';
 import { expect, test } from 'vitest';
 import { docstringExamples } from './docstrings.ts';
 
@@ -35,4 +39,22 @@ test.each(modules)('%s has an example for everything that it exports', async (mo
   const names = Object.keys(await import(join(root, source)));
   expect(names.length).toBeGreaterThan(0);
   expect(names.filter((name) => !shown.has(`${module} ${name}`))).toEqual([]);
+});
+
+test('every export has a docstring', () => {
+  const files = modules.map(([, source]) => join(root, source));
+  // Following exports needs neither the standard library nor types.
+  const program = ts.createProgram(files, { module: ts.ModuleKind.NodeNext, noLib: true, types: [] });
+  const checker = program.getTypeChecker();
+  const undocumented = (module: ts.Symbol): string[] =>
+    checker.getExportsOfModule(module).flatMap((exported) => {
+      const symbol = exported.flags & ts.SymbolFlags.Alias ? checker.getAliasedSymbol(exported) : exported;
+      if (symbol.flags & ts.SymbolFlags.ValueModule) return undocumented(symbol);
+      if (symbol.getDocumentationComment(checker).length > 0) return [];
+      return [`${relative(root, symbol.declarations![0]!.getSourceFile().fileName)}: ${symbol.name}`];
+    });
+  const found = files.flatMap((file) =>
+    undocumented(checker.getSymbolAtLocation(program.getSourceFile(file)!)!),
+  );
+  expect([...new Set(found)]).toEqual([]);
 });

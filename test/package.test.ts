@@ -84,11 +84,13 @@ function followGuide(project: Project, wanted: RegExp): void {
   const commands = commandsOf(guide).filter(
     ({ line }) => /skerry init ledger/.test(line) || wanted.test(line),
   );
+  let written = 0;
   test('the guide has examples', () => expect(commands.length).toBeGreaterThan(2));
   test.each(commands.map((command) => [command.line, command] as const))(
     '%s',
     async (line, { output, after }) => {
-      writeFences(guide.slice(0, after), project.folder);
+      writeFences(guide.slice(written, after), project.folder);
+      written = after;
       if (output === '') await project.output(line);
       else {
         const { stdout, stderr } = await project.run(line);

@@ -10,6 +10,7 @@ type PlainOption = Exclude<Option, { type: 'text' }>;
  */
 export type CheckerOption = PlainOption | { readonly type: 'json'; readonly about: string };
 
+/** The options of a checker by name, with their types and defaults. */
 export type CheckerOptionTable = Readonly<Record<string, CheckerOption>>;
 
 /** The values that a table describes: numbers for durations (in milliseconds) and integers. */
@@ -43,6 +44,7 @@ export type CheckerVerdict = Verdict & {
   readonly engines: readonly string[];
 };
 
+/** Judges histories by a model, an isolation level or a consistency guarantee. `checkers` has the built-in ones by name. */
 export interface Checker {
   readonly name: string;
   readonly kind: 'model' | 'transactions' | 'consistency';

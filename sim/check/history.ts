@@ -41,6 +41,7 @@ export interface Operation {
   readonly returnUs?: number | null;
 }
 
+/** The operations of all clients: what each asked, what it was answered, and when. `historyOf` builds one from events. */
 export type History = readonly Operation[];
 
 /** An event in Jepsen's format: the start or the end of an operation. */

@@ -50,10 +50,12 @@ export interface Violation {
   readonly evidence?: Evidence;
 }
 
+/** The check found no violation. */
 export interface Passed {
   readonly verdict: 'passed';
 }
 
+/** The check found violations, which are the evidence. */
 export interface Failed {
   readonly verdict: 'failed';
   /** At least one. */
@@ -63,6 +65,7 @@ export interface Failed {
 /** The budgets of checkers. */
 export type Budget = 'steps' | 'memory' | 'time';
 
+/** The check could not decide. This never counts as passed. */
 export interface Inconclusive {
   readonly verdict: 'inconclusive';
   /** An English sentence: why nothing can be said, and how far the checker got. */
@@ -71,6 +74,7 @@ export interface Inconclusive {
   readonly budget?: Budget;
 }
 
+/** The result of a check: passed, failed with evidence, or inconclusive with the reason. */
 export type Verdict = Passed | Failed | Inconclusive;
 
 /** See `failed` for an example. */
@@ -100,6 +104,7 @@ export function failed(...violations: readonly Violation[]): Failed {
   return { verdict: 'failed', violations };
 }
 
+/** The verdict of a check that cannot decide. `budget` names the one that ran out, if any. See `failed` for an example. */
 export function inconclusive(reason: string, budget?: Budget): Inconclusive {
   return { verdict: 'inconclusive', reason, ...(budget !== undefined && { budget }) };
 }

@@ -12,6 +12,7 @@ import type { TraceEvent } from '../world/events.ts';
 import { buildCounterexample, type Counterexample } from './counterexample.ts';
 import type { PointOfNoReturn } from './point-of-no-return.ts';
 
+/** A run that did not pass, with what was learned about it afterwards: the shrunk run and its counterexample. */
 export interface Finding {
   /** The run as it was found, without its record. */
   readonly outcome: Outcome;

@@ -102,6 +102,7 @@ export type Check =
       figures?(run: FinishedRun): Readonly<Record<string, number>>;
     });
 
+/** What a check of histories gets when a run has ended. Times are virtual microseconds since its start. */
 export interface FinishedRun {
   readonly history: History;
   /** The end of the run, and when each fault was in force. */

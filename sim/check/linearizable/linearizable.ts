@@ -13,6 +13,7 @@ import { buildViolation } from './explain.ts';
 import { isQuick, quietKeys } from './quiet.ts';
 import type { SearchBudget } from './search.ts';
 
+/** Limits on the work of `linearizable`. If the search runs out of its budget, the verdict is inconclusive. */
 export interface LinearizableOptions {
   /**
    * For the whole history: what one key does not need is left to the others. It counts work, not time. Default: 20
