@@ -400,8 +400,14 @@ const isBranded = (error: unknown, brand: symbol): boolean =>
   typeof error === 'object' && error !== null && (error as Record<symbol, unknown>)[brand] === true;
 
 /**
- * Whether an error is `Refused`: the request had no effect. Unlike `instanceof`, it works across realms and copies of
- * skerry.
+ * Whether an error is `Refused`: the request had no effect. Unlike `instanceof`, it works across realms and copies of skerry.
+ *
+ * @example
+ * import { isRefused } from 'skerry/host';
+ *
+ * // Only a refused payment is safe to repeat: after any other error, it may have been made.
+ * export const payOnce = (pay: () => Promise<void>) =>
+ *   pay().catch((error) => (isRefused(error) ? pay() : Promise.reject(error)));
  */
 export const isRefused = (error: unknown): error is Refused => isBranded(error, refusedBrand);
 /**
