@@ -17,6 +17,8 @@ export interface Result {
   readonly nondeterministic: readonly Nondeterminism[];
   /** What was run. `skerry merge` needs it to combine results. */
   readonly origin?: Origin;
+  /** The line that an annotation points to, from 1. Default: the first one of the scenario file. */
+  readonly location?: { readonly file: string; readonly line: number };
   /** Set if it is the replay of one run: then its failure is explained in full. */
   readonly replay?: Replay;
 }

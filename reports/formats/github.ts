@@ -23,10 +23,11 @@ export const githubReporter: Reporter = {
 function annotation(result: Result): string {
   const status = statusOf(result);
   if (isGood(status)) return '';
-  const { scenario, file } = result.sweep;
+  const { scenario } = result.sweep;
+  const { file, line } = result.location ?? { file: result.sweep.file, line: 1 };
   const level = status === 'inconclusive' ? 'warning' : 'error';
   const title = `${scenario}: ${titles[status]}`;
-  return `::${level} file=${property(file)},title=${property(title)}::${data(resultText(result, plain))}`;
+  return `::${level} file=${property(file)},line=${line},title=${property(title)}::${data(resultText(result, plain))}`;
 }
 
 const titles: Readonly<Record<Status, string>> = {

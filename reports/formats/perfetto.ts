@@ -1,6 +1,6 @@
 /**
  * A trace for https://ui.perfetto.dev and chrome://tracing, in the Trace Event Format: a process for each run, and two
- * threads for each host: what it did, and its messages, connected by arrows.
+ * threads for each machine: what it did, and its messages, connected by arrows.
  */
 import type { TraceEvent } from '../../sim/index.ts';
 import type { Reporter } from '../style.ts';
@@ -35,7 +35,7 @@ interface Slice {
   readonly args?: object;
 }
 
-/** The thread of faults. Host number n has the threads 2n and 2n + 1. */
+/** The thread of faults. Machine number n has the threads 2n and 2n + 1. */
 const faultsThread = 1;
 
 function eventsOf({ name, run: { outcome } }: ShownRun, pid: number): Slice[] {

@@ -1,6 +1,6 @@
 /**
  * A log for ShiViz (https://bestchai.bitbucket.io/shiviz/): the regular expressions that split it, and two lines for each
- * event, the second with its host and vector clock.
+ * event, the second with its machine and vector clock.
  */
 import type { TraceEvent } from '../../sim/index.ts';
 import { moment } from '../numbers.ts';
@@ -21,7 +21,7 @@ export const shivizReporter: Reporter = {
     ].join('\n'),
 };
 
-/** Events that happened in one step of a host are one event of the log. */
+/** Events that happened in one step of a machine are one event of the log. */
 function formatLines({ name, run }: ShownRun): string[] {
   const trace = run.outcome.record?.trace ?? [];
   const senders = new Set(trace.flatMap(({ type, cause }) => (type === 'deliver' ? [cause] : [])));
@@ -29,7 +29,7 @@ function formatLines({ name, run }: ShownRun): string[] {
   for (const event of trace) {
     if (event.host !== undefined) steps.set(event.event, [...(steps.get(event.event) ?? []), event]);
   }
-  /** The latest clock of each host, and the clock after each event. */
+  /** The latest clock of each machine, and the clock after each event. */
   const latest = new Map<string, Readonly<Record<string, number>>>();
   const clocks = new Map<number, Readonly<Record<string, number>>>();
   const lines = [`=== ${name} ===`];

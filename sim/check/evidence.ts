@@ -9,6 +9,7 @@ import type { Key } from './transactions/transaction.ts';
 export type Evidence =
   | StatesEvidence
   | ErrorEvidence
+  | AssertionEvidence
   | GoodputEvidence
   | LinearizabilityEvidence
   | Anomaly
@@ -31,6 +32,12 @@ export interface ShownState {
 interface StatesEvidence {
   readonly type: 'states';
   readonly states: readonly ShownState[];
+}
+
+/** Of `assertions`: the line that asserted, if known. */
+interface AssertionEvidence {
+  readonly type: 'assertion';
+  readonly where?: string;
 }
 
 /** Of `no-uncaught-error`: the class of the error, and the line that threw it, if known. */

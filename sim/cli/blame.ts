@@ -6,7 +6,7 @@ import { WorkerError } from '../threads/workers.ts';
 import { UsageError } from './usage-error.ts';
 
 /**
- * The error to throw after a sweep failed: a `Mistake` if the user's module threw it outside a run,
+ * The error to throw after a sweep failed: a `UsageError` if the user's module threw it outside a run,
  * for example while it created a program from its options, and otherwise the error itself.
  */
 export function blamed(error: unknown, { module, modules, file }: Loaded): unknown {

@@ -1,6 +1,14 @@
 /** Parses the addresses, names and options of real servers. */
 
-import { type NamedRole, type OptionTable, type OptionValues, type Protocol, roleOf } from '../index.ts';
+import { catalogue } from '../../scenarios/catalogue.ts';
+import {
+  type NamedRole,
+  type OptionTable,
+  type OptionValues,
+  type Protocol,
+  roleOf,
+  type Workload,
+} from '../index.ts';
 import { ModuleError } from '../loader/module-error.ts';
 import { type Chosen, chooseProtocol, optionValues } from '../real/protocol.ts';
 import { quoted, sentence } from './arguments.ts';
@@ -98,20 +106,20 @@ export async function protocolNamed(name: string | undefined, usage: string): Pr
 
 /**
  * Reads the values of `--set`.
- * @param owner what `skerry list` calls the protocol or workload that has the options: `protocols raft`
  * @throws UsageError there is no such option, or the value is invalid
  */
 export function parseOptionValues(
   words: readonly string[],
   table: OptionTable,
-  owner: string,
+  owner: Protocol | Workload,
   defaults: OptionValues = {},
 ): OptionValues {
   const read = optionValues(words, table, defaults);
   if (read.ok) return read.values;
+  const kind = 'roles' in owner ? 'protocols' : 'workloads';
   throw new UsageError(
     `--set: ${read.message}`,
     read.hint && sentence(read.hint),
-    `skerry list ${owner} explains them.`,
+    catalogue[kind].has(owner.name) ? `skerry list ${kind} ${owner.name} explains them.` : undefined,
   );
 }

@@ -167,11 +167,7 @@ async function buildPlan(given: ParsedArgs): Promise<Plan> {
   const checker = given.flag('check') ? createChecker(chosen, workload, given.text('model')) : undefined;
   const words = given.list('set').filter((word) => !word.startsWith(protocolPrefix));
   const table = { ...workload.options, ...loadOptions };
-  const { clients, rate, keys, ...workloadOptions } = parseOptionValues(
-    words,
-    table,
-    `workloads ${workload.name}`,
-  );
+  const { clients, rate, keys, ...workloadOptions } = parseOptionValues(words, table, workload);
   const load = { clients: Number(clients), rate: Number(rate), keys: Number(keys) };
   const history = given.text('history') ?? historyDefault;
   return { chosen, workload, servers, history, load, workloadOptions, checker };
@@ -248,7 +244,7 @@ async function driveServers(
   // Report invalid options before waiting for the servers.
   const own = (abouts: Abouts) => {
     const theirs = [...abouts.values()].find((about) => about !== undefined)?.options;
-    return parseOptionValues(words, protocol.options, `protocols ${protocol.name}`, theirs);
+    return parseOptionValues(words, protocol.options, protocol, theirs);
   };
   own(new Map());
   const security = await loadSecurity(given);

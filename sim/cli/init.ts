@@ -67,7 +67,7 @@ async function initCommand(given: ParsedArgs, { terminal }: Session): Promise<Ex
 type Texts = readonly (readonly [name: string, text: string, about: string])[];
 
 const protocolTexts = (name: string): Texts => [
-  [`${name}.yaml`, starterScenario(name), 'what happens: nodes, clients, faults, checks'],
+  [`${name}.yaml`, starterScenario(name), 'what happens: servers, clients, faults, checks'],
   [`${name}.ts`, starterProtocol(name), 'the protocol: a key-value store on one server'],
   [`${name}.test.ts`, starterTest(name), 'a vitest test: a test body, and the scenario'],
 ];

@@ -156,7 +156,7 @@ async function nodeCommand(given: ParsedArgs, { terminal, signal }: Session): Pr
   await runMaelstromNode({
     protocol,
     input,
-    options: parseOptionValues(given.list('set'), protocol.options, `protocols ${protocol.name}`),
+    options: parseOptionValues(given.list('set'), protocol.options, protocol),
     output: (line) => terminal.print(line),
     onLog: (event, detail) => terminal.say(`${event} ${JSON.stringify(detail ?? {})}`),
   });

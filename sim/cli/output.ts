@@ -19,6 +19,7 @@ import type { Loaded } from '../runner/load.ts';
 import type { LoadedResult } from '../runner/page.ts';
 import { reporting } from './arguments.ts';
 import type { OptionSpec, ParsedArgs } from './command.ts';
+import { locate } from './location.ts';
 import type { Terminal } from './terminal.ts';
 import { fileTrouble, UsageError } from './usage-error.ts';
 
@@ -88,7 +89,10 @@ export class Output {
 
   result(result: Result, loaded?: Loaded): void {
     const shown = withoutLineBreaks(result);
-    this.#tell((reporter, style) => reporter.result(reporter.isForPrograms ? result : shown, style));
+    this.#tell((reporter, style) => {
+      const own = reporter.isForPrograms ? result : shown;
+      return reporter.result(reporter.name === 'github' ? { ...own, location: locate(result) } : own, style);
+    });
     if (this.hasPage && loaded !== undefined) this.#pageResults.push({ loaded, result });
     const shorten = isGood(statusOf(result)) ? withoutLongRuns : (whole: Result) => whole;
     this.#results.push(shorten(result));

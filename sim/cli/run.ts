@@ -137,13 +137,13 @@ async function runCommand(given: ParsedArgs, session: Session): Promise<ExitCode
   const pool = new WorkerPool();
   const queue = await openQueue(given.text('queue'), plan, session);
   const journal = await openJournal(output.jsonPath, session);
-  const means: Context = {
+  const context: Context = {
     pool,
     around: (own) => journal?.around(queue ?? own) ?? queue ?? own,
   };
   let isFinished = false;
   try {
-    for await (const { loaded, result } of sweeps(scenarios, plan, session, means)) {
+    for await (const { loaded, result } of sweeps(scenarios, plan, session, context)) {
       output.result(result, loaded);
       const status = statusOf(result);
       codes.push(codeOf(status), ...codesOfErrors(result, session));

@@ -80,7 +80,7 @@ async function serveCommand(given: ParsedArgs, session: Session): Promise<ExitCo
   const listen = listenAddress(given.text('listen'), peers[id]);
   const metrics = metricsAddress(given.text('metrics'), listen);
   const folder = required(given, 'data', 'where are its files?');
-  const options = parseOptionValues(given.list('set'), protocol.options, `protocols ${protocol.name}`);
+  const options = parseOptionValues(given.list('set'), protocol.options, protocol);
   const log = (given.text('reporter') === 'json' ? jsonLog : readableLog)(id, session.terminal);
   const program = programOf(role, options, name);
   const { secret, tls } = await loadSecurity(given);

@@ -11,7 +11,7 @@ export const serviceScenario = (
   port: number,
 ): string => `# Run it:      skerry run ${name}.yaml
 # More seeds:  skerry run ${name}.yaml --seeds 1000
-# More faults: skerry list
+# More faults: skerry list faults
 schema: 1
 name: ${name}
 about: Clients use the service while its process is killed, paused and slowed down.
@@ -23,7 +23,7 @@ recovery: 5s                      # virtual time without faults: every request m
 workload:
   clients: 3
   rate: 20
-  # What clients ask. To check the answers, too, name a model (skerry list), and write one request for each of its operations:
+  # What clients ask. To check the answers, too, name a model (skerry list models), and write one request for each of its operations:
   #   model: kv
   #   requests:
   #     get: GET http://${name}:${port}/items/{key} -> price

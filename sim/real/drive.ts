@@ -17,7 +17,7 @@ import {
 import { Load, type LoadEnd, type LoadFigures } from './load.ts';
 import { askAbout, type ServerAbout } from './operator.ts';
 
-/** What each server said about itself; undefined for hosts that `serve` does not run. */
+/** What each server said about itself; undefined for servers that `serve` does not run. */
 export type Abouts = ReadonlyMap<HostId, ServerAbout | undefined>;
 
 export interface DriveOptions extends Pick<NodeHostOptions, 'secret' | 'tls' | 'onPeerFailed'> {
@@ -60,7 +60,7 @@ export interface Driven extends LoadFigures {
   readonly availability?: Availability;
 }
 
-/** Reconnect quickly to a host that restarts. */
+/** Reconnect quickly to a server that restarts. */
 const limits = { backoffMsMax: 200 } as const;
 const askMs = 1000;
 const pauseMs = 50;

@@ -9,7 +9,7 @@ import { mkdir, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { z } from 'zod';
 
-/** Hosts cannot create files with this name. */
+/** Programs cannot create files with this name. */
 const prefix = '~lock-';
 const own = `${prefix}${process.pid}-${randomUUID().slice(0, 8)}`;
 

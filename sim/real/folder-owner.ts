@@ -3,7 +3,7 @@ import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { z } from 'zod';
 
-/** Hosts cannot create a file with this name. */
+/** Programs cannot create a file with this name. */
 const fileName = '~owner.json';
 
 const Owner = z.object({ protocol: z.string(), id: z.string() });

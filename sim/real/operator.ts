@@ -1,4 +1,4 @@
-/** Requests that every served host answers, whatever its protocol: what it runs, and its exposed state. */
+/** Requests that every server answers, whatever its protocol: what it runs, and its exposed state. */
 import { type CallOptions, type Host, type HostId, shape } from '../../protocols/host.ts';
 import { Unhandled } from '../../protocols/node/calls.ts';
 import type { OptionValues } from '../index.ts';

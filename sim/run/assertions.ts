@@ -49,7 +49,10 @@ export class Assertions {
       // Programs that use the same disk can be the cause.
       const others = this.#world.machines.filter((one) => one.id !== host && one.files === files);
       const hosts = [host, ...others.map(({ id }) => id)];
-      this.#violated({ check: 'assertions', message, about: { hosts }, atUs: this.#world.nowUs });
+      // Above the caller are this function, and two of skerry/assert.
+      const where = new Error().stack?.match(/(?<=^\s+at ).*/gm)?.[3];
+      const evidence = { type: 'assertion', ...(where !== undefined && { where }) } as const;
+      this.#violated({ check: 'assertions', message, about: { hosts }, evidence, atUs: this.#world.nowUs });
     }
   };
 }

@@ -6,6 +6,7 @@
  * `npm run bench -- histories` writes histories of up to `OPERATIONS_MAX` operations to `.skerry/histories`, for other checkers.
  * `npm run bench -- processors` runs a sweep of `SEEDS` seeds with 1, 2, 4 … processors.
  * `npm run bench -- processes` measures ordinary Node programs on simulated machines.
+ * `npm run bench -- start` measures only how long the program takes to start.
  * `npm run bench -- gossip` counts rounds and messages instead of time.
  */
 
@@ -20,6 +21,7 @@ import { placement } from './placement.ts';
 import { processes } from './processes.ts';
 import { processors } from './processors.ts';
 import { raft } from './raft.ts';
+import { startLines } from './start.ts';
 import { flatness, table } from './table.ts';
 import { timers } from './timers.ts';
 import { transactionJudging } from './transactions.ts';
@@ -36,6 +38,7 @@ if (words.includes('check')) {
 } else if (words.includes('processes')) {
   await processes(Number(process.env.RUNS ?? 400));
 } else if (words.includes('gossip')) await spreading(Number(process.env.SEEDS ?? 9));
+else if (words.includes('start')) console.log(startLines(9).join('\n'));
 else await others();
 
 async function others(): Promise<void> {
@@ -48,4 +51,5 @@ async function others(): Promise<void> {
   });
   console.log(table(results));
   for (const line of flatness(results)) console.log(line);
+  if (words.length === 0) console.log(startLines(9).join('\n'));
 }

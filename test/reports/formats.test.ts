@@ -61,7 +61,7 @@ test('JUnit: counts match the cases, and no character is forbidden in XML', () =
 
 test('GitHub: one annotation on one line', () => {
   const line = text('github');
-  expect(line).toMatch(/^::error file=a%2Cb%3Ac\.yaml,title=[^:,]+::[^\n]+%0A[^\n]+$/);
+  expect(line).toMatch(/^::error file=a%2Cb%3Ac\.yaml,line=1,title=[^:,]+::[^\n]+%0A[^\n]+$/);
 });
 
 test('Markdown: a table and a diagram', () => {

@@ -1,0 +1,37 @@
+import { expect, test } from 'vitest';
+import { readOnlyStore, scenario, workplace } from './skerry.ts';
+
+const { write, skerry } = workplace();
+
+test('GitHub annotations point to the code that threw or asserted, or to the scenario', {
+  timeout: 60_000,
+}, async () => {
+  const workload = '{ type: kv, clients: 1, rate: 20, keys: 1, puts: 0, cas: 0, deletes: 0 }';
+  const cases = {
+    asserts: ["always(false, 'never')", {}],
+    expects: ['null', { expect: 'failed' }],
+    lies: ['7', { checks: '\n  - progress # not linearizable\n  - linearizable' }],
+    throws: ['null.field', {}],
+  } as const;
+  for (const [name, [answer, change]] of Object.entries(cases)) {
+    write(`${name}.mjs`, `import { always } from 'skerry/assert';${readOnlyStore(answer)}`);
+    write(`${name}.yaml`, scenario(`./${name}.mjs`, { workload, ...change }));
+  }
+  const { out } = await skerry(
+    'run',
+    '.',
+    '--seed',
+    '1',
+    '--jobs',
+    '1',
+    '--no-shrink',
+    '--reporter',
+    'github',
+  );
+  expect(out.match(/^::\w+ file=[^,]+,line=\d+/gm)).toEqual([
+    '::error file=asserts.mjs,line=4',
+    '::error file=expects.yaml,line=9',
+    '::error file=lies.yaml,line=10',
+    '::error file=throws.mjs,line=4',
+  ]);
+});
