@@ -24,15 +24,15 @@ export const commands: CommandTable = {
   },
   check: {
     about: 'Check a recorded history against a model',
-    load: async () => (await import('./check.ts')).check,
+    load: async () => (await import('./check/check.ts')).check,
   },
   init: {
     about: 'Write a starter scenario and test',
-    load: async () => (await import('./init.ts')).init,
+    load: async () => (await import('./init/init.ts')).init,
   },
   list: {
     about: 'Browse the built-in protocols, scenarios and checks',
-    load: async () => (await import('./list.ts')).list,
+    load: async () => (await import('./list/list.ts')).list,
   },
   merge: {
     about: 'Combine the reports of a sharded sweep',
@@ -47,11 +47,11 @@ export const commands: CommandTable = {
     commands: {
       test: {
         about: 'Run such a program on simulated machines',
-        load: async () => (await import('./maelstrom.ts')).maelstromTest,
+        load: async () => (await import('./maelstrom/maelstrom.ts')).maelstromTest,
       },
       node: {
         about: 'Run a protocol under the real Maelstrom',
-        load: async () => (await import('./maelstrom.ts')).maelstromNode,
+        load: async () => (await import('./maelstrom/maelstrom.ts')).maelstromNode,
       },
     },
   },
@@ -60,15 +60,15 @@ export const commands: CommandTable = {
     commands: {
       compare: {
         about: 'Compare protocols or options, fault by fault',
-        load: async () => (await import('./compare.ts')).compare,
+        load: async () => (await import('./analyze/compare.ts')).compare,
       },
       mutate: {
         about: 'Plant bugs, and list those that go unnoticed',
-        load: async () => (await import('./mutate.ts')).mutate,
+        load: async () => (await import('./analyze/mutate.ts')).mutate,
       },
       bisect: {
         about: 'Find the commit that introduced a failure',
-        load: async () => (await import('./bisect.ts')).bisect,
+        load: async () => (await import('./analyze/bisect.ts')).bisect,
       },
     },
   },
@@ -77,19 +77,19 @@ export const commands: CommandTable = {
     commands: {
       serve: {
         about: 'Run one server of a protocol as a real process',
-        load: async () => (await import('./serve.ts')).serve,
+        load: async () => (await import('./cluster/serve.ts')).serve,
       },
       drive: {
         about: 'Send a workload to servers, and record its history',
-        load: async () => (await import('./drive.ts')).drive,
+        load: async () => (await import('./cluster/drive.ts')).drive,
       },
       state: {
         about: 'Print the state that servers expose, as JSON',
-        load: async () => (await import('./state.ts')).state,
+        load: async () => (await import('./cluster/state.ts')).state,
       },
       work: {
         about: 'Run seeds for skerry run --queue',
-        load: async () => (await import('./work.ts')).work,
+        load: async () => (await import('./cluster/work.ts')).work,
       },
     },
   },

@@ -17,7 +17,7 @@ test('GitHub annotations point to the code that threw or asserted, or to the sce
     write(`${name}.mjs`, `import { always } from 'skerry/assert';${readOnlyStore(answer)}`);
     write(`${name}.yaml`, scenario(`./${name}.mjs`, { workload, ...change }));
   }
-  const { out } = await skerry(
+  const { out, error } = await skerry(
     'run',
     '.',
     '--seed',
@@ -28,6 +28,7 @@ test('GitHub annotations point to the code that threw or asserted, or to the sce
     '--reporter',
     'github',
   );
+  expect(error).toBe('');
   expect(out.match(/^::\w+ file=[^,]+,line=\d+/gm)).toEqual([
     '::error file=asserts.mjs,line=4',
     '::error file=expects.yaml,line=9',

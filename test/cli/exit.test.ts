@@ -235,7 +235,12 @@ test('70: a bug in skerry prints the lines of its sources and what a report need
   const { code, error } = await start(['list', 'protocols'], {
     NODE_OPTIONS: `--import=data:text/javascript,${encodeURIComponent(fault)}`,
   }).ended;
-  for (const part of ['Error: no padding\n', '(sim/cli/list.ts:', process.version, 'skerry list protocols']) {
+  for (const part of [
+    'Error: no padding\n',
+    '(sim/cli/list/list.ts:',
+    process.version,
+    'skerry list protocols',
+  ]) {
     expect(error).toContain(part);
   }
   expect(code).toBe(70);

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { plainPalette } from '../../reports/palette.ts';
-import { allEntries } from '../../sim/cli/list-entries.ts';
+import { allEntries } from '../../sim/cli/list/entries.ts';
 import { skerryHere } from './skerry.ts';
 
 const listed = async (words: string): Promise<string> => {

@@ -5,8 +5,8 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, expect, test } from 'vitest';
 import { ParsedArgs } from '../../sim/cli/command.ts';
-import { maelstromTest } from '../../sim/cli/maelstrom.ts';
-import { formatScenario, workloadNames } from '../../sim/cli/maelstrom-scenario.ts';
+import { maelstromTest } from '../../sim/cli/maelstrom/maelstrom.ts';
+import { formatScenario, workloadNames } from '../../sim/cli/maelstrom/scenario.ts';
 import { runGuarded } from '../../sim/runner/guarded.ts';
 import { loadScenario } from '../../sim/runner/load.ts';
 

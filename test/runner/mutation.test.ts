@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { starterProtocol, starterScenario } from '../../sim/cli/starter.ts';
+import { starterProtocol, starterScenario } from '../../sim/cli/init/starter.ts';
 import { loadScenario } from '../../sim/runner/load.ts';
 import { mutateModule } from '../../sim/runner/mutation/mutate.ts';
 

@@ -7,7 +7,7 @@ import { beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest';
 import type { Protocol } from '../../protocols/protocol.ts';
 import { raft } from '../../protocols/raft/index.ts';
 import { catalogue } from '../../scenarios/catalogue.ts';
-import { starterProtocol } from '../../sim/cli/starter.ts';
+import { starterProtocol } from '../../sim/cli/init/starter.ts';
 import { readScenario, type Workload } from '../../sim/index.ts';
 import { loadModule } from '../../sim/loader/modules.ts';
 import type { SimulationError } from '../../sim/testing/check.ts';

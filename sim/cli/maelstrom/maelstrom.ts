@@ -3,15 +3,15 @@ import { existsSync } from 'node:fs';
 import { mkdir } from 'node:fs/promises';
 import { basename } from 'node:path';
 import { createInterface } from 'node:readline';
-import { writeWhole } from '../loader/whole-file.ts';
-import { faultKinds } from '../scenario/faults/kinds.ts';
-import { parseOptionValues, protocolNamed } from './cluster.ts';
-import type { Command, ParsedArgs, Session } from './command.ts';
-import { type ExitCode, exitCodes } from './exit.ts';
-import { formatScenario, topologies, workloadNames, workloadOf } from './maelstrom-scenario.ts';
-import { protocolOption } from './options.ts';
-import { run } from './run.ts';
-import { fileTrouble, UsageError } from './usage-error.ts';
+import { writeWhole } from '../../loader/whole-file.ts';
+import { faultKinds } from '../../scenario/faults/kinds.ts';
+import { parseOptionValues, protocolNamed } from '../cluster/servers.ts';
+import type { Command, ParsedArgs, Session } from '../command.ts';
+import { type ExitCode, exitCodes } from '../exit.ts';
+import { protocolOption } from '../options.ts';
+import { run } from '../run.ts';
+import { fileTrouble, UsageError } from '../usage-error.ts';
+import { formatScenario, topologies, workloadNames, workloadOf } from './scenario.ts';
 
 const folder = '.skerry/maelstrom';
 
@@ -145,7 +145,7 @@ async function testCommand(given: ParsedArgs, session: Session): Promise<ExitCod
 /** Runs until Maelstrom closes the standard input. */
 async function nodeCommand(given: ParsedArgs, { terminal, signal }: Session): Promise<ExitCode> {
   given.atMost(1);
-  const { runMaelstromNode } = await import('../real/maelstrom.ts');
+  const { runMaelstromNode } = await import('../../real/maelstrom.ts');
   const usage = 'skerry maelstrom node raft';
   const { protocol } = await protocolNamed(given.positional[0], usage);
   if (protocol.clients.kv === undefined) {

@@ -1,19 +1,19 @@
 /** `skerry analyze compare`: how protocols, or the values of an option, do with each kind of fault, or without it. */
-import { ablationText, comparisonText } from '../../reports/index.ts';
-import { ablationOf, byFault, comparisonRow, type Outcome, type Variant, withoutEach } from '../index.ts';
-import { version } from '../installation.ts';
-import { sweep } from '../runner/engine.ts';
-import type { Loaded } from '../runner/load.ts';
-import { WorkerPool } from '../runner/worker-pool.ts';
-import { seedsOf } from '../search/seeds.ts';
-import { jobCount, seedChoice, seedsDefault } from './arguments.ts';
-import { blamed } from './blame.ts';
-import type { Command, ParsedArgs, Session } from './command.ts';
-import { type ExitCode, exitCodes } from './exit.ts';
-import { jobsOption, jsonOption } from './options.ts';
-import { Progress, Tally } from './progress.ts';
-import { loadScenarios, scenarioNames, setOption } from './targets.ts';
-import { UsageError } from './usage-error.ts';
+import { ablationText, comparisonText } from '../../../reports/index.ts';
+import { ablationOf, byFault, comparisonRow, type Outcome, type Variant, withoutEach } from '../../index.ts';
+import { version } from '../../installation.ts';
+import { sweep } from '../../runner/engine.ts';
+import type { Loaded } from '../../runner/load.ts';
+import { WorkerPool } from '../../runner/worker-pool.ts';
+import { seedsOf } from '../../search/seeds.ts';
+import { jobCount, seedChoice, seedsDefault } from '../arguments.ts';
+import { blamed } from '../blame.ts';
+import type { Command, ParsedArgs, Session } from '../command.ts';
+import { type ExitCode, exitCodes } from '../exit.ts';
+import { jobsOption, jsonOption } from '../options.ts';
+import { Progress, Tally } from '../progress.ts';
+import { loadScenarios, scenarioNames, setOption } from '../targets.ts';
+import { UsageError } from '../usage-error.ts';
 
 export const compare: Command = {
   name: 'analyze compare',

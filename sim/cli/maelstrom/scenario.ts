@@ -1,11 +1,11 @@
 /** Turns the flags of `maelstrom test` into a scenario. */
 import { dirname, relative } from 'node:path';
-import { catalogue } from '../../scenarios/catalogue.ts';
-import { isolationLevels } from '../check/index.ts';
-import { faultKinds } from '../scenario/faults/kinds.ts';
-import { near, quoted } from './arguments.ts';
-import type { ParsedArgs } from './command.ts';
-import { UsageError } from './usage-error.ts';
+import { catalogue } from '../../../scenarios/catalogue.ts';
+import { isolationLevels } from '../../check/index.ts';
+import { faultKinds } from '../../scenario/faults/kinds.ts';
+import { near, quoted } from '../arguments.ts';
+import type { ParsedArgs } from '../command.ts';
+import { UsageError } from '../usage-error.ts';
 
 /** The workloads by their names in Maelstrom, with what their scenarios say besides. */
 const workloads: Readonly<

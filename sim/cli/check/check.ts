@@ -1,21 +1,21 @@
 /** `skerry check`: judges a recorded history. */
-import { type CheckReport, checkJson, checkText } from '../../reports/check.ts';
-import { plainPalette } from '../../reports/palette.ts';
-import { printable } from '../../reports/printable.ts';
-import { checkers, checkersFor } from '../check/checkers.ts';
-import { formats } from '../check/formats/detect.ts';
-import { operationLine } from '../check/formats/write.ts';
-import { writeWhole } from '../loader/whole-file.ts';
-import { HistoryFileError } from '../runner/histories/files.ts';
-import type { Judged } from '../runner/histories/judged.ts';
-import { judgeFile } from '../runner/histories/judging.ts';
-import { milliseconds, reporting, sentence, shellWord } from './arguments.ts';
-import { checkerOptions, givenOptions, sameSettings } from './check-options.ts';
-import { CheckProgress } from './check-progress.ts';
-import { buildReport, checkerGiven, refuse } from './check-report.ts';
-import type { Command, ParsedArgs, Session } from './command.ts';
-import { codeOfVerdict, type ExitCode } from './exit.ts';
-import { fileTrouble, UsageError } from './usage-error.ts';
+import { type CheckReport, checkJson, checkText } from '../../../reports/check.ts';
+import { plainPalette } from '../../../reports/palette.ts';
+import { printable } from '../../../reports/printable.ts';
+import { checkers, checkersFor } from '../../check/checkers.ts';
+import { formats } from '../../check/formats/detect.ts';
+import { operationLine } from '../../check/formats/write.ts';
+import { writeWhole } from '../../loader/whole-file.ts';
+import { HistoryFileError } from '../../runner/histories/files.ts';
+import type { Judged } from '../../runner/histories/judged.ts';
+import { judgeFile } from '../../runner/histories/judging.ts';
+import { milliseconds, reporting, sentence, shellWord } from '../arguments.ts';
+import type { Command, ParsedArgs, Session } from '../command.ts';
+import { codeOfVerdict, type ExitCode } from '../exit.ts';
+import { fileTrouble, UsageError } from '../usage-error.ts';
+import { checkerOptions, givenOptions, sameSettings } from './options.ts';
+import { CheckProgress } from './progress.ts';
+import { buildReport, checkerGiven, refuse } from './report.ts';
 
 const reporterNames = ['default', 'json'];
 const formatNames = ['auto', ...formats.keys()];
@@ -123,7 +123,7 @@ async function checkCommand(given: ParsedArgs, session: Session): Promise<ExitCo
   }
   const page = given.text('html');
   if (page !== undefined) {
-    const { historyPage } = await import('../runner/page.ts');
+    const { historyPage } = await import('../../runner/page.ts');
     await writeInto(page, historyPage(report), 'the page');
   }
   return codeOfVerdict(report.verdict);

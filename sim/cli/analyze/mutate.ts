@@ -1,16 +1,16 @@
 /** `skerry analyze mutate`: finds out which bugs the scenarios of a protocol would miss. */
-import { mutationText } from '../../reports/index.ts';
-import { version } from '../installation.ts';
-import type { Loaded } from '../runner/load.ts';
-import { type MutationProgress, mutateModule } from '../runner/mutation/mutate.ts';
-import { seedsOf } from '../search/seeds.ts';
-import { jobCount, milliseconds, seedChoice, shellWord } from './arguments.ts';
-import type { Command, ParsedArgs, Session } from './command.ts';
-import { codeOfVerdict, type ExitCode, exitCodes } from './exit.ts';
-import { jobsOption, jsonOption } from './options.ts';
-import { Progress } from './progress.ts';
-import { loadScenarios, setOption } from './targets.ts';
-import { UsageError } from './usage-error.ts';
+import { mutationText } from '../../../reports/index.ts';
+import { version } from '../../installation.ts';
+import type { Loaded } from '../../runner/load.ts';
+import { type MutationProgress, mutateModule } from '../../runner/mutation/mutate.ts';
+import { seedsOf } from '../../search/seeds.ts';
+import { jobCount, milliseconds, seedChoice, shellWord } from '../arguments.ts';
+import type { Command, ParsedArgs, Session } from '../command.ts';
+import { codeOfVerdict, type ExitCode, exitCodes } from '../exit.ts';
+import { jobsOption, jsonOption } from '../options.ts';
+import { Progress } from '../progress.ts';
+import { loadScenarios, setOption } from '../targets.ts';
+import { UsageError } from '../usage-error.ts';
 
 /** Many bugs show only after a crash at the right moment. The budget limits what that costs. */
 const mutationSeeds = '100';

@@ -1,12 +1,12 @@
 /** `skerry cluster state`: prints what running servers expose. */
-import { listed } from '../index.ts';
-import { stateOf } from '../real/state.ts';
-import { milliseconds } from './arguments.ts';
-import { parseAddresses } from './cluster.ts';
-import type { Command, ParsedArgs, Session } from './command.ts';
-import { type ExitCode, exitCodes } from './exit.ts';
+import { listed } from '../../index.ts';
+import { stateOf } from '../../real/state.ts';
+import { milliseconds } from '../arguments.ts';
+import type { Command, ParsedArgs, Session } from '../command.ts';
+import { type ExitCode, exitCodes } from '../exit.ts';
+import { UsageError } from '../usage-error.ts';
 import { loadSecurity, securityOptions } from './security.ts';
-import { UsageError } from './usage-error.ts';
+import { parseAddresses } from './servers.ts';
 
 const waitMsDefault = 2000;
 

@@ -7,8 +7,8 @@ import {
   driveText,
   duration,
   grouped,
-} from '../../reports/index.ts';
-import { catalogue } from '../../scenarios/catalogue.ts';
+} from '../../../reports/index.ts';
+import { catalogue } from '../../../scenarios/catalogue.ts';
 import {
   type Checker,
   checkers,
@@ -17,22 +17,22 @@ import {
   listed,
   type OptionValues,
   type Workload,
-} from '../index.ts';
-import { version } from '../installation.ts';
-import { type Abouts, type Driven, drive as start } from '../real/drive.ts';
-import { LineFile } from '../real/line-file.ts';
-import type { LoadFigures } from '../real/load.ts';
-import type { Chosen } from '../real/protocol.ts';
-import { judgeFile } from '../runner/histories/judging.ts';
-import { milliseconds, quoted, sentence, shellWord } from './arguments.ts';
-import { buildReport, checkerNamed, refuse } from './check-report.ts';
-import { parseOptionValues, parseServers, protocolNamed } from './cluster.ts';
-import type { Command, ParsedArgs, Session } from './command.ts';
-import { codeOfVerdict, type ExitCode, exitCodes, worst } from './exit.ts';
-import { jsonOption, serversOption } from './options.ts';
+} from '../../index.ts';
+import { version } from '../../installation.ts';
+import { type Abouts, type Driven, drive as start } from '../../real/drive.ts';
+import { LineFile } from '../../real/line-file.ts';
+import type { LoadFigures } from '../../real/load.ts';
+import type { Chosen } from '../../real/protocol.ts';
+import { judgeFile } from '../../runner/histories/judging.ts';
+import { milliseconds, quoted, sentence, shellWord } from '../arguments.ts';
+import { buildReport, checkerNamed, refuse } from '../check/report.ts';
+import type { Command, ParsedArgs, Session } from '../command.ts';
+import { codeOfVerdict, type ExitCode, exitCodes, worst } from '../exit.ts';
+import { jsonOption, serversOption } from '../options.ts';
+import type { Terminal } from '../terminal.ts';
+import { fileTrouble, UsageError } from '../usage-error.ts';
 import { loadSecurity, securityOptions } from './security.ts';
-import type { Terminal } from './terminal.ts';
-import { fileTrouble, UsageError } from './usage-error.ts';
+import { parseOptionValues, parseServers, protocolNamed } from './servers.ts';
 
 const usage = 'skerry cluster drive raft --servers n1=127.0.0.1:7001,n2=127.0.0.1:7002,n3=127.0.0.1:7003';
 const historyDefault = '.skerry/history.jsonl';

@@ -1,6 +1,6 @@
 /** Parses the addresses, names and options of real servers. */
 
-import { catalogue } from '../../scenarios/catalogue.ts';
+import { catalogue } from '../../../scenarios/catalogue.ts';
 import {
   type NamedRole,
   type OptionTable,
@@ -8,11 +8,11 @@ import {
   type Protocol,
   roleOf,
   type Workload,
-} from '../index.ts';
-import { ModuleError } from '../loader/module-error.ts';
-import { type Chosen, chooseProtocol, optionValues } from '../real/protocol.ts';
-import { quoted, sentence } from './arguments.ts';
-import { badScenarios, UsageError } from './usage-error.ts';
+} from '../../index.ts';
+import { ModuleError } from '../../loader/module-error.ts';
+import { type Chosen, chooseProtocol, optionValues } from '../../real/protocol.ts';
+import { quoted, sentence } from '../arguments.ts';
+import { badScenarios, UsageError } from '../usage-error.ts';
 
 export interface Address {
   readonly host: string;

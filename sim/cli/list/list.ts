@@ -1,10 +1,10 @@
 /** `skerry list`: everything that is built in, from an overview down to the page of one entry. */
-import { listed } from '../index.ts';
-import { near, quoted } from './arguments.ts';
-import type { Command, ParsedArgs, Session } from './command.ts';
-import { type ExitCode, exitCodes } from './exit.ts';
-import { allEntries, type Entry, type Kind, type Layout, paragraph, section } from './list-entries.ts';
-import { UsageError } from './usage-error.ts';
+import { listed } from '../../index.ts';
+import { near, quoted } from '../arguments.ts';
+import type { Command, ParsedArgs, Session } from '../command.ts';
+import { type ExitCode, exitCodes } from '../exit.ts';
+import { UsageError } from '../usage-error.ts';
+import { allEntries, type Entry, type Kind, type Layout, paragraph, section } from './entries.ts';
 
 const kinds: Readonly<Record<Kind, string>> = {
   protocols: 'what each guarantees, and its options',

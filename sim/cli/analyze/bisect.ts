@@ -4,15 +4,15 @@ import { cpSync, existsSync, mkdtempSync, realpathSync, rmSync, symlinkSync } fr
 import { tmpdir } from 'node:os';
 import { dirname, join, relative, resolve } from 'node:path';
 import { promisify } from 'node:util';
-import { type Programs, programsOf } from '../index.ts';
-import { readDraft } from '../runner/drafts.ts';
-import { readFailure } from '../runner/failure-file.ts';
-import { isModulePath } from '../scenario/catalogue.ts';
-import { quoted } from './arguments.ts';
-import type { Command, ParsedArgs, Session } from './command.ts';
-import { type ExitCode, exitCodes } from './exit.ts';
-import { asUsageError } from './failure.ts';
-import { fileTrouble, UsageError } from './usage-error.ts';
+import { type Programs, programsOf } from '../../index.ts';
+import { readDraft } from '../../runner/drafts.ts';
+import { readFailure } from '../../runner/failure-file.ts';
+import { isModulePath } from '../../scenario/catalogue.ts';
+import { quoted } from '../arguments.ts';
+import type { Command, ParsedArgs, Session } from '../command.ts';
+import { type ExitCode, exitCodes } from '../exit.ts';
+import { asUsageError } from '../failure.ts';
+import { fileTrouble, UsageError } from '../usage-error.ts';
 
 const seedsDefault = '20';
 

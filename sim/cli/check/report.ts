@@ -1,13 +1,13 @@
 /** Turns the result of `skerry check` into a report or an error. */
-import { type CheckReport, findingLines } from '../../reports/check.ts';
-import { type Checker, checkers } from '../check/checkers.ts';
-import { version } from '../installation.ts';
-import { ModuleError } from '../loader/module-error.ts';
-import { checkerFrom, isModelFile } from '../runner/histories/checkers.ts';
-import type { Judged } from '../runner/histories/judged.ts';
-import { formatProblem } from '../scenario/problem.ts';
-import { near, quoted } from './arguments.ts';
-import { UsageError } from './usage-error.ts';
+import { type CheckReport, findingLines } from '../../../reports/check.ts';
+import { type Checker, checkers } from '../../check/checkers.ts';
+import { version } from '../../installation.ts';
+import { ModuleError } from '../../loader/module-error.ts';
+import { checkerFrom, isModelFile } from '../../runner/histories/checkers.ts';
+import type { Judged } from '../../runner/histories/judged.ts';
+import { formatProblem } from '../../scenario/problem.ts';
+import { near, quoted } from '../arguments.ts';
+import { UsageError } from '../usage-error.ts';
 
 /**
  * A checker by name, or one for the model in a module.

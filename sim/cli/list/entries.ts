@@ -1,7 +1,7 @@
 /** The entries of `skerry list`, each with its page. */
 import { readFile } from 'node:fs/promises';
-import { checkerOptionText, type Style, wrapped } from '../../reports/index.ts';
-import { catalogue, families } from '../../scenarios/catalogue.ts';
+import { checkerOptionText, type Style, wrapped } from '../../../reports/index.ts';
+import { catalogue, families } from '../../../scenarios/catalogue.ts';
 import {
   type Check,
   type Checker,
@@ -13,11 +13,11 @@ import {
   type Protocol,
   targetsAbout,
   type Workload,
-} from '../index.ts';
-import { loadScenario } from '../runner/load.ts';
-import { type BuiltInScenario, builtInScenarios } from '../runner/scenario-files.ts';
-import { dashed } from './check-options.ts';
-import { allReporters } from './output.ts';
+} from '../../index.ts';
+import { loadScenario } from '../../runner/load.ts';
+import { type BuiltInScenario, builtInScenarios } from '../../runner/scenario-files.ts';
+import { dashed } from '../check/options.ts';
+import { allReporters } from '../output.ts';
 
 export type Kind =
   | 'protocols'

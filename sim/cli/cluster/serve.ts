@@ -1,12 +1,18 @@
 /** `skerry cluster serve`: runs one server of a protocol as a real process. */
 
-import type { AnyProgram } from '../../protocols/host.ts';
-import { catalogue } from '../../scenarios/catalogue.ts';
-import { whereOf } from '../guards/nondeterminism.ts';
-import { isModulePath, type NamedRole, type OptionValues } from '../index.ts';
-import { FolderInUse } from '../real/folder-lock.ts';
-import { FolderTaken } from '../real/folder-owner.ts';
-import { isFatal, ListenError, type Served, serve as start } from '../real/serve.ts';
+import type { AnyProgram } from '../../../protocols/host.ts';
+import { catalogue } from '../../../scenarios/catalogue.ts';
+import { whereOf } from '../../guards/nondeterminism.ts';
+import { isModulePath, type NamedRole, type OptionValues } from '../../index.ts';
+import { FolderInUse } from '../../real/folder-lock.ts';
+import { FolderTaken } from '../../real/folder-owner.ts';
+import { isFatal, ListenError, type Served, serve as start } from '../../real/serve.ts';
+import type { Command, ParsedArgs, Session } from '../command.ts';
+import { type ExitCode, exitCodes } from '../exit.ts';
+import { jsonOption, protocolOption, serversOption } from '../options.ts';
+import { fileTrouble, UsageError } from '../usage-error.ts';
+import { loadSecurity, securityOptions } from './security.ts';
+import { jsonLog, readableLog, type ServerLog } from './server-log.ts';
 import {
   type Address,
   addressText,
@@ -15,13 +21,7 @@ import {
   parseServers,
   protocolNamed,
   roleFor,
-} from './cluster.ts';
-import type { Command, ParsedArgs, Session } from './command.ts';
-import { type ExitCode, exitCodes } from './exit.ts';
-import { jsonOption, protocolOption, serversOption } from './options.ts';
-import { loadSecurity, securityOptions } from './security.ts';
-import { jsonLog, readableLog, type ServerLog } from './server-log.ts';
-import { fileTrouble, UsageError } from './usage-error.ts';
+} from './servers.ts';
 
 const usage = 'skerry cluster serve raft --id n1 --listen 127.0.0.1:7001 --data data/n1';
 

@@ -1,12 +1,12 @@
 /** `skerry init`: writes a starter scenario and test, for a new protocol or an existing service. */
 import { mkdir, readFile, stat, writeFile } from 'node:fs/promises';
 import { basename, dirname, extname, join, relative } from 'node:path';
-import { quoted } from './arguments.ts';
-import type { Command, ParsedArgs, Session } from './command.ts';
-import { type ExitCode, exitCodes } from './exit.ts';
+import { quoted } from '../arguments.ts';
+import type { Command, ParsedArgs, Session } from '../command.ts';
+import { type ExitCode, exitCodes } from '../exit.ts';
+import { fileTrouble, UsageError } from '../usage-error.ts';
 import { portIn, serviceScenario, serviceTest } from './service-starter.ts';
 import { starterProtocol, starterScenario, starterTest } from './starter.ts';
-import { fileTrouble, UsageError } from './usage-error.ts';
 
 const nameDefault = 'my-protocol';
 
