@@ -10,7 +10,7 @@ test('GitHub annotations point to the code that threw or asserted, or to the sce
   const cases = {
     asserts: ["always(false, 'never')", {}],
     expects: ['null', { expect: 'failed' }],
-    lies: ['7', { checks: '\n  - progress # not linearizable\n  - linearizable' }],
+    lies: ['7', { checks: '\n  - assertions # not linearizable\n  - linearizable' }],
     throws: ['null.field', {}],
   } as const;
   for (const [name, [answer, change]] of Object.entries(cases)) {
