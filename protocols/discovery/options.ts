@@ -54,7 +54,7 @@ export const gossipDiscoveryOptions = {
     min: 1,
     about: 'Length of a round, in which each server asks others once for what they know.',
   },
-  fanout: { type: 'integer', default: 2, min: 1, about: 'How many random nodes a node asks per round.' },
+  fanout: { type: 'integer', default: 2, min: 1, about: 'How many random servers a server asks per round.' },
 } as const satisfies OptionTable;
 
 export const coordinationDiscoveryOptions = {

@@ -25,7 +25,7 @@
  *   });
  * }
  *
- * simulate('tasks of one host take turns', { protocol: localLock }, (world) =>
+ * simulate('tasks of one machine take turns', { protocol: localLock }, (world) =>
  *   world.use(sectionClients, (tasks) => Promise.all([tasks.enter(['a'], 5), tasks.enter(['a', 'b'], 5)])),
  * );
  *

@@ -91,7 +91,7 @@ export const redlockOptions = {
   persistence: {
     ...persistence,
     default: 'none',
-    about: `${persistence.about} Except with \`always\`, a node grants no locks for ttlMax after a restart.`,
+    about: `${persistence.about} Except with \`always\`, a server grants no locks for ttlMax after a restart.`,
   },
 } as const satisfies OptionTable;
 

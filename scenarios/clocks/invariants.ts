@@ -226,7 +226,7 @@ const hybridSound: Check = withOptions(
 
 const resumed = sometimes(
   'clock-resumed',
-  'A host uses its clock after a restart.',
+  'A machine uses its clock after a restart.',
   exposing<ClockView>('count'),
   ({ incarnation, state }) => incarnation > 1 && state.count > 0,
 );

@@ -28,7 +28,7 @@ const rankOf = ({ version, writer }: GossipEntry): string =>
 
 const deleted = deletedStaysDeleted(
   'deleted-stays-deleted',
-  'An entry that a host has seen deleted does not reappear there unless it is written again.',
+  'An entry that a server has seen deleted does not reappear there unless it is written again.',
   select(gossiper, function* ({ entries }): Iterable<Entry> {
     for (const entry of entries.values()) {
       const isDeleted = entry.value === null;
@@ -41,7 +41,7 @@ const deleted = deletedStaysDeleted(
 /** What others may have read here is durable. */
 const kept = tableNeverGoesBack(
   'entries-never-go-back',
-  'No host replaces an entry by an older version, not even in a restart.',
+  'No server replaces an entry by an older version, not even in a restart.',
   {
     noun: 'version',
     of: 'keys',
@@ -56,7 +56,7 @@ const kept = tableNeverGoesBack(
 /** The clock condition (Lamport 1978). A write with too low a version is acknowledged and then ignored, until another one hides that. */
 const clockAhead = always(
   'clock-ahead',
-  'The next write of a host gets a higher version than everything that the host has seen.',
+  'The next write of a server gets a higher version than everything that the server has seen.',
   exposing<GossipView>('version', 'entries', 'seen'),
   () =>
     ({ host, state, atUs }) => {
@@ -74,7 +74,7 @@ const clockAhead = always(
 /** Entries are exposed only once they are durable, which `entries-never-go-back` checks. */
 const writesStored = always(
   'writes-stored',
-  'When a host acknowledges a write, it has that entry or a newer one.',
+  'When a server acknowledges a write, it has that entry or a newer one.',
   where(gossiper, ({ acknowledged }) => Boolean(acknowledged)),
   () => {
     const last = new Map<string, GossipEntry>();

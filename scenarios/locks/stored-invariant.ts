@@ -11,7 +11,7 @@ const formatPosition = ({ epoch, offset }: Position): string => `change ${offset
 /** Clients only notice a missing copy if the primary fails before its next change, and while the lock is still held. */
 export const changesStored = always(
   'changes-stored',
-  'A majority of the nodes has the epoch of a primary on disk, and each change that it reports. No node loses a change that it had stored.',
+  'A majority of the servers has the epoch of a primary on disk, and each change that it reports. No server loses a change that it had stored.',
   server,
   () => {
     const storedBy = new Map<string, ReplicatedView['stored']>();

@@ -120,7 +120,7 @@ const valuesKept = always(
 /** Replicas may converge without it, by read repair and anti-entropy, but only later. */
 const hintsDelivered = always(
   'hints-delivered',
-  'A node that keeps a write for another one drops it only when that one has stored it, or a newer one. It survives restarts.',
+  'A server that keeps a write for another one drops it only when that one has stored it, or a newer one. It survives restarts.',
   serverWith('times', 'owed'),
   () => {
     /** The latest time that each node has stored, by node and key. */
@@ -252,7 +252,7 @@ const did = (name: string, about: string, statistic: keyof LeaderlessView['stati
 const happened: readonly CoveragePoint[] = [
   did('read-written-back', 'A read writes back the version that it returns.', 'writeBacks'),
   did('read-repaired', 'A read repairs an outdated replica.', 'readRepairs'),
-  did('hint-handed-over', 'A node receives writes that another one kept for it.', 'handoffs'),
+  did('hint-handed-over', 'A server receives writes that another one kept for it.', 'handoffs'),
   did('replicas-exchanged', 'A comparison of replicas finds a missing write.', 'exchanged'),
   did('siblings-read', 'A read returns siblings.', 'siblingReads'),
   sometimes(

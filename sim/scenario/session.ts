@@ -21,12 +21,10 @@ export interface Reply {
  * one operation at a time.
  *
  * @example
- * ```ts
  * import type { Session } from 'skerry';
  *
  * const read = (session: Session, get: (key: string) => Promise<unknown>) =>
  *   session.operate({ f: 'get', key: 'x' }, async () => ({ value: await get('x') }));
- * ```
  */
 export interface Session {
   /**

@@ -60,12 +60,10 @@ export function seedsToFailure(scenario: Subject & Pick<Scenario, 'expect'>): st
  * The search strategies that sweeps of these scenarios take turns with. A seed that ends with `suffix` runs with that strategy.
  *
  * @example
- * ```ts
  * import { listStrategies, loadScenario } from 'skerry';
  *
  * const loading = await loadScenario('scenario.yaml');
  * if (loading.ok) console.log(listStrategies([loading.loaded.scenario]).map(({ suffix }) => `17${suffix}`));
- * ```
  */
 export const listStrategies = (
   scenarios: readonly SearchSubject[],

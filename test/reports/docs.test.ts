@@ -22,7 +22,7 @@ import { commandsOf, fencesOf, fits, shape, writeFences } from './fences.ts';
 const root = fileURLToPath(new URL('../..', import.meta.url));
 const update = process.env.UPDATE_DOCS === '1';
 /** Generated pages. */
-const generated = /^docs\/(api\/|scenarios|zoo|shrinking)/;
+const generated = /^docs\/(api\/|scenarios|zoo)/;
 const pages = [
   'README.md',
   ...readdirSync(join(root, 'docs'), { recursive: true, encoding: 'utf8' })
