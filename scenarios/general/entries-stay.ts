@@ -41,12 +41,15 @@ export function entriesStay(name: string, about: string, areCommitsFinal = true)
         const term = leadership.term(view);
         const lost = lostFrom(log, committed.get(host), incarnation) ?? lostFrom(log, stored.get(host), term);
         if (areCommitsFinal) keep(committed, host, incarnation, view.commitIndex, log);
-        const others = acknowledged(view);
-        if (others !== null) {
-          keep(stored, host, term, savedTo, log);
-          for (const [id, index] of others) keep(stored, id, term, index, log);
-        }
-        if (lost === undefined) return undefined;
+        // What a leader believes that it and the others have stored.
+if ('term' in view && view.followers !== null) {
+keep(stored, host, term, savedTo, log);
+for (const { id, matchIndex } of view.followers.values()) keep(stored, id, term, matchIndex, log);
+} else if (!('term' in view) && view.stored !== null) {
+keep(stored, host, term, savedTo, log);
+for (const [id, { storedTo }] of view.stored) keep(stored, id, term, storedTo, log);
+}
+if (lost === undefined) return undefined;
         const noun = wordsOf(leadership, view).term;
         const shows = { storedTo: lost.index, lastIndex: log.lastIndex };
         return {
@@ -57,13 +60,6 @@ export function entriesStay(name: string, about: string, areCommitsFinal = true)
     },
     ({ log }) => log.lastIndex > 0,
   );
-}
-
-/** What a leader believes that other servers have stored: their names and last indices. Null for other servers. */
-function acknowledged(view: LogServer): (readonly [server: string, index: number])[] | null {
-  if ('term' in view)
-    return view.followers && [...view.followers].map(([id, { matchIndex }]) => [id, matchIndex]);
-  return view.stored && [...view.stored].map(([id, { storedTo }]) => [id, storedTo]);
 }
 
 function lostFrom(log: ReplicaView['log'], kept: Kept | undefined, during: number): Kept | undefined {

@@ -166,7 +166,7 @@ export const followersCatchUp: Check = withOptions(
         /** Of the leader of the latest term: the prefix hash at each committed index, and when it had committed how much. */
         let term = 0;
         let leader = '';
-        let members: readonly string[] | undefined;
+        let members: Configuration | undefined;
         let hashes: number[] = [];
         let steps: { readonly atUs: number; readonly index: number }[] = [];
 
@@ -183,9 +183,8 @@ export const followersCatchUp: Check = withOptions(
             const itsTerm = leadership.term(view);
             if (!leadership.leads(view) || itsTerm < term) return;
             if (itsTerm > term) [term, leader, hashes, steps] = [itsTerm, host, [], []];
-            const { voters, learners = [] } = member(state)?.configuration ?? {};
-            members = voters && [...voters, ...learners];
-            if (index < hashes.length) return;
+            members = view.configuration;
+if (index < hashes.length) return;
             // Compacted entries have no hashes of their own.
             const shown = Math.max(hashes.length, log.firstIndex - 1);
             for (let at = shown; at <= index; at++) hashes[at] = log.prefixHashAt(at);
@@ -198,7 +197,7 @@ export const followersCatchUp: Check = withOptions(
             // A new leader has not had time to send what it has committed.
             if (due === undefined) return passed;
             for (const [host, { index, hash }] of lastOf) {
-              if (healed?.has(host) === false || members?.includes(host) === false) continue;
+              if (healed?.has(host) === false || (members && statusIn(members, host) === 'none')) continue;
               const isBehind = index < due.index;
               if (!isBehind && (hashes[index] === undefined || hashes[index] === hash)) continue;
               const message = isBehind

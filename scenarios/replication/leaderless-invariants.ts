@@ -25,10 +25,7 @@ type StoredVersions = Pick<LeaderlessView | MultiPrimaryView, 'versions' | 'dele
 
 const replica = exposing<StoredVersions>('versions');
 
-/** Selects the servers of a leaderless store that expose these fields. */
-const serverWith = (...fields: (keyof LeaderlessView)[]) => exposing<LeaderlessView>('versions', ...fields);
-
-const server = serverWith('times');
+const server = exposing<LeaderlessView>('times');
 
 /** Some replicas may already have dropped a tombstone; otherwise all that are up store the same. */
 const replicasAgree: FinalInvariant = atTheEnd(
@@ -95,7 +92,7 @@ const storedNeverGoesBack = tableNeverGoesBack(
 const valuesKept = always(
   'values-kept',
   'A replica drops a key only after it has been deleted.',
-  serverWith('replicaSince'),
+  exposing<LeaderlessView>('replicaSince'),
   () => {
     /** By node: its keys that are not deleted, and since when it has been their replica. */
     const keptBy = perHost(() => new Map<string, number | undefined>());
@@ -120,22 +117,24 @@ const valuesKept = always(
 /** Replicas may converge without it, by read repair and anti-entropy, but only later. */
 const hintsDelivered = always(
   'hints-delivered',
-  'A server that keeps a write for another one drops it only when that one has stored it, or a newer one. It survives restarts.',
-  serverWith('times', 'owed'),
+  'A node that keeps a write for another one drops it only when that one has stored it, or a newer one. It survives restarts.',
+  exposing<LeaderlessView>('times', 'owed'),
   () => {
     /** The latest time that each node has stored, by node and key. */
-    const stored = new Map<string, number>();
+    const storedBy = perHost(() => new Map<string, number>());
     const last = new Map<string, ReadonlyMap<string, number>>();
     return ({ host, state, atUs }) => {
       const { times, owed } = state;
-      for (const [key, time] of times) raise(stored, `${host} ${key}`, time);
+      const own = storedBy(host);
+for (const [key, time] of times) raise(own, key, time);
       const before = last.get(host);
       if (before === owed) return undefined;
       last.set(host, owed);
       for (const [name, time] of before ?? []) {
-        // After a delivery, the node may keep an older write whose coordinator noticed only now that it was lost.
-        if (Math.max(owed.get(name) ?? -1, stored.get(name) ?? -1) >= time) continue;
-        const [target = '', key = ''] = name.split(' ');
+        const at = name.indexOf(' ');
+const [target, key] = [name.slice(0, at), name.slice(at + 1)];
+// After a delivery, the node may keep an older write whose coordinator noticed only now that it was lost.
+        if (Math.max(owed.get(name) ?? -1, storedBy(target).get(key) ?? -1) >= time) continue;
         const message = `${host} dropped a write of "${key}" that it kept for ${target}, which has not stored it`;
         const states = [{ host, sinceUs: atUs, shows: { key, time } }];
         return { message, ...shownByStates(states, { key }) };
@@ -181,7 +180,7 @@ const majoritiesStore = always(
 const takeoverComplete = always(
   'takeover-complete',
   'With the level quorum, a new replica says that it is ready only when it has every version that was reported before the change began, or a newer one.',
-  serverWith('replicaSince'),
+  exposing<LeaderlessView>('replicaSince'),
   () => {
     /** By key: the latest time that has been reported, and that of the latest tombstone. */
     const [latest, deletions] = [new Map<string, number>(), new Map<string, number>()];
@@ -212,7 +211,7 @@ const takeoverComplete = always(
 const answersCurrent = always(
   'answers-current',
   'A coordinator counts no answer of a replica that already knew later members when it was asked.',
-  serverWith('rounds'),
+  exposing<LeaderlessView>('rounds'),
   () => {
     /** By incarnation of a coordinator. */
     const begun = new Map<string, number>();
@@ -247,12 +246,12 @@ function raise(times: Map<string, number>, key: string, time: number): void {
 }
 
 const did = (name: string, about: string, statistic: keyof LeaderlessView['statistics']): CoveragePoint =>
-  sometimes(name, about, serverWith('statistics'), ({ state }) => state.statistics[statistic] > 0);
+  sometimes(name, about, server, ({ state }) => state.statistics[statistic] > 0);
 
 const happened: readonly CoveragePoint[] = [
   did('read-written-back', 'A read writes back the version that it returns.', 'writeBacks'),
   did('read-repaired', 'A read repairs an outdated replica.', 'readRepairs'),
-  did('hint-handed-over', 'A server receives writes that another one kept for it.', 'handoffs'),
+  did('hint-handed-over', 'A node receives writes that another one kept for it.', 'handoffs'),
   did('replicas-exchanged', 'A comparison of replicas finds a missing write.', 'exchanged'),
   did('siblings-read', 'A read returns siblings.', 'siblingReads'),
   sometimes(

@@ -121,7 +121,7 @@ export function always(
     const state = selector(exposed);
     return state !== undefined && isJudged(state);
   };
-  return alwaysOver(name, about, reads, () => selecting(selector, start()));
+  return watching(name, about, reads, start, selector);
 }
 
 /**
@@ -135,6 +135,10 @@ export function alwaysOver(
   reads: Invariant['reads'],
   start: Start<unknown>,
 ): Invariant {
+  return watching(name, about, reads, start);
+}
+
+function watching(name: string, about: string, reads: Invariant['reads'], start: Start<unknown>, selector?: Selector<unknown>): Invariant {
   return {
     name,
     about,
@@ -142,9 +146,11 @@ export function alwaysOver(
     ...(reads && { reads }),
     start() {
       const watch = start();
+      const selection = new Selection(selector);
       return {
         observe(observation) {
-          const found = watch(observation);
+          const selected = selection.of(observation);
+          const found = selected && watch(selected);
           return found === undefined ? undefined : { check: name, atUs: observation.atUs, ...found };
         },
       };
@@ -182,7 +188,14 @@ export function sometimes(
   about: string,
   ...rest: [Condition<unknown>] | [Selector<unknown>, Condition<unknown>]
 ): CoveragePoint {
-  return sometimesOver(name, about, () => (rest.length === 1 ? rest[0] : selecting(...rest)));
+  const [selector, isTrue] = rest.length === 1 ? [undefined, ...rest] : rest;
+return sometimesOver(name, about, () => {
+const selection = new Selection(selector);
+return (observation) => {
+const selected = selection.of(observation);
+return selected && isTrue(selected);
+};
+});
 }
 
 /** A coverage point that depends on earlier observations: `start` is called once per run. */
@@ -268,40 +281,47 @@ export function atTheEnd(
     kind: 'finally',
     start() {
       const watcher = start();
-      const observeAny = watcher.observe.bind(watcher);
-      const observe = selector === undefined ? observeAny : selecting(selector, observeAny);
-      let endUs = 0;
+      const selection = new Selection(selector);
+let endUs = 0;
       return {
         observe(observation) {
           endUs = observation.atUs;
-          observe(observation);
-        },
-        judge: (healed) => watcher.judge(endUs, healed),
+          const selected = selection.of(observation);
+if (selected !== undefined) watcher.observe(selected);
+},
+judge: (healed) => watcher.judge(endUs, healed),
         figures: () => watcher.figures?.(endUs) ?? {},
       };
     },
   };
 }
 
-/** Passes on the observations that a selector selects, with the selected state. Allocates nothing after the first one. */
-function selecting<State, Result>(
-  selector: Selector<State>,
-  watch: (observation: Observation<State>) => Result,
-): (observation: Observation) => Result | undefined {
-  let own: { -readonly [Field in keyof Observation]: Observation<State>[Field] } | undefined;
-  return (observation) => {
-    const state = observation.state === undefined ? undefined : selector(observation.state);
+/** Applies a selector to observations. It allocates nothing after the first one. */
+class Selection {
+  readonly #selector: Selector<unknown> | undefined;
+  #derived: { -readonly [Field in keyof Observation]: Observation[Field] } | undefined;
+
+  constructor(selector: Selector<unknown> | undefined) {
+    this.#selector = selector;
+  }
+
+  /** The observation with the selected state; undefined if it is not selected. */
+  of(observation: Observation): Observation | undefined {
+    if (this.#selector === undefined) return observation;
+    const state = observation.state === undefined ? undefined : this.#selector(observation.state);
     if (state === undefined) return undefined;
-    own ??= { ...observation, state };
-    own.seq = observation.seq;
-    own.atUs = observation.atUs;
-    own.host = observation.host;
-    own.incarnation = observation.incarnation;
-    own.up = observation.up;
-    own.stalled = observation.stalled;
-    own.state = state;
-    return watch(own);
-  };
+    if (state === observation.state) return observation;
+    this.#derived ??= { ...observation };
+    const derived = this.#derived;
+    derived.seq = observation.seq;
+    derived.atUs = observation.atUs;
+    derived.host = observation.host;
+    derived.incarnation = observation.incarnation;
+    derived.up = observation.up;
+    derived.stalled = observation.stalled;
+    derived.state = state;
+    return derived;
+  }
 }
 
 /** Whether there is at least one item. */
