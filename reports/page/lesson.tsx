@@ -34,11 +34,11 @@ export function CourseView({ course }: { readonly course: readonly Lesson[] }) {
 }
 
 /** Does not contain the answer. */
-export function QuestionView({ lesson: { question, situation } }: { readonly lesson: PageLesson }) {
+export function QuestionView({ lesson: { question, background } }: { readonly lesson: PageLesson }) {
   return (
     <>
       <h1>{question}</h1>
-      <p class="prose">{situation}</p>
+      <p class="prose">{background}</p>
       <p>What do you expect? Decide before you go on.</p>
       <p>
         <a class="next" href={writeRoute({ run: 1, view: 'counterexample' })}>

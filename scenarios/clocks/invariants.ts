@@ -1,4 +1,4 @@
-/** Invariants about the events of hosts with logical clocks. */
+/** Invariants about the events of machines with logical clocks. */
 
 import {
   type ClockEvent,
@@ -37,11 +37,11 @@ const hasEvents = ({ recent }: ClockView): boolean => recent.length > 0;
 
 interface Unread {
   readonly events: readonly ClockEvent<unknown>[];
-  /** Whether earlier events may have been missed: the host has restarted, or there were too many at once. */
+  /** Whether earlier events may have been missed: the machine has restarted, or there were too many at once. */
   readonly hasGap: boolean;
 }
 
-/** Returns each event of each host once. */
+/** Returns each event of each machine once. */
 class Reader {
   readonly #places = new Map<string, { life: number; count: number }>();
 
@@ -104,7 +104,7 @@ const windowEvents = 30;
 const newEvents = 20;
 
 /**
- * Compares all events of a stretch, for which causality is known completely. A new stretch starts when a host restarts,
+ * Compares all events of a stretch, for which causality is known completely. A new stretch starts when a machine restarts,
  * because its first timestamp covers everything that it may have known before, and when a message comes from an event
  * that was missed.
  */
@@ -177,7 +177,7 @@ const readingInWords = ({ physicalUs, logical }: HybridReading): string =>
   timestampText({ physicalUs: physicalUs + epochUs, logical });
 
 /**
- * Once the wall clock of a host has been more than `own` ahead, the bound no longer applies to that host: a hybrid
+ * Once the wall clock of a machine has been more than `own` ahead, the bound no longer applies to that machine: a hybrid
  * clock never goes back.
  */
 const hybridSound: Check = withOptions(
@@ -192,7 +192,7 @@ const hybridSound: Check = withOptions(
       type: 'duration',
       default: 100,
       min: 0,
-      about: 'A clock may be further ahead if the wall clock of its host was ever more than this ahead.',
+      about: 'A clock may be further ahead if the wall clock of its machine was ever more than this ahead.',
     },
   },
   ({ ahead, own }) =>

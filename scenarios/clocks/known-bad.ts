@@ -57,7 +57,7 @@ const vectorSharesComponent: Protocol = {
     received: (last, sent) => ({ [everybody]: (supremum(last, sent)[everybody] ?? 0) + 1 }),
   }),
   name: 'zoo/vector-shares-component',
-  about: 'Vector clocks whose hosts share one component, so that concurrent events appear to be ordered.',
+  about: 'Vector clocks whose machines share one component, so that concurrent events appear to be ordered.',
 };
 
 export const knownBad: readonly Protocol[] = [

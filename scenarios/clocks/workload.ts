@@ -1,11 +1,11 @@
-/** Clients that cause events at hosts with logical clocks. */
+/** Clients that cause events at machines with logical clocks. */
 import { type ClockClient, clockClients, timestampText } from '../../protocols/clocks/index.ts';
 import type { Host } from '../../protocols/host.ts';
 import type { Question, Workload, WorkloadContext } from '../../sim/index.ts';
 
 export const stamps: Workload<ClockClient> = {
   name: 'stamps',
-  about: 'events at hosts with logical clocks',
+  about: 'events at machines with logical clocks',
   needs: clockClients,
   options: {},
   operations: ['stamp'],

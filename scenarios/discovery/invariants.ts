@@ -18,7 +18,7 @@ import type { CallerView } from './workload.ts';
 const callerIn = withRole<CallerView>('caller');
 const instanceIn = withRole<InstanceView>('instance');
 
-/** Watches which hosts are down when a client calls them. */
+/** Watches which machines are down when a client calls them. */
 const deadNotCalled = withOptions(
   {
     within: {

@@ -12,7 +12,7 @@ export const knownBad: readonly Protocol[] = [
     ...gossipDiscoveryWith({ inheritedMs: (_, ttlMs) => ttlMs }),
     name: 'zoo/discovery-renews-by-gossip',
     about:
-      'Service discovery in which a registration gets a new lease whenever one node learns of it from another.',
+      'Service discovery in which a registration gets a new lease whenever one server learns of it from another.',
   },
   {
     ...gossipDiscoveryWith({ leaseStartMs: (_, arrivedMs) => arrivedMs }),

@@ -6,7 +6,7 @@ import type { Question, Reply, Workload, WorkloadContext } from '../../sim/index
 /** The state that a client exposes. */
 export interface CallerView {
   readonly role: 'caller';
-  /** The hosts that it would send a request to. */
+  /** The machines that it would send a request to. */
   readonly found: readonly string[];
   /** The number of its latest request, and where it was sent. */
   readonly latest: { readonly number: number; readonly to: string };

@@ -36,7 +36,7 @@ const options = {
     type: 'choice',
     default: 'wall',
     of: ['wall', 'interval'],
-    about: 'Measures leases by the wall clock of each host, or by intervals that contain the true time.',
+    about: 'Measures leases by the wall clock of each machine, or by intervals that contain the true time.',
   },
 } as const;
 
@@ -110,7 +110,7 @@ function refuse(error: unknown): never {
 export const leaseCache: Protocol = {
   name: 'zoo/lease-cache',
   about: 'Two caches that take turns by means of leases, and a store that accepts late writes.',
-  guarantee: 'Linearizable as long as all clocks run at the same rate and no host is slow or paused.',
+  guarantee: 'Linearizable as long as all clocks run at the same rate and no machine is slow or paused.',
   options,
   roles: {
     node: {

@@ -22,7 +22,7 @@ interface Rule {
   readonly forUs: number;
 }
 
-/** A number that is beyond its threshold on one host. */
+/** A number that is beyond its threshold on one machine. */
 interface Excess {
   readonly rule: Rule;
   readonly host: string;

@@ -75,7 +75,7 @@ const isAvailable: Check = {
       type: 'choice',
       default: 'together',
       of: ['together', 'each'],
-      about: 'Whether this is promised to all clients together, or to each of them.',
+      about: 'Whether this is guaranteed to all clients together, or to each of them.',
     },
   },
   judge: ({ history, faultTimeline }, { within, share, gap, during, clients }) =>

@@ -16,7 +16,7 @@ export const configurationsOverlap = always(
     let committed:
       | { index: number; term: number; voters: readonly string[]; host: string; sinceUs: number }
       | undefined;
-    /** By host, the last comparison without a violation, so that it is not repeated. */
+    /** By machine, the last comparison without a violation, so that it is not repeated. */
     const seen = new Map<string, { index: number; term: number; against: number }>();
     return ({ host, state: view, atUs }) => {
       const { configuration, commitIndex } = view;

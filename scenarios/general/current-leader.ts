@@ -10,13 +10,13 @@ const termLed = either(
 
 /**
  * Hides deposed leaders from an invariant: a leader may not know that another one has followed it, and its state is outdated.
- * Other hosts are shown unchanged.
+ * Other machines are shown unchanged.
  */
 export function ofCurrentLeader(invariant: Invariant): Invariant {
   return {
     ...invariant,
     start() {
-      const fold = invariant.start();
+      const watcher = invariant.start();
       let latest = { host: '', term: 0 };
       return {
         observe(observation) {
@@ -27,11 +27,11 @@ export function ofCurrentLeader(invariant: Invariant): Invariant {
             latest = { host, term };
             // The new leader is responsible for its locks and sessions.
             if (former !== '' && former !== host) {
-              const ended = fold.observe({ ...observation, host: former, up: false, state: undefined });
+              const ended = watcher.observe({ ...observation, host: former, up: false, state: undefined });
               if (ended !== undefined) return ended;
             }
           } else if (term >= 0 && host !== latest.host) return undefined;
-          return fold.observe(observation);
+          return watcher.observe(observation);
         },
       };
     },

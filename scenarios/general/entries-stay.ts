@@ -42,14 +42,14 @@ export function entriesStay(name: string, about: string, areCommitsFinal = true)
         const lost = lostFrom(log, committed.get(host), incarnation) ?? lostFrom(log, stored.get(host), term);
         if (areCommitsFinal) keep(committed, host, incarnation, view.commitIndex, log);
         // What a leader believes that it and the others have stored.
-if ('term' in view && view.followers !== null) {
-keep(stored, host, term, savedTo, log);
-for (const { id, matchIndex } of view.followers.values()) keep(stored, id, term, matchIndex, log);
-} else if (!('term' in view) && view.stored !== null) {
-keep(stored, host, term, savedTo, log);
-for (const [id, { storedTo }] of view.stored) keep(stored, id, term, storedTo, log);
-}
-if (lost === undefined) return undefined;
+        if ('term' in view && view.followers !== null) {
+          keep(stored, host, term, savedTo, log);
+          for (const { id, matchIndex } of view.followers.values()) keep(stored, id, term, matchIndex, log);
+        } else if (!('term' in view) && view.stored !== null) {
+          keep(stored, host, term, savedTo, log);
+          for (const [id, { storedTo }] of view.stored) keep(stored, id, term, storedTo, log);
+        }
+        if (lost === undefined) return undefined;
         const noun = wordsOf(leadership, view).term;
         const shows = { storedTo: lost.index, lastIndex: log.lastIndex };
         return {

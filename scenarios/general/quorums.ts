@@ -1,4 +1,4 @@
-/** Whether quorums overlap, for all protocols whose hosts expose them. */
+/** Whether quorums overlap, for all protocols whose machines expose them. */
 
 import type { QuorumSizes } from '../../protocols/quorum.ts';
 import type { LeaderlessView, PrimarySecondaryView } from '../../protocols/replication/index.ts';
@@ -15,7 +15,7 @@ import { configurationsOverlap } from './configurations.ts';
 
 const name = 'quorums-intersect';
 const about =
-  'Quorums share a server: R + W > N, W > N/2, and each quorum of a configuration with those of the one before. Hosts ' +
+  'Quorums share a server: R + W > N, W > N/2, and each quorum of a configuration with those of the one before. Machines ' +
   'expose quorums: { replicas, read, write }, or { number, groups } for a configuration.';
 
 const quorums = select(exposing<LeaderlessView | PrimarySecondaryView>('quorums'), (view) => view.quorums);
@@ -32,11 +32,11 @@ const quorumsIntersect: Invariant = {
   kind: 'always',
   reads: (state) => rules.some((rule) => rule.reads?.(state)),
   start() {
-    const folds = rules.map((rule) => rule.start());
+    const watchers = rules.map((rule) => rule.start());
     return {
       observe(observation) {
-        for (const fold of folds) {
-          const violation = fold.observe(observation);
+        for (const watcher of watchers) {
+          const violation = watcher.observe(observation);
           if (violation !== undefined) return violation;
         }
         return undefined;

@@ -107,7 +107,7 @@ const changesConfirmed: FinalInvariant = atTheEnd(
   () => {
     let unconfirmed: OperatorView['unconfirmed'] | undefined;
     let host = '';
-    /** Hosts that are down, or have not finished booting. */
+    /** Machines that are down, or have not finished booting. */
     const absent = new Set<string>();
     return {
       observe(observed) {
@@ -184,7 +184,7 @@ export const followersCatchUp: Check = withOptions(
             if (!leadership.leads(view) || itsTerm < term) return;
             if (itsTerm > term) [term, leader, hashes, steps] = [itsTerm, host, [], []];
             members = view.configuration;
-if (index < hashes.length) return;
+            if (index < hashes.length) return;
             // Compacted entries have no hashes of their own.
             const shown = Math.max(hashes.length, log.firstIndex - 1);
             for (let at = shown; at <= index; at++) hashes[at] = log.prefixHashAt(at);

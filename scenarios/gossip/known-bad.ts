@@ -9,7 +9,7 @@ const resurrects: Protocol = {
   }),
   name: 'zoo/gossip-resurrects',
   about:
-    'Gossip that drops tombstones after a fixed time, although a host may be down for longer (Demers et al. §2).',
+    'Gossip that drops tombstones after a fixed time, although a machine may be down for longer (Demers et al. §2).',
 };
 
 export const knownBad: readonly Protocol[] = [resurrects];

@@ -99,13 +99,13 @@ const lockPassedOn = sometimesOver(
   'Two holders of a lock write to the resource, one after the other.',
   () => {
     const lastOf = new Map<string, string>();
-    let came = false;
+    let hasHappened = false;
     return ({ state }) => {
       for (const { key, holder } of acceptedWrites(state) ?? []) {
-        came ||= lastOf.has(key) && lastOf.get(key) !== holder;
+        hasHappened ||= lastOf.has(key) && lastOf.get(key) !== holder;
         lastOf.set(key, holder);
       }
-      return came;
+      return hasHappened;
     };
   },
 );
@@ -117,21 +117,21 @@ const lockReleased = sometimesOver(
   () => {
     /** By owner. */
     const granted = new Map<string, { readonly by: string; readonly halfUs: number }>();
-    let came = false;
+    let hasHappened = false;
     return ({ host, incarnation, state, atUs }) => {
       const locked = lockTable(state)?.locked;
-      if (locked === undefined) return came;
+      if (locked === undefined) return hasHappened;
       // A crash may lose a lock that was not durable.
       const by = `${host} ${incarnation}`;
       for (const [owner, lease] of granted) {
         if (lease.by !== by || locked.some((one) => one.owner === owner)) continue;
-        came ||= atUs < lease.halfUs;
+        hasHappened ||= atUs < lease.halfUs;
         granted.delete(owner);
       }
       for (const { owner, ttlMs } of locked) {
         if (ttlMs !== null && !granted.has(owner)) granted.set(owner, { by, halfUs: atUs + 500 * ttlMs });
       }
-      return came;
+      return hasHappened;
     };
   },
 );
@@ -139,18 +139,18 @@ const lockReleased = sometimesOver(
 /** Without this, a run says nothing about shared locks. */
 const lockShared = sometimesOver('lock-shared', 'Two clients share a lock.', () => {
   const sharedBy = new Map<string, readonly string[]>();
-  let came = false;
+  let hasHappened = false;
   return ({ host, state }) => {
     const shared = heldLocks(state)?.filter(({ isShared }) => isShared) ?? [];
     sharedBy.delete(host);
     const others = [...sharedBy.values()].flat();
-    came ||= shared.some(({ key }) => others.includes(key));
+    hasHappened ||= shared.some(({ key }) => others.includes(key));
     if (shared.length > 0)
       sharedBy.set(
         host,
         shared.map(({ key }) => key),
       );
-    return came;
+    return hasHappened;
   };
 });
 
@@ -170,7 +170,7 @@ const pending = select(tableOf, ({ locked }): Pending[] =>
   })),
 );
 
-/** First come, first served, in the order in which the requests reach the node. Clients that stop asking leave the queue. */
+/** First come, first served, in the order in which the requests reach the server. Clients that stop asking leave the queue. */
 export const noOvertaking = always(
   'no-overtaking',
   'No client gets a lock before one that came earlier and is still waiting.',
@@ -197,7 +197,7 @@ export const noOvertaking = always(
   ({ locked }) => locked.length > 0,
 );
 
-/** Fencing depends on this. Only tokens that reached a client count, because a node may lose others in a crash and reissue them. */
+/** Fencing depends on this. Only tokens that reached a client count, because a server may lose others in a crash and reissue them. */
 export const tokensUnique = always(
   'tokens-unique',
   'No fencing token is issued twice.',
@@ -281,7 +281,7 @@ const lockFreed: Check = {
       default: 11_000,
       min: 1,
       about:
-        'The longest ttl plus the time to notice its end. Only time in which the node runs and keeps up with its work ' +
+        'The longest ttl plus the time to notice its end. Only time in which the server runs and keeps up with its work ' +
         'counts, and it starts again with each new leader.',
     },
   },

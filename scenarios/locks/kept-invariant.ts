@@ -23,7 +23,7 @@ interface Relied {
 }
 
 /**
- * Deterministic copies of a table differ only in how far they are. A deposed primary knows nothing of later locks. A single node has a
+ * Deterministic copies of a table differ only in how far they are. A deposed primary knows nothing of later locks. A single server has a
  * table that is always up to date.
  */
 const progressOf = either(
@@ -85,12 +85,9 @@ export const lockTaken = sometimesOver(
   'lock-taken',
   'The lock service removes a lock on which its holder still relies.',
   () => {
-    const fold = lockKept.start();
-    let came = false;
-    return (observation) => {
-      came ||= fold.observe(observation) !== undefined;
-      return came;
-    };
+    const watcher = lockKept.start();
+
+    return (observation) => watcher.observe(observation) !== undefined;
   },
 );
 

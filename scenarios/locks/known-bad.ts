@@ -21,15 +21,15 @@ const singleNode = (name: string, about: string, replaced: Partial<LockRules>): 
 export const knownBad: readonly Protocol[] = [
   singleNode(
     'zoo/lock-without-fencing',
-    'A lock on one node whose resource accepts writes with outdated fencing tokens (Kleppmann 2016).',
+    'A lock on one server whose resource accepts writes with outdated fencing tokens (Kleppmann 2016).',
     { admits: () => true },
   ),
-  singleNode('zoo/lock-released-by-others', 'A lock on one node that any client can release.', {
+  singleNode('zoo/lock-released-by-others', 'A lock on one server that any client can release.', {
     mayRelease: () => true,
   }),
   singleNode(
     'zoo/lock-in-two-steps',
-    'A lock on one node that is acquired with SETNX and gets its expiry later, with EXPIRE.',
+    'A lock on one server that is acquired with SETNX and gets its expiry later, with EXPIRE.',
     {
       acquire: async (node, { ttlMs, ...held }) => {
         const grant = await node.acquire({ ...held, ttlMs: null });
@@ -40,15 +40,19 @@ export const knownBad: readonly Protocol[] = [
   ),
   singleNode(
     'zoo/lock-counted-from-answer',
-    'A lock on one node whose clients count the lease from the reply instead of the request.',
+    'A lock on one server whose clients count the lease from the reply instead of the request.',
     { leaseStartMs: (_, answeredMs) => answeredMs },
   ),
-  singleNode('zoo/lock-serves-last-first', 'A fair lock on one node that serves the client that came last.', {
-    firstWaiter: (queue) => queue.at(-1),
-  }),
+  singleNode(
+    'zoo/lock-serves-last-first',
+    'A fair lock on one server that serves the client that came last.',
+    {
+      firstWaiter: (queue) => queue.at(-1),
+    },
+  ),
   singleNode(
     'zoo/lock-loss-unreported',
-    'A lock on one node whose holders are not informed when they lose it.',
+    'A lock on one server whose holders are not informed when they lose it.',
     {
       onLoss: () => {},
     },
@@ -97,17 +101,17 @@ export const knownBad: readonly Protocol[] = [
     ...redlockWith({ now: (clock) => clock.now() }),
     name: 'zoo/redlock-by-wall-clock',
     about:
-      'Redlock on nodes whose keys expire by the wall clock, which may jump, as in Redis (Kleppmann 2016).',
+      'Redlock on servers whose keys expire by the wall clock, which may jump, as in Redis (Kleppmann 2016).',
   },
   singleNode(
     'zoo/lock-forgets',
-    'A lock on one node that saves its locks once a second, and grants new ones immediately after a restart.',
+    'A lock on one server that saves its locks once a second, and grants new ones immediately after a restart.',
     { restartDelayMs: () => 0 },
   ),
   {
     ...redlockWith({ restartDelayMs: () => 0 }),
     name: 'zoo/redlock-forgets',
-    about: 'Redlock on nodes that store nothing on disk, and grant locks immediately after a restart.',
+    about: 'Redlock on servers that store nothing on disk, and grant locks immediately after a restart.',
   },
   {
     ...databaseLockWith({ cycleFrom: () => undefined }),

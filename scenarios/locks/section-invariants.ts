@@ -1,4 +1,4 @@
-/** Invariants about critical sections on one host. */
+/** Invariants about critical sections on one machine. */
 import type { SectionsView } from '../../protocols/locks/index.ts';
 import { always, type CoveragePoint, shownByStates, sometimes, withRole } from '../../sim/check/index.ts';
 import type { Check } from '../../sim/index.ts';

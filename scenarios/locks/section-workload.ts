@@ -1,4 +1,4 @@
-/** Clients that start critical sections on a host. */
+/** Clients that start critical sections on a machine. */
 import type { Host } from '../../protocols/host.ts';
 import { type SectionClient, sectionClients } from '../../protocols/locks/index.ts';
 import type { Question, Reply, Workload, WorkloadContext } from '../../sim/index.ts';

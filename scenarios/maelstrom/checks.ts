@@ -113,7 +113,7 @@ const transactionsIsolated: Check = {
       type: 'choice',
       of: isolationLevels,
       default: 'strict-serializable',
-      about: 'The isolation level that the program promises.',
+      about: 'The isolation level that the program guarantees.',
     },
   },
   fits: of('txn-list-append', 'txn-rw-register'),
@@ -136,7 +136,7 @@ const transactionsIsolated: Check = {
         message: error.message,
       });
     }
-    // Registers rarely show in which order they were written, and this level promises nothing else. Elle accepts that, too.
+    // Registers rarely show in which order they were written, and this level guarantees nothing else. Elle accepts that, too.
     const showsLittle = level === 'read-uncommitted' && verdict.inference.strength === 'partial';
     return verdict.verdict === 'inconclusive' && showsLittle ? passed : verdict;
   },

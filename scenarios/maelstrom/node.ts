@@ -8,7 +8,7 @@ import { isService, serviceHost, services } from './services.ts';
 import { neighborsOf, topologies } from './topology.ts';
 
 /**
- * Starts the program on a host, as a new process. Returns a function that writes a line to its standard input.
+ * Starts the program on a machine, as a new process. Returns a function that writes a line to its standard input.
  * @param onLine receives the lines of its standard output
  */
 export type StartNode = (host: Host<never>, onLine: (line: string) => void) => (line: string) => void;
@@ -26,7 +26,7 @@ const options = {
 export const maelstromProtocol = (start: StartNode): Protocol => ({
   name: 'maelstrom',
   about: 'A program for Maelstrom, which exchanges JSON messages on its standard input and output.',
-  guarantee: 'What the program promises.',
+  guarantee: 'What the program guarantees.',
   options,
   roles: {
     node: {

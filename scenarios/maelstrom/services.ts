@@ -1,6 +1,6 @@
 /**
  * The services that Maelstrom offers to nodes (its doc/services.md): `lin-kv`, `seq-kv`, `lww-kv` and `lin-tso`. They run on
- * one host, and keep their data when it crashes.
+ * one machine, and keep their data when it crashes.
  */
 import { DurableValue, writeJson } from '../../protocols/durable-value.ts';
 import type { Host } from '../../protocols/host.ts';
@@ -37,7 +37,7 @@ export async function services(host: Host<MaelstromWire>): Promise<void> {
   /** The newest version that each client of a store has seen. */
   const seen = new Map<string, number>();
 
-  /** `lin-kv` is linearizable, `seq-kv` sequentially consistent; `lww-kv` only promises that all see the last write finally. */
+  /** `lin-kv` is linearizable, `seq-kv` sequentially consistent; `lww-kv` only guarantees that all see the last write finally. */
   function versionFor({ src, dest, body }: Envelope): Version {
     const newest = { number: 0, entries: state.latest.stores[dest] ?? {} };
     const versions = recent.get(dest) ?? [newest];

@@ -25,14 +25,14 @@ const exclusive: Invariant = mutualExclusion(
 const oneOwner: Invariant = {
   ...exclusive,
   start() {
-    const fold = exclusive.start();
+    const watcher = exclusive.start();
     const seen = new Map<string, unknown>();
     return {
       observe(observation) {
         const keys = keysOf(observation.state);
         if (seen.get(observation.host) === keys) return undefined;
         seen.set(observation.host, keys);
-        return fold.observe(observation);
+        return watcher.observe(observation);
       },
     };
   },

@@ -1,4 +1,4 @@
-/** What is promised for all programs, whatever they do. */
+/** What is guaranteed for all programs, whatever they do. */
 
 import { atTheEnd, exposing, failed, passed, type Violation } from '../../sim/check/index.ts';
 import { withOptions } from '../general/with-options.ts';
@@ -10,7 +10,7 @@ interface Exposed {
 
 const httpUser = exposing<Exposed>('http');
 
-/** What a host has not done yet, with the time at which each was first seen. */
+/** What a machine has not done yet, with the time at which each was first seen. */
 type Waiting = ReadonlyMap<string, number>;
 
 export const answersRequests = withOptions(

@@ -78,7 +78,7 @@ async function ask(
     });
     return replyOf(response.status, await response.text(), value, path);
   } catch (error) {
-    // The request never left this host.
+    // The request never left this machine.
     const { code } = ((error as Error).cause ?? {}) as { readonly code?: string };
     if (code === 'ECONNREFUSED' || code === 'ENOTFOUND') throw new Refused(code);
     throw error;

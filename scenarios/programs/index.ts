@@ -1,4 +1,4 @@
-/** What clients do in scenarios with `machines`, and what is promised there. */
+/** What clients do in scenarios with `machines`, and what is guaranteed there. */
 import { programClients } from '../../protocols/clients.ts';
 import type { Check, Workload } from '../../sim/index.ts';
 import { answersRequests } from './checks.ts';

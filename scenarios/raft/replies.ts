@@ -1,6 +1,6 @@
 import { reachedByQuorum } from '../../protocols/log/configuration.ts';
 import type { RaftView } from '../../protocols/raft/index.ts';
-import { always, perHost, shownByStates } from '../../sim/check/index.ts';
+import { always, perMachine, shownByStates } from '../../sim/check/index.ts';
 import { raftServer } from '../general/log-servers.ts';
 
 /**
@@ -13,7 +13,7 @@ export const repliesCurrent = always(
   raftServer,
   () => {
     /** By leader and follower: the last event after which the one followed the other. */
-    const followersOf = perHost(() => new Map<string, number>());
+    const followersOf = perMachine(() => new Map<string, number>());
     /** By leader: the event in which each round of reads began. Round 0 begins with the election. */
     const rounds = new Map<string, { readonly term: number; readonly began: number[] }>();
     /** By server: its durable term. */

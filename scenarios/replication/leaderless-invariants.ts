@@ -10,7 +10,7 @@ import {
   failed,
   inconclusive,
   passed,
-  perHost,
+  perMachine,
   select,
   shownByStates,
   siblingsKept,
@@ -36,7 +36,7 @@ const replicasAgree: FinalInvariant = atTheEnd(
     return {
       observe({ host, up, state }) {
         const view = replica(state);
-        // The node keeps updating this object.
+        // The server keeps updating this object.
         if (view !== undefined) views.set(host, view);
         else if (!up) views.delete(host);
       },
@@ -69,7 +69,7 @@ const replicasAgree: FinalInvariant = atTheEnd(
             ]);
           }
         }
-        return compared > 0 ? passed : inconclusive('no two nodes stored the same key in the end');
+        return compared > 0 ? passed : inconclusive('no two servers stored the same key in the end');
       },
     };
   },
@@ -83,7 +83,7 @@ const storedNeverGoesBack = tableNeverGoesBack(
     restarts: 'keep it',
     of: 'keys',
     numbers: select(server, ({ times }) => times),
-    // A node that becomes a replica again may receive an old hint before it has read from the others.
+    // A server that becomes a replica again may receive an old hint before it has read from the others.
     generation: (state, key) => server(state)?.replicaSince?.(key),
   },
 );
@@ -94,8 +94,8 @@ const valuesKept = always(
   'A replica drops a key only after it has been deleted.',
   exposing<LeaderlessView>('replicaSince'),
   () => {
-    /** By node: its keys that are not deleted, and since when it has been their replica. */
-    const keptBy = perHost(() => new Map<string, number | undefined>());
+    /** By server: its keys that are not deleted, and since when it has been their replica. */
+    const keptBy = perMachine(() => new Map<string, number | undefined>());
     return ({ host, state: { versions, deleted, replicaSince }, atUs }) => {
       const own = keptBy(host);
       for (const [key, since] of own) {
@@ -117,23 +117,23 @@ const valuesKept = always(
 /** Replicas may converge without it, by read repair and anti-entropy, but only later. */
 const hintsDelivered = always(
   'hints-delivered',
-  'A node that keeps a write for another one drops it only when that one has stored it, or a newer one. It survives restarts.',
+  'A server that keeps a write for another one drops it only when that one has stored it, or a newer one. It survives restarts.',
   exposing<LeaderlessView>('times', 'owed'),
   () => {
-    /** The latest time that each node has stored, by node and key. */
-    const storedBy = perHost(() => new Map<string, number>());
+    /** The latest time that each server has stored, by server and key. */
+    const storedBy = perMachine(() => new Map<string, number>());
     const last = new Map<string, ReadonlyMap<string, number>>();
     return ({ host, state, atUs }) => {
       const { times, owed } = state;
       const own = storedBy(host);
-for (const [key, time] of times) raise(own, key, time);
+      for (const [key, time] of times) raise(own, key, time);
       const before = last.get(host);
       if (before === owed) return undefined;
       last.set(host, owed);
       for (const [name, time] of before ?? []) {
         const at = name.indexOf(' ');
-const [target, key] = [name.slice(0, at), name.slice(at + 1)];
-// After a delivery, the node may keep an older write whose coordinator noticed only now that it was lost.
+        const [target, key] = [name.slice(0, at), name.slice(at + 1)];
+        // After a delivery, the server may keep an older write whose coordinator noticed only now that it was lost.
         if (Math.max(owed.get(name) ?? -1, storedBy(target).get(key) ?? -1) >= time) continue;
         const message = `${host} dropped a write of "${key}" that it kept for ${target}, which has not stored it`;
         const states = [{ host, sinceUs: atUs, shows: { key, time } }];
@@ -152,8 +152,8 @@ const majoritiesStore = always(
   'With the level quorum, a version is reported to its writer or a reader only when a majority of its replicas has it, or a newer one. While they change, that holds for the old and the new ones.',
   server,
   () => {
-    /** The latest time that each node has stored, by node and key. */
-    const storedBy = perHost(() => new Map<string, number>());
+    /** The latest time that each server has stored, by server and key. */
+    const storedBy = perMachine(() => new Map<string, number>());
     const last = new Map<string, LeaderlessView['reported']>();
     return ({ host, state, atUs }) => {
       const { times, reported } = state;
@@ -184,7 +184,7 @@ const takeoverComplete = always(
   () => {
     /** By key: the latest time that has been reported, and that of the latest tombstone. */
     const [latest, deletions] = [new Map<string, number>(), new Map<string, number>()];
-    /** What had been reported when the first node reached a stage. */
+    /** What had been reported when the first server reached a stage. */
     const before = new Map<number, ReadonlyMap<string, number>>();
     return ({ host, state: view, atUs }) => {
       const { stage, times, reported, deleted } = view;
@@ -215,8 +215,8 @@ const answersCurrent = always(
   () => {
     /** By incarnation of a coordinator. */
     const begun = new Map<string, number>();
-    /** By node and stage: the rounds that had begun when the node reached that stage. */
-    const reachedBy = perHost(() => new Map<number, ReadonlyMap<string, number>>());
+    /** By server and stage: the rounds that had begun when the server reached that stage. */
+    const reachedBy = perMachine(() => new Map<number, ReadonlyMap<string, number>>());
     return ({ host, incarnation, state, atUs }) => {
       const { stage, rounds } = state;
       const coordinator = `${host} ${incarnation}`;
@@ -251,7 +251,7 @@ const did = (name: string, about: string, statistic: keyof LeaderlessView['stati
 const happened: readonly CoveragePoint[] = [
   did('read-written-back', 'A read writes back the version that it returns.', 'writeBacks'),
   did('read-repaired', 'A read repairs an outdated replica.', 'readRepairs'),
-  did('hint-handed-over', 'A node receives writes that another one kept for it.', 'handoffs'),
+  did('hint-handed-over', 'A server receives writes that another one kept for it.', 'handoffs'),
   did('replicas-exchanged', 'A comparison of replicas finds a missing write.', 'exchanged'),
   did('siblings-read', 'A read returns siblings.', 'siblingReads'),
   sometimes(

@@ -22,7 +22,7 @@ export const knownBadLeaderless: readonly Protocol[] = [
   },
   storeWith(
     'zoo/leaderless-trusts-clocks',
-    'A leaderless store that orders writes by the wall clocks of its nodes.',
+    'A leaderless store that orders writes by the wall clocks of its servers.',
     { trustsClocks: () => true },
   ),
   storeWith(
@@ -32,7 +32,7 @@ export const knownBadLeaderless: readonly Protocol[] = [
   ),
   storeWith(
     'zoo/leaderless-sloppy-quorum',
-    'A leaderless store whose quorums may include nodes that do not store the key (Dynamo, §4.6).',
+    'A leaderless store whose quorums may include servers that do not store the key (Dynamo, §4.6).',
     { isSloppy: () => true },
   ),
   storeWith(
@@ -42,7 +42,7 @@ export const knownBadLeaderless: readonly Protocol[] = [
   ),
   storeWith(
     'zoo/leaderless-reuses-stamps',
-    'A leaderless store whose timestamps consist of a time and a node, so two writes may have the same one.',
+    'A leaderless store whose timestamps consist of a time and a server, so two writes may have the same one.',
     { dotOf: () => [0, 0] },
   ),
   storeWith(

@@ -1,4 +1,4 @@
-/** Transactions over several hosts. */
+/** Transactions over several machines. */
 import type { Protocol } from '../../protocols/protocol.ts';
 import {
   orderInTwoPhases,

@@ -30,7 +30,7 @@ const whole = atTheEnd(
   'orders-whole',
   'Finally, every order is complete at all services, gone from all of them, or reported as parked.',
   () => {
-    // Hosts that are down keep their last state on disk.
+    // Machines that are down keep their last state on disk.
     const parts = new Map<HoldingsView['service'], ReadonlyMap<string, Order>>();
     const parkedAt = new Map<string, readonly string[]>();
     /** Transactions that were committed only in part, and reported. */

@@ -18,7 +18,7 @@ interface Sight {
 
 /**
  * Measures for how long orders lock data that others need (`locked ms`), and for how long others see them half done (`half
- * done ms`). Hosts that are down count with what they showed last.
+ * done ms`). Machines that are down count with what they showed last.
  */
 export const orderIsolation: FinalInvariant = {
   name: 'order-isolation',

@@ -22,7 +22,7 @@ const cancelledForGood = always(
   'No participant reserves anything for a transaction that it has cancelled.',
   withRole<CommitmentView>('participant'),
   () => {
-    /** By host, since its last restart: a crash may lose a cancellation, and the reservation then expires. */
+    /** By machine, since its last restart: a crash may lose a cancellation, and the reservation then expires. */
     const cancelledAt = new Map<string, { incarnation: number; transactions: Set<string> }>();
     return ({ host, incarnation, state }) => {
       const { ballots, inDoubt = [] } = state;

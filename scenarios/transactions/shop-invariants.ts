@@ -26,7 +26,7 @@ const announced: FinalInvariant = atTheEnd(
   'Finally, every order has been announced by exactly one event, and no other order has.',
   () => {
     let orders: ReadonlyMap<string, Order> | undefined;
-    /** By host of the event log, because some are behind. */
+    /** By machine of the event log, because some are behind. */
     const logs = new Map<string, EventView['partitions']>();
     let desk = '';
     return {

@@ -10,7 +10,7 @@ type PlainOption = Exclude<Option, { type: 'text' }>;
  */
 export type CheckerOption = PlainOption | { readonly type: 'json'; readonly about: string };
 
-/** The options of a checker by name, with their types and defaults. */
+/** The options of a checker, by name. */
 export type CheckerOptionTable = Readonly<Record<string, CheckerOption>>;
 
 /** The values that a table describes: numbers for durations (in milliseconds) and integers. */
@@ -34,7 +34,7 @@ export interface CheckerLimits {
   watch?(judged: number, violations: number): boolean;
 }
 
-/** The verdict, and what it took. */
+/** The verdict of a checker, with the number of operations that it judged and the work that it took. */
 export type CheckerVerdict = Verdict & {
   readonly operations: number;
   /** The number of keys, if they were judged separately. */
@@ -44,7 +44,15 @@ export type CheckerVerdict = Verdict & {
   readonly engines: readonly string[];
 };
 
-/** Judges histories by a model, an isolation level or a consistency guarantee. `checkers` has the built-in ones by name. */
+/**
+ * Judges histories by one model or consistency level. `checkers` has the built-in ones by name.
+ *
+ * @example
+ * import { checkers, historyOf } from 'skerry/check';
+ *
+ * const history = historyOf([{ process: 0, type: 'invoke', f: 'get', key: 'x' }, { process: 0, type: 'ok', f: 'get', key: 'x', value: 1 }]);
+ * console.log(checkers.get('kv')!.judge(history).verdict); // failed: nobody wrote 1
+ */
 export interface Checker {
   readonly name: string;
   readonly kind: 'model' | 'transactions' | 'consistency';

@@ -19,10 +19,10 @@ export type Evidence =
   | BankEvidence
   | EventEvidence;
 
-/** What one host exposed. */
+/** What one machine exposed. */
 export interface ShownState {
   readonly host: string;
-  /** Virtual microseconds at which the host was first seen in this state. */
+  /** Virtual microseconds at which the machine was first seen in this state. */
   readonly sinceUs: number;
   /** The part of the state that matters, such as `{ term: 3, index: 7 }`. */
   readonly shows: Readonly<Record<string, unknown>>;

@@ -5,6 +5,10 @@
  * are concurrent. Positions are event numbers of a run, or times in any unit.
  */
 
+/**
+ * One request of a client and its outcome, as plain JSON data. An operation precedes another if its `return` is less than the
+ * `call` of the other; otherwise they are concurrent. These positions are event numbers of a run, or times in any unit.
+ */
 export interface Operation {
   /** A sequential client. After an operation of unknown outcome the client continues with a new process id. */
   readonly process: number;
@@ -41,7 +45,10 @@ export interface Operation {
   readonly returnUs?: number | null;
 }
 
-/** The operations of all clients: what each asked, what it was answered, and when. `historyOf` builds one from events. */
+/**
+ * What all clients asked and were answered. The operations of one `process` do not overlap. `historyOf` builds a history from
+ * events, and `readHistory` from a file.
+ */
 export type History = readonly Operation[];
 
 /** An event in Jepsen's format: the start or the end of an operation. */

@@ -1,6 +1,6 @@
 /**
  * Checkers: whether a history is linearizable, serializable or causally consistent, and whether invariants about the
- * state of hosts hold during a run. They know nothing of the simulator, so they can also judge histories and clusters
+ * state of machines hold during a run. They know nothing of the simulator, so they can also judge histories and clusters
  * of other systems.
  */
 export {
@@ -92,7 +92,7 @@ export {
   hasAny,
   type Invariant,
   type Observation,
-  perHost,
+  perMachine,
   sometimes,
   sometimesOver,
 } from './invariants/invariant.ts';

@@ -1,13 +1,13 @@
 /**
- * What a checker can say: held, broken or unknown. A check that ran out of its budget, or had nothing to judge, has
- * not held.
+ * What a checker can say: passed, failed or inconclusive. A check that ran out of its budget, or had nothing to judge,
+ * has not passed.
  */
 import type { Evidence, ShownState } from './evidence.ts';
 import type { Operation } from './history.ts';
 
 /**
  * What a violation is about, as data. Counterexamples, shrinking and reports select from the trace and the history by these
- * fields; they never read `Violation.message`. Every built-in check fills in at least one operation, host or id.
+ * fields; they never read `Violation.message`. Every built-in check fills in at least one operation, machine or id.
  */
 export interface Subject {
   /**
@@ -16,7 +16,7 @@ export interface Subject {
    */
   readonly operations?: readonly Operation[];
   /**
-   * The hosts whose exposed state shows the violation: servers, or clients that both believe they hold a lock. The
+   * The machines whose exposed state shows the violation: servers, or clients that both believe they hold a lock. The
    * clients of `operations` are not repeated here.
    */
   readonly hosts?: readonly string[];
@@ -35,7 +35,7 @@ export interface Subject {
   readonly sinceUs?: readonly number[];
 }
 
-/** One broken promise, as plain JSON data. */
+/** One violation of a guarantee, as plain JSON data. */
 export interface Violation {
   /** The name of the check that failed. */
   readonly check: string;
@@ -50,12 +50,12 @@ export interface Violation {
   readonly evidence?: Evidence;
 }
 
-/** The check found no violation. */
+/** The check had something to judge, and found no violation. */
 export interface Passed {
   readonly verdict: 'passed';
 }
 
-/** The check found violations, which are the evidence. */
+/** The check found a violation. A larger budget would not change that. */
 export interface Failed {
   readonly verdict: 'failed';
   /** At least one. */
@@ -65,7 +65,7 @@ export interface Failed {
 /** The budgets of checkers. */
 export type Budget = 'steps' | 'memory' | 'time';
 
-/** The check could not decide. This never counts as passed. */
+/** The check could not decide: its budget ran out, or there was nothing to judge. This never counts as passed. */
 export interface Inconclusive {
   readonly verdict: 'inconclusive';
   /** An English sentence: why nothing can be said, and how far the checker got. */
@@ -74,21 +74,30 @@ export interface Inconclusive {
   readonly budget?: Budget;
 }
 
-/** The result of a check: passed, failed with evidence, or inconclusive with the reason. */
+/**
+ * The result of a check. Tell the three cases apart by the field `verdict`; create them with `passed`, `failed` and `inconclusive`.
+ *
+ * @example
+ * import type { Verdict } from 'skerry';
+ *
+ * const messagesOf = (result: Verdict) => (result.verdict === 'failed' ? result.violations.map(({ message }) => message) : []);
+ */
 export type Verdict = Passed | Failed | Inconclusive;
 
-/** See `failed` for an example. */
+/** The verdict of a check that found no violation. See `failed` for an example. */
 export const passed: Passed = { verdict: 'passed' };
 
 /**
- * A verdict with its violations.
+ * The verdict of a check that found these violations.
  *
  * @example
  * import { type Check, failed, inconclusive, passed } from 'skerry';
  *
  * const name = 'short-visits';
  * export const shortVisits: Check = {
- *   ...{ name, about: 'Clients make at most ten requests.', kind: 'history' },
+ *   name,
+ *   about: 'Clients make at most ten requests.',
+ *   kind: 'history',
  *   judge({ history }) {
  *     if (history.length === 0) return inconclusive('there were no requests');
  *     const [eleventh] = history.slice(10);
@@ -100,18 +109,22 @@ export const passed: Passed = { verdict: 'passed' };
  * @throws RangeError if there is no violation
  */
 export function failed(...violations: readonly Violation[]): Failed {
-  if (violations.length === 0) throw new RangeError('a broken verdict needs at least one violation');
+  if (violations.length === 0) throw new RangeError('a failed verdict needs at least one violation');
   return { verdict: 'failed', violations };
 }
 
-/** The verdict of a check that cannot decide. `budget` names the one that ran out, if any. See `failed` for an example. */
+/**
+ * The verdict of a check that cannot decide. See `failed` for an example.
+ * @param reason why, as an English sentence without a full stop: `there were no requests`
+ * @param budget the budget that ran out, if a larger one might decide it
+ */
 export function inconclusive(reason: string, budget?: Budget): Inconclusive {
   return { verdict: 'inconclusive', reason, ...(budget !== undefined && { budget }) };
 }
 
 /**
- * Combines verdicts: broken if any is, with all violations in order; otherwise unknown if any is, with all reasons;
- * otherwise held, even if there are none.
+ * Combines verdicts: failed if any is, with all violations in order; otherwise inconclusive if any is, with all reasons;
+ * otherwise passed, even if there are none.
  */
 export function combined(verdicts: Iterable<Verdict>): Verdict {
   const violations: Violation[] = [];

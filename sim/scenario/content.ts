@@ -22,7 +22,10 @@ export interface Module {
   readonly models?: readonly Model[];
 }
 
-/** What clients do. `Client` is the interface of the client library that they use. */
+/**
+ * What clients do: the program of each client machine, which records its operations in the history. A module that a scenario names
+ * exports its workloads as `workloads`. `Client` is the interface of the client library that they use.
+ */
 export interface Workload<Client = unknown> {
   readonly name: string;
   /** One line. */
@@ -86,8 +89,9 @@ type Watched<Kind extends Invariant | CoveragePoint | FinalInvariant> = CheckInf
   Omit<Kind, 'name' | 'about' | 'start'> & { start(options: OptionValues): ReturnType<Kind['start']> };
 
 /**
- * A guarantee that scenarios can name. Any invariant about exposed state is one: `always` and coverage points are checked
- * after every turn of a machine, `finally` invariants at the end of the recovery phase. The others judge the finished run.
+ * A guarantee that scenarios can list under `checks`; a module exports its own as `checks`. `always` and `sometimes` create checks
+ * of exposed state that run after every turn of a machine, and `atTheEnd` one for the end of the recovery phase. The kinds `history`
+ * and `eventually` judge the finished run; see `failed` for an example.
  */
 export type Check =
   | Watched<Invariant>
@@ -104,6 +108,7 @@ export type Check =
 
 /** What a check of histories gets when a run has ended. Times are virtual microseconds since its start. */
 export interface FinishedRun {
+  /** The operations of all clients. */
   readonly history: History;
   /** The end of the run, and when each fault was in force. */
   readonly faultTimeline: FaultTimeline;

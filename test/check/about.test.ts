@@ -39,7 +39,7 @@ const others = [
   'imbalance',
 
   'needlessMove',
-  'perHost',
+  'perMachine',
   'quorumSizesProblem',
   'sometimes',
   'vectorClockProblem',

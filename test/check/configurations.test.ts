@@ -16,7 +16,7 @@ describe('explored configurations', () => {
     expect(seen.add(0, 0, 0), 'by state').toBe(true);
     bits(2, 0);
     expect(seen.add(0, 0, 0), 'by certain operations').toBe(true);
-    expect(seen.add(Math.imul(3, 0x85ebca6b), 3, 0), 'by front').toBe(true);
+    expect(seen.add(Math.imul(3, 0x85ebca6b), 3, 0), 'by frontier').toBe(true);
   });
   test('cover a configuration that differs only in having more optional operations', () => {
     const seen = new Configurations(window, 1, 1000);

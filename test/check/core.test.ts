@@ -65,7 +65,7 @@ describe('an overwrite separates the core from the past', () => {
       const core = coreIn(history);
       if (core?.cut === undefined) continue;
       const { operations, cut, result } = core;
-      const until = result.front?.return ?? 0;
+      const until = result.frontier?.return ?? 0;
       for (const operation of operations) {
         if (operation !== cut) expect(operation.call).toBeGreaterThan(cut.return ?? 0);
       }

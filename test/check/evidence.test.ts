@@ -144,7 +144,7 @@ test('without a budget for the core, the operations that an engine found are not
   expect(evidence).toMatchObject({ engine: 'zones', core: { isVerified: false, isMinimal: false } });
 });
 
-describe('the verdict is unknown', () => {
+describe('the verdict is inconclusive', () => {
   /** No engine knows this model, so the search has to decide. */
   const own: Model = { ...register, name: 'own register' };
   const crowded = randomHistory(1, {
@@ -169,7 +169,7 @@ describe('the verdict is unknown', () => {
     const verdict = linearizable(crowded, own, { budget: { steps: 50_000 } });
     expect(linearizable(crowded, own, { budget: { steps: 50_000 } })).toEqual(verdict);
   });
-  test('unless another key is broken', () => {
+  test('unless another key is failed', () => {
     const both = [...crowded.map((one) => ({ ...one, key: 'x' })), ...timeline('c1: [read y -> 1]')];
     const verdict = linearizable(both, own, { budget: { steps: 1000 } });
     expect(violationOf(verdict).about.key).toBe('y');

@@ -48,7 +48,7 @@ describe('bounds of time', () => {
       { withinUs: 3 * second, fromUs },
       (state) => state as string[],
     );
-  test('a transaction that is in doubt for too long (AC5), even if its host has no more turns', () => {
+  test('a transaction that is in doubt for too long (AC5), even if its machine has no more turns', () => {
     expect(hostsIn(pending(), ['n1', ['t'], 0], ['n1', [], 3], ['n1', ['t'], 4], ['n1', [], 7])).toEqual([]);
     expect(
       violationsIn(pending(), ['n1', ['t'], 0], ['n2', [], 3], ['n2', [], 4], ['n2', [], 5]),
@@ -64,12 +64,12 @@ describe('bounds of time', () => {
     );
     expect(violations).toMatchObject([{ about: { ids: ['u'], sinceUs: [2 * second] } }]);
   });
-  test('the time before the bound, and while the host is down, does not count', () => {
+  test('the time before the bound, and while the machine is down, does not count', () => {
     expect(hostsIn(pending(4 * second), ['n1', ['t'], 0], ['n1', ['t'], 7])).toEqual([]);
     expect(hostsIn(pending(4 * second), ['n1', ['t'], 0], ['n1', ['t'], 8])).toHaveLength(1);
     expect(hostsIn(pending(), ['n1', ['t'], 0], ['n1', 'down', 2], ['n1', ['t'], 9, 2])).toEqual([]);
   });
-  test('the time for which the host is stalled does not count', () => {
+  test('the time for which the machine is stalled does not count', () => {
     const watcher = pending().start();
     const observe = (host: string, seconds: number, stalled = false) =>
       watcher.observe({
@@ -135,14 +135,14 @@ describe('goodput recovers (Bronson et al. 2021)', () => {
       afterUs: 20,
     });
   });
-  test('unknown without a period to compare', () => {
+  test('inconclusive without a period to compare', () => {
     expect(judged([50, 111]).verdict).toBe('inconclusive');
     expect(judged([1], { withinUs: 30 }).verdict).toBe('inconclusive');
   });
 });
 
 describe('when the system is quiet', () => {
-  test('all hosts have the same view', () => {
+  test('all machines have the same view', () => {
     const invariant = viewsConverge('members', 'All agree.', 'list of members', (state) => state);
     expect(endOf(invariant, ['n1', ['a']], ['n2', ['b']], ['n1', ['b']])).toBe('passed');
     expect(endOf(invariant, ['n1', { a: 1, b: 2 }], ['n2', { b: 2, a: 1 }])).toBe('passed');

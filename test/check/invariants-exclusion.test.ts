@@ -24,7 +24,7 @@ describe('mutual exclusion', () => {
   const invariant = mutualExclusion('lock', 'One holder at a time.', (state) => state as Holding[]);
   const orders: Holding = { resource: 'orders' };
   const until = (seconds: number): Holding => ({ ...orders, untilUs: seconds * 1_000_000 });
-  test('two hosts that hold a lock at the same time', () => {
+  test('two machines that hold a lock at the same time', () => {
     expect(violationsIn(invariant, ['c1', [orders]], ['c2', [orders]])).toMatchObject([
       { about: { hosts: ['c1', 'c2'], key: 'orders', sinceUs: [0, 1_000_000] }, atUs: 1_000_000 },
     ]);
@@ -56,7 +56,7 @@ describe('mutual exclusion', () => {
   });
 });
 
-test('at most one load of a key is in flight, on all hosts together', () => {
+test('at most one load of a key is in flight, on all machines together', () => {
   const invariant = atMostOneInFlight('single-flight', 'One load a key.', (state) => state as string[]);
   expect(hostsIn(invariant, ['n1', ['a']], ['n2', ['b']], ['n1', []], ['n2', ['a', 'b']])).toEqual([]);
   expect(hostsIn(invariant, ['n1', ['a']], ['n2', ['a']])).toEqual([['n1', 'n2']]);

@@ -41,7 +41,7 @@ describe('a number that never goes back', () => {
       .map((one, seq) => watcher.observe(shown(one, seq)))
       .filter((violation) => violation !== undefined);
   };
-  test('each host has its own number', () => {
+  test('each machine has its own number', () => {
     expect(watched(applied, { value: 1 }, { value: 1 }, { value: 3 }, { value: 2, host: 'n2' })).toEqual([]);
   });
   test('a number that goes back', () => {

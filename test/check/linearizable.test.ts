@@ -170,7 +170,7 @@ describe('a key-value store', () => {
       'passed',
     );
   });
-  test('there is one violation for each broken key', () => {
+  test('there is one violation for each failed key', () => {
     const verdict = linearizable(timeline('c1: [get x -> 1] [get y -> 2] [get z -> null]'), kv);
     expect(violationsOf(verdict).map(({ about }) => about.key)).toEqual(['x', 'y']);
   });
@@ -220,7 +220,7 @@ describe('the verdict does not depend on', () => {
       { seed: 2, numRuns: 300 },
     );
   });
-  test('whether operations take longer, if it held', () => {
+  test('whether operations take longer, if it passed', () => {
     fc.assert(
       fc.property(fc.integer(), (seed) => {
         const history = randomHistory(seed, { ...shape, wrongOneIn: 0 });

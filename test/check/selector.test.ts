@@ -36,10 +36,15 @@ test('a selector recognizes state by its fields or its role, and returns it with
 
 test('an invariant with a selector sees only the selected machines, and judges nothing without them', () => {
   const observations = new Set<Observation>();
-  const invariant = always('not-overfull', '', select(door, ({ inside }) => inside), () => (observation) => {
-    observations.add(observation);
-    return observation.state > 5 ? { message: '', about: { hosts: [observation.host] } } : undefined;
-  });
+  const invariant = always(
+    'not-overfull',
+    '',
+    select(door, ({ inside }) => inside),
+    () => (observation) => {
+      observations.add(observation);
+      return observation.state > 5 ? { message: '', about: { hosts: [observation.host] } } : undefined;
+    },
+  );
   expect(
     hostsIn(invariant, ['d1', shown(5)], ['c1', { inside: 9 }], ['d1', 'down'], ['d2', shown(6)]),
   ).toEqual([['d2']]);

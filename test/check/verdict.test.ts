@@ -14,7 +14,7 @@ import { canonical, same, show, showUs } from '../../sim/check/plain.ts';
 
 const violation = (check: string): Violation => ({ check, message: 'failed', about: { hosts: ['n1'] } });
 
-test('combined verdicts: broken if any is, otherwise unknown if any is', () => {
+test('combined verdicts: failed if any is, otherwise inconclusive if any is', () => {
   expect(combined([])).toEqual(passed);
   expect(combined([passed, passed])).toEqual(passed);
   expect(combined([inconclusive('a'), passed, inconclusive('b', 'steps')])).toEqual(
@@ -25,7 +25,7 @@ test('combined verdicts: broken if any is, otherwise unknown if any is', () => {
   );
 });
 
-test('a broken verdict has at least one violation', () => {
+test('a failed verdict has at least one violation', () => {
   expect(() => failed()).toThrow(RangeError);
 });
 
@@ -42,7 +42,7 @@ test('operations as the subject: each once, by call, with the key that they shar
   expect(shownByOperations([put, other]).about).toEqual({ operations: [put, other] });
 });
 
-test('states as the subject: each host once, with the time of each state', () => {
+test('states as the subject: each machine once, with the time of each state', () => {
   const states = [
     { host: 'n1', sinceUs: 1, shows: { term: 1 } },
     { host: 'n2', sinceUs: 2, shows: { term: 1 } },

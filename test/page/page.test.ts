@@ -281,7 +281,7 @@ describe.skipIf(browserPath === undefined)('in a browser (skipped without Chromi
       save(await lessonPage({ ...chosen, number: 1 }, [run, run], course)),
     );
     const main = page.locator('main');
-    expect(await main.innerText()).toContain(chosen.situation);
+    expect(await main.innerText()).toContain(chosen.background);
     expect(await main.innerText()).not.toContain(chosen.answer);
     await main.getByRole('link').click();
     await page.locator('.board').waitFor();

@@ -16,7 +16,7 @@ test('a number beyond its threshold', () => {
   expect(endOf(invariant, ['n1', { queued: 0, servers: ['a'] }])).toEqual(['n1']);
 });
 
-test('a time without interruption, which passes even if the host itself does nothing', () => {
+test('a time without interruption, which passes even if the machine itself does nothing', () => {
   const invariant = withThresholds({ queued: 'above 10 for 2s' });
   const [many, few] = [{ queued: 11 }, { queued: 1 }];
   expect(endOf(invariant, ['n1', many, 0], ['n1', few, 1], ['n1', many, 1.5], ['n2', few, 3])).toBe('passed');
@@ -36,7 +36,7 @@ test('numbers with any name', () => {
   ]);
 });
 
-test('nothing is held if a number is never exposed, or there is no threshold', () => {
+test('nothing passes if a number is never exposed, or there is no threshold', () => {
   const invariant = withThresholds({ queued: 'above 10', misspelt: 'above 10' });
   expect(endOf(invariant, ['n1', { queued: 0, misspelled: 0 }])).toBe('inconclusive');
   expect(endOf(withThresholds({}), ['n1', { queued: 0 }])).toBe('inconclusive');

@@ -95,7 +95,7 @@ describe('fresh-after-invalidation', () => {
     expect(judged(old!, now!, ['get', 'a', 1], all!, ['get', 'a', 2]).verdict).toBe('passed');
   });
 
-  test('without an invalidation the verdict is unknown', () => {
+  test('without an invalidation the verdict is inconclusive', () => {
     expect(judged(['put', 'a', 1], ['get', 'a', 1]).verdict).toBe('inconclusive');
   });
 });

@@ -76,7 +76,7 @@ describe('clock-condition', () => {
     expect(shown.problem).toEqual(['n1', 'n2']);
   });
 
-  test('is violated if a host goes back after a restart', () => {
+  test('is violated if a machine goes back after a restart', () => {
     const shown = new Shown('clock-condition', 'lamport');
     shown.event('n1', 5);
     shown.event('n1', 5, undefined, 2);
@@ -99,7 +99,7 @@ describe('strong-clock-condition', () => {
     expect(apart(0)).toBeUndefined();
   });
 
-  test('is violated if a timestamp covers an event that its host never heard of', () => {
+  test('is violated if a timestamp covers an event that its machine never heard of', () => {
     expect(apart(5)).toEqual(['n1', 'n2']);
   });
 
@@ -130,7 +130,7 @@ describe('hybrid-clock-sound', () => {
     expect(shown.problem).toEqual(['n1']);
   });
 
-  test('allows more if the host’s own wall clock was ahead, but not going back', () => {
+  test('allows more if the machine’s own wall clock was ahead, but not going back', () => {
     const shown = new Shown('hybrid-clock-sound', 'hybrid');
     shown.reads('n1', 60_000_000);
     shown.event('n1', hybrid(60_000_000));
@@ -139,7 +139,7 @@ describe('hybrid-clock-sound', () => {
     expect(shown.problem).toEqual(['n1']);
   });
 
-  test('does not allow it for other hosts', () => {
+  test('does not allow it for other machines', () => {
     const shown = new Shown('hybrid-clock-sound', 'hybrid');
     shown.reads('n1', 60_000_000);
     const sent = shown.event('n1', hybrid(60_000_000));

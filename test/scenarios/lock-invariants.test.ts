@@ -373,7 +373,7 @@ describe('tokens-unique', () => {
     held: [{ key: 'a', owner, token, remainingMs: 100 }],
   });
 
-  test('every owner has its own token, whichever host shows it', () => {
+  test('every owner has its own token, whichever machine shows it', () => {
     const shown = judged(
       tokensUnique,
       [0, 'c1', holds('x', 1)],

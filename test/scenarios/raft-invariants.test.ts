@@ -24,7 +24,7 @@ describe('election safety: at most one leader is elected in a term', () => {
       lead('n1', 3),
     );
   });
-  test('a leader that is seen again, with a boot of another host in between', () => {
+  test('a leader that is seen again, with a boot of another machine in between', () => {
     holds(
       electionSafety,
       lead('n1', 1),
@@ -103,10 +103,10 @@ describe('log matching: entries with the same index and term have identical logs
   test('the same last entry after different ones', () => {
     breaks(matching, 'n1 n2', follow('n1', '1 2 4'), follow('n2', '1 3 4'));
   });
-  test('what a host held before it was cut off still counts', () => {
+  test('what a machine held before it was cut off still counts', () => {
     breaks(matching, 'n1', follow('n1', '1 2'), follow('n1', '1'), follow('n1', '1 2b'));
   });
-  test('a restarted host that comes back with another log of the same length', () => {
+  test('a restarted machine that comes back with another log of the same length', () => {
     breaks(matching, 'n1', follow('n1', '1 2'), booting('n1', 2), follow('n1', '1 2b', { incarnation: 2 }));
   });
   test('a compacted log whose last entry no other server has', () => {
@@ -115,7 +115,7 @@ describe('log matching: entries with the same index and term have identical logs
 });
 
 describe('leader completeness: a committed entry is in the log of every leader of a higher term', () => {
-  test('leaders that have it, and hosts that lead nothing', () => {
+  test('leaders that have it, and machines that lead nothing', () => {
     holds(
       completeness,
       lead('n1', 1, '1 1', { commit: 2 }),
@@ -132,7 +132,7 @@ describe('leader completeness: a committed entry is in the log of every leader o
     holds(completeness, lead('n1', 1, '1'), lead('n2', 2, '1 2', { commit: 2 }), lead('n1', 1, '1 1'));
     holds(completeness, lead('n2', 2, '1 2', { commit: 2 }), lead('n1', 1, '1 1'));
   });
-  test('a commit counts from the term of its entry, even if a host shows an older term', () => {
+  test('a commit counts from the term of its entry, even if a machine shows an older term', () => {
     holds(completeness, lead('n1', 2, '1'), lead('n2', 3, '1 3'), {
       host: 'n3',
       term: 1,
@@ -209,7 +209,7 @@ describe('leader completeness: a committed entry is in the log of every leader o
       lead('n1', 1, '1', { commit: 1 }),
     );
   });
-  test('the same host is elected again and has lost it', () => {
+  test('the same machine is elected again and has lost it', () => {
     breaks(completeness, 'n1', lead('n1', 1, '1', { commit: 1 }), lead('n1', 2, '', { incarnation: 2 }));
   });
 });
@@ -294,7 +294,7 @@ describe('leader-replaced becomes true with a leader of a higher term', () => {
       )
       .at(-1) as boolean;
   };
-  test('another host, or the same one again', () => {
+  test('another machine, or the same one again', () => {
     expect(comes(lead('n1', 1), lead('n2', 2))).toBe(true);
     expect(comes(lead('n1', 1), { host: 'n1', term: 2 }, lead('n1', 3))).toBe(true);
     expect(comes(lead('n1', 1), lead('n2', 2), { host: 'n2', term: 3 }), 'it stays true').toBe(true);
@@ -307,7 +307,7 @@ describe('leader-replaced becomes true with a leader of a higher term', () => {
   });
 });
 
-test('invariants ignore hosts that are not servers', () => {
+test('invariants ignore machines that are not servers', () => {
   for (const check of [...replicatedLogChecks, ...raftChecks]) {
     if (check.kind !== 'always' && check.kind !== 'sometimes') continue;
     const fold = check.start({});

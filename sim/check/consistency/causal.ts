@@ -39,7 +39,7 @@ const violationsMax = 5;
 const stepsDefault = 3_000_000;
 
 /**
- * Takes time and memory proportional to accesses times sessions; `memory` may take much more. Unknown if that is too
+ * Takes time and memory proportional to accesses times sessions; `memory` may take much more. Inconclusive if that is too
  * much.
  * @throws HistoryError if the history is malformed, or has functions other than reads, writes, deletes and cas
  */
@@ -163,7 +163,7 @@ interface Forced {
   readonly via: Access;
 }
 
-/** The patterns WriteHBInitRead and CyclicHB, session by session. Unknown if the steps run out. */
+/** The patterns WriteHBInitRead and CyclicHB, session by session. Inconclusive if the steps run out. */
 function memoryViolation(registers: Registers, stepsMax: number): Violation | Inconclusive | undefined {
   const { sessions, accesses } = registers;
   const writes = new Places(registers, isWrite);

@@ -22,7 +22,7 @@ const name = 'convergence';
  * Reads of a key that are called more than `settleUs` after its last write ended all return the same value, and one
  * that was written: the initial one only if no write succeeded. Which of the writes wins does not matter.
  *
- * A key is judged if it has two such reads and no write to it was pending at the end. Unknown if there is no such
+ * A key is judged if it has two such reads and no write to it was pending at the end. Inconclusive if there is no such
  * key. Without virtual times, positions count as microseconds.
  * @throws HistoryError if the history is malformed, or has functions other than reads, writes, deletes and cas
  */

@@ -31,7 +31,7 @@ export interface SessionOptions {
   readonly session?: SessionOf;
   /**
    * What may be assumed about the order of the writes to one key.
-   * - `any`: nothing, as in the paper. A read of the older of two writes by its own session breaks nothing yet, since
+   * - `any`: nothing, as in the paper. A read of the older of two writes by its own session violates nothing yet, since
    *   they may be ordered the other way round.
    * - `session` (default): a session's own writes are ordered as it made them.
    * - `real-time`: also, a write comes before those that were called after it returned, as in a store with one
@@ -59,8 +59,8 @@ export function monotonicReads(history: History, options: SessionOptions = {}): 
 
 /**
  * A session that sees a write also sees the writer's earlier writes, in this order (§4). Reads by different servers
- * reveal no order of writes, so this presumes monotonic reads: where they are violated, the verdict is unknown
- * instead of broken. Takes time proportional to accesses times sessions.
+ * reveal no order of writes, so this presumes monotonic reads: where they are violated, the verdict is inconclusive
+ * instead of failed. Takes time proportional to accesses times sessions.
  */
 export function monotonicWrites(history: History, options: Omit<SessionOptions, 'writeOrder'> = {}): Verdict {
   const registers = buildRegisters(history, options.session ?? 'session', options.initial ?? null);

@@ -1,5 +1,6 @@
 /** Mistakes in a recorded history. */
 
+/** A place in a recorded history that cannot be read, or that contradicts an earlier one. */
 export interface HistoryProblem {
   /** Line and column count from 1. */
   readonly line: number;

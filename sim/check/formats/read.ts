@@ -6,7 +6,7 @@ import type { Format, FormatOptions, FormatReader } from './format.ts';
 import { jsonLines } from './json-lines.ts';
 import { type Recorded, Recording } from './recording.ts';
 
-/** How `readHistory` interprets its text. */
+/** How `readHistory` interprets a text. */
 export interface ReadOptions extends FormatOptions {
   /** The name of the format. Default: it is recognized by the content. */
   readonly format?: string;

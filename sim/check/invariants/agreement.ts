@@ -1,4 +1,4 @@
-/** What hosts must agree on: at the end of a run, and whenever they have applied the same updates. */
+/** What machines must agree on: at the end of a run, and whenever they have applied the same updates. */
 
 import type { ShownState } from '../evidence.ts';
 import { canonical, show, showUs } from '../plain.ts';
@@ -14,15 +14,15 @@ import {
 import type { Selector } from './selector.ts';
 
 interface FinalView<View> {
-  /** Undefined: the host shows no view now, and its last one counts. Null: it has none any more. */
+  /** Undefined: the machine shows no view now, and its last one counts. Null: it has none any more. */
   readonly view: Selector<View | null>;
-  /** Whether the last view of a host that is down counts. */
+  /** Whether the last view of a machine that is down counts. */
   readonly countsDown: boolean;
   readonly revision?: Revision;
   judge(views: ReadonlyMap<string, View>, atUs: number): Verdict;
 }
 
-/** An invariant about the last view of each host. */
+/** An invariant about the last view of each machine. */
 function ofLastViews<View>(name: string, about: string, final: FinalView<View>): FinalInvariant {
   return atTheEnd(name, about, () => {
     const views = new Map<string, View>();
@@ -42,9 +42,9 @@ function ofLastViews<View>(name: string, about: string, final: FinalView<View>):
 }
 
 /**
- * At the end, all hosts that are up and expose a view expose the same. Unknown if fewer than two do.
+ * At the end, all machines that are up and expose a view expose the same. Inconclusive if fewer than two do.
  * @param noun what the view is called: `list of members`
- * @param view plain data; `undefined` if the state has no such view, `null` if the host no longer has one
+ * @param view plain data; `undefined` if the state has no such view, `null` if the machine no longer has one
  */
 export function viewsConverge(
   name: string,
@@ -64,26 +64,26 @@ export function viewsConverge(
       const [one, ...others] = views;
       const other = others.find(([, text]) => text !== one?.[1]);
       if (one === undefined || others.length === 0) {
-        return inconclusive(`fewer than two hosts exposed a ${noun} at the end`);
+        return inconclusive(`fewer than two machines exposed a ${noun} at the end`);
       }
       if (other === undefined) return passed;
       const states = [one, other].map(([host, text]): ShownState => {
         return { host, sinceUs: atUs, shows: { [noun]: JSON.parse(text) } };
       });
       const shown = states.map(({ host, shows }) => `${host} has ${show(shows[noun])}`).join(', and ');
-      const message = `the hosts do not agree on the ${noun} at the end, at ${showUs(atUs)}: ${shown}`;
+      const message = `the machines do not agree on the ${noun} at the end, at ${showUs(atUs)}: ${shown}`;
       return failed({ check: name, message, ...shownByStates(states), atUs });
     },
   });
 }
 
-/** The contents of a store, or of a cache in front of it. A host may expose both. */
+/** The contents of a store, or of a cache in front of it. A machine may expose both. */
 export interface CacheView {
   readonly stored?: Iterable<readonly [key: string, value: unknown]>;
   readonly cached?: Iterable<readonly [key: string, value: unknown]>;
 }
 
-/** At the end, every cached value equals the stored one. Unknown if nothing is cached, or no host exposes a store. */
+/** At the end, every cached value equals the stored one. Inconclusive if nothing is cached, or no machine exposes a store. */
 export function cacheCoherent(name: string, about: string, view: Selector<CacheView>): FinalInvariant {
   type Contents = { stored: Map<string, unknown> | undefined; cached: Map<string, unknown> };
   return ofLastViews<Contents>(name, about, {
@@ -120,8 +120,8 @@ export function cacheCoherent(name: string, about: string, view: Selector<CacheV
 }
 
 /**
- * At the end, the amounts of all hosts add up to `expected`. Amounts are whole numbers. A host that is down counts
- * with the amount that it exposed last. Unknown if no host exposes an amount.
+ * At the end, the amounts of all machines add up to `expected`. Amounts are whole numbers. A machine that is down counts
+ * with the amount that it exposed last. Inconclusive if no machine exposes an amount.
  */
 export function sumConserved(
   name: string,
@@ -134,7 +134,7 @@ export function sumConserved(
     view: amount,
     countsDown: true,
     judge(amounts, atUs) {
-      if (amounts.size === 0) return inconclusive(`no host exposed its ${noun}`);
+      if (amounts.size === 0) return inconclusive(`no machine exposed its ${noun}`);
       let sum = 0;
       for (const one of amounts.values()) sum += one;
       if (sum === expected) return passed;

@@ -13,7 +13,7 @@ export interface AvailableOptions {
   readonly gapUs?: number;
   /** Which operations count: all, those during faults, or the others. Default: `all`. */
   readonly during?: During;
-  /** Whether the promise holds for all clients together, or for each of them. Default: `together`. */
+  /** Whether the guarantee holds for all clients together, or for each of them. Default: `together`. */
   readonly clients?: 'together' | 'each';
 }
 
@@ -22,7 +22,7 @@ const operationsMax = 5;
 
 /**
  * Enough operations succeed in time. A refused operation has not succeeded. Operations of a client that was down or paused
- * are not judged, nor are those that had no time to end before the observation did. Unknown if there is nothing to judge.
+ * are not judged, nor are those that had no time to end before the observation did. Inconclusive if there is nothing to judge.
  */
 export function available(
   history: History,

@@ -10,7 +10,7 @@ import {
   type Invariant,
   type LivenessCheck,
   type Observation,
-  perHost,
+  perMachine,
 } from './invariant.ts';
 import { type Beginning, RunTime } from './run-time.ts';
 import type { Selector } from './selector.ts';
@@ -49,11 +49,11 @@ export function eventuallyWithin(
 /** Something pending. It keeps its name for as long as it is the same. */
 export interface Pending {
   readonly name: string;
-  /** What it concerns, besides the host; its name unless given. */
+  /** What it concerns, besides the machine; its name unless given. */
   readonly about?: Pick<Subject, 'key' | 'ids'>;
 }
 
-/** What is pending at one host. */
+/** What is pending at one machine. */
 class Ledger {
   readonly time = new RunTime();
   /** By name: the last update that had it. */
@@ -64,9 +64,9 @@ class Ledger {
 }
 
 /**
- * Nothing is pending at a host for longer than the bound: a transaction in doubt, an expired lock, a reservation.
- * Time in which the host is down, paused or overloaded does not count, and a restart ends what was pending. Deadlines
- * are checked with every observation of any host, so that a host that is stuck is noticed.
+ * Nothing is pending at a machine for longer than the bound: a transaction in doubt, an expired lock, a reservation.
+ * Time in which the machine is down, paused or overloaded does not count, and a restart ends what was pending. Deadlines
+ * are checked with every observation of any machine, so that a machine that is stuck is noticed.
  * @param noun what is pending: `transaction`
  * @param pending the names of what is pending now; `undefined` if the state has no such list
  */
@@ -79,7 +79,7 @@ export function pendingAtMost(
 ): Invariant {
   const reads = (state: unknown) => pending(state) !== undefined;
   return alwaysOver(name, about, reads, () => {
-    const ledgerOf = perHost(() => new Ledger());
+    const ledgerOf = perMachine(() => new Ledger());
     const busy = new Map<string, Ledger>();
 
     function update(ledger: Ledger, now: Iterable<string | Pending>, atUs: number): void {
@@ -135,7 +135,7 @@ export interface Growth extends Bound {
   readonly value: Selector<number>;
 }
 
-/** The highest value that any host exposes grows by at most `by` in any period of `withinUs`. */
+/** The highest value that any machine exposes grows by at most `by` in any period of `withinUs`. */
 export function growsAtMost(name: string, about: string, growth: Growth): Invariant {
   const { noun, by, withinUs, fromUs = 0, value } = growth;
   return always(name, about, value, () => {

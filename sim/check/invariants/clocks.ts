@@ -2,7 +2,7 @@
 
 import { show, showUs } from '../plain.ts';
 import { shownByStates } from '../verdict.ts';
-import { always, type Invariant, perHost } from './invariant.ts';
+import { always, type Invariant, perMachine } from './invariant.ts';
 import type { Selector } from './selector.ts';
 
 /** An event with its timestamp. */
@@ -25,7 +25,7 @@ export interface ClockProblem {
 /**
  * Lamport's clock condition (*Time, Clocks, and the Ordering of Events*, CACM 1978): if a happened before b, the
  * stamp of a is less. Linear in the number of events.
- * @param events in the order of each host, every send before its receipt
+ * @param events in the order of each machine, every send before its receipt
  * @throws RangeError if a receipt comes before its send
  */
 export function clockConditionProblem<Stamp>(
@@ -48,7 +48,7 @@ export function clockConditionProblem<Stamp>(
 /**
  * The strong clock condition of vector clocks (Fidge 1988, Mattern 1989): a happened before b if and only if the
  * stamp of a is less. Takes quadratic time.
- * @param events in the order of each host, every send before its receipt
+ * @param events in the order of each machine, every send before its receipt
  * @param known the number of leading events that are known to satisfy the condition among themselves
  * @throws RangeError if a receipt comes before its send
  */
@@ -119,7 +119,7 @@ export interface HybridReading {
 const showReading = ({ physicalUs, logical }: HybridReading): string => `${showUs(physicalUs)}+${logical}`;
 
 /**
- * Hybrid logical clocks (Kulkarni et al., *Logical Physical Clocks*, OPODIS 2014, §3): the readings of a host never
+ * Hybrid logical clocks (Kulkarni et al., *Logical Physical Clocks*, OPODIS 2014, §3): the readings of a machine never
  * go back, not even after a restart, and are at most `aheadUsMax` ahead of virtual time. Physical time counts from
  * the start of the run.
  * @param inWords how messages and logs write a reading
@@ -132,7 +132,7 @@ export function hybridClockSound(
   inWords: (reading: HybridReading) => string = showReading,
 ): Invariant {
   return always(name, about, reading, () => {
-    const lastOf = perHost(() => ({ physicalUs: Number.NEGATIVE_INFINITY, logical: 0, sinceUs: 0 }));
+    const lastOf = perMachine(() => ({ physicalUs: Number.NEGATIVE_INFINITY, logical: 0, sinceUs: 0 }));
     return ({ host, state: now, atUs }) => {
       const last = lastOf(host);
       const { physicalUs, logical } = now;

@@ -37,7 +37,7 @@ interface Decision {
   readonly atUs: number;
 }
 
-/** What all hosts have exposed of one transaction. */
+/** What all machines have exposed of one transaction. */
 interface Transaction {
   participants: readonly string[] | undefined;
   readonly votes: Map<string, Vote>;

@@ -5,7 +5,7 @@
 import { showUs } from '../plain.ts';
 import { shownByStates } from '../verdict.ts';
 import { wordsOf } from './holders.ts';
-import { always, type Invariant, type Observation, perHost } from './invariant.ts';
+import { always, type Invariant, type Observation, perMachine } from './invariant.ts';
 import type { LogView, ReplicatedLog } from './logs.ts';
 
 /** The longest prefix that was seen committed in a term. */
@@ -80,7 +80,7 @@ interface Missing {
 
 class Watch<View> {
   readonly #replicated: ReplicatedLog<View>;
-  readonly #memoryOf = perHost<{ term: number; commitIndex: number; leader: Leader | undefined }>(() => ({
+  readonly #memoryOf = perMachine<{ term: number; commitIndex: number; leader: Leader | undefined }>(() => ({
     term: -1,
     commitIndex: -1,
     leader: undefined,

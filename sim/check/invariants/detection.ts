@@ -7,25 +7,25 @@ import { type Beginning, RunTime } from './run-time.ts';
 import type { Selector } from './selector.ts';
 
 export interface Detector {
-  /** How long a running member may believe that a host is alive after it went down, in virtual microseconds. */
+  /** How long a running member may believe that a machine is alive after it went down, in virtual microseconds. */
   readonly withinUs: number;
-  /** The hosts that a member believes to be alive, suspects included, each with its incarnation. */
+  /** The machines that a member believes to be alive, suspects included, each with its incarnation. */
   readonly believed: Selector<Iterable<readonly [host: string, incarnation: number]>>;
   readonly revision?: Revision;
 }
 
 class Member {
   readonly time = new RunTime();
-  /** By host, the incarnation that the member believes to be alive. */
+  /** By machine, the incarnation that the member believes to be alive. */
   readonly beliefs = new Map<string, number>();
-  /** By host that is down: when the member should have started to notice. */
+  /** By machine that is down: when the member should have started to notice. */
   readonly mistakes = new Map<string, Beginning>();
 }
 
 /**
- * No member believes that a host is alive for longer than the bound after it went down. Only time counts in which the
- * host is down and the member can run. The clock restarts when the member learns of a later incarnation, since late
- * news may have been under way when the host died. Partitions do not excuse a late detection: a dead host does not answer.
+ * No member believes that a machine is alive for longer than the bound after it went down. Only time counts in which the
+ * machine is down and the member can run. The clock restarts when the member learns of a later incarnation, since late
+ * news may have been under way when the machine died. Partitions do not excuse a late detection: a dead machine does not answer.
  */
 export function failuresDetected(name: string, about: string, detector: Detector): Invariant {
   const { withinUs, believed, revision } = detector;
@@ -76,7 +76,7 @@ export function failuresDetected(name: string, about: string, detector: Detector
         cameBack(host);
         if (isChanged) update(own, state, atUs);
       }
-      // Deadlines are checked with every observation of any host, so that a member that is stuck is noticed.
+      // Deadlines are checked with every observation of any machine, so that a member that is stuck is noticed.
       for (const [member, { time, beliefs, mistakes }] of downSinceUs.size === 0 ? [] : members) {
         for (const [dead, beginning] of mistakes) {
           const missed = time.missed(beginning, withinUs, atUs, member);

@@ -1,4 +1,4 @@
-/** What only one host at a time may hold or do: locks and leases, and loads of a key. */
+/** What only one machine at a time may hold or do: locks and leases, and loads of a key. */
 
 import type { ShownState } from '../evidence.ts';
 import { show, showUs } from '../plain.ts';
@@ -6,14 +6,14 @@ import { shownByStates } from '../verdict.ts';
 import { alwaysOver, hasAny, type Invariant } from './invariant.ts';
 import type { Selector } from './selector.ts';
 
-/** A resource that a host believes it holds. */
+/** A resource that a machine believes it holds. */
 export interface Holding {
   readonly resource: string;
-  /** When the lease ends, in virtual microseconds. Default: when the host stops showing it, or goes down. */
+  /** When the lease ends, in virtual microseconds. Default: when the machine stops showing it, or goes down. */
   readonly untilUs?: number;
   /** Shared holders do not exclude each other. */
   readonly isShared?: boolean;
-  /** The most hosts that may hold it at the same time, if it is shared. Default: any number. */
+  /** The most machines that may hold it at the same time, if it is shared. Default: any number. */
   readonly limit?: number;
 }
 
@@ -23,7 +23,7 @@ interface Holder extends Holding {
 }
 
 /**
- * Mutual exclusion: no two hosts hold a resource at the same time. A host holds it from the turn in which it first
+ * Mutual exclusion: no two machines hold a resource at the same time. A machine holds it from the turn in which it first
  * shows it until it no longer does, is down, or the lease that it showed last has ended. So leases never overlap.
  * @param holdings a selector that also gets the time, to compute when leases end
  */
@@ -76,8 +76,8 @@ const formatPeriod = ({ sinceUs, untilUs }: Holder): string =>
 const stateOf = ({ host, sinceUs, ...shows }: Holder): ShownState => ({ host, sinceUs, shows });
 
 /**
- * At most one load of a key is in flight, over all hosts.
- * @param loads the keys that a host is loading, each as often as it is being loaded
+ * At most one load of a key is in flight, over all machines.
+ * @param loads the keys that a machine is loading, each as often as it is being loaded
  */
 export function atMostOneInFlight(name: string, about: string, loads: Selector<Iterable<string>>): Invariant {
   const reads = (state: unknown) => hasAny(loads(state));

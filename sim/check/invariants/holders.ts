@@ -1,7 +1,7 @@
 /** Leaders, one in each term, and numbers that never go back. */
 import { showUs } from '../plain.ts';
 import { shownByStates } from '../verdict.ts';
-import { always, type CoveragePoint, type Invariant, perHost, sometimesOver } from './invariant.ts';
+import { always, type CoveragePoint, type Invariant, perMachine, sometimesOver } from './invariant.ts';
 import { type Selector, where } from './selector.ts';
 
 /** How to read from exposed states who leads: the leader of a term, the primary of a view. */
@@ -27,7 +27,7 @@ export const wordsOf = <View>({ words }: Leadership<View>, view: View) =>
 export function electionSafety<View>(name: string, about: string, leadership: Leadership<View>): Invariant {
   return always(name, about, where(leadership.view, leadership.leads), () => {
     const holders = new Map<number, { host: string; incarnation: number; sinceUs: number }>();
-    const lastOf = perHost(() => ({ epoch: none, incarnation: none }));
+    const lastOf = perMachine(() => ({ epoch: none, incarnation: none }));
     return ({ host, incarnation, state, atUs }) => {
       const epoch = leadership.term(state);
       const last = lastOf(host);
@@ -84,14 +84,14 @@ export interface Counter {
   readonly noun: string;
   /** Whether the number survives a restart. */
   readonly restarts: 'may take it back' | 'keep it';
-  /** Undefined if the host does not expose it now. */
+  /** Undefined if the machine does not expose it now. */
   readonly value: Selector<number>;
 }
 
-/** A number never decreases, on any host. */
+/** A number never decreases, on any machine. */
 export function neverGoesBack(name: string, about: string, counter: Counter): Invariant {
   return always(name, about, counter.value, () => {
-    const lastOf = perHost(() => ({ value: Number.NEGATIVE_INFINITY, incarnation: none, sinceUs: 0 }));
+    const lastOf = perMachine(() => ({ value: Number.NEGATIVE_INFINITY, incarnation: none, sinceUs: 0 }));
     return ({ host, incarnation, state: value, atUs }) => {
       const last = lastOf(host);
       const isComparable = counter.restarts === 'keep it' || incarnation === last.incarnation;

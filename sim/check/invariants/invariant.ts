@@ -15,11 +15,11 @@ export interface Observation<State = unknown> {
   readonly atUs: number;
   /** The name of the machine. */
   readonly host: string;
-  /** The number of times this host has booted. */
+  /** The number of times this machine has booted. */
   readonly incarnation: number;
   /** Whether its program is running. */
   readonly up: boolean;
-  /** Whether the host is paused or its processor is behind, so that it cannot react yet. Default: false. */
+  /** Whether the machine is paused or its processor is behind, so that it cannot react yet. Default: false. */
   readonly stalled?: boolean;
   /** The exposed state. Without a selector it is `undefined` while the machine is down or boots, or if it exposes nothing. */
   readonly state: State;
@@ -35,7 +35,7 @@ interface Named {
 export interface Invariant extends Named {
   readonly kind: 'always';
   /**
-   * Whether a state has something that the invariant judges. If no host ever exposes such a state, the invariant has seen
+   * Whether a state has something that the invariant judges. If no machine ever exposes such a state, the invariant has seen
    * nothing, and is inconclusive. Default: every state has.
    */
   reads?(state: unknown): boolean;
@@ -66,7 +66,7 @@ export interface RecoveryUs {
 export interface FinalInvariant extends Named {
   readonly kind: 'finally';
   /**
-   * A fresh watcher for one run; `judge` is called once, at the end. All faults had ended for the hosts `healed`; default: all. `figures` may return what it has measured, by name:
+   * A fresh watcher for one run; `judge` is called once, at the end. All faults had ended for the machines `healed`; default: all. `figures` may return what it has measured, by name:
    * totals of the run, which `skerry analyze compare` shows for each successful operation.
    */
   start(): {
@@ -138,7 +138,13 @@ export function alwaysOver(
   return watching(name, about, reads, start);
 }
 
-function watching(name: string, about: string, reads: Invariant['reads'], start: Start<unknown>, selector?: Selector<unknown>): Invariant {
+function watching(
+  name: string,
+  about: string,
+  reads: Invariant['reads'],
+  start: Start<unknown>,
+  selector?: Selector<unknown>,
+): Invariant {
   return {
     name,
     about,
@@ -189,13 +195,13 @@ export function sometimes(
   ...rest: [Condition<unknown>] | [Selector<unknown>, Condition<unknown>]
 ): CoveragePoint {
   const [selector, isTrue] = rest.length === 1 ? [undefined, ...rest] : rest;
-return sometimesOver(name, about, () => {
-const selection = new Selection(selector);
-return (observation) => {
-const selected = selection.of(observation);
-return selected && isTrue(selected);
-};
-});
+  return sometimesOver(name, about, () => {
+    const selection = new Selection(selector);
+    return (observation) => {
+      const selected = selection.of(observation);
+      return selected && isTrue(selected);
+    };
+  });
 }
 
 /** A coverage point that depends on earlier observations: `start` is called once per run. */
@@ -282,14 +288,14 @@ export function atTheEnd(
     start() {
       const watcher = start();
       const selection = new Selection(selector);
-let endUs = 0;
+      let endUs = 0;
       return {
         observe(observation) {
           endUs = observation.atUs;
           const selected = selection.of(observation);
-if (selected !== undefined) watcher.observe(selected);
-},
-judge: (healed) => watcher.judge(endUs, healed),
+          if (selected !== undefined) watcher.observe(selected);
+        },
+        judge: (healed) => watcher.judge(endUs, healed),
         figures: () => watcher.figures?.(endUs) ?? {},
       };
     },
@@ -330,8 +336,8 @@ export function hasAny(items: Iterable<unknown> | undefined): boolean {
   return false;
 }
 
-/** One memory for each host, created when the host is first seen. */
-export function perHost<Memory>(fresh: () => Memory): (host: string) => Memory {
+/** One memory for each machine, created when the machine is first seen. */
+export function perMachine<Memory>(fresh: () => Memory): (host: string) => Memory {
   const memories = new Map<string, Memory>();
   return (host) => {
     const known = memories.get(host);
@@ -348,10 +354,10 @@ export function perHost<Memory>(fresh: () => Memory): (host: string) => Memory {
  */
 export type Revision = Selector<number | object>;
 
-/** Whether a host may expose another state than at the last call. Without a revision it always may. */
+/** Whether a machine may expose another state than at the last call. Without a revision it always may. */
 export function changes(revision: Revision | undefined): (observation: Observation) => boolean {
   if (revision === undefined) return () => true;
-  const memoryOf = perHost(() => ({ incarnation: -1, revision: undefined as ReturnType<Revision> }));
+  const memoryOf = perMachine(() => ({ incarnation: -1, revision: undefined as ReturnType<Revision> }));
   return ({ host, incarnation, state }) => {
     const now = state === undefined ? undefined : revision(state);
     const memory = memoryOf(host);

@@ -6,7 +6,7 @@
 import { showUs } from '../plain.ts';
 import { shownByStates } from '../verdict.ts';
 import { type Leadership, wordsOf } from './holders.ts';
-import { always, type Invariant, type Observation, perHost } from './invariant.ts';
+import { always, type Invariant, type Observation, perMachine } from './invariant.ts';
 
 export interface LogView {
   /** The first entry that has not been compacted; 1 in a complete log. */
@@ -36,7 +36,7 @@ export function leaderAppendOnly<View>(
   replicated: ReplicatedLog<View>,
 ): Invariant {
   const start = () => {
-    const lastOf = perHost(() => ({ term: none, incarnation: none, lastIndex: 0, hash: 0, sinceUs: 0 }));
+    const lastOf = perMachine(() => ({ term: none, incarnation: none, lastIndex: 0, hash: 0, sinceUs: 0 }));
     return ({ host, incarnation, state: view, atUs }: Observation<View>) => {
       const last = lastOf(host);
       if (!replicated.leads(view)) {
@@ -72,7 +72,7 @@ export function leaderAppendOnly<View>(
   return always(name, about, replicated.view, start, replicated.leads);
 }
 
-/** The first host that showed something, and when. */
+/** The first machine that showed something, and when. */
 interface Sighting {
   readonly hash: number;
   readonly host: string;
@@ -94,7 +94,7 @@ const firstShown = (log: LogView): number => Math.max(1, log.firstIndex - 1);
  */
 export function logMatching<View>(name: string, about: string, replicated: ReplicatedLog<View>): Invariant {
   return always(name, about, replicated.view, () => {
-    const lastOf = perHost(() => ({ incarnation: none, lastIndex: 0, hash: 0 }));
+    const lastOf = perMachine(() => ({ incarnation: none, lastIndex: 0, hash: 0 }));
     // By index. Once an entry is known, so are all entries before it in the same log.
     const known: (EntrySighting | undefined)[] = [];
     return ({ host, incarnation, state: view, atUs }) => {
@@ -137,7 +137,7 @@ export function logMatching<View>(name: string, about: string, replicated: Repli
   });
 }
 
-/** Two hosts that show different things where they should show the same. */
+/** Two machines that show different things where they should show the same. */
 const sightings = (other: Sighting, host: string, atUs: number, shows: Readonly<Record<string, unknown>>) => [
   { host: other.host, sinceUs: other.sinceUs, shows },
   { host, sinceUs: atUs, shows },
@@ -153,7 +153,7 @@ export function stateMachineSafety<View>(
   replicated: ReplicatedLog<View>,
 ): Invariant {
   return always(name, about, replicated.view, () => {
-    const lastOf = perHost(() => ({ commitIndex: none, hash: 0, applied: none, stateHash: 0 }));
+    const lastOf = perMachine(() => ({ commitIndex: none, hash: 0, applied: none, stateHash: 0 }));
     const committed: (Sighting | undefined)[] = [];
     const applied: (Sighting | undefined)[] = [];
 

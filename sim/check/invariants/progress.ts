@@ -18,7 +18,7 @@ export interface ProgressOptions {
  * may not all time out. Nor may ten of one kind from one client, if others succeed with three quarters of theirs.
  *
  * Operations whose bound ends after the phase are not judged, nor are those whose client was killed while it waited.
- * Unknown if there is nothing to judge.
+ * Inconclusive if there is nothing to judge.
  */
 export function progress({ withinUs }: ProgressOptions): LivenessCheck {
   return {

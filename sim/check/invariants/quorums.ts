@@ -30,7 +30,7 @@ export interface QuorumSizes {
   readonly write: number;
 }
 
-/** All quorums that hosts use overlap: R + W > N, and W > N/2. */
+/** All quorums that machines use overlap: R + W > N, and W > N/2. */
 export function quorumSizesMeet(name: string, about: string, sizes: Selector<QuorumSizes>): Invariant {
   return always(name, about, sizes, () => {
     const lastOf = new Map<string, QuorumSizes>();
@@ -91,7 +91,7 @@ function bitCount(bits: number): number {
   return count;
 }
 
-/** The configuration that a host uses, with its number in the sequence of configurations. */
+/** The configuration that a machine uses, with its number in the sequence of configurations. */
 export interface NumberedConfiguration {
   readonly number: number;
   readonly groups: Configuration;
@@ -103,7 +103,7 @@ interface Known extends NumberedConfiguration {
 }
 
 /**
- * The quorums of successive configurations overlap, as far as hosts were seen to use them, and no number has two
+ * The quorums of successive configurations overlap, as far as machines were seen to use them, and no number has two
  * configurations (Ongaro, *Consensus: Bridging Theory and Practice*, 2014, §4.1).
  */
 export function successiveQuorumsMeet(

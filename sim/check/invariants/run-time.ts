@@ -1,16 +1,16 @@
-/** Deadlines of hosts that may be paused: only the time counts in which a host could react. */
+/** Deadlines of machines that may be paused: only the time counts in which a machine could react. */
 import { showUs } from '../plain.ts';
 
-/** When something began at a host, and the host's running time at that moment. */
+/** When something began at a machine, and the machine's running time at that moment. */
 export interface Beginning {
   readonly sinceUs: number;
   readonly ranUs: number;
 }
 
-/** The running time of a host: virtual microseconds in which it was up, not paused, and its processor kept up. */
+/** The running time of a machine: virtual microseconds in which it was up, not paused, and its processor kept up. */
 export class RunTime {
   #ranUs = 0;
-  /** Undefined while the host is stalled or down. */
+  /** Undefined while the machine is stalled or down. */
   #runningSinceUs: number | undefined;
 
   /** The running time until `atUs`. */
@@ -18,7 +18,7 @@ export class RunTime {
     return this.#ranUs + Math.max(0, atUs - (this.#runningSinceUs ?? atUs));
   }
 
-  /** The host runs from now on, or is stalled. Time before `fromUs` does not count. */
+  /** The machine runs from now on, or is stalled. Time before `fromUs` does not count. */
   update(isRunning: boolean, atUs: number, fromUs = 0): void {
     if (isRunning === (this.#runningSinceUs !== undefined)) return;
     this.#ranUs = this.ranUs(atUs);

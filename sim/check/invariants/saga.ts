@@ -9,7 +9,7 @@ import {
   type FinalInvariant,
   type Invariant,
   type Observation,
-  perHost,
+  perMachine,
 } from './invariant.ts';
 import type { Selector } from './selector.ts';
 
@@ -28,7 +28,7 @@ interface Effects {
 
 /** How to read sagas from exposed states. */
 export interface Sagas {
-  /** The latest effects at this host, in order, and the number of effects before them. A restart changes neither. */
+  /** The latest effects at this machine, in order, and the number of effects before them. A restart changes neither. */
   readonly effects: Selector<Effects>;
   /** The number of steps of a saga. */
   steps(saga: string): number;
@@ -46,10 +46,10 @@ interface Step {
   readonly atUs: number;
 }
 
-/** The effects of all hosts so far, by saga and step. */
+/** The effects of all machines so far, by saga and step. */
 class Progress {
   readonly sagas = new Map<string, Map<number, Step>>();
-  readonly #readOf = perHost(() => ({ effects: 0 }));
+  readonly #readOf = perMachine(() => ({ effects: 0 }));
   readonly #stage: NonNullable<Sagas['stage']>;
 
   constructor({ stage = (_, step) => step }: Sagas) {
@@ -121,7 +121,7 @@ export function sagaOrder(name: string, about: string, sagas: Sagas): Invariant 
   return always(name, about, sagas.effects, start, ({ latest }) => latest.length > 0);
 }
 
-/** At the end, every saga is done completely, or all that was done is compensated. Unknown if there are no sagas. */
+/** At the end, every saga is done completely, or all that was done is compensated. Inconclusive if there are no sagas. */
 export function sagasEnd(name: string, about: string, sagas: Sagas): FinalInvariant {
   return atTheEnd(name, about, sagas.effects, () => {
     const progress = new Progress(sagas);

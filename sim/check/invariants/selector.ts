@@ -27,8 +27,8 @@ export function exposing<State extends object>(
     // The one place where exposed state gets its type.
     const state = exposed as State | null | undefined;
     if (state?.[field] === undefined) return undefined;
-for (let at = 0; at < fields.length; at++) if (state[fields[at]!] === undefined) return undefined;
-return state;
+    for (let at = 0; at < fields.length; at++) if (state[fields[at]!] === undefined) return undefined;
+    return state;
   };
 }
 

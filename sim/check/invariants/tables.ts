@@ -1,8 +1,8 @@
-/** Tables that hosts expose: numbers by name, such as fencing tokens by resource, and entries with versions. */
+/** Tables that machines expose: numbers by name, such as fencing tokens by resource, and entries with versions. */
 
 import { show, showUs } from '../plain.ts';
 import { shownByStates } from '../verdict.ts';
-import { alwaysOver, changes, hasAny, type Invariant, perHost, type Revision } from './invariant.ts';
+import { alwaysOver, changes, hasAny, type Invariant, perMachine, type Revision } from './invariant.ts';
 import type { Selector } from './selector.ts';
 
 /** How to read numbers by name from exposed states. */
@@ -14,7 +14,7 @@ export interface NumberTable {
   /** Whether the numbers survive a restart. */
   readonly restarts: 'may take it back' | 'keep it';
   readonly numbers: Selector<Iterable<readonly [name: string, value: number]>>;
-  /** When this changes, the host has started afresh for that name, and the number may be lower than before. */
+  /** When this changes, the machine has started afresh for that name, and the number may be lower than before. */
   generation?(state: unknown, name: string): unknown;
   /** How messages write a number. Default: in digits. */
   inWords?(value: number): string;
@@ -22,7 +22,7 @@ export interface NumberTable {
 }
 
 /**
- * No number in a host's table decreases. For the last token that a resource accepted, this is fencing (Kleppmann,
+ * No number in a machine's table decreases. For the last token that a resource accepted, this is fencing (Kleppmann,
  * *How to do distributed locking*, 2016); for the incarnations of members, it is SWIM's order of suspicion (Das,
  * Gupta & Motivala, DSN 2002, §4.2). A name that disappears and returns keeps its number.
  */
@@ -30,7 +30,7 @@ export function tableNeverGoesBack(name: string, about: string, table: NumberTab
   const { noun, inWords = String } = table;
   const reads = (state: unknown) => hasAny(table.numbers(state));
   return alwaysOver(name, about, reads, () => {
-    const memoryOf = perHost(() => ({
+    const memoryOf = perMachine(() => ({
       incarnation: -1,
       last: new Map<string, { value: number; sinceUs: number; generation: unknown }>(),
     }));
@@ -63,7 +63,7 @@ export function tableNeverGoesBack(name: string, about: string, table: NumberTab
   });
 }
 
-/** An entry as a host exposes it. */
+/** An entry as a machine exposes it. */
 export interface Entry {
   readonly key: string;
   /** Grows with every change of the entry, deletion included. Strings grow as JavaScript compares them. */
@@ -74,8 +74,8 @@ export interface Entry {
 }
 
 /**
- * An entry that a host has exposed as deleted never reappears there, except in a newer version: not even after the
- * host has dropped the tombstone or restarted.
+ * An entry that a machine has exposed as deleted never reappears there, except in a newer version: not even after the
+ * machine has dropped the tombstone or restarted.
  */
 export function deletedStaysDeleted(
   name: string,
@@ -85,7 +85,7 @@ export function deletedStaysDeleted(
 ): Invariant {
   const reads = (state: unknown) => hasAny(entries(state));
   return alwaysOver(name, about, reads, () => {
-    const deletionsOf = perHost(() => new Map<string, Entry & { readonly sinceUs: number }>());
+    const deletionsOf = perMachine(() => new Map<string, Entry & { readonly sinceUs: number }>());
     const hasChanged = changes(revision);
     return (observation) => {
       const { host, state, atUs } = observation;

@@ -32,7 +32,7 @@ type Balances = Readonly<Record<string, number>>;
 
 /**
  * Judges `read`, whose output is an object of balances by account, in whole numbers. Other functions (`transfer` …)
- * are ignored. Unknown if nothing was read, or if only one read exists and no total is given.
+ * are ignored. Inconclusive if nothing was read, or if only one read exists and no total is given.
  * @throws HistoryError if the output of a read is not an object of whole numbers
  */
 export function bank(history: History, options: BankOptions = {}): BankVerdict {

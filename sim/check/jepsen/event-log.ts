@@ -51,7 +51,7 @@ class Partition {
  * order and without gaps; and those of one producer are in the order in which it sent them.
  *
  * A consumer may start anywhere after an `assign`, and after a poll that failed. After a `subscribe` the log may change
- * its partitions at any time, so that only the order within each poll counts. Unknown if no event was received.
+ * its partitions at any time, so that only the order within each poll counts. Inconclusive if no event was received.
  *
  * @throws HistoryError if the history is malformed, or an event is sent to a partition twice
  */

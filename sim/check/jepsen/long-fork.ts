@@ -28,7 +28,7 @@ const violationsMax = 20;
 
 /**
  * Judges transactions of writes `['w', key, value]` and reads, in which every key is written once and is `null`
- * before. Unknown if no read saw one of two keys written without the other, since nothing could have forked.
+ * before. Inconclusive if no read saw one of two keys written without the other, since nothing could have forked.
  * @throws HistoryError if the history is malformed, or a key is written twice
  */
 export function longFork(history: History, options: LongForkOptions = {}): LongForkVerdict {

@@ -48,7 +48,7 @@ interface Read {
 const violationsMax = 20;
 
 /**
- * Judges `add`, whose value is the element, and `read`, whose output is the list of all elements. Unknown if no
+ * Judges `add`, whose value is the element, and `read`, whose output is the list of all elements. Inconclusive if no
  * element proved stable.
  * @throws HistoryError if there are other functions, an element is added twice, or the output of a read is not a list
  */

@@ -14,7 +14,7 @@ export type UniqueIdsVerdict = Verdict & {
 const violationsMax = 20;
 
 /**
- * Every successful `generate` returned another id. Unknown if none succeeded. Linear in the size of the history.
+ * Every successful `generate` returned another id. Inconclusive if none succeeded. Linear in the size of the history.
  * @throws HistoryError if there are other functions, or an answer is missing
  */
 export function uniqueIds(history: History): UniqueIdsVerdict {

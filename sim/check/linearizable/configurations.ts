@@ -41,8 +41,8 @@ export class States {
 }
 
 /**
- * The configurations that a search has explored: a front, a state, and a window of bits for the operations that are
- * placed beyond the front. They are found by hash and compared word by word, so that a collision cannot change a
+ * The configurations that a search has explored: a frontier, a state, and a window of bits for the operations that are
+ * placed beyond the frontier. They are found by hash and compared word by word, so that a collision cannot change a
  * verdict.
  */
 export class Configurations {
@@ -81,24 +81,24 @@ export class Configurations {
    * used only some of its optional operations, so that it can go wherever this one can.
    * @param hash of the certain operations in the window
    */
-  add(hash: number, front: number, state: number): boolean {
-    const mixed = mix(hash ^ Math.imul(state, 0x9e3779b1) ^ Math.imul(front, 0x85ebca6b));
+  add(hash: number, frontier: number, state: number): boolean {
+    const mixed = mix(hash ^ Math.imul(state, 0x9e3779b1) ^ Math.imul(frontier, 0x85ebca6b));
     const mask = this.#table.length - 1;
     let place = mixed & mask;
     for (let entry = this.#table[place]!; entry !== -1; entry = this.#table[place]!) {
       this.comparisons++;
-      if (this.#pool[entry] === mixed && this.#dominates(entry, front, state)) return false;
+      if (this.#pool[entry] === mixed && this.#dominates(entry, frontier, state)) return false;
       place = (place + 1) & mask;
     }
-    this.#table[place] = this.#append(mixed, front, state);
+    this.#table[place] = this.#append(mixed, frontier, state);
     if (++this.#size * 2 > this.#table.length) this.#grow();
     return true;
   }
 
-  #dominates(entry: number, front: number, state: number): boolean {
+  #dominates(entry: number, frontier: number, state: number): boolean {
     const pool = this.#pool;
     const window = this.#window;
-    if (pool[entry + 1] !== front || pool[entry + 2] !== state) return false;
+    if (pool[entry + 1] !== frontier || pool[entry + 2] !== state) return false;
     for (let word = 0; word < window.length; word++) {
       const known = pool[entry + 3 + word]!;
       const current = window[word]!;
@@ -107,7 +107,7 @@ export class Configurations {
     return true;
   }
 
-  #append(mixed: number, front: number, state: number): number {
+  #append(mixed: number, frontier: number, state: number): number {
     const entry = this.#words;
     if (entry + this.#stride > this.#pool.length) {
       const length = Math.max(entry + this.#stride, Math.min(this.#pool.length * 2, this.#wordsMax));
@@ -116,7 +116,7 @@ export class Configurations {
       this.#pool = larger;
     }
     this.#pool[entry] = mixed;
-    this.#pool[entry + 1] = front;
+    this.#pool[entry + 1] = frontier;
     this.#pool[entry + 2] = state;
     this.#pool.set(this.#window, entry + 3);
     this.#words += this.#stride;

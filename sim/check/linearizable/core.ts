@@ -38,7 +38,7 @@ export function findCore(
   result: SearchResult,
   budget: SearchBudget,
 ): Core {
-  const last = result.front;
+  const last = result.frontier;
   if (last === undefined) throw new RangeError('a history with a linearization has no core');
   const known = knownAt(endOf(last), history, model);
   const core = shrink(known, result, [last], model, new Attempts(model, budget));
@@ -195,9 +195,9 @@ function widened(
     const size = chosen.size << widening;
     const known = knownFrom(nearest.slice(0, size), [...optional, ...nearest.slice(size)], model);
     const result = attempts.refute(known);
-    if (result?.front !== undefined) {
+    if (result?.frontier !== undefined) {
       const all = { ...known, irrelevant: known.irrelevant + irrelevant };
-      return shrink(all, result, [result.front], model, attempts);
+      return shrink(all, result, [result.frontier], model, attempts);
     }
     if (size >= nearest.length) return undefined;
   }

@@ -6,8 +6,8 @@ import type { Operation } from '../history.ts';
 import type { Model } from '../models/index.ts';
 import { earliest } from './earliest.ts';
 import type { Engine, Illegal } from './engine.ts';
-import type { Cells } from './engines/cells.ts';
 import { engines } from './engines/index.ts';
+import type { RegisterHistory } from './engines/register-history.ts';
 import { type SearchBudget, type SearchResult, search } from './search.ts';
 
 /** There is no linearization, as an engine or the search found. */
@@ -51,15 +51,15 @@ export function decide(
   const operations = hasFailed ? history.filter(({ type }) => type !== 'fail') : history;
   if (!hasSucceeded) return { verdict: 'linearizable', steps: 0 };
   const passed: { name: string; reason: string }[] = [];
-  let cells: Cells | undefined;
+  let register: RegisterHistory | undefined;
   for (const { name: engine, models, judge } of available) {
     if (!models.includes(model.name)) continue;
-    const decision = judge(operations, model, cells === undefined ? budget : { ...budget, cells });
+    const decision = judge(operations, model, register === undefined ? budget : { ...budget, register });
     if (decision.verdict === 'linearizable') return { verdict: 'linearizable', engine, steps: 0 };
     if (decision.verdict === 'illegal') {
       return { verdict: 'illegal', engine, illegal: earliest(operations, model, judge, decision), steps: 0 };
     }
-    cells = decision.cells;
+    register = decision.register;
     passed.push({ name: engine, reason: decision.reason });
   }
   const result = search(operations, model, budget);

@@ -5,7 +5,7 @@
  */
 import type { Operation } from '../history.ts';
 import type { Model } from '../models/index.ts';
-import type { Cells } from './engines/cells.ts';
+import type { RegisterHistory } from './engines/register-history.ts';
 
 export type Decision =
   | { readonly verdict: 'linearizable' }
@@ -15,7 +15,7 @@ export type Decision =
       readonly verdict: 'undecided';
       readonly reason: string;
       /** The operations of a register as they were laid out, to save the next engine the work. */
-      readonly cells?: Cells;
+      readonly register?: RegisterHistory;
     };
 
 export interface Illegal {
@@ -30,7 +30,7 @@ export interface Illegal {
 
 export interface EngineLimits {
   /** From an engine that could not decide the same history. */
-  readonly cells?: Cells;
+  readonly register?: RegisterHistory;
   /** Called now and then by engines that may take long: they give up if it returns true. */
   isOver?(): boolean;
 }

@@ -42,7 +42,7 @@ export function buildViolation(
     ...(failed === undefined ? [] : [failed]),
     ...operations.slice(-coreMax),
   ]);
-  const seenUs = searched?.front?.returnUs ?? atUs;
+  const seenUs = searched?.frontier?.returnUs ?? atUs;
   const evidence: LinearizabilityEvidence = {
     type: 'linearizability',
     model: model.name,
@@ -104,14 +104,14 @@ function prefixOf(
   };
 }
 
-/** The certain operations that were called before the front returned and have no place, by return. */
+/** The certain operations that were called before the frontier returned and have no place, by return. */
 function obstacles(
   history: readonly Operation[],
   model: Model,
-  { order, front, state }: SearchResult,
+  { order, frontier, state }: SearchResult,
 ): Obstacle[] {
   const placed = new Set(order);
-  const deadline = front === undefined ? Number.NEGATIVE_INFINITY : endOf(front);
+  const deadline = frontier === undefined ? Number.NEGATIVE_INFINITY : endOf(frontier);
   return history
     .filter((operation) => operation.type === 'ok' && operation.call <= deadline && !placed.has(operation))
     .sort((left, right) => endOf(left) - endOf(right))

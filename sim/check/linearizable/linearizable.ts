@@ -13,7 +13,7 @@ import { buildViolation } from './explain.ts';
 import { isQuick, quietKeys } from './quiet.ts';
 import type { SearchBudget } from './search.ts';
 
-/** Limits on the work of `linearizable`. If the search runs out of its budget, the verdict is inconclusive. */
+/** Limits for `linearizable`. They count steps, not time, so the verdict is the same on every computer. */
 export interface LinearizableOptions {
   /**
    * For the whole history: what one key does not need is left to the others. It counts work, not time. Default: 20
@@ -21,7 +21,7 @@ export interface LinearizableOptions {
    */
   readonly budget?: Partial<SearchBudget>;
   /**
-   * Steps for shrinking contradictions; each broken key may use half of what is left. Default: 4 million, or the
+   * Steps for shrinking contradictions; each failed key may use half of what is left. Default: 4 million, or the
    * budget if it is less.
    */
   readonly coreSteps?: number;
@@ -32,7 +32,7 @@ export interface LinearizableOptions {
   watch?(judged: number, violations: number): boolean;
 }
 
-/** The verdict, and what it took. */
+/** The verdict of `linearizable`, with the numbers of operations and keys that it judged and the work that it took. */
 export type LinearizableVerdict = Verdict & {
   readonly operations: number;
   readonly keys: number;
@@ -55,7 +55,7 @@ const watchInterval = 20_000;
 
 /**
  * Judges every key by itself: by the engines that know the model, and by a general search where none of them can
- * decide. Broken: one violation for each broken key, even if other keys are undecided. Unknown: the budget ran out
+ * decide. Failed: one violation for each failed key, even if other keys are undecided. Inconclusive: the budget ran out
  * for some key, or no operation succeeded.
  *
  * Most histories take nearly linear time. The problem is NP-complete (Gibbons & Korach 1997), so the search may run
@@ -144,7 +144,7 @@ export function linearizable(
     const some =
       `${keysJudged} of ${counted(keys, 'key')} with ${judged} of ` +
       `${counted(history.length, 'operation')}`;
-    undecided.unshift({ reason: `time ran out after ${some}, none of them broken`, budget: 'time' });
+    undecided.unshift({ reason: `time ran out after ${some}, and none of them failed`, budget: 'time' });
   }
   watch?.(judged, violations.length);
 
@@ -193,10 +193,12 @@ function whyUndecided(
   part: readonly Operation[],
   { result, engines }: Undecided,
 ): string {
-  const { order, budget, steps, front } = result;
+  const { order, budget, steps, frontier } = result;
   const where = key === undefined ? 'the history' : `key ${JSON.stringify(key)}`;
   const next =
-    front === undefined ? '' : `; the next to return was ${named(front)}, called at ${calledAt(front)}`;
+    frontier === undefined
+      ? ''
+      : `; the next to return was ${named(frontier)}, called at ${calledAt(frontier)}`;
   return [
     `${where} is undecided: the search ran out of ${budget} after ${counted(steps, 'step')}, with at most ` +
       `${order.length} of ${counted(part.length, 'operation')} in order${next}`,

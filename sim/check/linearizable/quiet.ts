@@ -18,7 +18,7 @@ const episodeMax = 6;
 const statesMax = 8;
 
 /** What is known about a key. It is small, because all of them are needed again and again. */
-interface Course {
+interface KeyState {
   /** The state after the current episode, as far as it is known, or `illegal`; and others that are possible. */
   state: unknown;
   alternatives: readonly unknown[];
@@ -60,63 +60,63 @@ const sample = { operations: 100, keys: 30 };
  */
 export function quietKeys(history: History, model: Model): Quiet | undefined {
   const assertKnown = understanding(model);
-  const courses = new Map<string | undefined, Course>();
+  const keyStates = new Map<string | undefined, KeyState>();
   for (let at = 0; at < history.length; at++) {
-    if (at === sample.operations && courses.size < sample.keys) return undefined;
+    if (at === sample.operations && keyStates.size < sample.keys) return undefined;
     const operation = history[at]!;
     // Here, because every pass through a large history takes time.
     assertWellFormedOperation(operation, at);
     assertKnown(operation, at);
     const key = model.key(operation);
-    let course = courses.get(key);
-    if (course === undefined) {
-      course = courseFrom(model.initial);
-      courses.set(key, course);
+    let keyState = keyStates.get(key);
+    if (keyState === undefined) {
+      keyState = createKeyState(model.initial);
+      keyStates.set(key, keyState);
     }
-    course.size++;
-    if (course.isHard || operation.type === 'fail') continue;
+    keyState.size++;
+    if (keyState.isHard || operation.type === 'fail') continue;
     if (operation.type === 'info') {
-      course.unknown ??= [];
-      course.unknown.push(operation);
+      keyState.unknown ??= [];
+      keyState.unknown.push(operation);
       continue;
     }
     const { call } = operation;
     const returned = operation.return!;
-    if (call > course.until) {
-      finish(course, model);
-      if (course.isHard) continue;
-      course.over = course.until;
-      course.until = returned;
-      begin(course, operation, model);
+    if (call > keyState.until) {
+      finish(keyState, model);
+      if (keyState.isHard) continue;
+      keyState.over = keyState.until;
+      keyState.until = returned;
+      begin(keyState, operation, model);
       continue;
     }
-    if (returned > course.until) course.until = returned;
-    course.others ??= [];
-    course.others.push(operation);
+    if (returned > keyState.until) keyState.until = returned;
+    keyState.others ??= [];
+    keyState.others.push(operation);
     // It was recorded too late, or too much overlaps.
-    if (call <= course.over || course.others.length === episodeMax) course.isHard = true;
+    if (call <= keyState.over || keyState.others.length === episodeMax) keyState.isHard = true;
   }
   let [keys, operations] = [0, 0];
   const left = new Set<string | undefined>();
-  for (const [key, course] of courses) {
-    if (!course.isHard) finish(course, model);
+  for (const [key, keyState] of keyStates) {
+    if (!keyState.isHard) finish(keyState, model);
     // Without a certain operation there is nothing to accept.
-    if (course.isHard || course.until === Number.NEGATIVE_INFINITY) left.add(key);
+    if (keyState.isHard || keyState.until === Number.NEGATIVE_INFINITY) left.add(key);
     else {
       keys++;
-      operations += course.size;
+      operations += keyState.size;
     }
   }
   const others =
     left.size === 0
       ? []
-      : left.size === courses.size
+      : left.size === keyStates.size
         ? history
         : history.filter((one) => left.has(model.key(one)));
   return { keys, operations, others: partitioned(others, model.key) };
 }
 
-const courseFrom = (initial: unknown): Course => ({
+const createKeyState = (initial: unknown): KeyState => ({
   state: initial,
   alternatives: none,
   stateBefore: initial,
@@ -131,36 +131,36 @@ const courseFrom = (initial: unknown): Course => ({
 });
 
 /** Begins an episode. Most have only one operation, and are over with that. */
-function begin(course: Course, operation: Operation, model: Model): void {
-  course.first = operation;
-  course.stateBefore = course.state;
-  course.alternativesBefore = course.alternatives;
-  if (course.alternatives.length === 0) course.state = model.step(course.state, operation);
-  else replay(course, [operation], model);
+function begin(keyState: KeyState, operation: Operation, model: Model): void {
+  keyState.first = operation;
+  keyState.stateBefore = keyState.state;
+  keyState.alternativesBefore = keyState.alternatives;
+  if (keyState.alternatives.length === 0) keyState.state = model.step(keyState.state, operation);
+  else replay(keyState, [operation], model);
 }
 
 /** Ends the current episode, if there is one. */
-function finish(course: Course, model: Model): void {
-  if (course.others === undefined && course.state !== illegal) return;
-  const episode = [course.first!, ...(course.others ?? [])];
-  if (course.others !== undefined) replay(course, episode, model);
-  course.others = undefined;
-  for (const operation of course.state === illegal ? (course.unknown ?? []) : []) {
-    if (operation.call > course.until) continue;
-    replay(course, [...episode, { ...operation, type: 'info', return: Number.POSITIVE_INFINITY }], model);
-    if (course.state === illegal) continue;
-    course.unknown = course.unknown?.filter((other) => other !== operation);
+function finish(keyState: KeyState, model: Model): void {
+  if (keyState.others === undefined && keyState.state !== illegal) return;
+  const episode = [keyState.first!, ...(keyState.others ?? [])];
+  if (keyState.others !== undefined) replay(keyState, episode, model);
+  keyState.others = undefined;
+  for (const operation of keyState.state === illegal ? (keyState.unknown ?? []) : []) {
+    if (operation.call > keyState.until) continue;
+    replay(keyState, [...episode, { ...operation, type: 'info', return: Number.POSITIVE_INFINITY }], model);
+    if (keyState.state === illegal) continue;
+    keyState.unknown = keyState.unknown?.filter((other) => other !== operation);
     break;
   }
-  if (course.state === illegal || course.alternatives.length > statesMax) course.isHard = true;
+  if (keyState.state === illegal || keyState.alternatives.length > statesMax) keyState.isHard = true;
 }
 
 /** Sets the states to which the operations of an episode can lead. */
-function replay(course: Course, episode: readonly Operation[], model: Model): void {
+function replay(keyState: KeyState, episode: readonly Operation[], model: Model): void {
   const found: unknown[] = [];
-  for (const state of [course.stateBefore, ...course.alternativesBefore])
+  for (const state of [keyState.stateBefore, ...keyState.alternativesBefore])
     follow(state, episode, model, found);
-  [course.state = illegal, ...course.alternatives] = found;
+  [keyState.state = illegal, ...keyState.alternatives] = found;
 }
 
 /** Adds the states to which the operations can lead, in all orders that respect real time. */

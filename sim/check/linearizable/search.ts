@@ -2,12 +2,12 @@
  * The general search for a linearization: Wing & Gong (*Testing and Verifying Concurrent Objects*, JPDC 1993), with
  * Lowe's memory of explored configurations (*Testing for Linearizability*, CCPE 2017).
  *
- * The search places one operation after another, and goes back when none can come next. The *front* is the first
+ * The search places one operation after another, and goes back when none can come next. The *frontier* is the first
  * return whose operation has no place yet; an operation may come next only if it was called before that. Certain
  * operations need a place; *optional* ones, whose outcome is unknown, may get one. These rules save work, and keep at
  * least one linearization if there is one:
  *
- *  1. No configuration (front, operations placed beyond it, state) is explored twice, nor one that differs only in
+ *  1. No configuration (frontier, operations placed beyond it, state) is explored twice, nor one that differs only in
  *     having used more optional operations.
  *  2. Reads are placed as soon as they are legal, without trying alternatives.
  *  3. Of identical operations, the one that returns first goes first; of optional ones, the one that was called
@@ -16,7 +16,7 @@
  *     could come next, and if it does make one to the operation that does.
  *  5. If an operation can never become legal again (`Model.isLost`), the search goes back. It also looks at the next
  *     operations to be called.
- *  6. If some operations that could come next can be exchanged with the front's, and with all others that cannot
+ *  6. If some operations that could come next can be exchanged with the frontier's, and with all others that cannot
  *     (`Model.commute`), they wait until it has its place. In a linearization they can be moved behind it, since none
  *     of them returned before another was called.
  */
@@ -41,14 +41,14 @@ export interface SearchResult {
   /** The budget that ran out, if it is undecided. */
   readonly budget?: Budget;
   /**
-   * The linearization, or else the longest partial one: the one with the furthest front, then with the most certain
+   * The linearization, or else the longest partial one: the one with the furthest frontier, then with the most certain
    * operations.
    */
   readonly order: readonly Operation[];
   /** The state after `order`. */
   readonly state: unknown;
   /** The operation that returns first among those without a place in `order`. */
-  readonly front: Operation | undefined;
+  readonly frontier: Operation | undefined;
   readonly steps: number;
 }
 
@@ -65,7 +65,7 @@ export function search(history: readonly Operation[], model: Model, budget: Sear
 /** A configuration that is being explored: the search returns to it when what it tried next has failed. */
 interface Choice {
   readonly depth: number;
-  readonly front: number;
+  readonly frontier: number;
   readonly state: number;
   /** The operations to try next. */
   readonly candidates: Iterator<number, void>;
@@ -86,12 +86,12 @@ class Search {
   #certainDepth = 0;
   #state: number;
   /** An index into `Layout.byReturn`. */
-  #front = 0;
+  #frontier = 0;
   readonly #isPlaced: Uint8Array;
   /** The certain operations without a place, by call: a circular list with the sentinel `Layout.certain`. */
   readonly #next: Int32Array;
   readonly #previous: Int32Array;
-  /** The bits of the operations that are placed beyond the front, and a hash of the certain ones. */
+  /** The bits of the operations that are placed beyond the frontier, and a hash of the certain ones. */
   readonly #window: Int32Array;
   #hash = 0;
 
@@ -99,7 +99,7 @@ class Search {
   readonly #longest: Int32Array;
   #longestDepth = 0;
   #longestCertainDepth = -1;
-  #longestFront = -1;
+  #longestFrontier = -1;
   #longestState = 0;
   #shared = 0;
 
@@ -126,7 +126,7 @@ class Search {
   run(): SearchResult {
     const { certain } = this.#layout;
     this.#enter();
-    for (let turn = 1; this.#front < certain; turn++) {
+    for (let turn = 1; this.#frontier < certain; turn++) {
       const choice = this.#choices.at(-1);
       if (choice === undefined) return this.#result('illegal');
       this.#returnTo(choice);
@@ -153,26 +153,26 @@ class Search {
   /** Begins to explore the current configuration, unless that is futile. */
   #enter(): void {
     this.#placeReads();
-    if (this.#isHopeless() || !this.#seen.add(this.#hash, this.#front, this.#state)) return;
+    if (this.#isHopeless() || !this.#seen.add(this.#hash, this.#frontier, this.#state)) return;
     this.#choices.push({
       depth: this.#depth,
-      front: this.#front,
+      frontier: this.#frontier,
       state: this.#state,
       candidates: this.#candidates(),
     });
   }
 
-  /** The operations that may come next: the front's own, other certain ones, then optional ones. */
+  /** The operations that may come next: the frontier's own, other certain ones, then optional ones. */
   *#candidates(): Generator<number, void> {
     const { isReadOnly, byReturn } = this.#layout;
-    const first = byReturn[this.#front]!;
+    const first = byReturn[this.#frontier]!;
     if (!isReadOnly[first]) yield first;
     for (const one of this.#bound(first) ?? this.#called()) {
       if (one !== first && !isReadOnly[one] && !this.#hasEarlierTwin(one)) yield one;
     }
   }
 
-  /** The operations without a place that were called before the front returned. */
+  /** The operations without a place that were called before the frontier returned. */
   *#called(): Generator<number, void> {
     const { operations, certain, call } = this.#layout;
     const deadline = this.#deadline;
@@ -184,7 +184,7 @@ class Search {
     }
   }
 
-  /** Rule 6: the front's operation, and those that cannot be exchanged with it, or with one of these, and so on. */
+  /** Rule 6: the frontier's operation, and those that cannot be exchanged with it, or with one of these, and so on. */
   #bound(first: number): readonly number[] | undefined {
     const { operations } = this.#layout;
     const { commute } = this.#model;
@@ -200,10 +200,10 @@ class Search {
     return bound;
   }
 
-  /** The time of the front: an operation may come next only if it was called by then. */
+  /** The time of the frontier: an operation may come next only if it was called by then. */
   get #deadline(): number {
     const { byReturn, returned } = this.#layout;
-    return returned[byReturn[this.#front] ?? -1] ?? Number.NEGATIVE_INFINITY;
+    return returned[byReturn[this.#frontier] ?? -1] ?? Number.NEGATIVE_INFINITY;
   }
 
   /** Rule 2. A read that is illegal stays so, since reads do not change the state: one pass is enough. */
@@ -258,7 +258,7 @@ class Search {
 
   /** Rule 5. */
   #isHopeless(): boolean {
-    if (this.#model.isLost === undefined || this.#front === this.#layout.certain) return false;
+    if (this.#model.isLost === undefined || this.#frontier === this.#layout.certain) return false;
     const { certain, call } = this.#layout;
     const deadline = this.#deadline;
     let later = 0;
@@ -294,16 +294,16 @@ class Search {
       this.#previous[this.#next[operation]!] = this.#previous[operation]!;
     }
     this.#state = state;
-    // Operations behind the front need no bit: another one may have it now.
-    while (this.#isPlaced[byReturn[this.#front]!]) this.#toggle(byReturn[this.#front++]!);
+    // Operations behind the frontier need no bit: another one may have it now.
+    while (this.#isPlaced[byReturn[this.#frontier]!]) this.#toggle(byReturn[this.#frontier++]!);
   }
 
   /** Takes back everything that was placed since. */
-  #returnTo({ depth, front, state }: Choice): void {
+  #returnTo({ depth, frontier, state }: Choice): void {
     if (this.#depth === depth) return;
     this.#remember();
     const { certain, byReturn } = this.#layout;
-    while (this.#front > front) this.#toggle(byReturn[--this.#front]!);
+    while (this.#frontier > frontier) this.#toggle(byReturn[--this.#frontier]!);
     while (this.#depth > depth) {
       const operation = this.#order[--this.#depth]!;
       this.#isPlaced[operation] = 0;
@@ -325,10 +325,11 @@ class Search {
 
   /** Keeps the current order if it is the longest so far. */
   #remember(): void {
-    if ((this.#front - this.#longestFront || this.#certainDepth - this.#longestCertainDepth) <= 0) return;
+    if ((this.#frontier - this.#longestFrontier || this.#certainDepth - this.#longestCertainDepth) <= 0)
+      return;
     this.#longest.set(this.#order.subarray(this.#shared, this.#depth), this.#shared);
     this.#shared = this.#longestDepth = this.#depth;
-    this.#longestFront = this.#front;
+    this.#longestFrontier = this.#frontier;
     this.#longestCertainDepth = this.#certainDepth;
     this.#longestState = this.#state;
   }
@@ -348,7 +349,7 @@ class Search {
       ...(budget !== undefined && { budget }),
       order,
       state: this.#stateAfter(order),
-      front: operations[byReturn[this.#longestFront]!],
+      frontier: operations[byReturn[this.#longestFrontier]!],
       steps: this.#steps,
     };
   }

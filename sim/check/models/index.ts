@@ -1,6 +1,5 @@
 /** The built-in models. */
 import { HistoryError, type Operation } from '../history.ts';
-import { appendKv, casRegister, kv, register } from './cells.ts';
 import { counter } from './counter.ts';
 import { risingIds, uniqueIds } from './ids.ts';
 import { appendList } from './lists.ts';
@@ -8,10 +7,11 @@ import { fencingLock, mutex, readWriteLock, reentrantMutex, semaphore } from './
 import type { Model } from './model.ts';
 import { multiRegister } from './multi-register.ts';
 import { priorityQueue, queue, stack } from './queues.ts';
+import { appendKv, casRegister, kv, register } from './registers.ts';
 import { growOnlySet, set } from './sets.ts';
 
-export { casRegister, kv, register } from './cells.ts';
 export { illegal, type Model } from './model.ts';
+export { casRegister, kv, register } from './registers.ts';
 
 /** The built-in models by name. */
 export const models: ReadonlyMap<string, Model> = new Map(

@@ -7,7 +7,10 @@ import type { Operation } from '../history.ts';
 /** Returned by `step` if an operation cannot have happened in this state with this answer. */
 export const illegal: unique symbol = Symbol.for('skerry: illegal');
 
-/** States are plain JSON data, and every method is a pure function. */
+/**
+ * A sequential specification: what a single copy of the data would do if it were asked one thing at a time. `linearizable` judges
+ * histories by it. States are plain JSON data, and every method is a pure function. Create one with `defineModel`.
+ */
 export interface Model {
   readonly name: string;
   readonly about: string;

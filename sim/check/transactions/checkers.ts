@@ -14,7 +14,7 @@ const level = {
   type: 'choice',
   of: isolationLevels,
   default: 'strict-serializable',
-  about: 'The isolation level that was promised',
+  about: 'The isolation level that the database guarantees',
 } as const;
 
 export const transactionCheckers: readonly Checker[] = [
@@ -41,9 +41,9 @@ export const transactionCheckers: readonly Checker[] = [
         about: 'What may be assumed about each key by itself',
       },
     },
-    judge: (history, { level: promised, assume }) =>
+    judge: (history, { level: guaranteed, assume }) =>
       isolated(history, {
-        level: promised,
+        level: guaranteed,
         workload: 'rw-register',
         ...(assume !== 'nothing' && { assume }),
       }),

@@ -7,7 +7,7 @@
  * adjacent anti-dependencies.
  */
 import { type Graph, rw, through } from './graph.ts';
-import type { Work } from './work.ts';
+import type { StepBudget } from './step-budget.ts';
 
 /** The walks to consider. */
 export interface Walk {
@@ -39,8 +39,8 @@ export interface Components {
 }
 
 /** The components that contain a cycle; undefined if the budget is too small. */
-export function components(graph: Graph, walk: Walk, work: Work): Components | undefined {
-  if (!work.afford(graph.nodes + graph.targets.length)) return undefined;
+export function components(graph: Graph, walk: Walk, stepBudget: StepBudget): Components | undefined {
+  if (!stepBudget.afford(graph.nodes + graph.targets.length)) return undefined;
   const { offsets } = graph;
   const states = walk.isSpaced ? graph.nodes * 2 : graph.nodes;
   // By state: the order of the visit (0 if not visited), the earliest open state that it reaches, and its next edge.

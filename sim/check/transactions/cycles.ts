@@ -7,7 +7,7 @@ import { type Components, components, type Walk } from './components.ts';
 import { type EdgeKind, type Graph, induced, realTime, rw, session, wr, ww } from './graph.ts';
 import type { CycleAnomalyName } from './levels.ts';
 import { Paths, type Within } from './paths.ts';
-import type { Work } from './work.ts';
+import type { StepBudget } from './step-budget.ts';
 
 /** A dependency between two transactions, without waypoints. */
 export interface Step {
@@ -49,25 +49,29 @@ const examplesMax = 10;
 /** The most edges followed to shorten the examples of one phenomenon. */
 const shorteningSteps = 2_000_000;
 
-export function findCycles(whole: Graph, work: Work): Cycles {
-  const tangled = components(whole, { kinds: dependencies | session | realTime, isSpaced: false }, work);
+export function findCycles(whole: Graph, stepBudget: StepBudget): Cycles {
+  const tangled = components(
+    whole,
+    { kinds: dependencies | session | realTime, isSpaced: false },
+    stepBudget,
+  );
   if (tangled === undefined) return { cycles: [], isComplete: false };
   if (tangled.members.length === 0) return { cycles: [], isComplete: true };
   const nodes = tangled.members.flat().sort((left, right) => left - right);
   const graph = induced(whole, nodes);
   const search = new Search(graph);
   for (const order of orders) {
-    const all = components(graph, { kinds: dependencies | order, isSpaced: false }, work);
+    const all = components(graph, { kinds: dependencies | order, isSpaced: false }, stepBudget);
     if (all === undefined) break;
     if (all.members.length === 0) continue;
     for (const { kinds, isSpaced, by } of phenomena) {
       const walk = { kinds: kinds | order, isSpaced };
-      const found = kinds === dependencies && !isSpaced ? all : components(graph, walk, work);
+      const found = kinds === dependencies && !isSpaced ? all : components(graph, walk, stepBudget);
       if (found === undefined) break;
       search.addExamples(walk, by, found, all);
     }
   }
-  return { cycles: search.found, isComplete: !work.isExhausted };
+  return { cycles: search.found, isComplete: !stepBudget.isExhausted };
 }
 
 /** An edge with its source. */

@@ -1,4 +1,4 @@
-/** Whether transactions were isolated as promised: Elle's analysis of a history. */
+/** Whether transactions were isolated as guaranteed: Elle's analysis of a history. */
 import type { Anomaly } from '../evidence.ts';
 import { assertWellFormed, type History } from '../history.ts';
 import { counted, idOf } from '../plain.ts';
@@ -18,13 +18,13 @@ import {
 import { inferFromLists } from './list-append.ts';
 import { addRealTime, addSessions } from './orders.ts';
 import { inferFromRegisters } from './rw-register.ts';
+import { StepBudget } from './step-budget.ts';
 import { assertTransactions, type TransactionWorkload } from './transaction.ts';
 import { Versions } from './versions.ts';
-import { Work } from './work.ts';
 
 export interface IsolationOptions {
   readonly workload: TransactionWorkload;
-  /** The promised level. Default: `strict-serializable`. */
+  /** The guaranteed level. Default: `strict-serializable`. */
   readonly level?: IsolationLevel;
   /**
    * By key: its values in the order in which they were installed, where that is known. It completes the inference for
@@ -55,8 +55,8 @@ export type IsolationVerdict = Verdict & {
 const stepsDefault = 500_000_000;
 
 /**
- * Judges a history of transactions by an isolation level. Broken: one violation for each anomaly that the level
- * forbids. Unknown: the budget ran out, or too few dependencies are known to reveal anything. A transaction whose
+ * Judges a history of transactions by an isolation level. Failed: one violation for each anomaly that the level
+ * forbids. Inconclusive: the budget ran out, or too few dependencies are known to reveal anything. A transaction whose
  * outcome was unknown counts as committed if one of its writes was read, and otherwise as aborted. Takes time close
  * to linear.
  * @throws HistoryError if the history is malformed, belongs to another workload, or writes the same value to a key
@@ -78,8 +78,8 @@ export function isolated(history: History, options: IsolationOptions): Isolation
   addSessions(builder, history, versions.isCommitted);
   addRealTime(builder, history, versions.isCommitted);
 
-  const work = new Work(options.budget?.steps ?? stepsDefault);
-  const { cycles, isComplete } = findCycles(builder.build(), work);
+  const stepBudget = new StepBudget(options.budget?.steps ?? stepsDefault);
+  const { cycles, isComplete } = findCycles(builder.build(), stepBudget);
   for (const cycle of cycles) anomalies.add(cycle.name, () => describeCycle(cycle, versions, workload));
 
   const edges = {
@@ -99,7 +99,7 @@ export function isolated(history: History, options: IsolationOptions): Isolation
     inference: { ...inference, strength },
     operations: history.length,
     edges,
-    steps: work.spent,
+    steps: stepBudget.spent,
   };
   if (levels.ruledOut.includes(level)) {
     const violations = anomalies.list.filter(({ rulesOut }) => rulesOut.includes(level));
@@ -107,7 +107,7 @@ export function isolated(history: History, options: IsolationOptions): Isolation
   }
   if (!isComplete) {
     const reason =
-      `the budget of ${counted(work.limit, 'step')} ran out in a graph of ` +
+      `the budget of ${counted(stepBudget.limit, 'step')} ran out in a graph of ` +
       `${counted(history.length, 'transaction')}`;
     return { ...inconclusive(reason, 'steps'), ...report };
   }
@@ -144,7 +144,7 @@ function buildViolation(anomaly: Anomaly, level: IsolationLevel): Violation {
   return {
     ...shownByOperations(transactions),
     check: 'isolation',
-    message: `${level} was promised, which rules out ${name}: ${message}`,
+    message: `${level} was guaranteed, which rules out ${name}: ${message}`,
     about: { operations: transactions, ...(key !== undefined && { key: idOf(key) }) },
     evidence: anomaly,
   };

@@ -7,8 +7,8 @@ import { components } from './components.ts';
 import { introduction } from './explain.ts';
 import { GraphBuilder, ww } from './graph.ts';
 import type { KeyAssumption } from './inference.ts';
+import { StepBudget } from './step-budget.ts';
 import type { Versions } from './versions.ts';
-import { Work } from './work.ts';
 
 /** What a committed transaction did to a key. */
 export interface Touch {
@@ -82,7 +82,7 @@ export class VersionOrder {
       }
     }
     const walk = { kinds: ww, isSpaced: false };
-    const found = components(builder.build(), walk, new Work(Number.POSITIVE_INFINITY));
+    const found = components(builder.build(), walk, new StepBudget(Number.POSITIVE_INFINITY));
     for (const members of found?.members ?? []) {
       this.#reportCycle(members.toSorted((left, right) => left - right).slice(0, shownMax));
     }

@@ -85,7 +85,7 @@ c2: [get x -> 1] ${between} [get x -> 1]`;
   });
 });
 
-test('causal memory is unknown if the budget runs out', () => {
+test('causal memory is inconclusive if the budget runs out', () => {
   const picture = 'c1: [put x 1] [get x -> 1]\nc2: [get x -> 1]';
   expect(judged(picture, { variant: 'memory', steps: 3 })).toMatchObject({
     verdict: 'inconclusive',

@@ -88,6 +88,6 @@ describe('an overwritten value', () => {
 test('a value that was never written', () => {
   expect(rule(put(1, [], 0, 1), get([1, 9], 2, 3))).toBe('thin-air-read');
 });
-test('a history without gets is unknown', () => {
+test('a history without gets is inconclusive', () => {
   expect(rule(put(1, [], 0, 1))).toBe('inconclusive');
 });

@@ -90,7 +90,7 @@ c2:                                [get x -> 1]`;
   test('keys are judged separately', () => {
     expect(missed('c1: [put x 1] [put y 2] [get x -> 1]')).toBe('passed');
   });
-  test('a history without reads is unknown', () => {
+  test('a history without reads is inconclusive', () => {
     expect(missed('c1: [put x 1]')).toBe('inconclusive');
     expect(() => judged('c1: [enqueue x 1]')).toThrow(HistoryError);
   });

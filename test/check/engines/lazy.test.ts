@@ -1,8 +1,11 @@
 import { describe, expect, test } from 'vitest';
 import type { Operation } from '../../../sim/check/history.ts';
-import { type Cells, cellsOf } from '../../../sim/check/linearizable/engines/cells.ts';
-import { sweepFrontier } from '../../../sim/check/linearizable/engines/front.ts';
+import { sweepFrontier } from '../../../sim/check/linearizable/engines/frontier.ts';
 import { judgeReadsAndWrites, lazy } from '../../../sim/check/linearizable/engines/lazy.ts';
+import {
+  createRegisterHistory,
+  type RegisterHistory,
+} from '../../../sim/check/linearizable/engines/register-history.ts';
 import { sweepOf } from '../../../sim/check/linearizable/engines/sweep.ts';
 import { kv } from '../../../sim/check/models/index.ts';
 import { randomNumbers } from '../random.ts';
@@ -14,8 +17,8 @@ import { repeatingRegister } from './objects.ts';
 const subject: Subject = { engine: lazy, model: kv, specification: 'register' };
 const judge = (text: string) => judged(subject, text);
 
-const cellsIn = (history: readonly Operation[]): Cells =>
-  cellsOf(history, null) ?? expect.fail('these are operations of a register');
+const registerHistoryIn = (history: readonly Operation[]): RegisterHistory =>
+  createRegisterHistory(history, null) ?? expect.fail('these are operations of a register');
 
 test.each([
   ['a value that is written again', 'put 1 0-1 \n put 2 2-3 \n get → 2 4-5 \n put 1 6-7 \n get → 1 8-9'],
@@ -88,14 +91,14 @@ describe('compared with the definition', () => {
     }
   });
 
-  test('a narrow front may miss a linearization, but says that it was cut', () => {
+  test('a narrow frontier may miss a linearization, but says that it was cut', () => {
     let cut = 0;
     for (let seed = 0; seed < 5_000; seed++) {
       const random = randomNumbers(seed);
       const shape = { operations: 8, width: 12, unknownOneIn: 4, wrongOneIn: 2 };
       const history = smallHistory(random, repeatingRegister(random, ['get', 'put'], 3), shape);
-      const cells = cellsIn(history);
-      const { outcome, isCut } = sweepFrontier(cells, sweepOf(cells), { steps: 1e6, width: 1 });
+      const register = registerHistoryIn(history);
+      const { outcome, isCut } = sweepFrontier(register, sweepOf(register), { steps: 1e6, width: 1 });
       if (isCut) cut++;
       if (outcome === 'ordered' || !isCut) {
         expect(isLinearizable('register', history, null), `seed ${seed}`).toBe(outcome === 'ordered');
@@ -104,10 +107,10 @@ describe('compared with the definition', () => {
     expect(cut).toBeGreaterThan(50);
   });
 
-  test('after a narrow front failed, a wide one decides', () => {
+  test('after a narrow frontier failed, a wide one decides', () => {
     const tally = compared({
       ...subject,
-      engine: { ...lazy, judge: (history) => judgeReadsAndWrites(cellsIn(history), {}, 1) },
+      engine: { ...lazy, judge: (history) => judgeReadsAndWrites(registerHistoryIn(history), {}, 1) },
       count: 5_000,
       shape: { unknownOneIn: 4, wrongOneIn: 2 },
       object: (random) => repeatingRegister(random, ['get', 'put'], 3),
@@ -132,9 +135,9 @@ describe('compared with the definition', () => {
   });
 });
 
-test('a front without a budget is undecided', () => {
-  const cells = cellsIn(lines('put 1 0-9 \n put 2 0-9 \n get → 1 1-2'));
-  expect(sweepFrontier(cells, sweepOf(cells), { steps: 0, width: 64 }).outcome).toBe('out of steps');
+test('a frontier without a budget is undecided', () => {
+  const register = registerHistoryIn(lines('put 1 0-9 \n put 2 0-9 \n get → 1 1-2'));
+  expect(sweepFrontier(register, sweepOf(register), { steps: 0, width: 64 }).outcome).toBe('out of steps');
 });
 
 describe('many operations on one key', () => {

@@ -58,7 +58,7 @@ test('a read without one of the accounts is wrong, whatever its total', () => {
   expect(bank([read({ a: 10, b: 0 }, 0), read({ a: 10 }, 2)])).toMatchObject({ verdict: 'failed', wrong: 1 });
   expect(bank([read({ a: 10 }, 2)], { total: 10, accounts: ['a', 'c'] }).verdict).toBe('failed');
 });
-test('unknown without reads, or with a single one and no total', () => {
+test('inconclusive without reads, or with a single one and no total', () => {
   expect(bank([transfer(0)]).verdict).toBe('inconclusive');
   expect(bank([read({ a: 7, b: 3 }, 0)]).verdict).toBe('inconclusive');
   expect(bank([read({ a: 7, b: 3 }, 0)], { total: 10 }).verdict).toBe('passed');

@@ -71,7 +71,7 @@ test('with "complete", every acknowledged event must have been received', () => 
   expect(anomaliesOf('p1+7@0 p1+8 c2*a c2:0=7', true)).toEqual([]);
 });
 
-test('unknown if no event was received; refused if an event is sent twice', () => {
+test('inconclusive if no event was received; refused if an event is sent twice', () => {
   expect(eventLog(log('p1+7@0 c2*a')).verdict).toBe('inconclusive');
   expect(() => eventLog(log('p1+7@0 p2+7@1'))).toThrow(HistoryError);
   expect(() => eventLog([{ ...log('p1+7@0')[0]!, f: 'read' }])).toThrow(HistoryError);

@@ -49,10 +49,10 @@ test('reads of own writes are ignored', () => {
 test('a value that was never written', () => {
   expect(longFork([...writes, reads(6, 2, null)]).verdict).toBe('failed');
 });
-test('unknown if no transaction saw one write without the other', () => {
+test('inconclusive if no transaction saw one write without the other', () => {
   expect(longFork([...writes, reads(6, 1, 1), reads(8, null, null)]).verdict).toBe('inconclusive');
 });
-test('unknown if the budget runs out', () => {
+test('inconclusive if the budget runs out', () => {
   const history = [...writes, reads(6, 1, null), reads(8, 1, null)];
   expect(longFork(history, { pairs: 1 })).toMatchObject({
     verdict: 'inconclusive',

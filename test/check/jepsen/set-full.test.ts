@@ -83,7 +83,7 @@ test.each([
 test('a read must not return an element twice', () => {
   expect(setFull([add(1, 0), read([1, 1], 4)])).toMatchObject({ verdict: 'failed', duplicated: 1 });
 });
-test('unknown if no later read could return any element', () => {
+test('inconclusive if no later read could return any element', () => {
   expect(setFull([read([], 0), add(1, 4)])).toMatchObject({ verdict: 'inconclusive', neverRead: 1 });
   expect(setFull([read([], 0)]).verdict).toBe('inconclusive');
   const history = [read([], 0), add(0, 2), read([0], 4), add(1, 6)];

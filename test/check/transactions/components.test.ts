@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { components } from '../../../sim/check/transactions/components.ts';
 import { type EdgeKind, GraphBuilder, rw, wr, ww } from '../../../sim/check/transactions/graph.ts';
-import { Work } from '../../../sim/check/transactions/work.ts';
+import { StepBudget } from '../../../sim/check/transactions/step-budget.ts';
 import { randomNumbers } from '../random.ts';
 
 type Edge = readonly [from: number, to: number, kind: EdgeKind];
@@ -10,7 +10,7 @@ type Edge = readonly [from: number, to: number, kind: EdgeKind];
 function cyclic(nodes: number, edges: readonly Edge[], isSpaced = false, kinds = ww | wr | rw): number[][] {
   const builder = new GraphBuilder(nodes);
   for (const [from, to, kind] of edges) builder.edge(from, to, kind);
-  const found = components(builder.build(), { kinds, isSpaced }, new Work(1e9))!;
+  const found = components(builder.build(), { kinds, isSpaced }, new StepBudget(1e9))!;
   return found.members.map((members) => [...members].sort((left, right) => left - right));
 }
 

@@ -44,7 +44,7 @@ describe.each(levels)('%s, compared with the definition', (level, isSatisfied, o
   const count = casesOf(isSatisfied === isSerializable ? 2000 : 700, 30);
   const timeout = 1_200_000;
 
-  test('lists: never wrongly broken; and never wrongly held, if all version orders are known', {
+  test('lists: never wrongly failed; and never wrongly passed, if all version orders are known', {
     timeout,
   }, () => {
     let broken = 0;
@@ -80,7 +80,7 @@ describe.each(levels)('%s, compared with the definition', (level, isSatisfied, o
     expect(broken / count).toBeLessThan(0.7);
   });
 
-  test('registers without version orders: never wrongly broken', { timeout }, () => {
+  test('registers without version orders: never wrongly failed', { timeout }, () => {
     let broken = 0;
     let found = 0;
     for (let seed = 0; seed < count; seed++) {

@@ -85,7 +85,7 @@ describe('a verdict', () => {
     const { counts, anomalies } = judged(lists('ax1 !', ...Array.from({ length: 25 }, () => 'rx1')));
     expect([counts.G1a, anomalies.length]).toEqual([25, 10]);
   });
-  test('is unknown if nothing can be inferred', () => {
+  test('is inconclusive if nothing can be inferred', () => {
     expect(judged([])).toMatchObject({ verdict: 'inconclusive', inference: { strength: 'nothing' } });
     expect(judged(lists('ax1', 'ay1')).verdict).toBe('inconclusive');
     expect(judged(lists('ax1 ?', 'ax2 !'))).toMatchObject({
@@ -93,7 +93,7 @@ describe('a verdict', () => {
       inference: { transactions: 0 },
     });
   });
-  test('of registers is unknown if a level depends on version orders that are not known', () => {
+  test('of registers is inconclusive if a level depends on version orders that are not known', () => {
     const history = registers('wx1', 'wx2', 'rx1');
     const at = (level: IsolationOptions['level']) => judgedRegisters(history, { level }).verdict;
     expect(at('read-committed')).toBe('passed');
@@ -104,7 +104,7 @@ describe('a verdict', () => {
       inference: { strength: 'complete', keys: 1, ordered: 1 },
     });
   });
-  test('is held if all version orders are known, however few dependencies there are', () => {
+  test('passes if all version orders are known, however few dependencies there are', () => {
     const history = lists('ax1', 'rx1');
     expect(judged(history)).toMatchObject({ verdict: 'passed', edges: { ww: 0, wr: 1, rw: 0 } });
     expect(judged(history, { level: 'read-uncommitted' }).verdict).toBe('passed');
@@ -117,7 +117,7 @@ describe('a verdict', () => {
     expect(judgedRegisters(registers('rx_ wx1', 'rx1 wx2', 'rx2 wx3')).inference).toMatchObject(complete);
     expect(judgedRegisters(registers('rx_ wx1', 'rx1 wx2', 'wx3')).inference).toMatchObject(partial);
   });
-  test('is unknown if the budget runs out', () => {
+  test('is inconclusive if the budget runs out', () => {
     const history = lists('ax1 ry_', 'ay1 rx_', 'rx1 ry1');
     for (let steps = 0; steps < 500; steps += 7) {
       const verdict = judged(history, { budget: { steps } });

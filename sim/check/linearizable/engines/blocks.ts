@@ -8,9 +8,10 @@
  * these two already contradict each other (Gibbons & Korach, *Testing Shared Memories*, SIAM J. Comput. 1997, §4, who
  * call blocks with first < last forward zones, and the others backward zones).
  */
-import { type Cells, Kind } from './cells.ts';
+
 import { type Chains, none } from './chains.ts';
 import { ascending, firstAtLeast } from './order.ts';
+import { Kind, type RegisterHistory } from './register-history.ts';
 
 /** Arrays are indexed by block. */
 export interface Blocks {
@@ -31,10 +32,10 @@ export interface Reversal {
 }
 
 /** Walks every chain from its root. Each operation comes after all of the levels before it. */
-export function blocksOf(cells: Cells, chains: Chains): Blocks | Reversal {
-  const { count, kind, from, to, call, returned } = cells;
+export function blocksOf(register: RegisterHistory, chains: Chains): Blocks | Reversal {
+  const { count, kind, from, to, call, returned } = register;
   const { isObserved, replacement, happened } = chains;
-  const valueCount = cells.values.count;
+  const valueCount = register.values.count;
   // By value: the read that returned first, and the one that was called last.
   const firstRead = new Int32Array(valueCount).fill(none);
   const lastRead = new Int32Array(valueCount).fill(none);
@@ -59,7 +60,7 @@ export function blocksOf(cells: Cells, chains: Chains): Blocks | Reversal {
     let late = root;
     let firstReturn = root === none ? Number.NEGATIVE_INFINITY : returned[root]!;
     let lastCall = root === none ? Number.NEGATIVE_INFINITY : call[root]!;
-    let value = root === none ? cells.initial : to[root]!;
+    let value = root === none ? register.initial : to[root]!;
     while (isObserved[value] === 1) {
       const reader = firstRead[value]!;
       if (reader !== none) {

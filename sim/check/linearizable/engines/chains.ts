@@ -5,7 +5,7 @@
  * that cas wrote, and so on. Since no value returns, every linearization keeps the operations of a chain together in
  * this order: no other write can come between two of them. One chain starts with the initial value.
  */
-import { type Cells, Kind } from './cells.ts';
+import { Kind, type RegisterHistory } from './register-history.ts';
 
 /** Marks the writer of the initial value. */
 const initially = -2;
@@ -32,9 +32,9 @@ export type Shape = { readonly happened: Uint8Array } & (
   | { readonly kind: 'ring'; readonly operation: number }
 );
 
-export function shapeOf(cells: Cells): Shape {
-  const { count, kind, from, to, returned } = cells;
-  const valueCount = cells.values.count;
+export function shapeOf(register: RegisterHistory): Shape {
+  const { count, kind, from, to, returned } = register;
+  const valueCount = register.values.count;
   const isObserved = new Uint8Array(valueCount);
   const writer = new Int32Array(valueCount).fill(none);
   const isRepeated = new Uint8Array(valueCount);
@@ -45,7 +45,7 @@ export function shapeOf(cells: Cells): Shape {
     isObserved[value] = 1;
     observed.push(value);
   };
-  writer[cells.initial] = initially;
+  writer[register.initial] = initially;
   for (let operation = 0; operation < count; operation++) {
     const written = to[operation]!;
     if (written !== none) {
@@ -82,13 +82,13 @@ export function shapeOf(cells: Cells): Shape {
     return { happened, kind: 'replaced twice', operations: [replacement[from[rival]!]!, rival] };
   }
   const chains = { isObserved, replacement, happened };
-  const operation = hasCas ? unreachedCas(cells, chains) : none;
+  const operation = hasCas ? unreachedCas(register, chains) : none;
   return operation === none ? { happened, kind: 'chains', chains } : { happened, kind: 'ring', operation };
 }
 
 /** A cas that is in no chain with a beginning, or `none`. */
 function unreachedCas(
-  { count, kind, to, initial }: Cells,
+  { count, kind, to, initial }: RegisterHistory,
   { replacement, happened, isObserved }: Chains,
 ): number {
   const isReached = new Uint8Array(count);

@@ -1,19 +1,19 @@
 /**
  * Registers with reads and writes only (a delete writes null), whose values may be written repeatedly and whose
- * writes may have unknown outcomes; see front.ts. The problem is NP-complete (Gibbons & Korach 1997, theorem 4.1), so
+ * writes may have unknown outcomes; see frontier.ts. The problem is NP-complete (Gibbons & Korach 1997, theorem 4.1), so
  * the number of configurations has a budget; in practice few are needed.
  */
 import { endOf, type Operation } from '../../history.ts';
 import { counted, show } from '../../plain.ts';
 import { calledAt, named, returnedAt } from '../../wording.ts';
 import { type Decision, type Engine, type EngineLimits, type Illegal, illegalBecause } from '../engine.ts';
-import { type Cells, cellsOf, Kind, selected } from './cells.ts';
-import { sweepFrontier } from './front.ts';
+import { sweepFrontier } from './frontier.ts';
+import { createRegisterHistory, Kind, type RegisterHistory, selected } from './register-history.ts';
 import { shrunk } from './shrink.ts';
 import { sweepOf } from './sweep.ts';
 
 const namedMax = 6;
-/** The width of the front that is tried first. */
+/** The width of the frontier that is tried first. */
 const widthFirstDefault = 64;
 const shrinkOperations = 2_000_000;
 
@@ -23,33 +23,33 @@ export const lazy: Engine = {
   name: 'lazy',
   models: ['register', 'cas-register', 'kv'],
   judge(history, model, limits) {
-    const cells = limits?.cells ?? cellsOf(history, model.initial);
-    if (cells === undefined)
+    const register = limits?.register ?? createRegisterHistory(history, model.initial);
+    if (register === undefined)
       return { verdict: 'undecided', reason: 'some operations are not those of a register' };
-    return judgeReadsAndWrites(cells, limits);
+    return judgeReadsAndWrites(register, limits);
   },
 };
 
 export function judgeReadsAndWrites(
-  all: Cells,
+  all: RegisterHistory,
   { isOver }: EngineLimits = {},
   widthFirst = widthFirstDefault,
 ): Decision {
-  const cells = withoutCas(all);
-  if (cells === undefined)
+  const register = withoutCas(all);
+  if (register === undefined)
     return { verdict: 'undecided', reason: 'there are cas, which this engine does not know' };
-  const early = unwrittenRead(cells);
+  const early = unwrittenRead(register);
   if (early !== undefined) return early;
-  const sweep = sweepOf(cells);
-  const budget = { steps: stepsFor(cells.count), ...(isOver !== undefined && { isOver }) };
-  // If a narrow front finds an order, there is one. If it was cut and gets stuck, a wide one decides.
-  let result = sweepFrontier(cells, sweep, { ...budget, width: widthFirst });
+  const sweep = sweepOf(register);
+  const budget = { steps: stepsFor(register.count), ...(isOver !== undefined && { isOver }) };
+  // If a narrow frontier finds an order, there is one. If it was cut and gets stuck, a wide one decides.
+  let result = sweepFrontier(register, sweep, { ...budget, width: widthFirst });
   if (result.outcome === 'stuck' && result.isCut) {
-    result = sweepFrontier(cells, sweep, { ...budget, width: Number.POSITIVE_INFINITY });
+    result = sweepFrontier(register, sweep, { ...budget, width: Number.POSITIVE_INFINITY });
   }
   if (result.outcome === 'ordered') return { verdict: 'linearizable' };
   if (result.outcome === 'stuck')
-    return staleRead(cells, result.operation) ?? noOrder(cells, result.operation);
+    return staleRead(register, result.operation) ?? noOrder(register, result.operation);
   const reason = `the search for an order was given up with ${counted(result.width, 'configuration')}`;
   return { verdict: 'undecided', reason };
 }
@@ -58,10 +58,10 @@ export function judgeReadsAndWrites(
  * Leaves out cas of unknown outcome whose value was never read: a linearization remains one without them. Undefined
  * if there are other cas.
  */
-function withoutCas(cells: Cells): Cells | undefined {
-  const { count, kind, from, to, returned } = cells;
-  if (!kind.includes(Kind.cas) && !kind.includes(Kind.refused)) return cells;
-  const isRead = new Uint8Array(cells.values.count);
+function withoutCas(register: RegisterHistory): RegisterHistory | undefined {
+  const { count, kind, from, to, returned } = register;
+  if (!kind.includes(Kind.cas) && !kind.includes(Kind.refused)) return register;
+  const isRead = new Uint8Array(register.values.count);
   for (let operation = 0; operation < count; operation++) {
     if (kind[operation] === Kind.read) isRead[from[operation]!] = 1;
   }
@@ -71,7 +71,7 @@ function withoutCas(cells: Cells): Cells | undefined {
     if (kind[operation] !== Kind.cas) kept.push(operation);
     else if (Number.isFinite(returned[operation]) || isRead[to[operation]!] === 1) return undefined;
   }
-  return selected(cells, kept);
+  return selected(register, kept);
 }
 
 /** A read that returned before any write of its value was called. */
@@ -84,7 +84,7 @@ function unwrittenRead({
   returned,
   values,
   initial,
-}: Cells): Illegal | undefined {
+}: RegisterHistory): Illegal | undefined {
   // By value: the write that was called first.
   const firstWrite = new Int32Array(values.count).fill(-1);
   for (let operation = 0; operation < count; operation++) {
@@ -114,7 +114,7 @@ function unwrittenRead({
 }
 
 /** A read of a value whose every write precedes an operation of another value, which in turn precedes the read. */
-function staleRead({ operations, from, to, values }: Cells, at: number): Illegal | undefined {
+function staleRead({ operations, from, to, values }: RegisterHistory, at: number): Illegal | undefined {
   const read = operations[at]!;
   const value = from[at]!;
   // The operation of another value, before the read, that was called last; and the write of the value that returned
@@ -152,14 +152,15 @@ function staleRead({ operations, from, to, values }: Cells, at: number): Illegal
   );
 }
 
-function noOrder(cells: Cells, stuck: number): Illegal {
+function noOrder(register: RegisterHistory, stuck: number): Illegal {
   const budget = { steps: stepsFor(0), width: Number.POSITIVE_INFINITY };
-  const hasNone = (some: Cells): boolean => sweepFrontier(some, sweepOf(some), budget).outcome === 'stuck';
-  const core = shrunk(cells, stuck, hasNone, shrinkOperations).map(
-    (operation) => cells.operations[operation]!,
+  const hasNone = (some: RegisterHistory): boolean =>
+    sweepFrontier(some, sweepOf(some), budget).outcome === 'stuck';
+  const core = shrunk(register, stuck, hasNone, shrinkOperations).map(
+    (operation) => register.operations[operation]!,
   );
-  const read = cells.operations[stuck]!;
-  const found = show(cells.values.value(cells.from[stuck]!));
+  const read = register.operations[stuck]!;
+  const found = show(register.values.value(register.from[stuck]!));
   const together =
     core.length <= namedMax
       ? `not even for ${core.map(named).join(', ')} alone`

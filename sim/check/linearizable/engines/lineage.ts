@@ -1,6 +1,6 @@
 import type { Operation } from '../../history.ts';
-import type { Cells } from './cells.ts';
 import { none } from './chains.ts';
+import type { RegisterHistory } from './register-history.ts';
 
 const operationsMax = 6;
 
@@ -11,7 +11,7 @@ const operationsMax = 6;
  * @param happened by operation: 1 if it certainly took effect
  */
 export function withLineage(
-  { operations, count, from, to, returned }: Cells,
+  { operations, count, from, to, returned }: RegisterHistory,
   happened: Uint8Array,
   conflict: readonly number[],
 ): Operation[] {

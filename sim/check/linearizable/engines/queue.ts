@@ -16,8 +16,8 @@ import { endOf, type Operation } from '../../history.ts';
 import { show } from '../../plain.ts';
 import { calledAt, named, returnedAt } from '../../wording.ts';
 import { type Decision, type Engine, type Illegal, illegalBecause } from '../engine.ts';
+import { containerEngine } from './intervals.ts';
 import { ascending, firstAtLeast } from './order.ts';
-import { containerEngine } from './stays.ts';
 import { Values } from './values.ts';
 
 const namedMax = 6;
@@ -58,14 +58,14 @@ export const queueEngine: Engine = {
     if (repeated !== undefined) {
       return { verdict: 'undecided', reason: `${show(repeated.value)} is enqueued more than once` };
     }
-    const stays: Stay[] = [];
+    const intervals: Interval[] = [];
     for (const { enqueue, dequeue } of visits) {
       if (dequeue === undefined && enqueue.type !== 'ok') continue;
       if (dequeue !== undefined && endOf(dequeue) < enqueue.call) return dequeuedTooEarly(enqueue, dequeue);
-      stays.push(stayOf(enqueue, dequeue));
+      intervals.push(intervalOf(enqueue, dequeue));
     }
-    return judgeStays(
-      stays,
+    return judgeIntervals(
+      intervals,
       empty,
       unknownCalls.sort((left, right) => left - right),
     );
@@ -74,9 +74,9 @@ export const queueEngine: Engine = {
 
 /** Queues to which some values are added several times. */
 export const repeatingQueueEngine: Engine = {
-  ...containerEngine('queue', 'enqueue', (stays, empty) => {
-    const all = stays.map(({ put, take }) => stayOf(put, take));
-    return judgeStays(all, empty, []).verdict === 'linearizable';
+  ...containerEngine('queue', 'enqueue', (intervals, empty) => {
+    const all = intervals.map(({ put, take }) => intervalOf(put, take));
+    return judgeIntervals(all, empty, []).verdict === 'linearizable';
   }),
   name: 'repeating queue',
 };
@@ -97,7 +97,7 @@ function dequeuedTooEarly(enqueue: Operation, dequeue: Operation): Illegal {
 }
 
 /** The time that a value spent in the queue. */
-interface Stay {
+interface Interval {
   readonly enqueue: Operation;
   /** Undefined if no operation is known to have taken it out. */
   readonly dequeue: Operation | undefined;
@@ -110,7 +110,7 @@ interface Stay {
   readonly gone: number;
 }
 
-const stayOf = (enqueue: Operation, dequeue: Operation | undefined): Stay => ({
+const intervalOf = (enqueue: Operation, dequeue: Operation | undefined): Interval => ({
   enqueue,
   dequeue,
   call: enqueue.call,
@@ -119,8 +119,8 @@ const stayOf = (enqueue: Operation, dequeue: Operation | undefined): Stay => ({
   gone: dequeue === undefined ? Number.POSITIVE_INFINITY : endOf(dequeue),
 });
 
-function judgeStays(
-  all: readonly Stay[],
+function judgeIntervals(
+  all: readonly Interval[],
   empty: readonly Operation[],
   unknownCalls: readonly number[],
 ): Decision {
@@ -141,13 +141,15 @@ function judgeStays(
 }
 
 /** A value that was enqueued after another one, and was out before that can have been taken. */
-function overtaken(stays: readonly Stay[]): Illegal | undefined {
-  const byBegin = [...ascending(Float64Array.from(stays, ({ begin }) => begin))].map((at) => stays[at]!);
+function overtaken(intervals: readonly Interval[]): Illegal | undefined {
+  const byBegin = [...ascending(Float64Array.from(intervals, ({ begin }) => begin))].map(
+    (at) => intervals[at]!,
+  );
   let enqueued = 0;
   /** Of the values that were enqueued before, the one whose dequeue was called last. */
-  let slowest: Stay | undefined;
-  for (const at of ascending(Float64Array.from(stays, ({ call }) => call))) {
-    const later = stays[at]!;
+  let slowest: Interval | undefined;
+  for (const at of ascending(Float64Array.from(intervals, ({ call }) => call))) {
+    const later = intervals[at]!;
     for (
       let next = byBegin[enqueued];
       next !== undefined && next.begin < later.call;
@@ -174,11 +176,11 @@ const enqueuedFirst = (first: Operation, second: Operation): string =>
   `${named(first)} had returned at ${returnedAt(first)}, before ${named(second)} was called at ${calledAt(second)}`;
 
 /** A dequeue that found nothing although some value was inside the whole time. */
-function emptyWhileFull(stays: readonly Stay[], empty: readonly Operation[]): Illegal | undefined {
-  const inside = stays
+function emptyWhileFull(intervals: readonly Interval[], empty: readonly Operation[]): Illegal | undefined {
+  const inside = intervals
     .filter(({ begin, end }) => begin < end)
     .sort((left, right) => left.begin - right.begin);
-  // Stays that overlap in more than a point, joined.
+  // Intervals that overlap in more than a point, joined.
   const periods: { readonly begin: number; end: number }[] = [];
   for (const { begin, end } of inside) {
     const last = periods.at(-1);
@@ -196,26 +198,26 @@ function emptyWhileFull(stays: readonly Stay[], empty: readonly Operation[]): Il
       `the queue empty; but some value was inside the whole time: ` +
       `${values.join(', then ')}${cover.length > values.length ? ' and others' : ''}`;
     const operations = cover
-      .flatMap((stay) => [stay.enqueue, stay.dequeue])
+      .flatMap((interval) => [interval.enqueue, interval.dequeue])
       .filter((one) => one !== undefined);
     return illegalBecause('empty-while-full', why, [dequeue, ...operations]);
   }
   return undefined;
 }
 
-/** A few stays that cover the time of a dequeue: of those that began in time, always the one that ended last. */
-function coverOf(dequeue: Operation, inside: readonly Stay[]): Stay[] {
-  const cover: Stay[] = [];
+/** A few intervals that cover the time of a dequeue: of those that began in time, always the one that ended last. */
+function coverOf(dequeue: Operation, inside: readonly Interval[]): Interval[] {
+  const cover: Interval[] = [];
   let until = dequeue.call;
-  let best: Stay | undefined;
-  for (const stay of inside) {
-    if (best !== undefined && stay.begin >= until) {
+  let best: Interval | undefined;
+  for (const interval of inside) {
+    if (best !== undefined && interval.begin >= until) {
       cover.push(best);
       until = best.end;
       best = undefined;
       if (until > endOf(dequeue)) return cover;
     }
-    if (stay.end > until && (best === undefined || stay.end > best.end)) best = stay;
+    if (interval.end > until && (best === undefined || interval.end > best.end)) best = interval;
   }
   if (best !== undefined) cover.push(best);
   return cover;
@@ -223,18 +225,18 @@ function coverOf(dequeue: Operation, inside: readonly Stay[]): Stay[] {
 
 /** More values are missing than dequeues of unknown outcome can have taken in time. */
 function tooFewDequeues(
-  taken: readonly Stay[],
-  left: readonly Stay[],
+  taken: readonly Interval[],
+  left: readonly Interval[],
   unknownCalls: readonly number[],
 ): Illegal | undefined {
   // The values that were taken, by call; and from each on, the one that was out first.
   const byCall = taken.toSorted((one, other) => one.call - other.call);
   const calls = Float64Array.from(byCall, ({ call }) => call);
-  const soonest: Stay[] = [];
-  for (const [back, stay] of byCall.toReversed().entries()) {
+  const soonest: Interval[] = [];
+  for (const [back, interval] of byCall.toReversed().entries()) {
     const at = byCall.length - 1 - back;
     const other = soonest[at + 1];
-    soonest[at] = other === undefined || stay.gone < other.gone ? stay : other;
+    soonest[at] = other === undefined || interval.gone < other.gone ? interval : other;
   }
   /** Missing values, each with the one that was enqueued later and out first. */
   const overtakes = left.flatMap((missing) => {

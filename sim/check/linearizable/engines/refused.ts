@@ -1,7 +1,8 @@
 /** Refused cas that have no place in any order, because the value that they expected was stored the whole time. */
-import { type Cells, Kind } from './cells.ts';
+
 import { none } from './chains.ts';
-import type { Misfit } from './misfits.ts';
+import { Kind, type RegisterHistory } from './register-history.ts';
+import type { UnplacedCas } from './unplaced.ts';
 
 /** A refused cas, and the operations that show that its value was stored. */
 export interface Refusal {
@@ -12,13 +13,13 @@ export interface Refusal {
   readonly after: number;
 }
 
-/** Each misfit takes time linear in the history, so only this many are examined. */
-const misfitsMax = 32;
+/** Each unplaced cas takes time linear in the history, so only this many are examined. */
+const unplacedMax = 32;
 
-/** The first misfit whose value, written once, was certainly stored from its call to its return. */
-export function refusalOf(cells: Cells, misfits: readonly Misfit[]): Refusal | undefined {
-  for (const { operation } of misfits.slice(0, misfitsMax)) {
-    const refusal = storedThroughout(cells, operation);
+/** The first unplaced cas whose value, written once, was certainly stored from its call to its return. */
+export function refusalOf(register: RegisterHistory, unplaced: readonly UnplacedCas[]): Refusal | undefined {
+  for (const { operation } of unplaced.slice(0, unplacedMax)) {
+    const refusal = storedThroughout(register, operation);
     if (refusal !== undefined) return refusal;
   }
   return undefined;
@@ -30,7 +31,7 @@ export function refusalOf(cells: Cells, misfits: readonly Misfit[]): Refusal | u
  * that, or returned before an operation that found the value was called, so that it came earlier.
  */
 function storedThroughout(
-  { count, kind, from, to, call, returned, initial }: Cells,
+  { count, kind, from, to, call, returned, initial }: RegisterHistory,
   refused: number,
 ): Refusal | undefined {
   const value = from[refused]!;

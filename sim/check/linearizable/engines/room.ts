@@ -3,33 +3,33 @@
  * writes. Every order that is found this way is one of the history, but not every order can be found.
  */
 import type { Blocks } from './blocks.ts';
-import type { Cells } from './cells.ts';
 import { type Chains, none } from './chains.ts';
-import type { Misfit } from './misfits.ts';
 import { firstAtLeast } from './order.ts';
+import type { RegisterHistory } from './register-history.ts';
+import type { UnplacedCas } from './unplaced.ts';
 
 /** How many blocks or spare writes are tried to replace a value. */
 const neighboursMax = 256;
 
 export interface Room {
-  readonly cells: Cells;
+  readonly register: RegisterHistory;
   readonly chains: Chains;
 }
 
 /**
- * The same operations with some calls postponed, so that each misfit can come before the write that is in its way, or
- * so that another write replaces that value before the misfit returns. Undefined if neither is possible for one of
+ * The same operations with some calls postponed, so that each unplaced cas can come before the write that is in its way, or
+ * so that another write replaces that value before the unplaced cas returns. Undefined if neither is possible for one of
  * them.
  */
 export function withRoom(
-  { cells, chains }: Room,
+  { register, chains }: Room,
   blocks: Blocks,
   order: Int32Array,
-  misfits: readonly Misfit[],
+  unplaced: readonly UnplacedCas[],
 ): Room | undefined {
-  const { count, from, to, returned } = cells;
+  const { count, from, to, returned } = register;
   const { first, last, root } = blocks;
-  const call = cells.call.slice();
+  const call = register.call.slice();
   const happened = chains.happened.slice();
   const forward = order.filter((block) => first[block]! < last[block]!);
   const begins = Float64Array.from(forward, (block) => first[block]!);
@@ -45,9 +45,9 @@ export function withRoom(
       spare.push(operation);
   }
 
-  /** Postpones a write until after a misfit was called, if possible. */
-  function postpone({ operation, writer, place }: Misfit): boolean {
-    const called = cells.call[operation]!;
+  /** Postpones a write until after an unplaced cas was called, if possible. */
+  function postpone({ operation, writer, place }: UnplacedCas): boolean {
+    const called = register.call[operation]!;
     const block = order[place];
     if (writer === none || block === undefined) return false;
     const isRoot = writer === root[block];
@@ -59,9 +59,9 @@ export function withRoom(
     return true;
   }
 
-  /** Finds a write that can replace the value before a misfit returns, if possible. */
-  function replace({ operation, place }: Misfit): boolean {
-    const [called, answered, value] = [cells.call[operation]!, returned[operation]!, from[operation]!];
+  /** Finds a write that can replace the value before an unplaced cas returns, if possible. */
+  function replace({ operation, place }: UnplacedCas): boolean {
+    const [called, answered, value] = [register.call[operation]!, returned[operation]!, from[operation]!];
     const block = order[place];
     const earliest = block === undefined ? called : Math.max(last[block]!, called);
     const use = (write: number): boolean => {
@@ -77,7 +77,7 @@ export function withRoom(
       if (begin <= Math.min(first[other]!, answered) && !isCovered(begin, first[other]!)) return use(write);
     }
     for (const write of spare.slice(-neighboursMax).reverse()) {
-      const begin = Math.max(cells.call[write]!, earliest);
+      const begin = Math.max(register.call[write]!, earliest);
       // Within a forward block it would come too late.
       if (to[write] === value || begin > answered || isCovered(begin, begin)) continue;
       spare.splice(spare.indexOf(write), 1);
@@ -86,6 +86,6 @@ export function withRoom(
     return false;
   }
 
-  for (const misfit of misfits) if (!postpone(misfit) && !replace(misfit)) return undefined;
-  return { cells: { ...cells, call }, chains: { ...chains, happened } };
+  for (const unplacedCas of unplaced) if (!postpone(unplacedCas) && !replace(unplacedCas)) return undefined;
+  return { register: { ...register, call }, chains: { ...chains, happened } };
 }

@@ -3,7 +3,7 @@
  * separately (linearizability is local: Herlihy & Wing 1990, theorem 1).
  *
  * Additions and removals that return whether the element was present alternate (alternation.ts). Those that return
- * nothing write `true` and `false` to a register (front.ts). A read of the whole set counts as a question about every
+ * nothing write `true` and `false` to a register (frontier.ts). A read of the whole set counts as a question about every
  * element. If each element by itself has a linearization, there may still be no moment at which a read saw all of
  * them, so a set that was read as a whole and has several elements is either illegal or undecided.
  */
@@ -13,8 +13,8 @@ import { show } from '../../plain.ts';
 import { calledAt, named, returnedAt } from '../../wording.ts';
 import { type Decision, type Engine, type Illegal, illegalBecause } from '../engine.ts';
 import { operationsOf, stuckTurn, type Turn, type TurnKind } from './alternation.ts';
-import { type Cells, Kind } from './cells.ts';
 import { judgeReadsAndWrites } from './lazy.ts';
+import { Kind, type RegisterHistory } from './register-history.ts';
 import { Values } from './values.ts';
 
 /** The most questions about single elements that the reads of the whole set may amount to. */
@@ -89,7 +89,7 @@ function judgeElement(
   const changes = operations.filter(({ f, type }) => f !== 'contains' && type === 'ok');
   const informative = changes.filter(({ output }) => typeof output === 'boolean');
   if (informative.length === 0) {
-    const decision = judgeReadsAndWrites(cellsOf(turns, isPresentInitially));
+    const decision = judgeReadsAndWrites(createRegisterHistory(turns, isPresentInitially));
     return decision.verdict === 'illegal'
       ? { ...decision, why: whyWrong(decision, element, isPresentInitially) }
       : decision;
@@ -121,7 +121,7 @@ function whyWrong({ rule, why, conflict }: Illegal, element: string, isPresentIn
 }
 
 /** An element as a register with the values `false` and `true`. */
-function cellsOf(turns: readonly Turn[], isPresentInitially: boolean): Cells {
+function createRegisterHistory(turns: readonly Turn[], isPresentInitially: boolean): RegisterHistory {
   const values = new Values();
   const [absent, present] = [values.number(false), values.number(true)];
   const isWrite = ({ kind }: Turn): boolean => kind === 'take' || kind === 'return';

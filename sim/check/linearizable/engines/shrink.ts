@@ -1,6 +1,7 @@
 /** From reads and writes without a linearization to a few of them that have none. */
-import { type Cells, Kind, selected } from './cells.ts';
+
 import { ascending } from './order.ts';
+import { Kind, type RegisterHistory, selected } from './register-history.ts';
 
 /**
  * Leaves out more and more operations as long as `hasNone` says that the rest has no linearization. A read is left
@@ -10,30 +11,30 @@ import { ascending } from './order.ts';
  * @param operationsMax how many operations `hasNone` may be asked about, in total
  */
 export function shrunk(
-  cells: Cells,
+  register: RegisterHistory,
   stuck: number,
-  hasNone: (cells: Cells) => boolean,
+  hasNone: (register: RegisterHistory) => boolean,
   operationsMax: number,
 ): number[] {
-  const end = cells.returned[stuck]!;
-  const before = [...ascending(cells.call)].filter((operation) => cells.call[operation]! <= end);
+  const end = register.returned[stuck]!;
+  const before = [...ascending(register.call)].filter((operation) => register.call[operation]! <= end);
   let left = operationsMax;
   const isEnough = (operations: readonly number[]): boolean => {
     left -= operations.length;
-    return hasNone(selected(cells, operations));
+    return hasNone(selected(register, operations));
   };
   let core = before;
   for (let size = 8; size < before.length; size *= 2) {
     const recent = before.slice(-size);
     if (!recent.includes(stuck)) recent.unshift(stuck);
-    const window = withWriters(cells, recent);
+    const window = withWriters(register, recent);
     if (!isEnough(window)) continue;
     core = window;
     break;
   }
   for (let size = core.length >> 1; size >= 1; size = size === 1 ? 0 : (size + 1) >> 1) {
     for (let at = 0; at < core.length && left > 0; ) {
-      const candidate = withWriters(cells, core.toSpliced(at, size));
+      const candidate = withWriters(register, core.toSpliced(at, size));
       if (candidate.length > 0 && isEnough(candidate)) core = candidate;
       else at += size;
     }
@@ -43,7 +44,7 @@ export function shrunk(
 
 /** Leaves out reads of values that none of the other operations can have written in time. */
 function withWriters(
-  { kind, from, to, call, returned, initial }: Cells,
+  { kind, from, to, call, returned, initial }: RegisterHistory,
   operations: readonly number[],
 ): number[] {
   const firstCall = new Map<number, number>([[initial, Number.NEGATIVE_INFINITY]]);

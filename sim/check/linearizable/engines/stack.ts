@@ -2,9 +2,9 @@
  * Stacks, if it is known which operation removed which value. The time is n log n for a stack of limited depth.
  *
  * - A value whose push and pop overlap can be pushed and popped at once, whatever else is inside. It does not matter.
- * - At a moment at which no value is certainly inside, the stack may be empty: every stay can be moved to one side of
+ * - At a moment at which no value is certainly inside, the stack may be empty: every interval can be moved to one side of
  *   it as a whole, as in priority-queue.ts. So the values on either side can be judged separately.
- * - In between, the stack is never empty. So one value stays at the bottom the whole time: it was called before the
+ * - In between, the stack is never empty. So one value remains at the bottom the whole time: it was called before the
  *   first of the others had to be inside, and was out after the last. If there is such a value, it may as well be the
  *   bottom, and then does not matter to the others. If there is none, there is no linearization.
  *
@@ -12,13 +12,15 @@
  */
 import { endOf } from '../../history.ts';
 import { Covered } from './covered.ts';
-import { containerEngine, type Stay } from './stays.ts';
+import { containerEngine, type Interval } from './intervals.ts';
 
 const workMax = 50_000_000;
 
-export const stackEngine = containerEngine('stack', 'push', (stays, empty) => {
-  if (stays.some(({ call, gone }) => call > gone)) return false;
-  const inside = stays.filter(({ begin, end }) => begin < end).sort((one, other) => one.begin - other.begin);
+export const stackEngine = containerEngine('stack', 'push', (intervals, empty) => {
+  if (intervals.some(({ call, gone }) => call > gone)) return false;
+  const inside = intervals
+    .filter(({ begin, end }) => begin < end)
+    .sort((one, other) => one.begin - other.begin);
   if (empty.length > 0) {
     const covered = new Covered([
       ...inside.flatMap(({ begin, end }) => [begin, end]),
@@ -33,7 +35,7 @@ export const stackEngine = containerEngine('stack', 'push', (stays, empty) => {
     work += period.length;
     if (work > workMax) return undefined;
     const begin = period[0]!.begin;
-    const end = period.reduce((latest, stay) => Math.max(latest, stay.end), begin);
+    const end = period.reduce((latest, interval) => Math.max(latest, interval.end), begin);
     // If several can be the bottom, the others can follow on top of it.
     const others = period.filter(({ call, gone }) => call > begin || gone < end);
     if (others.length === period.length) return false;
@@ -42,14 +44,14 @@ export const stackEngine = containerEngine('stack', 'push', (stays, empty) => {
   return true;
 });
 
-/** Splits stays, sorted by their begin, at the moments at which none of them is certainly inside. */
-function periodsOf(stays: readonly Stay[]): Stay[][] {
-  const periods: Stay[][] = [];
+/** Splits intervals, sorted by their start, at the moments at which none of them is certainly inside. */
+function periodsOf(intervals: readonly Interval[]): Interval[][] {
+  const periods: Interval[][] = [];
   let until = Number.NEGATIVE_INFINITY;
-  for (const stay of stays) {
-    if (stay.begin < until) periods.at(-1)!.push(stay);
-    else periods.push([stay]);
-    until = Math.max(until, stay.end);
+  for (const interval of intervals) {
+    if (interval.begin < until) periods.at(-1)!.push(interval);
+    else periods.push([interval]);
+    until = Math.max(until, interval.end);
   }
   return periods;
 }

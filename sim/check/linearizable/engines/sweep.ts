@@ -1,9 +1,10 @@
 /**
- * The calls and returns of a register's operations in the order of time, with the places that the front needs: a slot
+ * The calls and returns of a register's operations in the order of time, with the places that the frontier needs: a slot
  * for each pending operation, and a tally for each value with writes of unknown outcome that may still be read.
  */
-import { type Cells, Kind } from './cells.ts';
+
 import { eventsOf } from './events.ts';
+import { Kind, type RegisterHistory } from './register-history.ts';
 
 export interface Sweep {
   /** See `eventsOf`. */
@@ -40,7 +41,7 @@ class Places {
   }
 }
 
-export function sweepOf({ count, kind, from, to, call, returned, values }: Cells): Sweep {
+export function sweepOf({ count, kind, from, to, call, returned, values }: RegisterHistory): Sweep {
   const events = eventsOf(call, returned);
   const calledAt = new Int32Array(count);
   const slot = new Int32Array(count).fill(-1);

@@ -9,12 +9,12 @@ import { show } from '../../plain.ts';
 import { calledAt, named, returnedAt } from '../../wording.ts';
 import { type Decision, type Engine, type Illegal, illegalBecause } from '../engine.ts';
 import { type Blocks, blocksOf, type Crossing, orderOf, type Reversal } from './blocks.ts';
-import { type Cells, cellsOf } from './cells.ts';
 import { type Chains, none, type Shape, shapeOf } from './chains.ts';
 import { withLineage } from './lineage.ts';
-import { misfitsOf } from './misfits.ts';
 import { type Refusal, refusalOf } from './refused.ts';
+import { createRegisterHistory, type RegisterHistory } from './register-history.ts';
 import { withRoom } from './room.ts';
+import { findUnplaced } from './unplaced.ts';
 
 /** How many orders are tried to find places for refused cas. */
 const ordersMax = 16;
@@ -23,41 +23,41 @@ export const zones: Engine = {
   name: 'zones',
   models: ['register', 'cas-register', 'kv'],
   judge(history, model) {
-    const cells = cellsOf(history, model.initial);
-    if (cells === undefined)
+    const register = createRegisterHistory(history, model.initial);
+    if (register === undefined)
       return { verdict: 'undecided', reason: 'some operations are not those of a register' };
-    const shape = shapeOf(cells);
-    if (shape.kind === 'chains') return judgeChains(cells, shape.chains);
-    if (shape.kind !== 'repeated') return brokenChain(cells, shape);
+    const shape = shapeOf(register);
+    if (shape.kind === 'chains') return judgeChains(register, shape.chains);
+    if (shape.kind !== 'repeated') return brokenChain(register, shape);
     return {
       verdict: 'undecided',
-      reason: `${show(cells.values.value(shape.value))} was written more than once`,
-      cells,
+      reason: `${show(register.values.value(shape.value))} was written more than once`,
+      register,
     };
   },
 };
 
-function judgeChains(cells: Cells, chains: Chains): Decision {
-  const blocks = blocksOf(cells, chains);
-  if ('later' in blocks) return reversedChain(cells, chains, blocks);
+function judgeChains(register: RegisterHistory, chains: Chains): Decision {
+  const blocks = blocksOf(register, chains);
+  if ('later' in blocks) return reversedChain(register, chains, blocks);
   const order = orderOf(blocks);
-  if ('forward' in order) return crossingBlocks(cells, chains, blocks, order);
-  const misfits = misfitsOf(cells, chains, blocks, order);
-  if (misfits.length === 0 || hasRoom(cells, chains, blocks, order)) return { verdict: 'linearizable' };
-  const refusal = refusalOf(cells, misfits);
-  if (refusal !== undefined) return refusedWhileStored(cells, chains, refusal);
+  if ('forward' in order) return crossingBlocks(register, chains, blocks, order);
+  const unplaced = findUnplaced(register, chains, blocks, order);
+  if (unplaced.length === 0 || hasRoom(register, chains, blocks, order)) return { verdict: 'linearizable' };
+  const refusal = refusalOf(register, unplaced);
+  if (refusal !== undefined) return refusedWhileStored(register, chains, refusal);
   return { verdict: 'undecided', reason: 'a refused cas has no place in any of the orders that were tried' };
 }
 
 /** Whether some order has a place for every refused cas. */
-function hasRoom(cells: Cells, chains: Chains, blocks: Blocks, order: Int32Array): boolean {
-  let [room, current, sequence] = [{ cells, chains }, blocks, order];
+function hasRoom(register: RegisterHistory, chains: Chains, blocks: Blocks, order: Int32Array): boolean {
+  let [room, current, sequence] = [{ register, chains }, blocks, order];
   for (let tried = 0; tried < ordersMax; tried++) {
-    const misfits = misfitsOf(room.cells, room.chains, current, sequence);
-    if (misfits.length === 0) return true;
-    const next = withRoom(room, current, sequence, misfits);
+    const unplaced = findUnplaced(room.register, room.chains, current, sequence);
+    if (unplaced.length === 0) return true;
+    const next = withRoom(room, current, sequence, unplaced);
     if (next === undefined) return false;
-    const nextBlocks = blocksOf(next.cells, next.chains);
+    const nextBlocks = blocksOf(next.register, next.chains);
     if ('later' in nextBlocks) return false;
     const nextOrder = orderOf(nextBlocks);
     if ('forward' in nextOrder) return false;
@@ -66,25 +66,28 @@ function hasRoom(cells: Cells, chains: Chains, blocks: Blocks, order: Int32Array
   return false;
 }
 
-const valueText = ({ values }: Cells, value: number): string => show(values.value(value));
+const valueText = ({ values }: RegisterHistory, value: number): string => show(values.value(value));
 
 /** The value that an operation found, or else the one that it wrote. */
-const valueAt = ({ from, to }: Cells, operation: number): number =>
+const valueAt = ({ from, to }: RegisterHistory, operation: number): number =>
   from[operation] === none ? to[operation]! : from[operation]!;
 
-function brokenChain(cells: Cells, shape: Exclude<Shape, { readonly kind: 'chains' | 'repeated' }>): Illegal {
-  const { operations, from } = cells;
+function brokenChain(
+  register: RegisterHistory,
+  shape: Exclude<Shape, { readonly kind: 'chains' | 'repeated' }>,
+): Illegal {
+  const { operations, from } = register;
   const nameOf = (operation: number): string => named(operations[operation]!);
   if (shape.kind === 'replaced twice') {
     const [one, other] = shape.operations;
     const why =
-      `${nameOf(one)} and ${nameOf(other)} both replaced ${valueText(cells, from[one]!)}, which was written ` +
+      `${nameOf(one)} and ${nameOf(other)} both replaced ${valueText(register, from[one]!)}, which was written ` +
       `only once`;
-    return illegalBecause('replaced-twice', why, withLineage(cells, shape.happened, shape.operations));
+    return illegalBecause('replaced-twice', why, withLineage(register, shape.happened, shape.operations));
   }
-  const conflict = withLineage(cells, shape.happened, [shape.operation]);
+  const conflict = withLineage(register, shape.happened, [shape.operation]);
   if (shape.kind === 'unwritten') {
-    const why = `${nameOf(shape.operation)} found ${valueText(cells, from[shape.operation]!)}, which was never written`;
+    const why = `${nameOf(shape.operation)} found ${valueText(register, from[shape.operation]!)}, which was never written`;
     return illegalBecause('read-of-unwritten', why, conflict);
   }
   const why =
@@ -94,34 +97,39 @@ function brokenChain(cells: Cells, shape: Exclude<Shape, { readonly kind: 'chain
   return illegalBecause('cas-without-origin', why, conflict);
 }
 
-function reversedChain(cells: Cells, chains: Chains, { later, earlier }: Reversal): Illegal {
-  const { operations, from, to } = cells;
+function reversedChain(register: RegisterHistory, chains: Chains, { later, earlier }: Reversal): Illegal {
+  const { operations, from, to } = register;
   const [late, early] = [operations[later]!, operations[earlier]!];
-  const conflict = withLineage(cells, chains.happened, [later, earlier]);
+  const conflict = withLineage(register, chains.happened, [later, earlier]);
   const returned = `${named(late)} returned at ${returnedAt(late)}`;
   if (to[earlier] === from[later]) {
     const why =
-      `${returned}, before the only write of ${valueText(cells, from[later]!)} was called at ` +
+      `${returned}, before the only write of ${valueText(register, from[later]!)} was called at ` +
       `${calledAt(early)}: ${named(early)}`;
     return illegalBecause('read-before-write', why, conflict);
   }
-  const [newer, older] = [to[later] === none ? from[later]! : to[later]!, valueAt(cells, earlier)];
+  const [newer, older] = [to[later] === none ? from[later]! : to[later]!, valueAt(register, earlier)];
   const why =
     `${returned}, before ${named(early)} was called at ${calledAt(early)}; but by then ` +
-    `${valueText(cells, newer)} had replaced ${valueText(cells, older)}, which was written only once`;
+    `${valueText(register, newer)} had replaced ${valueText(register, older)}, which was written only once`;
   return illegalBecause('chain-reversed', why, conflict);
 }
 
-function crossingBlocks(cells: Cells, chains: Chains, blocks: Blocks, { forward, other }: Crossing): Illegal {
-  const { operations, to } = cells;
+function crossingBlocks(
+  register: RegisterHistory,
+  chains: Chains,
+  blocks: Blocks,
+  { forward, other }: Crossing,
+): Illegal {
+  const { operations, to } = register;
   const [first, last] = [blocks.firstOperation[forward]!, blocks.lastOperation[forward]!];
   const [otherFirst, otherLast] = [blocks.firstOperation[other]!, blocks.lastOperation[other]!];
   const [early, stale] = [operations[first], operations[last]!];
   const [newer, newerLast] = [operations[otherFirst]!, operations[otherLast]!];
-  const old = valueText(cells, valueAt(cells, last));
+  const old = valueText(register, valueAt(register, last));
   const replacement = valueText(
-    cells,
-    to[otherFirst] === none ? valueAt(cells, otherFirst) : to[otherFirst]!,
+    register,
+    to[otherFirst] === none ? valueAt(register, otherFirst) : to[otherFirst]!,
   );
   const because =
     early === undefined
@@ -135,12 +143,16 @@ function crossingBlocks(cells: Cells, chains: Chains, blocks: Blocks, { forward,
   return illegalBecause(
     'stale-read',
     why,
-    withLineage(cells, chains.happened, [last, otherFirst, first, otherLast]),
+    withLineage(register, chains.happened, [last, otherFirst, first, otherLast]),
   );
 }
 
-function refusedWhileStored(cells: Cells, chains: Chains, { operation, before, after }: Refusal): Illegal {
-  const { operations, from } = cells;
+function refusedWhileStored(
+  register: RegisterHistory,
+  chains: Chains,
+  { operation, before, after }: Refusal,
+): Illegal {
+  const { operations, from } = register;
   const refused = operations[operation]!;
   const [earlier, later] = [operations[before], operations[after]];
   const since =
@@ -151,10 +163,10 @@ function refusedWhileStored(cells: Cells, chains: Chains, { operation, before, a
       : `${named(later)}, called at ${calledAt(later)}, still found it`;
   const why =
     `${named(refused)}, called at ${calledAt(refused)} and returned at ${returnedAt(refused)}, was refused because ` +
-    `${valueText(cells, from[operation]!)} was not stored; but it was, ${since}, and ${until}`;
+    `${valueText(register, from[operation]!)} was not stored; but it was, ${since}, and ${until}`;
   return illegalBecause(
     'refused-while-stored',
     why,
-    withLineage(cells, chains.happened, [operation, before, after]),
+    withLineage(register, chains.happened, [operation, before, after]),
   );
 }

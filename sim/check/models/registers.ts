@@ -13,7 +13,7 @@ const usage: Readonly<Record<Action, string>> = {
 };
 
 /** @param actions what each function does */
-function cell(name: string, about: string, actions: Readonly<Record<string, Action>>): Model {
+function createRegister(name: string, about: string, actions: Readonly<Record<string, Action>>): Model {
   const actionOf = (operation: Operation): Action | undefined => actions[operation.f];
   return defineModel({
     name,
@@ -83,18 +83,22 @@ function cell(name: string, about: string, actions: Readonly<Record<string, Acti
   });
 }
 
-export const register: Model = cell('register', 'One value per key: a read returns the value written last.', {
-  read: 'read',
-  write: 'write',
-});
+export const register: Model = createRegister(
+  'register',
+  'One value per key: a read returns the value written last.',
+  {
+    read: 'read',
+    write: 'write',
+  },
+);
 
-export const casRegister: Model = cell(
+export const casRegister: Model = createRegister(
   'cas-register',
   'A register with compare-and-set: [from, to] replaces `from` with `to`, or returns false and changes nothing.',
   { read: 'read', write: 'write', cas: 'cas' },
 );
 
-export const kv: Model = cell(
+export const kv: Model = createRegister(
   'kv',
   'A map of keys to values with get, put, delete and cas; a missing key reads as null.',
   { get: 'read', put: 'write', delete: 'delete', cas: 'cas', read: 'read', write: 'write' },

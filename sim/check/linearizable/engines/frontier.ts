@@ -1,6 +1,6 @@
 /**
  * Registers with reads and writes only, whose values may be written repeatedly: a sweep over calls and returns in the
- * order of time. It keeps a *front* of configurations, each a possible state of affairs, and drops those that are
+ * order of time. It keeps a *frontier* of configurations, each a possible state of affairs, and drops those that are
  * worse than another one.
  *
  * A configuration consists of the value `stored`; the time `since` when it was written; which pending writes have
@@ -31,15 +31,16 @@
  * is used in b and pending in a was called before the `since` of b, so it can be hidden in a. It follows that a write
  * of a dead value need not be shown while something better is stored, and that over a dead value everything is shown.
  */
-import { type Cells, Kind } from './cells.ts';
+
 import { ascending } from './order.ts';
+import { Kind, type RegisterHistory } from './register-history.ts';
 import type { Sweep } from './sweep.ts';
 
-export interface FrontBudget {
+export interface FrontierBudget {
   /** The most configurations to create and compare. */
   readonly steps: number;
   /**
-   * A front with more configurations is cut to half of this: those that used the fewest writes of unknown outcome.
+   * A frontier with more configurations is cut to half of this: those that used the fewest writes of unknown outcome.
    */
   readonly width: number;
   isOver?(): boolean;
@@ -48,10 +49,10 @@ export interface FrontBudget {
 /** The returns between two calls of `isOver`. */
 const returnsPerLook = 1024;
 
-export interface FrontResult {
+export interface FrontierResult {
   /** `stuck`: no configuration can satisfy the read `operation`. */
   readonly outcome: 'ordered' | 'stuck' | 'out of steps';
-  /** Whether the front was cut: then `stuck` proves nothing. */
+  /** Whether the frontier was cut: then `stuck` proves nothing. */
   readonly isCut: boolean;
   /** The operation at which the sweep ended, or -1 if it reached the end. */
   readonly operation: number;
@@ -71,28 +72,32 @@ const storedField = 0;
 const sinceField = 1;
 const bitsField = 2;
 
-export function sweepFrontier(cells: Cells, sweep: Sweep, budget: FrontBudget): FrontResult {
-  const { kind, from, to, returned } = cells;
+export function sweepFrontier(
+  register: RegisterHistory,
+  sweep: Sweep,
+  budget: FrontierBudget,
+): FrontierResult {
+  const { kind, from, to, returned } = register;
   const { events, calledAt, slot, slots, tally, lastRead, unknownStart, unknownCalls } = sweep;
   const tallyField = bitsField + ((slots + 31) >>> 5);
   const size = tallyField + sweep.tallies;
-  let front = new Int32Array(size * 16);
+  let frontier = new Int32Array(size * 16);
   let next = new Int32Array(size * 16);
   let width = 1;
   let nextWidth = 0;
   let steps = 0;
   let widthMax = 1;
   let isCut = false;
-  const pendingReads = new Pending(cells.values.count, cells.count);
-  const pendingWrites = new Pending(cells.values.count, cells.count);
+  const pendingReads = new Pending(register.values.count, register.count);
+  const pendingWrites = new Pending(register.values.count, register.count);
 
   // The bit of an operation: its field, and its place in it.
   const fieldOf = (operation: number): number => bitsField + (slot[operation]! >> 5);
   const bitOf = (operation: number): number => 1 << (slot[operation]! & 31);
   const isSet = (configuration: number, operation: number): boolean =>
-    (front[configuration + fieldOf(operation)]! & bitOf(operation)) !== 0;
+    (frontier[configuration + fieldOf(operation)]! & bitOf(operation)) !== 0;
 
-  /** Copies a configuration to the end of the next front, where it can be changed and then offered. */
+  /** Copies a configuration to the end of the next frontier, where it can be changed and then offered. */
   function copy(source: number): number {
     const target = nextWidth * size;
     if (target + size > next.length) {
@@ -100,7 +105,7 @@ export function sweepFrontier(cells: Cells, sweep: Sweep, budget: FrontBudget): 
       larger.set(next);
       next = larger;
     }
-    for (let field = 0; field < size; field++) next[target + field] = front[source + field]!;
+    for (let field = 0; field < size; field++) next[target + field] = frontier[source + field]!;
     steps++;
     return target;
   }
@@ -118,7 +123,7 @@ export function sweepFrontier(cells: Cells, sweep: Sweep, budget: FrontBudget): 
     return true;
   }
 
-  /** Keeps the copy at the end of the next front unless another one is no worse, and drops those that are worse. */
+  /** Keeps the copy at the end of the next frontier unless another one is no worse, and drops those that are worse. */
   function offer(): void {
     const last = nextWidth * size;
     steps += nextWidth;
@@ -149,7 +154,7 @@ export function sweepFrontier(cells: Cells, sweep: Sweep, budget: FrontBudget): 
     }
     const count = tally[value]!;
     if (best !== noWrite || count === -1) return best;
-    const unknown = unknownStart[value]! + front[configuration + tallyField + count]!;
+    const unknown = unknownStart[value]! + frontier[configuration + tallyField + count]!;
     const isCalled = unknown < unknownStart[value + 1]! && unknownCalls[unknown]! < before;
     return isCalled ? unknownWrite : noWrite;
   }
@@ -179,9 +184,9 @@ export function sweepFrontier(cells: Cells, sweep: Sweep, budget: FrontBudget): 
       return;
     }
     const value = isRead ? from[operation]! : to[operation]!;
-    const since = front[configuration + sinceField]!;
+    const since = frontier[configuration + sinceField]!;
     const isUseful = lastRead[value]! > at;
-    const isHideable = calledAt[operation]! < since && front[configuration + storedField] !== dead;
+    const isHideable = calledAt[operation]! < since && frontier[configuration + storedField] !== dead;
     const hidden = !isHideable ? noWrite : isRead ? writeFor(configuration, value, since) : operation;
     if (hidden !== noWrite) {
       const target = copy(configuration);
@@ -225,19 +230,19 @@ export function sweepFrontier(cells: Cells, sweep: Sweep, budget: FrontBudget): 
     nextWidth = kept.length;
   }
 
-  const result = (outcome: FrontResult['outcome'], operation: number): FrontResult => {
+  const result = (outcome: FrontierResult['outcome'], operation: number): FrontierResult => {
     return { outcome, isCut, operation, steps, width: widthMax };
   };
 
-  front[storedField] = lastRead[cells.initial] === -1 ? dead : cells.initial;
-  front[sinceField] = -1;
+  frontier[storedField] = lastRead[register.initial] === -1 ? dead : register.initial;
+  frontier[sinceField] = -1;
   for (let at = 0; at < events.length; at++) {
     const event = events[at]!;
     if (event >= 0) {
       if (kind[event] === Kind.read) {
         pendingReads.add(event, from[event]!);
         for (let one = 0; one < width * size; one += size) {
-          if (front[one + storedField] !== from[event]) front[one + fieldOf(event)]! |= bitOf(event);
+          if (frontier[one + storedField] !== from[event]) frontier[one + fieldOf(event)]! |= bitOf(event);
         }
       } else if (slot[event] !== -1) pendingWrites.add(event, to[event]!);
       continue;
@@ -247,7 +252,7 @@ export function sweepFrontier(cells: Cells, sweep: Sweep, budget: FrontBudget): 
     const isDone = isDoneEverywhere(operation, at);
     nextWidth = 0;
     for (let one = 0; one < width * size; one += size) {
-      if (isDone) front[one + fieldOf(operation)]! &= ~bitOf(operation);
+      if (isDone) frontier[one + fieldOf(operation)]! &= ~bitOf(operation);
       else advance(one, operation, at);
     }
     if (isRead) pendingReads.remove(operation, from[operation]!);
@@ -258,7 +263,7 @@ export function sweepFrontier(cells: Cells, sweep: Sweep, budget: FrontBudget): 
       return result('out of steps', operation);
     }
     if (nextWidth > budget.width) cut();
-    [front, next] = [next, front];
+    [frontier, next] = [next, frontier];
     width = nextWidth;
     if (width > widthMax) widthMax = width;
   }

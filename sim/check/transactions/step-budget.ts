@@ -1,7 +1,7 @@
 /**
  * A budget of steps: visiting a node or an edge is one. It counts work, not time, so that verdicts are reproducible.
  */
-export class Work {
+export class StepBudget {
   readonly limit: number;
   #spent = 0;
   #isExhausted = false;

@@ -6,7 +6,7 @@ import { Values } from './values.ts';
 export const Kind = { read: 0, write: 1, cas: 2, refused: 3 } as const;
 
 /** Arrays are indexed by operation. Operations that can neither have an effect nor reveal anything are left out. */
-export interface Cells {
+export interface RegisterHistory {
   readonly operations: readonly Operation[];
   readonly count: number;
   /** One of `Kind`. */
@@ -24,7 +24,10 @@ export interface Cells {
 }
 
 /** Undefined if an operation is not one of a register. */
-export function cellsOf(history: readonly Operation[], initial: unknown): Cells | undefined {
+export function createRegisterHistory(
+  history: readonly Operation[],
+  initial: unknown,
+): RegisterHistory | undefined {
   const values = new Values();
   const initialNumber = values.number(initial);
   /** The operations that count: the history itself as long as none is left out. */
@@ -79,10 +82,10 @@ export function cellsOf(history: readonly Operation[], initial: unknown): Cells 
   }
   const count = at;
   const operations = counting ?? (at === history.length ? history : history.slice(0, at));
-  const cells = { operations, count, kind, from, to, call, returned, values, initial: initialNumber };
-  if (count === history.length) return cells;
+  const register = { operations, count, kind, from, to, call, returned, values, initial: initialNumber };
+  if (count === history.length) return register;
   return {
-    ...cells,
+    ...register,
     kind: kind.subarray(0, count),
     from: from.subarray(0, count),
     to: to.subarray(0, count),
@@ -92,15 +95,15 @@ export function cellsOf(history: readonly Operation[], initial: unknown): Cells 
 }
 
 /** The operations with these indexes, in this order. */
-export function selected(cells: Cells, chosen: readonly number[]): Cells {
+export function selected(register: RegisterHistory, chosen: readonly number[]): RegisterHistory {
   return {
-    ...cells,
-    operations: chosen.map((operation) => cells.operations[operation]!),
+    ...register,
+    operations: chosen.map((operation) => register.operations[operation]!),
     count: chosen.length,
-    kind: Uint8Array.from(chosen, (operation) => cells.kind[operation]!),
-    from: Int32Array.from(chosen, (operation) => cells.from[operation]!),
-    to: Int32Array.from(chosen, (operation) => cells.to[operation]!),
-    call: Float64Array.from(chosen, (operation) => cells.call[operation]!),
-    returned: Float64Array.from(chosen, (operation) => cells.returned[operation]!),
+    kind: Uint8Array.from(chosen, (operation) => register.kind[operation]!),
+    from: Int32Array.from(chosen, (operation) => register.from[operation]!),
+    to: Int32Array.from(chosen, (operation) => register.to[operation]!),
+    call: Float64Array.from(chosen, (operation) => register.call[operation]!),
+    returned: Float64Array.from(chosen, (operation) => register.returned[operation]!),
   };
 }

@@ -13,7 +13,7 @@ import { type Decision, type Engine, illegalBecause } from '../engine.ts';
 import { smallest } from './smallest.ts';
 
 /** The time that a value spent in the container. */
-export interface Stay {
+export interface Interval {
   readonly value: unknown;
   readonly put: Operation;
   readonly take: Operation | undefined;
@@ -30,11 +30,11 @@ export interface Stay {
  * Whether there is a linearization, if it is known which take removed what; undefined if the budget ran out.
  * @param empty takes that found nothing
  */
-type Fits = (stays: readonly Stay[], empty: readonly Operation[]) => boolean | undefined;
+type Fits = (intervals: readonly Interval[], empty: readonly Operation[]) => boolean | undefined;
 
 /** The takes that may have removed several values. */
 const openMax = 40;
-/** The stays to look at in all attempts to match them. More take longer than a general search. */
+/** The intervals to look at in all attempts to match them. More take longer than a general search. */
 const matchingMax = 100_000;
 /** The same for all attempts to explain a contradiction with fewer operations. */
 const shrinkingMax = 2_000_000;
@@ -120,10 +120,10 @@ function possible(
   }
   const puts = [...byValue.values()].flatMap((own) => own.puts);
   const attempt = (): boolean | undefined => {
-    const stays = puts
+    const intervals = puts
       .filter((one) => one.type === 'ok' || taken.has(one))
-      .map((one) => stayOf(one, taken.get(one)));
-    return fits(stays, empty);
+      .map((one) => intervalOf(one, taken.get(one)));
+    return fits(intervals, empty);
   };
   if (open.length === 0 && unknownTakes.length === 0) return attempt();
   if (open.length + unknownTakes.length > openMax) return undefined;
@@ -157,7 +157,7 @@ function possible(
   return choose(0) || (left > 0 ? false : undefined);
 }
 
-const stayOf = (put: Operation, take: Operation | undefined): Stay => ({
+const intervalOf = (put: Operation, take: Operation | undefined): Interval => ({
   value: put.value,
   put,
   take,

@@ -3,12 +3,12 @@
  * linearization without them has none with them. They only need a moment at which another value was stored.
  */
 import type { Blocks } from './blocks.ts';
-import { type Cells, Kind } from './cells.ts';
 import { type Chains, none } from './chains.ts';
 import { ascending, firstAtLeast } from './order.ts';
+import { Kind, type RegisterHistory } from './register-history.ts';
 
 /** A refused cas that has no place in an order of blocks. */
-export interface Misfit {
+export interface UnplacedCas {
   readonly operation: number;
   /** The write of the value that is stored wherever the cas could come; `none` for the initial value. */
   readonly writer: number;
@@ -25,14 +25,19 @@ export interface Misfit {
  * not stored, and not before the place of a refused cas that precedes it. So no place is later than necessary, and
  * none is missed in this order.
  */
-export function misfitsOf(cells: Cells, chains: Chains, blocks: Blocks, order: Int32Array): Misfit[] {
-  const { count, kind, from, to, call, returned, initial } = cells;
+export function findUnplaced(
+  register: RegisterHistory,
+  chains: Chains,
+  blocks: Blocks,
+  order: Int32Array,
+): UnplacedCas[] {
+  const { count, kind, from, to, call, returned, initial } = register;
   const refused: number[] = [];
   for (let operation = 0; operation < count; operation++) {
     if (kind[operation] === Kind.refused) refused.push(operation);
   }
   if (refused.length === 0) return [];
-  const { sequence, placeOf } = sequenceOf(cells, chains, blocks, order);
+  const { sequence, placeOf } = sequenceOf(register, chains, blocks, order);
   const length = sequence.length;
   // After k operations: the latest call before, the earliest return from there on, the stored value, the number of
   // operations up to the last write, and the next k at which another value is stored.
@@ -55,7 +60,7 @@ export function misfitsOf(cells: Cells, chains: Chains, blocks: Blocks, order: I
   const byCall = ascending(Float64Array.from(refused, (operation) => call[operation]!));
   const byReturn = ascending(Float64Array.from(refused, (operation) => returned[operation]!));
   const place = new Int32Array(refused.length);
-  const misfits: Misfit[] = [];
+  const unplaced: UnplacedCas[] = [];
   let returnedBefore = 0;
   let floor = 0;
   for (const at of byCall) {
@@ -71,21 +76,21 @@ export function misfitsOf(cells: Cells, chains: Chains, blocks: Blocks, order: I
       continue;
     }
     const written = writtenAt[lowest]! - 1;
-    misfits.push({ operation, writer: sequence[written] ?? none, place: placeOf[written] ?? none });
+    unplaced.push({ operation, writer: sequence[written] ?? none, place: placeOf[written] ?? none });
   }
-  return misfits;
+  return unplaced;
 }
 
 /** All operations except refused cas, block by block; and for each the place of its block. */
 function sequenceOf(
-  cells: Cells,
+  register: RegisterHistory,
   { isObserved, replacement, happened }: Chains,
   blocks: Blocks,
   order: Int32Array,
 ): { readonly sequence: Int32Array; readonly placeOf: Int32Array } {
-  const { count, kind, from, to, call } = cells;
+  const { count, kind, from, to, call } = register;
   // The reads of each value as a linked list, by call.
-  const head = new Int32Array(cells.values.count).fill(none);
+  const head = new Int32Array(register.values.count).fill(none);
   const next = new Int32Array(count).fill(none);
   for (const operation of ascending(call).reverse()) {
     if (kind[operation] !== Kind.read) continue;
@@ -100,7 +105,7 @@ function sequenceOf(
     const root = blocks.root[order[place]!]!;
     const begin = length;
     if (root !== none && happened[root] === 1) sequence[length++] = root;
-    let value = root === none ? cells.initial : to[root]!;
+    let value = root === none ? register.initial : to[root]!;
     while (isObserved[value] === 1) {
       for (let read = head[value]!; read !== none; read = next[read]!) sequence[length++] = read;
       const cas = replacement[value]!;
