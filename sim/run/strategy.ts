@@ -21,8 +21,8 @@ export interface Strategy {
 
 /** What decides which strategies suit a sweep. */
 export interface SearchSubject extends Pick<Scenario, 'nemesis'> {
-  /** Whether the body of a test controls the runs. */
-  readonly isDriven?: boolean;
+  /** Whether a test asks for priorities although there are no random faults. */
+  readonly wantsPriorities?: boolean;
 }
 
 /** A run before its first event. */

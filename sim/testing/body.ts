@@ -17,7 +17,7 @@ export interface BodyOptions
       ScenarioValue,
       'workload' | 'recovery' | 'core' | 'atLeast' | 'expect' | 'seeds' | 'schema' | 'without'
     >,
-    Pick<TestOptions, 'seed' | 'seeds' | 'budgetMs' | 'shrink'>,
+    Pick<TestOptions, 'seed' | 'seeds' | 'priorities' | 'budgetMs' | 'shrink'>,
     Omit<InputOptions, 'checks' | 'set'> {
   /** The number of client machines c1, c2 … Default: 3. */
   readonly clients?: number;
@@ -143,7 +143,7 @@ async function loadWorld(name: string, options: BodyOptions): Promise<Loaded> {
     protocol,
     ...rest
   } = options;
-  const { seed: _, seeds: __, budgetMs: ___, shrink: ____, ...file } = rest;
+  const { seed, seeds, priorities, budgetMs, shrink, ...file } = rest;
   const body: Workload = {
     name: 'body',
     about: 'What the body of a test asks for.',

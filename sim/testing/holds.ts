@@ -26,7 +26,7 @@ export interface Predicate {
 }
 
 /** The scenario says which faults happen, as the body of a test does, so the same strategies apply. */
-const seedsDefault = seedsBetween(1, 2, { isDriven: true });
+const seedsDefault = seedsBetween(1, 2, { wantsPriorities: true });
 /** A predicate warns once it has discarded this many scenarios, and more than it has judged. */
 const discardedMax = 20;
 
@@ -54,7 +54,7 @@ export function holds(options: CheckOptions = {}): Predicate {
     const isChosen = options.seed !== undefined || options.seeds !== undefined;
     const { input, seeds } = (await savedInPlaceOf(generated)) ?? {
       input: generated,
-      seeds: isChosen ? seedsFor(options, generated.loaded) : seedsDefault,
+      seeds: isChosen ? seedsFor(options, generated.loaded.scenario) : seedsDefault,
     };
     const result = await runTest(
       location,

@@ -90,7 +90,7 @@ export async function runTest(
 ): Promise<CheckResult> {
   const { loaded, file } = input;
   const { name, scenario } = loaded;
-  const seeds = kind.seeds ?? seedsFor(options, loaded);
+  const seeds = kind.seeds ?? seedsFor(options, scenario);
   const isFixed = options.seed !== undefined || kind.seeds !== undefined;
   const whole = testCommand(location);
   const again = (seed: string, saved?: string): string =>
@@ -123,7 +123,7 @@ export async function runTest(
   };
   if (common.ok) return { ...common, text: '', commands: [] };
 
-  const range = isFixed || seeds.length < 2 ? undefined : seedsText(seeds, loaded);
+  const range = isFixed || seeds.length < 2 ? undefined : seedsText(seeds, options, scenario);
   const all = {
     what: 'the whole test',
     command: range === undefined ? whole : `SKERRY_SEEDS=${range} ${whole}`,

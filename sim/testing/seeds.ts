@@ -1,12 +1,11 @@
 /** The seeds of a test: those in its code, unless environment variables override them. */
 
-import { seedsBetween } from '../index.ts';
-import type { Loaded } from '../runner/load.ts';
+import { type Scenario, seedsBetween } from '../index.ts';
 import { describeUnknownStrategy } from '../search/seed.ts';
 
 /**
- * A count (200 means the seeds 1 to 200), a range (`5..80`), or a list. The seeds of a count or range take turns with the search
- * strategies, and are then called `2+events`, `3+priorities` and so on.
+ * A count (200 means the seeds 1 to 200), a range (`5..80`), or a list. If there are random faults, the seeds of a count or range
+ * take turns with the search strategies, and are then called `2+events`, `3+priorities` and so on.
  */
 export type Seeds = number | string | readonly (number | string)[];
 
@@ -15,6 +14,11 @@ export interface SeedOptions {
   readonly seeds?: Seeds;
   /** Run only this seed, and ignore the environment. */
   readonly seed?: number | string;
+  /**
+   * Without random faults: in every second seed, one disk or one group of messages is as slow as its latency allows. That reaches
+   * rare orders of events, but also fails a body that expects things to be done after a fixed `sleep`. Default: false.
+   */
+  readonly priorities?: boolean;
 }
 
 const seedsDefault = 20;
@@ -29,32 +33,29 @@ export const seedInFocus = (environment: Environment = process.env): string | un
 /** @throws RangeError the seeds are invalid or empty, or one names an unknown search strategy */
 export function seedsFor(
   options: SeedOptions,
-  loaded: Loaded,
+  scenario: Scenario,
   environment: Environment = process.env,
 ): string[] {
-  const seeds = chooseSeeds(options, loaded, environment);
+  const seeds = chooseSeeds(options, scenario, environment);
   const problem = seeds.map(describeUnknownStrategy).find((message) => message !== undefined);
   if (problem !== undefined) throw new RangeError(problem);
   return seeds;
 }
 
-function chooseSeeds(
-  { seed, seeds = seedsDefault }: SeedOptions,
-  loaded: Loaded,
-  environment: Environment,
-): string[] {
+function chooseSeeds(options: SeedOptions, scenario: Scenario, environment: Environment): string[] {
+  const { seed, seeds = seedsDefault } = options;
   if (seed !== undefined) return [String(seed)];
   const focus = seedInFocus(environment);
   if (focus !== undefined) return [focus];
   const asked = environment.SKERRY_SEEDS;
   const chosen =
     asked === undefined || asked === ''
-      ? seedList(seeds, 'seeds', loaded)
-      : seedList(asked, 'SKERRY_SEEDS', loaded);
-  return [...new Set([...loaded.scenario.seeds, ...chosen])];
+      ? seedList(seeds, 'seeds', options, scenario)
+      : seedList(asked, 'SKERRY_SEEDS', options, scenario);
+  return [...new Set([...scenario.seeds, ...chosen])];
 }
 
-function seedList(seeds: Seeds, name: string, loaded: Loaded): string[] {
+function seedList(seeds: Seeds, name: string, options: SeedOptions, scenario: Scenario): string[] {
   if (typeof seeds === 'object') {
     if (seeds.length > 0) return seeds.map(String);
     throw new RangeError(`${name} is an empty list: nothing would be run`);
@@ -68,16 +69,25 @@ function seedList(seeds: Seeds, name: string, loaded: Loaded): string[] {
   }
   const count = Number(to) - Number(from) + 1;
   if (count > seedsMax) throw new RangeError(`${name} are ${count} seeds, more than ${seedsMax}`);
-  return seedRange(Number(from), Number(to), loaded);
+  return seedRange(Number(from), Number(to), options, scenario);
 }
 
-const seedRange = (from: number, to: number, { scenario, createDriver }: Loaded): string[] =>
-  seedsBetween(from, to, { ...scenario, isDriven: createDriver !== undefined });
+const seedRange = (
+  from: number,
+  to: number,
+  { priorities = false }: SeedOptions,
+  scenario: Scenario,
+): string[] => seedsBetween(from, to, { ...scenario, wantsPriorities: priorities });
 
 /** The seeds as `SKERRY_SEEDS` expects them: `1..200` if they are those of a range. */
-export function seedsText(seeds: readonly string[], loaded: Loaded): string | undefined {
+export function seedsText(
+  seeds: readonly string[],
+  options: SeedOptions,
+  scenario: Scenario,
+): string | undefined {
   const from = Number.parseInt(seeds[0] ?? '', 10);
   const to = from + seeds.length - 1;
-  const isRange = from >= 0 && seedRange(from, to, loaded).every((seed, index) => seed === seeds[index]);
+  const isRange =
+    from >= 0 && seedRange(from, to, options, scenario).every((seed, index) => seed === seeds[index]);
   return isRange ? `${from}..${to}` : undefined;
 }

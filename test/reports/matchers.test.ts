@@ -8,10 +8,7 @@ const events = [
 ] as const;
 
 test.each<[() => unknown, string]>([
-  [
-    () => expect(events).not.toBeLinearizable('kv'),
-    'linearizable as a kv was expected to fail, but passed',
-  ],
+  [() => expect(events).not.toBeLinearizable('kv'), 'linearizable as a kv was expected to fail, but passed'],
   [() => expect(events).toBeLinearizable('kw'), 'there is no model "kw"'],
   [() => expect(17).toBeLinearizable('kv'), 'a history is a list of operations or of events'],
   [() => expect('nonsense').toBeLinearizable('kv'), 'this is not a history: text:1'],

@@ -111,7 +111,7 @@ describe('check', () => {
   });
 
   test('supports bail and a time budget', async () => {
-    expect((await check(partitioned, { seeds: 5, bail: true })).outcomes).toHaveLength(1);
+    expect((await check(partitioned, { seeds: 5, bail: true, shrink: false })).outcomes).toHaveLength(1);
     expect((await check(split, { seeds: 5_000, budgetMs: 1 })).outcomes.length).toBeLessThan(5_000);
   });
 
@@ -180,7 +180,7 @@ describe('assertHolds', () => {
   });
 
   test('the failure file of a protocol that is a value names the test that repeats it', async () => {
-    const { failure, commands } = await check(partitioned, { seeds: '5..6' });
+    const { failure, commands } = await check(partitioned, { seeds: '5..6', shrink: false });
     const { test: saved } = await readFailure(failure!.file!);
     expect(saved!.command).toBe(commands[0]!.command);
     expect(saved!.report).toContain(violationText(failure!.run!.outcome.violations[0]!));
@@ -211,15 +211,18 @@ describe('assertHolds', () => {
 
 describe('toHold', () => {
   test('accepts a result, an outcome, a scenario object and a file', async () => {
-    const [good, bad] = [await check(split, { seeds: 2 }), await check(partitioned, { seeds: 2 })];
+    const [good, bad] = [
+      await check(split, { seeds: 2 }),
+      await check(partitioned, { seeds: 2, shrink: false }),
+    ];
     expect(good).toHold('linearizable');
     expect(good).toHold();
     expect(good.outcomes[0]).toHold('linearizable');
     expect(bad).not.toHold('linearizable');
     expect(bad.outcomes[0]).not.toHold();
     await expect(split).toHold('linearizable', { seeds: 2 });
-    await expect(partitioned).not.toHold('linearizable', { seeds: 2 });
-    await expect(expect(partitioned).toHold('linearizable', { seeds: 2 })).rejects.toThrow(
+    await expect(partitioned).not.toHold('linearizable', { seeds: 2, shrink: false });
+    await expect(expect(partitioned).toHold('linearizable', { seeds: 2, shrink: false })).rejects.toThrow(
       /this seed again: SKERRY_SEED=1 npx vitest run test\/testing\/check\.test\.ts\n/,
     );
     const [violation] = bad.outcomes[0]!.violations;
@@ -230,7 +233,7 @@ describe('toHold', () => {
   });
 
   test('a run that ended early is inconclusive and does not pass', async () => {
-    const [outcome] = (await check(partitioned, { seeds: 1 })).outcomes;
+    const [outcome] = (await check(partitioned, { seeds: 1, shrink: false })).outcomes;
     expect(outcome).not.toHold('progress');
     expect(() => expect(outcome).toHold('progress')).toThrow('linearizable');
   });

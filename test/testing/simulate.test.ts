@@ -343,17 +343,23 @@ describe('seeds', () => {
     return { seen, printed };
   };
 
-  test('can be a count, a range or a list, take turns with priorities, and the first one runs twice', async () => {
-    expect((await seedsOf({ seeds: 3 })).seen).toEqual(['1', '1', '2+priorities', '3']);
-    expect((await seedsOf({ seeds: '7..8' })).seen).toEqual(['7', '7', '8+priorities']);
+  test('can be a count, a range or a list, and the first one runs twice', async () => {
+    expect((await seedsOf({ seeds: 3 })).seen).toEqual(['1', '1', '2', '3']);
+    expect((await seedsOf({ seeds: '7..8' })).seen).toEqual(['7', '7', '8']);
     expect((await seedsOf({ seeds: ['x'] })).seen).toEqual(['x', 'x']);
     expect((await seedsOf({ seed: 5 })).seen).toEqual(['5', '5']);
     await expect(seedsOf({ seed: '5+evnets' })).rejects.toThrow('events, priorities');
     await expect(seedsOf({ seeds: 0 })).rejects.toThrow(RangeError);
   });
 
+  test('take turns with the search strategies if there are random faults, and with priorities on request', async () => {
+    const nemesis = { faults: ['clock'] };
+    expect((await seedsOf({ seeds: '2..3', nemesis })).seen.slice(1)).toEqual(['2+events', '3+priorities']);
+    expect((await seedsOf({ seeds: 2, priorities: true })).seen.slice(1)).toEqual(['1', '2+priorities']);
+  });
+
   test('SKERRY_SEEDS overrides the code, and SKERRY_SEED overrides both', async () => {
-    expect((await seedsOf({ seeds: 3 }, { SKERRY_SEEDS: '2' })).seen).toEqual(['1', '1', '2+priorities']);
+    expect((await seedsOf({ seeds: 3 }, { SKERRY_SEEDS: '2' })).seen).toEqual(['1', '1', '2']);
     await expect(seedsOf({ seeds: 3 }, { SKERRY_SEEDS: 'many' })).rejects.toThrow('SKERRY_SEEDS');
     const { seen, printed } = await seedsOf({ seeds: 3 }, { SKERRY_SEEDS: '2', SKERRY_SEED: '17' });
     expect(new Set(seen)).toEqual(new Set(['17']));

@@ -17,8 +17,8 @@ import type { World } from '../../world/world.ts';
 export const priorities: Strategy = {
   name: 'priorities',
   about: 'A few activities fall far behind the others.',
-  // A scenario without random faults shows one course of events, but the body of a test must pass in every order.
-  appliesTo: ({ nemesis, isDriven = false }) => nemesis !== undefined || isDriven,
+  // A scenario without random faults shows one course of events and may rely on its timing.
+  appliesTo: ({ nemesis, wantsPriorities = false }) => nemesis !== undefined || wantsPriorities,
   install({ scenario, world, faults, nemesis }) {
     world.order = new Priorities(world, scenario.durationUs);
     nemesis?.start();
