@@ -88,7 +88,7 @@ async function bundlePage() {
   ].join('; ');
   const page = readFileSync('reports/page/template.html', 'utf8')
     .replace('%POLICY%', policy)
-    .replace('<!--STYLE-->', () => `<style>${style}</style>`)
+    .replace('<!--STYLE-->', gzipSync(style, { level: 9 }).toString('base64'))
     .replace('<!--PROGRAM-->', gzipSync(program, { level: 9 }).toString('base64'))
     .replace('<!--START-->', () => `<script type="module">${start}</script>`);
   writeFileSync('dist/page.html', page);

@@ -1,7 +1,9 @@
-/** Starts the page, whose program is compressed. The policy of the page knows its hash. */
+/** Starts the page, whose style and program are compressed. The policy of the page knows their hashes. */
 import { embedded } from './embedded.ts';
 
+const style = document.createElement('style');
+style.textContent = await (await embedded('style')).text();
 const program = document.createElement('script');
 program.type = 'module';
 program.textContent = await (await embedded('program')).text();
-document.head.append(program);
+document.head.append(style, program);
