@@ -185,13 +185,12 @@ function writeDeclarations() {
   }
 }
 
-/** The benchmarks and the generator of the reference import the sources. */
+/** The benchmarks and the generator of the reference import the sources, which expect package.json one folder up. */
 async function bundleTools() {
   if (!existsSync('test/bench/main.ts')) return;
   await build({
     ...options,
-    entryPoints: ['test/bench/main.ts', 'tools/reference.ts'],
-    outbase: '.',
+    entryPoints: { bench: 'test/bench/main.ts', reference: 'tools/reference.ts' },
     outdir: 'dist-bench',
     sourcemap: 'linked',
   });
