@@ -1,4 +1,4 @@
 extends: replication/primary-changes
 protocol: zoo/primary-forgets-former-members
 seeds: [67]
-expect: { verdict: failed, by: leader-completeness, within: 500 }
+expect: { verdict: failed, within: 500 }

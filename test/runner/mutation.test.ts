@@ -5,6 +5,7 @@ import { expect, test } from 'vitest';
 import { starterProtocol, starterScenario } from '../../sim/cli/init/starter.ts';
 import { loadScenario } from '../../sim/runner/load.ts';
 import { mutateModule } from '../../sim/runner/mutation/mutate.ts';
+import { failingSeed } from '../zoo/pins.ts';
 
 test('the starter scenario catches a lost write, and reports what never ran', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'skerry-mutation-'));
@@ -14,7 +15,15 @@ test('the starter scenario catches a lost write, and reports what never ran', as
   const loading = await loadScenario(file);
   if (!loading.ok) throw new Error(JSON.stringify(loading.problems));
   const { loaded } = loading;
-  const result = await mutateModule(loaded.module!, [{ loaded, seeds: ['4', '5'] }], {
+  // There is time for one seed only, so it must be one that shows the lost write.
+  writeFileSync(
+    join(folder, 'lossy.ts'),
+    starterProtocol('store').replace(/^.*rename\('map.next', 'map'\).*$/m, ''),
+  );
+  const lossy = await loadScenario(file, { set: ['protocol=./lossy.ts'] });
+  if (!lossy.ok) throw new Error(JSON.stringify(lossy.problems));
+  const seeds = [await failingSeed(lossy.loaded), 'another'];
+  const result = await mutateModule(loaded.module!, [{ loaded, seeds }], {
     jobs: 1,
     file: 'store.ts',
     // Enough for one seed.

@@ -1,6 +1,6 @@
 /**
  * Deleting any call that makes data durable breaks something. Each variant is compiled from a copy of the protocols'
- * source code in which one line of the journal or the cell is missing.
+ * source code in which one line of the journal or the atomic file is missing.
  */
 import { readFileSync } from 'node:fs';
 import { cp, mkdtemp, rm, writeFile } from 'node:fs/promises';
@@ -19,27 +19,27 @@ import { spec } from '../contract/simulated.ts';
 import { root } from '../determinism/runs.ts';
 import { correct, seedsTo } from './zoo.ts';
 
-type File = 'journal.ts' | 'cell.ts';
+type File = 'journal.ts' | 'atomic-file.ts';
 
 interface SyncLine {
   readonly file: File;
   /** Counts from 0. */
   readonly at: number;
-  /** `Cell.read: sync`. */
+  /** `AtomicFile.read: sync`. */
   readonly name: string;
 }
 
-const syncLines = [...syncLinesOf('journal.ts'), ...syncLinesOf('cell.ts')];
+const syncLines = [...syncLinesOf('journal.ts'), ...syncLinesOf('atomic-file.ts')];
 
 /** Breaks Raft in this scenario. */
 const needed: Readonly<Record<string, string>> = {
   'Journal.#store: sync': 'raft/overthrow',
   'Journal.#store: syncNames': 'raft/overthrow',
-  'Cell.#replace: sync': 'raft/overthrow',
-  'Cell.#replace: syncNames': 'raft/overthrow',
+  'AtomicFile.#replace: sync': 'raft/overthrow',
+  'AtomicFile.#replace: syncNames': 'raft/overthrow',
 };
 /** Matters when a process crashes, restarts with the files it wrote, and then the power fails. */
-const neededAfterDeath = ['Journal.open: sync', 'Journal.open: syncNames', 'Cell.read: syncNames'];
+const neededAfterDeath = ['Journal.open: sync', 'Journal.open: syncNames', 'AtomicFile.read: syncNames'];
 /**
  * Matters on disks that keep later writes and lose earlier ones, and for journals that are rewritten. Tested by
  * `test/protocols/journal.test.ts` and `test/protocols/compacted-journal.test.ts`.
@@ -80,13 +80,13 @@ describe('data that a process found after a crash survives a power failure', () 
       };
       return { found: records.length > 0, begin };
     },
-    'cell.ts': async (module, { disk }) => {
-      const cell = new (module as { Cell: typeof AtomicFile }).Cell(disk, 'vote');
+    'atomic-file.ts': async (module, { disk }) => {
+      const cell = new (module as { AtomicFile: typeof AtomicFile }).AtomicFile(disk, 'vote');
       return { found: (await cell.read()) !== null, begin: () => void cell.write(new Uint8Array(8)) };
     },
   };
 
-  test.each(['journal.ts', 'cell.ts'] as const)('%s as it ships', async (file) => {
+  test.each(['journal.ts', 'atomic-file.ts'] as const)('%s as it ships', async (file) => {
     const { exports } = await loadModule(join(root, 'protocols', file));
     for (const seed of seedsTo(200)) expect(await livesOf(seed, exports, life[file])).not.toBe('forgot');
   });
@@ -139,7 +139,7 @@ async function protocolsWithout(name: string, path: string): Promise<Readonly<Re
 }
 
 function syncLinesOf(file: File): SyncLine[] {
-  const className = file === 'journal.ts' ? 'Journal' : 'Cell';
+  const className = file === 'journal.ts' ? 'Journal' : 'AtomicFile';
   const found: SyncLine[] = [];
   let method = '';
   for (const [at, line] of linesOf(file).entries()) {

@@ -125,9 +125,10 @@ test('§3.2.1 in a thundering herd, one client loads the value and the others wa
 test('a client that crashes with a lease delays the others until the lease expires', async () => {
   const [, waited] = await play<number>(
     { options: { leaseTtl: 600, requestTimeout: 3000 } },
-    async ({ cache, host, world }) => {
+    async ({ cache, host, world, pause }) => {
+      pause('s1', 20);
       void cache.get('a');
-      await host.clock.sleep(7); // it has the lease, but not the value
+      await host.clock.sleep(15); // it has the lease, but not the value
       world.pause('c1');
       return 0;
     },

@@ -23,8 +23,10 @@ export function play<T>(
   const network = { latency: { dist: 'uniform', min: '500us', max: '2ms' } } as const;
   return runScripts(
     { protocol: caching, nodes: { cache: caches, store: 1 }, spares, network, options },
-    scripts.map((script) => (part) => {
+    scripts.map((script) => async (part) => {
       const { world, host } = part;
+      // Until the caches have booted and follow the feed, requests bypass them.
+      await host.clock.sleep(300);
       const withMembers = (cache: CacheClient, store: KvClient) =>
         world.use(memberClients, (members) => script({ ...part, cache, store, members }), host.id);
       const withStore = (cache: CacheClient) =>

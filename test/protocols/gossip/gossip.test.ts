@@ -19,6 +19,7 @@ import { defaultsOf } from '../../../protocols/options.ts';
 import { type LooseHost, until } from '../../contract/lab.ts';
 import { simulatedLab } from '../../contract/simulated.ts';
 import { loadedNamed, outcomeOf } from '../../determinism/runs.ts';
+import { failingRun } from '../../zoo/pins.ts';
 import { spreadOf } from './epidemic.ts';
 
 const entry = (version: number, writer: string, value: Entry['value'] = version, key = 'a'): Entry => ({
@@ -250,8 +251,11 @@ describe('a host that was down for longer than the lifetime of a tombstone', () 
   });
 
   test('brings the entry back if tombstones are dropped because of their age alone', async () => {
-    const { scenario } = await loadedNamed('lessons/deleted-while-away');
-    const { violations } = await outcomeOf({ ...scenario, protocol: 'zoo/gossip-resurrects' }, '1');
+    const loaded = await loadedNamed('lessons/deleted-while-away');
+    const { violations } = await failingRun({
+      ...loaded,
+      scenario: { ...loaded.scenario, protocol: 'zoo/gossip-resurrects' },
+    });
     expect(violations.map(({ check }) => check)).toContain('deleted-stays-deleted');
   });
 });

@@ -71,6 +71,6 @@ describe('a worker that is paused for longer than its lease', () => {
   test('generates duplicate ids if the number comes without a floor', async () => {
     const { scenario } = await loadedNamed('lessons/number-outlived');
     const { violations } = await outcomeOf({ ...scenario, protocol: 'zoo/ids-number-without-past' }, '1');
-    expect(violations.map(({ check }) => check)).toEqual(['unique-ids']);
+    expect(new Set(violations.map(({ check }) => check))).toEqual(new Set(['unique-ids']));
   });
 });

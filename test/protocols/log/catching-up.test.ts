@@ -17,6 +17,7 @@ for (const [protocol, options] of led) {
     { protocol, options, nodes: 3, seeds: 5 },
     async (world) => {
       const client = world.client();
+      await world.sleep('3s'); // an election may take longer than a client waits
       await client.put('x', 0);
       const viewOf = (id: string) => world.exposed<{ role: string; log: { lastIndex: number } }>(id)!;
       const leads = (id: string) => ['leader', 'primary'].includes(viewOf(id).role);
