@@ -163,8 +163,17 @@ function declare(parser: Argv, { name, takes, options, examples, details }: Comm
     });
   }
   // In one column, because yargs would break a command that is wider than half of the terminal.
-  for (const [command, purpose] of examples) parser.example(`# ${purpose}\n${command}`, '');
+  for (const [command, purpose] of examples) parser.example(`# ${purpose}\n${continued(command)}`, '');
   if (details !== undefined) parser.epilogue(details);
+}
+
+/** Breaks a long command before its options, so that it can still be pasted into a shell. */
+function continued(command: string): string {
+  const room = helpColumnsDefault - 6;
+  return command.split(/ (?=--)/).reduce((text, part) => {
+    const used = text.length - text.lastIndexOf('\n');
+    return `${text} ${used + part.length > room ? '\\\n' : ''}${part}`;
+  });
 }
 
 function parsedArgs(

@@ -39,7 +39,7 @@ describe('0: as expected', slow, () => {
     expect(existsSync(join(folder, failureIn(report)))).toBe(true);
   });
 
-  test('list, show, help and version', async () => {
+  test('list, help and version', async () => {
     for (const words of [
       ['list'],
       ['list', 'faults'],

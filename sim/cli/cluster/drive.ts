@@ -59,7 +59,7 @@ export const drive: Command = {
     },
     operations: {
       value: 'N',
-      about: `Default: ${grouped(defaults.operations)}, or as many as --budget allows`,
+      about: `How many. Default: ${grouped(defaults.operations)}, or as many as --budget allows`,
       example: '10000',
     },
     budget: {
@@ -74,7 +74,7 @@ export const drive: Command = {
       about: `The file for the history. Default: ${historyDefault}`,
       example: 'history.jsonl',
     },
-    check: { about: 'Judge the history like skerry check' },
+    check: { about: 'Check the history, as skerry check does' },
     model: {
       value: 'M',
       about: 'The model for --check. Default: that of the workload',
@@ -91,7 +91,7 @@ the workload. options.NAME sets an option of the protocol, if it is to differ fr
     reporter: jsonOption,
   },
   examples: [
-    [`${usage} --check`, 'a thousand operations on a map, judged'],
+    [`${usage} --check`, 'a thousand operations on a map, checked'],
     [
       'skerry cluster drive ids/snowflake --servers n1=10.0.0.1:7001 --set clients=50 --set rate=5000 --budget 1m',
       'a minute of many clients',
