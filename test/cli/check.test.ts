@@ -95,7 +95,7 @@ describe('verdicts and exit codes', slow, () => {
   });
 
   test('every checker can be selected by name', async () => {
-    const { out } = await skerry('check', '--help');
+    const { out } = await skerry('list', 'models');
     for (const name of checkers.keys()) expect(out).toContain(`  ${name} `);
     const { code } = await skerry('list', 'bank');
     expect(code).toBe(0);

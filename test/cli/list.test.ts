@@ -20,7 +20,7 @@ test.each(['', 'protocols', 'scenarios', 'workloads', 'checks', 'zoo'])(
 );
 
 test('a family names its protocols, scenarios and checks', async () => {
-  expect(await listed('raft')).toMatch(/raft\/partition.*election-safety.*skerry list protocols raft/s);
+  expect(await listed('raft')).toMatch(/raft\/partition.*replies-current.*skerry list protocols raft/s);
 });
 
 test('the kind chooses between a family and an entry of the same name', async () => {
