@@ -10,6 +10,7 @@ import type { Command, ParsedArgs, Session } from './command.ts';
 import { type ExitCode, exitCodes } from './exit.ts';
 import { loadSubject, reproduce } from './failure.ts';
 import { Regressions, regressionFolder } from './regressions.ts';
+import { checkSeed } from './seed.ts';
 import { shrinkBudget } from './shrinking.ts';
 import { fileTrouble, UsageError } from './usage-error.ts';
 
@@ -37,7 +38,7 @@ async function keepCommand(given: ParsedArgs, session: Session): Promise<ExitCod
   if (name !== undefined && !/^[\w][\w.-]*$/.test(name)) {
     throw new UsageError(`${quoted(name)} cannot be the name of a file`, 'Use letters, digits and hyphens.');
   }
-  const subject = await loadSubject(target, { seed: given.text('seed') });
+  const subject = await loadSubject(target, { seed: checkSeed(given.text('seed')) });
   const { loaded, failure, words } = subject;
   const budget = shrinkBudget('budget', undefined, shrinkEvents);
   const { outcome, finding } = await withWorkerPool(undefined, (pool) =>

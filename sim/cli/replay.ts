@@ -26,6 +26,7 @@ import {
   warnOfChanges,
 } from './failure.ts';
 import { Output, outputOptions } from './output.ts';
+import { checkSeed } from './seed.ts';
 import { shrinkBudget } from './shrinking.ts';
 import { scenarioNames, setOption } from './targets.ts';
 import { fileTrouble, UsageError } from './usage-error.ts';
@@ -107,7 +108,7 @@ async function replayCommand(given: ParsedArgs, session: Session): Promise<ExitC
   const untilMs = milliseconds('until', given.text('until'));
   const budget = shrinkBudget('budget', given.text('budget'), shrinkEventsDefault);
   if (await showIfOnlyInTest(target, session)) return exitCodes.inconclusive;
-  const subject = await loadSubject(target, { seed: given.text('seed'), set: given.list('set') });
+  const subject = await loadSubject(target, { seed: checkSeed(given.text('seed')), set: given.list('set') });
   const shrunk = shrunkRunWanted(given, subject);
   await warnOfChanges(subject, session);
   return withWorkerPool(undefined, (pool) => {

@@ -19,6 +19,7 @@ import { sayInternalError } from './internal-error.ts';
 import { jobsOption } from './options.ts';
 import { Output, outputOptions } from './output.ts';
 import { failingRun, Regressions } from './regressions.ts';
+import { checkSeed } from './seed.ts';
 import { shrinkBudget } from './shrinking.ts';
 import { type Context, type Plan, sweeps } from './sweeps.ts';
 import { loadScenarios, scenarioNames, setOption } from './targets.ts';
@@ -96,7 +97,7 @@ function parseShrinking(given: ParsedArgs): Shrinking {
 
 function buildPlan(given: ParsedArgs): Plan {
   const shard = parseShard(given.text('shard'));
-  const seeds = seedChoice(given.text('seed'), given.text('seeds'));
+  const seeds = seedChoice(checkSeed(given.text('seed')), given.text('seeds'));
   return {
     shrink: parseShrinking(given),
     asked: { seeds, ...(shard && { shard }) },

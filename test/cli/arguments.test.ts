@@ -10,6 +10,7 @@ import {
 import { currentCommit } from '../../sim/cli/commit.ts';
 import { exitCodes, worst } from '../../sim/cli/exit.ts';
 import { progressLine, type Standing, timeLeftMs } from '../../sim/cli/progress.ts';
+import { checkSeed } from '../../sim/cli/seed.ts';
 import { UsageError } from '../../sim/cli/usage-error.ts';
 import { seedsOf } from '../../sim/search/seeds.ts';
 
@@ -27,6 +28,11 @@ describe('seeds', () => {
 
   test('--seed is one seed and no other, and any text', () => {
     expect(seedsOf(seedChoice('a seed', undefined), { seeds: ['17'] })).toEqual(['a seed']);
+  });
+
+  test('--seed refuses an unknown strategy, and lists the known ones', () => {
+    expect(checkSeed('17+events')).toBe('17+events');
+    expect(() => checkSeed('17+evnets')).toThrow('events, priorities');
   });
 
   test('pinned seeds come first, none twice', () => {

@@ -1,0 +1,13 @@
+/** Apart from `arguments.ts`, because it loads the search strategies, which most commands do not need. */
+import { describeUnknownStrategy } from '../search/seed.ts';
+import { UsageError } from './usage-error.ts';
+
+/**
+ * The value of `--seed`.
+ * @throws UsageError it names an unknown search strategy
+ */
+export function checkSeed(seed: string | undefined): string | undefined {
+  const problem = seed === undefined ? undefined : describeUnknownStrategy(seed);
+  if (problem !== undefined) throw new UsageError(problem);
+  return seed;
+}
