@@ -83,18 +83,25 @@ describe('the life of a bug', slow, () => {
     ['replay', kept],
   ];
 
-  test('everything is red while it exists, and green once it is fixed', async () => {
+  /** Whether the JUnit, JSON and GitHub reports of a replay show a failure. */
+  async function reports(): Promise<boolean[]> {
+    const names = ['junit', 'json', 'github'];
+    await skerry('replay', failure, ...names.flatMap((name) => ['--reporter', `${name}:out.${name}`]));
+    const [junit, json, github] = names.map((name) => read(`out.${name}`));
+    return [junit!.includes('<failure'), !JSON.parse(json!).ok, github!.includes('::error')];
+  }
+
+  test('it is found and kept', async () => {
     expect(await signal('run', 'store.yaml', '--seed', '1')).toBe(red);
     expect(await skerry('keep', failure, 'forgotten')).toMatchObject({ code: 0, out: `${kept}\n` });
-    for (const words of commands()) expect(await signal(...words), words.join(' ')).toBe(red);
-    const reports = async () => {
-      const paths = ['junit', 'json', 'github'].flatMap((name) => ['--reporter', `${name}:out.${name}`]);
-      await skerry('replay', failure, ...paths);
-      const [junit, json, github] = ['junit', 'json', 'github'].map((name) => read(`out.${name}`));
-      return [junit!.includes('<failure'), !JSON.parse(json!).ok, github!.includes('::error')];
-    };
-    expect(await reports()).toEqual([true, true, true]);
+  });
 
+  test('everything is red while it exists', async () => {
+    for (const words of commands()) expect(await signal(...words), words.join(' ')).toBe(red);
+    expect(await reports()).toEqual([true, true, true]);
+  });
+
+  test('everything is green once it is fixed', async () => {
     write('store.mjs', store(true));
     expect(await signal('run', 'store.yaml', '--seed', '1')).toBe(green);
     for (const words of commands()) expect(await signal(...words), words.join(' ')).toBe(green);

@@ -114,6 +114,14 @@ describe('replay', slow, () => {
     expect(await skerry('run', failureIn(report))).toMatchObject({ code: 1 });
   });
 
+  test('--point-of-no-return repeats the run with other futures', async () => {
+    const path = failureIn((await reported('run', 'forgetful.yaml', '--seeds', '10', '--no-shrink')).report);
+    const { report } = await reported('replay', path, '--no-shrink', '--point-of-no-return');
+    const { samples } = report.findings[0]!.pointOfNoReturn!;
+    expect(samples.some(({ failures, runs }) => failures < runs)).toBe(true);
+    expect(samples.at(-1)!.failures).toBe(samples.at(-1)!.runs);
+  });
+
   test('--trace looks at the run of the seed, without shrinking it', async () => {
     const { report } = await reported('replay', 'forgetful.yaml', '--seed', '1', '--trace', 'whole.ndjson');
     const { shrunk, run } = report.findings[0]!;
