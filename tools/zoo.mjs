@@ -194,6 +194,10 @@ This page measures skerry with two collections of bugs:
 
 \`node tools/zoo.mjs\` wrote it with skerry ${version} on Node ${Number.parseInt(process.versions.node, 10)}.
 
+Each scenario in \`scenarios/zoo\` extends that of the correct version, and says within how many seeds its bug must be found
+(\`expect: { within }\`, by default 100). That is at least 40 times the median below. Its pinned seed is only a cache: if a change makes it another
+run, sweeps and tests search on, and \`npm run pins\` writes a new one.
+
 ## Strategies
 
 [How a sweep searches](searching.md) explains the strategies. Each one ran with each known-bad protocol until ${given.finds} seeds had found the bug, or

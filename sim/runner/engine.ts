@@ -39,8 +39,10 @@ export interface SweepOptions extends PoolOption {
   /** A run hangs if one event takes this much processor time, in milliseconds. */
   readonly watchdogMs?: number | undefined;
   readonly signal?: AbortSignal;
-  /** Run every seed twice, with another seed in between, and compare the runs. The first seed always runs twice. */
+  /** Run every seed twice, with another seed in between, and compare the runs. By default, only the first seed runs twice. */
   readonly checkDeterminism?: boolean;
+  /** Do not run even the first seed twice. */
+  readonly runsOnce?: boolean;
   /** Measure what the runs exercise. Needs workers that have not loaded the protocol yet, so `pool` is not used. */
   readonly coverage?: boolean;
   /** For every run. */
@@ -134,7 +136,9 @@ export async function sweep(loaded: Loaded, options: SweepOptions): Promise<Swee
     const job = (seed: string, index: number): Job => ({
       seed,
       ...(settings && { settings }),
-      ...(options.checkDeterminism ? { twice: 'after another' } : index === 0 && { twice: 'at once' }),
+      ...(options.checkDeterminism
+        ? { twice: 'after another' }
+        : index === 0 && !options.runsOnce && { twice: 'at once' }),
       ...(options.coverage ? { coverage: true } : {}),
       ...(options.findsCode ? { findsCode: true } : {}),
     });

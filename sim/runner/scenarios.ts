@@ -24,7 +24,10 @@ export interface Target {
 /** What all scenarios of a command or test have in common. */
 export interface Plan
   extends ExamineOptions,
-    Pick<SweepOptions, 'jobs' | 'bail' | 'budgetMs' | 'checkDeterminism' | 'coverage' | 'around'> {
+    Pick<
+      SweepOptions,
+      'jobs' | 'bail' | 'budgetMs' | 'checkDeterminism' | 'runsOnce' | 'coverage' | 'around'
+    > {
   /** Instead of seeds, run every run with up to this many changes; see `explore`. */
   readonly changesMax?: number | undefined;
   /** Record the first run if none fails, for reporters that show one. */

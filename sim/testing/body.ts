@@ -17,7 +17,7 @@ export interface BodyOptions
       ScenarioValue,
       'workload' | 'recovery' | 'core' | 'atLeast' | 'expect' | 'seeds' | 'schema' | 'without'
     >,
-    Pick<TestOptions, 'seed' | 'seeds' | 'priorities' | 'budgetMs' | 'shrink'>,
+    Pick<TestOptions, 'seed' | 'seeds' | 'priorities' | 'budgetMs' | 'shrink' | 'twice'>,
     Omit<InputOptions, 'checks' | 'set'> {
   /** The number of client machines c1, c2 … Default: 3. */
   readonly clients?: number;
@@ -35,7 +35,8 @@ export interface BodyResult extends CheckResult {
 
 /**
  * Runs a body once for each seed, until one fails because the body throws an error or a check is violated.
- * The body runs in this thread, in virtual time. The first seed runs twice, to make sure that the body depends on nothing else.
+ * The body runs in this thread, in virtual time. The first seed runs twice, to make sure that the body depends on nothing else,
+ * unless `twice` is false.
  * After a failure it runs again in ever simpler worlds, as long as it throws the same message. The smallest failure is saved in
  * `.skerry/failures` as a failure file and a page.
  *
@@ -143,7 +144,7 @@ async function loadWorld(name: string, options: BodyOptions): Promise<Loaded> {
     protocol,
     ...rest
   } = options;
-  const { seed, seeds, priorities, budgetMs, shrink, ...file } = rest;
+  const { seed, seeds, priorities, budgetMs, shrink, twice, ...file } = rest;
   const body: Workload = {
     name: 'body',
     about: 'What the body of a test asks for.',

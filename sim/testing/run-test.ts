@@ -43,7 +43,7 @@ export interface TestOptions extends SeedOptions {
   readonly budgetMs?: number;
   /** Stop at the first seed that fails. */
   readonly bail?: boolean;
-  /** Run every seed twice and compare the runs. The first seed always runs twice. */
+  /** Run every seed twice and compare the runs. By default only the first seed runs twice; with `false`, none does. */
   readonly twice?: boolean;
   /** Whether the first failure is shrunk, which takes up to a thousand further runs. Default: true. */
   readonly shrink?: boolean;
@@ -194,6 +194,7 @@ function sweepSeeds(
       bail: options.bail ?? false,
       budgetMs: options.budgetMs,
       checkDeterminism: options.twice ?? false,
+      runsOnce: options.twice === false,
       shrink: { what: options.shrink === false ? 'nothing' : 'unexpected', budget: shrinkBudget },
       skipsExpected: true,
     });

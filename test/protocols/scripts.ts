@@ -30,7 +30,8 @@ export async function runScripts<T>(
     name,
     protocol.options[name]?.type === 'duration' ? `${value}ms` : value,
   ]);
-  const setting = { seed: 1, ...rest, protocol, options: Object.fromEntries(written) };
+  // Scripts may note what they see in variables of their test.
+  const setting = { seed: 1, twice: false, ...rest, protocol, options: Object.fromEntries(written) };
   let results: T[] = [];
   await assertBody('scripts', { ...setting, clients: scripts.length }, async (world) => {
     const endAfter = (ms: number, fault: InjectedFault) => void world.sleep(ms).then(() => fault.heal());

@@ -126,6 +126,7 @@ test('a client that crashes with a lease delays the others until the lease expir
   const [, waited] = await play<number>(
     { options: { leaseTtl: 600, requestTimeout: 3000 } },
     async ({ cache, host, world, pause }) => {
+      await cache.get('b'); // now it knows the caches
       pause('s1', 20);
       void cache.get('a');
       await host.clock.sleep(15); // it has the lease, but not the value
@@ -133,7 +134,7 @@ test('a client that crashes with a lease delays the others until the lease expir
       return 0;
     },
     async ({ cache, host }) => {
-      await host.clock.sleep(30);
+      await host.clock.sleep(60);
       const startMs = host.clock.elapsed();
       await cache.get('a');
       return host.clock.elapsed() - startMs;

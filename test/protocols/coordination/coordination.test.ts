@@ -90,7 +90,7 @@ simulate('a configuration is changed only if it is the one that the client knows
     const second = await configuration.change({ a: 2 }, first);
     await expect(configuration.change({ a: 3 }, first)).rejects.toMatchObject(refused);
     await configuration.change({ b: null }, first);
-    await world.sleep('100ms');
+    await world.until(() => configuration.current().revision > second);
     expect(configuration.current()).toMatchObject({ revision: second + 1, values: new Map([['a', 2]]) });
     expect(new Set(events.flat())).toEqual(new Set(['a', 'b']));
   }),
