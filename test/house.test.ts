@@ -325,8 +325,8 @@ const interpreters = [
   'exec',
 ];
 
-/** These need a position that JavaScript's own errors have only in their message. */
-const readsForeignErrors = ['sim/check/formats/json-lines.ts'];
+/** These need facts that the errors of JavaScript and of yargs have only in their message. */
+const readsForeignErrors = ['sim/check/formats/json-lines.ts', 'sim/cli/rejection.ts'];
 /** Rewording a message must not change what the program does. */
 const readsNoSentences: Rule = ({ path, tree }) => {
   if (['test', 'reports'].includes(layerOf(path)?.name ?? '')) return [];
