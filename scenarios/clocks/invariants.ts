@@ -1,5 +1,4 @@
 /** Invariants about the events of machines with logical clocks. */
-
 import {
   type ClockEvent,
   type ClockView,

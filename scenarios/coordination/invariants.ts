@@ -1,5 +1,4 @@
 /** Checks of transactions and sessions. */
-
 import type { StoreView } from '../../protocols/coordination/index.ts';
 import type { RaftView } from '../../protocols/raft/index.ts';
 import {

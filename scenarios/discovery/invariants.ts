@@ -1,5 +1,4 @@
 /** Invariants about which instances of a service clients find, and which they call. */
-
 import type { InstanceView } from '../../protocols/discovery/index.ts';
 import {
   alwaysOver,

@@ -1,5 +1,4 @@
 /** Invariants about event logs. */
-
 import type { EventView } from '../../protocols/events/index.ts';
 import type { RaftView } from '../../protocols/raft/index.ts';
 import { always, eventLog, exposing, hasAny, select, shownByStates } from '../../sim/check/index.ts';

@@ -1,5 +1,4 @@
 /** Invariants about orders, the events that announce them, and their shipment. */
-
 import type { DepotView, EventView, Order, ShopView } from '../../protocols/events/index.ts';
 import { topic } from '../../protocols/events/index.ts';
 import type { RaftView } from '../../protocols/raft/index.ts';

@@ -1,5 +1,4 @@
 /** How the configurations of a replicated log may follow each other. */
-
 import { majority } from '../../protocols/quorum.ts';
 import { always, shownByStates } from '../../sim/check/index.ts';
 import { leadership, logServer } from './log-servers.ts';

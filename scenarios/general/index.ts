@@ -1,5 +1,4 @@
 /** A workload, checks and models for protocols of many families. */
-
 import { type Model, models as modelsByName } from '../../sim/check/index.ts';
 import type { Check, Workload } from '../../sim/index.ts';
 import { alerts } from './alerts.ts';

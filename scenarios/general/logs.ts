@@ -1,5 +1,4 @@
 /** Checks for protocols that compact their logs. */
-
 import type { LogView } from '../../protocols/compacted-journal.ts';
 import type { GossipView } from '../../protocols/gossip/index.ts';
 import { always, exposing, select, shownByStates, sometimes } from '../../sim/check/index.ts';

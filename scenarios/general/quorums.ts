@@ -1,5 +1,4 @@
 /** Whether quorums overlap, for all protocols whose machines expose them. */
-
 import type { QuorumSizes } from '../../protocols/quorum.ts';
 import type { LeaderlessView, PrimarySecondaryView } from '../../protocols/replication/index.ts';
 import {

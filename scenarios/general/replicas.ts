@@ -1,5 +1,4 @@
 /** Invariants about all protocols that are built on the replicated log of `protocols/log`. */
-
 import type { Configuration } from '../../protocols/log/entry.ts';
 import type { ReplicaView } from '../../protocols/log/view.ts';
 import {
@@ -169,7 +168,6 @@ export const followersCatchUp: Check = withOptions(
         let members: Configuration | undefined;
         let hashes: number[] = [];
         let steps: { readonly atUs: number; readonly index: number }[] = [];
-
         return {
           observe({ host, state, atUs }) {
             const view = logServer(state);

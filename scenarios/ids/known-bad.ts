@@ -1,5 +1,4 @@
 /** Generators of ids with one bug each, all of which lead to duplicate ids. */
-
 import type { AtomicFile } from '../../protocols/atomic-file.ts';
 import {
   beginning,

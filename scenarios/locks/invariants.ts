@@ -1,5 +1,4 @@
 /** Invariants about locks, and about the resource that they protect. */
-
 import type { ResourceView } from '../../protocols/locks/index.ts';
 import {
   always,

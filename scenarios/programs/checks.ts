@@ -1,5 +1,4 @@
 /** What is guaranteed for all programs, whatever they do. */
-
 import { atTheEnd, exposing, failed, passed, type Violation } from '../../sim/check/index.ts';
 import { withOptions } from '../general/with-options.ts';
 

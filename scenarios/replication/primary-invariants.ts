@@ -1,5 +1,4 @@
 /** What is particular to a primary and its secondaries. The invariants of their log are in ../general/log-invariants.ts. */
-
 import {
   always,
   type Invariant,

@@ -1,5 +1,4 @@
 /** A map that is divided among several Raft groups. */
-
 import type { Protocol } from '../../protocols/protocol.ts';
 import { type GroupView, shards } from '../../protocols/shards/index.ts';
 import { exposing, type Selector, select, sometimes } from '../../sim/check/index.ts';

@@ -1,5 +1,4 @@
 /** Invariants about atomic commitment (Bernstein, Hadzilacos and Goodman, §7.2). */
-
 import type { CommitmentView } from '../../protocols/transactions/index.ts';
 import {
   always,

@@ -1,5 +1,4 @@
 /** Invariants about orders. */
-
 import {
   type HoldingsView,
   identityOf,

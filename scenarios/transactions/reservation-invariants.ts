@@ -1,5 +1,4 @@
 /** Invariants about reservations that expire: Try-Confirm/Cancel. */
-
 import type { AccountsView, CommitmentView } from '../../protocols/transactions/index.ts';
 import {
   always,

@@ -1,5 +1,4 @@
 /** Invariants about the events and the storefront of a shop. */
-
 import type { EventView } from '../../protocols/events/index.ts';
 import { identityOf, type Order, type StorefrontView } from '../../protocols/transactions/index.ts';
 import {
@@ -70,7 +69,6 @@ const announced: FinalInvariant = atTheEnd(
 const current = atTheEnd('stock-shown', 'Finally, the storefront shows the stock of the inventory.', () => {
   let shown: { readonly host: string; readonly view: StorefrontView } | undefined;
   let stock: readonly number[] | undefined;
-
   return {
     observe({ host, state }) {
       const { service, account } = orderService(state) ?? {};

@@ -57,10 +57,8 @@ export {
 } from './invariants/agreement.ts';
 export { available } from './invariants/available.ts';
 export {
-  eventuallyWithin,
   type GoodputOptions,
   goodputRecovers,
-  growsAtMost,
   type Pending,
   pendingAtMost,
 } from './invariants/bounds.ts';

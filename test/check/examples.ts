@@ -11,10 +11,8 @@ import {
   type Effect,
   type Entry,
   electionSafety,
-  eventuallyWithin,
   failuresDetected,
   goodputRecovers,
-  growsAtMost,
   type Holding,
   type HybridReading,
   hybridClockSound,
@@ -165,17 +163,6 @@ export const violationsOfInvariants: Readonly<Record<string, () => Violation | u
       ['n1', [{ key: 'm', version: 2, isDeleted: true }]],
       ['n1', [{ key: 'm', version: 1, isDeleted: false }]],
     )[0],
-  eventuallyWithin: () =>
-    violationsIn(
-      eventuallyWithin(
-        'elected',
-        'A leader is elected.',
-        { ...bound, fromUs: 0 },
-        ({ state }) => state === 7,
-      ),
-      ['n1', 0],
-      ['n1', 0, 4],
-    )[0],
   failuresDetected: () =>
     violationsIn(
       failuresDetected('deaths-found', 'Failures are detected.', {
@@ -196,18 +183,6 @@ export const violationsOfInvariants: Readonly<Record<string, () => Violation | u
     });
     return violationOf(invariant.judge(history, { from: 20 * second, to: 27 * second }));
   },
-  growsAtMost: () =>
-    violationsIn(
-      growsAtMost('terms-bounded', 'There are few elections.', {
-        ...bound,
-        fromUs: 0,
-        noun: 'term',
-        by: 2,
-        value: Number,
-      }),
-      ['n1', 1],
-      ['n2', 4],
-    )[0],
   hybridClockSound: () =>
     violationsIn(
       hybridClockSound('hybrid-clock', 'Sound.', second, (state) => state as HybridReading),

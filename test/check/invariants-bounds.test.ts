@@ -3,10 +3,8 @@ import {
   type CacheView,
   cacheCoherent,
   clockConditionProblem,
-  eventuallyWithin,
   type GoodputOptions,
   goodputRecovers,
-  growsAtMost,
   type HybridReading,
   hybridClockSound,
   imbalance,
@@ -27,19 +25,6 @@ import { endOf, hostsIn, verdictOf, violationsIn } from './watched.ts';
 const second = 1_000_000;
 
 describe('bounds of time', () => {
-  test('an invariant that becomes true in time', () => {
-    const bound = { fromUs: 2 * second, withinUs: 3 * second };
-    const invariant = eventuallyWithin(
-      'elected',
-      'A leader is elected.',
-      bound,
-      ({ state }) => state === 'leader',
-    );
-    expect(hostsIn(invariant, ['n1', 'idle', 2], ['n1', 'leader', 5], ['n1', 'idle', 6])).toEqual([]);
-    expect(hostsIn(invariant, ['n1', 'leader', 1], ['n1', 'idle', 6], ['n1', 'idle', 7])).toEqual([['n1']]);
-    expect(hostsIn(invariant, ['n1', 'idle', 5])).toEqual([]);
-  });
-
   const pending = (fromUs = 0) =>
     pendingAtMost(
       'in-doubt',
@@ -90,20 +75,6 @@ describe('bounds of time', () => {
     ];
     expect(violations).toEqual(Array(5).fill(undefined));
     expect(observe('n2', 13)?.about).toMatchObject({ hosts: ['n1'], ids: ['t'] });
-  });
-
-  test('a number that grows too fast', () => {
-    const growth = { noun: 'term', by: 2, withinUs: 3 * second, value: (state: unknown) => state as number };
-    const invariant = growsAtMost('terms', 'Few elections.', growth);
-    expect(hostsIn(invariant, ['n1', 7, 0], ['n2', 8, 1], ['n1', 9, 2], ['n1', 10, 5], ['n2', 1, 6])).toEqual(
-      [],
-    );
-    expect(hostsIn(invariant, ['n1', 1, 0], ['n2', 2, 1], ['n1', 3, 2], ['n2', 4, 4])).toEqual([
-      ['n1', 'n2'],
-    ]);
-    const later = growsAtMost('terms', 'Few elections.', { ...growth, fromUs: 3 * second });
-    expect(hostsIn(later, ['n1', 1, 0], ['n2', 9, 1], ['n2', 11, 4])).toEqual([]);
-    expect(hostsIn(later, ['n1', 1, 0], ['n2', 4, 4])).toHaveLength(1);
   });
 });
 

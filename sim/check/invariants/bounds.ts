@@ -1,17 +1,10 @@
-/** Invariants with a bound of virtual time: what must happen in time, and what must not happen too often. */
+/** Invariants with a bound of virtual time: what must end in time, and how soon a system must recover. */
 
 import type { History } from '../history.ts';
 import { counted, show, showUs } from '../plain.ts';
 import { failed, inconclusive, passed, type Subject, shownByStates, type Verdict } from '../verdict.ts';
 import { formatCaller } from '../wording.ts';
-import {
-  always,
-  alwaysOver,
-  type Invariant,
-  type LivenessCheck,
-  type Observation,
-  perMachine,
-} from './invariant.ts';
+import { alwaysOver, type Invariant, type LivenessCheck, perMachine } from './invariant.ts';
 import { type Beginning, RunTime } from './run-time.ts';
 import type { Selector } from './selector.ts';
 
@@ -19,31 +12,6 @@ export interface Bound {
   readonly withinUs: number;
   /** When the clock starts at the earliest, such as the end of all faults. Default: 0. */
   readonly fromUs?: number;
-}
-
-/** `isTrue` returns true for some observation within the bound. Judged by the first observation after the bound. */
-export function eventuallyWithin(
-  name: string,
-  about: string,
-  { withinUs, fromUs = 0 }: Bound,
-  isTrue: (observation: Observation) => boolean,
-): Invariant {
-  return always(name, about, () => {
-    let isDecided = false;
-    const hosts = new Set<string>();
-    return (observation) => {
-      const { host, atUs } = observation;
-      if (isDecided || atUs < fromUs) return undefined;
-      hosts.add(host);
-      if (atUs <= fromUs + withinUs) {
-        isDecided = isTrue(observation);
-        return undefined;
-      }
-      isDecided = true;
-      const message = `by ${showUs(fromUs + withinUs)}, this had not happened: ${about}`;
-      return { message, about: { hosts: [...hosts] } };
-    };
-  });
 }
 
 /** Something pending. It keeps its name for as long as it is the same. */
@@ -123,44 +91,6 @@ export function pendingAtMost(
         }
       }
       return undefined;
-    };
-  });
-}
-
-export interface Growth extends Bound {
-  /** The name of the value: `term`. */
-  readonly noun: string;
-  /** The most that it may grow within the bound. */
-  readonly by: number;
-  readonly value: Selector<number>;
-}
-
-/** The highest value that any machine exposes grows by at most `by` in any period of `withinUs`. */
-export function growsAtMost(name: string, about: string, growth: Growth): Invariant {
-  const { noun, by, withinUs, fromUs = 0, value } = growth;
-  return always(name, about, value, () => {
-    /** The highest value so far, and those that it replaced within the period, the oldest first. */
-    let highest: { readonly value: number; readonly host: string; readonly sinceUs: number } | undefined;
-    const replaced: { readonly atUs: number; readonly before: NonNullable<typeof highest> }[] = [];
-    return ({ host, state: now, atUs }) => {
-      if (highest !== undefined && now <= highest.value) return undefined;
-      if (highest !== undefined) replaced.push({ atUs, before: highest });
-      highest = { value: now, host, sinceUs: atUs };
-      const startUs = Math.max(fromUs, atUs - withinUs);
-      while (replaced[0] !== undefined && replaced[0].atUs < startUs) replaced.shift();
-      const [oldest] = replaced;
-      if (oldest === undefined || now - oldest.before.value <= by) return undefined;
-      const period =
-        oldest.atUs === atUs ? `at ${showUs(atUs)}` : `between ${showUs(oldest.atUs)} and ${showUs(atUs)}`;
-      const message =
-        `the ${noun} grew from ${oldest.before.value} to ${now} ${period}, as seen on ${host}: by more than ` +
-        `${by} within ${showUs(withinUs)}`;
-      const states = [oldest.before, highest].map((one) => ({
-        host: one.host,
-        sinceUs: one.sinceUs,
-        shows: { [noun]: one.value },
-      }));
-      return { message, ...shownByStates(states) };
     };
   });
 }
