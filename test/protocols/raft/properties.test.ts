@@ -35,18 +35,18 @@ test('figure 2: with entries that are not stored before they are acknowledged, i
   // Shrinking is greedy, and may end in a local minimum.
   const isMinimal = ({ faults, workload, nodes }: ScenarioValue = {}) =>
     nodes === 3 &&
-    workload?.script?.length === 0 &&
+    workload?.script?.length === 1 &&
     faults?.length === 1 &&
     faults[0]!.restartAfter === '10ms';
   let result = await search(1);
-  for (let seed = 2; seed <= 10 && !isMinimal(result.counterexample?.[0]); seed += 1)
+  for (let seed = 2; seed <= 5 && !isMinimal(result.counterexample?.[0]); seed += 1)
     result = await search(seed);
   const { failed, counterexample, errorInstance } = result;
   expect(failed).toBe(true);
   const [{ faults, workload, nodes }] = counterexample!;
   expect({ faults, script: workload?.script, nodes }).toEqual({
     faults: [{ at: expect.any(String), kill: expect.anything(), restartAfter: '10ms' }],
-    script: [],
+    script: [expect.anything()], // the generator creates at least one operation
     nodes: 3,
   });
   expect((errorInstance as Error).message).toContain('leader completeness: ');
