@@ -46,7 +46,7 @@ test('figure 2: with entries that are not stored before they are acknowledged, i
   const [{ faults, workload, nodes }] = counterexample!;
   expect({ faults, script: workload?.script, nodes }).toEqual({
     faults: [{ at: expect.any(String), kill: expect.anything(), restartAfter: '10ms' }],
-    script: [expect.anything()], // the generator creates at least one operation
+    script: [expect.anything()],
     nodes: 3,
   });
   expect((errorInstance as Error).message).toContain('leader completeness: ');
