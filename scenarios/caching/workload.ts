@@ -1,17 +1,17 @@
 /** Clients of a cache cluster. */
-import { type CacheClient, cacheClients } from '../../protocols/caching/index.ts';
+import { cacheClients } from '../../protocols/caching/index.ts';
 import type { Value } from '../../protocols/clients.ts';
 import type { Host } from '../../protocols/host.ts';
-import type { Question, Reply, Workload, WorkloadContext } from '../../sim/index.ts';
+import { createWorkload, deadline, nothing, weight } from '../general/workload.ts';
 
-export const cache: Workload<CacheClient> = {
+export const cache = createWorkload({
   name: 'cache',
   about: 'get, put, delete and invalidate on a few keys, some of them hot',
   needs: cacheClients,
   options: {
-    gets: { type: 'integer', default: 8, min: 0, about: 'Weight of get among the operations.' },
-    puts: { type: 'integer', default: 2, min: 0, about: 'Weight of put among the operations.' },
-    deletes: { type: 'integer', default: 0, min: 0, about: 'Weight of delete among the operations.' },
+    gets: weight(8, 'get'),
+    puts: weight(2, 'put'),
+    deletes: weight(0, 'delete'),
     invalidations: {
       type: 'integer',
       default: 0,
@@ -23,58 +23,35 @@ export const cache: Workload<CacheClient> = {
       default: true,
       about: 'Use the n-th key 1/n as often as the first one (Zipf), instead of all equally often.',
     },
-    stopAfter: {
-      type: 'duration',
-      default: 1_000_000,
-      min: 0,
-      about: 'Clients start no operations after this time, so that caches can converge.',
-    },
+    stopAfter: deadline(
+      1_000_000,
+      'Clients start no operations after this time, so that caches can converge.',
+    ),
   },
   operations: ['get', 'put', 'delete', 'invalidate'],
   checks: ['read-your-writes', 'monotonic-reads', 'progress'],
-  program: (context) => (host: Host<never>) => run(context, host),
-  performer,
-};
-
-function performer(context: WorkloadContext<CacheClient>, host: Host<never>) {
-  const client = context.connect(host);
-  const session = context.session(host);
-  return ({ f, key = '', value }: Question): Promise<Reply | undefined> => {
-    switch (f) {
-      case 'get':
-        return session.operate({ f, key }, async () => ({ value: await client.get(key) }));
-      case 'put':
-        return session.operate({ f, key, value }, () => client.set(key, value as Value).then(nothing));
-      case 'delete':
-        return session.operate({ f, key }, () => client.delete(key).then(nothing));
-      case 'invalidate':
-        return session.operate({ f, value }, () => client.invalidateAll(value as string).then(nothing));
-      default:
-        throw new TypeError(`a client of a cache can get, put, delete and invalidate, not "${f}"`);
+  handlers: ({ client, operate }) => ({
+    get: ({ f, key = '' }) => operate({ f, key }, async () => ({ value: await client.get(key) })),
+    put: ({ f, key = '', value }) =>
+      operate({ f, key, value }, () => client.set(key, value as Value).then(nothing)),
+    delete: ({ f, key = '' }) => operate({ f, key }, () => client.delete(key).then(nothing)),
+    invalidate: ({ f, value }) =>
+      operate({ f, value }, () => client.invalidateAll(value as string).then(nothing)),
+  }),
+  async run(perform, { host, keys, options, think, choose, fresh, elapsedMs }) {
+    const nextKey = keyChoice(keys, options.skewed);
+    const { gets, puts, deletes, invalidations } = options;
+    while (elapsedMs() < options.stopAfter) {
+      await think();
+      const key = nextKey(host);
+      const f = choose({ get: gets, put: puts, delete: deletes, invalidate: invalidations });
+      if (f === 'invalidate') {
+        const prefix = keys[host.random.below(keys.length, 'pattern')]![0];
+        await perform({ f, value: host.random.chance([1, 2], 'part of the keys') ? `${prefix}*` : '*' });
+      } else await perform(f === 'put' ? { f, key, value: fresh() } : { f, key });
     }
-  };
-}
-
-async function run(context: WorkloadContext<CacheClient>, host: Host<never>): Promise<void> {
-  const { keys, options, thinkUs } = context;
-  const perform = performer(context, host);
-  const choose = keyChoice(context.keys, options.skewed === true);
-  const [gets, puts, deletes] = [Number(options.gets), Number(options.puts), Number(options.deletes)];
-  const weights = gets + puts + deletes + Number(options.invalidations);
-  while (context.elapsedMs() < Number(options.stopAfter)) {
-    await host.clock.sleep(host.random.below(2 * thinkUs + 1, 'think') / 1000);
-    const key = choose(host);
-    const drawn = host.random.below(Math.max(1, weights), 'operation');
-    if (drawn < gets) await perform({ f: 'get', key });
-    else if (drawn < gets + puts) await perform({ f: 'put', key, value: context.fresh() });
-    else if (drawn < gets + puts + deletes) await perform({ f: 'delete', key });
-    else {
-      const prefix = keys[host.random.below(keys.length, 'pattern')]![0];
-      const value = host.random.chance([1, 2], 'part of the keys') ? `${prefix}*` : '*';
-      await perform({ f: 'invalidate', value });
-    }
-  }
-}
+  },
+});
 
 /** Zipf's law, in integers. */
 function keyChoice(keys: readonly string[], isSkewed: boolean): (host: Host<never>) => string {
@@ -88,5 +65,3 @@ function keyChoice(keys: readonly string[], isSkewed: boolean): (host: Host<neve
     return keys[sums.findIndex((sum) => drawn < sum)] as string;
   };
 }
-
-const nothing = (): Reply => ({});

@@ -1,8 +1,8 @@
 /** Clients that change a configuration, and look at their copies of it. */
-import { type Configuration, configurationClients } from '../../protocols/coordination/index.ts';
-import type { Host } from '../../protocols/host.ts';
+import { configurationClients } from '../../protocols/coordination/index.ts';
 import { failed, inconclusive, type Operation, passed, shownByOperations } from '../../sim/check/index.ts';
-import type { Check, Question, Reply, Workload, WorkloadContext } from '../../sim/index.ts';
+import type { Check, Workload } from '../../sim/index.ts';
+import { createWorkload, repeatedly } from '../general/workload.ts';
 
 /** The answer to a `look`: the copy of a client, and the time since it was certainly the latest configuration. */
 interface Look {
@@ -11,7 +11,7 @@ interface Look {
   readonly values: readonly (readonly [name: string, value: string | number])[];
 }
 
-export const configure: Workload<Configuration> = {
+export const configure = createWorkload({
   name: 'configure',
   about:
     'setting most keys to the same value and removing the others, sometimes only if nothing has changed since the copy of the client, rolling back, and looking at the copy',
@@ -19,60 +19,42 @@ export const configure: Workload<Configuration> = {
   options: {},
   operations: ['change', 'replace', 'roll-back', 'look'],
   checks: ['configuration-whole', 'configuration-age', 'configuration-based', 'progress'],
-  program: (context) => async (host: Host<never>) => {
-    const perform = performer(context, host);
-    for (;;) {
-      await host.clock.sleep(host.random.below(2 * context.thinkUs + 1, 'think') / 1000);
-      const chosen = host.random.below(8, 'operation');
-      if (chosen > 2) await perform({ f: 'look' });
-      else if (chosen > 1) await perform({ f: 'change', value: context.fresh() });
-      else if (chosen > 0) await perform({ f: 'replace', value: context.fresh() });
-      else await perform({ f: 'roll-back' });
-    }
-  },
-  performer,
-};
-
-/** Performs and records single operations. */
-function performer(context: WorkloadContext<Configuration>, host: Host<never>) {
-  const configuration = context.connect(host);
-  const session = context.session(host);
-  const settingsOf = (change: number) => {
-    const removed = change % (context.keys.length + 1);
-    return Object.fromEntries(context.keys.map((key, at) => [key, at === removed ? null : change]));
-  };
-  return ({ f, value }: Question): Promise<Reply | undefined> => {
-    switch (f) {
-      case 'change': {
+  handlers({ client: configuration, operate, keys }) {
+    const settingsOf = (change: number) => {
+      const removed = change % (keys.length + 1);
+      return Object.fromEntries(keys.map((key, at) => [key, at === removed ? null : change]));
+    };
+    return {
+      change: ({ f, value }) => {
         const values = settingsOf(value as number);
-        return session.operate({ f, value }, async () => ({ value: await configuration.change(values) }));
-      }
-      case 'replace': {
+        return operate({ f, value }, async () => ({ value: await configuration.change(values) }));
+      },
+      replace: ({ f, value }) => {
         const values = settingsOf(value as number);
         const { revision } = configuration.current();
-        return session.operate({ f, value: revision }, async () => ({
+        return operate({ f, value: revision }, async () => ({
           value: await configuration.change(values, revision),
         }));
-      }
-      case 'roll-back': {
+      },
+      'roll-back': ({ f }) => {
         const { revision } = configuration.current();
-        return session.operate({ f, value: revision }, async () => ({
+        return operate({ f, value: revision }, async () => ({
           value: await configuration.rollBack(revision),
         }));
-      }
-      case 'look':
-        return session.operate({ f }, async () => {
+      },
+      look: ({ f }) =>
+        operate({ f }, async () => {
           const { revision, ageMs, values } = configuration.current();
           const ageUs = Number.isFinite(ageMs) ? Math.ceil(ageMs * 1000) : Number.MAX_SAFE_INTEGER;
           return { value: { revision, ageUs, values: [...values] } satisfies Look };
-        });
-      default:
-        throw new TypeError(
-          `a client of a configuration can change, replace, roll-back and look, not "${f}"`,
-        );
-    }
-  };
-}
+        }),
+    };
+  },
+  run: repeatedly(({ choose, fresh }) => {
+    const f = choose({ 'roll-back': 1, replace: 1, change: 1, look: 5 });
+    return f === 'change' || f === 'replace' ? { f, value: fresh() } : { f };
+  }),
+});
 
 const looksIn = (history: readonly Operation[]) =>
   history.flatMap((operation) =>

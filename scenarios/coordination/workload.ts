@@ -7,8 +7,7 @@ import {
   type Item,
   type Session,
 } from '../../protocols/coordination/index.ts';
-import type { Host } from '../../protocols/host.ts';
-import type { Question, Reply, Workload, WorkloadContext } from '../../sim/index.ts';
+import { createWorkload } from '../general/workload.ts';
 
 type Value = string | number | null;
 
@@ -46,7 +45,7 @@ export interface SessionsView {
   }[];
 }
 
-export const coordinate: Workload<Coordination> = {
+export const coordinate = createWorkload({
   name: 'coordinate',
   about: 'transactions on two keys, watches on all keys, and sessions with a key each',
   needs: coordinationClients,
@@ -65,74 +64,93 @@ export const coordinate: Workload<Coordination> = {
     'session-keys-deleted',
     'progress',
   ],
-  program: (context) => (host: Host<never>) => run(context, host),
-  performer,
-};
+  handlers({ client: store, operate, host, options, thinkUs, fresh }) {
+    let watch = store.watch('', 0);
+    let session: Session | undefined;
+    let announced: { readonly id: string; readonly key: string; readonly revision: number } | undefined;
+    host.expose((): SessionsView => {
+      const remainingMs = session?.remaining() ?? 0;
+      if (session === undefined || remainingMs <= 0) return { role: 'client', sessions: [] };
+      const { id } = session;
+      return { role: 'client', sessions: [{ ...(announced?.id === id && announced), id, remainingMs }] };
+    });
 
-/** Performs and records single operations. */
-function performer(context: WorkloadContext<Coordination>, host: Host<never>) {
-  const store = context.connect(host);
-  const history = context.session(host);
-  let watch = store.watch('', 0);
-  let session: Session | undefined;
-  let announced: { readonly id: string; readonly key: string; readonly revision: number } | undefined;
-  host.expose((): SessionsView => {
-    const remainingMs = session?.remaining() ?? 0;
-    if (session === undefined || remainingMs <= 0) return { role: 'client', sessions: [] };
-    const { id } = session;
-    return { role: 'client', sessions: [{ ...(announced?.id === id && announced), id, remainingMs }] };
-  });
+    const announce = async (own: Session) => {
+      announced = { id: own.id, ...(await store.put(`clients/${host.id}`, fresh(), own)) };
+    };
 
-  const announce = async (own: Session) => {
-    announced = { id: own.id, ...(await store.put(`clients/${host.id}`, context.fresh(), own)) };
-  };
-
-  const delivered = async (): Promise<Watched> => {
-    for (;;) {
-      const from = watch.revision;
-      try {
-        const changes = await watch.next(context.thinkUs / 1000);
-        return {
-          from,
-          to: watch.revision,
-          changes: changes.map((one) => [one.revision, one.key, one.value]),
-        };
-      } catch (error) {
-        if (!(error instanceof Compacted)) throw error;
-        // At once, before this revision is gone, too.
-        watch = store.watch('', error.earliest);
+    const delivered = async (): Promise<Watched> => {
+      for (;;) {
+        const from = watch.revision;
+        try {
+          const changes = await watch.next(thinkUs / 1000);
+          return {
+            from,
+            to: watch.revision,
+            changes: changes.map((one) => [one.revision, one.key, one.value]),
+          };
+        } catch (error) {
+          if (!(error instanceof Compacted)) throw error;
+          // At once, before this revision is gone, too.
+          watch = store.watch('', error.earliest);
+        }
       }
-    }
-  };
+    };
 
-  return ({ f, key = '', value }: Question): Promise<Reply | undefined> => {
-    switch (f) {
-      case 'get':
-        return history.operate({ f, key }, async () => ({ value: (await store.get(key))?.value ?? null }));
-      case 'transact':
-        return history.operate({ f, value }, async () => ({
+    return {
+      get: ({ f, key = '' }) =>
+        operate({ f, key }, async () => ({ value: (await store.get(key))?.value ?? null })),
+      transact: ({ f, value }) =>
+        operate({ f, value }, async () => ({
           value: await transact(store, value as readonly (Step | Premise)[]),
-        }));
-      case 'watch':
-        return history.operate({ f }, async () => ({ value: await delivered() }));
-      case 'open':
-        return history.operate({ f }, async () => {
-          session = await store.openSession({ ttl: Number(context.options.sessionTtl) });
+        })),
+      watch: ({ f }) => operate({ f }, async () => ({ value: await delivered() })),
+      open: ({ f }) =>
+        operate({ f }, async () => {
+          session = await store.openSession({ ttl: options.sessionTtl });
           await announce(session);
           return {};
-        });
-      case 'close':
-        return history.operate({ f }, async () => {
+        }),
+      close: ({ f }) =>
+        operate({ f }, async () => {
           if (session === undefined) return {};
           // The session may have ended by itself.
           await announce(session).finally(() => session!.close());
           return {};
+        }),
+    };
+  },
+  async run(perform, { host: { random }, keys, options, think, choose, fresh }) {
+    const { transactions, watches, sessions } = options;
+    let isOpen = false;
+    /** What the last transaction found or left. */
+    let last: Transacted | undefined;
+    for (;;) {
+      await think();
+      const chosen = choose({ transactions, watches, sessions });
+      if (chosen === 'transactions') {
+        const [one, other] = [random.below(keys.length, 'key'), random.below(keys.length, 'other key')];
+        const value = random.chance([1, 5], 'delete') ? null : fresh();
+        const known = last?.steps.at(-1);
+        const premise: Premise[] = [];
+        if (known !== undefined && random.chance([1, 3], 'condition')) {
+          const revision = random.chance([1, 2], 'by revision') ? last!.revision : null;
+          premise.push(['if', known[1], known[2], revision]);
+        }
+        const reply = await perform({
+          f: 'transact',
+          value: [...premise, ['r', keys[one], null], ['w', keys[other], value]],
         });
-      default:
-        throw new TypeError(`a client can get, transact, watch, open and close, not "${f}"`);
+        last = reply?.value as Transacted | undefined;
+      } else if (chosen === 'watches') {
+        await perform({ f: 'watch' });
+      } else {
+        await perform({ f: isOpen ? 'close' : 'open' });
+        isOpen = !isOpen;
+      }
     }
-  };
-}
+  },
+});
 
 async function transact(store: Coordination, asked: readonly (Step | Premise)[]): Promise<Transacted> {
   const premises = asked.filter((one): one is Premise => one[0] === 'if');
@@ -150,43 +168,4 @@ async function transact(store: Coordination, asked: readonly (Step | Premise)[])
   if (!held) return { revision, steps: premises.map(([, key], at) => ['r', key, foundAt(at)]) };
   const found = steps.map(([what, key, value], at): Step => [what, key, what === 'r' ? foundAt(at) : value]);
   return { revision, steps: [...premises.map(([, key, value]): Step => ['r', key, value]), ...found] };
-}
-
-async function run(context: WorkloadContext<Coordination>, host: Host<never>): Promise<void> {
-  const { keys, options, thinkUs } = context;
-  const perform = performer(context, host);
-  const { random } = host;
-  const [transactions, watches] = [Number(options.transactions), Number(options.watches)];
-  const weights = transactions + watches + Number(options.sessions);
-  let isOpen = false;
-  /** What the last transaction found or left. */
-  let last: Transacted | undefined;
-  for (;;) {
-    await host.clock.sleep(random.below(2 * thinkUs + 1, 'think') / 1000);
-    const chosen = random.below(Math.max(1, weights), 'operation');
-    if (chosen < transactions) {
-      const [one, other] = [random.below(keys.length, 'key'), random.below(keys.length, 'other key')];
-      const value = random.chance([1, 5], 'delete') ? null : context.fresh();
-      const known = last?.steps.at(-1);
-      const premise: Premise[] = [];
-      if (known !== undefined && random.chance([1, 3], 'condition')) {
-        premise.push([
-          'if',
-          known[1],
-          known[2],
-          random.chance([1, 2], 'by revision') ? last!.revision : null,
-        ]);
-      }
-      const reply = await perform({
-        f: 'transact',
-        value: [...premise, ['r', keys[one], null], ['w', keys[other], value]],
-      });
-      last = reply?.value as Transacted | undefined;
-    } else if (chosen < transactions + watches) {
-      await perform({ f: 'watch' });
-    } else {
-      await perform({ f: isOpen ? 'close' : 'open' });
-      isOpen = !isOpen;
-    }
-  }
 }

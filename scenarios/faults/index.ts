@@ -1,5 +1,3 @@
-/** Small stores that each rely on one assumption, which a kind of fault violates. */
-import type { Protocol } from '../../protocols/protocol.ts';
 import { ignoresErrors, noChecksum } from './file-per-key.ts';
 import { heartbeatPrimary } from './heartbeat-primary.ts';
 import { impatient } from './impatient.ts';
@@ -13,7 +11,7 @@ import { retriesSync } from './retries-sync.ts';
 import { slowCas } from './slow-cas.ts';
 import { valueAhead } from './value-ahead.ts';
 
-export const protocols: readonly Protocol[] = [
+export const protocols = [
   slowCas,
   heartbeatPrimary,
   valueAhead,

@@ -1,6 +1,5 @@
 /** A workload, checks and models for protocols of many families. */
-import { type Model, models as modelsByName } from '../../sim/check/index.ts';
-import type { Check, Workload } from '../../sim/index.ts';
+import { models as modelsByName } from '../../sim/check/index.ts';
 import { alerts } from './alerts.ts';
 import { generalChecks } from './checks.ts';
 import { consistencyChecks } from './consistency.ts';
@@ -12,9 +11,9 @@ import { outdated, writesKept } from './outdated.ts';
 import { quorumChecks } from './quorums.ts';
 import { replicaChecks } from './replicas.ts';
 
-export const workloads: readonly Workload[] = [kv, fewValues];
+export const workloads = [kv, fewValues];
 
-export const checks: readonly Check[] = [
+export const checks = [
   ...generalChecks,
   alerts,
   ...consistencyChecks,
@@ -27,4 +26,4 @@ export const checks: readonly Check[] = [
   writesKept,
 ];
 
-export const models: readonly Model[] = [...modelsByName.values()];
+export const models = [...modelsByName.values()];

@@ -1,15 +1,14 @@
 /** Gossip with one bug. */
 import { gossipWith } from '../../protocols/gossip/index.ts';
-import type { Protocol } from '../../protocols/protocol.ts';
+import { variant } from '../general/variant.ts';
 
-const resurrects: Protocol = {
-  ...gossipWith({
-    canDrop: ({ age, lifetime }) => age >= lifetime,
-    isObsolete: () => false,
-  }),
-  name: 'zoo/gossip-resurrects',
-  about:
+export const knownBad = [
+  variant(
+    'zoo/gossip-resurrects',
     'Gossip that drops tombstones after a fixed time, although a machine may be down for longer (Demers et al. §2).',
-};
-
-export const knownBad: readonly Protocol[] = [resurrects];
+    gossipWith({
+      canDrop: ({ age, lifetime }) => age >= lifetime,
+      isObsolete: () => false,
+    }),
+  ),
+];

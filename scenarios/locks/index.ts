@@ -8,8 +8,6 @@ import {
   replicatedLock,
   singleServerLock,
 } from '../../protocols/locks/index.ts';
-import type { Protocol } from '../../protocols/protocol.ts';
-import type { Check, Workload } from '../../sim/index.ts';
 import { deadlockChecks } from './deadlock-invariants.ts';
 import { lockChecks } from './invariants.ts';
 import { knownBad } from './known-bad.ts';
@@ -17,7 +15,7 @@ import { sectionChecks } from './section-invariants.ts';
 import { sections } from './section-workload.ts';
 import { lock } from './workload.ts';
 
-export const protocols: readonly Protocol[] = [
+export const protocols = [
   singleServerLock,
   redlockLock,
   replicatedLock,
@@ -28,6 +26,6 @@ export const protocols: readonly Protocol[] = [
   ...knownBad,
 ];
 
-export const workloads: readonly Workload[] = [lock, sections];
+export const workloads = [lock, sections];
 
-export const checks: readonly Check[] = [...lockChecks, ...sectionChecks, ...deadlockChecks];
+export const checks = [...lockChecks, ...sectionChecks, ...deadlockChecks];

@@ -1,9 +1,7 @@
-/** Clients that start critical sections on a machine. */
-import type { Host } from '../../protocols/host.ts';
-import { type SectionClient, sectionClients } from '../../protocols/locks/index.ts';
-import type { Question, Reply, Workload, WorkloadContext } from '../../sim/index.ts';
+import { sectionClients } from '../../protocols/locks/index.ts';
+import { createWorkload, repeatedly } from '../general/workload.ts';
 
-export const sections: Workload<SectionClient> = {
+export const sections = createWorkload({
   name: 'sections',
   about: 'critical sections that need one or several keys',
   needs: sectionClients,
@@ -18,30 +16,17 @@ export const sections: Workload<SectionClient> = {
   },
   operations: ['enter'],
   checks: ['sections-exclusive', 'progress'],
-  program: (context) => (host: Host<never>) => run(context, host),
-  performer,
-};
-
-function performer(context: WorkloadContext<SectionClient>, host: Host<never>) {
-  const tasks = context.connect(host);
-  const session = context.session(host);
-  return ({ f, value }: Question): Promise<Reply | undefined> => {
-    if (f !== 'enter') throw new TypeError(`a client of critical sections can enter them, not "${f}"`);
-    const [keys, ms] = value as [readonly string[], number];
-    return session.operate({ f, value }, async () => ({ value: await tasks.enter(keys, ms) }));
-  };
-}
-
-async function run(context: WorkloadContext<SectionClient>, host: Host<never>): Promise<void> {
-  const { keys, options, thinkUs } = context;
-  const { random } = host;
-  const perform = performer(context, host);
-  for (;;) {
-    await host.clock.sleep(random.below(2 * thinkUs + 1, 'think') / 1000);
+  handlers: ({ client, operate }) => ({
+    enter: ({ f, value }) => {
+      const [keys, ms] = value as [readonly string[], number];
+      return operate({ f, value }, async () => ({ value: await client.enter(keys, ms) }));
+    },
+  }),
+  run: repeatedly(({ host: { random }, keys, options, anyKey }) => {
     const wanted = new Set<string>();
-    const count = 1 + random.below(Math.min(keys.length, Number(options.together)), 'keys of a section');
-    while (wanted.size < count) wanted.add(keys[random.below(keys.length, 'key')] as string);
-    const ms = 1 + random.below(2 * Number(options.takes), 'time of a section');
-    await perform({ f: 'enter', value: [[...wanted], ms] });
-  }
-}
+    const count = 1 + random.below(Math.min(keys.length, options.together), 'keys of a section');
+    while (wanted.size < count) wanted.add(anyKey());
+    const ms = 1 + random.below(2 * options.takes, 'time of a section');
+    return { f: 'enter', value: [[...wanted], ms] };
+  }),
+});

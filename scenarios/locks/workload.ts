@@ -1,7 +1,8 @@
 /** Clients that lock a key, write to the resource that it protects, and release it. */
 import type { Host } from '../../protocols/host.ts';
-import { type Lock, type LockClients, type LockOptions, lockClients } from '../../protocols/locks/index.ts';
-import type { Question, Reply, Workload, WorkloadContext } from '../../sim/index.ts';
+import { type Lock, type LockOptions, lockClients } from '../../protocols/locks/index.ts';
+import type { Reply } from '../../sim/index.ts';
+import { createWorkload, percentage } from '../general/workload.ts';
 
 /** The state that a client exposes: its locks, and its work under them. */
 export interface LockHolderView {
@@ -35,7 +36,7 @@ interface LockAnswer {
   readonly ttlMs: number | null;
 }
 
-export const lock: Workload<LockClients> = {
+export const lock = createWorkload({
   name: 'lock',
   about: 'acquiring a lock, writing under it, and releasing it',
   needs: lockClients,
@@ -56,13 +57,7 @@ export const lock: Workload<LockClients> = {
       about:
         'Each lock has its own time to live, between half of this and all of it, and is renewed with another one. 0: that of the service.',
     },
-    readers: {
-      type: 'integer',
-      default: 0,
-      min: 0,
-      max: 100,
-      about: 'Percentage of clients that share their locks. They do not write.',
-    },
+    readers: percentage(0, 'clients that share their locks. They do not write.'),
     limit: {
       type: 'integer',
       default: 0,
@@ -89,90 +84,81 @@ export const lock: Workload<LockClients> = {
   },
   operations: ['acquire', 'write', 'renew', 'release', 'unlock', 'use', 'info'],
   checks: ['mutual-exclusion', 'lock-usable', 'lock-freed', 'progress'],
-  program: (context) => (host: Host<never>) => run(context, host),
-  performer,
-};
-
-/**
- * Performs and records single operations. A client checks its lock before it writes, and skips the write if it knows that
- * the lock is lost. Then it works for a while, in which the lock may expire.
- */
-function performer(context: WorkloadContext<LockClients>, host: Host<never>) {
-  const { locks, resource } = context.connect(host);
-  const session = context.session(host);
-  const { autoRenew, fair } = context.options;
-  const limit = Number(context.options.limit);
-  const readers = Number(context.options.readers);
-  const isReader = limit > 0 || (readers > 0 && host.random.below(100, 'reader') < readers);
-  const own = new Map<string, Lock>();
-  const habits: LockOptions = {
-    autoRenew: autoRenew === true,
-    fair: fair === true,
-    ...(limit > 0 && { limit }),
-    ...(limit === 0 && isReader && { shared: true }),
-  };
-  const ttlMax = Number(context.options.ttlMax ?? 0);
-  const anyTtl = () => (ttlMax === 0 ? undefined : ttlMax - host.random.below(ttlMax / 2, 'ttl'));
-  const working = new Set<Lock>();
-  let stopped = 0;
-  let answer: LockAnswer | null = null;
-  let late: LockHolderView['late'] = null;
-  host.expose(
-    (): LockHolderView => ({
-      role: 'client',
-      held: locks.held().map((lock) => {
-        const { key, owner, token } = lock;
-        return { key, owner, token, isShared: lock.isShared, limit, remainingMs: lock.remaining() };
+  // A client checks its lock before it writes, and skips the write if it knows that the lock is lost. Then it works for a
+  // while, in which the lock may expire.
+  handlers({ client: { locks, resource }, operate, host, options }) {
+    const { autoRenew, fair, limit, readers, ttlMax = 0 } = options;
+    const isReader = limit > 0 || (readers > 0 && host.random.below(100, 'reader') < readers);
+    const own = new Map<string, Lock>();
+    const habits: LockOptions = {
+      autoRenew,
+      fair,
+      ...(limit > 0 && { limit }),
+      ...(limit === 0 && isReader && { shared: true }),
+    };
+    const anyTtl = () => (ttlMax === 0 ? undefined : ttlMax - host.random.below(ttlMax / 2, 'ttl'));
+    const working = new Set<Lock>();
+    let stopped = 0;
+    let answer: LockAnswer | null = null;
+    let late: LockHolderView['late'] = null;
+    host.expose(
+      (): LockHolderView => ({
+        role: 'client',
+        held: locks.held().map((lock) => {
+          const { key, owner, token } = lock;
+          return { key, owner, token, isShared: lock.isShared, limit, remainingMs: lock.remaining() };
+        }),
+        working: [...working].map(({ key, owner }) => ({ key, owner })),
+        stopped,
+        answer,
+        late,
       }),
-      working: [...working].map(({ key, owner }) => ({ key, owner })),
-      stopped,
-      answer,
-      late,
-    }),
-  );
+    );
 
-  /** Writes until it is done or the lock is lost. */
-  const use = async (signal: AbortSignal, lock: Lock, value: number): Promise<Reply> => {
-    working.add(lock);
-    try {
-      for (let write = 0; write < Number(context.options.writes); write += 1) {
-        await resource.write(lock, value, { signal });
-        await host.clock.sleep(drawnMs(host, context.options.hold, 'hold'), { signal });
+    /** Writes until it is done or the lock is lost. */
+    const use = async (signal: AbortSignal, lock: Lock, value: number): Promise<Reply> => {
+      working.add(lock);
+      try {
+        for (let write = 0; write < options.writes; write += 1) {
+          await resource.write(lock, value, { signal });
+          await host.clock.sleep(drawnMs(host, options.hold, 'hold'), { signal });
+        }
+        return { value: lock.token ?? lock.owner };
+      } finally {
+        working.delete(lock);
+        if (signal.aborted) stopped += 1;
       }
-      return { value: lock.token ?? lock.owner };
-    } finally {
-      working.delete(lock);
-      if (signal.aborted) stopped += 1;
-    }
-  };
+    };
 
-  return async ({ f, key = '', value }: Question): Promise<Reply | undefined> => {
-    const lock = own.get(key);
-    switch (f) {
-      case 'acquire':
-        return session.operate({ f, key }, async () => {
+    return {
+      acquire: async ({ f, key = '' }) =>
+        operate({ f, key }, async () => {
           const ttl = anyTtl();
           const given = await locks.acquire(key, { ...habits, ...(ttl !== undefined && { ttl }) });
           own.set(key, given);
           if (given.remaining() === 0) late = { key, owner: given.owner };
           return { value: given.token ?? given.owner };
-        });
-      case 'write': {
+        }),
+      write: async ({ f, key = '', value }) => {
+        const lock = own.get(key);
         if (lock === undefined || lock.remaining() === 0) return undefined;
-        const workMs = drawnMs(host, context.options.work, 'work');
+        const workMs = drawnMs(host, options.work, 'work');
         if (workMs > 0) await host.clock.sleep(workMs);
         if (lock.isShared) return undefined;
-        return session.operate({ f, key, value }, async () => {
+        return operate({ f, key, value }, async () => {
           await resource.write(lock, value as number);
           return {};
         });
-      }
-      case 'renew':
+      },
+      renew: async ({ f, key = '' }) => {
+        const lock = own.get(key);
         if (lock === undefined) return undefined;
-        return session.operate({ f, key }, async () => ({ ok: await locks.renew(lock, anyTtl()) }));
-      case 'info':
+        return operate({ f, key }, async () => ({ ok: await locks.renew(lock, anyTtl()) }));
+      },
+      info: async ({ f, key = '' }) => {
+        const lock = own.get(key);
         if (lock === undefined) return undefined;
-        return session.operate({ f, key }, async () => {
+        return operate({ f, key }, async () => {
           // The lock may be renewed in the meantime, after the service has looked.
           const untilMs = host.clock.elapsed() + lock.remaining();
           const { owner: holder, ttl: ttlMs } = (await locks.info(key)) ?? { owner: null, ttl: null };
@@ -181,49 +167,45 @@ function performer(context: WorkloadContext<LockClients>, host: Host<never>) {
             answer = { key, owner: lock.owner, remainingMs, holder, ttlMs };
           return { value: holder };
         });
-      case 'release':
+      },
+      release: async ({ f, key = '' }) => {
+        const lock = own.get(key);
         if (lock === undefined) return undefined;
         own.delete(key);
-        return session.operate({ f, key }, async () => ({ ok: await locks.release(lock) }));
-      case 'unlock':
-        return session.operate({ f, key }, async () => ({ ok: await locks.forceUnlock(key) }));
-      case 'use':
-        return session.operate({ f, key, value }, () =>
+        return operate({ f, key }, async () => ({ ok: await locks.release(lock) }));
+      },
+      unlock: async ({ f, key = '' }) =>
+        operate({ f, key }, async () => ({ ok: await locks.forceUnlock(key) })),
+      use: async ({ f, key = '', value }) =>
+        operate({ f, key, value }, () =>
           locks.using(key, (signal, given) => use(signal, given, value as number), habits),
-        );
-      default:
-        throw new TypeError(
-          `a lock client can acquire, write, renew, release, unlock, use and info, not "${f}"`,
-        );
+        ),
+    };
+  },
+  async run(perform, { host, options, think, anyKey, fresh }) {
+    for (;;) {
+      await think();
+      const key = anyKey();
+      if (options.using) {
+        await perform({ f: 'use', key, value: fresh() });
+        continue;
+      }
+      if ((await perform({ f: 'acquire', key })) === undefined) {
+        if (options.force) await perform({ f: 'unlock', key });
+        continue;
+      }
+      if (options.asking) await perform({ f: 'info', key });
+      for (let write = 0; write < options.writes; write += 1) {
+        if (options.ttlMax > 0) await perform({ f: 'renew', key });
+        await perform({ f: 'write', key, value: fresh() });
+        await host.clock.sleep(drawnMs(host, options.hold, 'hold'));
+      }
+      await perform({ f: 'release', key });
     }
-  };
-}
-
-async function run(context: WorkloadContext<LockClients>, host: Host<never>): Promise<void> {
-  const { keys, options, thinkUs } = context;
-  const perform = performer(context, host);
-  for (;;) {
-    await host.clock.sleep(host.random.below(2 * thinkUs + 1, 'think') / 1000);
-    const key = keys[host.random.below(keys.length, 'key')] as string;
-    if (options.using === true) {
-      await perform({ f: 'use', key, value: context.fresh() });
-      continue;
-    }
-    if ((await perform({ f: 'acquire', key })) === undefined) {
-      if (options.force === true) await perform({ f: 'unlock', key });
-      continue;
-    }
-    if (options.asking === true) await perform({ f: 'info', key });
-    for (let write = 0; write < Number(options.writes); write += 1) {
-      if (Number(options.ttlMax) > 0) await perform({ f: 'renew', key });
-      await perform({ f: 'write', key, value: context.fresh() });
-      await host.clock.sleep(drawnMs(host, options.hold, 'hold'));
-    }
-    await perform({ f: 'release', key });
-  }
-}
+  },
+});
 
 /** A random time with this mean. */
-function drawnMs(host: Host<never>, meanMs: unknown, label: string): number {
-  return host.random.below(Math.round(Number(meanMs) * 2000) + 1, label) / 1000;
+function drawnMs(host: Host<never>, meanMs: number, label: string): number {
+  return host.random.below(Math.round(meanMs * 2000) + 1, label) / 1000;
 }

@@ -5,6 +5,7 @@
 import type { Host } from '../../protocols/host.ts';
 import type { OptionTable } from '../../protocols/options.ts';
 import type { Question, Reply, Workload, WorkloadContext } from '../../sim/index.ts';
+import { think, writesUntil } from '../general/workload.ts';
 import { type Request, requestClients } from './clients.ts';
 
 interface Definition extends Pick<Workload, 'name' | 'about' | 'operations' | 'checks'> {
@@ -14,15 +15,6 @@ interface Definition extends Pick<Workload, 'name' | 'about' | 'operations' | 'c
   /** Performs the operations of one client session. */
   perform(request: Request, context: WorkloadContext<Request>): (question: Question) => Promise<Reply>;
 }
-
-const writesUntil = {
-  writesUntil: {
-    type: 'duration',
-    default: 0,
-    min: 0,
-    about: 'After this time there are no writes, so that the nodes can agree. 0: writes never stop.',
-  },
-} as const satisfies OptionTable;
 
 function defined({ choose, perform, options = {}, ...rest }: Definition): Workload<Request> {
   const performer = (context: WorkloadContext<Request>, host: Host<never>) => {
@@ -41,7 +33,7 @@ function defined({ choose, perform, options = {}, ...rest }: Definition): Worklo
         const operate = performer(context, host);
         const quietMs = Number(context.options.writesUntil ?? 0) || Number.POSITIVE_INFINITY;
         for (;;) {
-          await host.clock.sleep(host.random.below(2 * context.thinkUs + 1, 'think') / 1000);
+          await think(context, host);
           await operate(choose(context, host, context.elapsedMs() >= quietMs, keys));
         }
       };
@@ -117,7 +109,7 @@ const createSetWorkload = (
   defined({
     name,
     about,
-    options: writesUntil,
+    options: { writesUntil },
     operations: ['add', 'read'],
     checks: ['elements-kept', 'progress'],
     choose: (context, host, isQuiet) =>
@@ -153,7 +145,7 @@ const createCounterWorkload = (
   defined({
     name,
     about,
-    options: writesUntil,
+    options: { writesUntil },
     operations: ['add', 'read'],
     checks: ['counters-agree', 'progress'],
     choose: (_, host, isQuiet) => (reads(host, isQuiet) ? { f: 'read' } : { f: 'add', value: deltaOf(host) }),

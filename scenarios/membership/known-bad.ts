@@ -1,27 +1,24 @@
 /** SWIM with one bug each. */
 import { overrides, swimWith } from '../../protocols/membership/index.ts';
-import type { Protocol } from '../../protocols/protocol.ts';
+import { variant } from '../general/variant.ts';
 
-const resurrects: Protocol = {
-  ...swimWith({
-    overrides: (update, known) =>
-      (update.status === 'alive' && known.status === 'dead') || overrides(update, known),
-  }),
-  name: 'zoo/swim-resurrects',
-  about: 'SWIM in which an outdated *alive* overrides a *dead*.',
-};
-
-const returnsAsItLeft: Protocol = {
-  ...swimWith({ joiningIncarnation: (last) => last }),
-  name: 'zoo/swim-returns-as-it-left',
-  about: 'SWIM in which a member that left joins again with its old incarnation.',
-};
-
-const probesTheSameFew: Protocol = {
-  ...swimWith({ probingRound: (members) => members.slice(0, 2) }),
-  name: 'zoo/swim-probes-the-same-few',
-  about:
+export const knownBad = [
+  variant(
+    'zoo/swim-resurrects',
+    'SWIM in which an outdated *alive* overrides a *dead*.',
+    swimWith({
+      overrides: (update, known) =>
+        (update.status === 'alive' && known.status === 'dead') || overrides(update, known),
+    }),
+  ),
+  variant(
+    'zoo/swim-returns-as-it-left',
+    'SWIM in which a member that left joins again with its old incarnation.',
+    swimWith({ joiningIncarnation: (last) => last }),
+  ),
+  variant(
+    'zoo/swim-probes-the-same-few',
     'SWIM whose members always probe the same two others (§4.3), and depend on them for all other failures.',
-};
-
-export const knownBad: readonly Protocol[] = [resurrects, returnsAsItLeft, probesTheSameFew];
+    swimWith({ probingRound: (members) => members.slice(0, 2) }),
+  ),
+];

@@ -1,8 +1,6 @@
 /** PBFT. */
 import { type PbftView, pbft } from '../../protocols/pbft/index.ts';
-import type { Protocol } from '../../protocols/protocol.ts';
 import { exposing, type ReplicatedLog, sometimes, stateMachineSafety } from '../../sim/check/index.ts';
-import type { Check } from '../../sim/index.ts';
 import { knownBad } from './known-bad.ts';
 
 const replica = exposing<PbftView>('executed');
@@ -19,9 +17,9 @@ const replicated: ReplicatedLog<PbftView> = {
   log: ({ log }) => log,
 };
 
-export const protocols: readonly Protocol[] = [pbft, ...knownBad];
+export const protocols = [pbft, ...knownBad];
 
-export const checks: readonly Check[] = [
+export const checks = [
   stateMachineSafety(
     'same-requests',
     'All servers execute the same requests in the same order, and have the same state after them.',

@@ -1,30 +1,20 @@
 /** Placement with one bug each. */
 import { hashText, type PlacementScheme, ringPlacementWith } from '../../protocols/placement/index.ts';
-import type { Protocol } from '../../protocols/protocol.ts';
-
-const knownBadProtocol = (
-  name: string,
-  about: string,
-  replaced: Parameters<typeof ringPlacementWith>[0],
-): Protocol => ({
-  ...ringPlacementWith(replaced),
-  name,
-  about,
-});
+import { variant } from '../general/variant.ts';
 
 const modulo: PlacementScheme = (members) => ({
   owners: (key, n) => members.slice(0, n).map((_, at) => members[(hashText(key) + at) % members.length]!.id),
 });
 
-export const knownBad: readonly Protocol[] = [
-  knownBadProtocol(
+export const knownBad = [
+  variant(
     'zoo/placement-modulo',
     'Placement by the hash modulo the number of servers: nearly all keys move when a server joins.',
-    { scheme: modulo },
+    ringPlacementWith({ scheme: modulo }),
   ),
-  knownBadProtocol(
+  variant(
     'zoo/placement-unasked',
     'Placement whose servers do not ask the previous owner for a key, which may not know that it has moved.',
-    { term: (views, key, version) => ({ ...views.term(key, version), previous: null }) },
+    ringPlacementWith({ term: (views, key, version) => ({ ...views.term(key, version), previous: null }) }),
   ),
 ];

@@ -3,6 +3,7 @@ import { always, sometimes } from '../../protocols/assert.ts';
 import { type ProgramClient, programClients } from '../../protocols/clients.ts';
 import { type Host, Refused } from '../../protocols/host.ts';
 import type { Question, Reply, Workload, WorkloadContext } from '../../sim/index.ts';
+import { think } from '../general/workload.ts';
 
 /** Less than the check `progress` allows by default. */
 const timeoutMs = 2000;
@@ -21,7 +22,7 @@ export const http: Workload<ProgramClient> = {
   },
   checks: ['requests-answered', 'progress'],
   program: (context) => async (host: Host<never>) => {
-    const { keys, requests = {}, thinkUs, options } = context;
+    const { keys, requests = {}, options } = context;
     const quietMs = Number(options.writesUntil) || Number.POSITIVE_INFINITY;
     const perform = performer(context, host);
     const all = Object.keys(requests);
@@ -29,7 +30,7 @@ export const http: Workload<ProgramClient> = {
     /** The last known value of each key, so that a `cas` can succeed. */
     const seen = new Map<string, unknown>();
     for (;;) {
-      await host.clock.sleep(host.random.below(2 * thinkUs + 1, 'think') / 1000);
+      await think(context, host);
       const names = context.elapsedMs() >= quietMs && reads.length > 0 ? reads : all;
       const f = names[host.random.below(names.length, 'operation')]!;
       const request = requests[f]!;

@@ -1,6 +1,6 @@
 /** What clients do in scenarios with `machines`, and what is guaranteed there. */
 import { programClients } from '../../protocols/clients.ts';
-import type { Check, Workload } from '../../sim/index.ts';
+import type { Workload } from '../../sim/index.ts';
 import { answersRequests } from './checks.ts';
 import { http } from './http.ts';
 
@@ -19,5 +19,5 @@ const none: Workload = {
   program: () => () => {},
 };
 
-export const workloads: readonly Workload[] = [none, http];
-export const checks: readonly Check[] = [answersRequests];
+export const workloads = [none, http];
+export const checks = [answersRequests];

@@ -1,104 +1,78 @@
 /** Raft with one mistake each, which the checks must find. */
-import type { Protocol } from '../../protocols/protocol.ts';
+
 import { majority } from '../../protocols/quorum.ts';
 import { paperRules, raftWith } from '../../protocols/raft/index.ts';
+import { variant } from '../general/variant.ts';
 
-const countsOlderTerms: Protocol = {
-  ...raftWith({ committedIndex: (commitIndex, replicated) => Math.max(commitIndex, replicated) }),
-  name: 'zoo/raft-counts-older-terms',
-  about: 'A Raft leader that commits entries of earlier terms by counting replicas (§5.4.2, figure 8).',
-};
-
-const forgetsVote: Protocol = {
-  ...raftWith({ persistVote: () => Promise.resolve() }),
-  name: 'zoo/raft-forgets-vote',
-  about: 'Raft servers that forget their vote in a restart, and may vote twice in a term (§5.2, figure 2).',
-};
-
-const readsUnconfirmed: Protocol = {
-  ...raftWith({ leadershipConfirmed: () => true }),
-  name: 'zoo/raft-reads-unconfirmed',
-  about: 'A Raft leader that answers reads without confirming that it still leads (§8, thesis §6.4).',
-};
-
-const acknowledgesUnsynced: Protocol = {
-  ...raftWith({ persistEntries: async (journal) => void journal.sync() }),
-  name: 'zoo/raft-acknowledges-unsynced',
-  about: 'Raft servers that acknowledge entries before they are durable (figure 2: persistent state).',
-};
-
-const leadsUnheard: Protocol = {
-  ...raftWith({ staysLeader: () => true }),
-  name: 'zoo/raft-leads-unheard',
-  about: 'A Raft leader that stays in office although no other server replies (thesis §6.2).',
-};
-
-const noPreVote: Protocol = {
-  ...raftWith({
-    asksFirst: () => false,
-    decideVote: (voter, candidate, request) =>
-      paperRules.decideVote({ ...voter, hasLeader: false }, candidate, request),
-  }),
-  name: 'zoo/raft-no-pre-vote',
-  about: 'Raft in which a server that was cut off deposes a working leader (thesis §4.2.3, §9.6).',
-};
-
-const changesEarly: Protocol = {
-  ...raftWith({ mayChange: ({ configurationIndex, commitIndex }) => commitIndex >= configurationIndex }),
-  name: 'zoo/raft-changes-early',
-  about:
+export const knownBad = [
+  variant(
+    'zoo/raft-counts-older-terms',
+    'A Raft leader that commits entries of earlier terms by counting replicas (§5.4.2, figure 8).',
+    raftWith({ committedIndex: (commitIndex, replicated) => Math.max(commitIndex, replicated) }),
+  ),
+  variant(
+    'zoo/raft-forgets-vote',
+    'Raft servers that forget their vote in a restart, and may vote twice in a term (§5.2, figure 2).',
+    raftWith({ persistVote: () => Promise.resolve() }),
+  ),
+  variant(
+    'zoo/raft-reads-unconfirmed',
+    'A Raft leader that answers reads without confirming that it still leads (§8, thesis §6.4).',
+    raftWith({ leadershipConfirmed: () => true }),
+  ),
+  variant(
+    'zoo/raft-acknowledges-unsynced',
+    'Raft servers that acknowledge entries before they are durable (figure 2: persistent state).',
+    raftWith({ persistEntries: async (journal) => void journal.sync() }),
+  ),
+  variant(
+    'zoo/raft-leads-unheard',
+    'A Raft leader that keeps leading although no other server replies (thesis §6.2).',
+    raftWith({ staysLeader: () => true }),
+  ),
+  variant(
+    'zoo/raft-no-pre-vote',
+    'Raft in which a server that was cut off deposes a working leader (thesis §4.2.3, §9.6).',
+    raftWith({
+      asksFirst: () => false,
+      decideVote: (voter, candidate, request) =>
+        paperRules.decideVote({ ...voter, hasLeader: false }, candidate, request),
+    }),
+  ),
+  variant(
+    'zoo/raft-changes-early',
     'A Raft leader that changes the configuration before it has committed an entry of its term (Ongaro 2015).',
-};
-
-const countsLearners: Protocol = {
-  ...raftWith({
-    storedByQuorum: ({ voters, learners = [] }, reached) =>
-      [...voters, ...learners].map(reached).sort((left, right) => right - left)[majority(voters.length) - 1]!,
-  }),
-  name: 'zoo/raft-counts-learners',
-  about:
+    raftWith({ mayChange: ({ configurationIndex, commitIndex }) => commitIndex >= configurationIndex }),
+  ),
+  variant(
+    'zoo/raft-counts-learners',
     'A Raft leader that commits an entry although learners, and not a majority of the voters, store it (thesis §4.2.1).',
-};
-
-const installsOldSnapshots: Protocol = {
-  ...raftWith({ supersedes: () => true }),
-  name: 'zoo/raft-installs-old-snapshots',
-  about: 'Raft followers that install a snapshot even if they have committed later entries (§7, figure 13).',
-};
-
-const snapshotsWithoutSessions: Protocol = {
-  ...raftWith({ stateInSnapshot: (state) => ({ ...state, sessions: [] }) }),
-  name: 'zoo/raft-snapshots-without-sessions',
-  about:
+    raftWith({
+      storedByQuorum: ({ voters, learners = [] }, reached) =>
+        [...voters, ...learners].map(reached).sort((left, right) => right - left)[
+          majority(voters.length) - 1
+        ]!,
+    }),
+  ),
+  variant(
+    'zoo/raft-installs-old-snapshots',
+    'Raft followers that install a snapshot even if they have committed later entries (§7, figure 13).',
+    raftWith({ supersedes: () => true }),
+  ),
+  variant(
+    'zoo/raft-snapshots-without-sessions',
     'Raft snapshots that leave out the client sessions, so that retries are not recognized (thesis §6.3).',
-};
-
-/** As if an entry, and not the snapshot, had to come before the ones that are sent. */
-const stallsAfterSnapshot: Protocol = {
-  ...raftWith({ needsSnapshot: ({ firstIndex }, nextIndex) => firstIndex > 1 && nextIndex <= firstIndex }),
-  name: 'zoo/raft-stalls-after-snapshot',
-  about:
+    raftWith({ stateInSnapshot: (state) => ({ ...state, sessions: [] }) }),
+  ),
+  // As if an entry, and not the snapshot, had to come before the ones that are sent.
+  variant(
+    'zoo/raft-stalls-after-snapshot',
     'A Raft leader that sends no entries to a follower which is exactly at the end of its snapshot (§7).',
-};
-
-const agesFromReply: Protocol = {
-  ...raftWith({ currentSince: (_, answeredMs) => answeredMs }),
-  name: 'zoo/raft-ages-from-reply',
-  about:
+    raftWith({ needsSnapshot: ({ firstIndex }, nextIndex) => firstIndex > 1 && nextIndex <= firstIndex }),
+  ),
+  variant(
+    'zoo/raft-ages-from-reply',
     'Raft followers that count the age of their data from the reply of the leader, not from their question (thesis §6.4).',
-};
-
-export const knownBad: readonly Protocol[] = [
-  countsOlderTerms,
-  forgetsVote,
-  readsUnconfirmed,
-  acknowledgesUnsynced,
-  leadsUnheard,
-  noPreVote,
-  changesEarly,
-  countsLearners,
-  installsOldSnapshots,
-  snapshotsWithoutSessions,
-  stallsAfterSnapshot,
-  agesFromReply,
+    raftWith({ currentSince: (_, answeredMs) => answeredMs }),
+  ),
 ];

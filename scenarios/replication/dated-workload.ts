@@ -1,46 +1,36 @@
-/** Clients that ask how old a value may be, and whether the answers are true. */
-import type { Host } from '../../protocols/host.ts';
-import { type Dated, type DatedClient, datedClients } from '../../protocols/replication/index.ts';
+import { type Dated, datedClients } from '../../protocols/replication/index.ts';
 import { failed, inconclusive, type Operation, passed, shownByOperations } from '../../sim/check/index.ts';
-import type { Check, Question, Workload, WorkloadContext } from '../../sim/index.ts';
+import type { Check } from '../../sim/index.ts';
+import { createWorkload, percentage, repeatedly } from '../general/workload.ts';
 
-export const dated: Workload<DatedClient> = {
+export const dated = createWorkload({
   name: 'dated',
   about: 'writes to many keys, and reads that say how old their values may be',
   needs: datedClients,
   options: {
-    reads: { type: 'integer', default: 60, min: 0, max: 100, about: 'Percentage of reads.' },
+    reads: percentage(60, 'reads.'),
   },
   operations: ['put', 'read'],
   checks: ['age-covers-missing', 'progress'],
-  program: (context) => async (host: Host<never>) => {
-    const { keys, options, thinkUs } = context;
-    const perform = performer(context, host);
-    for (;;) {
-      await host.clock.sleep(host.random.below(2 * thinkUs + 1, 'think') / 1000);
-      const key = keys[host.random.below(keys.length, 'key')]!;
-      const isRead = host.random.below(100, 'read') < Number(options.reads);
-      await perform(isRead ? { f: 'read', key } : { f: 'put', key, value: context.fresh() });
-    }
-  },
-  performer,
-};
-
-function performer(context: WorkloadContext<DatedClient>, host: Host<never>) {
-  const store = context.connect(host);
-  const session = context.session(host);
-  return (question: Question) =>
-    session.operate(question, async () => {
-      const { f, key = '', value } = question;
-      if (f === 'read') {
-        const { value: found, ageMs } = await store.read(key);
+  handlers: ({ client, operate }) => ({
+    put: (question) =>
+      operate(question, async () => {
+        await client.put(question.key ?? '', question.value as number);
+        return {};
+      }),
+    read: (question) =>
+      operate(question, async () => {
+        const { value, ageMs } = await client.read(question.key ?? '');
         // Histories are stored as JSON.
-        return { value: { value: found, ageMs: Math.min(ageMs, Number.MAX_SAFE_INTEGER) } };
-      }
-      await store.put(key, value as number);
-      return {};
-    });
-}
+        return { value: { value, ageMs: Math.min(ageMs, Number.MAX_SAFE_INTEGER) } };
+      }),
+  }),
+  run: repeatedly(({ host, options, anyKey, fresh }) => {
+    const key = anyKey();
+    const isRead = host.random.below(100, 'read') < options.reads;
+    return isRead ? { f: 'read', key } : { f: 'put', key, value: fresh() };
+  }),
+});
 
 /** Nothing is ever deleted, so a key without a value is one whose writes are all missing. */
 export const ageCoversMissing: Check = {

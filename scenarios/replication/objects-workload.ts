@@ -1,80 +1,45 @@
-/** Clients that change counters, sets and maps, each through any primary. */
-import type { Host } from '../../protocols/host.ts';
-import { type ObjectsClient, objectsClients } from '../../protocols/replication/index.ts';
-import type { Question, Reply, Workload, WorkloadContext } from '../../sim/index.ts';
+import { objectsClients } from '../../protocols/replication/index.ts';
+import type { Question, Reply } from '../../sim/index.ts';
+import { createWorkload, nothing, percentage, repeatedly, writesUntil } from '../general/workload.ts';
 
-export const objects: Workload<ObjectsClient> = {
+export const objects = createWorkload({
   name: 'objects',
   about: 'changes to counters, sets and maps, and reads of them',
   needs: objectsClients,
   options: {
-    reads: { type: 'integer', default: 40, min: 0, max: 100, about: 'Percentage of reads.' },
+    reads: percentage(40, 'reads.'),
     elements: {
       type: 'integer',
       default: 4,
       min: 1,
       about: 'Number of elements of a set, and of fields of a map.',
     },
-    writesUntil: {
-      type: 'duration',
-      default: 0,
-      min: 0,
-      about: 'After this time there are no writes, so that the copies can converge. 0: writes never stop.',
-    },
+    writesUntil,
   },
   operations: ['add', 'sum', 'insert', 'remove', 'elements', 'put', 'fields'],
   checks: ['updates-kept', 'progress'],
-  program: (context) => (host: Host<never>) => run(context, host),
-  performer,
-};
-
-const nothing = (): Reply => ({});
-
-function performer(context: WorkloadContext<ObjectsClient>, host: Host<never>) {
-  const store = context.connect(host);
-  const session = context.session(host);
-  const answer = (question: Question): Promise<Reply> => {
-    const { f, key = '', value } = question;
-    switch (f) {
-      case 'add':
-        return store.add(key, value as number).then(nothing);
-      case 'sum':
-        return store.sum(key).then((sum) => ({ value: sum }));
-      case 'insert':
-        return store.insert(key, value as string).then(nothing);
-      case 'remove':
-        return store.remove(key, value as string).then(nothing);
-      case 'elements':
-        return store.elements(key).then((elements) => ({ value: elements }));
-      case 'put': {
-        const [field, content] = value as [string, number];
-        return store.put(key, field, content).then(nothing);
-      }
-      case 'fields':
-        return store.fields(key).then((fields) => ({ value: [...fields] }));
-      default:
-        throw new TypeError(`a client of objects cannot "${f}"`);
-    }
-  };
-  return (question: Question): Promise<Reply | undefined> =>
-    session.operate(question, () => answer(question));
-}
-
-async function run(context: WorkloadContext<ObjectsClient>, host: Host<never>): Promise<void> {
-  const { keys, options, thinkUs } = context;
-  const perform = performer(context, host);
-  const quietMs = Number(options.writesUntil) || Number.POSITIVE_INFINITY;
-  const below = (limit: number, label: string) => host.random.below(limit, label);
-  for (;;) {
-    await host.clock.sleep(below(2 * thinkUs + 1, 'think') / 1000);
-    const key = keys[below(keys.length, 'key')]!;
-    const type = below(3, 'type');
-    const isRead = below(100, 'read') < Number(options.reads) || context.elapsedMs() >= quietMs;
-    const element = `e${below(Number(options.elements), 'element') + 1}`;
-    if (isRead) await perform({ f: ['sum', 'elements', 'fields'][type]!, key });
-    else if (type === 0) await perform({ f: 'add', key, value: below(9, 'amount') + 1 });
-    else if (type === 1)
-      await perform({ f: below(3, 'removal') === 0 ? 'remove' : 'insert', key, value: element });
-    else await perform({ f: 'put', key, value: [element, context.fresh()] });
-  }
-}
+  handlers({ client, operate }) {
+    const recorded = (answer: (key: string, value: unknown) => Promise<Reply>) => (question: Question) =>
+      operate(question, () => answer(question.key ?? '', question.value));
+    return {
+      add: recorded((key, amount) => client.add(key, amount as number).then(nothing)),
+      sum: recorded((key) => client.sum(key).then((value) => ({ value }))),
+      insert: recorded((key, element) => client.insert(key, element as string).then(nothing)),
+      remove: recorded((key, element) => client.remove(key, element as string).then(nothing)),
+      elements: recorded((key) => client.elements(key).then((value) => ({ value }))),
+      put: recorded((key, entry) => client.put(key, ...(entry as [string, number])).then(nothing)),
+      fields: recorded((key) => client.fields(key).then((fields) => ({ value: [...fields] }))),
+    };
+  },
+  run: repeatedly(({ host: { random }, options, anyKey, fresh, elapsedMs }) => {
+    const quietMs = options.writesUntil || Number.POSITIVE_INFINITY;
+    const key = anyKey();
+    const type = random.below(3, 'type');
+    const isRead = random.below(100, 'read') < options.reads || elapsedMs() >= quietMs;
+    const element = `e${random.below(options.elements, 'element') + 1}`;
+    if (isRead) return { f: ['sum', 'elements', 'fields'][type]!, key };
+    if (type === 0) return { f: 'add', key, value: random.below(9, 'amount') + 1 };
+    if (type === 1) return { f: random.below(3, 'removal') === 0 ? 'remove' : 'insert', key, value: element };
+    return { f: 'put', key, value: [element, fresh()] };
+  }),
+});

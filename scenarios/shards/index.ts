@@ -1,16 +1,14 @@
 /** A map that is divided among several Raft groups. */
-import type { Protocol } from '../../protocols/protocol.ts';
 import { type GroupView, shards } from '../../protocols/shards/index.ts';
 import { exposing, type Selector, select, sometimes } from '../../sim/check/index.ts';
-import type { Check, Workload } from '../../sim/index.ts';
 import { stateMachine } from '../general/log-servers.ts';
 import { hasChangedMembers, member } from '../general/replicas.ts';
 import { knownBad } from './known-bad.ts';
 import { moving } from './workload.ts';
 
-export const protocols: readonly Protocol[] = [shards, ...knownBad];
+export const protocols = [shards, ...knownBad];
 
-export const workloads: readonly Workload[] = [moving];
+export const workloads = [moving];
 
 const shardGroup = select(stateMachine, exposing<GroupView>('adopted', 'split'));
 
@@ -28,7 +26,7 @@ const inSomeGroup = <State>(
     }),
   );
 
-export const checks: readonly Check[] = [
+export const checks = [
   inSomeGroup(
     'shard-moved',
     'A group takes over a shard from another one.',

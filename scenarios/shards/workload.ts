@@ -1,11 +1,10 @@
 /** Clients of a sharded store that also move its shards. */
 import type { Value } from '../../protocols/clients.ts';
-import type { Host } from '../../protocols/host.ts';
 import { type ShardedStore, shardClients } from '../../protocols/shards/index.ts';
-import type { Question, Reply, Workload, WorkloadContext } from '../../sim/index.ts';
 import type { Step } from '../coordination/workload.ts';
+import { createWorkload } from '../general/workload.ts';
 
-export const moving: Workload<ShardedStore> = {
+export const moving = createWorkload({
   name: 'moving-shards',
   about: 'reads and writes of one or two keys, and moves of their shards to other groups',
   needs: shardClients,
@@ -15,68 +14,75 @@ export const moving: Workload<ShardedStore> = {
     transactions: { type: 'integer', default: 3, min: 0, about: 'Weight of transactions on two keys.' },
     moves: { type: 'integer', default: 1, min: 0, about: 'Weight of moves.' },
     splits: { type: 'integer', default: 0, min: 0, about: 'Weight of splits.' },
-    scans: {
-      type: 'flag',
-      default: false,
-      about: 'Half of the reads are scans of a range of keys.',
-    },
+    scans: { type: 'flag', default: false, about: 'Half of the reads are scans of a range of keys.' },
   },
   operations: ['get', 'scan', 'transact', 'cas', 'move', 'split'],
   checks: ['transactions-linearizable', 'shard-moved', 'progress'],
-  program: (context) => (host: Host<never>) => run(context, host),
-  performer,
-};
-
-/** Performs and records single operations. */
-function performer(context: WorkloadContext<ShardedStore>, host: Host<never>) {
-  const store = context.connect(host);
-  const session = context.session(host);
-  const scanners = context.keys.map(() => context.session(host));
-  return ({ f, key = '', value }: Question): Promise<Reply | undefined> => {
-    switch (f) {
-      case 'get':
-        return session.operate({ f, key }, async () => ({ value: await store.get(key) }));
-      case 'scan': {
+  handlers({ client: store, operate, host, keys, session }) {
+    const scanners = keys.map(() => session(host));
+    return {
+      get: ({ f, key = '' }) => operate({ f, key }, async () => ({ value: await store.get(key) })),
+      scan: ({ key = '', value }) => {
         const [from, to] = [key, value as string].sort() as [string, string];
         const found = store.scan(from, `${to}\0`);
         // Each key is read at some moment during the scan, but not all of them at the same one.
-        const gets = context.keys.map((one, at) => {
+        const gets = keys.map((one, at) => {
           if (one < from || one > to) return undefined;
           return scanners[at]!.operate({ f: 'get', key: one }, async () => ({
             value: (await found).get(one) ?? null,
           }));
         });
-        return Promise.all(gets).then((replies) => replies[context.keys.indexOf(key)]);
-      }
-      case 'transact':
-        return session.operate({ f, value }, async () => ({
+        return Promise.all(gets).then((replies) => replies[keys.indexOf(key)]);
+      },
+      transact: ({ f, value }) =>
+        operate({ f, value }, async () => ({
           value: { steps: await transact(store, value as readonly Step[]) },
-        }));
-      case 'cas': {
+        })),
+      cas: ({ key = '', value }) => {
         const [from, to] = value as readonly [Value, Value];
         const steps = [
           ['r', key, from],
           ['w', key, to],
         ] as const;
-        return session.operate({ f: 'transact', value: steps }, async () => ({
+        return operate({ f: 'transact', value: steps }, async () => ({
           value: { steps: (await store.cas(key, from, to)) ? steps : [] },
         }));
-      }
-      case 'move':
-        return session.operate({ f, key, value }, async () => {
+      },
+      move: ({ f, key = '', value }) =>
+        operate({ f, key, value }, async () => {
           await store.move(key, Number(value) % store.groups);
           return {};
-        });
-      case 'split':
-        return session.operate({ f, key }, async () => {
+        }),
+      split: ({ f, key = '' }) =>
+        operate({ f, key }, async () => {
           await store.split(key);
           return {};
-        });
-      default:
-        throw new TypeError(`a client can get, scan, transact, cas, move and split, not "${f}"`);
+        }),
+    };
+  },
+  async run(perform, { host: { random }, options, think, anyKey, choose, fresh }) {
+    const { gets, puts, transactions, moves, splits } = options;
+    /** The last known value of each key, so that a cas can succeed. */
+    const seen = new Map<string, Value>();
+    for (;;) {
+      await think();
+      const [chosen, key] = [choose({ gets, puts, transactions, moves, splits }), anyKey()];
+      if (chosen === 'gets') {
+        const isScan = options.scans && random.below(2, 'scan') === 1;
+        const reply = await perform(isScan ? { f: 'scan', key, value: anyKey() } : { f: 'get', key });
+        if (reply !== undefined) seen.set(key, reply.value as Value);
+      } else if (chosen === 'puts') {
+        const value = fresh();
+        const kind = random.below(5, 'write');
+        if (kind === 0) await perform({ f: 'cas', key, value: [seen.get(key) ?? null, value] });
+        else await perform({ f: 'transact', value: [['w', key, kind === 1 ? null : value]] });
+      } else if (chosen === 'transactions') {
+        await perform({ f: 'transact', value: stepsOn(fresh, key, anyKey(), random.below(3, 'steps')) });
+      } else if (chosen === 'splits') await perform({ f: 'split', key });
+      else await perform({ f: 'move', key, value: random.below(12, 'group') });
     }
-  };
-}
+  },
+});
 
 /** A single write goes to its shard directly, everything else is a transaction. */
 async function transact(store: ShardedStore, steps: readonly Step[]): Promise<readonly Step[]> {
@@ -91,41 +97,8 @@ async function transact(store: ShardedStore, steps: readonly Step[]): Promise<re
   return steps.map(([what, key, value]) => [what, key, what === 'r' ? found.get(key)! : value]);
 }
 
-async function run(context: WorkloadContext<ShardedStore>, host: Host<never>): Promise<void> {
-  const { keys, options, thinkUs } = context;
-  const perform = performer(context, host);
-  const { random } = host;
-  const [gets, puts, transactions] = [options.gets, options.puts, options.transactions].map(Number) as [
-    number,
-    number,
-    number,
-  ];
-  const changes = gets + puts + transactions;
-  const weights = changes + Number(options.moves) + Number(options.splits);
-  const anyKey = () => keys[random.below(keys.length, 'key')]!;
-  /** The last known value of each key, so that a cas can succeed. */
-  const seen = new Map<string, Value>();
-  for (;;) {
-    await host.clock.sleep(random.below(2 * thinkUs + 1, 'think') / 1000);
-    const [chosen, key] = [random.below(Math.max(1, weights), 'operation'), anyKey()];
-    if (chosen < gets) {
-      const isScan = options.scans === true && random.below(2, 'scan') === 1;
-      const reply = await perform(isScan ? { f: 'scan', key, value: anyKey() } : { f: 'get', key });
-      if (reply !== undefined) seen.set(key, reply.value as Value);
-    } else if (chosen < gets + puts) {
-      const value = context.fresh();
-      const kind = random.below(5, 'write');
-      if (kind === 0) await perform({ f: 'cas', key, value: [seen.get(key) ?? null, value] });
-      else await perform({ f: 'transact', value: [['w', key, kind === 1 ? null : value]] });
-    } else if (chosen < changes) {
-      await perform({ f: 'transact', value: stepsOn(context, key, anyKey(), random.below(3, 'steps')) });
-    } else if (chosen >= changes + Number(options.moves)) await perform({ f: 'split', key });
-    else await perform({ f: 'move', key, value: random.below(12, 'group') });
-  }
-}
-
 /** Reads two keys, writes two keys, or reads one and writes one, which may be the same. */
-function stepsOn({ fresh }: WorkloadContext<ShardedStore>, one: string, other: string, kind: number): Step[] {
+function stepsOn(fresh: () => number, one: string, other: string, kind: number): Step[] {
   const [read, write] = [
     ['r', one, null],
     ['w', other, fresh()],

@@ -1,52 +1,38 @@
-/** Services with limited capacity. */
-import type { Host } from '../../protocols/host.ts';
-import type { Protocol } from '../../protocols/protocol.ts';
-import { traffic, trafficWith, type WorkClient, workClients } from '../../protocols/traffic/index.ts';
+import { traffic, trafficWith, workClients } from '../../protocols/traffic/index.ts';
 import { failed, inconclusive, type Operation, passed, shownByOperations } from '../../sim/check/index.ts';
-import type { Check, Question, Workload, WorkloadContext } from '../../sim/index.ts';
+import type { Check } from '../../sim/index.ts';
+import { variant } from '../general/variant.ts';
+import { createWorkload, nothing, repeatedly } from '../general/workload.ts';
 
-const work: Workload<WorkClient> = {
+const work = createWorkload({
   name: 'work',
   about: 'requests that keep a server busy for a while',
   needs: workClients,
   options: {},
   operations: ['work'],
   checks: ['progress'],
-  program: (context) => async (host: Host<never>) => {
-    const perform = performer(context, host);
-    for (;;) {
-      await host.clock.sleep(host.random.below(2 * context.thinkUs + 1, 'think') / 1000);
-      await perform({ f: 'work', key: context.keys[host.random.below(context.keys.length, 'key')]! });
-    }
-  },
-  performer,
-};
+  handlers: ({ client, operate }) => ({
+    work: (question) => operate(question, () => client.work(question.key ?? '').then(nothing)),
+  }),
+  run: repeatedly(({ anyKey }) => ({ f: 'work', key: anyKey() })),
+});
 
-function performer(context: WorkloadContext<WorkClient>, host: Host<never>) {
-  const service = context.connect(host);
-  const session = context.session(host);
-  return (question: Question) => {
-    if (question.f !== 'work') throw new TypeError(`a client of this service can work, not "${question.f}"`);
-    return session.operate(question, () => service.work(question.key ?? '').then(() => ({})));
-  };
-}
-
-const knownBad: readonly Protocol[] = [
-  {
-    ...trafficWith({ budget: () => ({ earn: () => {}, spend: () => true }) }),
-    name: 'zoo/traffic-retries-without-budget',
-    about: 'Clients that retry as often as they like, which keeps servers overloaded (Bronson et al. 2021).',
-  },
-  {
-    ...trafficWith({ breakerTime: () => Number.POSITIVE_INFINITY }),
-    name: 'zoo/traffic-breaker-stays-open',
-    about: 'Clients whose circuit breaker never tries whether the service works again.',
-  },
+const knownBad = [
+  variant(
+    'zoo/traffic-retries-without-budget',
+    'Clients that retry as often as they like, which keeps servers overloaded (Bronson et al. 2021).',
+    trafficWith({ budget: () => ({ earn: () => {}, spend: () => true }) }),
+  ),
+  variant(
+    'zoo/traffic-breaker-stays-open',
+    'Clients whose circuit breaker never tries whether the service works again.',
+    trafficWith({ breakerTime: () => Number.POSITIVE_INFINITY }),
+  ),
 ];
 
-export const protocols: readonly Protocol[] = [traffic, ...knownBad];
+export const protocols = [traffic, ...knownBad];
 
-export const workloads: readonly Workload[] = [work];
+export const workloads = [work];
 
 /** A token bucket: in any period, `burst` requests and one more for each interval that has passed. */
 export const limitKept: Check = {

@@ -1,5 +1,3 @@
-/** Transactions over several machines. */
-import type { Protocol } from '../../protocols/protocol.ts';
 import {
   orderInTwoPhases,
   orderNaively,
@@ -11,20 +9,17 @@ import {
   tryConfirmCancel,
   twoPhaseCommit,
 } from '../../protocols/transactions/index.ts';
-import type { Check, Workload } from '../../sim/index.ts';
 import { book } from './booking-workload.ts';
 import { commitmentChecks } from './commit-invariants.ts';
-import { knownBadCommits } from './commit-known-bad.ts';
+import { knownBadCommits, knownBadOrders, knownBadSagas } from './known-bad.ts';
 import { orderChecks } from './order-invariants.ts';
-import { knownBadOrders } from './order-known-bad.ts';
 import { order } from './order-workload.ts';
 import { reservationChecks } from './reservation-invariants.ts';
 import { sagaChecks } from './saga-invariants.ts';
-import { knownBadSagas } from './saga-known-bad.ts';
 import { shopChecks } from './shop-invariants.ts';
 import { transfer } from './transfer-workload.ts';
 
-export const protocols: readonly Protocol[] = [
+export const protocols = [
   twoPhaseCommit,
   threePhaseCommit,
   tryConfirmCancel,
@@ -39,9 +34,9 @@ export const protocols: readonly Protocol[] = [
   ...knownBadOrders,
 ];
 
-export const workloads: readonly Workload[] = [transfer, book, order];
+export const workloads = [transfer, book, order];
 
-export const checks: readonly Check[] = [
+export const checks = [
   ...commitmentChecks,
   ...reservationChecks,
   ...sagaChecks,

@@ -1,0 +1,113 @@
+/** What the built-in workloads have in common. */
+import type { Host } from '../../protocols/host.ts';
+import type { OptionsOf, OptionTable } from '../../protocols/options.ts';
+import type { Question, Reply, Session, Workload, WorkloadContext } from '../../sim/index.ts';
+
+/** Performs and records one operation. Resolves with undefined unless it was ok. */
+type Perform = (question: Question) => Promise<Reply | undefined>;
+
+/** The context of one client. */
+type ClientContext<Client, Table extends OptionTable> = Omit<WorkloadContext<Client>, 'options'> & {
+  readonly options: OptionsOf<Table>;
+  readonly host: Host<never>;
+  readonly client: Client;
+  readonly operate: Session['operate'];
+  /** Waits for a random time, so that the clients together reach the rate of the scenario. */
+  think(): Promise<void>;
+  anyKey(): string;
+  /** Draws a name with a probability proportional to its weight, or the last one if all weights are 0. */
+  choose<Name extends string>(weights: Readonly<Record<Name, number>>): Name;
+};
+
+interface Definition<Client, Table extends OptionTable, Name extends string>
+  extends Pick<Workload<Client>, 'name' | 'about' | 'needs' | 'model' | 'checks'> {
+  readonly options: Table;
+  readonly operations: readonly Name[];
+  /** How a client performs each operation, whether `run` or a script asks for it. */
+  handlers(context: ClientContext<Client, Table>): Record<NoInfer<Name>, Perform>;
+  /** What a client does unless the scenario has a script. */
+  run(perform: Perform, context: ClientContext<Client, Table>): Promise<void>;
+}
+
+/** A workload in which each client has one connection and one session. */
+export function createWorkload<Client, const Table extends OptionTable, Name extends string>({
+  handlers,
+  run,
+  ...info
+}: Definition<Client, Table, Name>) {
+  const start = (shared: WorkloadContext<Client>, host: Host<never>) => {
+    const context: ClientContext<Client, Table> = {
+      ...shared,
+      options: shared.options as OptionsOf<Table>,
+      host,
+      client: shared.connect(host),
+      operate: shared.session(host).operate,
+      think: () => think(shared, host),
+      anyKey: () => shared.keys[host.random.below(shared.keys.length, 'key')]!,
+      choose: (weights) => choose(weights, host),
+    };
+    const byName = new Map(Object.entries<Perform>(handlers(context)));
+    const perform: Perform = (question) => {
+      const handler = byName.get(question.f);
+      if (handler !== undefined) return handler(question);
+      throw new TypeError(`workload "${info.name}" has ${info.operations.join(', ')}, not "${question.f}"`);
+    };
+    return { context, perform };
+  };
+  return {
+    ...info,
+    performer: (shared, host) => start(shared, host).perform,
+    program: (shared) => async (host: Host<never>) => {
+      const { context, perform } = start(shared, host);
+      await run(perform, context);
+    },
+  } satisfies Workload<Client>;
+}
+
+export const think = ({ thinkUs }: WorkloadContext, { clock, random }: Host<never>): Promise<void> =>
+  clock.sleep(random.below(2 * thinkUs + 1, 'think') / 1000);
+
+function choose<Name extends string>(weights: Readonly<Record<Name, number>>, { random }: Host<never>): Name {
+  const names = Object.keys(weights) as Name[];
+  const total = names.reduce((sum, name) => sum + weights[name], 0);
+  let drawn = random.below(Math.max(1, total), 'operation');
+  for (const name of names) {
+    if (drawn < weights[name]) return name;
+    drawn -= weights[name];
+  }
+  return names.at(-1)!;
+}
+
+/** A `run` for clients that perform one operation after each pause, until `stopAfter` if the workload has that option. */
+export const repeatedly =
+  <Context extends ClientContext<unknown, Record<never, never>>>(next: (context: Context) => Question) =>
+  async (perform: Perform, context: Context): Promise<void> => {
+    const { stopAfter = Number.POSITIVE_INFINITY }: { readonly stopAfter?: number } = context.options;
+    while (context.elapsedMs() < stopAfter) {
+      await context.think();
+      await perform(next(context));
+    }
+  };
+
+/** The reply to an operation that returns no value. */
+export const nothing = (): Reply => ({});
+
+export const weight = (value: number, operation: string) =>
+  ({
+    type: 'integer',
+    default: value,
+    min: 0,
+    about: `Weight of ${operation} among the operations.`,
+  }) as const;
+
+export const percentage = (value: number, of: string) =>
+  ({ type: 'integer', default: value, min: 0, max: 100, about: `Percentage of ${of}` }) as const;
+
+/** An option for a time in the run, from which on clients behave as `about` says. */
+export const deadline = (ms: number, about: string) =>
+  ({ type: 'duration', default: ms, min: 0, about }) as const;
+
+export const writesUntil = deadline(
+  0,
+  'After this time there are no writes, so that the copies can converge. 0: writes never stop.',
+);
