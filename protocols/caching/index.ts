@@ -68,9 +68,3 @@ export function cachingWith(replaced: Partial<CachingRules>) {
  * Nishtala et al., *Scaling Memcache at Facebook*, NSDI 2013, §3.2.1 and §4.1.
  */
 export const caching = cachingWith({});
-
-export { type CacheClient, cacheClients } from './cache.ts';
-export { matches } from './glob.ts';
-export type { CachingRules } from './rules.ts';
-export type { CacheServerView } from './server.ts';
-export type { StoreView } from './store.ts';

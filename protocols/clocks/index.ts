@@ -110,16 +110,3 @@ export function hybridClocksWith(rules: Partial<LogicalClock<HybridTimestamp>>) 
  * Kulkarni et al., *Logical Physical Clocks*, OPODIS 2014, figure 5.
  */
 export const hybridClocks = hybridClocksWith({});
-
-export {
-  type HybridTimestamp,
-  hybridClock,
-  isLessHybrid,
-  nextHybrid,
-  receivedHybrid,
-} from './hybrid.ts';
-export { lamportClock, precedes } from './lamport.ts';
-export type { LogicalClock } from './logical-clock.ts';
-export type { ClockEvent, ClockView } from './messages.ts';
-export { timestampText } from './timestamp-text.ts';
-export { areConcurrent, supremum, type VectorTimestamp, vectorClock } from './vector.ts';

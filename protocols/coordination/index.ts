@@ -77,21 +77,3 @@ export function coordinationWith(
  * Hunt et al., *ZooKeeper*, USENIX ATC 2010, §2.
  */
 export const coordination = coordinationWith({});
-
-export { type Coordination, coordinationClients, type Session, StoreClient } from './client.ts';
-export { type Configuration, configurationClients, type Settings } from './configuration.ts';
-export type {
-  Action,
-  Change,
-  Condition,
-  Contents,
-  Item,
-  Outcome,
-  Result,
-  SessionInfo,
-  Transaction,
-} from './messages.ts';
-export { type CoordinationOptions, coordinationOptions } from './options.ts';
-export { type CoordinationRules, soundRules } from './rules.ts';
-export type { StoreView } from './store.ts';
-export { Compacted, type Watch } from './watch.ts';

@@ -20,24 +20,19 @@
  * @module skerry/protocols/coordination
  */
 
-export {
-  type Action,
-  type Change,
-  Compacted,
-  type Condition,
-  type Configuration,
-  type Contents,
-  type Coordination,
-  type CoordinationOptions,
-  configurationClients,
-  coordination,
-  coordinationClients,
-  type Item,
-  type Outcome,
-  type Result,
-  type Session,
-  type SessionInfo,
-  type Settings,
-  type Transaction,
-  type Watch,
-} from './index.ts';
+export { type Coordination, coordinationClients, type Session } from './client.ts';
+export { type Configuration, configurationClients, type Settings } from './configuration.ts';
+export { coordination } from './index.ts';
+export type {
+  Action,
+  Change,
+  Condition,
+  Contents,
+  Item,
+  Outcome,
+  Result,
+  SessionInfo,
+  Transaction,
+} from './messages.ts';
+export type { CoordinationOptions } from './options.ts';
+export { Compacted, type Watch } from './watch.ts';

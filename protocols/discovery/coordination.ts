@@ -1,4 +1,4 @@
-import type { Coordination } from '../coordination/index.ts';
+import type { Coordination } from '../coordination/client.ts';
 import type { Backend } from './backend.ts';
 import type { ListedInstance } from './registry.ts';
 

@@ -117,12 +117,3 @@ export const coordinationDiscovery = (() => {
     clients,
   } satisfies Protocol;
 })();
-
-export { afterCheck, unchecked } from './health.ts';
-export { type InstanceView, serviceName } from './instance.ts';
-export {
-  type DiscoveryClients,
-  discoveryClients,
-  type Instance,
-  type Registry,
-} from './registry.ts';

@@ -1,6 +1,6 @@
 /** The options of service discovery, the same on all machines, and the roles of machines. */
 import { retryOptions } from '../calls.ts';
-import { coordinationOptions } from '../coordination/index.ts';
+import { coordinationOptions } from '../coordination/options.ts';
 import type { HostId } from '../host.ts';
 import type { OptionsOf, OptionTable } from '../options.ts';
 

@@ -17,17 +17,10 @@
  * @module skerry/protocols/events
  */
 
+export { type Consumer, type EventClient, eventClients } from './client.ts';
 export { type Consumption, consume, type DeadLetter } from './consume.ts';
-export {
-  type Consumer,
-  type EventClient,
-  eventClients,
-  eventLog,
-  type Order,
-  type OrderClient,
-  orderClients,
-  type Received,
-  shipping,
-} from './index.ts';
-export type { Addressed, Source } from './machine.ts';
+export { eventLog } from './log.ts';
+export type { Addressed, Received, Source } from './machine.ts';
 export { Outbox } from './outbox.ts';
+export { type OrderClient, orderClients, shipping } from './shipping/index.ts';
+export type { Order } from './shipping/messages.ts';

@@ -34,11 +34,3 @@ export function gossipWith(rules: Partial<TombstoneRules>) {
  * Demers et al., *Epidemic Algorithms for Replicated Database Maintenance*, PODC 1987, §1 and §2.
  */
 export const gossip = gossipWith({});
-
-export { dominates, type Entry, merged, supersedes, timestampText, type VersionVector } from './entries.ts';
-export { type MapClient, mapClients } from './map.ts';
-export { type GossipOptions, gossipOptions } from './options.ts';
-export { Replica } from './replica.ts';
-export { Rumours } from './rumours.ts';
-export type { GossipView } from './server.ts';
-export { canDrop, isObsolete, type TombstoneRules } from './tombstones.ts';

@@ -81,11 +81,3 @@ export function leasedSnowflakeWith(replaced: Partial<LeasedRules>) {
  * Twitter, *Announcing Snowflake*, 2010; Gray & Cheriton, *Leases*, SOSP 1989.
  */
 export const leasedSnowflake = leasedSnowflakeWith({});
-
-export type { AllocatorView } from './allocator.ts';
-export { type IdClient, idClients } from './id-client.ts';
-export { LeaseTable, trustedUntil } from './lease-table.ts';
-export type { LeasedIdView } from './leased-worker.ts';
-export { counter, counterWith, ranges, rangesWith } from './ranges.ts';
-export { beginning, encodeId, lastSlot, nextSlot, type Slot, timeText } from './snowflake.ts';
-export { formatUuid, nextTick, type Tick, uuid, uuidWith } from './uuid.ts';

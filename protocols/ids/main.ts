@@ -13,4 +13,8 @@
  *
  * @module skerry/protocols/ids
  */
-export { counter, type IdClient, idClients, leasedSnowflake, ranges, snowflake, uuid } from './index.ts';
+
+export { type IdClient, idClients } from './id-client.ts';
+export { leasedSnowflake, snowflake } from './index.ts';
+export { counter, ranges } from './ranges.ts';
+export { uuid } from './uuid.ts';

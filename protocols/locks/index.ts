@@ -96,24 +96,3 @@ export function redlockWith(replaced: Partial<LockRules>) {
  * *Distributed Locks with Redis* (redis.io); Kleppmann, *How to Do Distributed Locking*, 2016.
  */
 export const redlockLock = redlockWith({});
-
-export { coordinationLock, coordinationLockWith } from './coordination/protocol.ts';
-export { blockerOf, type QueueEntry, queueOf } from './coordination/queue.ts';
-export { databaseLock, databaseLockWith } from './database/protocol.ts';
-export type { DatabaseView } from './database/server.ts';
-export { localLock, localLockWith } from './local/protocol.ts';
-export type { SectionsView } from './local/sections.ts';
-export { type LocalTasks, localTasks } from './local/tasks.ts';
-export {
-  type Lock,
-  type LockClients,
-  type LockOptions,
-  lockClients,
-  type SectionClient,
-  sectionClients,
-} from './lock.ts';
-export { raftLock, raftLockWith } from './raft/protocol.ts';
-export { replicatedLock, replicatedLockWith } from './replicated/protocol.ts';
-export type { ResourceView } from './resource.ts';
-export type { LockRules } from './rules.ts';
-export type { TableState } from './table.ts';

@@ -68,18 +68,3 @@ export function swimWith(rules: Partial<Rules>) {
  * Das, Gupta & Motivala, *SWIM*, DSN 2002, §3 and §4.
  */
 export const swim = swimWith({});
-
-export type { SwimView } from './member.ts';
-export { probingRound } from './probing.ts';
-export {
-  joiningIncarnation,
-  type MemberState,
-  overrides,
-  rankOf,
-  rankText,
-  refutation,
-  type Status,
-  suspicionMs,
-  transmissionsMax,
-} from './state.ts';
-export { UpdateQueue } from './update-queue.ts';

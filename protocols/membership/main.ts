@@ -14,4 +14,5 @@
  *
  * @module skerry/protocols/membership
  */
-export { type MembershipClient, membershipClients, type SwimView, swim } from './index.ts';
+export { type MembershipClient, membershipClients, swim } from './index.ts';
+export type { SwimView } from './member.ts';

@@ -43,7 +43,3 @@ export function pbftWith(replaced: Partial<Rules>) {
  * Castro & Liskov, *Practical Byzantine Fault Tolerance*, OSDI 1999, §4.
  */
 export const pbft = pbftWith({});
-
-export type { PbftOptions } from './options.ts';
-export { paperRules, type Rules } from './rules.ts';
-export type { PbftView } from './view.ts';

@@ -103,9 +103,3 @@ export const rendezvousPlacement: Protocol = createProtocol<PlacementOptions>(
   },
   soundRules,
 );
-
-export { hashText } from './hash.ts';
-export { rendezvous } from './rendezvous.ts';
-export { ring } from './ring.ts';
-export type { ServerView } from './server.ts';
-export type { Member, PlacementScheme } from './view.ts';

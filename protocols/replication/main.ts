@@ -34,15 +34,15 @@ export {
 export type { Lag } from '../log/lag.ts';
 export { type LeaderClient, leaderClients } from '../log/leader-watch.ts';
 export { type ServerReport, type StatusClient, type StoreStatus, statusClients } from '../status.ts';
-export { type CapView, cap, type Dated, type DatedClient, datedClients } from './cap/index.ts';
-export { type LeaderlessView, leaderless, type SiblingsClient, siblingsClients } from './leaderless/index.ts';
-export {
-  type MultiPrimaryView,
-  multiPrimary,
-  multiPrimaryWith,
-  type ObjectsClient,
-  objectsClients,
-} from './multi-primary/index.ts';
+export { type Dated, type DatedClient, datedClients } from './cap/client.ts';
+export { cap } from './cap/index.ts';
+export type { CapView } from './cap/messages.ts';
+export { type SiblingsClient, siblingsClients } from './leaderless/client.ts';
+export { leaderless } from './leaderless/index.ts';
+export type { LeaderlessView } from './leaderless/view.ts';
+export { type ObjectsClient, objectsClients } from './multi-primary/client.ts';
+export { multiPrimary, multiPrimaryWith } from './multi-primary/index.ts';
+export type { MultiPrimaryView } from './multi-primary/primary.ts';
 export { type ClusterStatus, type PrimaryClient, primaryClients } from './primary-secondary/client.ts';
 export { primarySecondary } from './primary-secondary/index.ts';
 export type { ServerStatus } from './primary-secondary/statistics.ts';

@@ -82,7 +82,3 @@ export function shardsWith(replaced: Partial<ShardRules>, replacedOfRaft: Partia
  * Gray & Lamport, *Consensus on Transaction Commit*, 2006, §3; Corbett et al., *Spanner*, OSDI 2012, §4.2.1.
  */
 export const shards = shardsWith({});
-
-export { type ShardedStore, type ShardServerStatus, shardClients } from './client.ts';
-export type { GroupView } from './group.ts';
-export type { ShardOptions } from './options.ts';

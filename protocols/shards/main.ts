@@ -16,10 +16,6 @@
  *
  * @module skerry/protocols/shards
  */
-export {
-  type ShardedStore,
-  type ShardOptions,
-  type ShardServerStatus,
-  shardClients,
-  shards,
-} from './index.ts';
+export { type ShardedStore, type ShardServerStatus, shardClients } from './client.ts';
+export { shards } from './index.ts';
+export type { ShardOptions } from './options.ts';

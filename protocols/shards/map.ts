@@ -1,7 +1,9 @@
 /** The shard map: which group owns each shard, and which servers form each group. It is a coordination service on a Raft group of its own. */
 
 import type { Value } from '../clients.ts';
-import { Compacted, StoreClient, soundRules } from '../coordination/index.ts';
+import { StoreClient } from '../coordination/client.ts';
+import { soundRules } from '../coordination/rules.ts';
+import { Compacted } from '../coordination/watch.ts';
 import type { Host, HostId } from '../host.ts';
 import { hashText } from '../placement/hash.ts';
 import { RaftClient, type RaftWire } from '../raft/index.ts';

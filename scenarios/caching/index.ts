@@ -1,5 +1,5 @@
 /** Caches in front of a store. */
-import { caching } from '../../protocols/caching/index.ts';
+import { caching } from '../../protocols/caching/main.ts';
 import { knownBad } from './known-bad.ts';
 import { cache } from './workload.ts';
 

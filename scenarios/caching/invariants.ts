@@ -1,5 +1,8 @@
 /** Invariants about the content of caches and the store, and a check for invalidation. */
-import { type CacheServerView, matches, type StoreView } from '../../protocols/caching/index.ts';
+
+import { matches } from '../../protocols/caching/glob.ts';
+import type { CacheServerView } from '../../protocols/caching/server.ts';
+import type { StoreView } from '../../protocols/caching/store.ts';
 import {
   alwaysOver,
   atMostOneInFlight,

@@ -1,5 +1,5 @@
 /** Clients of a cache cluster. */
-import { cacheClients } from '../../protocols/caching/index.ts';
+import { cacheClients } from '../../protocols/caching/main.ts';
 import type { Value } from '../../protocols/clients.ts';
 import type { Host } from '../../protocols/host.ts';
 import { createWorkload, deadline, nothing, weight } from '../general/workload.ts';

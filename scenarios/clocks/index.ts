@@ -1,5 +1,5 @@
 /** Logical clocks. */
-import { hybridClocks, lamportClocks, vectorClocks } from '../../protocols/clocks/index.ts';
+import { hybridClocks, lamportClocks, vectorClocks } from '../../protocols/clocks/main.ts';
 import { knownBad } from './known-bad.ts';
 import { stamps } from './workload.ts';
 

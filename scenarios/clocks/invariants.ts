@@ -1,12 +1,8 @@
 /** Invariants about the events of machines with logical clocks. */
-import {
-  type ClockEvent,
-  type ClockView,
-  type HybridTimestamp,
-  isLessHybrid,
-  timestampText,
-  vectorClock,
-} from '../../protocols/clocks/index.ts';
+import { type HybridTimestamp, isLessHybrid } from '../../protocols/clocks/hybrid.ts';
+import type { ClockEvent, ClockView } from '../../protocols/clocks/messages.ts';
+import { timestampText } from '../../protocols/clocks/timestamp-text.ts';
+import { vectorClock } from '../../protocols/clocks/vector.ts';
 import {
   always,
   exposing,

@@ -1,11 +1,8 @@
 /** Logical clocks with one bug each. */
-import {
-  hybridClocksWith,
-  lamportClocksWith,
-  receivedHybrid,
-  supremum,
-  vectorClocksWith,
-} from '../../protocols/clocks/index.ts';
+
+import { receivedHybrid } from '../../protocols/clocks/hybrid.ts';
+import { hybridClocksWith, lamportClocksWith, vectorClocksWith } from '../../protocols/clocks/index.ts';
+import { supremum } from '../../protocols/clocks/vector.ts';
 import { variant } from '../general/variant.ts';
 
 const everybody = 'all';

@@ -1,5 +1,6 @@
 /** Clients that cause events at machines with logical clocks. */
-import { clockClients, timestampText } from '../../protocols/clocks/index.ts';
+import { clockClients } from '../../protocols/clocks/main.ts';
+import { timestampText } from '../../protocols/clocks/timestamp-text.ts';
 import { createWorkload, repeatedly } from '../general/workload.ts';
 
 export const stamps = createWorkload({

@@ -1,5 +1,5 @@
 /** Clients that change a configuration, and look at their copies of it. */
-import { configurationClients } from '../../protocols/coordination/index.ts';
+import { configurationClients } from '../../protocols/coordination/main.ts';
 import { failed, inconclusive, type Operation, passed, shownByOperations } from '../../sim/check/index.ts';
 import type { Check, Workload } from '../../sim/index.ts';
 import { createWorkload, repeatedly } from '../general/workload.ts';

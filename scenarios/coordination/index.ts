@@ -1,5 +1,5 @@
 /** Coordination services, and what is built on them. */
-import { coordination } from '../../protocols/coordination/index.ts';
+import { coordination } from '../../protocols/coordination/main.ts';
 import { configurationChecks, configure } from './configure.ts';
 import { coordinationChecks } from './invariants.ts';
 import { knownBad } from './known-bad.ts';

@@ -1,5 +1,5 @@
 /** Checks of transactions and sessions. */
-import type { StoreView } from '../../protocols/coordination/index.ts';
+import type { StoreView } from '../../protocols/coordination/store.ts';
 import type { RaftView } from '../../protocols/raft/index.ts';
 import {
   always,

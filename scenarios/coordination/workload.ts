@@ -6,7 +6,7 @@ import {
   coordinationClients,
   type Item,
   type Session,
-} from '../../protocols/coordination/index.ts';
+} from '../../protocols/coordination/main.ts';
 import { createWorkload } from '../general/workload.ts';
 
 type Value = string | number | null;

@@ -1,5 +1,5 @@
 /** Service discovery. */
-import { coordinationDiscovery, gossipDiscovery } from '../../protocols/discovery/index.ts';
+import { coordinationDiscovery, gossipDiscovery } from '../../protocols/discovery/main.ts';
 import { knownBad } from './known-bad.ts';
 import { requests } from './workload.ts';
 

@@ -1,5 +1,5 @@
 /** Invariants about which instances of a service clients find, and which they call. */
-import type { InstanceView } from '../../protocols/discovery/index.ts';
+import type { InstanceView } from '../../protocols/discovery/instance.ts';
 import {
   alwaysOver,
   atTheEnd,

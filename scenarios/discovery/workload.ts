@@ -1,5 +1,7 @@
 /** Clients that find an instance of a service, and send it a request. */
-import { discoveryClients, serviceName } from '../../protocols/discovery/index.ts';
+
+import { serviceName } from '../../protocols/discovery/instance.ts';
+import { discoveryClients } from '../../protocols/discovery/main.ts';
 import { Refused } from '../../protocols/host.ts';
 import { createWorkload, repeatedly } from '../general/workload.ts';
 

@@ -1,5 +1,7 @@
 /** Leader election. */
-import { election, electionClients, electionWith } from '../../protocols/election/index.ts';
+
+import { electionWith } from '../../protocols/election/index.ts';
+import { election, electionClients } from '../../protocols/election/main.ts';
 import { Refused } from '../../protocols/host.ts';
 import { variant } from '../general/variant.ts';
 import { createWorkload, repeatedly } from '../general/workload.ts';

@@ -1,5 +1,5 @@
 /** Rules of an election whose violation clients seldom notice. */
-import type { ElectionView } from '../../protocols/election/index.ts';
+import type { ElectionView } from '../../protocols/election/main.ts';
 import { majority } from '../../protocols/quorum.ts';
 import { always, exposing, shownByStates, sometimesOver } from '../../sim/check/index.ts';
 

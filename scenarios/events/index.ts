@@ -1,5 +1,5 @@
 /** Event logs. */
-import { eventLog, shipping } from '../../protocols/events/index.ts';
+import { eventLog, shipping } from '../../protocols/events/main.ts';
 import { eventChecks } from './invariants.ts';
 import { knownBad } from './known-bad.ts';
 import { shippingChecks } from './shipping-invariants.ts';

@@ -1,5 +1,5 @@
 /** Invariants about event logs. */
-import type { EventView } from '../../protocols/events/index.ts';
+import type { EventView } from '../../protocols/events/machine.ts';
 import type { RaftView } from '../../protocols/raft/index.ts';
 import { always, eventLog, exposing, hasAny, select, shownByStates } from '../../sim/check/index.ts';
 import type { Check } from '../../sim/index.ts';

@@ -1,5 +1,6 @@
 /** Event logs with one bug each. */
-import { eventLogWith, shippingWith } from '../../protocols/events/index.ts';
+import { eventLogWith } from '../../protocols/events/log.ts';
+import { shippingWith } from '../../protocols/events/shipping/index.ts';
 import { variant } from '../general/variant.ts';
 
 export const knownBad = [

@@ -1,6 +1,9 @@
 /** Invariants about orders, the events that announce them, and their shipment. */
-import type { DepotView, EventView, Order, ShopView } from '../../protocols/events/index.ts';
-import { topic } from '../../protocols/events/index.ts';
+import type { EventView } from '../../protocols/events/machine.ts';
+import type { Order } from '../../protocols/events/main.ts';
+import type { DepotView } from '../../protocols/events/shipping/depot.ts';
+import type { ShopView } from '../../protocols/events/shipping/shop.ts';
+import { topic } from '../../protocols/events/shipping/shop.ts';
 import type { RaftView } from '../../protocols/raft/index.ts';
 import {
   atTheEnd,

@@ -1,5 +1,5 @@
 /** Customers of a shop that ships its orders. */
-import { orderClients } from '../../protocols/events/index.ts';
+import { orderClients } from '../../protocols/events/main.ts';
 import { createWorkload, deadline, nothing, percentage, repeatedly } from '../general/workload.ts';
 
 export const shippedOrders = createWorkload({

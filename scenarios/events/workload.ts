@@ -1,5 +1,5 @@
 /** Clients that send events and consume those of all, in the notation of Jepsen's Kafka workload. */
-import { type Consumer, eventClients } from '../../protocols/events/index.ts';
+import { type Consumer, eventClients } from '../../protocols/events/main.ts';
 import { createWorkload, percentage } from '../general/workload.ts';
 
 const topic = 'events';

@@ -1,7 +1,7 @@
 /** How invariants read the servers of the protocols that are built on the replicated log of `protocols/log`. */
-import type { ElectionView } from '../../protocols/election/index.ts';
+import type { ElectionView } from '../../protocols/election/main.ts';
 import type { RaftView } from '../../protocols/raft/index.ts';
-import type { PrimarySecondaryView } from '../../protocols/replication/index.ts';
+import type { PrimarySecondaryView } from '../../protocols/replication/main.ts';
 import { either, exposing, type Leadership, type ReplicatedLog, select } from '../../sim/check/index.ts';
 
 export type LogServer = RaftView | PrimarySecondaryView;

@@ -1,6 +1,6 @@
 /** Checks for protocols that compact their logs. */
 import type { LogView } from '../../protocols/compacted-journal.ts';
-import type { GossipView } from '../../protocols/gossip/index.ts';
+import type { GossipView } from '../../protocols/gossip/main.ts';
 import { always, exposing, select, shownByStates, sometimes } from '../../sim/check/index.ts';
 import type { Check } from '../../sim/index.ts';
 import { withOptions } from './with-options.ts';

@@ -1,5 +1,5 @@
 /** Votes in elections, for all protocols whose servers expose the last one. */
-import type { ElectionView } from '../../protocols/election/index.ts';
+import type { ElectionView } from '../../protocols/election/main.ts';
 import type { VoteView } from '../../protocols/election/vote.ts';
 import type { RaftView } from '../../protocols/raft/index.ts';
 import { alwaysOver, exposing, select, shownByStates } from '../../sim/check/index.ts';

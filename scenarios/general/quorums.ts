@@ -1,6 +1,6 @@
 /** Whether quorums overlap, for all protocols whose machines expose them. */
 import type { QuorumSizes } from '../../protocols/quorum.ts';
-import type { LeaderlessView, PrimarySecondaryView } from '../../protocols/replication/index.ts';
+import type { LeaderlessView, PrimarySecondaryView } from '../../protocols/replication/main.ts';
 import {
   exposing,
   type Invariant,

@@ -1,5 +1,5 @@
 /** Maps that spread by gossip. */
-import { gossip } from '../../protocols/gossip/index.ts';
+import { gossip } from '../../protocols/gossip/main.ts';
 import { knownBad } from './known-bad.ts';
 import { entries } from './workload.ts';
 

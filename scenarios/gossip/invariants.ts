@@ -1,10 +1,6 @@
 /** Invariants about the copies of a gossiped map. */
-import {
-  type Entry as GossipEntry,
-  type GossipView,
-  supersedes,
-  timestampText,
-} from '../../protocols/gossip/index.ts';
+import { type Entry as GossipEntry, supersedes, timestampText } from '../../protocols/gossip/entries.ts';
+import type { GossipView } from '../../protocols/gossip/main.ts';
 import {
   always,
   deletedStaysDeleted,

@@ -1,5 +1,5 @@
 /** Clients of a replicated map. */
-import { mapClients } from '../../protocols/gossip/index.ts';
+import { mapClients } from '../../protocols/gossip/main.ts';
 import { createWorkload, deadline, nothing, repeatedly, weight } from '../general/workload.ts';
 
 export const entries = createWorkload({

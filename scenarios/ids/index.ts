@@ -1,5 +1,5 @@
 /** Unique identifiers. */
-import { counter, leasedSnowflake, ranges, snowflake, uuid } from '../../protocols/ids/index.ts';
+import { counter, leasedSnowflake, ranges, snowflake, uuid } from '../../protocols/ids/main.ts';
 import { knownBad } from './known-bad.ts';
 import { ids } from './workload.ts';
 

@@ -1,5 +1,6 @@
 /** Invariants about leased worker numbers. */
-import type { AllocatorView, LeasedIdView } from '../../protocols/ids/index.ts';
+import type { AllocatorView } from '../../protocols/ids/allocator.ts';
+import type { LeasedIdView } from '../../protocols/ids/leased-worker.ts';
 import {
   alwaysOver,
   exposing,

@@ -1,14 +1,9 @@
 /** Generators of ids with one bug each, all of which lead to duplicate ids. */
 import type { AtomicFile } from '../../protocols/atomic-file.ts';
-import {
-  beginning,
-  counterWith,
-  leasedSnowflakeWith,
-  nextSlot,
-  rangesWith,
-  snowflakeWith,
-  uuidWith,
-} from '../../protocols/ids/index.ts';
+import { leasedSnowflakeWith, snowflakeWith } from '../../protocols/ids/index.ts';
+import { counterWith, rangesWith } from '../../protocols/ids/ranges.ts';
+import { beginning, nextSlot } from '../../protocols/ids/snowflake.ts';
+import { uuidWith } from '../../protocols/ids/uuid.ts';
 import { encodeJson } from '../../protocols/json.ts';
 import { variant } from '../general/variant.ts';
 

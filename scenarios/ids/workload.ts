@@ -1,4 +1,4 @@
-import { idClients } from '../../protocols/ids/index.ts';
+import { idClients } from '../../protocols/ids/main.ts';
 import { createWorkload, repeatedly } from '../general/workload.ts';
 
 export const ids = createWorkload({

@@ -7,7 +7,7 @@ import {
   redlockLock,
   replicatedLock,
   singleServerLock,
-} from '../../protocols/locks/index.ts';
+} from '../../protocols/locks/main.ts';
 import { deadlockChecks } from './deadlock-invariants.ts';
 import { lockChecks } from './invariants.ts';
 import { knownBad } from './known-bad.ts';

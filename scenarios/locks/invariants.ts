@@ -1,5 +1,5 @@
 /** Invariants about locks, and about the resource that they protect. */
-import type { ResourceView } from '../../protocols/locks/index.ts';
+import type { ResourceView } from '../../protocols/locks/resource.ts';
 import {
   always,
   type CoveragePoint,

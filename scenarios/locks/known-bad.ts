@@ -1,14 +1,12 @@
 /** Locks with one bug each. */
-import {
-  blockerOf,
-  coordinationLockWith,
-  databaseLockWith,
-  localLockWith,
-  raftLockWith,
-  redlockWith,
-  replicatedLockWith,
-  singleServerLockWith,
-} from '../../protocols/locks/index.ts';
+
+import { coordinationLockWith } from '../../protocols/locks/coordination/protocol.ts';
+import { blockerOf } from '../../protocols/locks/coordination/queue.ts';
+import { databaseLockWith } from '../../protocols/locks/database/protocol.ts';
+import { redlockWith, singleServerLockWith } from '../../protocols/locks/index.ts';
+import { localLockWith } from '../../protocols/locks/local/protocol.ts';
+import { raftLockWith } from '../../protocols/locks/raft/protocol.ts';
+import { replicatedLockWith } from '../../protocols/locks/replicated/protocol.ts';
 import { variant } from '../general/variant.ts';
 
 export const knownBad = [

@@ -1,4 +1,4 @@
-import { sectionClients } from '../../protocols/locks/index.ts';
+import { sectionClients } from '../../protocols/locks/main.ts';
 import { createWorkload, repeatedly } from '../general/workload.ts';
 
 export const sections = createWorkload({

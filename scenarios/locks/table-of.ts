@@ -1,6 +1,7 @@
 /** The locks that a server knows, in the same form for all lock services. */
-import type { StoreView } from '../../protocols/coordination/index.ts';
-import { blockerOf, type QueueEntry, queueOf, type TableState } from '../../protocols/locks/index.ts';
+import type { StoreView } from '../../protocols/coordination/store.ts';
+import { blockerOf, type QueueEntry, queueOf } from '../../protocols/locks/coordination/queue.ts';
+import type { TableState } from '../../protocols/locks/table.ts';
 import type { RaftView } from '../../protocols/raft/index.ts';
 import { exposing, type Selector, withRole } from '../../sim/check/index.ts';
 

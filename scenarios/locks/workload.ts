@@ -1,6 +1,6 @@
 /** Clients that lock a key, write to the resource that it protects, and release it. */
 import type { Host } from '../../protocols/host.ts';
-import { type Lock, type LockOptions, lockClients } from '../../protocols/locks/index.ts';
+import { type Lock, type LockOptions, lockClients } from '../../protocols/locks/main.ts';
 import type { Reply } from '../../sim/index.ts';
 import { createWorkload, percentage } from '../general/workload.ts';
 

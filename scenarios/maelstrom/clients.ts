@@ -1,7 +1,7 @@
 /** Clients of Maelstrom nodes. Each client talks to one node. */
 import { clientKind, type KvClient } from '../../protocols/clients.ts';
 import { type Host, type HostId, Refused, TimedOut } from '../../protocols/host.ts';
-import type { IdClient } from '../../protocols/ids/index.ts';
+import type { IdClient } from '../../protocols/ids/main.ts';
 import type { Protocol } from '../../protocols/protocol.ts';
 import { type Body, isDefinite, type MaelstromWire } from './messages.ts';
 import { serviceHost } from './services.ts';

@@ -1,5 +1,5 @@
 /** Group membership. */
-import { swim } from '../../protocols/membership/index.ts';
+import { swim } from '../../protocols/membership/main.ts';
 import { knownBad } from './known-bad.ts';
 import { membership } from './workload.ts';
 

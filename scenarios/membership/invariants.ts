@@ -1,5 +1,7 @@
 /** Invariants about what the members of a group know about each other. */
-import { rankOf, rankText, type SwimView } from '../../protocols/membership/index.ts';
+
+import type { SwimView } from '../../protocols/membership/main.ts';
+import { rankOf, rankText } from '../../protocols/membership/state.ts';
 import {
   always,
   exposing,

@@ -1,5 +1,7 @@
 /** SWIM with one bug each. */
-import { overrides, swimWith } from '../../protocols/membership/index.ts';
+
+import { swimWith } from '../../protocols/membership/index.ts';
+import { overrides } from '../../protocols/membership/state.ts';
 import { variant } from '../general/variant.ts';
 
 export const knownBad = [

@@ -1,4 +1,4 @@
-import { membershipClients } from '../../protocols/membership/index.ts';
+import { membershipClients } from '../../protocols/membership/main.ts';
 import { createWorkload, repeatedly } from '../general/workload.ts';
 
 export const membership = createWorkload({

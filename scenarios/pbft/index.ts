@@ -1,5 +1,5 @@
 /** PBFT. */
-import { type PbftView, pbft } from '../../protocols/pbft/index.ts';
+import { type PbftView, pbft } from '../../protocols/pbft/main.ts';
 import { exposing, type ReplicatedLog, sometimes, stateMachineSafety } from '../../sim/check/index.ts';
 import { knownBad } from './known-bad.ts';
 

@@ -1,5 +1,7 @@
 /** PBFT with one mistake each, which the checks must find. */
-import { paperRules, pbftWith } from '../../protocols/pbft/index.ts';
+
+import { pbftWith } from '../../protocols/pbft/index.ts';
+import { paperRules } from '../../protocols/pbft/rules.ts';
 import { variant } from '../general/variant.ts';
 
 export const knownBad = [

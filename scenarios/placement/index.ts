@@ -1,5 +1,5 @@
 /** Keys distributed over servers by hashing. */
-import { rendezvousPlacement, ringPlacement } from '../../protocols/placement/index.ts';
+import { rendezvousPlacement, ringPlacement } from '../../protocols/placement/main.ts';
 import { knownBad } from './known-bad.ts';
 
 export const protocols = [ringPlacement, rendezvousPlacement, ...knownBad];

@@ -1,5 +1,5 @@
 /** Invariants about the owners of keys. */
-import type { ServerView } from '../../protocols/placement/index.ts';
+import type { ServerView } from '../../protocols/placement/server.ts';
 import {
   always,
   type CoveragePoint,

@@ -1,5 +1,7 @@
 /** Placement with one bug each. */
-import { hashText, type PlacementScheme, ringPlacementWith } from '../../protocols/placement/index.ts';
+import { hashText } from '../../protocols/placement/hash.ts';
+import { ringPlacementWith } from '../../protocols/placement/index.ts';
+import type { PlacementScheme } from '../../protocols/placement/view.ts';
 import { variant } from '../general/variant.ts';
 
 const modulo: PlacementScheme = (members) => ({

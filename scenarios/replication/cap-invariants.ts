@@ -1,5 +1,5 @@
 /** Invariants about stores that detect partitions. */
-import type { CapView } from '../../protocols/replication/index.ts';
+import type { CapView } from '../../protocols/replication/main.ts';
 import { exposing, sometimes, sometimesOver } from '../../sim/check/index.ts';
 import type { Check } from '../../sim/index.ts';
 

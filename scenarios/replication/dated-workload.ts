@@ -1,4 +1,4 @@
-import { type Dated, datedClients } from '../../protocols/replication/index.ts';
+import { type Dated, datedClients } from '../../protocols/replication/main.ts';
 import { failed, inconclusive, type Operation, passed, shownByOperations } from '../../sim/check/index.ts';
 import type { Check } from '../../sim/index.ts';
 import { createWorkload, percentage, repeatedly } from '../general/workload.ts';

@@ -1,4 +1,4 @@
-import { cap, leaderless, multiPrimary, primarySecondary } from '../../protocols/replication/index.ts';
+import { cap, leaderless, multiPrimary, primarySecondary } from '../../protocols/replication/main.ts';
 import { capChecks } from './cap-invariants.ts';
 import { ageCoversMissing, dated } from './dated-workload.ts';
 import { knownBadCap, knownBadLeaderless, knownBadMultiPrimaries, knownBadPrimaries } from './known-bad.ts';

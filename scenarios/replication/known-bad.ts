@@ -1,13 +1,11 @@
 import { Refused } from '../../protocols/host.ts';
-import {
-  capWith,
-  joined,
-  lastWriteWins,
-  leaderlessWith,
-  multiPrimaryWith,
-  primarySecondaryWith,
-  quorumsOf,
-} from '../../protocols/replication/index.ts';
+import { capWith } from '../../protocols/replication/cap/index.ts';
+import { joined } from '../../protocols/replication/conflicts/context.ts';
+import { lastWriteWins } from '../../protocols/replication/conflicts/stamped.ts';
+import { leaderlessWith } from '../../protocols/replication/leaderless/index.ts';
+import { multiPrimaryWith } from '../../protocols/replication/main.ts';
+import { primarySecondaryWith } from '../../protocols/replication/primary-secondary/index.ts';
+import { quorumsOf } from '../../protocols/replication/primary-secondary/quorums.ts';
 import { variant } from '../general/variant.ts';
 
 /** A primary and its secondaries with one mistake each, which the checks must find. */

@@ -1,6 +1,6 @@
 /** Invariants about leaderless replication. */
 import { majority } from '../../protocols/quorum.ts';
-import type { LeaderlessView, MultiPrimaryView } from '../../protocols/replication/index.ts';
+import type { LeaderlessView, MultiPrimaryView } from '../../protocols/replication/main.ts';
 import {
   always,
   atTheEnd,

@@ -1,5 +1,5 @@
 /** Invariants about stores in which every server accepts writes. */
-import type { MultiPrimaryView } from '../../protocols/replication/index.ts';
+import type { MultiPrimaryView } from '../../protocols/replication/main.ts';
 import { exposing, sameUpdatesSameState, select, sometimes, sometimesOver } from '../../sim/check/index.ts';
 import type { Check } from '../../sim/index.ts';
 import { updatesKept } from './updates-kept.ts';

@@ -1,4 +1,4 @@
-import { objectsClients } from '../../protocols/replication/index.ts';
+import { objectsClients } from '../../protocols/replication/main.ts';
 import type { Question, Reply } from '../../sim/index.ts';
 import { createWorkload, nothing, percentage, repeatedly, writesUntil } from '../general/workload.ts';
 

@@ -1,4 +1,4 @@
-import { type SiblingsClient, siblingsClients } from '../../protocols/replication/index.ts';
+import { type SiblingsClient, siblingsClients } from '../../protocols/replication/main.ts';
 import type { Question, Value } from '../../sim/index.ts';
 import { createWorkload, percentage, repeatedly, weight, writesUntil } from '../general/workload.ts';
 

@@ -1,5 +1,6 @@
 /** A map that is divided among several Raft groups. */
-import { type GroupView, shards } from '../../protocols/shards/index.ts';
+import type { GroupView } from '../../protocols/shards/group.ts';
+import { shards } from '../../protocols/shards/main.ts';
 import { exposing, type Selector, select, sometimes } from '../../sim/check/index.ts';
 import { stateMachine } from '../general/log-servers.ts';
 import { hasChangedMembers, member } from '../general/replicas.ts';

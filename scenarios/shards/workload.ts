@@ -1,6 +1,6 @@
 /** Clients of a sharded store that also move its shards. */
 import type { Value } from '../../protocols/clients.ts';
-import { type ShardedStore, shardClients } from '../../protocols/shards/index.ts';
+import { type ShardedStore, shardClients } from '../../protocols/shards/main.ts';
 import type { Step } from '../coordination/workload.ts';
 import { createWorkload } from '../general/workload.ts';
 

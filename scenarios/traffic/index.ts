@@ -1,4 +1,5 @@
-import { traffic, trafficWith, workClients } from '../../protocols/traffic/index.ts';
+import { traffic, workClients } from '../../protocols/traffic/main.ts';
+import { trafficWith } from '../../protocols/traffic/service.ts';
 import { failed, inconclusive, type Operation, passed, shownByOperations } from '../../sim/check/index.ts';
 import type { Check } from '../../sim/index.ts';
 import { variant } from '../general/variant.ts';

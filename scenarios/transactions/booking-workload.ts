@@ -1,4 +1,4 @@
-import { bookingClients } from '../../protocols/transactions/index.ts';
+import { bookingClients } from '../../protocols/transactions/main.ts';
 import { createWorkload, deadline, nothing, repeatedly } from '../general/workload.ts';
 
 export const book = createWorkload({

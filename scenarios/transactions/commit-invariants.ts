@@ -1,5 +1,5 @@
 /** Invariants about atomic commitment (Bernstein, Hadzilacos and Goodman, §7.2). */
-import type { CommitmentView } from '../../protocols/transactions/index.ts';
+import type { CommitmentView } from '../../protocols/transactions/commitment/view.ts';
 import {
   always,
   atomicCommitment,

@@ -1,14 +1,16 @@
 import {
-  orderInTwoPhases,
-  orderNaively,
   order as orders,
-  orderWithReservations,
   saga,
   shop,
   threePhaseCommit,
   tryConfirmCancel,
   twoPhaseCommit,
-} from '../../protocols/transactions/index.ts';
+} from '../../protocols/transactions/main.ts';
+import {
+  orderInTwoPhases,
+  orderNaively,
+  orderWithReservations,
+} from '../../protocols/transactions/order/alternatives.ts';
 import { book } from './booking-workload.ts';
 import { commitmentChecks } from './commit-invariants.ts';
 import { knownBadCommits, knownBadOrders, knownBadSagas } from './known-bad.ts';

@@ -1,10 +1,7 @@
-import {
-  ordersWith,
-  sagaWith,
-  threePhaseCommit,
-  tryConfirmCancelWith,
-  twoPhaseCommitWith,
-} from '../../protocols/transactions/index.ts';
+import { tryConfirmCancelWith, twoPhaseCommitWith } from '../../protocols/transactions/bank/index.ts';
+import { sagaWith } from '../../protocols/transactions/booking/index.ts';
+import { threePhaseCommit } from '../../protocols/transactions/main.ts';
+import { ordersWith } from '../../protocols/transactions/order/saga.ts';
 import { variant } from '../general/variant.ts';
 
 /** Commit protocols with one bug each. */

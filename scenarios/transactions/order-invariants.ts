@@ -1,10 +1,8 @@
 /** Invariants about orders. */
-import {
-  type HoldingsView,
-  identityOf,
-  type OrchestratorView,
-  type Order,
-} from '../../protocols/transactions/index.ts';
+import type { Order } from '../../protocols/transactions/main.ts';
+import type { HoldingsView } from '../../protocols/transactions/order/holdings.ts';
+import { identityOf } from '../../protocols/transactions/order/order.ts';
+import type { OrchestratorView } from '../../protocols/transactions/saga/orchestrator.ts';
 import {
   always,
   atTheEnd,

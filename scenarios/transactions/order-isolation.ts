@@ -1,5 +1,5 @@
 /** How much the orders of a shop get in each other's way. */
-import type { HoldingsView } from '../../protocols/transactions/index.ts';
+import type { HoldingsView } from '../../protocols/transactions/order/holdings.ts';
 import { exposing, type FinalInvariant, inconclusive, passed } from '../../sim/check/index.ts';
 
 /** Inventory, payments, orders and notifications. */

@@ -1,4 +1,4 @@
-import { type Order, shopClients } from '../../protocols/transactions/index.ts';
+import { type Order, shopClients } from '../../protocols/transactions/main.ts';
 import { createWorkload, deadline, nothing, percentage } from '../general/workload.ts';
 
 export const order = createWorkload({

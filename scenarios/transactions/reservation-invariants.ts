@@ -1,5 +1,6 @@
 /** Invariants about reservations that expire: Try-Confirm/Cancel. */
-import type { AccountsView, CommitmentView } from '../../protocols/transactions/index.ts';
+import type { AccountsView } from '../../protocols/transactions/bank/accounts.ts';
+import type { CommitmentView } from '../../protocols/transactions/commitment/view.ts';
 import {
   always,
   atTheEnd,

@@ -1,5 +1,5 @@
 /** Invariants about sagas. */
-import type { ServiceView } from '../../protocols/transactions/index.ts';
+import type { ServiceView } from '../../protocols/transactions/booking/items.ts';
 import { exposing, type Sagas, sagaOrder, sagasEnd, select } from '../../sim/check/index.ts';
 import type { Check } from '../../sim/index.ts';
 

@@ -1,5 +1,7 @@
 /** What the programs of this family expose. */
-import type { AccountsView, CommitmentView, HoldingsView } from '../../protocols/transactions/index.ts';
+import type { AccountsView } from '../../protocols/transactions/bank/accounts.ts';
+import type { CommitmentView } from '../../protocols/transactions/commitment/view.ts';
+import type { HoldingsView } from '../../protocols/transactions/order/holdings.ts';
 import { exposing, select } from '../../sim/check/index.ts';
 
 /** A coordinator, participant or client of atomic commitment. */

@@ -1,6 +1,8 @@
 /** Invariants about the events and the storefront of a shop. */
-import type { EventView } from '../../protocols/events/index.ts';
-import { identityOf, type Order, type StorefrontView } from '../../protocols/transactions/index.ts';
+import type { EventView } from '../../protocols/events/machine.ts';
+import type { Order } from '../../protocols/transactions/main.ts';
+import { identityOf } from '../../protocols/transactions/order/order.ts';
+import type { StorefrontView } from '../../protocols/transactions/order/storefront.ts';
 import {
   atTheEnd,
   exposing,

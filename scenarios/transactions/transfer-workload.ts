@@ -1,4 +1,4 @@
-import { bankClients } from '../../protocols/transactions/index.ts';
+import { bankClients } from '../../protocols/transactions/main.ts';
 import { createWorkload, deadline, nothing, repeatedly } from '../general/workload.ts';
 
 export const transfer = createWorkload({

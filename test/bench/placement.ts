@@ -1,5 +1,8 @@
 /** Key placement: lookup speed, balance, and how many keys move, compared with the ideal. */
-import { type Member, type PlacementScheme, rendezvous, ring } from '../../protocols/placement/index.ts';
+
+import { rendezvous } from '../../protocols/placement/rendezvous.ts';
+import { ring } from '../../protocols/placement/ring.ts';
+import type { Member, PlacementScheme } from '../../protocols/placement/view.ts';
 import type { Subject } from './measure.ts';
 
 const keys = Array.from({ length: 20_000 }, (_, at) => `user:${at}`);

@@ -1,6 +1,6 @@
 /** The invariants about logical clocks, for given events. */
 import { describe, expect, test } from 'vitest';
-import type { ClockEvent, ClockView } from '../../protocols/clocks/index.ts';
+import type { ClockEvent, ClockView } from '../../protocols/clocks/messages.ts';
 import { clockChecks } from '../../scenarios/clocks/invariants.ts';
 import { epochUs } from '../../sim/index.ts';
 

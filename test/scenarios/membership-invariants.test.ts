@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
-import type { MemberState, Status, SwimView } from '../../protocols/membership/index.ts';
+import type { SwimView } from '../../protocols/membership/main.ts';
+import type { MemberState, Status } from '../../protocols/membership/state.ts';
 import { membershipChecks } from '../../scenarios/membership/invariants.ts';
 import { alwaysNamed, endOf, finallyNamed, hostsIn } from '../check/watched.ts';
 

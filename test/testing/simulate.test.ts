@@ -1,7 +1,7 @@
 /** Tests with `simulate`: what a test body can do, and how failures are reported. */
 import { describe, expect, test } from 'vitest';
 import { type Host, isRefused, isTimedOut } from '../../protocols/host.ts';
-import { lockClients, singleServerLock } from '../../protocols/locks/index.ts';
+import { lockClients, singleServerLock } from '../../protocols/locks/main.ts';
 import type { Protocol } from '../../protocols/protocol.ts';
 import { raft } from '../../protocols/raft/index.ts';
 import type { TestWorld } from '../../sim/index.ts';

@@ -120,7 +120,3 @@ export function shippingWith(replaced: Partial<ShippingRules>) {
  * Richardson, *Microservices Patterns*, §3.3.
  */
 export const shipping = shippingWith({});
-
-export type { DepotView } from './depot.ts';
-export type { Order } from './messages.ts';
-export { type ShopView, topic } from './shop.ts';

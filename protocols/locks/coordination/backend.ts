@@ -1,5 +1,7 @@
 import { answerOf } from '../../calls.ts';
-import { type Action, Compacted, type Coordination, type Item } from '../../coordination/index.ts';
+import type { Coordination } from '../../coordination/client.ts';
+import type { Action, Item } from '../../coordination/messages.ts';
+import { Compacted } from '../../coordination/watch.ts';
 import type { Clock } from '../../host.ts';
 import type { Backend } from '../backend.ts';
 import type { OwnedKey } from '../messages.ts';

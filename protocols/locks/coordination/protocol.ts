@@ -1,4 +1,6 @@
-import { coordinationServer, StoreClient, soundRules as storeRules } from '../../coordination/index.ts';
+import { StoreClient } from '../../coordination/client.ts';
+import { coordinationServer } from '../../coordination/index.ts';
+import { soundRules as storeRules } from '../../coordination/rules.ts';
 import type { Host, HostId } from '../../host.ts';
 import type { Protocol } from '../../protocol.ts';
 import { paperRules, type RaftWire } from '../../raft/index.ts';

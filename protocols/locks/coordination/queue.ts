@@ -1,5 +1,5 @@
 /** Who of those that wait for a key may hold it: decided by every client alike, from the same queue. */
-import type { Item } from '../../coordination/index.ts';
+import type { Item } from '../../coordination/messages.ts';
 import type { AcquireRequest } from '../messages.ts';
 
 /** What an entry in the queue is for. */

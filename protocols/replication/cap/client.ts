@@ -6,7 +6,7 @@ import { type Host, type HostId, Refused, TimedOut } from '../../host.ts';
 import type { LeaderClient } from '../../log/leader-watch.ts';
 import { reportsOf, type ServerReport, type StatusClient } from '../../status.ts';
 import type { SiblingsClient } from '../leaderless/client.ts';
-import type { ObjectsClient } from '../multi-primary/index.ts';
+import type { ObjectsClient } from '../multi-primary/client.ts';
 import type { CapView, CapWire, Mode } from './messages.ts';
 import type { CapOptions } from './options.ts';
 import { type ConnectStore, createStore } from './stores.ts';

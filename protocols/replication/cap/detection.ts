@@ -2,8 +2,9 @@
 import { inBackground } from '../../background.ts';
 import { answerOf } from '../../calls.ts';
 import type { Host, HostId } from '../../host.ts';
-import { suspicionMs, swim } from '../../membership/index.ts';
+import { swim } from '../../membership/index.ts';
 import type { SwimWire } from '../../membership/member.ts';
+import { suspicionMs } from '../../membership/state.ts';
 import { defaultsOf } from '../../options.ts';
 import type { CapWire } from './messages.ts';
 import type { CapOptions } from './options.ts';

@@ -60,6 +60,3 @@ export function capWith(replaced: Partial<ClientRules>) {
  * Gilbert & Lynch, *Brewer's Conjecture*, 2002; Brewer, *CAP Twelve Years Later*, 2012.
  */
 export const cap = capWith({});
-
-export { type Dated, type DatedClient, datedClients } from './client.ts';
-export type { CapView } from './messages.ts';

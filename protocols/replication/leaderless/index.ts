@@ -90,11 +90,3 @@ export function leaderlessWith({
  * JACM 1995.
  */
 export const leaderless = leaderlessWith({});
-
-export { joined } from '../conflicts/context.ts';
-export type { Resolution } from '../conflicts/resolution.ts';
-export { mergingWith } from '../conflicts/siblings.ts';
-export { firstWriteWins, lastWriteWins } from '../conflicts/stamped.ts';
-export { type SiblingsClient, siblingsClients } from './client.ts';
-export type { Rules as LeaderlessRules } from './rules.ts';
-export type { LeaderlessView } from './view.ts';

@@ -65,7 +65,3 @@ export function multiPrimaryWith({
  * Shapiro et al., *Conflict-free Replicated Data Types*, SSS 2011.
  */
 export const multiPrimary = multiPrimaryWith({});
-
-export { type ObjectsClient, objectsClients } from './client.ts';
-export type { MultiPrimaryView } from './primary.ts';
-export type { Rules as MultiPrimaryRules } from './rules.ts';

@@ -1,6 +1,7 @@
 import { clientKind } from '../../clients.ts';
 import { type Host, type HostId, Refused } from '../../host.ts';
-import { type LockClients, singleServerLock } from '../../locks/index.ts';
+import { singleServerLock } from '../../locks/index.ts';
+import type { LockClients } from '../../locks/lock.ts';
 import { defaultsOf } from '../../options.ts';
 import type { ShopOptions } from './options.ts';
 import { identityOf, type Order, type Services } from './order.ts';

@@ -1,6 +1,5 @@
 /** A shop with everything: orders as sagas, events that announce them, and a storefront. */
-import { eventLog } from '../../events/index.ts';
-import { isNode } from '../../events/log.ts';
+import { eventLog, isNode } from '../../events/log.ts';
 import { Outbox } from '../../events/outbox.ts';
 import type { Host, HostId } from '../../host.ts';
 import { defaultsOf, type OptionsOf } from '../../options.ts';

@@ -1,5 +1,5 @@
+import type { EventClient } from '../../events/client.ts';
 import { consume } from '../../events/consume.ts';
-import type { EventClient } from '../../events/index.ts';
 import { type Host, type HostId, Refused } from '../../host.ts';
 import { count, object } from '../../shape.ts';
 import type { SagaWire } from '../saga/messages.ts';

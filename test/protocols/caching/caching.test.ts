@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import type { CacheServerView } from '../../../protocols/caching/index.ts';
+import type { CacheServerView } from '../../../protocols/caching/server.ts';
 import { isRefused } from '../../../protocols/host.ts';
 import { ring } from '../../../protocols/placement/ring.ts';
 import { type Part, play } from './lab.ts';

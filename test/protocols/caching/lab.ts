@@ -1,5 +1,5 @@
 /** A simulated cache cluster whose clients follow scripts. */
-import { type CacheClient, cacheClients, caching } from '../../../protocols/caching/index.ts';
+import { type CacheClient, cacheClients, caching } from '../../../protocols/caching/main.ts';
 import { type KvClient, kvClients, type MembersClient, memberClients } from '../../../protocols/clients.ts';
 import { type Part as Client, runScripts, type Setting as Scripted } from '../scripts.ts';
 

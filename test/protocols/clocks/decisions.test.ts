@@ -1,17 +1,9 @@
 /** The rules of logical clocks, in the words of their papers. */
 import { describe, expect, test } from 'vitest';
-import {
-  areConcurrent,
-  hybridClock,
-  isLessHybrid,
-  lamportClock,
-  nextHybrid,
-  precedes,
-  receivedHybrid,
-  supremum,
-  timestampText,
-  vectorClock,
-} from '../../../protocols/clocks/index.ts';
+import { hybridClock, isLessHybrid, nextHybrid, receivedHybrid } from '../../../protocols/clocks/hybrid.ts';
+import { lamportClock, precedes } from '../../../protocols/clocks/lamport.ts';
+import { timestampText } from '../../../protocols/clocks/timestamp-text.ts';
+import { areConcurrent, supremum, vectorClock } from '../../../protocols/clocks/vector.ts';
 
 const at = (physicalUs: number, host = 'n1') => ({ host, physicalUs });
 const hybrid = (physicalUs: number, logical: number) => ({ physicalUs, logical });

@@ -1,10 +1,6 @@
 import { expect, test } from 'vitest';
-import {
-  type ClockView,
-  hybridClocks,
-  lamportClocks,
-  vectorClocks,
-} from '../../../protocols/clocks/index.ts';
+import { hybridClocks, lamportClocks, vectorClocks } from '../../../protocols/clocks/main.ts';
+import type { ClockView } from '../../../protocols/clocks/messages.ts';
 import type { AnyProgram, Host } from '../../../protocols/host.ts';
 import { defaultsOf } from '../../../protocols/options.ts';
 import { clockChecks } from '../../../scenarios/clocks/invariants.ts';

@@ -6,7 +6,7 @@ import {
   configurationClients,
   coordination,
   coordinationClients,
-} from '../../../protocols/coordination/index.ts';
+} from '../../../protocols/coordination/main.ts';
 import { Watch } from '../../../protocols/coordination/watch.ts';
 import { TimedOut } from '../../../protocols/host.ts';
 import { simulate } from '../../../sim/testing/vitest.ts';

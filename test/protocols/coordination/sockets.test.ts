@@ -1,6 +1,6 @@
 /** The same program over sockets and files. */
 import { expect, test } from 'vitest';
-import { coordination } from '../../../protocols/coordination/index.ts';
+import { coordination } from '../../../protocols/coordination/main.ts';
 import type { AnyProgram, Host } from '../../../protocols/host.ts';
 import { defaultsOf } from '../../../protocols/options.ts';
 import { nodeLab } from '../../contract/node.ts';

@@ -6,7 +6,7 @@ import type {
   Contents,
   Outcome,
   Transaction,
-} from '../../../protocols/coordination/index.ts';
+} from '../../../protocols/coordination/main.ts';
 import { Store } from '../../../protocols/coordination/store.ts';
 
 function filled(historyMax = 100) {

@@ -1,14 +1,13 @@
 /** What clients of a registry find, and what they no longer find. */
 import { expect, test } from 'vitest';
+import { afterCheck, unchecked } from '../../../protocols/discovery/health.ts';
 import {
-  afterCheck,
   coordinationDiscovery,
   type DiscoveryClients,
   discoveryClients,
   gossipDiscovery,
   type Instance,
-  unchecked,
-} from '../../../protocols/discovery/index.ts';
+} from '../../../protocols/discovery/main.ts';
 import { type SimulationOptions, simulate } from '../../../sim/testing/vitest.ts';
 
 const shop: Instance = { service: 'shop', address: 'i1', port: 80, version: '1.0.0', metadata: {} };

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { coordinationDiscovery, gossipDiscovery } from '../../../protocols/discovery/index.ts';
+import { coordinationDiscovery, gossipDiscovery } from '../../../protocols/discovery/main.ts';
 import type { AnyProgram, Host } from '../../../protocols/host.ts';
 import { defaultsOf } from '../../../protocols/options.ts';
 import { until } from '../../contract/lab.ts';

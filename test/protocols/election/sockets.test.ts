@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { type ElectionView, election } from '../../../protocols/election/index.ts';
+import { type ElectionView, election } from '../../../protocols/election/main.ts';
 import type { AnyProgram, Host } from '../../../protocols/host.ts';
 import { defaultsOf } from '../../../protocols/options.ts';
 import { until } from '../../contract/lab.ts';

@@ -1,13 +1,10 @@
 /** Sends and handles events again and again with a crash at every possible point. None may be lost or doubled. */
 import { describe, expect, test } from 'vitest';
-import {
-  type DepotView,
-  type EventView,
-  eventLog,
-  type Received,
-  type ShopView,
-  shippingWith,
-} from '../../../protocols/events/index.ts';
+import type { EventView } from '../../../protocols/events/machine.ts';
+import { eventLog, type Received } from '../../../protocols/events/main.ts';
+import type { DepotView } from '../../../protocols/events/shipping/depot.ts';
+import { shippingWith } from '../../../protocols/events/shipping/index.ts';
+import type { ShopView } from '../../../protocols/events/shipping/shop.ts';
 import { defaultsOf } from '../../../protocols/options.ts';
 import { shippingChecks } from '../../../scenarios/events/shipping-invariants.ts';
 import { type Crash, type Ending, endingOf, serversOf, storages, type Transaction } from '../lab.ts';

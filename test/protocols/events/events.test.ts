@@ -1,6 +1,6 @@
 import { expect } from 'vitest';
 import { memberClients } from '../../../protocols/clients.ts';
-import { type EventClient, eventClients, eventLog, type Received } from '../../../protocols/events/index.ts';
+import { type EventClient, eventClients, eventLog, type Received } from '../../../protocols/events/main.ts';
 import { simulate } from '../../../sim/testing/vitest.ts';
 
 const refused = { name: 'Refused' };

@@ -1,6 +1,6 @@
 /** The same programs over sockets and files. */
 import { expect, test } from 'vitest';
-import { eventLog, shipping } from '../../../protocols/events/index.ts';
+import { eventLog, shipping } from '../../../protocols/events/main.ts';
 import type { AnyProgram, Host } from '../../../protocols/host.ts';
 import { defaultsOf } from '../../../protocols/options.ts';
 import { until } from '../../contract/lab.ts';

@@ -1,10 +1,7 @@
 /** Measures how long one write takes to reach every host. */
-import {
-  type GossipOptions,
-  type GossipView,
-  gossip,
-  gossipOptions,
-} from '../../../protocols/gossip/index.ts';
+
+import { type GossipView, gossip } from '../../../protocols/gossip/main.ts';
+import { type GossipOptions, gossipOptions } from '../../../protocols/gossip/options.ts';
 import type { AnyProgram, Host } from '../../../protocols/host.ts';
 import { defaultsOf } from '../../../protocols/options.ts';
 import { makePump } from '../../../sim/guards/pump.ts';

@@ -1,19 +1,17 @@
 /** Gossip: the rules of the papers, and how fast a write spreads. */
 import { describe, expect, test } from 'vitest';
 import {
-  canDrop,
   dominates,
   type Entry,
-  type GossipView,
-  gossip,
-  isObsolete,
   merged,
-  Replica,
-  Rumours,
   supersedes,
   type VersionVector,
-} from '../../../protocols/gossip/index.ts';
+} from '../../../protocols/gossip/entries.ts';
+import { type GossipView, gossip } from '../../../protocols/gossip/main.ts';
 import { gossipOptions } from '../../../protocols/gossip/options.ts';
+import { Replica } from '../../../protocols/gossip/replica.ts';
+import { Rumours } from '../../../protocols/gossip/rumours.ts';
+import { canDrop, isObsolete } from '../../../protocols/gossip/tombstones.ts';
 import type { AnyProgram, Host } from '../../../protocols/host.ts';
 import { defaultsOf } from '../../../protocols/options.ts';
 import { type LooseHost, until } from '../../contract/lab.ts';

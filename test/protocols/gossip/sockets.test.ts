@@ -1,10 +1,6 @@
 import { expect, test } from 'vitest';
-import {
-  type GossipOptions,
-  type GossipView,
-  gossip,
-  gossipOptions,
-} from '../../../protocols/gossip/index.ts';
+import { type GossipView, gossip } from '../../../protocols/gossip/main.ts';
+import { type GossipOptions, gossipOptions } from '../../../protocols/gossip/options.ts';
 import type { AnyProgram, Host } from '../../../protocols/host.ts';
 import { defaultsOf } from '../../../protocols/options.ts';
 import { until } from '../../contract/lab.ts';

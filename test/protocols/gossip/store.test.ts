@@ -1,6 +1,7 @@
 /** The log of a replica survives crashes and stays short. */
 import { expect, test } from 'vitest';
-import { type Entry, Replica } from '../../../protocols/gossip/index.ts';
+import type { Entry } from '../../../protocols/gossip/entries.ts';
+import { Replica } from '../../../protocols/gossip/replica.ts';
 import { openStore } from '../../../protocols/gossip/store.ts';
 import type { Disk } from '../../../protocols/host.ts';
 import { CrashDisk, quiet } from '../crash-disk.ts';

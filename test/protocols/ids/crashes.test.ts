@@ -1,14 +1,7 @@
 /** Ids that are generated while any host crashes at any possible point. */
 import { describe, expect, test } from 'vitest';
 import type { Host } from '../../../protocols/host.ts';
-import {
-  counter,
-  idClients,
-  leasedSnowflake,
-  ranges,
-  snowflake,
-  uuid,
-} from '../../../protocols/ids/index.ts';
+import { counter, idClients, leasedSnowflake, ranges, snowflake, uuid } from '../../../protocols/ids/main.ts';
 import { defaultsOf } from '../../../protocols/options.ts';
 import type { Protocol } from '../../../protocols/protocol.ts';
 import { protocols } from '../../../scenarios/ids/index.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { LeaseTable, trustedUntil } from '../../../protocols/ids/index.ts';
+import { LeaseTable, trustedUntil } from '../../../protocols/ids/lease-table.ts';
 import { loadedNamed, outcomeOf } from '../../determinism/runs.ts';
 
 const limits = { count: 2, lease: 1000, reserve: 100 };

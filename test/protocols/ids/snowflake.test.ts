@@ -6,7 +6,7 @@ import {
   nextSlot,
   type Slot,
   timeText,
-} from '../../../protocols/ids/index.ts';
+} from '../../../protocols/ids/snowflake.ts';
 
 const layout = { workerBits: 10, sequenceBits: 12 };
 

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { AnyProgram, Host } from '../../../protocols/host.ts';
-import { counter, leasedSnowflake, ranges, snowflake, uuid } from '../../../protocols/ids/index.ts';
+import { counter, leasedSnowflake, ranges, snowflake, uuid } from '../../../protocols/ids/main.ts';
 import { defaultsOf } from '../../../protocols/options.ts';
 import type { Role } from '../../../protocols/protocol.ts';
 import { nodeLab } from '../../contract/node.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { formatUuid, nextTick, type Tick } from '../../../protocols/ids/index.ts';
+import { formatUuid, nextTick, type Tick } from '../../../protocols/ids/uuid.ts';
 
 const random = { below: (limit: number) => limit - 1, chance: () => true };
 

@@ -1,7 +1,7 @@
 /** Redlock needs at least three nodes, and a replicated lock exactly one sentinel. */
 import { expect, test } from 'vitest';
 import type { Host } from '../../../protocols/host.ts';
-import { redlockLock, replicatedLock } from '../../../protocols/locks/index.ts';
+import { redlockLock, replicatedLock } from '../../../protocols/locks/main.ts';
 import { defaultsOf } from '../../../protocols/options.ts';
 import { catalogue } from '../../../scenarios/catalogue.ts';
 import { parseScenario } from '../../../sim/scenario/index.ts';

@@ -7,7 +7,7 @@ import {
   redlockLock,
   replicatedLock,
   singleServerLock,
-} from '../../../protocols/locks/index.ts';
+} from '../../../protocols/locks/main.ts';
 import { type Part as Client, runScripts, type Setting as Scripted } from '../scripts.ts';
 
 export interface Part extends Client, LockClients {}

@@ -2,8 +2,9 @@
 import { describe, expect, test } from 'vitest';
 import { type Host, Refused } from '../../../protocols/host.ts';
 import { LeaseClient } from '../../../protocols/locks/client.ts';
-import { type LocalTasks, localLock, localTasks } from '../../../protocols/locks/index.ts';
 import { localLocks } from '../../../protocols/locks/local/backend.ts';
+import { type LocalTasks, localTasks } from '../../../protocols/locks/local/tasks.ts';
+import { localLock } from '../../../protocols/locks/main.ts';
 import { type LockRules, soundRules } from '../../../protocols/locks/rules.ts';
 import { defaultsOf } from '../../../protocols/options.ts';
 import { simulatedLab } from '../../contract/simulated.ts';

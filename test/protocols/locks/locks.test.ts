@@ -1,7 +1,7 @@
 /** The guarantees of the lock interface, tested with every implementation. */
 import { describe, expect, test } from 'vitest';
 import { DiskError, type Host } from '../../../protocols/host.ts';
-import { singleServerLock } from '../../../protocols/locks/index.ts';
+import { singleServerLock } from '../../../protocols/locks/main.ts';
 import { soundRules } from '../../../protocols/locks/rules.ts';
 import { lockServer } from '../../../protocols/locks/server.ts';
 import { defaultsOf } from '../../../protocols/options.ts';

@@ -2,7 +2,7 @@
 import { describe, expect, test } from 'vitest';
 import { blockerOf, type QueueEntry } from '../../../protocols/locks/coordination/queue.ts';
 import { elect, leaderOf } from '../../../protocols/locks/election.ts';
-import type { LockOptions } from '../../../protocols/locks/index.ts';
+import type { LockOptions } from '../../../protocols/locks/main.ts';
 import { type Part, play } from './lab.ts';
 
 /** Holds the key for 100 ms from a given time, and returns when it got it. */

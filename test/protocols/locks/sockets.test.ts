@@ -1,7 +1,7 @@
 /** The same programs over sockets and files. */
 import { expect, test } from 'vitest';
 import type { AnyProgram, Host } from '../../../protocols/host.ts';
-import { coordinationLock, databaseLock, raftLock } from '../../../protocols/locks/index.ts';
+import { coordinationLock, databaseLock, raftLock } from '../../../protocols/locks/main.ts';
 import { defaultsOf } from '../../../protocols/options.ts';
 import { nodeLab } from '../../contract/node.ts';
 

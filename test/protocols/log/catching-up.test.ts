@@ -2,7 +2,7 @@
 import { expect } from 'vitest';
 import type { Protocol } from '../../../protocols/protocol.ts';
 import { raft } from '../../../protocols/raft/index.ts';
-import { primarySecondary } from '../../../protocols/replication/index.ts';
+import { primarySecondary } from '../../../protocols/replication/main.ts';
 import { simulate } from '../../../sim/testing/vitest.ts';
 
 const rare = { heartbeatInterval: '200ms', batchEntriesMax: 1 };

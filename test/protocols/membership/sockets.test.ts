@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { AnyProgram, Host } from '../../../protocols/host.ts';
-import { type SwimView, swim } from '../../../protocols/membership/index.ts';
+import { type SwimView, swim } from '../../../protocols/membership/main.ts';
 import type { SwimOptions } from '../../../protocols/membership/options.ts';
 import { defaultsOf } from '../../../protocols/options.ts';
 import { until } from '../../contract/lab.ts';

@@ -1,18 +1,17 @@
 import { describe, expect, test } from 'vitest';
+import { type SwimView, swim } from '../../../protocols/membership/main.ts';
+import { probingRound } from '../../../protocols/membership/probing.ts';
 import {
   joiningIncarnation,
   overrides,
-  probingRound,
   rankOf,
   rankText,
   refutation,
   type Status,
-  type SwimView,
   suspicionMs,
-  swim,
   transmissionsMax,
-  UpdateQueue,
-} from '../../../protocols/membership/index.ts';
+} from '../../../protocols/membership/state.ts';
+import { UpdateQueue } from '../../../protocols/membership/update-queue.ts';
 import { defaultsOf } from '../../../protocols/options.ts';
 import { type LooseHost, until } from '../../contract/lab.ts';
 import { simulatedLab } from '../../contract/simulated.ts';

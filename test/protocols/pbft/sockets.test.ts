@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import type { AnyProgram, Host } from '../../../protocols/host.ts';
 import { defaultsOf } from '../../../protocols/options.ts';
-import { pbft } from '../../../protocols/pbft/index.ts';
+import { pbft } from '../../../protocols/pbft/main.ts';
 import { nodeLab } from '../../contract/node.ts';
 
 test('over TCP, a cluster survives the loss of its primary', { timeout: 30_000 }, async () => {

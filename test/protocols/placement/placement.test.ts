@@ -2,7 +2,9 @@
 import { describe, expect, test } from 'vitest';
 import { binaryLogarithm, logarithmOne } from '../../../protocols/placement/binary-logarithm.ts';
 import { hashPair, hashText } from '../../../protocols/placement/hash.ts';
-import { type Member, type PlacementScheme, rendezvous, ring } from '../../../protocols/placement/index.ts';
+import { rendezvous } from '../../../protocols/placement/rendezvous.ts';
+import { ring } from '../../../protocols/placement/ring.ts';
+import type { Member, PlacementScheme } from '../../../protocols/placement/view.ts';
 import { imbalance, needlessMove } from '../../../sim/index.ts';
 
 const points = 256;

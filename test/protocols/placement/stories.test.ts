@@ -1,7 +1,8 @@
 import { expect, test } from 'vitest';
 import { type KvClient, kvClients, type MembersClient, memberClients } from '../../../protocols/clients.ts';
 import { type HostId, isCallError } from '../../../protocols/host.ts';
-import { ringPlacement, type ServerView } from '../../../protocols/placement/index.ts';
+import { ringPlacement } from '../../../protocols/placement/main.ts';
+import type { ServerView } from '../../../protocols/placement/server.ts';
 import { type Part as Client, runScripts } from '../scripts.ts';
 
 interface Part extends Client {

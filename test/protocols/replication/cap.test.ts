@@ -9,7 +9,7 @@ import {
   datedClients,
   objectsClients,
   siblingsClients,
-} from '../../../protocols/replication/index.ts';
+} from '../../../protocols/replication/main.ts';
 import type { TestWorld } from '../../../sim/index.ts';
 import { simulate } from '../../../sim/testing/vitest.ts';
 import { until } from '../../contract/lab.ts';

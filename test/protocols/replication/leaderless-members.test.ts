@@ -3,13 +3,13 @@ import { describe, expect, test } from 'vitest';
 import { memberClients } from '../../../protocols/clients.ts';
 import type { Host } from '../../../protocols/host.ts';
 import { defaultsOf } from '../../../protocols/options.ts';
-import { type LeaderlessView, leaderless } from '../../../protocols/replication/index.ts';
 import {
   initialConfiguration,
   keptRanges,
   successorOf,
 } from '../../../protocols/replication/leaderless/configuration.ts';
 import { handoverQuorum } from '../../../protocols/replication/leaderless/level.ts';
+import { type LeaderlessView, leaderless } from '../../../protocols/replication/main.ts';
 import type { TestWorld } from '../../../sim/index.ts';
 import { simulate } from '../../../sim/testing/vitest.ts';
 import { nodeLab } from '../../contract/node.ts';

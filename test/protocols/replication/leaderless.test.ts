@@ -3,18 +3,16 @@ import { describe, expect, test } from 'vitest';
 import type { Value } from '../../../protocols/clients.ts';
 import type { Host } from '../../../protocols/host.ts';
 import { defaultsOf } from '../../../protocols/options.ts';
-import {
-  firstWriteWins,
-  type LeaderlessView,
-  leaderlessWith,
-  mergingWith,
-  type Resolution,
-} from '../../../protocols/replication/index.ts';
+import type { Resolution } from '../../../protocols/replication/conflicts/resolution.ts';
+import { mergingWith } from '../../../protocols/replication/conflicts/siblings.ts';
+import { firstWriteWins } from '../../../protocols/replication/conflicts/stamped.ts';
+import { leaderlessWith } from '../../../protocols/replication/leaderless/index.ts';
 import {
   type LeaderlessOptions,
   leaderlessOptions,
 } from '../../../protocols/replication/leaderless/options.ts';
 import { Placement } from '../../../protocols/replication/leaderless/placement.ts';
+import type { LeaderlessView } from '../../../protocols/replication/main.ts';
 import { type Control, type Lab, type LooseHost, until } from '../../contract/lab.ts';
 import { nodeLab } from '../../contract/node.ts';
 import { simulatedLab } from '../../contract/simulated.ts';

@@ -9,7 +9,7 @@ import {
   multiPrimaryWith,
   objectsClients,
   siblingsClients,
-} from '../../../protocols/replication/index.ts';
+} from '../../../protocols/replication/main.ts';
 import { partNamed, partText } from '../../../protocols/replication/multi-primary/parts.ts';
 import type { TestWorld } from '../../../sim/index.ts';
 import { simulate } from '../../../sim/testing/vitest.ts';

@@ -1,7 +1,7 @@
 /** Changing the members of a primary and its secondaries, and failovers that do not wait for dead servers. */
 import { describe, expect } from 'vitest';
 import { memberClients } from '../../../protocols/clients.ts';
-import { type PrimarySecondaryView, primarySecondary } from '../../../protocols/replication/index.ts';
+import { type PrimarySecondaryView, primarySecondary } from '../../../protocols/replication/main.ts';
 import type { TestWorld } from '../../../sim/index.ts';
 import { simulate } from '../../../sim/testing/vitest.ts';
 

@@ -4,7 +4,7 @@ import type { Host, HostId } from '../../../protocols/host.ts';
 import type { Entry } from '../../../protocols/log/entry.ts';
 import type { Snapshot } from '../../../protocols/log/snapshot.ts';
 import { defaultsOf } from '../../../protocols/options.ts';
-import type { PrimarySecondaryView } from '../../../protocols/replication/index.ts';
+import type { PrimarySecondaryView } from '../../../protocols/replication/main.ts';
 import type {
   PrimarySecondaryWire,
   ReplicateReply,

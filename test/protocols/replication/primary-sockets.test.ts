@@ -2,7 +2,7 @@
 import { describe, expect, test } from 'vitest';
 import type { Host } from '../../../protocols/host.ts';
 import { defaultsOf } from '../../../protocols/options.ts';
-import { type PrimarySecondaryView, primarySecondary } from '../../../protocols/replication/index.ts';
+import { type PrimarySecondaryView, primarySecondary } from '../../../protocols/replication/main.ts';
 import type { PrimarySecondaryOptions } from '../../../protocols/replication/primary-secondary/options.ts';
 import { type Lab, until } from '../../contract/lab.ts';
 import { nodeLab } from '../../contract/node.ts';

@@ -1,8 +1,8 @@
 /** What operators and applications learn of a whole cluster with one call. */
 import { expect } from 'vitest';
 import { clientKind, type KvClient } from '../../../protocols/clients.ts';
-import { coordination } from '../../../protocols/coordination/index.ts';
-import { pbft } from '../../../protocols/pbft/index.ts';
+import { coordination } from '../../../protocols/coordination/main.ts';
+import { pbft } from '../../../protocols/pbft/main.ts';
 import type { Protocol } from '../../../protocols/protocol.ts';
 import { raft } from '../../../protocols/raft/index.ts';
 import type { RaftStatus } from '../../../protocols/raft/status.ts';

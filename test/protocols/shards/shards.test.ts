@@ -2,10 +2,11 @@
 import { expect } from 'vitest';
 import { answerOf } from '../../../protocols/calls.ts';
 import { memberClients } from '../../../protocols/clients.ts';
-import type { StoreView } from '../../../protocols/coordination/index.ts';
+import type { StoreView } from '../../../protocols/coordination/store.ts';
 import type { HostId } from '../../../protocols/host.ts';
 import type { RaftView } from '../../../protocols/raft/index.ts';
-import { type GroupView, type ShardedStore, shardClients, shards } from '../../../protocols/shards/index.ts';
+import type { GroupView } from '../../../protocols/shards/group.ts';
+import { type ShardedStore, shardClients, shards } from '../../../protocols/shards/main.ts';
 import type { TestWorld } from '../../../sim/index.ts';
 import { simulate } from '../../../sim/testing/vitest.ts';
 

@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import type { AnyProgram, Host } from '../../../protocols/host.ts';
 import { defaultsOf } from '../../../protocols/options.ts';
-import { shards } from '../../../protocols/shards/index.ts';
+import { shards } from '../../../protocols/shards/main.ts';
 import { nodeLab } from '../../contract/node.ts';
 
 test('shards move over TCP while one server is down, and transactions go on', {

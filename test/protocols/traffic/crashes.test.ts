@@ -1,7 +1,7 @@
 /** Requests with a crash at every possible point. */
 import { expect, test } from 'vitest';
 import { defaultsOf } from '../../../protocols/options.ts';
-import { traffic } from '../../../protocols/traffic/index.ts';
+import { traffic } from '../../../protocols/traffic/main.ts';
 import { endingOf, serversOf, storages, type Transaction } from '../lab.ts';
 
 const options = {

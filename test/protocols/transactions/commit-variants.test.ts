@@ -2,14 +2,11 @@
 import { expect, test } from 'vitest';
 import { type Host, isTimedOut, type RequestOf } from '../../../protocols/host.ts';
 import { defaultsOf } from '../../../protocols/options.ts';
+import type { AccountsView } from '../../../protocols/transactions/bank/accounts.ts';
 import type { CommitWire, Stage } from '../../../protocols/transactions/commitment/messages.ts';
 import { isInCharge } from '../../../protocols/transactions/commitment/three-phase.ts';
-import {
-  type AccountsView,
-  bankClients,
-  type CommitmentView,
-  tryConfirmCancel,
-} from '../../../protocols/transactions/index.ts';
+import type { CommitmentView } from '../../../protocols/transactions/commitment/view.ts';
+import { bankClients, tryConfirmCancel } from '../../../protocols/transactions/main.ts';
 import { simulate } from '../../../sim/testing/vitest.ts';
 import { loadedNamed, outcomeOf } from '../../determinism/runs.ts';
 import { type LooseHost, run, seconds, worldOf } from '../../world/fixture.ts';

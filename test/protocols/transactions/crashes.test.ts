@@ -4,21 +4,15 @@
  */
 import { describe, expect, test } from 'vitest';
 import { defaultsOf, type OptionTable } from '../../../protocols/options.ts';
-import {
-  type AccountsView,
-  admits,
-  type CommitmentView,
-  type CommitRules,
-  type HoldingsView,
-  order,
-  type ServiceView,
-  sagaWith,
-  shop,
-  threePhaseCommit,
-  tryConfirmCancel,
-  twoPhaseCommitWith,
-} from '../../../protocols/transactions/index.ts';
-import { inventory } from '../../../protocols/transactions/order/services.ts';
+import type { AccountsView } from '../../../protocols/transactions/bank/accounts.ts';
+import { twoPhaseCommitWith } from '../../../protocols/transactions/bank/index.ts';
+import { sagaWith } from '../../../protocols/transactions/booking/index.ts';
+import type { ServiceView } from '../../../protocols/transactions/booking/items.ts';
+import type { Rules as CommitRules } from '../../../protocols/transactions/commitment/rules.ts';
+import type { CommitmentView } from '../../../protocols/transactions/commitment/view.ts';
+import { order, shop, threePhaseCommit, tryConfirmCancel } from '../../../protocols/transactions/main.ts';
+import type { HoldingsView } from '../../../protocols/transactions/order/holdings.ts';
+import { admits, inventory } from '../../../protocols/transactions/order/services.ts';
 import { paperRules as sagaRules } from '../../../protocols/transactions/saga/rules.ts';
 import { service } from '../../../protocols/transactions/saga/service.ts';
 import { commitmentChecks } from '../../../scenarios/transactions/commit-invariants.ts';

@@ -2,8 +2,10 @@
 import { expect, test } from 'vitest';
 import { isTimedOut } from '../../../protocols/host.ts';
 import { defaultsOf } from '../../../protocols/options.ts';
-import type { AccountsView, CommitmentView, ServiceView } from '../../../protocols/transactions/index.ts';
-import { saga, twoPhaseCommit } from '../../../protocols/transactions/index.ts';
+import type { AccountsView } from '../../../protocols/transactions/bank/accounts.ts';
+import type { ServiceView } from '../../../protocols/transactions/booking/items.ts';
+import type { CommitmentView } from '../../../protocols/transactions/commitment/view.ts';
+import { saga, twoPhaseCommit } from '../../../protocols/transactions/main.ts';
 import { type LooseHost, run, seconds, worldOf } from '../../world/fixture.ts';
 
 const within = { timeoutMs: 1000 };

@@ -1,19 +1,13 @@
 /** Orders: the decisions of the services, parked orders, and duplicates. */
 import { describe, expect, test } from 'vitest';
-import type { EventView } from '../../../protocols/events/index.ts';
+import type { EventView } from '../../../protocols/events/machine.ts';
 import { type Host, Refused, TimedOut } from '../../../protocols/host.ts';
 import { defaultsOf, type OptionsOf } from '../../../protocols/options.ts';
 import type { RaftView } from '../../../protocols/raft/index.ts';
-import {
-  admits,
-  type Order,
-  order,
-  shop,
-  shopClients,
-  stepsOf,
-} from '../../../protocols/transactions/index.ts';
+import { type Order, order, shop, shopClients } from '../../../protocols/transactions/main.ts';
 import { Holdings } from '../../../protocols/transactions/order/holdings.ts';
-import { rulesOf } from '../../../protocols/transactions/order/services.ts';
+import { stepsOf } from '../../../protocols/transactions/order/order.ts';
+import { admits, rulesOf } from '../../../protocols/transactions/order/services.ts';
 import { sagaClient } from '../../../protocols/transactions/saga/client.ts';
 import { simulate } from '../../../sim/testing/vitest.ts';
 import type { LooseHost } from '../../contract/lab.ts';

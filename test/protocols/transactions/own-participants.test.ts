@@ -1,7 +1,7 @@
 /** Two-phase commit and sagas with participants, services and steps of a user, and the reasons for their failures. */
 import { describe, expect } from 'vitest';
 import { type Message, Refused, shape } from '../../../protocols/host.ts';
-import type { CommitmentView, OrchestratorView } from '../../../protocols/transactions/index.ts';
+import type { CommitmentView } from '../../../protocols/transactions/commitment/view.ts';
 import {
   createSaga,
   createTwoPhaseCommit,
@@ -11,6 +11,7 @@ import {
   sagaClients,
   transactionClients,
 } from '../../../protocols/transactions/main.ts';
+import type { OrchestratorView } from '../../../protocols/transactions/saga/orchestrator.ts';
 import { simulate } from '../../../sim/testing/vitest.ts';
 
 /** Three seats. */

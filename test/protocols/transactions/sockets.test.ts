@@ -3,15 +3,15 @@ import { expect, test } from 'vitest';
 import { type AnyProgram, type Host, isRefused } from '../../../protocols/host.ts';
 import { defaultsOf } from '../../../protocols/options.ts';
 import type { Role } from '../../../protocols/protocol.ts';
+import type { AccountsView } from '../../../protocols/transactions/bank/accounts.ts';
 import {
-  type AccountsView,
-  type HoldingsView,
   order,
   shop,
   threePhaseCommit,
   tryConfirmCancel,
   twoPhaseCommit,
-} from '../../../protocols/transactions/index.ts';
+} from '../../../protocols/transactions/main.ts';
+import type { HoldingsView } from '../../../protocols/transactions/order/holdings.ts';
 import { type Control, type LooseHost, until } from '../../contract/lab.ts';
 import { nodeLab } from '../../contract/node.ts';
 

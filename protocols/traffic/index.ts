@@ -1,2 +1,0 @@
-/** Policies for calls, and a service that uses them. */
-export { traffic, trafficWith, type WorkClient, workClients } from './service.ts';
