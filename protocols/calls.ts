@@ -12,7 +12,7 @@ import {
   TimedOut,
   type Wire,
 } from './host.ts';
-import type { OptionsOf, OptionTable } from './options.ts';
+import { duration, type OptionsOf, type OptionTable } from './options.ts';
 
 /** The answer to a call, or undefined if it was refused or timed out. Other errors are thrown. */
 export async function answerOf<T>(call: Promise<T>): Promise<T | undefined> {
@@ -42,18 +42,8 @@ export async function pacedAnswer<T>(
 
 /** The options of clients that retry. */
 export const retryOptions = {
-  attemptTimeout: {
-    type: 'duration',
-    default: 200,
-    min: 1,
-    about: 'A client tries again, at the next server, after this time.',
-  },
-  requestTimeout: {
-    type: 'duration',
-    default: 2000,
-    min: 1,
-    about: 'A client gives up on an operation after this time, including retries.',
-  },
+  attemptTimeout: duration(200, 'A client tries again, at the next server, after this time.'),
+  requestTimeout: duration(2000, 'A client gives up on an operation after this time, including retries.'),
 } as const satisfies OptionTable;
 
 export type RetryOptions = OptionsOf<typeof retryOptions>;

@@ -8,17 +8,14 @@
  */
 import type { Disk } from './host.ts';
 import { Journal } from './journal.ts';
-import type { OptionTable } from './options.ts';
+import { integer, type OptionTable } from './options.ts';
 
 /** Options of every protocol that keeps such a journal. */
 export const compactionOptions = {
-  compactionRecords: {
-    type: 'integer',
-    default: 1000,
-    min: 1,
-    about:
-      'A log is rewritten once it has grown by this many records, and to twice the number that were live the last time.',
-  },
+  compactionRecords: integer(
+    1000,
+    'A log is rewritten once it has grown by this many records, and to twice the number that were live the last time.',
+  ),
 } as const satisfies OptionTable;
 
 const seal = new Uint8Array(0);

@@ -33,6 +33,16 @@ export type Option =
       readonly about: string;
     };
 
+/** An option in milliseconds. Unless `min` is given, it may be 0 only if that is its default. */
+export const duration = (ms: number, about: string, bounds: { min?: number } = {}) =>
+  ({ type: 'duration', default: ms, min: Math.min(ms, 1), ...bounds, about }) as const;
+
+/** An option that is a whole number. Unless `min` is given, it may be 0 only if that is its default. */
+export const integer = (value: number, about: string, bounds: { min?: number; max?: number } = {}) =>
+  ({ type: 'integer', default: value, min: Math.min(value, 1), ...bounds, about }) as const;
+
+export const flag = (isOn: boolean, about: string) => ({ type: 'flag', default: isOn, about }) as const;
+
 /** Options by name. */
 export type OptionTable = Readonly<Record<string, Option>>;
 

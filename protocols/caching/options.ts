@@ -1,6 +1,6 @@
 import { retryOptions } from '../calls.ts';
 import type { HostId } from '../host.ts';
-import type { OptionsOf, OptionTable } from '../options.ts';
+import { duration, integer, type OptionsOf, type OptionTable } from '../options.ts';
 import { shareOptions } from '../placement/options.ts';
 
 export const cachePrefix = 'n';
@@ -27,52 +27,29 @@ export const cachingOptions = {
       'How caches learn about writes. none: not at all, so entries are stale for up to their ttl. writers: from the writer, ' +
       'unless the message is lost. feed: also from the change feed of the store, which misses none.',
   },
-  ttl: { type: 'duration', default: 10_000, min: 1, about: 'How long an entry is served.' },
-  size: { type: 'integer', default: 1000, min: 1, about: 'How many entries a cache has room for.' },
-  sessionKeys: {
-    type: 'integer',
-    default: 10_000,
-    min: 1,
-    about:
-      'For how many keys a client remembers which version it has seen. For others it accepts only entries that are newer ' +
+  ttl: duration(10_000, 'How long an entry is served.'),
+  size: integer(1000, 'How many entries a cache has room for.'),
+  sessionKeys: integer(
+    10_000,
+    'For how many keys a client remembers which version it has seen. For others it accepts only entries that are newer ' +
       'than all versions that it has forgotten.',
-  },
-  copies: { type: 'integer', default: 1, min: 1, max: 16, about: 'How many caches may hold a key.' },
+  ),
+  copies: integer(1, 'How many caches may hold a key.', { max: 16 }),
   ...shareOptions,
-  points: { type: 'integer', default: 128, min: 1, max: 4096, about: 'Points of each cache on the ring.' },
-  leaseTtl: {
-    type: 'duration',
-    default: 1000,
-    min: 1,
-    about:
-      'How long a client may take to load a value before another one may load it too; well above storeTimeout.',
-  },
-  leaseWait: {
-    type: 'duration',
-    default: 20,
-    min: 1,
-    about: 'How long a client waits before it asks again for a value that another one is loading.',
-  },
-  feedInterval: {
-    type: 'duration',
-    default: 100,
-    min: 1,
-    about: 'How often a cache polls the change feed of the store.',
-  },
-  viewInterval: { type: 'duration', default: 500, min: 1, about: 'How often a cache looks for new views.' },
-  storeTimeout: {
-    type: 'duration',
-    default: 200,
-    min: 1,
-    about: 'How long caches and clients wait for the store.',
-  },
+  points: integer(128, 'Points of each cache on the ring.', { max: 4096 }),
+  leaseTtl: duration(
+    1000,
+    'How long a client may take to load a value before another one may load it too; well above storeTimeout.',
+  ),
+  leaseWait: duration(
+    20,
+    'How long a client waits before it asks again for a value that another one is loading.',
+  ),
+  feedInterval: duration(100, 'How often a cache polls the change feed of the store.'),
+  viewInterval: duration(500, 'How often a cache looks for new views.'),
+  storeTimeout: duration(200, 'How long caches and clients wait for the store.'),
   ...retryOptions,
-  attemptTimeout: {
-    type: 'duration',
-    default: 300,
-    min: 1,
-    about: 'How long a client waits for a cache; above storeTimeout.',
-  },
+  attemptTimeout: duration(300, 'How long a client waits for a cache; above storeTimeout.'),
 } as const satisfies OptionTable;
 
 export type CachingOptions = OptionsOf<typeof cachingOptions>;

@@ -1,31 +1,20 @@
-import type { OptionsOf, OptionTable } from '../options.ts';
+import { duration, integer, type OptionsOf, type OptionTable } from '../options.ts';
 import { raftOptions } from '../raft/index.ts';
 
 export const coordinationOptions = {
   ...raftOptions,
-  historyMax: {
-    type: 'integer',
-    default: 1000,
-    min: 1,
-    about:
-      'The number of revisions whose changes are kept. A watch that falls further behind must start again. Must be the ' +
+  historyMax: integer(
+    1000,
+    'The number of revisions whose changes are kept. A watch that falls further behind must start again. Must be the ' +
       'same on all servers.',
-  },
-  sessionTtl: {
-    type: 'duration',
-    default: 5000,
-    min: 10,
-    about: 'Time after which a session ends unless its client renews it.',
-  },
-  driftPpm: {
-    type: 'integer',
-    default: 10_000,
-    min: 0,
-    max: 500_000,
-    about:
-      'How much faster one clock may run than another, in parts per million. Clients stop relying on a session that much ' +
+  ),
+  sessionTtl: duration(5000, 'Time after which a session ends unless its client renews it.', { min: 10 }),
+  driftPpm: integer(
+    10_000,
+    'How much faster one clock may run than another, in parts per million. Clients stop relying on a session that much ' +
       'earlier.',
-  },
+    { min: 0, max: 500_000 },
+  ),
 } as const satisfies OptionTable;
 
 /**

@@ -2,7 +2,7 @@
 import { retryOptions } from '../calls.ts';
 import { coordinationOptions } from '../coordination/options.ts';
 import type { HostId } from '../host.ts';
-import type { OptionsOf, OptionTable } from '../options.ts';
+import { duration, integer, type OptionsOf, type OptionTable } from '../options.ts';
 
 /** A machine's role follows from the prefix of its name. */
 export const nodePrefix = 'n';
@@ -11,50 +11,23 @@ export const instancePrefix = 'i';
 export const isNode = (id: HostId): boolean => id.startsWith(nodePrefix);
 
 const common = {
-  ttl: {
-    type: 'duration',
-    default: 2000,
-    min: 10,
-    about:
-      'Time after which a registration expires unless it is renewed. Instances renew it four times as often.',
-  },
-  refreshInterval: {
-    type: 'duration',
-    default: 300,
-    min: 1,
-    about: 'How often a client that watches a service asks for its instances.',
-  },
-  checkInterval: { type: 'duration', default: 300, min: 1, about: 'Time between two health checks.' },
-  checkTimeout: {
-    type: 'duration',
-    default: 200,
-    min: 1,
-    about: 'Time after which a health check counts as failed.',
-  },
-  healthyAfter: {
-    type: 'integer',
-    default: 2,
-    min: 1,
-    about: 'An instance is healthy after this many successful checks in a row.',
-  },
-  unhealthyAfter: {
-    type: 'integer',
-    default: 3,
-    min: 1,
-    about: 'An instance is unhealthy after this many failed checks in a row.',
-  },
+  ttl: duration(
+    2000,
+    'Time after which a registration expires unless it is renewed. Instances renew it four times as often.',
+    { min: 10 },
+  ),
+  refreshInterval: duration(300, 'How often a client that watches a service asks for its instances.'),
+  checkInterval: duration(300, 'Time between two health checks.'),
+  checkTimeout: duration(200, 'Time after which a health check counts as failed.'),
+  healthyAfter: integer(2, 'An instance is healthy after this many successful checks in a row.'),
+  unhealthyAfter: integer(3, 'An instance is unhealthy after this many failed checks in a row.'),
   ...retryOptions,
 } as const satisfies OptionTable;
 
 export const gossipDiscoveryOptions = {
   ...common,
-  interval: {
-    type: 'duration',
-    default: 100,
-    min: 1,
-    about: 'Length of a round, in which each server asks others once for what they know.',
-  },
-  fanout: { type: 'integer', default: 2, min: 1, about: 'How many random servers a server asks per round.' },
+  interval: duration(100, 'Length of a round, in which each server asks others once for what they know.'),
+  fanout: integer(2, 'How many random servers a server asks per round.'),
 } as const satisfies OptionTable;
 
 export const coordinationDiscoveryOptions = {

@@ -6,7 +6,7 @@ import { answerOf, callAnyServer, retryOptions } from '../calls.ts';
 import { clientKind } from '../clients.ts';
 import { DurableValue, writeJson } from '../durable-value.ts';
 import type { Host, HostId, Random } from '../host.ts';
-import type { OptionsOf, OptionTable } from '../options.ts';
+import { duration, type OptionsOf, type OptionTable } from '../options.ts';
 import type { Protocol } from '../protocol.ts';
 import { majority } from '../quorum.ts';
 import { count, nothing, object } from '../shape.ts';
@@ -43,19 +43,12 @@ const soundRules: ElectionRules = {
 };
 
 const electionOptions = {
-  electionTimeout: {
-    type: 'duration',
-    default: 200,
-    min: 2,
-    about:
-      'A server that hears of no leader for a random time between this and twice as long starts an election.',
-  },
-  heartbeatInterval: {
-    type: 'duration',
-    default: 50,
-    min: 1,
-    about: 'How often a leader reports to the others.',
-  },
+  electionTimeout: duration(
+    200,
+    'A server that hears of no leader for a random time between this and twice as long starts an election.',
+    { min: 2 },
+  ),
+  heartbeatInterval: duration(50, 'How often a leader reports to the others.'),
   ...retryOptions,
 } as const satisfies OptionTable;
 

@@ -1,17 +1,14 @@
 /** Options of the event log. All machines must have the same. */
-import type { OptionsOf, OptionTable } from '../options.ts';
+import { duration, integer, type OptionsOf, type OptionTable } from '../options.ts';
 import { raftOptions } from '../raft/options.ts';
 
 export const eventOptions = {
-  partitions: { type: 'integer', default: 4, min: 1, about: 'Number of partitions of each topic.' },
-  eventsKept: {
-    type: 'integer',
-    default: 100_000,
-    min: 1,
-    about:
-      'How many events a partition keeps at least. Consumers that are further behind miss events; those that poll see it ' +
+  partitions: integer(4, 'Number of partitions of each topic.'),
+  eventsKept: integer(
+    100_000,
+    'How many events a partition keeps at least. Consumers that are further behind miss events; those that poll see it ' +
       'by a gap in the offsets.',
-  },
+  ),
   delivery: {
     type: 'choice',
     default: 'at-least-once',
@@ -20,18 +17,12 @@ export const eventOptions = {
       'at-most-once: consumers commit events before they handle them, so a crash may lose some. at-least-once: they ' +
       'commit afterwards, so a crash may repeat some.',
   },
-  pollEventsMax: {
-    type: 'integer',
-    default: 100,
-    min: 1,
-    about: 'The most events of one partition that a poll returns.',
-  },
-  sessionTimeout: {
-    type: 'duration',
-    default: 3000,
-    min: 10,
-    about: 'A consumer that has not polled for this long loses its partitions to the others in its group.',
-  },
+  pollEventsMax: integer(100, 'The most events of one partition that a poll returns.'),
+  sessionTimeout: duration(
+    3000,
+    'A consumer that has not polled for this long loses its partitions to the others in its group.',
+    { min: 10 },
+  ),
   ...raftOptions,
 } as const satisfies OptionTable;
 

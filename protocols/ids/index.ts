@@ -62,7 +62,7 @@ export function leasedSnowflakeWith(replaced: Partial<LeasedRules>) {
         count: 3,
         program: (options: LeasedIdOptions) => leasedWorker(options, rules),
       },
-      allocator: { prefix: 'a', count: 1, program: (options: LeasedIdOptions) => allocator(options) },
+      allocator: { prefix: 'a', count: 1, program: allocator },
     },
     clients: {
       ids: (host: Host<IdWire>, servers: readonly HostId[], options: LeasedIdOptions): IdClient => ({

@@ -4,9 +4,9 @@ import { AtomicFile } from '../atomic-file.ts';
 import { callAnyServer, retryOptions, retryUntilAnswered } from '../calls.ts';
 import type { Host, HostId } from '../host.ts';
 import { decodeJson, encodeJson } from '../json.ts';
-import type { OptionsOf, OptionTable } from '../options.ts';
+import { integer, type OptionsOf, type OptionTable } from '../options.ts';
 import type { Protocol } from '../protocol.ts';
-import { integer, nothing, object } from '../shape.ts';
+import { integer as integerShape, nothing, object } from '../shape.ts';
 import type { IdClient } from './id-client.ts';
 import type { IdWire } from './worker.ts';
 
@@ -28,7 +28,7 @@ const counterProgram =
     const file = new AtomicFile(host.disk, 'next');
     const bytes = await file.read();
     let next = bytes === null ? 1 : decodeJson<number>(bytes);
-    host.accept({ take: object({ size: integer(1) }) });
+    host.accept({ take: object({ size: integerShape(1) }) });
     host.on('take', async ({ size }) => {
       const from = next;
       next += size;
@@ -71,12 +71,7 @@ export function counterWith(replaced: Partial<CounterRules>) {
 }
 
 const rangeOptions = {
-  rangeSize: {
-    type: 'integer',
-    default: 1000,
-    min: 1,
-    about: 'How many numbers a worker reserves at a time. A restart skips up to as many.',
-  },
+  rangeSize: integer(1000, 'How many numbers a worker reserves at a time. A restart skips up to as many.'),
   ...retryOptions,
 } as const satisfies OptionTable;
 

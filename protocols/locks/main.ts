@@ -18,7 +18,7 @@
  *
  * for (const protocol of [singleServerLock, redlockLock, replicatedLock, raftLock, coordinationLock]) {
  *   simulate(`${protocol.name}: only the holder writes`, { protocol }, async (world) => {
- *     await world.sleep('10s'); // Nodes of Redlock grant no locks for `ttlMax` after they start.
+ *     await world.sleep('10s'); // Servers of Redlock grant no locks for `ttlMax` after they start.
  *     await world.use(lockClients, ({ locks, resource }) =>
  *       locks.using('orders', (signal, lock) => resource.write(lock, 1, { signal })),
  *     );

@@ -2,7 +2,7 @@
 
 import { coordinationOptions } from '../coordination/options.ts';
 import type { HostId } from '../host.ts';
-import type { OptionsOf, OptionTable } from '../options.ts';
+import { duration, flag, integer, type OptionsOf, type OptionTable } from '../options.ts';
 import { raftOptions } from '../raft/options.ts';
 
 /** A machine's role follows from the prefix of its name. */
@@ -15,60 +15,28 @@ export const isSentinel = (id: HostId): boolean => id.startsWith(sentinelPrefix)
 export const isResource = (id: HostId): boolean => id.startsWith(resourcePrefix);
 
 const common = {
-  ttl: {
-    type: 'duration',
-    default: 1000,
-    min: 10,
-    about: 'Time after which a lock expires unless it is renewed.',
-  },
-  ttlMax: {
-    type: 'duration',
-    default: 10_000,
-    min: 10,
-    about:
-      'Longest ttl that a server grants. After a restart, a server that may have forgotten locks grants none ' +
+  ttl: duration(1000, 'Time after which a lock expires unless it is renewed.', { min: 10 }),
+  ttlMax: duration(
+    10_000,
+    'Longest ttl that a server grants. After a restart, a server that may have forgotten locks grants none ' +
       'for this long.',
-  },
-  driftPpm: {
-    type: 'integer',
-    default: 10_000,
-    min: 0,
-    max: 500_000,
-    about:
-      'How much faster one clock may run than another, in parts per million. Clients stop relying on a ' +
+    { min: 10 },
+  ),
+  driftPpm: integer(
+    10_000,
+    'How much faster one clock may run than another, in parts per million. Clients stop relying on a ' +
       'lock that much earlier.',
-  },
-  acquireTimeout: {
-    type: 'duration',
-    default: 5000,
-    min: 1,
-    about: 'Time after which a client gives up on acquiring a lock.',
-  },
-  retryCount: {
-    type: 'integer',
-    default: 1000,
-    min: 0,
-    about: 'Maximum number of retries after the first attempt.',
-  },
-  retryDelay: {
-    type: 'duration',
-    default: 50,
-    min: 1,
-    about:
-      'Mean delay before the first retry. It doubles with each retry, up to 16 times this value. Clients in ' +
+    { min: 0, max: 500_000 },
+  ),
+  acquireTimeout: duration(5000, 'Time after which a client gives up on acquiring a lock.'),
+  retryCount: integer(1000, 'Maximum number of retries after the first attempt.', { min: 0 }),
+  retryDelay: duration(
+    50,
+    'Mean delay before the first retry. It doubles with each retry, up to 16 times this value. Clients in ' +
       'a queue retry at a constant rate, at least every quarter of the ttl.',
-  },
-  ordered: {
-    type: 'flag',
-    default: false,
-    about: 'Prevents deadlocks: a client that holds a key may only acquire later ones.',
-  },
-  callTimeout: {
-    type: 'duration',
-    default: 200,
-    min: 1,
-    about: 'Time after which a call to a server fails; well below the ttl.',
-  },
+  ),
+  ordered: flag(false, 'Prevents deadlocks: a client that holds a key may only acquire later ones.'),
+  callTimeout: duration(200, 'Time after which a call to a server fails; well below the ttl.'),
 } as const satisfies OptionTable;
 
 const persistence = {
@@ -114,20 +82,15 @@ export const coordinationLockOptions = {
 
 export const replicatedOptions = {
   ...common,
-  pingInterval: {
-    type: 'duration',
-    default: 100,
-    min: 1,
-    about: 'How often the sentinel checks the primary, and the primary checks that a majority follows it.',
-  },
-  downAfter: {
-    type: 'duration',
-    default: 500,
-    min: 1,
-    about:
-      'A primary is replaced when it has been silent for this long, and steps down when no majority has ' +
+  pingInterval: duration(
+    100,
+    'How often the sentinel checks the primary, and the primary checks that a majority follows it.',
+  ),
+  downAfter: duration(
+    500,
+    'A primary is replaced when it has been silent for this long, and steps down when no majority has ' +
       'followed it for this long.',
-  },
+  ),
 } as const satisfies OptionTable;
 
 /** For tasks on one machine: there is no clock drift, and deadlocks are prevented by default. */
@@ -135,17 +98,8 @@ export const localOptions = {
   ...common,
   driftPpm: { ...common.driftPpm, default: 0 },
   ordered: { ...common.ordered, default: true },
-  autoRenew: {
-    type: 'flag',
-    default: true,
-    about: 'Locks are renewed until their critical section ends.',
-  },
-  callTimeout: {
-    type: 'duration',
-    default: 2000,
-    min: 1,
-    about: 'Time after which a client gives up on a critical section.',
-  },
+  autoRenew: flag(true, 'Locks are renewed until their critical section ends.'),
+  callTimeout: duration(2000, 'Time after which a client gives up on a critical section.'),
 } as const satisfies OptionTable;
 
 export type ClientOptions = OptionsOf<typeof common>;

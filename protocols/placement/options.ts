@@ -1,7 +1,7 @@
 import { retryOptions } from '../calls.ts';
 import { compactionOptions } from '../compacted-journal.ts';
 import type { HostId } from '../host.ts';
-import type { OptionsOf, OptionTable } from '../options.ts';
+import { duration, integer, type OptionsOf, type OptionTable } from '../options.ts';
 
 export const serverPrefix = 'n';
 export const directoryPrefix = 'd';
@@ -23,31 +23,17 @@ export const shareOptions = {
 /** All machines must have the same options. */
 export const placementOptions = {
   ...shareOptions,
-  viewInterval: {
-    type: 'duration',
-    default: 200,
-    min: 1,
-    about: 'How often a server looks for new views, and offers keys to their new owners.',
-  },
-  callTimeout: {
-    type: 'duration',
-    default: 200,
-    min: 1,
-    about: 'How long a server waits for another one or for the directory.',
-  },
+  viewInterval: duration(200, 'How often a server looks for new views, and offers keys to their new owners.'),
+  callTimeout: duration(200, 'How long a server waits for another one or for the directory.'),
   ...retryOptions,
   attemptTimeout: { ...retryOptions.attemptTimeout, default: 300 },
   ...compactionOptions,
 } as const satisfies OptionTable;
 
 export const ringOptions = {
-  points: {
-    type: 'integer',
-    default: 128,
-    min: 1,
+  points: integer(128, 'Points of each server on the ring. More points make the shares more even.', {
     max: 4096,
-    about: 'Points of each server on the ring. More points make the shares more even.',
-  },
+  }),
   ...placementOptions,
 } as const satisfies OptionTable;
 

@@ -1,36 +1,23 @@
 /** Options of Raft. All values are safe, but some are slow. */
 import { meaningsOf } from '../consistency.ts';
 import { logOptions } from '../log/options.ts';
-import type { OptionsOf, OptionTable } from '../options.ts';
+import { duration, flag, integer, type OptionsOf, type OptionTable } from '../options.ts';
 
 export const raftOptions = {
-  electionTimeout: {
-    type: 'duration',
-    default: 150,
-    min: 1,
-    about:
-      'A follower that hears nothing for a random time between this and twice as long starts an election.',
-  },
-  heartbeatInterval: {
-    type: 'duration',
-    default: 50,
-    min: 1,
-    about:
-      'A leader sends a message to each follower at least this often, and at least three times in an election timeout.',
-  },
-  preVote: {
-    type: 'flag',
-    default: true,
-    about:
-      'A candidate first asks whether it could win, so that a server which was cut off does not disrupt the leader.',
-  },
+  electionTimeout: duration(
+    150,
+    'A follower that hears nothing for a random time between this and twice as long starts an election.',
+  ),
+  heartbeatInterval: duration(
+    50,
+    'A leader sends a message to each follower at least this often, and at least three times in an election timeout.',
+  ),
+  preVote: flag(
+    true,
+    'A candidate first asks whether it could win, so that a server which was cut off does not disrupt the leader.',
+  ),
   ...logOptions,
-  inflightMax: {
-    type: 'integer',
-    default: 4,
-    min: 1,
-    about: 'The most unanswered messages with entries to one follower.',
-  },
+  inflightMax: integer(4, 'The most unanswered messages with entries to one follower.'),
 } as const satisfies OptionTable;
 
 /** A value for every option of `raft`, with durations in milliseconds. `raft.options` has their meanings and defaults. */
@@ -48,13 +35,10 @@ export const raftMapOptions = {
     about: 'What reads guarantee.',
     meanings: meaningsOf(offered),
   },
-  maxAge: {
-    type: 'duration',
-    default: 0,
-    min: 0,
-    about:
-      'How old the values of reads with the levels causal and eventual may be (bounded staleness). Any server answers them, and asks ' +
+  maxAge: duration(
+    0,
+    'How old the values of reads with the levels causal and eventual may be (bounded staleness). Any server answers them, and asks ' +
       'the leader only if it may be older. 0: any age.',
-  },
+  ),
   ...raftOptions,
 } as const satisfies OptionTable;

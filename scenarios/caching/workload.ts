@@ -2,6 +2,7 @@
 import { cacheClients } from '../../protocols/caching/main.ts';
 import type { Value } from '../../protocols/clients.ts';
 import type { Host } from '../../protocols/host.ts';
+import { flag, integer } from '../../protocols/options.ts';
 import { createWorkload, deadline, nothing, weight } from '../general/workload.ts';
 
 export const cache = createWorkload({
@@ -12,17 +13,14 @@ export const cache = createWorkload({
     gets: weight(8, 'get'),
     puts: weight(2, 'put'),
     deletes: weight(0, 'delete'),
-    invalidations: {
-      type: 'integer',
-      default: 0,
-      min: 0,
-      about: 'Weight of invalidate among the operations, for all keys or those with a common prefix.',
-    },
-    skewed: {
-      type: 'flag',
-      default: true,
-      about: 'Use the n-th key 1/n as often as the first one (Zipf), instead of all equally often.',
-    },
+    invalidations: integer(
+      0,
+      'Weight of invalidate among the operations, for all keys or those with a common prefix.',
+    ),
+    skewed: flag(
+      true,
+      'Use the n-th key 1/n as often as the first one (Zipf), instead of all equally often.',
+    ),
     stopAfter: deadline(
       1_000_000,
       'Clients start no operations after this time, so that caches can converge.',

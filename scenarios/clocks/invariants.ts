@@ -3,6 +3,7 @@ import { type HybridTimestamp, isLessHybrid } from '../../protocols/clocks/hybri
 import type { ClockEvent, ClockView } from '../../protocols/clocks/messages.ts';
 import { timestampText } from '../../protocols/clocks/timestamp-text.ts';
 import { vectorClock } from '../../protocols/clocks/vector.ts';
+import { duration } from '../../protocols/options.ts';
 import {
   always,
   exposing,
@@ -177,18 +178,12 @@ const readingInWords = ({ physicalUs, logical }: HybridReading): string =>
  */
 const hybridSound: Check = withOptions(
   {
-    ahead: {
-      type: 'duration',
-      default: 600,
-      min: 0,
-      about: 'How far a clock may be ahead of the time of the run.',
-    },
-    own: {
-      type: 'duration',
-      default: 100,
-      min: 0,
-      about: 'A clock may be further ahead if the wall clock of its machine was ever more than this ahead.',
-    },
+    ahead: duration(600, 'How far a clock may be ahead of the time of the run.', { min: 0 }),
+    own: duration(
+      100,
+      'A clock may be further ahead if the wall clock of its machine was ever more than this ahead.',
+      { min: 0 },
+    ),
   },
   ({ ahead, own }) =>
     always(

@@ -1,5 +1,6 @@
 /** Checks of transactions and sessions. */
 import type { StoreView } from '../../protocols/coordination/store.ts';
+import { duration } from '../../protocols/options.ts';
 import type { RaftView } from '../../protocols/raft/index.ts';
 import {
   always,
@@ -125,14 +126,11 @@ const sessionEnds: Check = {
   kind: 'always',
   reads: (state) => hasAny(storeOf(state)?.sessions),
   options: {
-    within: {
-      type: 'duration',
-      default: 6000,
-      min: 1,
-      about:
-        'The ttl plus the time to notice its end. Only time in which the leader runs and keeps up with its work counts, and ' +
+    within: duration(
+      6000,
+      'The ttl plus the time to notice its end. Only time in which the leader runs and keeps up with its work counts, and ' +
         'it starts again with each new leader.',
-    },
+    ),
   },
   start: ({ within }) =>
     ofCurrentLeader(

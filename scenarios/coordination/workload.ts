@@ -7,6 +7,7 @@ import {
   type Item,
   type Session,
 } from '../../protocols/coordination/main.ts';
+import { duration, integer } from '../../protocols/options.ts';
 import { createWorkload } from '../general/workload.ts';
 
 type Value = string | number | null;
@@ -50,10 +51,10 @@ export const coordinate = createWorkload({
   about: 'transactions on two keys, watches on all keys, and sessions with a key each',
   needs: coordinationClients,
   options: {
-    transactions: { type: 'integer', default: 4, min: 0, about: 'Weight of transactions.' },
-    watches: { type: 'integer', default: 3, min: 0, about: 'Weight of looks at what a watch has delivered.' },
-    sessions: { type: 'integer', default: 1, min: 0, about: 'Weight of opening or closing a session.' },
-    sessionTtl: { type: 'duration', default: 500, min: 10, about: 'Time to live of the sessions.' },
+    transactions: integer(4, 'Weight of transactions.', { min: 0 }),
+    watches: integer(3, 'Weight of looks at what a watch has delivered.', { min: 0 }),
+    sessions: integer(1, 'Weight of opening or closing a session.', { min: 0 }),
+    sessionTtl: duration(500, 'Time to live of the sessions.', { min: 10 }),
   },
   operations: ['get', 'transact', 'watch', 'open', 'close'],
   checks: [

@@ -1,5 +1,6 @@
 /** Invariants about which instances of a service clients find, and which they call. */
 import type { InstanceView } from '../../protocols/discovery/instance.ts';
+import { duration } from '../../protocols/options.ts';
 import {
   alwaysOver,
   atTheEnd,
@@ -20,12 +21,7 @@ const instanceIn = withRole<InstanceView>('instance');
 /** Watches which machines are down when a client calls them. */
 const deadNotCalled = withOptions(
   {
-    within: {
-      type: 'duration',
-      default: 2100,
-      min: 1,
-      about: 'The ttl of a registration, and more if clocks are slow.',
-    },
+    within: duration(2100, 'The ttl of a registration, and more if clocks are slow.'),
   },
   ({ within }) =>
     alwaysOver(
@@ -62,12 +58,11 @@ const deadNotCalled = withOptions(
 
 const healthyFound: Check = withOptions(
   {
-    within: {
-      type: 'duration',
-      default: 1000,
-      min: 0,
-      about: 'A client may miss an instance for this long, because lost messages can outlast a registration.',
-    },
+    within: duration(
+      1000,
+      'A client may miss an instance for this long, because lost messages can outlast a registration.',
+      { min: 0 },
+    ),
   },
   ({ within }) =>
     atTheEnd('healthy-found', 'Finally, all clients find all healthy instances.', () => {

@@ -3,13 +3,13 @@ import { Refused } from '../../protocols/host.ts';
 import { LineLog, logFile } from './line-log.ts';
 import { singleServerStore } from './single-server.ts';
 
-const patienceMs = 50;
+const timeoutMs = 50;
 
 export const impatient = singleServerStore(
   {
     name: 'zoo/impatient',
-    about: `One server that refuses a write if its disk takes longer than ${patienceMs} ms.`,
-    guarantee: `Linearizable as long as no write takes longer than ${patienceMs} ms.`,
+    about: `One server that refuses a write if its disk takes longer than ${timeoutMs} ms.`,
+    guarantee: `Linearizable as long as no write takes longer than ${timeoutMs} ms.`,
   },
   async ({ disk, clock }) => {
     const log = await LineLog.open(disk);
@@ -24,7 +24,7 @@ export const impatient = singleServerStore(
         })();
         await Promise.race([
           writing,
-          clock.sleep(patienceMs).then(() => {
+          clock.sleep(timeoutMs).then(() => {
             throw new Refused('the disk is too slow');
           }),
         ]);

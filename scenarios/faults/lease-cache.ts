@@ -4,6 +4,7 @@
  */
 import type { Value } from '../../protocols/clients.ts';
 import { type Host, isRefused, Refused } from '../../protocols/host.ts';
+import { duration } from '../../protocols/options.ts';
 import type { Protocol } from '../../protocols/protocol.ts';
 import {
   apply,
@@ -19,19 +20,9 @@ type Wire = StoreWire & {
 };
 
 const options = {
-  ttl: { type: 'duration', default: 2000, min: 1, about: 'How long a lease lasts.' },
-  guard: {
-    type: 'duration',
-    default: 300,
-    min: 0,
-    about: 'How long before its end a cache stops using a lease.',
-  },
-  work: {
-    type: 'duration',
-    default: 20,
-    min: 0,
-    about: 'How long a cache works between checking its lease and writing.',
-  },
+  ttl: duration(2000, 'How long a lease lasts.'),
+  guard: duration(300, 'How long before its end a cache stops using a lease.', { min: 0 }),
+  work: duration(20, 'How long a cache works between checking its lease and writing.', { min: 0 }),
   clock: {
     type: 'choice',
     default: 'wall',

@@ -48,5 +48,5 @@ export const memoryQuorum: Protocol = {
   guarantee: 'Linearizable as long as no server restarts.',
   options: {},
   roles: { node: { prefix: 'n', count: 3, program: () => replica } },
-  clients: { kv: (host, servers) => client(host, servers) },
+  clients: { kv: client },
 };

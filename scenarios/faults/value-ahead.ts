@@ -39,5 +39,5 @@ export const valueAhead: Protocol = {
   guarantee: 'Linearizable as long as every message arrives exactly once, unchanged and in order.',
   options: {},
   roles: { node: { prefix: 'n', count: 1, program: () => server } },
-  clients: { kv: (host, servers) => client(host, servers) },
+  clients: { kv: client },
 };

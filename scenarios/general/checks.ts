@@ -1,4 +1,6 @@
 /** Checks that fit any protocol. */
+
+import { duration } from '../../protocols/options.ts';
 import {
   available,
   type During,
@@ -31,12 +33,7 @@ const makesProgress: Check = {
   about: 'Once faults are over, every operation is answered within a bound.',
   kind: 'eventually',
   options: {
-    within: {
-      type: 'duration',
-      default: 3000,
-      min: 1,
-      about: 'The longest time for recovery and for one answer.',
-    },
+    within: duration(3000, 'The longest time for recovery and for one answer.'),
   },
   judge: ({ history, recoveryUs }, { within }) =>
     recoveryUs === undefined
@@ -49,12 +46,7 @@ const isAvailable: Check = {
   about: 'Enough operations succeed in time, with and without faults.',
   kind: 'history',
   options: {
-    within: {
-      type: 'duration',
-      default: 1000,
-      min: 1,
-      about: 'An operation that succeeds later is too late.',
-    },
+    within: duration(1000, 'An operation that succeeds later is too late.'),
     share: {
       type: 'share',
       default: 0.999,
@@ -93,13 +85,11 @@ const recoversGoodput: Check = {
   about: 'Some time after the faults, as many operations succeed per second as before them.',
   kind: 'eventually',
   options: {
-    baseline: {
-      type: 'duration',
-      default: 2000,
-      min: 1,
-      about: 'The time from the start of the run to the first fault, in which goodput is normal.',
-    },
-    within: { type: 'duration', default: 3000, min: 1, about: 'How long recovery may take.' },
+    baseline: duration(
+      2000,
+      'The time from the start of the run to the first fault, in which goodput is normal.',
+    ),
+    within: duration(3000, 'How long recovery may take.'),
     share: { type: 'share', default: 0.7, about: 'The proportion of the former goodput to be reached.' },
   },
   judge: ({ history, recoveryUs }, { baseline, within, share }) =>

@@ -1,5 +1,6 @@
 /** Clients that read and write a few keys. */
 import { type KvClient, kvClients, type Value } from '../../protocols/clients.ts';
+import { duration, integer } from '../../protocols/options.ts';
 import type { Workload } from '../../sim/index.ts';
 import { createWorkload, nothing, percentage, weight, writesUntil } from './workload.ts';
 
@@ -19,13 +20,10 @@ export const kv = createWorkload({
       'clients that only read. Writes wait while a server is cut off, but it may still answer reads.',
     ),
     writesUntil,
-    bursts: {
-      type: 'duration',
-      default: 0,
-      min: 0,
-      about:
-        'Writes come in bursts of this length, with pauses of the same length. Later writes may hide that a copy is wrong. 0: no pauses.',
-    },
+    bursts: duration(
+      0,
+      'Writes come in bursts of this length, with pauses of the same length. Later writes may hide that a copy is wrong. 0: no pauses.',
+    ),
   },
   operations: ['get', 'put', 'cas', 'delete'],
   checks: ['linearizable', 'progress'],
@@ -77,7 +75,7 @@ export const fewValues: Workload<KvClient> = {
   about: 'like kv, but clients write the same few values again and again',
   options: {
     ...kv.options,
-    values: { type: 'integer', default: 4, min: 1, about: 'The number of different values.' },
+    values: integer(4, 'The number of different values.'),
   },
   program: (context) => {
     const fresh = () => context.fresh() % Number(context.options.values);

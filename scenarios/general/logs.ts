@@ -1,6 +1,7 @@
 /** Checks for protocols that compact their logs. */
 import type { LogView } from '../../protocols/compacted-journal.ts';
 import type { GossipView } from '../../protocols/gossip/main.ts';
+import { integer } from '../../protocols/options.ts';
 import { always, exposing, select, shownByStates, sometimes } from '../../sim/check/index.ts';
 import type { Check } from '../../sim/index.ts';
 import { withOptions } from './with-options.ts';
@@ -13,7 +14,7 @@ const exposedLog = select(
 
 const bounded = withOptions(
   {
-    records: { type: 'integer', default: 1000, min: 1, about: 'The most records that a log may have.' },
+    records: integer(1000, 'The most records that a log may have.'),
   },
   ({ records }) =>
     always(

@@ -1,11 +1,10 @@
+import { duration } from '../../protocols/options.ts';
 import type { History, Operation } from '../../sim/check/index.ts';
 
-export const settleOption = {
-  type: 'duration',
-  default: 0,
-  min: 0,
-  about: 'Judge only reads that begin this long after the last write. 0: all reads.',
-} as const;
+export const settleOption = duration(
+  0,
+  'Judge only reads that begin this long after the last write. 0: all reads.',
+);
 
 /** The history without reads that begin before `settleMs` have passed since the last write ended or was given up. */
 export function withQuietReads(

@@ -1,6 +1,7 @@
 /** Invariants about all protocols that are built on the replicated log of `protocols/log`. */
 import type { Configuration } from '../../protocols/log/entry.ts';
 import type { ReplicaView } from '../../protocols/log/view.ts';
+import { duration } from '../../protocols/options.ts';
 import {
   always,
   atTheEnd,
@@ -153,7 +154,7 @@ interface Commit {
  */
 export const followersCatchUp: Check = withOptions(
   {
-    within: { type: 'duration', default: 1000, min: 1, about: 'The time that a server has to catch up.' },
+    within: duration(1000, 'The time that a server has to catch up.'),
   },
   ({ within }) =>
     atTheEnd(

@@ -1,6 +1,6 @@
 /** What the built-in workloads have in common. */
 import type { Host } from '../../protocols/host.ts';
-import type { OptionsOf, OptionTable } from '../../protocols/options.ts';
+import { duration, integer, type OptionsOf, type OptionTable } from '../../protocols/options.ts';
 import type { Question, Reply, Session, Workload, WorkloadContext } from '../../sim/index.ts';
 
 /** Performs and records one operation. Resolves with undefined unless it was ok. */
@@ -92,20 +92,14 @@ export const repeatedly =
 /** The reply to an operation that returns no value. */
 export const nothing = (): Reply => ({});
 
-export const weight = (value: number, operation: string) =>
-  ({
-    type: 'integer',
-    default: value,
-    min: 0,
-    about: `Weight of ${operation} among the operations.`,
-  }) as const;
+export const weight = (value: number, of: string) =>
+  integer(value, `Weight of ${of} among the operations.`, { min: 0 });
 
 export const percentage = (value: number, of: string) =>
-  ({ type: 'integer', default: value, min: 0, max: 100, about: `Percentage of ${of}` }) as const;
+  integer(value, `Percentage of ${of}`, { min: 0, max: 100 });
 
 /** An option for a time in the run, from which on clients behave as `about` says. */
-export const deadline = (ms: number, about: string) =>
-  ({ type: 'duration', default: ms, min: 0, about }) as const;
+export const deadline = (ms: number, about: string) => duration(ms, about, { min: 0 });
 
 export const writesUntil = deadline(
   0,

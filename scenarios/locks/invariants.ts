@@ -1,5 +1,6 @@
 /** Invariants about locks, and about the resource that they protect. */
 import type { ResourceView } from '../../protocols/locks/resource.ts';
+import { duration } from '../../protocols/options.ts';
 import {
   always,
   type CoveragePoint,
@@ -244,7 +245,7 @@ const lockRenewed: CoveragePoint = sometimes(
 const worker = exposing<LockHolderView>('working');
 
 const workStops = withOptions(
-  { within: { type: 'duration', default: 50, min: 1, about: 'The longest time that it may continue.' } },
+  { within: duration(50, 'The longest time that it may continue.') },
   ({ within }) => ({
     ...pendingAtMost(
       'work-stops',
@@ -275,14 +276,11 @@ const lockFreed: Check = {
   kind: 'always',
   reads: (state) => (tableOf(state)?.locked.length ?? 0) > 0,
   options: {
-    within: {
-      type: 'duration',
-      default: 11_000,
-      min: 1,
-      about:
-        'The longest ttl plus the time to notice its end. Only time in which the server runs and keeps up with its work ' +
+    within: duration(
+      11_000,
+      'The longest ttl plus the time to notice its end. Only time in which the server runs and keeps up with its work ' +
         'counts, and it starts again with each new leader.',
-    },
+    ),
   },
   start: ({ within }) =>
     ofCurrentLeader(

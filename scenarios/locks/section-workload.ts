@@ -1,4 +1,5 @@
 import { sectionClients } from '../../protocols/locks/main.ts';
+import { duration, integer } from '../../protocols/options.ts';
 import { createWorkload, repeatedly } from '../general/workload.ts';
 
 export const sections = createWorkload({
@@ -6,13 +7,8 @@ export const sections = createWorkload({
   about: 'critical sections that need one or several keys',
   needs: sectionClients,
   options: {
-    takes: {
-      type: 'duration',
-      default: 10,
-      min: 1,
-      about: 'Mean duration of a section for each of its keys.',
-    },
-    together: { type: 'integer', default: 2, min: 1, about: 'The most keys of one section.' },
+    takes: duration(10, 'Mean duration of a section for each of its keys.'),
+    together: integer(2, 'The most keys of one section.'),
   },
   operations: ['enter'],
   checks: ['sections-exclusive', 'progress'],

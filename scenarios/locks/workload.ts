@@ -1,6 +1,7 @@
 /** Clients that lock a key, write to the resource that it protects, and release it. */
 import type { Host } from '../../protocols/host.ts';
 import { type Lock, type LockOptions, lockClients } from '../../protocols/locks/main.ts';
+import { duration, flag, integer } from '../../protocols/options.ts';
 import type { Reply } from '../../sim/index.ts';
 import { createWorkload, percentage } from '../general/workload.ts';
 
@@ -41,46 +42,26 @@ export const lock = createWorkload({
   about: 'acquiring a lock, writing under it, and releasing it',
   needs: lockClients,
   options: {
-    hold: { type: 'duration', default: 40, min: 0, about: 'Mean time between two operations under a lock.' },
-    work: {
-      type: 'duration',
-      default: 20,
-      min: 0,
-      about: 'Mean time between checking the lock and writing.',
-    },
-    writes: { type: 'integer', default: 2, min: 0, about: 'Writes under each lock.' },
-    autoRenew: { type: 'flag', default: false, about: 'Locks are renewed until they are released.' },
-    ttlMax: {
-      type: 'duration',
-      default: 0,
-      min: 0,
-      about:
-        'Each lock has its own time to live, between half of this and all of it, and is renewed with another one. 0: that of the service.',
-    },
+    hold: duration(40, 'Mean time between two operations under a lock.', { min: 0 }),
+    work: duration(20, 'Mean time between checking the lock and writing.', { min: 0 }),
+    writes: integer(2, 'Writes under each lock.', { min: 0 }),
+    autoRenew: flag(false, 'Locks are renewed until they are released.'),
+    ttlMax: duration(
+      0,
+      'Each lock has its own time to live, between half of this and all of it, and is renewed with another one. 0: that of the service.',
+    ),
     readers: percentage(0, 'clients that share their locks. They do not write.'),
-    limit: {
-      type: 'integer',
-      default: 0,
-      min: 0,
-      about: 'How many clients may hold a key at the same time, without writing. 0: one.',
-    },
-    fair: { type: 'flag', default: false, about: 'Clients get a lock in the order of their requests.' },
-    asking: {
-      type: 'flag',
-      default: false,
-      about: 'Holders of a lock ask the service who has it.',
-    },
-    force: {
-      type: 'flag',
-      default: false,
-      about:
-        'A client that does not get a lock in time unlocks the key by force, even if another one has it.',
-    },
-    using: {
-      type: 'flag',
-      default: false,
-      about: 'One operation acquires the lock, writes and releases it; its work stops if the lock is lost.',
-    },
+    limit: integer(0, 'How many clients may hold a key at the same time, without writing. 0: one.'),
+    fair: flag(false, 'Clients get a lock in the order of their requests.'),
+    asking: flag(false, 'Holders of a lock ask the service who has it.'),
+    force: flag(
+      false,
+      'A client that does not get a lock in time unlocks the key by force, even if another one has it.',
+    ),
+    using: flag(
+      false,
+      'One operation acquires the lock, writes and releases it; its work stops if the lock is lost.',
+    ),
   },
   operations: ['acquire', 'write', 'renew', 'release', 'unlock', 'use', 'info'],
   checks: ['mutual-exclusion', 'lock-usable', 'lock-freed', 'progress'],

@@ -1,4 +1,6 @@
 /** Checks of Maelstrom's workloads. */
+
+import { duration } from '../../protocols/options.ts';
 import {
   failed,
   type History,
@@ -48,7 +50,7 @@ const afterRecovery = (
   fits: of(...workloads),
   kind: 'eventually',
   options: {
-    within: { type: 'duration', default: 5000, min: 1, about: 'How long the nodes may take to agree.' },
+    within: duration(5000, 'How long the nodes may take to agree.'),
   },
   judge({ history, recoveryUs }, { within }) {
     if (recoveryUs === undefined) return inconclusive('the run ended before its recovery phase');

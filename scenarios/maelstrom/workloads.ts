@@ -3,7 +3,7 @@
  * of other protocols.
  */
 import type { Host } from '../../protocols/host.ts';
-import type { OptionTable } from '../../protocols/options.ts';
+import { integer, type OptionTable } from '../../protocols/options.ts';
 import type { Question, Reply, Workload, WorkloadContext } from '../../sim/index.ts';
 import { think, writesUntil } from '../general/workload.ts';
 import { type Request, requestClients } from './clients.ts';
@@ -163,13 +163,8 @@ const createTransactionWorkload = (name: string, about: string, write: 'append' 
     name,
     about,
     options: {
-      lengthMax: { type: 'integer', default: 4, min: 1, about: 'The most operations in one transaction.' },
-      writesMax: {
-        type: 'integer',
-        default: 0,
-        min: 0,
-        about: 'After so many writes, another key takes the place of a key. 0: never.',
-      },
+      lengthMax: integer(4, 'The most operations in one transaction.'),
+      writesMax: integer(0, 'After so many writes, another key takes the place of a key. 0: never.'),
     },
     operations: ['txn'],
     checks: ['transactions-isolated', 'progress'],

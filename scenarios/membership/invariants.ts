@@ -2,6 +2,7 @@
 
 import type { SwimView } from '../../protocols/membership/main.ts';
 import { rankOf, rankText } from '../../protocols/membership/state.ts';
+import { duration } from '../../protocols/options.ts';
 import {
   always,
   exposing,
@@ -56,14 +57,11 @@ const deathsFound: Check = {
   kind: 'always',
   reads: (state) => swimMember(state) !== undefined,
   options: {
-    within: {
-      type: 'duration',
-      default: 3500,
-      min: 1,
-      about:
-        'Time to detect a failure while the other member runs: for a group of n, 2n periods and the time for suspicion, and ' +
+    within: duration(
+      3500,
+      'Time to detect a failure while the other member runs: for a group of n, 2n periods and the time for suspicion, and ' +
         'more if clocks are slow.',
-    },
+    ),
   },
   start: ({ within }) =>
     failuresDetected(deathsFound.name, deathsFound.about, {

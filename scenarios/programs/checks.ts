@@ -1,4 +1,5 @@
 /** What is guaranteed for all programs, whatever they do. */
+import { duration } from '../../protocols/options.ts';
 import { atTheEnd, exposing, failed, passed, type Violation } from '../../sim/check/index.ts';
 import { withOptions } from '../general/with-options.ts';
 
@@ -14,7 +15,7 @@ type Waiting = ReadonlyMap<string, number>;
 
 export const answersRequests = withOptions(
   {
-    within: { type: 'duration', default: 3000, min: 1, about: 'The longest time for one response.' },
+    within: duration(3000, 'The longest time for one response.'),
   },
   ({ within }) =>
     atTheEnd('requests-answered', 'Once faults are over, every HTTP request gets a response.', () => {

@@ -1,3 +1,4 @@
+import { duration } from '../../protocols/options.ts';
 import { type Dated, datedClients } from '../../protocols/replication/main.ts';
 import { failed, inconclusive, type Operation, passed, shownByOperations } from '../../sim/check/index.ts';
 import type { Check } from '../../sim/index.ts';
@@ -38,12 +39,7 @@ export const ageCoversMissing: Check = {
   about: 'A read misses no write that is older than the age that it reports.',
   kind: 'history',
   options: {
-    within: {
-      type: 'duration',
-      default: 0,
-      min: 0,
-      about: 'How long it takes a server to notice that it does not reach another one.',
-    },
+    within: duration(0, 'How long it takes a server to notice that it does not reach another one.'),
   },
   fits: ({ name }) => name === 'dated',
   judge({ history }, { within }) {

@@ -1,3 +1,4 @@
+import { integer } from '../../protocols/options.ts';
 import { objectsClients } from '../../protocols/replication/main.ts';
 import type { Question, Reply } from '../../sim/index.ts';
 import { createWorkload, nothing, percentage, repeatedly, writesUntil } from '../general/workload.ts';
@@ -8,12 +9,7 @@ export const objects = createWorkload({
   needs: objectsClients,
   options: {
     reads: percentage(40, 'reads.'),
-    elements: {
-      type: 'integer',
-      default: 4,
-      min: 1,
-      about: 'Number of elements of a set, and of fields of a map.',
-    },
+    elements: integer(4, 'Number of elements of a set, and of fields of a map.'),
     writesUntil,
   },
   operations: ['add', 'sum', 'insert', 'remove', 'elements', 'put', 'fields'],

@@ -1,6 +1,7 @@
 /** Clients of a store whose primary is replaced by an operator. */
 import { answerOf } from '../../protocols/calls.ts';
 import type { Host, HostId } from '../../protocols/host.ts';
+import { duration } from '../../protocols/options.ts';
 import { type PrimaryClient, primaryClients } from '../../protocols/replication/main.ts';
 import type { Workload, WorkloadContext } from '../../sim/index.ts';
 import { kv } from '../general/kv.ts';
@@ -15,14 +16,11 @@ export const operated: Workload<PrimaryClient> = {
   needs: primaryClients,
   options: {
     ...kv.options,
-    promoteEvery: { type: 'duration', default: 1000, min: 1, about: 'Mean time between two promotions.' },
-    promoteUntil: {
-      type: 'duration',
-      default: 0,
-      min: 0,
-      about:
-        'After this time the operator only promotes a server if there is no primary, so that nothing hides what an earlier promotion left behind. In the second half of this time, a failed promotion has the same effect. 0: never.',
-    },
+    promoteEvery: duration(1000, 'Mean time between two promotions.'),
+    promoteUntil: duration(
+      0,
+      'After this time the operator only promotes a server if there is no primary, so that nothing hides what an earlier promotion left behind. In the second half of this time, a failed promotion has the same effect. 0: never.',
+    ),
   },
   program: (context) => (host) =>
     host.id === 'c1' ? operate(context, host) : kv.program(context)(host as never),

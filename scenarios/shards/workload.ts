@@ -1,5 +1,6 @@
 /** Clients of a sharded store that also move its shards. */
 import type { Value } from '../../protocols/clients.ts';
+import { flag, integer } from '../../protocols/options.ts';
 import { type ShardedStore, shardClients } from '../../protocols/shards/main.ts';
 import type { Step } from '../coordination/workload.ts';
 import { createWorkload } from '../general/workload.ts';
@@ -9,12 +10,12 @@ export const moving = createWorkload({
   about: 'reads and writes of one or two keys, and moves of their shards to other groups',
   needs: shardClients,
   options: {
-    gets: { type: 'integer', default: 3, min: 0, about: 'Weight of reads of one key.' },
-    puts: { type: 'integer', default: 3, min: 0, about: 'Weight of writes of one key.' },
-    transactions: { type: 'integer', default: 3, min: 0, about: 'Weight of transactions on two keys.' },
-    moves: { type: 'integer', default: 1, min: 0, about: 'Weight of moves.' },
-    splits: { type: 'integer', default: 0, min: 0, about: 'Weight of splits.' },
-    scans: { type: 'flag', default: false, about: 'Half of the reads are scans of a range of keys.' },
+    gets: integer(3, 'Weight of reads of one key.', { min: 0 }),
+    puts: integer(3, 'Weight of writes of one key.', { min: 0 }),
+    transactions: integer(3, 'Weight of transactions on two keys.', { min: 0 }),
+    moves: integer(1, 'Weight of moves.', { min: 0 }),
+    splits: integer(0, 'Weight of splits.'),
+    scans: flag(false, 'Half of the reads are scans of a range of keys.'),
   },
   operations: ['get', 'scan', 'transact', 'cas', 'move', 'split'],
   checks: ['transactions-linearizable', 'shard-moved', 'progress'],

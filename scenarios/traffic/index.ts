@@ -1,3 +1,4 @@
+import { integer } from '../../protocols/options.ts';
 import { traffic, workClients } from '../../protocols/traffic/main.ts';
 import { trafficWith } from '../../protocols/traffic/service.ts';
 import { failed, inconclusive, type Operation, passed, shownByOperations } from '../../sim/check/index.ts';
@@ -41,8 +42,8 @@ export const limitKept: Check = {
   about: 'No client makes more requests than its rate limit allows.',
   kind: 'history',
   options: {
-    rate: { type: 'integer', default: 20, min: 1, about: 'How many requests a client may make per second.' },
-    burst: { type: 'integer', default: 2, min: 1, about: 'How many of them at once.' },
+    rate: integer(20, 'How many requests a client may make per second.'),
+    burst: integer(2, 'How many of them at once.'),
   },
   judge({ history }, { rate, burst }) {
     const intervalUs = 1_000_000 / Number(rate);

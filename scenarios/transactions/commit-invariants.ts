@@ -1,4 +1,5 @@
 /** Invariants about atomic commitment (Bernstein, Hadzilacos and Goodman, §7.2). */
+import { duration, flag } from '../../protocols/options.ts';
 import type { CommitmentView } from '../../protocols/transactions/commitment/view.ts';
 import {
   always,
@@ -75,26 +76,16 @@ export const commitmentChecks: readonly Check[] = [
   votesRecalled,
   withOptions(
     {
-      within: {
-        type: 'duration',
-        default: 5000,
-        min: 1,
-        about: 'The bound. Time in which the participant is down does not count.',
-      },
-      from: {
-        type: 'duration',
-        default: 0,
-        min: 0,
-        about:
-          'When the clock starts at the earliest. A protocol only has to decide once there are no more failures, so this is usually the end ' +
+      within: duration(5000, 'The bound. Time in which the participant is down does not count.'),
+      from: duration(
+        0,
+        'When the clock starts at the earliest. A protocol only has to decide once there are no more failures, so this is usually the end ' +
           'of the faults.',
-      },
-      onlySurvivors: {
-        type: 'flag',
-        default: false,
-        about:
-          'Judges only participants that have not crashed since they voted. With three-phase commit, these need no coordinator.',
-      },
+      ),
+      onlySurvivors: flag(
+        false,
+        'Judges only participants that have not crashed since they voted. With three-phase commit, these need no coordinator.',
+      ),
     },
     ({ within, from, onlySurvivors }) => inDoubt(within, from, onlySurvivors),
   ),

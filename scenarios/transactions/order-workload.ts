@@ -1,3 +1,4 @@
+import { integer } from '../../protocols/options.ts';
 import { type Order, shopClients } from '../../protocols/transactions/main.ts';
 import { createWorkload, deadline, nothing, percentage } from '../general/workload.ts';
 
@@ -6,14 +7,11 @@ export const order = createWorkload({
   about: 'orders of a few units, some of which are placed twice',
   needs: shopClients,
   options: {
-    numbers: {
-      type: 'integer',
-      default: 60,
-      min: 1,
-      about:
-        'How many different order numbers each customer uses. With fewer numbers, more orders are placed twice.',
-    },
-    quantity: { type: 'integer', default: 3, min: 1, about: 'The most units of one order.' },
+    numbers: integer(
+      60,
+      'How many different order numbers each customer uses. With fewer numbers, more orders are placed twice.',
+    ),
+    quantity: integer(3, 'The most units of one order.'),
     mends: percentage(10, 'operations that retry parked orders.'),
     looks: percentage(0, 'operations that look at the stock of a product, in shops with a storefront.'),
     stopAfter: deadline(

@@ -1,3 +1,4 @@
+import { integer } from '../../protocols/options.ts';
 import { bankClients } from '../../protocols/transactions/main.ts';
 import { createWorkload, deadline, nothing, repeatedly } from '../general/workload.ts';
 
@@ -6,7 +7,7 @@ export const transfer = createWorkload({
   about: 'transfers between two random accounts',
   needs: bankClients,
   options: {
-    amountMax: { type: 'integer', default: 10, min: 1, about: 'The largest amount.' },
+    amountMax: integer(10, 'The largest amount.'),
     stopAfter: deadline(
       13000,
       'No transfer starts after this time, so that all have ended when the run ends.',

@@ -2,7 +2,7 @@
 import { retryUntilAnswered } from '../../calls.ts';
 import { clientKind } from '../../clients.ts';
 import type { Host, HostId } from '../../host.ts';
-import type { OptionsOf, OptionTable } from '../../options.ts';
+import { duration, integer, type OptionsOf, type OptionTable } from '../../options.ts';
 import type { Protocol } from '../../protocol.ts';
 import type { RaftWire } from '../../raft/index.ts';
 import { eventClient } from '../client.ts';
@@ -18,18 +18,8 @@ const { delivery: _, ...logOptions } = eventOptions;
 
 const shippingOptions = {
   ...logOptions,
-  pollInterval: {
-    type: 'duration',
-    default: 20,
-    min: 1,
-    about: 'How long workers wait when there are no new events.',
-  },
-  rejectionsMax: {
-    type: 'integer',
-    default: 3,
-    min: 1,
-    about: 'After the depot has rejected an event this often, it becomes a dead letter.',
-  },
+  pollInterval: duration(20, 'How long workers wait when there are no new events.'),
+  rejectionsMax: integer(3, 'After the depot has rejected an event this often, it becomes a dead letter.'),
 } as const satisfies OptionTable;
 
 type ShippingOptions = OptionsOf<typeof shippingOptions>;

@@ -43,12 +43,7 @@ export function replicatedLockWith(replaced: Partial<LockRules>) {
         program: (options: ReplicatedOptions) => replicatedServer(options, rules),
       },
       // Two sentinels would use the same epochs for different primaries.
-      sentinel: {
-        prefix: sentinelPrefix,
-        count: 1,
-        countMax: 1,
-        program: (options: ReplicatedOptions) => sentinel(options),
-      },
+      sentinel: { prefix: sentinelPrefix, count: 1, countMax: 1, program: sentinel },
       resource: { prefix: resourcePrefix, count: 1, program: () => guardedResource(rules) },
     },
     clients: {

@@ -1,5 +1,5 @@
 import { retryOptions } from '../../calls.ts';
-import type { OptionsOf, OptionTable } from '../../options.ts';
+import { duration, integer, type OptionsOf, type OptionTable } from '../../options.ts';
 import { multiPrimaryOptions } from '../multi-primary/options.ts';
 
 export const capOptions = {
@@ -15,14 +15,11 @@ export const capOptions = {
       ca: 'Consistent, with fast reads, as long as all servers reach each other; otherwise none answers (synchronous primary).',
     },
   },
-  availableMin: {
-    type: 'integer',
-    default: 0,
-    min: 0,
-    about:
-      'How many servers a server must reach, including itself, to serve clients. 0: as the strategy requires, which is a ' +
+  availableMin: integer(
+    0,
+    'How many servers a server must reach, including itself, to serve clients. 0: as the strategy requires, which is a ' +
       'majority (cp), one (ap) or all (ca).',
-  },
+  ),
   tooFew: {
     type: 'choice',
     default: 'refuse',
@@ -48,19 +45,11 @@ export const capOptions = {
         'if there are many servers (SWIM).',
     },
   },
-  heartbeatInterval: {
-    type: 'duration',
-    default: 50,
-    min: 1,
-    about:
-      'How often a server sends a heartbeat or a ping to each other server; with gossip, to one of them.',
-  },
-  heartbeatsMissed: {
-    type: 'integer',
-    default: 4,
-    min: 1,
-    about: 'After how many intervals without a sign of life a server is unreachable.',
-  },
+  heartbeatInterval: duration(
+    50,
+    'How often a server sends a heartbeat or a ping to each other server; with gossip, to one of them.',
+  ),
+  heartbeatsMissed: integer(4, 'After how many intervals without a sign of life a server is unreachable.'),
   conflict: {
     ...multiPrimaryOptions.conflict,
     about: `With the strategy ap: ${multiPrimaryOptions.conflict.about}`,

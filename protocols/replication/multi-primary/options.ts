@@ -1,6 +1,6 @@
 import { retryOptions } from '../../calls.ts';
 import { compactionOptions } from '../../compacted-journal.ts';
-import type { OptionsOf, OptionTable } from '../../options.ts';
+import { duration, type OptionsOf, type OptionTable } from '../../options.ts';
 import { conflictChoices } from './choices.ts';
 
 export const multiPrimaryOptions = {
@@ -18,20 +18,12 @@ export const multiPrimaryOptions = {
     of: ['deltas', 'states'],
     about: 'What a primary sends to the others after a write: only what has changed, or the whole object.',
   },
-  exchangeInterval: {
-    type: 'duration',
-    default: 500,
-    min: 1,
-    about:
-      'How often a primary compares its data with a random other one, and exchanges what differs. After a partition, ' +
+  exchangeInterval: duration(
+    500,
+    'How often a primary compares its data with a random other one, and exchanges what differs. After a partition, ' +
       'this brings the copies together again.',
-  },
-  exchangeTimeout: {
-    type: 'duration',
-    default: 500,
-    min: 1,
-    about: 'How long a primary waits for another one.',
-  },
+  ),
+  exchangeTimeout: duration(500, 'How long a primary waits for another one.'),
   ...retryOptions,
   ...compactionOptions,
 } as const satisfies OptionTable;

@@ -1,7 +1,7 @@
 /** Options of a primary and its secondaries. */
 import { type Consistency, consistencyOption } from '../../consistency.ts';
 import { logOptions } from '../../log/options.ts';
-import { type OptionsOf, type OptionTable, settled } from '../../options.ts';
+import { duration, integer, type OptionsOf, type OptionTable, settled } from '../../options.ts';
 
 /** The levels that the store offers. */
 const offered = ['strong', 'causal', 'eventual', 'one'] as const;
@@ -16,14 +16,11 @@ export const primarySecondaryOptions = {
       'Which secondaries must store a write before it is acknowledged: all that reply within the failover timeout, as ' +
       'many as the option acknowledgements says, or none. Must be the same on all servers.',
   },
-  acknowledgements: {
-    type: 'integer',
-    default: 0,
-    min: 0,
-    about:
-      'The number of secondaries in semi-synchronous mode; 0 for as many as form a majority with the primary. Must be the ' +
+  acknowledgements: integer(
+    0,
+    'The number of secondaries in semi-synchronous mode; 0 for as many as form a majority with the primary. Must be the ' +
       'same on all servers.',
-  },
+  ),
   reads: {
     type: 'choice',
     default: 'confirmed',
@@ -32,21 +29,15 @@ export const primarySecondaryOptions = {
       'Who answers reads: the primary after other servers have confirmed it, the primary during its lease, or any server ' +
       'that has seen as much as the session.',
   },
-  heartbeatInterval: {
-    type: 'duration',
-    default: 50,
-    min: 1,
-    about:
-      'A primary sends a message to each secondary at least this often. Should be well below the failover timeout.',
-  },
-  failoverTimeout: {
-    type: 'duration',
-    default: 200,
-    min: 1,
-    about:
-      'A secondary that hears nothing for a random time between this and twice as long starts a failover. Longer after ' +
+  heartbeatInterval: duration(
+    50,
+    'A primary sends a message to each secondary at least this often. Should be well below the failover timeout.',
+  ),
+  failoverTimeout: duration(
+    200,
+    'A secondary that hears nothing for a random time between this and twice as long starts a failover. Longer after ' +
       'failed attempts. Must be the same on all servers.',
-  },
+  ),
   failover: {
     type: 'choice',
     default: 'automatic',
@@ -60,14 +51,11 @@ export const primarySecondaryOptions = {
         'the successor of one that was removed, and a primary that restarts resumes its role.',
     },
   },
-  driftPpm: {
-    type: 'integer',
-    default: 1000,
-    min: 0,
-    max: 500_000,
-    about:
-      'The most by which a monotonic clock may be fast or slow, in parts per million. Leased reads rely on it.',
-  },
+  driftPpm: integer(
+    1000,
+    'The most by which a monotonic clock may be fast or slow, in parts per million. Leased reads rely on it.',
+    { min: 0, max: 500_000 },
+  ),
   ...logOptions,
 } as const satisfies OptionTable;
 

@@ -26,8 +26,6 @@ const bankWhere = (isExclusive: boolean) => ({
 /** Each with some rules replaced, for tests and known-bad protocols. */
 export const twoPhaseCommitWith = (replaced: Partial<Rules>) =>
   createTwoPhaseCommit({ ...bankWhere(true), name: 'transactions/two-phase-commit' }, replaced);
-const threePhaseCommitWith = (replaced: Partial<Rules>) =>
-  createThreePhaseCommit({ ...bankWhere(true), name: 'transactions/three-phase-commit' }, replaced);
 export const tryConfirmCancelWith = (replaced: Partial<Rules>) =>
   createTryConfirmCancel({ ...bankWhere(false), name: 'transactions/tcc' }, replaced);
 
@@ -46,7 +44,10 @@ export const twoPhaseCommit = twoPhaseCommitWith({});
  * Skeen, *Nonblocking Commit Protocols*, SIGMOD 1981; Bernstein, Hadzilacos & Goodman, *Concurrency Control and Recovery
  * in Database Systems*, 1987, §7.5.
  */
-export const threePhaseCommit = threePhaseCommitWith({});
+export const threePhaseCommit = createThreePhaseCommit({
+  ...bankWhere(true),
+  name: 'transactions/three-phase-commit',
+});
 /**
  * `transactions/tcc`: transfers between accounts by reservations that expire. In the end, all participants have
  * confirmed or all have cancelled, or the transfer is reported because an expired reservation could not be made again.

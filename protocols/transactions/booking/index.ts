@@ -1,4 +1,6 @@
 /** Bookings at several services. */
+
+import { integer } from '../../options.ts';
 import { createSaga } from '../saga/protocol.ts';
 import type { Rules } from '../saga/rules.ts';
 import { bookingClient } from './client.ts';
@@ -14,12 +16,7 @@ export const sagaWith = (replaced: Partial<Rules>) =>
         service: { prefix: 's', count: 3, state: ({ items }: { items: number }) => new Items(items) },
       },
       options: {
-        items: {
-          type: 'integer',
-          default: 300,
-          min: 1,
-          about: 'Number of items that each service can give away.',
-        },
+        items: integer(300, 'Number of items that each service can give away.'),
       },
       clients: { bookings: bookingClient },
     },

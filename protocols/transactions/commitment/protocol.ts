@@ -47,7 +47,7 @@ export function createTransactions<Table extends OptionTable, Name extends strin
   return {
     name,
     about,
-    guarantee: guarantee,
+    guarantee,
     options: { ...commitOptions, ...(options as Table) },
     roles: {
       coordinator: {

@@ -2,7 +2,7 @@
 import { eventLog, isNode } from '../../events/log.ts';
 import { Outbox } from '../../events/outbox.ts';
 import type { Host, HostId } from '../../host.ts';
-import { defaultsOf, type OptionsOf } from '../../options.ts';
+import { defaultsOf, duration, type OptionsOf } from '../../options.ts';
 import type { Protocol } from '../../protocol.ts';
 import { paperRules } from '../saga/rules.ts';
 import { service } from '../saga/service.ts';
@@ -20,12 +20,7 @@ const eventsFor = (host: Host<never>) =>
   eventLog.clients.events(host, host.peers.filter(isNode), eventOptions);
 
 const own = {
-  cacheTtl: {
-    type: 'duration',
-    default: 2000,
-    min: 1,
-    about: 'Time for which the storefront shows the same stock at most.',
-  },
+  cacheTtl: duration(2000, 'Time for which the storefront shows the same stock at most.'),
 } as const;
 
 type Options = OrderOptions & OptionsOf<typeof own>;
