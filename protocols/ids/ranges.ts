@@ -1,5 +1,4 @@
 /** Numbers from a counter on one server, one by one or in ranges. */
-
 import { AtomicFile } from '../atomic-file.ts';
 import { callAnyServer, retryOptions, retryUntilAnswered } from '../calls.ts';
 import type { Host, HostId } from '../host.ts';

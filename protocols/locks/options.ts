@@ -1,5 +1,4 @@
 /** The options of the lock protocols, the same on all machines, and the roles of machines. */
-
 import { coordinationOptions } from '../coordination/options.ts';
 import type { HostId } from '../host.ts';
 import { duration, flag, integer, type OptionsOf, type OptionTable } from '../options.ts';

@@ -1,5 +1,4 @@
 /** The shard map: which group owns each shard, and which servers form each group. It is a coordination service on a Raft group of its own. */
-
 import type { Value } from '../clients.ts';
 import { StoreClient } from '../coordination/client.ts';
 import { soundRules } from '../coordination/rules.ts';

@@ -1,5 +1,4 @@
 /** Invariants about the content of caches and the store, and a check for invalidation. */
-
 import { matches } from '../../protocols/caching/glob.ts';
 import type { CacheServerView } from '../../protocols/caching/server.ts';
 import type { StoreView } from '../../protocols/caching/store.ts';

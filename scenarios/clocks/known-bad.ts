@@ -1,5 +1,4 @@
 /** Logical clocks with one bug each. */
-
 import { receivedHybrid } from '../../protocols/clocks/hybrid.ts';
 import { hybridClocksWith, lamportClocksWith, vectorClocksWith } from '../../protocols/clocks/index.ts';
 import { supremum } from '../../protocols/clocks/vector.ts';

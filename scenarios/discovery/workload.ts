@@ -1,5 +1,4 @@
 /** Clients that find an instance of a service, and send it a request. */
-
 import { serviceName } from '../../protocols/discovery/instance.ts';
 import { discoveryClients } from '../../protocols/discovery/main.ts';
 import { Refused } from '../../protocols/host.ts';

@@ -1,5 +1,4 @@
 /** Leader election. */
-
 import { electionWith } from '../../protocols/election/index.ts';
 import { election, electionClients } from '../../protocols/election/main.ts';
 import { Refused } from '../../protocols/host.ts';

@@ -43,6 +43,7 @@ export const events = createWorkload({
         }),
     };
   },
+  connectsTwice: true,
   async run(perform, { client, host: { random }, options, think, fresh }) {
     const partitions = client.partitions(topic);
     let hasJoined = false;

@@ -1,5 +1,4 @@
 /** Checks that fit any protocol. */
-
 import { duration } from '../../protocols/options.ts';
 import {
   available,

@@ -27,12 +27,15 @@ interface Definition<Client, Table extends OptionTable, Name extends string>
   handlers(context: ClientContext<Client, Table>): Record<NoInfer<Name>, Perform>;
   /** What a client does unless the scenario has a script. */
   run(perform: Perform, context: ClientContext<Client, Table>): Promise<void>;
+  /** `run` gets a connection of its own, which is opened before that of the handlers. */
+  readonly connectsTwice?: boolean;
 }
 
-/** A workload in which each client has one connection and one session. */
+/** A workload in which each client has one session. */
 export function createWorkload<Client, const Table extends OptionTable, Name extends string>({
   handlers,
   run,
+  connectsTwice = false,
   ...info
 }: Definition<Client, Table, Name>) {
   const start = (shared: WorkloadContext<Client>, host: Host<never>) => {
@@ -58,8 +61,9 @@ export function createWorkload<Client, const Table extends OptionTable, Name ext
     ...info,
     performer: (shared, host) => start(shared, host).perform,
     program: (shared) => async (host: Host<never>) => {
+      const own = connectsTwice && { client: shared.connect(host) };
       const { context, perform } = start(shared, host);
-      await run(perform, context);
+      await run(perform, { ...context, ...own });
     },
   } satisfies Workload<Client>;
 }

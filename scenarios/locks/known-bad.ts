@@ -1,5 +1,4 @@
 /** Locks with one bug each. */
-
 import { coordinationLockWith } from '../../protocols/locks/coordination/protocol.ts';
 import { blockerOf } from '../../protocols/locks/coordination/queue.ts';
 import { databaseLockWith } from '../../protocols/locks/database/protocol.ts';

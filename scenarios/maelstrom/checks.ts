@@ -1,5 +1,4 @@
 /** Checks of Maelstrom's workloads. */
-
 import { duration } from '../../protocols/options.ts';
 import {
   failed,

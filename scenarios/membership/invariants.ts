@@ -1,5 +1,4 @@
 /** Invariants about what the members of a group know about each other. */
-
 import type { SwimView } from '../../protocols/membership/main.ts';
 import { rankOf, rankText } from '../../protocols/membership/state.ts';
 import { duration } from '../../protocols/options.ts';

@@ -1,5 +1,4 @@
 /** SWIM with one bug each. */
-
 import { swimWith } from '../../protocols/membership/index.ts';
 import { overrides } from '../../protocols/membership/state.ts';
 import { variant } from '../general/variant.ts';

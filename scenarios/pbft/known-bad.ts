@@ -1,5 +1,4 @@
 /** PBFT with one mistake each, which the checks must find. */
-
 import { pbftWith } from '../../protocols/pbft/index.ts';
 import { paperRules } from '../../protocols/pbft/rules.ts';
 import { variant } from '../general/variant.ts';

@@ -1,5 +1,4 @@
 /** Raft with one mistake each, which the checks must find. */
-
 import { majority } from '../../protocols/quorum.ts';
 import { paperRules, raftWith } from '../../protocols/raft/index.ts';
 import { variant } from '../general/variant.ts';

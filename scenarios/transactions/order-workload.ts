@@ -34,6 +34,7 @@ export const order = createWorkload({
     },
     mend: ({ f }) => operate({ f }, async () => ({ value: await shop.mend() })),
   }),
+  connectsTwice: true,
   async run(perform, { client: { customers, products }, host: { random }, options, think, elapsedMs }) {
     for (;;) {
       await think();

@@ -1,5 +1,4 @@
 /** Key placement: lookup speed, balance, and how many keys move, compared with the ideal. */
-
 import { rendezvous } from '../../protocols/placement/rendezvous.ts';
 import { ring } from '../../protocols/placement/ring.ts';
 import type { Member, PlacementScheme } from '../../protocols/placement/view.ts';

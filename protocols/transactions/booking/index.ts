@@ -1,5 +1,4 @@
 /** Bookings at several services. */
-
 import { integer } from '../../options.ts';
 import { createSaga } from '../saga/protocol.ts';
 import type { Rules } from '../saga/rules.ts';

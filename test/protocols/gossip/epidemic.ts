@@ -1,5 +1,4 @@
 /** Measures how long one write takes to reach every host. */
-
 import { type GossipView, gossip } from '../../../protocols/gossip/main.ts';
 import { type GossipOptions, gossipOptions } from '../../../protocols/gossip/options.ts';
 import type { AnyProgram, Host } from '../../../protocols/host.ts';
