@@ -1,11 +1,11 @@
 /** The failure that a command names, as a failure file or as a scenario and a seed, and what has become of it. */
+
 import { existsSync } from 'node:fs';
 import { notShrunkLines, type Replay } from '../../reports/index.ts';
 import { buildFinding, type Finding, type Nondeterminism, type Outcome, type Shrunk } from '../index.ts';
 import { version } from '../installation.ts';
 import { ModuleError } from '../loader/module-error.ts';
-import { findFailingSeed, runFully } from '../runner/engine.ts';
-import { shrinkFailure } from '../runner/examine.ts';
+import { findFailingSeed, runFully, shrinkFailure } from '../runner/engine.ts';
 import { type Failure, FailureFileError, type KeptShrunk, OnlyInTestError } from '../runner/failure-file.ts';
 import { expectsFailure, type Loaded, loadFailure, loadScenario } from '../runner/load.ts';
 import { shellWord } from '../runner/shell.ts';

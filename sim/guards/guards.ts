@@ -6,6 +6,7 @@
  * 2. A wrapper reports to `armed`, the guard of the current slice. It is never set after `off`.
  * 3. Afterwards everything is as it was before, including fake timers of a test.
  */
+
 import { createRequire, syncBuiltinESMExports } from 'node:module';
 import { allowed, type Forbidden, globals, modules, processFunctions } from './forbidden.ts';
 import {
@@ -13,6 +14,7 @@ import {
   isOwnFrame,
   NondeterminismError,
   type NondeterminismReport,
+  stackHere,
   whereIn,
 } from './nondeterminism.ts';
 import type { Guards } from './pump.ts';
@@ -141,7 +143,7 @@ function caught(what: string, instead: string): NondeterminismError | undefined 
   const sentry = armed;
   if (sentry === undefined) return undefined;
   return unguarded(() => {
-    const frames = callers();
+    const frames = framesOf(stackHere());
     // For example, Node calls setImmediate through the public module when it handles an uncaught error.
     const caller = frames.find((frame) => !isOwnFrame(frame));
     if (caller?.startsWith('node:internal/process/')) return undefined;
@@ -150,16 +152,6 @@ function caught(what: string, instead: string): NondeterminismError | undefined 
     sentry.report(report);
     return new NondeterminismError(report);
   });
-}
-
-function callers(): string[] {
-  const limit = Error.stackTraceLimit;
-  Error.stackTraceLimit = 50;
-  try {
-    return framesOf(new Error('where').stack ?? '');
-  } finally {
-    Error.stackTraceLimit = limit;
-  }
 }
 
 const originals = new WeakMap<object, unknown>();

@@ -97,3 +97,14 @@ export function processFrames(stack: string): string[] {
   }
   return found.slice(0, framesMax);
 }
+
+/** The current stack, with more frames than errors usually have. */
+export function stackHere(): string {
+  const limit = Error.stackTraceLimit;
+  Error.stackTraceLimit = 50;
+  try {
+    return new Error('here').stack ?? '';
+  } finally {
+    Error.stackTraceLimit = limit;
+  }
+}

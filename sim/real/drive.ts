@@ -73,18 +73,19 @@ const longMs = 1000;
 export async function drive(options: DriveOptions): Promise<Driven> {
   const tag = randomInt(36 ** 5, 36 ** 6).toString(36);
   const folder = await mkdtemp(join(tmpdir(), 'skerry-drive-'));
+  const { protocol, workload, servers, secret, tls, onPeerFailed, signal } = options;
   const nodes: NodeHost[] = [];
-  const boot = async (id: HostId, onUncaught: (error: unknown) => void): Promise<NodeHost> => {
-    const { protocol, servers, secret, tls, onPeerFailed } = options;
-    const peerIds = inOrder(protocol, Object.keys(servers));
-    const own = join(folder, id);
+  const uncaught: string[] = [];
+  const note = (who: string, error: unknown) =>
+    void uncaught.push(`${who} did not catch ${error instanceof Error ? error.stack : String(error)}`);
+  const boot = async (id: HostId, who = id): Promise<NodeHost> => {
     const node = await nodeHost({
       id,
       peers: servers,
-      peerIds,
-      folder: own,
+      peerIds: inOrder(protocol, Object.keys(servers)),
+      folder: join(folder, id),
       limits,
-      onUncaught,
+      onUncaught: (error) => note(who, error),
       secret,
       tls,
       // The clients would repeat what the operator reports.
@@ -93,11 +94,33 @@ export async function drive(options: DriveOptions): Promise<Driven> {
     nodes.push(node);
     return node;
   };
-  const uncaught: string[] = [];
-  const rejected = (error: unknown) => void uncaught.push(told('a client', error));
+  const load = new Load(options);
+  const outcome = (end: Driven['end'], silent: readonly HostId[]): Driven => {
+    const availability = load.availability();
+    return { ...load.figures(), ...(availability && { availability }), end, silent, uncaught };
+  };
+  const rejected = (error: unknown) => note('a client', error);
   process.on('unhandledRejection', rejected);
   try {
-    return await new Drive(options, tag, boot, uncaught).run();
+    const operator = createHost(await boot(`operator-${tag}`, 'the operator'));
+    const abouts = await meet(operator, options);
+    const silent = Object.keys(servers).filter((id) => !abouts.has(id));
+    if (signal.aborted) return outcome('interrupted', []);
+    if (abouts.size === 0) return outcome('no server', silent);
+    options.onSilent(silent);
+    options.onStart?.(() => load.figures());
+
+    const program = workload.program(createContext(options, options.options(abouts), load, tag));
+    const ids = Array.from({ length: options.clients }, (_, index) => `c${index + 1}-${tag}`);
+    const clients = await Promise.all(ids.map((id) => boot(id)));
+    const end = await load.run(clients.map((node) => node.run(program)));
+    // After an interrupt, do not wait until clients release locks and the like.
+    const isOrderly = end !== 'interrupted' && end !== 'stalled';
+    await Promise.all(clients.map((node) => (isOrderly ? node.stop() : node.kill())));
+
+    const answers = await Promise.all(silent.map((id) => askAbout(operator, id, { timeoutMs: askMs })));
+    const stillSilent = silent.filter((_, index) => answers[index] === 'no answer');
+    return outcome(end, stillSilent);
   } finally {
     process.off('unhandledRejection', rejected);
     await Promise.all(nodes.map((node) => node.kill()));
@@ -105,116 +128,58 @@ export async function drive(options: DriveOptions): Promise<Driven> {
   }
 }
 
-type Boot = (id: HostId, onUncaught: (error: unknown) => void) => Promise<NodeHost>;
-
-class Drive {
-  readonly #options: DriveOptions;
-  readonly #tag: string;
-  readonly #boot: Boot;
-  readonly #uncaught: string[];
-
-  constructor(options: DriveOptions, tag: string, boot: Boot, uncaught: string[]) {
-    this.#uncaught = uncaught;
-    this.#options = options;
-    this.#tag = tag;
-    this.#boot = boot;
-  }
-
-  async run(): Promise<Driven> {
-    const { servers, signal, operations, durationMs, onEvent } = this.#options;
-    const load = new Load({ operations, durationMs, signal, onEvent });
-    const ids = Object.keys(servers);
-    const operator = await this.#boot(`operator-${this.#tag}`, (error) => this.#note('the operator', error));
-    const host = createHost(operator);
-    const abouts = await this.#meet(host, ids);
-    const silent = ids.filter((id) => !abouts.has(id));
-    const outcome = (end: Driven['end'], still: readonly HostId[]): Driven => {
-      const availability = load.availability();
-      return {
-        ...load.figures(),
-        ...(availability && { availability }),
-        end,
-        silent: still,
-        uncaught: this.#uncaught,
-      };
-    };
-    if (signal.aborted) return outcome('interrupted', []);
-    if (abouts.size === 0) return outcome('no server', silent);
-    this.#options.onSilent(silent);
-    this.#options.onStart?.(() => load.figures());
-    const end = await this.#load(load, abouts);
-    const late = await Promise.all(
-      silent.map(async (id) => (await askAbout(host, id, { timeoutMs: askMs })) === 'no answer'),
-    );
-    return outcome(
-      end,
-      silent.filter((_, index) => late[index]),
-    );
-  }
-
-  /** Waits until all servers have answered, or the time is up. */
-  async #meet(host: Host<never>, ids: readonly HostId[]): Promise<Abouts> {
-    const { waitMs, signal } = this.#options;
-    const abouts = new Map<HostId, ServerAbout | undefined>();
-    const untilMs = performance.now() + waitMs;
-    const telling = setTimeout(() => this.#options.onWaiting?.(ids.filter((id) => !abouts.has(id))), longMs);
-    await Promise.all(
-      ids.map(async (id) => {
-        for (;;) {
-          const leftMs = untilMs - performance.now();
-          if (leftMs <= 0 || signal.aborted) return;
-          const about = await askAbout(host, id, { timeoutMs: Math.min(askMs, leftMs), signal });
-          if (about !== 'no answer') {
-            abouts.set(id, about === 'not served' ? undefined : about);
-            return;
-          }
-          await host.clock.sleep(pauseMs);
+/** Waits until all servers have answered, or the time is up. */
+async function meet(
+  host: Host<never>,
+  { servers, waitMs, signal, onWaiting }: DriveOptions,
+): Promise<Abouts> {
+  const ids = Object.keys(servers);
+  const abouts = new Map<HostId, ServerAbout | undefined>();
+  const untilMs = performance.now() + waitMs;
+  const telling = setTimeout(() => onWaiting?.(ids.filter((id) => !abouts.has(id))), longMs);
+  await Promise.all(
+    ids.map(async (id) => {
+      for (;;) {
+        const leftMs = untilMs - performance.now();
+        if (leftMs <= 0 || signal.aborted) return;
+        const about = await askAbout(host, id, { timeoutMs: Math.min(askMs, leftMs), signal });
+        if (about !== 'no answer') {
+          abouts.set(id, about === 'not served' ? undefined : about);
+          return;
         }
-      }),
-    );
-    clearTimeout(telling);
-    // In the order of the servers, not of their replies.
-    return new Map(ids.filter((id) => abouts.has(id)).map((id) => [id, abouts.get(id)]));
-  }
+        await host.clock.sleep(pauseMs);
+      }
+    }),
+  );
+  clearTimeout(telling);
+  // In the order of the servers, not of their replies.
+  return new Map(ids.filter((id) => abouts.has(id)).map((id) => [id, abouts.get(id)]));
+}
 
-  async #load(load: Load, abouts: Abouts): Promise<LoadEnd> {
-    const { clients, workload } = this.#options;
-    const context = this.#context(load, this.#options.options(abouts));
-    const program = workload.program(context);
-    const ids = Array.from({ length: clients }, (_, index) => `c${index + 1}-${this.#tag}`);
-    const nodes = await Promise.all(ids.map((id) => this.#boot(id, (error) => this.#note(id, error))));
-    const programs = nodes.map((node) => node.run(program));
-    const end = await load.run(programs);
-    // After an interrupt, do not wait until clients release locks and the like.
-    const isOrderly = end !== 'interrupted' && end !== 'stalled';
-    await Promise.all(nodes.map((node) => (isOrderly ? node.stop() : node.kill())));
-    return end;
-  }
-
-  #context(load: Load, values: OptionValues): WorkloadContext {
-    const { protocol, workload, servers, clients, rate, keys, workloadOptions } = this.#options;
-    const ids = inOrder(protocol, Object.keys(servers));
-    const connect = workload.needs.of(protocol)!;
-    let given = 0;
-    return {
-      servers: ids,
-      clients,
-      thinkUs: Math.round((1_000_000 * clients) / rate),
-      keys: Array.from({ length: keys }, (_, index) => `k${index + 1}-${this.#tag}`),
-      options: workloadOptions,
-      connect: (host) => connect(host, ids, values as never),
-      session: (host) => load.session(host),
-      fresh: () => {
-        given += 1;
-        return given;
-      },
-      elapsedMs: () => load.figures().loadMs,
-    };
-  }
-
-  #note(id: HostId, error: unknown): void {
-    this.#uncaught.push(told(id, error));
-  }
+function createContext(
+  options: DriveOptions,
+  values: OptionValues,
+  load: Load,
+  tag: string,
+): WorkloadContext {
+  const { protocol, workload, servers, clients, rate, keys, workloadOptions } = options;
+  const ids = inOrder(protocol, Object.keys(servers));
+  const connect = workload.needs.of(protocol)!;
+  let given = 0;
+  return {
+    servers: ids,
+    clients,
+    thinkUs: Math.round((1_000_000 * clients) / rate),
+    keys: Array.from({ length: keys }, (_, index) => `k${index + 1}-${tag}`),
+    options: workloadOptions,
+    connect: (host) => connect(host, ids, values as never),
+    session: (host) => load.session(host),
+    fresh: () => {
+      given += 1;
+      return given;
+    },
+    elapsedMs: () => load.figures().loadMs,
+  };
 }
 
 /** A host whose program does nothing. */
@@ -225,6 +190,3 @@ function createHost(node: NodeHost): Host<never> {
   });
   return host!;
 }
-
-const told = (who: string, error: unknown): string =>
-  `${who} did not catch ${error instanceof Error ? error.stack : String(error)}`;

@@ -25,16 +25,10 @@ export class FolderTaken extends Error {
  */
 export async function claimFolder(folder: string, owner: Owner): Promise<void> {
   const file = join(folder, fileName);
-  const known = readOwner(await readFile(file, 'utf8').catch(() => ''));
+  // There may be no file, or an incomplete one that a crash has left.
+  const known = await readFile(file, 'utf8')
+    .then((text) => Owner.parse(JSON.parse(text)))
+    .catch(() => undefined);
   if (known === undefined) await writeFile(file, JSON.stringify(owner));
   else if (known.protocol !== owner.protocol || known.id !== owner.id) throw new FolderTaken(known);
-}
-
-/** Undefined if there is no file, or if a crash left an incomplete one. */
-function readOwner(text: string): Owner | undefined {
-  try {
-    return Owner.parse(JSON.parse(text));
-  } catch {
-    return undefined;
-  }
 }

@@ -1,4 +1,5 @@
 /** A text file that is written line by line. */
+import { once } from 'node:events';
 import { createWriteStream, type WriteStream } from 'node:fs';
 import { mkdir } from 'node:fs/promises';
 import { dirname } from 'node:path';
@@ -17,13 +18,7 @@ export class LineFile {
   static async open(path: string): Promise<LineFile> {
     await mkdir(dirname(path), { recursive: true });
     const stream = createWriteStream(path);
-    await new Promise<void>((resolve, reject) => {
-      stream.once('error', reject);
-      stream.once('open', () => {
-        stream.off('error', reject);
-        resolve();
-      });
-    });
+    await once(stream, 'open');
     return new LineFile(stream);
   }
 

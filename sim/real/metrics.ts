@@ -2,6 +2,7 @@
  * What a running server can be monitored by, in the text format of Prometheus (exposition format 0.0.4): the requests that it
  * handles, its messages and log events, and every number that its protocol exposes.
  */
+import { once } from 'node:events';
 import { createServer } from 'node:http';
 import { type Host, isRefused, type ReplyOf, type RequestOf, type Wire } from '../../protocols/host.ts';
 import type { NodeHostCounters } from '../../protocols/node-host.ts';
@@ -159,10 +160,9 @@ export async function serveMetrics(
     response.writeHead(isMetrics ? 200 : 404, { 'content-type': 'text/plain; version=0.0.4; charset=utf-8' });
     response.end(isMetrics ? text() : 'the metrics are at /metrics\n');
   });
-  await new Promise<void>((resolve, reject) => {
-    server.once('error', reject);
-    server.listen(address, resolve);
-  });
+  await once(server.listen(address), 'listening');
+  // A connection that cannot be accepted must not end the server.
+  server.on('error', () => {});
   return () =>
     new Promise((resolve) => {
       server.close(() => resolve());

@@ -37,27 +37,11 @@ export function answerOperators(
 /** Why there is no reply: the server did not answer, or it was not started by `serve`. */
 export type Silence = 'no answer' | 'not served';
 
-export async function askAbout(
-  host: Host<never>,
-  server: HostId,
-  options: CallOptions,
-): Promise<ServerAbout | Silence> {
-  try {
-    return await host.mount<OperatorWire>(prefix).call(server, 'about', null, options);
-  } catch (error) {
-    return error instanceof Unhandled ? 'not served' : 'no answer';
-  }
-}
+export const askAbout = (host: Host<never>, server: HostId, options: CallOptions) =>
+  host.mount<OperatorWire>(prefix).call(server, 'about', null, options).catch(whySilent);
 
 /** The exposed state of a server as JSON. */
-export async function askState(
-  host: Host<never>,
-  server: HostId,
-  options: CallOptions,
-): Promise<{ readonly json: string } | Silence> {
-  try {
-    return await host.mount<OperatorWire>(prefix).call(server, 'state', null, options);
-  } catch (error) {
-    return error instanceof Unhandled ? 'not served' : 'no answer';
-  }
-}
+export const askState = (host: Host<never>, server: HostId, options: CallOptions) =>
+  host.mount<OperatorWire>(prefix).call(server, 'state', null, options).catch(whySilent);
+
+const whySilent = (error: unknown): Silence => (error instanceof Unhandled ? 'not served' : 'no answer');

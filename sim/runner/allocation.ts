@@ -1,9 +1,8 @@
 /** Divides a limited time between scenarios: those that have shown something new lately get more of it. */
+
 import type { JobResult } from './job-data.ts';
 import type { Loaded } from './load.ts';
-import type { JobRunner } from './worker-pool.ts';
-
-type Batch = Parameters<JobRunner['run']>[1];
+import type { JobBatch, JobRunner } from './worker-pool.ts';
 
 /** The sweep of one scenario so far. It may consist of several batches. */
 interface Account {
@@ -18,7 +17,7 @@ interface Account {
 /** The current batch of a sweep. */
 interface Share {
   readonly loaded: Loaded;
-  readonly batch: Batch;
+  readonly batch: JobBatch;
   readonly account: Account;
   next: number;
   end(how: 'finished' | 'aborted'): void;
@@ -57,7 +56,7 @@ export class Allocation implements JobRunner {
     return this.#accounts.get(loaded)?.spentMs ?? 0;
   }
 
-  run(loaded: Loaded, batch: Batch): Promise<'finished' | 'aborted'> {
+  run(loaded: Loaded, batch: JobBatch): Promise<'finished' | 'aborted'> {
     return new Promise((end, fail) => {
       const account = this.#accounts.get(loaded) ?? { runs: 0, spentMs: 0, recent: 0, shown: new Map() };
       this.#accounts.set(loaded, account);
@@ -97,7 +96,6 @@ export class Allocation implements JobRunner {
     const how = await this.#runner.run(loaded, {
       ...batch,
       jobs: batch.jobs.slice(next, next + count),
-      onAborted: (place, abort) => batch.onAborted(next + place, abort),
       onResult: (place, result) => {
         account.runs += 1;
         for (const fact of factsOf(result)) {

@@ -1,7 +1,7 @@
 /** Finds out where two runs of one seed differ. */
 
-import { processFrames } from '../guards/nondeterminism.ts';
-import type { Difference, Moment, Outcome, Probe } from '../index.ts';
+import { processFrames, stackHere } from '../guards/nondeterminism.ts';
+import type { Difference, Outcome, Probe } from '../index.ts';
 
 /** Later differences are found, but not located. */
 const wordsMax = 5_000_000;
@@ -14,53 +14,26 @@ export async function runTwice(
   run: (probe: () => Probe) => Promise<Outcome>,
   between: () => Promise<unknown> = async () => {},
 ): Promise<{ readonly outcome: Outcome; readonly difference?: Difference }> {
-  const comparison = new Comparison();
-  const outcome = await run(comparison.first);
-  await between();
-  const difference = comparison.difference(outcome, await run(comparison.second));
-  return { outcome, ...(difference !== undefined && { difference }) };
-}
-
-/** Observes one run and then another, and finds the first difference between them. */
-class Comparison {
-  readonly #first: number[] = [];
-  #next = 0;
-  #found: (Moment & { readonly stack: readonly string[] }) | undefined;
-
-  readonly first = (): Probe => {
-    this.#first.length = 0;
+  const words: number[] = [];
+  const outcome = await run(() => {
+    words.length = 0;
     return (word) => {
-      if (this.#first.length < wordsMax) this.#first.push(word | 0);
+      if (words.length < wordsMax) words.push(word | 0);
     };
-  };
-
-  readonly second = (): Probe => {
-    this.#next = 0;
-    this.#found = undefined;
+  });
+  await between();
+  let cause: Difference['cause'];
+  const second = await run(() => {
+    let next = 0;
+    cause = undefined;
     return (word, moment) => {
-      const same = this.#next >= wordsMax || this.#first[this.#next] === (word | 0);
-      this.#next += 1;
-      if (same || this.#found !== undefined) return;
-      this.#found = { ...moment(), stack: processFrames(stackHere()) };
+      const isSame = next >= wordsMax || words[next] === (word | 0);
+      next += 1;
+      if (!isSame) cause ??= { ...moment(), stack: processFrames(stackHere()) };
     };
-  };
-
-  /** @returns undefined if the program behaved the same in both runs */
-  difference(first: Outcome, second: Outcome): Difference | undefined {
-    const found = this.#found;
-    if (found === undefined && first.fingerprint === second.fingerprint) return undefined;
-    return { ...differenceOf(first, second), ...(found !== undefined && { cause: found }) };
-  }
-}
-
-function stackHere(): string {
-  const limit = Error.stackTraceLimit;
-  Error.stackTraceLimit = 50;
-  try {
-    return new Error('here').stack ?? '';
-  } finally {
-    Error.stackTraceLimit = limit;
-  }
+  });
+  if (cause === undefined && outcome.fingerprint === second.fingerprint) return { outcome };
+  return { outcome, difference: { ...differenceOf(outcome, second), ...(cause && { cause }) } };
 }
 
 /** The first difference between two recorded runs of one seed. */

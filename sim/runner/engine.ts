@@ -1,4 +1,5 @@
 /** Turns seeds into jobs, and collects their outcomes. */
+
 import { availableParallelism } from 'node:os';
 import {
   type Difference,
@@ -6,6 +7,7 @@ import {
   type Outcome,
   type RunSettings,
   type ShrinkBudget,
+  type ShrinkObstacle,
   type ShrinkProgress,
   type Shrunk,
   type Sweep,
@@ -13,17 +15,15 @@ import {
 import { Branches } from '../search/branching.ts';
 import { combinedCoverage } from '../search/coverage.ts';
 import { seedsToFailure } from '../search/seeds.ts';
-import { WorkerError } from '../threads/workers.ts';
-import { abortedOutcome } from './aborted.ts';
 import type { Job, JobResult } from './job-data.ts';
+import { SharedShrinkProgress } from './job-data.ts';
 import type { Loaded } from './load.ts';
-import { SharedShrinkProgress } from './shrink-progress.ts';
 import { SpillFile } from './spill-file.ts';
 import { type JobRunner, withWorkerPool } from './worker-pool.ts';
 
 interface PoolOption {
   /** Runs the jobs, and is not closed. Default: temporary workers. */
-  readonly pool?: JobRunner;
+  readonly pool?: JobRunner | undefined;
 }
 
 export interface SweepOptions extends PoolOption {
@@ -157,9 +157,8 @@ export async function sweep(loaded: Loaded, options: SweepOptions): Promise<Swee
             if (branches !== undefined) round[place] = result.outcome;
             note(first + place, result);
           },
-          onAborted: (place, abort) => ({ outcome: abortedOutcome(seeds[place]!, abort, loaded) }),
           signal: ending.signal,
-          ...watched(options.watchdogMs),
+          watchdogMs: options.watchdogMs,
         });
         if (how === 'aborted' || ending.signal.aborted) return;
         for (const outcome of round) branches?.add(outcome);
@@ -190,11 +189,13 @@ export async function findFailingSeed(loaded: Loaded, options: PoolOption = {}):
   return outcomes.find(({ verdict }) => verdict === 'failed')?.seed;
 }
 
+type OneRunOptions = Pick<SweepOptions, 'pool' | 'watchdogMs'>;
+
 /** Runs one seed and records everything. */
 export async function runFully(
   loaded: Loaded,
   seed: string,
-  options: Pick<RunSettings, 'replay' | 'untilUs'> & PoolOption & Pick<SweepOptions, 'watchdogMs'> = {},
+  options: Pick<RunSettings, 'replay' | 'untilUs'> & OneRunOptions = {},
 ): Promise<Outcome> {
   const { replay, untilUs } = options;
   const job: Job = {
@@ -204,11 +205,7 @@ export async function runFully(
   return (await runOne(loaded, job, options)).outcome;
 }
 
-async function runOne(
-  loaded: Loaded,
-  job: Job,
-  { pool, watchdogMs }: PoolOption & Pick<SweepOptions, 'watchdogMs'>,
-): Promise<JobResult> {
+async function runOne(loaded: Loaded, job: Job, { pool, watchdogMs }: OneRunOptions): Promise<JobResult> {
   let result: JobResult | undefined;
   await withWorkerPool(pool, (workers) =>
     workers.run(loaded, {
@@ -217,41 +214,49 @@ async function runOne(
       onResult: (_, done) => {
         result = done;
       },
-      onAborted: (_, abort) => {
-        if (abort.cause === 'error') throw new WorkerError('work', abort.error);
-        return { outcome: abortedOutcome(job.seed, abort, loaded) };
-      },
-      ...watched(watchdogMs),
+      throwsErrors: true,
+      watchdogMs,
     }),
   );
   return result!;
 }
 
-const watched = (watchdogMs: number | undefined) => (watchdogMs === undefined ? {} : { watchdogMs });
-
-/** The result of shrinking, with the run that it started from. */
-export interface Shrinking {
-  readonly outcome: Outcome;
-  /** Undefined if the seed does not fail, or its script behaves differently. */
-  readonly shrunk: Shrunk | undefined;
-}
-
 /** The number of runs of a search that may hang or run out of memory. */
 const abortedRunsMax = 2;
 
+interface ShrinkFailureOptions extends PoolOption {
+  readonly budget?: Partial<ShrinkBudget>;
+  readonly onProgress?: (progress: ShrinkProgress) => void;
+  /** Ends the search; the smallest failure so far is its result. */
+  readonly signal?: AbortSignal | undefined;
+}
+
+export type ShrinkResult =
+  | { readonly outcome: Outcome; readonly shrunk: Shrunk }
+  | { readonly outcome: Outcome; readonly shrunk?: undefined; readonly obstacle: ShrinkObstacle };
+
 /**
- * Shrinks the failure of a seed in a worker, as far as the budget allows. `signal` ends the search; the smallest failure so
- * far is its result.
+ * Shrinks the failure of a seed as far as the budget allows, and repeats the result: it has failed twice with the same
+ * fingerprint. If that is not possible, `obstacle` says why. `budget.wallMs` is in real milliseconds; a budget of events gives the same
+ * result on every machine.
  */
-export async function shrinkSeed(
+export async function shrinkFailure(
   loaded: Loaded,
   seed: string,
-  options: {
-    readonly budget?: Partial<ShrinkBudget>;
-    readonly onProgress?: (progress: ShrinkProgress) => void;
-    readonly signal?: AbortSignal | undefined;
-  } & PoolOption = {},
-): Promise<Shrinking> {
+  options: ShrinkFailureOptions = {},
+): Promise<ShrinkResult> {
+  const { outcome, shrunk } = await shrinkSeed(loaded, seed, options);
+  if (shrunk === undefined) {
+    if (outcome.isAborted) return { outcome, obstacle: 'lost' };
+    if (loaded.isRealTime) return { outcome, obstacle: 'real-time' };
+    return { outcome, obstacle: outcome.verdict === 'failed' ? 'script-differs' : 'passes' };
+  }
+  const again = await runFully({ ...loaded, scenario: shrunk.scenario }, shrunk.seed, { pool: options.pool });
+  if (again.fingerprint !== shrunk.outcome.fingerprint) return { outcome, obstacle: 'not-deterministic' };
+  return { outcome, shrunk };
+}
+
+async function shrinkSeed(loaded: Loaded, seed: string, options: ShrinkFailureOptions): Promise<JobResult> {
   const { signal, budget = {} } = options;
   const progress = new SharedShrinkProgress();
   const stop = () => progress.stop();
@@ -259,16 +264,13 @@ export async function shrinkSeed(
   if (signal?.aborted) stop();
   const timer = setInterval(() => options.onProgress?.(progress.read()), 100);
   const abortedRuns: number[] = [];
+  const job = { seed, shrink: { budget, memory: progress.memory, abortedRuns } };
   try {
     for (;;) {
-      const { outcome, shrunk } = await runOne(
-        loaded,
-        { seed, shrink: { budget, memory: progress.memory, abortedRuns } },
-        options,
-      );
+      const result = await runOne(loaded, job, options);
       const run = progress.read().runs;
       // A smaller run hung or ran out of memory. The search is repeated without it.
-      if (!outcome.isAborted || run <= 1 || abortedRuns.length === abortedRunsMax) return { outcome, shrunk };
+      if (!result.outcome.isAborted || run <= 1 || abortedRuns.length === abortedRunsMax) return result;
       abortedRuns.push(run);
     }
   } finally {

@@ -1,5 +1,5 @@
 /** Failure files: everything that it takes to repeat a failed run, as JSON. */
-import { createHash } from 'node:crypto';
+
 import { mkdir, open, readFile } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
 import { z } from 'zod';
@@ -11,6 +11,7 @@ import { writeWhole } from '../loader/whole-file.ts';
 import type { Outcome } from '../run/outcome.ts';
 import type { Scenario } from '../scenario/scenario.ts';
 import type { Shrunk } from '../search/shrink/shrink.ts';
+import { sha256 } from './program.ts';
 
 export interface Failure {
   /** The version of skerry that wrote it. */
@@ -150,7 +151,7 @@ export function hashOf(value: unknown): string {
     if (typeof part !== 'object' || part === null || Array.isArray(part)) return part;
     return Object.fromEntries(Object.entries(part).sort(([a], [b]) => (a < b ? -1 : 1)));
   });
-  return createHash('sha256').update(sorted).digest('hex');
+  return sha256(sorted);
 }
 
 /** The path of a failure file: `.skerry/failures/raft-partition-42.json`. */

@@ -1,11 +1,12 @@
 /** Examines the failures of a sweep, and saves each as a failure file and a page. */
+
 import { mkdir } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import type { ReportedFinding } from '../../reports/index.ts';
 import type { Finding, Outcome, Scenario, ShrinkBudget, ShrinkObstacle, ShrinkProgress } from '../index.ts';
+import { buildFinding, withoutRecord } from '../index.ts';
 import { writeWhole } from '../loader/whole-file.ts';
-import { runFully } from './engine.ts';
-import { examine, shrinkFailure } from './examine.ts';
+import { runFully, shrinkFailure } from './engine.ts';
 import { type Failure, failurePath, saveFailure } from './failure-file.ts';
 import type { Loaded } from './load.ts';
 import { shellWord } from './shell.ts';
@@ -51,30 +52,40 @@ export async function examineFailures(
   outcomes: readonly Outcome[],
   options: ExamineOptions,
 ): Promise<ReportedFinding[]> {
-  const { scenario, catalogue } = loaded;
-  const { skipsExpected, signal, listener } = options;
+  const { scenario } = loaded;
+  const { skipsExpected, listener } = options;
   const chosen = worthExamining(
     skipsExpected ? outcomes.filter((outcome) => isUnexpected(scenario, outcome)) : outcomes,
   );
   const toShrink = chosen.find((outcome) => isWorthShrinking(loaded, outcome, options.shrink));
   const findings: ReportedFinding[] = [];
   for (const outcome of chosen) {
-    const examined = signal?.aborted
-      ? { outcome }
-      : await examine(
-          scenario,
-          outcome,
-          catalogue,
-          () => runFully(loaded, outcome.seed, options),
-          outcome === toShrink ? () => shrunkFailure(loaded, outcome, options) : undefined,
-        ).catch((error: Error): Finding => {
-          listener?.notRepeated?.(outcome.seed, error);
-          return { outcome };
-        });
+    const examined = await examine(loaded, outcome, outcome === toShrink, options).catch((error: Error) => {
+      listener?.notRepeated?.(outcome.seed, error);
+      return { outcome };
+    });
     const finding = loaded.createDriver === undefined ? examined : withLastOperations(examined);
     findings.push({ ...finding, ...(await save(loaded, finding, options)) });
   }
   return findings;
+}
+
+/** Repeats a failed run with everything recorded, unless it is recorded already. */
+async function examine(
+  loaded: Loaded,
+  outcome: Outcome,
+  shrinks: boolean,
+  options: ExamineOptions,
+): Promise<Finding> {
+  if (outcome.isAborted || options.signal?.aborted) return { outcome };
+  const recorded = outcome.record === undefined ? await runFully(loaded, outcome.seed, options) : outcome;
+  // The record did not fit into the memory.
+  if (recorded.isAborted) return { outcome };
+  if (recorded.fingerprint !== outcome.fingerprint) {
+    return { outcome: withoutRecord(outcome), repeatedAs: recorded.fingerprint };
+  }
+  const shrunk = shrinks ? await shrunkFailure(loaded, outcome, options) : undefined;
+  return buildFinding(loaded.scenario, recorded, loaded.catalogue.checks, shrunk);
 }
 
 /** At most this many different checks of one scenario are examined. */

@@ -1,5 +1,8 @@
 /** What the pool and its workers exchange. */
-import type { Coverage, Difference, Outcome, RunSettings, Scenario, ShrinkBudget, Shrunk } from '../index.ts';
+import type { Difference, Outcome, RunSettings, Scenario } from '../index.ts';
+import type { Coverage } from '../search/coverage.ts';
+import type { ShrinkBudget } from '../search/shrink/budget.ts';
+import type { ShrinkProgress, Shrunk } from '../search/shrink/shrink.ts';
 
 /** Shared by all jobs of a sweep. */
 export interface Shared {
@@ -41,3 +44,39 @@ export interface JobResult {
   /** Absent if the failure could not be shrunk. */
   readonly shrunk?: Shrunk;
 }
+
+const slots = { runs: 0, faults: 1, operations: 2, nodes: 3, isStopped: 4 } as const;
+
+/** How far shrinking has come and whether it must stop, in memory that a worker shares with the thread that waits for it. */
+export class SharedShrinkProgress {
+  readonly memory: SharedArrayBuffer;
+  readonly #values: Int32Array;
+
+  constructor(memory = new SharedArrayBuffer(Object.keys(slots).length * Int32Array.BYTES_PER_ELEMENT)) {
+    this.memory = memory;
+    this.#values = new Int32Array(memory);
+  }
+
+  read(): ShrinkProgress {
+    const [runs = 0, faults = 0, operations = 0, nodes = 0] = this.#values;
+    return { runs, faults, operations, nodes };
+  }
+
+  write({ runs, faults, operations, nodes }: ShrinkProgress): void {
+    this.#values.set([runs, faults, operations, nodes]);
+  }
+
+  get isStopped(): boolean {
+    return this.#values[slots.isStopped] === 1;
+  }
+
+  stop(): void {
+    this.#values[slots.isStopped] = 1;
+  }
+}
+
+/**
+ * The name of a global function that tells a program with planted bugs whether the one with this index is active. An instance
+ * that is created while there is no such function has no bugs.
+ */
+export const activeMutant = 'skerryMutant';

@@ -7,7 +7,7 @@ import { FirstCalls } from './coverage/first-calls.ts';
 import type { CoverageMeter } from './coverage/meter.ts';
 import { runGuarded } from './guarded.ts';
 import type { Job, JobResult, Shared } from './job-data.ts';
-import { activeMutant } from './mutation/active-mutant.ts';
+import { activeMutant } from './job-data.ts';
 import { performJob } from './perform.ts';
 
 // Held for the lifetime of the worker, so that modules loaded later cannot keep unguarded functions.

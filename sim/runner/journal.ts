@@ -52,7 +52,6 @@ export class Journal {
         return runner.run(loaded, {
           ...batch,
           jobs: missing.map((index) => batch.jobs[index]!),
-          onAborted: (place, abort) => batch.onAborted(missing[place]!, abort),
           onResult: (place, result) => {
             const index = missing[place]!;
             // A run that hung or ran out of memory gets another chance.

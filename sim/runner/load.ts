@@ -1,5 +1,5 @@
 /** Loads scenarios, together with everything that they name. */
-import { createHash } from 'node:crypto';
+
 import { basename, dirname, resolve } from 'node:path';
 import {
   asRegression,
@@ -17,7 +17,7 @@ import { nothingRequired } from '../scenario/regression.ts';
 import { loadCatalogue, type Resolved } from './catalogue.ts';
 import { readDraft } from './drafts.ts';
 import { type Failure, FailureFileError, OnlyInTestError, readFailure } from './failure-file.ts';
-import { ownProgramHash } from './program.ts';
+import { ownProgramHash, sha256 } from './program.ts';
 
 /** A scenario, ready to run. */
 export interface Loaded {
@@ -172,5 +172,3 @@ function nameOf(file: string): string {
   const folder = basename(dirname(resolve(file)));
   return folder === 'scenarios' || folder === '' ? own : `${folder}/${own}`;
 }
-
-const sha256 = (text: string): string => createHash('sha256').update(text).digest('hex');

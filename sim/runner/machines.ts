@@ -1,5 +1,5 @@
 /** Ordinary Node programs as a protocol: each entry of `machines` is a role. */
-import { createHash } from 'node:crypto';
+
 import { dirname, join, relative } from 'node:path';
 import { programClients } from '../../protocols/clients.ts';
 import type { Host } from '../../protocols/host.ts';
@@ -10,6 +10,7 @@ import { loadProgram } from '../process/process.ts';
 import type { Catalogue } from '../scenario/catalogue.ts';
 import { type MachineSpec, type Machines, machinesProtocol } from '../scenario/scenario.ts';
 import type { ProcessHost } from '../world/process-host.ts';
+import { sha256 } from './program.ts';
 
 /**
  * Adds the programs of machines to a catalogue.
@@ -52,9 +53,7 @@ export async function loadMachines(
       exports: {},
       file: folder,
       url: entries[0]!.module.url,
-      hash: createHash('sha256')
-        .update(entries.map(({ module }) => module.hash).join())
-        .digest('hex'),
+      hash: sha256(entries.map(({ module }) => module.hash).join()),
       modules: [...new Set(files)].sort(),
       mutants: [],
     },

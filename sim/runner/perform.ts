@@ -1,4 +1,5 @@
 /** Performs one job in the current thread, which may be a worker. */
+
 import {
   type Catalogue,
   type Outcome,
@@ -12,10 +13,11 @@ import type { Heartbeat } from '../kernel/heartbeat.ts';
 import { runTwice } from './difference.ts';
 import { runGuarded } from './guarded.ts';
 import type { Job, JobResult } from './job-data.ts';
+import { SharedShrinkProgress } from './job-data.ts';
 import type { Loaded } from './load.ts';
 import type { RealTime } from './real-time.ts';
-import { SharedShrinkProgress } from './shrink-progress.ts';
 import { shrinkAroundBody } from './test-body.ts';
+import type { JobRunner } from './worker-pool.ts';
 
 /** What the runs of a job have in common. */
 interface Program extends Pick<Loaded, 'createDriver'> {
@@ -77,3 +79,17 @@ export async function performJob(job: Job, program: Program, heartbeat?: Heartbe
     ? { outcome: await run(seed, record) }
     : runTwice((probe) => run(seed, record, probe));
 }
+
+/**
+ * Runs jobs one after the other in the calling thread: test bodies and protocols that are given as values cannot be sent to a worker.
+ * There is no watchdog, so a program with an endless loop blocks the thread, and a job that throws an error fails its batch.
+ */
+export const callingThread: JobRunner = {
+  async run(loaded, { jobs, onResult, signal }) {
+    for (const [index, job] of jobs.entries()) {
+      if (signal?.aborted) return 'aborted';
+      onResult(index, await performJob(job, loaded));
+    }
+    return 'finished';
+  },
+};

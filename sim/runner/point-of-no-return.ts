@@ -1,7 +1,6 @@
 /** Finds the point of no return of a failure, in workers. */
 import { availableParallelism } from 'node:os';
 import { type Outcome, type PointOfNoReturn, pointOfNoReturn, redrawnRunsMax } from '../index.ts';
-import { abortedOutcome } from './aborted.ts';
 import type { Job } from './job-data.ts';
 import type { Loaded } from './load.ts';
 import { type JobRunner, withWorkerPool } from './worker-pool.ts';
@@ -41,8 +40,7 @@ export async function findPointOfNoReturn(
           done += 1;
           options.onRun?.(done);
         },
-        onAborted: (index, abort) => ({ outcome: abortedOutcome(seeds[index]!, abort, loaded) }),
-        ...(options.signal && { signal: options.signal }),
+        signal: options.signal,
       });
       return end === 'finished' ? failures : undefined;
     }),

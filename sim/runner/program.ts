@@ -24,9 +24,7 @@ export function ownProgramHash(): Promise<string> {
 
 /** The names of bundled chunks contain hashes of their content, so hashing the importers is enough. */
 async function hashOfBundle(): Promise<string> {
-  return createHash('sha256')
-    .update(await readFile(new URL('dist/job.js', packageRoot)))
-    .digest('hex');
+  return sha256(await readFile(new URL('dist/job.js', packageRoot)));
 }
 
 async function hashOfFolders(folders: readonly string[]): Promise<string> {
@@ -41,3 +39,6 @@ async function hashOfFolders(folders: readonly string[]): Promise<string> {
   }
   return hash.digest('hex');
 }
+
+/** In hexadecimal. */
+export const sha256 = (data: string | Buffer): string => createHash('sha256').update(data).digest('hex');

@@ -2,7 +2,7 @@
  * Runs programs in any language on simulated machines. Network, faults and clients remain simulated, but virtual time passes as
  * slowly as real time, and no run can be repeated.
  */
-import { createHash } from 'node:crypto';
+
 import { constants } from 'node:fs';
 import { access, readFile } from 'node:fs/promises';
 import { basename, resolve } from 'node:path';
@@ -12,6 +12,7 @@ import { Child } from '../process/child.ts';
 import type { LoadedProgram, StartProcess } from '../process/process.ts';
 import type { ProcessOptions } from '../process/process-object.ts';
 import type { ProcessHost } from '../world/process-host.ts';
+import { sha256 } from './program.ts';
 
 /** By then, all machines have booted, so that their programs start together. */
 const bootUsMax = 20_000;
@@ -167,7 +168,6 @@ export async function loadExecutable(
     throw trouble('it is not executable', `type chmod +x ${near(file)}`);
   });
   const realTime = new RealTime(file);
-  const hash = createHash('sha256').update(content).digest('hex');
-  const module = { file, url: '', hash, modules: [basename(file)], mutants: [] };
+  const module = { file, url: '', hash: sha256(content), modules: [basename(file)], mutants: [] };
   return { start: realTime.start, module, realTime };
 }

@@ -1,15 +1,16 @@
 /** The loop under `skerry run` and under every test: sweep the seeds, then examine, shrink and save the failures. */
+
 import { counted, type ReportedFinding, type Result } from '../../reports/index.ts';
 import { judgeSweep, type Nondeterminism, type Outcome, type SeedRequest } from '../index.ts';
 import { seedsToFailure } from '../search/seeds.ts';
 import { errorAsData } from '../threads/job.ts';
 import { abortedOutcome } from './aborted.ts';
 import { Allocation } from './allocation.ts';
-import { callingThread } from './calling-thread.ts';
 import { endsSweep, runFully, type SweepOptions, type SweepResult, sweep } from './engine.ts';
 import { explore } from './explore.ts';
 import { type ExamineListener, type ExamineOptions, examineFailures, isUnexpected } from './findings.ts';
 import { expectsFailure, type Loaded } from './load.ts';
+import { callingThread } from './perform.ts';
 
 /** A scenario with its seeds. */
 export interface Target {

@@ -1,7 +1,9 @@
 /** Keeps workers between scenarios, with all code loaded and optimized. */
+
 import { availableParallelism, totalmem } from 'node:os';
 import { runsFromSource } from '../installation.ts';
-import { type Batch, Workers } from '../threads/workers.ts';
+import { type Batch, WorkerError, Workers } from '../threads/workers.ts';
+import { abortedOutcome } from './aborted.ts';
 import type { Job, JobResult, Shared } from './job-data.ts';
 import type { Loaded } from './load.ts';
 
@@ -12,9 +14,15 @@ const memoryMb = Math.min(1024, Math.floor(totalmem() / 2 ** 21 / availableParal
 export const startWorkers = (): Workers =>
   new Workers(new URL(runsFromSource ? './job.ts' : './job.js', import.meta.url), { memoryMb });
 
-/** Runs the jobs of a sweep, here or elsewhere. See `Batch`. */
+/** Jobs of one scenario. A job that ends without a result has the outcome of an aborted run. */
+export interface JobBatch extends Omit<Batch<Job, JobResult>, 'shared' | 'onAborted'> {
+  /** Whether a job that throws an error fails the batch instead. */
+  readonly throwsErrors?: boolean;
+}
+
+/** Runs the jobs of a sweep, here or elsewhere. */
 export interface JobRunner {
-  run(loaded: Loaded, batch: Omit<Batch<Job, JobResult>, 'shared'>): Promise<'finished' | 'aborted'>;
+  run(loaded: Loaded, batch: JobBatch): Promise<'finished' | 'aborted'>;
 }
 
 /**
@@ -37,17 +45,22 @@ export class WorkerPool implements JobRunner {
   /** Of the last batch. A worker that gets the same object again need not load the protocol again. */
   #shared: Shared | undefined;
 
-  async run(
-    { scenario, module }: Loaded,
-    batch: Omit<Batch<Job, JobResult>, 'shared'>,
-  ): Promise<'finished' | 'aborted'> {
+  async run(loaded: Loaded, batch: JobBatch): Promise<'finished' | 'aborted'> {
+    const { scenario, module } = loaded;
     if (this.#workers !== undefined && this.#module !== module) await this.close();
     this.#module = module;
     this.#workers ??= startWorkers();
     if (this.#shared?.scenario !== scenario || this.#shared.module !== module) {
       this.#shared = { scenario, ...(module !== undefined && { module }) };
     }
-    return this.#workers.run({ ...batch, shared: this.#shared });
+    return this.#workers.run({
+      ...batch,
+      shared: this.#shared,
+      onAborted(index, abort) {
+        if (batch.throwsErrors && abort.cause === 'error') throw new WorkerError('work', abort.error);
+        return { outcome: abortedOutcome(batch.jobs[index]!.seed, abort, loaded) };
+      },
+    });
   }
 
   /** Terminates the workers. A further run starts new ones. */

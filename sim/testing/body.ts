@@ -91,15 +91,10 @@ function createError(
   { text, commands, failure, thrown }: BodyResult,
   location: TestLocation,
 ): SimulationError {
-  const isError = thrown instanceof Error;
-  const seed = failure && { seed: failure.outcome.seed };
-  if (!isError) return new SimulationError(text, { commands, frames: location.frames ?? [], ...seed });
+  const blame = { commands, frames: location.frames ?? [], seed: failure?.outcome.seed };
+  if (!(thrown instanceof Error)) return new SimulationError(text, blame);
   const frames = foreignFrames(thrown.stack ?? '');
-  const error = new SimulationError(`${printableInColor(thrown.message)}\n\n${text}`, {
-    commands,
-    frames,
-    ...seed,
-  });
+  const error = new SimulationError(`${printableInColor(thrown.message)}\n\n${text}`, { ...blame, frames });
   for (const key of ['actual', 'expected', 'showDiff', 'operator', 'diff'] as const) {
     if (key in thrown) Object.assign(error, { [key]: (thrown as unknown as Record<string, unknown>)[key] });
   }
@@ -135,16 +130,8 @@ const anyClient: ClientKind<null> = { name: 'any', of: () => () => null };
 
 /** The scenario in which the body takes the place of the workload. */
 async function loadWorld(name: string, options: BodyOptions): Promise<Loaded> {
-  const {
-    clients = 3,
-    model = 'kv',
-    ownChecks = [],
-    workloads = [],
-    models = [],
-    protocol,
-    ...rest
-  } = options;
-  const { seed, seeds, priorities, budgetMs, shrink, twice, ...file } = rest;
+  const { clients = 3, model = 'kv', ownChecks = [], workloads = [], models = [], ...rest } = options;
+  const { seed, seeds, priorities, budgetMs, shrink, ...file } = rest;
   const body: Workload = {
     name: 'body',
     about: 'What the body of a test asks for.',
@@ -163,7 +150,6 @@ async function loadWorld(name: string, options: BodyOptions): Promise<Loaded> {
       recovery: '0s',
       atLeast: { operations: 0 },
       workload: { type: 'body', clients },
-      protocol,
     },
     { workloads: [...workloads, body], checks: ownChecks, models },
   );

@@ -34,7 +34,7 @@ export class SimulationError extends Error {
 }
 
 interface Blame {
-  readonly seed?: string;
+  readonly seed?: string | undefined;
   readonly commands?: readonly Command[];
   /** Stack lines that replace those of this error. */
   readonly frames?: readonly string[];
@@ -81,7 +81,7 @@ export function throwUnlessOk(
   { ok, text, commands, failure }: CheckResult,
 ): void {
   if (ok) return;
-  throw new SimulationError(text, { commands, frames, ...(failure && { seed: failure.outcome.seed }) });
+  throw new SimulationError(text, { commands, frames, seed: failure?.outcome.seed });
 }
 
 export async function checkAt(

@@ -1,6 +1,7 @@
 /** Commands that repeat a failing test, in the syntax of the current test runner. */
+
 import { printableLines, traceLines } from '../../reports/index.ts';
-import { framesOf, whereIn } from '../guards/nondeterminism.ts';
+import { framesOf, stackHere, whereIn } from '../guards/nondeterminism.ts';
 import type { Outcome } from '../index.ts';
 import { shellWord } from '../runner/shell.ts';
 
@@ -15,15 +16,9 @@ export interface TestLocation {
 
 /** The caller of skerry, usually a test. */
 export function callingLocation(): TestLocation {
-  const limit = Error.stackTraceLimit;
-  Error.stackTraceLimit = 50;
-  try {
-    const frames = foreignFrames(new Error('where').stack ?? '');
-    const where = whereIn(framesOf(frames[0] ?? ''));
-    return where === undefined ? { frames } : { file: where.replace(/:\d+:\d+$/, ''), frames };
-  } finally {
-    Error.stackTraceLimit = limit;
-  }
+  const frames = foreignFrames(stackHere());
+  const where = whereIn(framesOf(frames[0] ?? ''));
+  return where === undefined ? { frames } : { file: where.replace(/:\d+:\d+$/, ''), frames };
 }
 
 /** The lines of a stack that belong neither to Node nor to a package. */

@@ -168,12 +168,7 @@ export interface ScriptedWorkload extends WorkloadValue {
 export function workload(name: string, options: WorkloadOptions = {}): fc.Arbitrary<ScriptedWorkload> {
   const { clients = 3, keys = 2, duration = '10s', maxOperations = 20, operations } = options;
   const key = fc.constantFrom(...Array.from({ length: keys }, (_, index) => `k${index + 1}`));
-  const question: fc.Arbitrary<DrawnQuestion> =
-    operations?.map(
-      (own): DrawnQuestion =>
-        () =>
-          own,
-    ) ?? questionsOf(name, key);
+  const question: fc.Arbitrary<DrawnQuestion> = operations?.map((own) => () => own) ?? questionsOf(name, key);
   const client = fc.constantFrom(...clientIds(clients));
   const operation = fc.record({ client, at: milliseconds(0, millisecondsIn(duration) - 1), question });
   // Without an operation, there is nothing to judge.
@@ -253,26 +248,11 @@ export interface ScenarioOptions extends Pick<FaultScheduleOptions, 'kinds' | 'm
  * @throws TypeError an option is invalid, or there are no random operations for the workload
  */
 export function scenario(given: ScenarioOptions): fc.Arbitrary<ScenarioValue & { name: string; schema: 1 }> {
-  const {
-    protocol,
-    kinds,
-    maxFaults,
-    duration = '4s',
-    recovery = '2s',
-    clients = 2,
-    checks,
-    lossMax = 5,
-  } = given;
+  const { protocol, duration = '4s', recovery = '2s', clients = 2, checks, lossMax = 5 } = given;
   const { servers, nodes } = placesOf(given);
   const clientMachines = clientIds(clients);
   const type = given.workload ?? workloadFor(protocol);
-  const script = workload(type, {
-    clients,
-    duration,
-    keys: given.keys ?? 2,
-    maxOperations: given.maxOperations ?? 20,
-    ...(given.operations && { operations: given.operations }),
-  });
+  const script = workload(type, { ...given, clients, duration });
   const parts = fc.record({
     size: nodes,
     network: fc.record(networkParts(lossMax)),
@@ -284,13 +264,7 @@ export function scenario(given: ScenarioOptions): fc.Arbitrary<ScenarioValue & {
   });
   const called = typeof protocol === 'string' ? protocol : protocol.name;
   // Faults affect only the servers that always exist, so they stay valid when the number of servers shrinks.
-  const faults = faultSchedule({
-    nodes: servers(0),
-    clients: clientMachines,
-    duration,
-    ...(kinds && { kinds }),
-    ...(maxFaults !== undefined && { maxFaults }),
-  });
+  const faults = faultSchedule({ ...given, nodes: servers(0), clients: clientMachines, duration });
   return fc.tuple(parts, faults).map(([{ size, network, ...rest }, lines]) =>
     printed({
       schema: 1 as const,

@@ -15,7 +15,7 @@ import { seedsFor } from './seeds.ts';
 export interface ScenarioCounts {
   readonly passed: number;
   readonly failed: number;
-  /** They proved nothing, for example because no operation succeeded. fast-check generates others in their location. */
+  /** They proved nothing, for example because no operation succeeded. fast-check generates others in their place. */
   readonly discarded: number;
 }
 

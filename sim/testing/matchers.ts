@@ -151,13 +151,14 @@ export async function matchDeterministic(
 }
 
 function match(verdict: Verdict, what: string, more: readonly string[] = []): Match {
-  const lines = {
-    passed: () => [`${what} was expected to fail, but passed`],
-    failed: () => (verdict.verdict === 'failed' ? verdict.violations.map(({ message }) => message) : []),
-    inconclusive: () =>
-      verdict.verdict === 'inconclusive' ? [`${what}: the verdict is inconclusive: ${verdict.reason}`] : [],
-  }[verdict.verdict]();
+  const lines = verdictLines(verdict, what);
   return { pass: verdict.verdict === 'passed', message: () => printable([...lines, ...more].join('\n')) };
+}
+
+function verdictLines(verdict: Verdict, what: string): string[] {
+  if (verdict.verdict === 'passed') return [`${what} was expected to fail, but passed`];
+  if (verdict.verdict === 'failed') return verdict.violations.map(({ message }) => message);
+  return [`${what}: the verdict is inconclusive: ${verdict.reason}`];
 }
 
 const name = (check: string | undefined): string => check ?? 'everything';

@@ -1,4 +1,5 @@
 /** Gives the scenario of a test to the runner, and puts its result into the words of a failing test. */
+
 import { availableParallelism } from 'node:os';
 import {
   type Command,
@@ -20,9 +21,9 @@ import {
   testHostId,
   type Violation,
 } from '../index.ts';
-import { callingThread } from '../runner/calling-thread.ts';
 import { runFully } from '../runner/engine.ts';
 import { isUnexpected, seedCommand } from '../runner/findings.ts';
+import { callingThread } from '../runner/perform.ts';
 import { type Plan, runScenarios } from '../runner/scenarios.ts';
 import { shellWord } from '../runner/shell.ts';
 import { withWorkerPool } from '../runner/worker-pool.ts';

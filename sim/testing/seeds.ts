@@ -48,10 +48,7 @@ function chooseSeeds(options: SeedOptions, scenario: Scenario, environment: Envi
   const focus = seedInFocus(environment);
   if (focus !== undefined) return [focus];
   const asked = environment.SKERRY_SEEDS;
-  const chosen =
-    asked === undefined || asked === ''
-      ? seedList(seeds, 'seeds', options, scenario)
-      : seedList(asked, 'SKERRY_SEEDS', options, scenario);
+  const chosen = seedList(asked || seeds, asked ? 'SKERRY_SEEDS' : 'seeds', options, scenario);
   return [...new Set([...scenario.seeds, ...chosen])];
 }
 

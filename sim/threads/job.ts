@@ -2,7 +2,7 @@
 import type { Heartbeat } from '../kernel/heartbeat.ts';
 
 /** The export `work` of a module that performs jobs. */
-type Work<Job, Result> = (job: Job, context: JobContext) => Result | Promise<Result>;
+export type Work = (job: unknown, context: JobContext) => unknown;
 
 export interface JobContext {
   /** The index of the job in its batch. */
@@ -47,7 +47,3 @@ export type ToPool =
   | { readonly type: 'failed'; readonly index: number; readonly error: ErrorData }
   /** The module did not load. */
   | { readonly type: 'unloaded'; readonly error: ErrorData };
-
-export interface JobModule {
-  readonly work: Work<unknown, unknown>;
-}

@@ -1,14 +1,7 @@
 /** The code of a worker thread: performs jobs one after the other, and posts the results. */
 import { parentPort, workerData } from 'node:worker_threads';
 import { Heartbeat } from '../kernel/heartbeat.ts';
-import {
-  errorAsData,
-  type JobContext,
-  type JobModule,
-  type ToPool,
-  type ToWorker,
-  type WorkerSetup,
-} from './job.ts';
+import { errorAsData, type ToPool, type ToWorker, type Work, type WorkerSetup } from './job.ts';
 
 const { module, memory, shared: first } = workerData as WorkerSetup;
 const heartbeat = new Heartbeat(memory);
@@ -16,7 +9,7 @@ const port = parentPort!;
 const post = (message: ToPool) => port.postMessage(message);
 const waiting: ToWorker[] = [];
 let shared = first;
-let work: JobModule['work'] | undefined;
+let work: Work | undefined;
 let busy = false;
 
 port.on('message', (message: ToWorker) => {
@@ -25,7 +18,7 @@ port.on('message', (message: ToWorker) => {
 });
 
 try {
-  const loaded = (await import(module)) as Partial<JobModule>;
+  const loaded = (await import(module)) as { readonly work?: Work };
   if (typeof loaded.work !== 'function') throw new TypeError(`${module} exports no function "work"`);
   work = loaded.work;
   void workOff(work);
@@ -33,7 +26,7 @@ try {
   post({ type: 'unloaded', error: errorAsData(error) });
 }
 
-async function workOff(work: JobModule['work']): Promise<void> {
+async function workOff(work: Work): Promise<void> {
   if (busy) return;
   busy = true;
   for (let next = waiting.shift(); next !== undefined; next = waiting.shift()) {
@@ -42,10 +35,9 @@ async function workOff(work: JobModule['work']): Promise<void> {
       continue;
     }
     const { index, job } = next;
-    const context: JobContext = { index, shared, heartbeat };
     heartbeat.job = index;
     try {
-      post({ type: 'done', index, result: await work(job, context) });
+      post({ type: 'done', index, result: await work(job, { index, shared, heartbeat }) });
     } catch (error) {
       post({ type: 'failed', index, error: errorAsData(error) });
     }

@@ -9,7 +9,7 @@
  * 1. Every job is reported once (`onResult`), unless its batch is aborted or fails.
  * 2. The result of a job does not depend on the number of workers, on which worker performed it, or on what that worker
  *    had done before.
- * 3. When the promise of `runJobs` or `close` settles, no worker and no timer is left.
+ * 3. When the promise of `close` settles, no worker and no timer is left.
  */
 import { fileURLToPath } from 'node:url';
 import { Worker } from 'node:worker_threads';
@@ -29,13 +29,13 @@ export interface Batch<Job, Result> {
    * A worker hangs if it spends this much processor time on one event, in milliseconds. Default: five seconds. Outside of
    * events, where checks run, it has twelve times as much.
    */
-  readonly watchdogMs?: number;
+  readonly watchdogMs?: number | undefined;
   /** Called as results come in, in any order. */
   onResult(index: number, result: Result): void;
   /** Returns the result of a job that ended without one. If it throws, the batch fails. */
   onAborted(index: number, abort: AbortedJob): Result;
   /** Ends the batch at once. Unfinished jobs are not reported. */
-  readonly signal?: AbortSignal;
+  readonly signal?: AbortSignal | undefined;
 }
 
 /** Why a job ended without a result. */
@@ -49,11 +49,6 @@ export interface AbortedJob {
   readonly machine: number;
   /** Whether the simulated program was running. */
   readonly isInProgram: boolean;
-}
-
-export interface RunJobsOptions<Job, Result> extends Batch<Job, Result> {
-  /** The URL of the module that exports `work`. */
-  readonly module: URL;
 }
 
 /** The pool itself failed, not a simulated program. */
@@ -83,23 +78,6 @@ const outsideFactor = 12;
 /** After each job that hangs, the next ones get half the time, down to this part of it. */
 const timeoutPartMin = 0.2;
 
-/**
- * Runs `work(job)` for every job in temporary threads.
- * @returns whether all jobs finished, or the signal aborted them
- * @throws WorkerError the module does not load; all workers are terminated
- */
-export async function runJobs<Job, Result>({
-  module,
-  ...batch
-}: RunJobsOptions<Job, Result>): Promise<'finished' | 'aborted'> {
-  const workers = new Workers(module);
-  try {
-    return await workers.run(batch);
-  } finally {
-    await workers.close();
-  }
-}
-
 interface Member {
   readonly worker: Worker;
   readonly heartbeat: Heartbeat;
@@ -121,11 +99,6 @@ interface Member {
 
 const nowhere: Member['seen'] = { job: -1, slice: 0, event: 0, processorMs: 0, residentBytes: 0 };
 
-export interface WorkersOptions {
-  /** The memory limit of each thread. Default: that of Node. */
-  readonly memoryMb?: number;
-}
-
 /**
  * Threads that load a module once and are reused for further batches. A batch that fails or is aborted terminates
  * them. Batches run one at a time.
@@ -138,7 +111,11 @@ export class Workers {
   #current: Run<unknown, unknown> | undefined;
   #isBusy = false;
 
-  constructor(module: URL, { memoryMb }: WorkersOptions = {}) {
+  /**
+   * @param module exports `work`
+   * @param memoryMb the memory limit of each thread. Default: that of Node
+   */
+  constructor(module: URL, { memoryMb }: { readonly memoryMb?: number } = {}) {
     this.#module = module;
     this.#memoryMb = memoryMb;
   }
@@ -146,7 +123,7 @@ export class Workers {
   /**
    * Runs `work(job)` for every job of a batch.
    * @returns `finished`, or `aborted` by the signal
-   * @throws WorkerError as `runJobs` does; Error another batch is running
+   * @throws WorkerError the module does not load, and all workers are terminated; Error another batch is running
    */
   async run<Job, Result>(batch: Batch<Job, Result>): Promise<'finished' | 'aborted'> {
     if (this.#isBusy) throw new Error('another batch of jobs is running');
@@ -386,13 +363,8 @@ function whereIs({ worker }: Member): Pick<ErrorData, 'stack'> {
 }
 
 function describeAbort({ heartbeat }: Member, cause: AbortedJob['cause'], error: ErrorData): AbortedJob {
-  return {
-    cause,
-    error,
-    event: heartbeat.event,
-    machine: heartbeat.machine,
-    isInProgram: heartbeat.isInSlice,
-  };
+  const { event, machine, isInSlice } = heartbeat;
+  return { cause, error, event, machine, isInProgram: isInSlice };
 }
 
 /** Modules of the sources that were bundled for workers, by their URL. */

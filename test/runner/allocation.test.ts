@@ -43,7 +43,6 @@ async function shares(...subjects: readonly Subject[]): Promise<number[]> {
         workers: 1,
         signal: limit.signal,
         onResult: () => {},
-        onAborted: () => expect.unreachable(),
       }),
     ),
   );
@@ -98,7 +97,6 @@ test('an error ends only its own sweep', async () => {
     jobs: [{ seed: '1' }],
     workers: 1,
     onResult: () => {},
-    onAborted: () => expect.unreachable(),
   };
   const ends = await Promise.allSettled([bad, good].map((loaded) => allocation.run(loaded, batch)));
   expect(ends).toMatchObject([{ status: 'rejected' }, { status: 'fulfilled', value: 'finished' }]);

@@ -31,7 +31,6 @@ async function ran(journal: Journal, seeds: readonly string[], of: Loaded = load
     jobs: seeds.map((seed) => ({ seed })),
     workers: 1,
     onResult: (index, { outcome }) => results.set(index, outcome.seed),
-    onAborted: () => expect.unreachable(),
   });
   expect(seeds.map((_, index) => results.get(index))).toEqual(seeds);
   return asked;

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, afterEach, expect, test } from 'vitest';
 import { loadModule } from '../../sim/loader/modules.ts';
-import { activeMutant } from '../../sim/runner/mutation/active-mutant.ts';
+import { activeMutant } from '../../sim/runner/job-data.ts';
 import { plantMutants } from '../../sim/runner/mutation/mutants.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'skerry-mutants-'));

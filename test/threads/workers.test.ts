@@ -1,6 +1,12 @@
 import { describe, expect, test, vi } from 'vitest';
-import { type AbortedJob, runJobs, WorkerError, Workers } from '../../sim/threads/workers.ts';
+import { type AbortedJob, type Batch, WorkerError, Workers } from '../../sim/threads/workers.ts';
 import type { Job } from './jobs.ts';
+
+/** Runs one batch in temporary threads. */
+function runJobs<Data, Result>({ module, ...batch }: Batch<Data, Result> & { readonly module: URL }) {
+  const workers = new Workers(module);
+  return workers.run(batch).finally(() => workers.close());
+}
 
 const module = new URL('./jobs.ts', import.meta.url);
 const unexpected = (index: number): never => {

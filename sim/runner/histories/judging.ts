@@ -84,7 +84,7 @@ async function judgeInWorker(
   signal: AbortSignal | undefined,
 ): Promise<JudgingReply> {
   const { place, budgetMs } = job;
-  const { runJobs, WorkerError } = await import('../../threads/workers.ts');
+  const { Workers, WorkerError } = await import('../../threads/workers.ts');
   const ending = new AbortController();
   const end = () => ending.abort();
   let timer = budgetMs === undefined ? undefined : setTimeout(end, budgetMs + graceMs);
@@ -99,9 +99,11 @@ async function judgeInWorker(
   const unfinished = (budget?: Budget): Judged =>
     unfinishedAt(progressIn(memory, place), place.name, budget, performance.now() - startMs);
   let result: JudgingReply | undefined;
+  const worker = new Workers(
+    new URL(runsFromSource ? './judging-job.ts' : './judging-job.js', import.meta.url),
+  );
   try {
-    await runJobs<JudgingJob, JudgingReply>({
-      module: new URL(runsFromSource ? './judging-job.ts' : './judging-job.js', import.meta.url),
+    await worker.run<JudgingJob, JudgingReply>({
       jobs: [job],
       shared: memory,
       workers: 1,
@@ -116,6 +118,7 @@ async function judgeInWorker(
       signal: ending.signal,
     });
   } finally {
+    await worker.close();
     clearTimeout(timer);
     signal?.removeEventListener('abort', interrupt);
   }

@@ -3,13 +3,14 @@
  * contains all of them, and asks a global function which one is active. Every change only inserts text around an expression, so that
  * mutants can contain each other.
  */
+
 import { SourceMap } from 'node:module';
 import { resolve } from 'node:path';
 import { type Expression, getLineInfo, type Node, type PrivateIdentifier, parse, type Super } from 'acorn';
 import { simple } from 'acorn-walk';
 import { packageRoot, runsFromSource } from '../../installation.ts';
 import type { Mutant, MutationKind } from '../../search/mutation.ts';
-import { activeMutant } from './active-mutant.ts';
+import { activeMutant } from '../job-data.ts';
 import { replacementsIn, type Span } from './stryker.ts';
 
 interface Change {

@@ -19,7 +19,7 @@ export interface Task {
   /** The index of the first job. */
   readonly first: number;
   readonly jobs: readonly Job[];
-  readonly watchdogMs?: number;
+  readonly watchdogMs?: number | undefined;
   readonly name: string;
   /** Relative to the working directory, if it is inside. */
   readonly file: string;
@@ -46,7 +46,7 @@ export interface RedisAccess {
   readonly connection: Redis;
 }
 
-const patienceMs = 5_000;
+const connectTimeoutMs = 5_000;
 
 /**
  * Loads BullMQ, and opens a connection that survives interruptions.
@@ -63,7 +63,7 @@ export async function openRedis(url: string): Promise<RedisAccess> {
     () => Promise.all([import('bullmq'), import('ioredis')]),
   );
   await mustAnswer(
-    new Redis(url, { lazyConnect: true, connectTimeout: patienceMs, retryStrategy: () => null }),
+    new Redis(url, { lazyConnect: true, connectTimeout: connectTimeoutMs, retryStrategy: () => null }),
   );
   return { bullmq, connection: silenced(new Redis(url, { maxRetriesPerRequest: null })) };
 }

@@ -1,10 +1,11 @@
 /** Runs the jobs of a sweep on other machines: BullMQ distributes them, and keeps them until they are answered. */
+
 import { randomUUID } from 'node:crypto';
 import { relative } from 'node:path';
 import type { Queue } from 'bullmq';
 import { version } from '../../installation.ts';
 import type { Loaded } from '../load.ts';
-import type { JobRunner } from '../worker-pool.ts';
+import type { JobBatch, JobRunner } from '../worker-pool.ts';
 import {
   type Answer,
   aliveKey,
@@ -41,7 +42,7 @@ export class QueueRunner implements JobRunner {
   }
 
   /** Every job is reported once, even if several workers perform it. */
-  async run(loaded: Loaded, batch: Parameters<JobRunner['run']>[1]): Promise<'finished' | 'aborted'> {
+  async run(loaded: Loaded, batch: JobBatch): Promise<'finished' | 'aborted'> {
     const { jobs, signal } = batch;
     if (signal?.aborted) return 'aborted';
     if (jobs.length === 0) return 'finished';
@@ -106,7 +107,7 @@ export class QueueRunner implements JobRunner {
   }
 }
 
-function tasksOf(loaded: Loaded, { jobs, watchdogMs }: Parameters<JobRunner['run']>[1]): Task[] {
+function tasksOf(loaded: Loaded, { jobs, watchdogMs }: JobBatch): Task[] {
   const { name, file, scenario, programHash } = loaded;
   const path = relative('.', file);
   const size = Math.min(jobsPerTaskMax, Math.ceil(jobs.length / tasksPerSweep));
@@ -117,7 +118,7 @@ function tasksOf(loaded: Loaded, { jobs, watchdogMs }: Parameters<JobRunner['run
     programHash,
     version: version(),
     file: path.startsWith('..') ? file : path,
-    ...(watchdogMs !== undefined && { watchdogMs }),
+    watchdogMs,
   };
   return Array.from({ length: Math.ceil(jobs.length / size) }, (_, place) => ({
     ...shared,

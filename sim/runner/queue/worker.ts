@@ -3,7 +3,6 @@ import type { Job as Entry, Queue } from 'bullmq';
 import { version } from '../../installation.ts';
 import { ModuleError } from '../../loader/module-error.ts';
 import { errorAsData } from '../../threads/job.ts';
-import { abortedOutcome } from '../aborted.ts';
 import type { JobResult } from '../job-data.ts';
 import { type Loaded, loadFromValue } from '../load.ts';
 import { WorkerPool } from '../worker-pool.ts';
@@ -125,10 +124,7 @@ async function resultsOf(
       onResult: (place, result) => {
         results[place] = result;
       },
-      onAborted: (place, abort) => ({
-        outcome: abortedOutcome(jobs[place]!.seed, abort, loaded),
-      }),
-      ...(watchdogMs !== undefined && { watchdogMs }),
+      watchdogMs,
     });
     return { first, results };
   } catch (error) {

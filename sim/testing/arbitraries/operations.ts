@@ -8,22 +8,12 @@ export type DrawnQuestion = (place: number) => Question;
 /** Values shrink to the first one, the simplest. */
 const kinds: Readonly<Record<string, (key: fc.Arbitrary<string>) => fc.Arbitrary<DrawnQuestion>>> = {
   kv: (key) => {
-    const get = key.map(
-      (own): DrawnQuestion =>
-        () => ({ f: 'get', key: own }),
-    );
-    const put = key.map(
-      (own): DrawnQuestion =>
-        (place) => ({ f: 'put', key: own, value: place }),
-    );
-    const remove = key.map(
-      (own): DrawnQuestion =>
-        () => ({ f: 'delete', key: own }),
-    );
-    const cas = fc.tuple(key, fc.option(fc.integer({ min: 1, max: 20 }))).map(
-      ([own, from]): DrawnQuestion =>
-        (place) => ({ f: 'cas', key: own, value: [from, place] }),
-    );
+    const get = key.map((own) => () => ({ f: 'get', key: own }));
+    const put = key.map((own) => (place: number) => ({ f: 'put', key: own, value: place }));
+    const remove = key.map((own) => () => ({ f: 'delete', key: own }));
+    const cas = fc
+      .tuple(key, fc.option(fc.integer({ min: 1, max: 20 })))
+      .map(([own, from]) => (place: number) => ({ f: 'cas', key: own, value: [from, place] }));
     return fc.oneof(
       { withCrossShrink: true },
       { arbitrary: get, weight: 4 },
