@@ -1,6 +1,7 @@
 /** The output of `skerry analyze compare --ablate`: which seeds still fail without each kind of fault. */
+
 import type { Ablation, AblationRow } from '../sim/index.ts';
-import { counted, grouped } from './numbers.ts';
+import { counted, formatSeeds, grouped } from './numbers.ts';
 import { withoutLineBreaks } from './printable.ts';
 import { type Style, wrapped } from './style.ts';
 
@@ -34,15 +35,12 @@ function meaning({ without, needed, masked }: AblationRow, failed: number): stri
         ? failed === 1
           ? `needed in the one seed that failed (${needed[0]})`
           : `needed in all ${grouped(failed)} seeds that failed`
-        : `needed in ${grouped(needed.length)} of ${grouped(failed)}: ${formatSeeds(needed)}`,
+        : `needed in ${grouped(needed.length)} of ${grouped(failed)}: ${formatSeeds(needed, seedsShown)}`,
     );
   }
   if (masked.length > 0)
-    parts.push(`fails in ${counted(masked.length, 'other seed')}: ${formatSeeds(masked)}`);
+    parts.push(`fails in ${counted(masked.length, 'other seed')}: ${formatSeeds(masked, seedsShown)}`);
   if (parts.length > 0) return parts.join('; ');
   if (without === 'everything' && failed > 0) return 'the protocol fails without any fault';
   return 'changed no verdict';
 }
-
-const formatSeeds = (seeds: readonly string[]): string =>
-  seeds.slice(0, seedsShown).join(', ') + (seeds.length > seedsShown ? ' …' : '');

@@ -1,12 +1,5 @@
 /** The output of `skerry check`: text and JSON. */
-import type {
-  Availability,
-  Budget,
-  CheckerOption,
-  HistoryProblem,
-  Violation,
-  Witness,
-} from '../sim/index.ts';
+import type { Availability, Budget, CheckerOption, Violation, Witness } from '../sim/index.ts';
 import { compact, counted, duration, grouped } from './numbers.ts';
 import { withoutLineBreaks } from './printable.ts';
 import { indented, type Style, wrapped } from './style.ts';
@@ -44,7 +37,8 @@ export interface CheckReport {
   readonly next?: { readonly command: string; readonly about: string };
 }
 
-interface CheckViolation extends Violation {
+/** A violation, with the lines of its operations in the file. */
+export interface CheckViolation extends Violation {
   readonly witnesses: readonly CheckWitness[];
 }
 
@@ -227,15 +221,6 @@ export function checkJson(report: CheckReport): string {
     undefined,
     2,
   );
-}
-
-/** The problems of a file, one per line. */
-export function findingLines(file: string, findings: readonly HistoryProblem[], count: number): string[] {
-  const lines = findings.map(({ line, column, message, hint }) => {
-    const place = column === undefined ? `${file}:${line}` : `${file}:${line}:${column}`;
-    return `${place}: ${message}${hint === undefined ? '' : `; ${hint}`}`;
-  });
-  return count > findings.length ? [...lines, '… and more'] : lines;
 }
 
 /** An option in help: `The guaranteed isolation level: serializable, …. Default: strict-serializable`. */

@@ -72,7 +72,6 @@ function rangesOf({ lines, faultFree, faults }: FileCoverage): Range[] {
 export const lcovReporter: Reporter = {
   name: 'lcov',
   about: 'the lines of your protocol that were executed, for editors and coverage services',
-  result: () => '',
   end: lcovText,
 };
 

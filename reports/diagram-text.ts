@@ -121,12 +121,8 @@ function rowsOf({ marks, arrows }: Diagram): Row[] {
     else rows.push({ ...sent, arrows: own, ...part });
     if (isSplit) rows.push({ ...own[0].ended, arrows: own, part: 'arrival' });
   }
-  // Of the same event, what a message caused comes after the message.
-  const sorted = rows
-    .map((row, index) => ({ row, index }))
-    .sort((left, right) => left.row.event - right.row.event || left.index - right.index)
-    .map(({ row }) => row);
-  return joined(sorted);
+  // The sort is stable: of the same event, what a message caused comes after the message.
+  return joined(rows.sort((left, right) => left.event - right.event));
 }
 
 /** Messages of one kind that a machine sent to several others in one step, and with the same fate. */

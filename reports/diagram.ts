@@ -19,7 +19,7 @@ export interface Diagram {
   readonly marks: readonly Mark[];
   /** In the order in which they were sent. */
   readonly arrows: readonly Arrow[];
-  /** Sorted by their begin. */
+  /** Sorted by their start. */
   readonly spans: readonly Span[];
   readonly fromUs: number;
   readonly untilUs: number;

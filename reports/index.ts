@@ -42,7 +42,7 @@ export { comparisonText } from './comparison.ts';
 export { violationText } from './counterexample.ts';
 export { type DriveReport, driveData, driveText } from './drive.ts';
 export { bySize, formatTitle, kindOf, kindOfSmallest } from './groups.ts';
-export { type JsonReport, jsonFinding, jsonReport, jsonSweep } from './json.ts';
+export { type JsonReport, jsonFinding, jsonSweep } from './json.ts';
 export { mutationText } from './mutation.ts';
 export { compact, counted, duration, grouped, moment, percent, virtual } from './numbers.ts';
 export { plainPalette } from './palette.ts';

@@ -64,45 +64,18 @@ interface JsonRun extends Omit<RunRecord, 'tape'> {
   readonly choices: Readonly<Record<string, Readonly<Record<string, number>>>>;
 }
 
-interface JsonResult extends Pick<Outcome, 'seed' | 'verdict' | 'fingerprint' | 'events'> {
+/** What only the runner needs of an outcome, and what the report has in another form. */
+type Unreported = 'record' | 'observed' | 'violations' | 'reasons';
+
+interface JsonResult extends Omit<Outcome, Unreported> {
   readonly scenario: string;
   /** False for the seeds because of which the scenario did not meet its `expect`. */
   readonly expected: boolean;
-  readonly virtualUs: number;
-  readonly wallMs: number;
-  readonly faults: Outcome['faults'];
-  readonly drawn?: Outcome['drawn'];
-  readonly damage?: Outcome['damage'];
-  readonly halts?: number;
   readonly violations: readonly Omit<Outcome['violations'][number], 'evidence' | 'about'>[];
   readonly reasons: readonly (RunReason & Worded)[];
-  readonly operations: Outcome['operations'];
-  readonly availability?: Outcome['availability'];
-  readonly messages: Outcome['messages'];
-  readonly syncs?: Outcome['syncs'];
-  readonly figures?: Outcome['figures'];
-  readonly exposed?: Outcome['exposed'];
-  readonly nondeterminismSource?: Outcome['nondeterminismSource'];
-  /** Whether each coverage point was true in this run, by name. */
-  readonly sometimes: Outcome['sometimes'];
-  /** The run ended without a result: it hung, ran out of memory or could not be judged. */
-  readonly isAborted?: true;
 }
 
-export interface JsonSweep
-  extends Pick<
-    Sweep,
-    | 'scenario'
-    | 'file'
-    | 'verdict'
-    | 'expected'
-    | 'medians'
-    | 'availability'
-    | 'coverage'
-    | 'explored'
-    | 'sometimes'
-    | 'metrics'
-  > {
+export interface JsonSweep extends Omit<Sweep, 'outcomes' | 'reasons'> {
   readonly reasons: readonly (SweepReason & Worded)[];
   readonly seeds: number;
   readonly seedsAsked: number;
@@ -119,6 +92,12 @@ interface Worded {
   readonly message: string;
 }
 
+/** The fields that are defined, in this order. */
+const pick = <T, Name extends keyof T>(value: T, ...names: Name[]) =>
+  Object.fromEntries(
+    names.flatMap((name) => (value[name] === undefined ? [] : [[name, value[name]]])),
+  ) as Pick<T, Name>;
+
 const withMessage = <R extends RunReason | SweepReason>(reason: R): R & Worded => ({
   ...reason,
   message: reasonText(reason),
@@ -128,15 +107,9 @@ export const jsonReporter: Reporter = {
   name: 'json',
   about: 'one JSON object at the end, for programs',
   isForPrograms: true,
-  result: () => '',
   end: (report) => [...jsonLines(report)].join('\n'),
   lines: jsonLines,
 };
-
-export const jsonReport = (report: Report): JsonReport => ({
-  ...withoutResults(report),
-  results: [...jsonResults(report)],
-});
 
 function withoutResults({ version, results }: Report): Omit<JsonReport, 'results'> {
   return {
@@ -161,63 +134,28 @@ function* jsonResults({ results }: Report): Generator<JsonResult> {
 }
 
 function jsonResult(scenario: string, outcome: Outcome, expected: boolean): JsonResult {
-  const { seed, verdict, fingerprint, events, virtualUs, wallMs, faults, drawn, damage, halts } = outcome;
   return {
     scenario,
-    seed,
-    verdict,
+    ...pick(outcome, 'seed', 'verdict'),
     expected,
-    fingerprint,
-    events,
-    virtualUs,
-    wallMs: Math.round(wallMs * 1000) / 1000,
-    faults,
-    ...(drawn !== undefined && { drawn }),
-    ...(damage !== undefined && { damage }),
-    ...(halts !== undefined && { halts }),
-    violations: outcome.violations.map(({ check, message, atUs }) => ({
-      check,
-      message,
-      ...(atUs !== undefined && { atUs }),
-    })),
+    ...pick(outcome, 'fingerprint', 'events', 'virtualUs'),
+    wallMs: Math.round(outcome.wallMs * 1000) / 1000,
+    ...pick(outcome, 'faults', 'drawn', 'damage', 'halts'),
+    violations: outcome.violations.map((violation) => pick(violation, 'check', 'message', 'atUs')),
     reasons: outcome.reasons.map(withMessage),
-    operations: outcome.operations,
-    ...(outcome.availability && { availability: outcome.availability }),
-    messages: outcome.messages,
-    ...(outcome.syncs !== undefined && { syncs: outcome.syncs }),
-    ...(outcome.figures && { figures: outcome.figures }),
-    ...(outcome.exposed && { exposed: outcome.exposed }),
-    ...(outcome.nondeterminismSource && { nondeterminismSource: outcome.nondeterminismSource }),
-    sometimes: outcome.sometimes,
-    ...(outcome.isAborted && { isAborted: true }),
+    ...pick(outcome, 'operations', 'availability', 'messages', 'syncs', 'figures', 'exposed'),
+    ...pick(outcome, 'nondeterminismSource', 'sometimes', 'isAborted'),
   };
 }
 
 export function jsonFinding(scenario: string, finding: ReportedFinding): JsonFinding {
-  const {
-    outcome,
-    run,
-    shrunk,
-    settings,
-    decisions,
-    pointOfNoReturn,
-    counterexample,
-    repeatedAs,
-    replay,
-    known,
-  } = finding;
+  const { outcome, run, shrunk } = finding;
   return {
     scenario,
-    seed: outcome.seed,
-    violations: outcome.violations,
-    replay,
-    ...(known !== undefined && { known }),
-    ...(repeatedAs !== undefined && { repeatedAs }),
+    ...pick(outcome, 'seed', 'violations'),
+    ...pick(finding, 'replay', 'known', 'repeatedAs'),
     ...(shrunk !== undefined && { shrunk: jsonShrunk(shrunk) }),
-    ...(settings !== undefined && { settings }),
-    ...(counterexample !== undefined && { counterexample }),
-    ...(decisions !== undefined && { decisions }),
-    ...(pointOfNoReturn !== undefined && { pointOfNoReturn }),
+    ...pick(finding, 'settings', 'counterexample', 'decisions', 'pointOfNoReturn'),
     ...(run?.outcome.record !== undefined && { run: jsonRun(run, run.outcome.record) }),
   };
 }
@@ -231,42 +169,25 @@ function jsonRun(
   { tape, ...record }: RunRecord,
 ): JsonRun {
   const { record: _, ...facts } = outcome;
-  const choices = Object.fromEntries([...tape].map(([label, values]) => [label, Object.fromEntries(values)]));
+  const choices = jsonTape(tape);
   return { scenario, seed, fingerprint: outcome.fingerprint, outcome: facts, ...record, choices };
 }
 
+/** Random choices by label and ordinal. */
+export const jsonTape = (tape: RunRecord['tape']) =>
+  Object.fromEntries([...tape].map(([label, values]) => [label, Object.fromEntries(values)]));
+
 export function jsonSweep(result: Result): JsonSweep {
-  const {
-    scenario,
-    file,
-    verdict,
-    expected,
-    reasons,
-    medians,
-    availability,
-    coverage,
-    explored,
-    sometimes,
-    metrics,
-    outcomes,
-  } = result.sweep;
+  const { sweep } = result;
   return {
-    scenario,
-    file,
-    verdict,
-    expected: expected && isGood(statusOf(result)),
-    reasons: reasons.map(withMessage),
-    medians,
-    ...(availability && { availability }),
-    ...(coverage && { coverage }),
-    ...(explored && { explored }),
-    sometimes,
-    metrics,
-    seeds: outcomes.length,
+    ...pick(sweep, 'scenario', 'file', 'verdict'),
+    expected: sweep.expected && isGood(statusOf(result)),
+    reasons: sweep.reasons.map(withMessage),
+    ...pick(sweep, 'medians', 'availability', 'coverage', 'explored', 'sometimes', 'metrics'),
+    seeds: sweep.outcomes.length,
     seedsAsked: result.seedsAsked,
     wallMs: Math.round(result.wallMs),
-    nondeterministic: result.nondeterministic,
-    ...(result.stopped && { stopped: result.stopped }),
+    ...pick(result, 'nondeterministic', 'stopped'),
     ...(result.origin && { origin: { ...result.origin, value: result.scenario } }),
   };
 }

@@ -73,35 +73,21 @@ function formatLine({ file, line, kind, code, replacement }: JudgedMutant): stri
 }
 
 /** Those that matter most in a distributed system come first. */
-const kinds: readonly MutationKind[] = [
-  'sync',
-  'write',
-  'await',
-  'repeat',
-  'stale',
-  'false',
-  'true',
-  'negated',
-  'replaced',
-  'limit',
-  'one',
-  'statement',
-];
-
 const changes: Readonly<Record<MutationKind, string>> = {
   sync: 'removed',
   write: 'removed',
-  statement: 'removed',
   await: 'not awaited',
-  negated: 'negated',
-  true: 'always true',
+  repeat: 'messages handled twice',
+  stale: 'stale reply accepted',
   false: 'always false',
+  true: 'always true',
+  negated: 'negated',
   replaced: 'replaced',
   limit: 'limit off by one',
   one: 'without the 1',
-  repeat: 'messages handled twice',
-  stale: 'stale reply accepted',
+  statement: 'removed',
 };
+const kinds = Object.keys(changes);
 
 const crash = (hasKills: boolean) =>
   hasKills

@@ -1,5 +1,6 @@
 /** Reads a JSON report back: the inverse of `json.ts`. */
-import type { Outcome, Shrunk } from '../sim/index.ts';
+
+import type { Outcome, RunRecord, Shrunk } from '../sim/index.ts';
 import type { JsonFinding, JsonReport, JsonSweep } from './json.ts';
 import type { ReportedFinding } from './result.ts';
 
@@ -14,7 +15,7 @@ export interface StoredSweep {
 /** @param keep returns an equal outcome, perhaps one that takes less memory */
 export function storedSweeps(
   { results, sweeps, findings }: JsonReport,
-  keep: (outcome: Outcome) => Outcome = (outcome) => outcome,
+  keep: (outcome: Outcome) => Outcome,
 ): StoredSweep[] {
   const stored = new Map(
     sweeps.map((sweep) => [
@@ -45,22 +46,20 @@ function findingFrom(stored: JsonFinding, outcome: Outcome): ReportedFinding {
   };
 }
 
-function recordedRun({
-  scenario,
-  seed,
-  outcome,
-  fingerprint: _,
-  choices,
-  ...record
-}: NonNullable<JsonFinding['run']>): NonNullable<ReportedFinding['run']> {
-  const tape = new Map(
-    Object.entries(choices).map(([label, values]) => [
+function recordedRun(run: NonNullable<JsonFinding['run']>): NonNullable<ReportedFinding['run']> {
+  const { scenario, seed, outcome, fingerprint: _, choices, ...record } = run;
+  return { scenario, seed, outcome: { ...outcome, record: { ...record, tape: parseTape(choices) } } };
+}
+
+export const parseTape = (
+  draws: Readonly<Record<string, Readonly<Record<string, number>>>>,
+): RunRecord['tape'] =>
+  new Map(
+    Object.entries(draws).map(([label, values]) => [
       label,
       new Map(Object.entries(values).map(([ordinal, value]) => [Number(ordinal), value])),
     ]),
   );
-  return { scenario, seed, outcome: { ...outcome, record: { ...record, tape } } };
-}
 
 /** Without `draws`: `decisions` describe them. */
 const shrunkFrom = (

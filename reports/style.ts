@@ -1,5 +1,7 @@
 /** The layout of reports: colours and column widths. */
+
 import type { Palette } from './palette.ts';
+import { plainPalette } from './palette.ts';
 import type { Report, Result } from './result.ts';
 
 export interface Style {
@@ -14,6 +16,9 @@ export interface Style {
   readonly isAscii?: boolean;
 }
 
+/** For files and messages: no colours, and no wrapping. */
+export const plainStyle: Style = { palette: plainPalette, nameWidth: 0 };
+
 /** Turns each result into text as it arrives, and adds a summary at the end. Either may be empty. */
 export interface Reporter {
   readonly name: string;
@@ -21,7 +26,7 @@ export interface Reporter {
   readonly about: string;
   /** Whether programs read it. Data for people is printed without its line breaks. */
   readonly isForPrograms?: true;
-  result(result: Result, style: Style): string;
+  result?(result: Result, style: Style): string;
   end(report: Report, style: Style): string;
   /** The same as `end`, for files: a large report does not fit into one string. */
   lines?(report: Report): Iterable<string>;

@@ -1,13 +1,12 @@
 /** The message of a failing test: what failed, how it came about, and what to type next. */
+
 import type { Finding, Shrunk, Sweep } from '../sim/index.ts';
 import { counterexampleLines, settingLines, violationText } from './counterexample.ts';
-import { plainPalette } from './palette.ts';
 import { printableLines } from './printable.ts';
 import type { ReportedFinding } from './result.ts';
 import { shrunkLine } from './shrunk.ts';
+import { plainStyle } from './style.ts';
 import { reasonText } from './words/reasons.ts';
-
-const style = { palette: plainPalette, nameWidth: 0 };
 
 /** A command and what it is for. */
 export interface Command {
@@ -46,9 +45,9 @@ export function testFailureText(failure: TestFailure): string {
     lines.push(`  ${source.host} used ${source.what}${where}: ${failure.instead ?? source.instead}`);
   } else {
     if (!isStated) lines.push(...violations.map((violation) => `  ${violationText(violation)}`));
-    lines.push(...settingLines(finding, style));
+    lines.push(...settingLines(finding, plainStyle));
     if (counterexample !== undefined)
-      lines.push(...counterexampleLines(counterexample, violations[0], style));
+      lines.push(...counterexampleLines(counterexample, violations[0], plainStyle));
     if (shrunk !== undefined && isSmaller(shrunk)) lines.push(shrunkLine(shrunk));
     lines.push(...reasons.map((reason) => `  ${reasonText(reason)}`));
   }

@@ -28,31 +28,18 @@ export const textReporter: Reporter = {
   end: endText,
 };
 
+const texts = { passed, found, failed, inconclusive, nondeterministic };
+
 export function resultText(result: Result, style: Style): string {
   const { coverage, explored, outcomes } = result.sweep;
   // Other shards run the few seeds of this scenario.
   if (outcomes.length === 0 && result.origin?.asked.some(({ shard }) => shard !== undefined)) return '';
   return lines(
-    verdictText(result, result.replay === undefined ? style : { ...style, isExplained: true }),
+    texts[statusOf(result)](result, result.replay === undefined ? style : { ...style, isExplained: true }),
     statusOf(result) === 'failed' ? '' : replayLine(result, style),
     ...(explored === undefined ? [] : [indented(exploredText(explored), style)]),
     ...(coverage === undefined ? [] : coverageLines(coverage, style)),
   );
-}
-
-function verdictText(result: Result, style: Style): string {
-  switch (statusOf(result)) {
-    case 'passed':
-      return passed(result, style);
-    case 'found':
-      return found(result, style);
-    case 'failed':
-      return failed(result, style);
-    case 'inconclusive':
-      return inconclusive(result, style);
-    case 'nondeterministic':
-      return nondeterministic(result, style);
-  }
 }
 
 /** `✓ raft/partition   500 seeds   1.2M events   9.8s (virtual 2h46m)   partition×1204`. */

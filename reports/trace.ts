@@ -1,16 +1,14 @@
 /** What happened in a run, line by line: operations, faults, and what machines logged; no packets and timers. */
+
 import type { Outcome, TraceEvent } from '../sim/index.ts';
 import { moment } from './numbers.ts';
-import { plainPalette } from './palette.ts';
 import { fieldsText, lifeText } from './state.ts';
 import type { Style } from './style.ts';
+import { plainStyle } from './style.ts';
 import { faultBegan, faultEnded } from './words/faults.ts';
 
 /** One line for each event: its time, its machine, and what happened. Empty unless the run was recorded. */
-export function traceLines(
-  outcome: Outcome,
-  { palette }: Pick<Style, 'palette'> = { palette: plainPalette },
-): string[] {
+export function traceLines(outcome: Outcome, { palette }: Pick<Style, 'palette'> = plainStyle): string[] {
   const lines = (outcome.record?.trace ?? []).flatMap((event) => {
     const text = formatEvent(event);
     return text === undefined ? [] : [{ at: moment(event.atUs), host: event.host ?? '', text }];

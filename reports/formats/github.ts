@@ -2,15 +2,14 @@
  * For GitHub Actions: annotations as workflow commands
  * (https://docs.github.com/actions/reference/workflow-commands-for-github-actions), and a summary in Markdown.
  */
+
 import { counted, duration } from '../numbers.ts';
-import { plainPalette } from '../palette.ts';
 import { isGood, type Report, type Result, type Status, statusOf } from '../result.ts';
 import type { Reporter } from '../style.ts';
+import { plainStyle } from '../style.ts';
 import { resultText } from '../text.ts';
 import { mermaidDiagram } from './mermaid.ts';
 import { runsOf } from './runs.ts';
-
-const plain = { palette: plainPalette, nameWidth: 0 };
 
 export const githubReporter: Reporter = {
   name: 'github',
@@ -27,7 +26,7 @@ function annotation(result: Result): string {
   const { file, line } = result.location ?? { file: result.sweep.file, line: 1 };
   const level = status === 'inconclusive' ? 'warning' : 'error';
   const title = `${scenario}: ${titles[status]}`;
-  return `::${level} file=${property(file)},line=${line},title=${property(title)}::${data(resultText(result, plain))}`;
+  return `::${level} file=${property(file)},line=${line},title=${property(title)}::${data(resultText(result, plainStyle))}`;
 }
 
 const titles: Readonly<Record<Status, string>> = {
@@ -46,7 +45,6 @@ const property = (text: string): string => data(text).replaceAll(':', '%3A').rep
 export const markdownReporter: Reporter = {
   name: 'markdown',
   about: 'a table with diagrams of the failures, for the step summary of GitHub Actions',
-  result: () => '',
   end: markdownText,
 };
 
@@ -78,7 +76,7 @@ function details(report: Report, result: Result): string[] {
     '',
     `### ${cell(result.sweep.scenario)}`,
     '',
-    ...fenced('text', resultText(result, plain)),
+    ...fenced('text', resultText(result, plainStyle)),
     ...(diagram === undefined ? [] : ['', ...fenced('mermaid', diagram)]),
   ];
 }

@@ -7,7 +7,6 @@ export const jepsenReporter: Reporter = {
   name: 'jepsen',
   about: "the history of the first recorded run in Jepsen's EDN",
   isForPrograms: true,
-  result: () => '',
   end: (report) => jepsenEdn(runsOf(report)[0]?.run.outcome.record?.history ?? []),
 };
 

@@ -1,14 +1,14 @@
 /** JUnit XML, which most CI systems display: one test case for each scenario. */
-import { plainPalette } from '../palette.ts';
+
 import { printable } from '../printable.ts';
 import { isGood, type Report, type Result, statusOf } from '../result.ts';
 import type { Reporter } from '../style.ts';
+import { plainStyle } from '../style.ts';
 import { resultText } from '../text.ts';
 
 export const junitReporter: Reporter = {
   name: 'junit',
   about: 'JUnit XML for CI systems',
-  result: () => '',
   end: junitXml,
 };
 
@@ -34,7 +34,7 @@ function testCase(result: Result): string {
   const head = `    <testcase classname="${escaped(folder)}" name="${escaped(scenario)}" time="${seconds(result.wallMs)}"`;
   const status = statusOf(result);
   if (isGood(status)) return `${head}/>`;
-  const text = resultText(result, { palette: plainPalette, nameWidth: 0 });
+  const text = resultText(result, plainStyle);
   const [first = '', second = first] = text.split('\n');
   const element = status === 'failed' ? 'failure' : 'error';
   return [

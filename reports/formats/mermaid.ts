@@ -8,7 +8,6 @@ import { runsOf, type ShownRun } from './runs.ts';
 export const mermaidReporter: Reporter = {
   name: 'mermaid',
   about: 'a sequence diagram of the first failure',
-  result: () => '',
   end: (report) => {
     for (const run of runsOf(report)) {
       const diagram = mermaidDiagram(run);

@@ -12,7 +12,6 @@ export const perfettoReporter: Reporter = {
   name: 'perfetto',
   about: 'recorded runs for ui.perfetto.dev',
   isForPrograms: true,
-  result: () => '',
   end: (report) =>
     JSON.stringify({
       displayTimeUnit: 'ms',
@@ -76,6 +75,9 @@ function slicesOf(
   endUs: number,
 ): Slice[] {
   const { atUs: ts, seq, type } = event;
+  const instant = (name: string, cat: string, tid: number, args?: object): Slice[] => [
+    { ph: 'i', s: 't', name, cat, pid, tid, ts, ...(args && { args }) },
+  ];
   switch (type) {
     case 'fault': {
       const args = { fault: event.fault, hosts: event.hosts };
@@ -87,24 +89,13 @@ function slicesOf(
       ];
     }
     case 'log':
-      return [
-        {
-          ph: 'i',
-          s: 't',
-          name: event.name,
-          cat: 'log',
-          pid,
-          tid: thread(event.host),
-          ts,
-          args: event.fields,
-        },
-      ];
+      return instant(event.name, 'log', thread(event.host), event.fields);
     case 'boot':
     case 'kill':
     case 'halt':
     case 'pause':
     case 'resume':
-      return [{ ph: 'i', s: 't', name: type, cat: 'host', pid, tid: thread(event.host), ts }];
+      return instant(type, 'host', thread(event.host));
     case 'deliver': {
       const { from, to, message: name, cause } = event;
       const [sender, receiver] = [thread(from) + 1, thread(to) + 1];
@@ -120,18 +111,7 @@ function slicesOf(
     }
     case 'lost': {
       const { from, to, message, why } = event;
-      return [
-        {
-          ph: 'i',
-          s: 't',
-          name: `${message} lost`,
-          cat: 'message',
-          pid,
-          tid: thread(from) + 1,
-          ts,
-          args: { to, why },
-        },
-      ];
+      return instant(`${message} lost`, 'message', thread(from) + 1, { to, why });
     }
     default:
       return [];

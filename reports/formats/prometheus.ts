@@ -12,7 +12,6 @@ export const prometheusReporter: Reporter = {
   name: 'prometheus',
   about: 'recorded runs as time series: rates, latencies, availability and exposed numbers',
   isForPrograms: true,
-  result: () => '',
   end(report) {
     const runs = runsOf(report);
     const samples = (of: (run: ShownRun) => Sample[]) => runs.flatMap(of);

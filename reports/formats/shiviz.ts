@@ -12,7 +12,6 @@ import { runsOf, type ShownRun } from './runs.ts';
 export const shivizReporter: Reporter = {
   name: 'shiviz',
   about: 'recorded runs as a log with vector clocks for ShiViz',
-  result: () => '',
   end: (report) =>
     [
       '(?<event>.*)\\n(?<host>\\S*) (?<clock>{.*})',

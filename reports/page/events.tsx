@@ -1,5 +1,7 @@
 /** Every event of a run, next to its diagram; and what the chosen one changed, caused, and depended on. */
+
 import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
+import { countWhile } from '../../sim/check/collections.ts';
 import type { TraceEvent } from '../../sim/index.ts';
 import { grouped } from '../numbers.ts';
 import { traceEventText } from '../words/events.ts';
@@ -136,13 +138,8 @@ function hostsOf(event: TraceEvent): readonly string[] {
 
 /** The row of an event, or of the next one that is shown. */
 function rowOf(rows: readonly number[], seq: number): number {
-  let [low, high] = [0, rows.length];
-  while (low < high) {
-    const middle = (low + high) >> 1;
-    if (rows[middle]! < seq) low = middle + 1;
-    else high = middle;
-  }
-  return Math.min(low, rows.length - 1);
+  const before = countWhile(rows, (row) => row < seq);
+  return Math.min(before, rows.length - 1);
 }
 
 /** The row of an event, or the place between two rows if it is hidden. */

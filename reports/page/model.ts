@@ -1,4 +1,5 @@
 /** Answers questions about a recorded run: what happened on which machine, and what every machine exposed at any event. */
+import { addTo } from '../../sim/check/collections.ts';
 import type { FileState, TraceEvent } from '../../sim/index.ts';
 import type { PageRun } from './data.ts';
 import { type Stretch, stretchesOf, TraceIndex } from './trace.ts';
@@ -118,9 +119,7 @@ export class RunModel {
       const effects = new Map<number, number[]>();
       for (const { event: own, cause, seq } of this.trace) {
         if (cause < 0 || this.trace[seq - 1]?.event === own) continue;
-        const list = effects.get(cause);
-        if (list === undefined) effects.set(cause, [seq]);
-        else list.push(seq);
+        addTo(effects, cause, seq);
       }
       this.#effects = effects;
     }

@@ -1,4 +1,5 @@
 /** Finds what a diagram draws in a whole trace: messages with their sending, and whatever lasts. */
+import { countWhile } from '../../sim/check/collections.ts';
 import type { FaultFacts, Operation, TraceEvent, TraceEventOf } from '../../sim/index.ts';
 import type { Arrow } from '../diagram.ts';
 
@@ -118,13 +119,7 @@ export class TraceIndex {
 
   /** The last trace event up to a time. */
   lastAt(atUs: number): number {
-    let [low, high] = [0, this.#trace.length];
-    while (low < high) {
-      const middle = (low + high) >> 1;
-      if (this.#trace[middle]!.atUs <= atUs) low = middle + 1;
-      else high = middle;
-    }
-    return Math.max(0, low - 1);
+    return Math.max(0, countWhile(this.#trace, (event) => event.atUs <= atUs) - 1);
   }
 }
 

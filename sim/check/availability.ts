@@ -3,6 +3,7 @@
  * succeeded, with and without faults. Computed from operations and the times of faults alone, so it applies to histories
  * of any system.
  */
+import { groupBy } from './collections.ts';
 import type { History, Operation } from './history.ts';
 import { formatCaller } from './wording.ts';
 
@@ -111,7 +112,7 @@ export function measureAvailability(
 /** Everything below takes the name of a client, or concerns all clients together. */
 export class Measurement {
   readonly #attempts: readonly Attempt[];
-  readonly #byClient = new Map<string, Attempt[]>();
+  readonly #byClient: ReadonlyMap<string, readonly Attempt[]>;
   readonly #faults: readonly FaultPeriod[];
 
   constructor(history: History, { faults = [], endUs }: FaultTimeline = {}, withinUs = withinUsDefault) {
@@ -120,12 +121,7 @@ export class Measurement {
     this.#attempts = history
       .flatMap((operation) => this.#attempt(operation, lastUs, withinUs) ?? [])
       .sort((left, right) => left.fromUs - right.fromUs);
-    for (const attempt of this.#attempts) {
-      const client = formatCaller(attempt.operation);
-      const own = this.#byClient.get(client);
-      if (own === undefined) this.#byClient.set(client, [attempt]);
-      else own.push(attempt);
-    }
+    this.#byClient = groupBy(this.#attempts, ({ operation }) => formatCaller(operation));
   }
 
   /** In the order of their first operations. */
@@ -213,13 +209,7 @@ const meet = (fault: PeriodUs, { fromUs, toUs }: PeriodUs): boolean =>
 /** Separates attempts where the client was stopped, so that no gap extends over such a time. */
 function livesOf(attempts: readonly Attempt[], stopsUs: readonly number[]): (readonly Attempt[])[] {
   if (stopsUs.length === 0) return [attempts];
-  const lives = new Map<number, Attempt[]>();
-  for (const attempt of attempts) {
-    const life = stopsUs.filter((us) => us <= attempt.fromUs).length;
-    const own = lives.get(life);
-    if (own === undefined) lives.set(life, [attempt]);
-    else own.push(attempt);
-  }
+  const lives = groupBy(attempts, ({ fromUs }) => stopsUs.filter((us) => us <= fromUs).length);
   return [...lives.values()];
 }
 

@@ -4,6 +4,7 @@
  * One operation precedes another if it returned at a smaller position than the other was called at; equal positions
  * are concurrent. Positions are event numbers of a run, or times in any unit.
  */
+import { groupBy } from './collections.ts';
 
 /**
  * One request of a client and its outcome, as plain JSON data. An operation precedes another if its `return` is less than the
@@ -198,7 +199,7 @@ export type Overlap = readonly [overlapping: number, operations: number];
 export function overlap(history: History): Overlap {
   let overlapping = 0;
   let operations = 0;
-  for (const group of partitioned(history, (operation) => operation.key).values()) {
+  for (const group of groupBy(history, (operation) => operation.key).values()) {
     const counting = group.filter((operation) => operation.type !== 'fail').sort((a, b) => a.call - b.call);
     operations += counting.length;
     let latestReturn = Number.NEGATIVE_INFINITY;
@@ -210,21 +211,6 @@ export function overlap(history: History): Overlap {
     }
   }
   return [overlapping, operations];
-}
-
-/** The operations by key, keys in the order of their first appearance. Operations without a key belong together. */
-export function partitioned(
-  history: History,
-  keyOf: (operation: Operation) => string | undefined,
-): Map<string | undefined, Operation[]> {
-  const parts = new Map<string | undefined, Operation[]>();
-  for (const operation of history) {
-    const key = keyOf(operation);
-    const part = parts.get(key);
-    if (part === undefined) parts.set(key, [operation]);
-    else part.push(operation);
-  }
-  return parts;
 }
 
 /** When an operation was over for certain: infinite if its outcome is unknown, since it may still take effect. */

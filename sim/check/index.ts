@@ -121,12 +121,10 @@ export { uniqueIds } from './jepsen/unique-ids.ts';
 export { linearizable } from './linearizable/linearizable.ts';
 
 export { casRegister, illegal, kv, type Model, modelNamed, models, register } from './models/index.ts';
-export { timeline } from './timeline.ts';
 
 export { type IsolationOptions, type IsolationVerdict, isolated } from './transactions/isolated.ts';
 export {
   type AnomalyName,
-  anomaliesAbout,
   type IsolationLevel,
   isolationLevelNamed,
   isolationLevels,

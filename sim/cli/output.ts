@@ -91,7 +91,10 @@ export class Output {
     const shown = withoutLineBreaks(result);
     this.#tell((reporter, style) => {
       const own = reporter.isForPrograms ? result : shown;
-      return reporter.result(reporter.name === 'github' ? { ...own, location: locate(result) } : own, style);
+      return (
+        reporter.result?.(reporter.name === 'github' ? { ...own, location: locate(result) } : own, style) ??
+        ''
+      );
     });
     if (this.hasPage && loaded !== undefined) this.#pageResults.push({ loaded, result });
     const shorten = isGood(statusOf(result)) ? withoutLongRuns : (whole: Result) => whole;

@@ -1,4 +1,5 @@
 /** Explains a failure: selects, from the record of a run, the few events that show how the violation came about. */
+import { addTo } from '../check/collections.ts';
 import type { Outcome } from '../run/outcome.ts';
 import { type Candidate, type CounterexampleStep, candidatesIn, score } from './candidates.ts';
 import { type CounterexampleOptions, Scene } from './scene.ts';
@@ -49,10 +50,7 @@ export function choose(candidates: readonly Candidate[], most: number): Candidat
   const queues = new Map<string, number[]>();
   for (let index = candidates.length - 1; index >= 0; index -= 1) {
     const { group, score } = candidates[index]!;
-    const key = `${score} ${group}`;
-    const queue = queues.get(key);
-    if (queue === undefined) queues.set(key, [index]);
-    else queue.push(index);
+    addTo(queues, `${score} ${group}`, index);
   }
   const chosen: Candidate[] = [];
   const counts = new Map<string, number>();

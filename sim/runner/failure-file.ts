@@ -3,9 +3,10 @@
 import { mkdir, open, readFile } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
 import { z } from 'zod';
+import { jsonTape } from '../../reports/json.ts';
+import { parseTape } from '../../reports/stored.ts';
 import type { Finding } from '../explain/finding.ts';
 import { version } from '../installation.ts';
-import type { Tape } from '../kernel/choices.ts';
 import { near } from '../loader/module-error.ts';
 import { writeWhole } from '../loader/whole-file.ts';
 import type { Outcome } from '../run/outcome.ts';
@@ -281,9 +282,7 @@ function packShrunk({ draws, necessity, ...shrunk }: KeptShrunk): object {
     ...shrunk,
     hash: hashOf(shrunk.scenario),
     necessity: necessity.map(({ isNeeded }, index) => ({ fault: index + 1, isNeeded })),
-    ...(draws !== undefined && {
-      draws: Object.fromEntries([...draws].map(([label, values]) => [label, Object.fromEntries(values)])),
-    }),
+    ...(draws !== undefined && { draws: jsonTape(draws) }),
   };
 }
 
@@ -320,11 +319,3 @@ function parse(text: string, file: string): unknown {
     throw new FailureFileError(file, 'damaged', reason);
   }
 }
-
-const parseTape = (draws: Readonly<Record<string, Readonly<Record<string, number>>>>): Tape =>
-  new Map(
-    Object.entries(draws).map(([label, values]) => [
-      label,
-      new Map(Object.entries(values).map(([ordinal, value]) => [Number(ordinal), value])),
-    ]),
-  );

@@ -1,7 +1,8 @@
 /** What runs have exercised: operations, faults, and lines of the user's modules. */
+
 import type { HostId } from '../../protocols/host.ts';
-import type { History } from '../check/index.ts';
-import type { FaultHit } from '../run/outcome.ts';
+import { groupBy } from '../check/collections.ts';
+import type { RunRecord } from '../run/outcome.ts';
 import type { FaultKind } from '../world/spec.ts';
 
 export interface Coverage {
@@ -41,13 +42,7 @@ export interface FileCoverage {
 }
 
 /** The operations and faults of one run. */
-export function exercisedIn({
-  history,
-  hits,
-}: {
-  readonly history: History;
-  readonly hits: readonly FaultHit[];
-}): Coverage {
+export function exercisedIn({ history, hits }: Pick<RunRecord, 'history' | 'hits'>): Coverage {
   return combinedCoverage([
     {
       operations: history.map(({ f, type }) => ({ f, ok: 0, fail: 0, info: 0, [type]: 1 })),
@@ -60,16 +55,21 @@ export function exercisedIn({
 }
 
 export function combinedCoverage(all: readonly Coverage[]): Coverage {
+  /** Groups in the order of their keys. */
+  const grouped = <T>(of: (one: Coverage) => readonly T[], keyOf: (item: T) => string): T[][] => {
+    const groups = groupBy(all.flatMap(of), keyOf);
+    return [...groups.keys()].sort().map((key) => groups.get(key)!);
+  };
   const operations = grouped(
-    all.flatMap((one) => one.operations),
+    (one) => one.operations,
     ({ f }) => f,
   );
   const faults = grouped(
-    all.flatMap((one) => one.faults),
+    (one) => one.faults,
     ({ kind, host }) => `${kind} ${host}`,
   );
   const files = grouped(
-    all.flatMap((one) => one.files),
+    (one) => one.files,
     ({ file }) => file,
   );
   return {
@@ -92,18 +92,6 @@ export function combinedCoverage(all: readonly Coverage[]): Coverage {
       faults: union(same.map((one) => one.faults)),
     })),
   };
-}
-
-/** Groups in the order of their keys. */
-function grouped<T>(items: readonly T[], keyOf: (item: T) => string): T[][] {
-  const groups = new Map<string, T[]>();
-  for (const item of items) {
-    const key = keyOf(item);
-    const group = groups.get(key);
-    if (group === undefined) groups.set(key, [item]);
-    else group.push(item);
-  }
-  return [...groups].sort(([left], [right]) => (left < right ? -1 : 1)).map(([, group]) => group);
 }
 
 const sum = <T>(items: readonly T[], of: (item: T) => number): number =>

@@ -45,7 +45,7 @@ export interface Mutant {
  * - `survived`: runs changed, but no check failed.
  * - `unchanged`: the code was executed, but every run was the same as without the mutant.
  * - `not executed`: no run without mutants executes this code.
- * - `unknown`: not tried, because the time ran out before, or after an interrupt.
+ * - `inconclusive`: not tried, because the time ran out before, or after an interrupt.
  */
 type MutantStatus = 'caught' | 'survived' | 'unchanged' | 'not executed' | 'inconclusive';
 

@@ -5,9 +5,9 @@ import {
   Measurement,
   measureAvailability,
   type Operation,
-  timeline,
 } from '../../sim/check/index.ts';
 import { type Random, randomNumbers } from './random.ts';
+import { timeline } from './timeline.ts';
 
 const ms = 1000;
 

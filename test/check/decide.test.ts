@@ -1,15 +1,8 @@
 import { describe, expect, test } from 'vitest';
-import {
-  illegal,
-  kv,
-  linearizable,
-  type Model,
-  type Operation,
-  register,
-  timeline,
-} from '../../sim/check/index.ts';
+import { illegal, kv, linearizable, type Model, type Operation, register } from '../../sim/check/index.ts';
 import { decide } from '../../sim/check/linearizable/decide.ts';
 import type { Decision, Engine } from '../../sim/check/linearizable/engine.ts';
+import { timeline } from './timeline.ts';
 
 const budget = { steps: 1e6, words: 1e6 };
 const undecided: Decision = { verdict: 'undecided', reason: 'a precondition is not satisfied' };

@@ -9,10 +9,10 @@ import {
   models,
   type Operation,
   register,
-  timeline,
   type Violation,
 } from '../../sim/check/index.ts';
 import { hasLinearization, randomHistory, type Shape } from './brute-force.ts';
+import { timeline } from './timeline.ts';
 import { evidenceOf, violationOf } from './violations.ts';
 
 type Found = Violation & { readonly evidence: LinearizabilityEvidence };

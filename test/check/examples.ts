@@ -1,4 +1,5 @@
 /** One violation of each checker and of each invariant. */
+
 import {
   atMostOneInFlight,
   atomicCommitment,
@@ -36,12 +37,12 @@ import {
   successiveQuorumsMeet,
   sumConserved,
   tableNeverGoesBack,
-  timeline,
   type Violation,
   viewsConverge,
 } from '../../sim/check/index.ts';
 import { after } from './models/reference.ts';
 import { references } from './models/references.ts';
+import { timeline } from './timeline.ts';
 import { lists, registers } from './transactions/notation.ts';
 import { violationOf } from './violations.ts';
 import { verdictOf, violationsIn } from './watched.ts';

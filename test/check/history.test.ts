@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { HistoryError, type HistoryEvent, historyOf, overlap, timeline } from '../../sim/check/index.ts';
+import { HistoryError, type HistoryEvent, historyOf, overlap } from '../../sim/check/index.ts';
+import { timeline } from './timeline.ts';
 
 describe('a history from events', () => {
   test('pairs invocations with their completions', () => {

@@ -5,10 +5,10 @@ import {
   type Operation,
   progress,
   sometimes,
-  timeline,
   type Verdict,
   type Violation,
 } from '../../sim/check/index.ts';
+import { timeline } from './timeline.ts';
 import { violationOf } from './violations.ts';
 
 type Shown = Partial<Observation> & { readonly value?: number };

@@ -7,10 +7,10 @@ import {
   passed,
   shownByOperations,
   shownByStates,
-  timeline,
   type Violation,
 } from '../../sim/check/index.ts';
 import { canonical, same, show, showUs } from '../../sim/check/plain.ts';
+import { timeline } from './timeline.ts';
 
 const violation = (check: string): Violation => ({ check, message: 'failed', about: { hosts: ['n1'] } });
 

@@ -11,7 +11,7 @@ let report: Report;
 const text = (name: string, own = report): string => {
   const reporter = reporters.get(name)!;
   const style = { palette: plainPalette, nameWidth: 0 };
-  return [...own.results.map((result) => reporter.result(result, style)), reporter.end(own, style)]
+  return [...own.results.map((result) => reporter.result?.(result, style) ?? ''), reporter.end(own, style)]
     .filter((part) => part !== '')
     .join('\n');
 };

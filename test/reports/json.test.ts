@@ -1,13 +1,13 @@
 import { readFileSync } from 'node:fs';
 import { Ajv } from 'ajv';
 import { describe, expect, test } from 'vitest';
-import { jsonReport, type Result } from '../../reports/index.ts';
+import type { Result } from '../../reports/index.ts';
 import { catalogue } from '../../scenarios/catalogue.ts';
 import { buildFinding, judgeSweep } from '../../sim/index.ts';
 import { loadedNamed } from '../determinism/runs.ts';
 import { transcript } from '../transcripts/transcript.ts';
 import { failingRun } from '../zoo/pins.ts';
-import { report } from './script.ts';
+import { jsonReport, report } from './script.ts';
 
 transcript('reports/json', report);
 

@@ -1,6 +1,9 @@
 /** A small language that describes results, one fact per line, so that a transcript shows them next to their report. */
+
 import { type Report, type Result, reporters, type Style } from '../../reports/index.ts';
+import { type JsonReport, jsonReporter } from '../../reports/json.ts';
 import { plainPalette } from '../../reports/palette.ts';
+import { plainStyle } from '../../reports/style.ts';
 import {
   type CounterexampleStep,
   judgeSweep,
@@ -216,6 +219,12 @@ function told(drafts: readonly Draft[], [name = '', , columns]: readonly string[
   const results = drafts.map(resultOf);
   const wallMs = results.reduce((sum, result) => sum + result.wallMs, 0);
   const whole: Report = { version: '0.1.0', results, wallMs };
-  const parts = [...results.map((result) => reporter.result(result, style)), reporter.end(whole, style)];
+  const parts = [
+    ...results.map((result) => reporter.result?.(result, style) ?? ''),
+    reporter.end(whole, style),
+  ];
   return parts.filter((part) => part !== '').join('\n');
 }
+
+/** The JSON report, as a program reads it. */
+export const jsonReport = (report: Report): JsonReport => JSON.parse(jsonReporter.end(report, plainStyle));

@@ -1,4 +1,5 @@
 /** The sentences of `sim/check`: violations, the reasons of engines, and mistakes in histories. */
+
 import {
   checkers,
   HistoryError,
@@ -6,12 +7,12 @@ import {
   modelNamed,
   type Operation,
   readHistory,
-  timeline,
   type Violation,
 } from '../../sim/check/index.ts';
 import { engines } from '../../sim/check/linearizable/engines/index.ts';
 import { lines } from '../check/engines/histories.ts';
 import { violationOfChecker, violationsOfInvariants } from '../check/examples.ts';
+import { timeline } from '../check/timeline.ts';
 import { lists, registers } from '../check/transactions/notation.ts';
 import { transcript } from '../transcripts/transcript.ts';
 

@@ -1,9 +1,10 @@
 import { describe, expect, test } from 'vitest';
-import { type JsonReport, jsonReport, type Result } from '../../reports/index.ts';
+import type { JsonReport, Result } from '../../reports/index.ts';
 import { buildFinding, judgeSweep, type Outcome, type SeedRequest } from '../../sim/index.ts';
 import { MergeConflict, Merger } from '../../sim/runner/merge.ts';
 import { seedsOf } from '../../sim/search/seeds.ts';
 import { essence, loadedNamed, outcomeOf } from '../determinism/runs.ts';
+import { jsonReport } from '../reports/script.ts';
 
 const { name, file, catalogue, ...loaded } = await loadedNamed('faults/kill-lose-unsynced');
 const scenario = { ...loaded.scenario, expect: { verdict: 'passed' } as const, seeds: ['17'] };
@@ -36,7 +37,7 @@ async function reportOf(asked: SeedRequest, change: Partial<Result['origin']> = 
     nondeterministic: [],
     origin: { hash: 'a', program: { hash: 'b', modules: [] }, asked: [asked], ...change },
   };
-  return JSON.parse(JSON.stringify(jsonReport({ version: '1.0.0', results: [result], wallMs: 1 })));
+  return jsonReport({ version: '1.0.0', results: [result], wallMs: 1 });
 }
 
 function merged(...reports: readonly JsonReport[]): Result {
@@ -78,7 +79,7 @@ describe('merging', async () => {
   test('neither the order nor duplicates matter, and a merged report can be merged again', () => {
     const result = merged(first, second, third);
     expect(merged(third, first, third, second, first)).toEqual(result);
-    const again = JSON.parse(JSON.stringify(jsonReport({ version: '1.0.0', results: [result], wallMs: 1 })));
+    const again = jsonReport({ version: '1.0.0', results: [result], wallMs: 1 });
     expect(merged(second, again).sweep).toEqual(result.sweep);
   });
 

@@ -1,7 +1,8 @@
 /**
  * Eventual convergence (Vogels, *Eventually Consistent*, CACM 2009): after the last write, all reads come to agree.
  */
-import { assertWellFormed, type History, type Operation, partitioned } from '../history.ts';
+import { groupBy } from '../collections.ts';
+import { assertWellFormed, type History, type Operation } from '../history.ts';
 import { assertUnderstood, kv } from '../models/index.ts';
 import { canonical, counted, show, showUs } from '../plain.ts';
 import { failed, inconclusive, passed, shownByOperations, type Verdict, type Violation } from '../verdict.ts';
@@ -31,7 +32,7 @@ export function convergence(history: History, { settleUs, initial = null }: Conv
   assertUnderstood(kv, history);
   const violations: Violation[] = [];
   let judged = 0;
-  const parts = partitioned(history, (operation) => operation.key);
+  const parts = groupBy(history, (operation) => operation.key);
   for (const part of parts.values()) {
     const last = lastWriteIn(part);
     if (last === 'pending') continue;

@@ -1,4 +1,5 @@
 /** Causal pasts of reads and writes: vector clocks over sessions, and paths that explain them. */
+import { countWhile } from '../collections.ts';
 import type { Access, Registers } from './registers.ts';
 
 interface PlacesInSession {
@@ -33,14 +34,7 @@ export class Places {
     for (const { session, accesses } of this.#ofKey[key]!) {
       const known = clock[session]!;
       if (known < accesses[0]!.place || !isNeeded(session)) continue;
-      let low = 1;
-      let high = accesses.length;
-      while (low < high) {
-        const middle = (low + high) >> 1;
-        if (accesses[middle]!.place <= known) low = middle + 1;
-        else high = middle;
-      }
-      visit(accesses[low - 1]!);
+      visit(accesses[countWhile(accesses, ({ place }) => place <= known) - 1]!);
     }
   }
 }

@@ -5,6 +5,7 @@
  * A successful cas is a read followed by a write. A refused cas says nothing here. A write whose outcome was unknown
  * counts if its value was read: then it took effect.
  */
+import { addTo, groupBy } from '../collections.ts';
 import { assertWellFormed, type History, HistoryError, type Operation } from '../history.ts';
 import { assertUnderstood, kv } from '../models/index.ts';
 import { canonical, same, show } from '../plain.ts';
@@ -139,10 +140,8 @@ class Writers {
       const written = writtenBy(operation);
       if (written === undefined) continue;
       const name = canonical([operation.key, written.value]);
-      const known = this.#byValue.get(name);
       if (operation.type === 'fail') this.#failed.set(name, operation);
-      else if (known === undefined) this.#byValue.set(name, [operation]);
-      else known.push(operation);
+      else addTo(this.#byValue, name, operation);
     }
   }
 
@@ -177,13 +176,7 @@ function sessionName({ process, client, session }: Operation, sessionOf: Session
 }
 
 function sessionsIn(history: History, sessionOf: SessionOf): Operation[][] {
-  const sessions = new Map<string | number, Operation[]>();
-  for (const operation of history) {
-    const name = sessionName(operation, sessionOf);
-    const known = sessions.get(name);
-    if (known === undefined) sessions.set(name, [operation]);
-    else known.push(operation);
-  }
+  const sessions = groupBy(history, (operation) => sessionName(operation, sessionOf));
   for (const operations of sessions.values()) {
     operations.sort((left, right) => left.call - right.call);
     let last: Operation | undefined;

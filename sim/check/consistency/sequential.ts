@@ -7,7 +7,9 @@
  * convergent. Both are quickly decided. In between the problem is NP-complete (Gibbons & Korach, *Testing Shared
  * Memories*, SIAM J. Comput. 1997), so an order is searched for with a budget.
  */
+
 import type { CheckerLimits } from '../checker.ts';
+import { groupBy } from '../collections.ts';
 import { assertWellFormed, type History, type Operation } from '../history.ts';
 import { smallest } from '../linearizable/engines/smallest.ts';
 import { linearizable } from '../linearizable/linearizable.ts';
@@ -78,12 +80,8 @@ function violationBy(history: History, initial: unknown, isOver: () => boolean):
     return findOrder(rest, initial, budget, () => left--) === 'none';
   });
   const core = closed(few, history);
-  const byProcess = new Map<number, Operation[]>();
-  for (const operation of core.toSorted((one, other) => one.call - other.call)) {
-    const known = byProcess.get(operation.process);
-    if (known === undefined) byProcess.set(operation.process, [operation]);
-    else known.push(operation);
-  }
+  const byCall = core.toSorted((one, other) => one.call - other.call);
+  const byProcess = groupBy(byCall, ({ process }) => process);
   const listed = core.slice(0, namedMax).map(namedWithKey).join(', ');
   const more = core.length > namedMax ? ` and ${core.length - namedMax} others` : '';
   return {

@@ -2,7 +2,8 @@
  * Bounded staleness: how far behind a read may be, in versions and in time (Bailis et al., *Probabilistically Bounded
  * Staleness for Practical Partial Quorums*, VLDB 2012, §3: ⟨k, t⟩-staleness).
  */
-import { assertWellFormed, endOf, type History, type Operation, partitioned } from '../history.ts';
+import { addTo, countWhile, groupBy } from '../collections.ts';
+import { assertWellFormed, endOf, type History, type Operation } from '../history.ts';
 import { assertUnderstood, kv } from '../models/index.ts';
 import { canonical, counted, show, showUs } from '../plain.ts';
 import { failed, inconclusive, passed, shownByOperations, type Verdict, type Violation } from '../verdict.ts';
@@ -35,7 +36,7 @@ export function boundedStaleness(history: History, options: StalenessOptions): V
   assertUnderstood(kv, history);
   const violations: Violation[] = [];
   let reads = 0;
-  for (const part of partitioned(history, (operation) => operation.key).values()) {
+  for (const part of groupBy(history, (operation) => operation.key).values()) {
     reads += judgeKey(part, options, violations);
   }
   if (violations.length > 0) return failed(...violations.slice(0, violationsMax));
@@ -103,10 +104,7 @@ function sourcesIn(part: readonly Operation[], initial: unknown): Map<string, So
     const written = writtenBy(operation);
     if (written === undefined || operation.type === 'fail') continue;
     const source = { call: operation.call, return: endOf(operation), operation };
-    const value = canonical(written.value);
-    const known = sources.get(value);
-    if (known === undefined) sources.set(value, [source]);
-    else known.push(source);
+    addTo(sources, canonical(written.value), source);
   }
   for (const writes of sources.values()) {
     writes.sort((left, right) => left.call - right.call);
@@ -121,14 +119,7 @@ function sourcesIn(part: readonly Operation[], initial: unknown): Map<string, So
 
 /** The freshest write that a read can have seen: the last one that was called before it returned. */
 function freshest(sources: readonly Source[], read: Operation): Source | undefined {
-  let low = 0;
-  let high = sources.length;
-  while (low < high) {
-    const middle = (low + high) >> 1;
-    if (sources[middle]!.call <= endOf(read)) low = middle + 1;
-    else high = middle;
-  }
-  return sources[low - 1];
+  return sources[countWhile(sources, ({ call }) => call <= endOf(read)) - 1];
 }
 
 function staleRead(
@@ -185,15 +176,9 @@ class CallsAfter {
   }
 
   count(position: number): number {
-    let low = 0;
-    let high = this.#calls.length;
-    while (low < high) {
-      const middle = (low + high) >> 1;
-      if (this.#calls[middle]! <= position) low = middle + 1;
-      else high = middle;
-    }
+    const rank = countWhile(this.#calls, (call) => call <= position);
     let notAfter = 0;
-    for (let at = low; at > 0; at -= at & -at) notAfter += this.#tree[at]!;
+    for (let at = rank; at > 0; at -= at & -at) notAfter += this.#tree[at]!;
     return this.#size - notAfter;
   }
 }

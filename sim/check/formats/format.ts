@@ -41,3 +41,22 @@ export function keyText(key: unknown): string | undefined {
   if (key === undefined || key === null) return undefined;
   return typeof key === 'object' ? JSON.stringify(key) : String(key);
 }
+
+/** Collects the beginning of a text until `isEnough` accepts it, and passes everything to the reader that is chosen by it. */
+export function readerByHead(isEnough: RegExp, choose: (head: string) => FormatReader): FormatReader {
+  let head = '';
+  let reader: FormatReader | undefined;
+  const begin = (): FormatReader => {
+    reader = choose(head);
+    reader.push(head);
+    return reader;
+  };
+  return {
+    push(text) {
+      if (reader !== undefined) return reader.push(text);
+      head += text;
+      if (isEnough.test(head)) begin();
+    },
+    end: () => (reader ?? begin()).end(),
+  };
+}

@@ -13,9 +13,17 @@
  * (the answer); a query with only a `value` has that as its answer. `"ok":false` is the answer of a conditional
  * operation such as a cas. Other fields are ignored.
  */
+
 import { parseExactly } from './exact-json.ts';
 import { Unreadable } from './findings.ts';
-import { type EventType, eventTypes, type Format, type FormatReader, keyText } from './format.ts';
+import {
+  type EventType,
+  eventTypes,
+  type Format,
+  type FormatReader,
+  keyText,
+  readerByHead,
+} from './format.ts';
 import { shown } from './jepsen-edn.ts';
 import { JsonList } from './json-list.ts';
 import { Lines } from './lines.ts';
@@ -27,24 +35,12 @@ export const jsonLines: Format = {
   about: 'events or operations as JSON objects, one per line or in a list',
   example: '{"process":3,"f":"write","key":"x","value":7,"call":1234,"return":5678}',
   looksLike: ({ lines }) => /^\s*\{\s*("|\}|$)/.test(lines[0] ?? '') || isJsonList(lines),
-  reader: (recording) => {
-    let head = '';
-    let pieces: FormatReader | undefined;
-    return {
-      push: (text) => {
-        if (pieces !== undefined) {
-          pieces.push(text);
-          return;
-        }
-        head += text;
-        if (head.trim() === '') return;
-        const reader = new JsonLines(recording, firstList.exec(head)?.[1]);
-        pieces = /^\uFEFF?\s*\[/.test(head) ? listReader(recording, reader) : lineReader(reader);
-        pieces.push(head);
-      },
-      end: () => pieces?.end(),
-    };
-  },
+  reader: (recording) =>
+    readerByHead(/\S/, (head) => {
+      const reader = new JsonLines(recording, firstList.exec(head)?.[1]);
+      if (/^\uFEFF?\s*\[/.test(head)) return listReader(recording, reader);
+      return new Lines((line, number) => reader.line(line, number));
+    }),
 };
 
 /** Whether a file begins like a JSON list of objects. An EDN vector has no quoted names. */
@@ -52,11 +48,6 @@ const isJsonList = (lines: readonly string[]): boolean => /^\s*\[\s*\{\s*"/.test
 
 /** The first list of objects inside an object, with its name. */
 const firstList = /^\uFEFF?\s*\{[^[\]]*"([a-z_]\w*)"\s*:\s*\[\s*\{/i;
-
-function lineReader(reader: JsonLines): FormatReader {
-  const lines = new Lines((line, number) => reader.line(line, number));
-  return { push: (text) => lines.push(text), end: () => lines.end() };
-}
 
 function listReader({ findings }: Recording, reader: JsonLines): FormatReader {
   const list = new JsonList((text, line, column) => reader.line(text, line, column));

@@ -6,9 +6,11 @@
  * Errors are definite or indefinite (Maelstrom, doc/protocol.md, "Errors"). After 0 (timeout) and 13 (crash) the
  * outcome is unknown; all others say that nothing happened. 22 (precondition failed) is the answer `false` to a cas.
  */
+
 import { EdnError, EdnReader } from './edn.ts';
 import { Unreadable } from './findings.ts';
-import type { Format, FormatOptions, FormatReader } from './format.ts';
+import type { Format, FormatReader } from './format.ts';
+import { readerByHead } from './format.ts';
 import { ednReader, JepsenEvents, type JepsenOp } from './jepsen-edn.ts';
 import { Lines } from './lines.ts';
 import type { RecordedEvent, Recording } from './recording.ts';
@@ -19,45 +21,15 @@ export const maelstrom: Format = {
   example: '0 :invoke :read [7 nil]',
   looksLike: ({ lines: [first = ''], isMaelstrom }) =>
     isMaelstrom === true ? /^\s*[{[(#:\d]/.test(first) : isRow(first),
-  reader: (recording, options) => new Maelstrom(recording, options),
+  // The first line that is not empty shows which of the two files it is.
+  reader: (recording, options) =>
+    readerByHead(/\S[^\n]*\n/, (head) => {
+      const events = new JepsenEvents(recording, options, withOutcome);
+      return /^\s*[\d:]/.test(head) ? tableReader(recording, events) : ednReader(recording, events);
+    }),
 };
 
 const isRow = (line: string): boolean => /^(\d+|:\w+)\s+:(invoke|ok|fail|info)\s/.test(line);
-
-/** The first line that is not empty shows which of the two files it is. */
-class Maelstrom implements FormatReader {
-  readonly #recording: Recording;
-  readonly #options: FormatOptions;
-  #reader: FormatReader | undefined;
-  #head = '';
-
-  constructor(recording: Recording, options: FormatOptions) {
-    this.#recording = recording;
-    this.#options = options;
-  }
-
-  push(text: string): void {
-    if (this.#reader !== undefined) {
-      this.#reader.push(text);
-      return;
-    }
-    this.#head += text;
-    if (/\S[^\n]*\n/.test(this.#head)) this.#begin();
-  }
-
-  end(): void {
-    if (this.#reader === undefined) this.#begin();
-    this.#reader?.end();
-  }
-
-  #begin(): void {
-    const events = new JepsenEvents(this.#recording, this.#options, withOutcome);
-    const isTable = /^[\d:]/.test(this.#head.trimStart());
-    this.#reader = isTable ? tableReader(this.#recording, events) : ednReader(this.#recording, events);
-    this.#reader.push(this.#head);
-    this.#head = '';
-  }
-}
 
 /** Reads the columns of history.txt. */
 function tableReader(recording: Recording, events: JepsenEvents): FormatReader {
@@ -111,27 +83,19 @@ function errorOf(cell: string, edn: EdnReader): unknown {
   }
 }
 
-/** Errors by code and by name. */
-const definite: ReadonlySet<unknown> = new Set([
-  1,
-  'node-not-found',
-  10,
-  'not-supported',
-  11,
-  'temporarily-unavailable',
-  12,
-  'malformed-request',
-  14,
-  'abort',
-  20,
-  'key-does-not-exist',
-  21,
-  'key-already-exists',
-  22,
-  'precondition-failed',
-  30,
-  'txn-conflict',
-]);
+/** Errors are recorded by code or by name. */
+const definiteErrors = [
+  [1, 'node-not-found'],
+  [10, 'not-supported'],
+  [11, 'temporarily-unavailable'],
+  [12, 'malformed-request'],
+  [14, 'abort'],
+  [20, 'key-does-not-exist'],
+  [21, 'key-already-exists'],
+  [22, 'precondition-failed'],
+  [30, 'txn-conflict'],
+];
+const definite: ReadonlySet<unknown> = new Set(definiteErrors.flat());
 const indefinite: ReadonlySet<unknown> = new Set([0, 'timeout', 'net-timeout', 13, 'crash']);
 const readOnly: ReadonlySet<string> = new Set(['read', 'get', 'poll']);
 

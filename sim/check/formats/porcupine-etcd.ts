@@ -20,8 +20,7 @@ export const porcupineEtcd: Format = {
   looksLike: ({ lines }) => lines.some((line) => /\bjepsen\.util\b/.test(line)),
   reader: (recording) => {
     const edn = new EdnReader({ form: () => {}, error: () => {} });
-    const lines = new Lines((line, number) => readLine(line, number, recording, edn));
-    return { push: (text) => lines.push(text), end: () => lines.end() };
+    return new Lines((line, number) => readLine(line, number, recording, edn));
   },
 };
 

@@ -5,6 +5,7 @@
  * A process is sequential. After an operation of unknown outcome it continues as another process, as in Jepsen. If
  * the file lets it keep its number, it gets a new one here, and the old one becomes its name.
  */
+import { groupBy } from '../collections.ts';
 import type { Operation } from '../history.ts';
 import { Findings } from './findings.ts';
 
@@ -322,13 +323,8 @@ export class Recording {
    * and belong to another process.
    */
   #separateProcesses(): void {
-    const byProcess = new Map<number, { at: number; operation: Draft }[]>();
-    for (const [at, operation] of this.#operations.entries()) {
-      const known = byProcess.get(operation.process);
-      if (known === undefined) byProcess.set(operation.process, [{ at, operation }]);
-      else known.push({ at, operation });
-    }
-    for (const operations of byProcess.values()) {
+    const numbered = this.#operations.map((operation, at) => ({ at, operation }));
+    for (const operations of groupBy(numbered, ({ operation }) => operation.process).values()) {
       operations.sort((left, right) => left.operation.call - right.operation.call || left.at - right.at);
       let last: { at: number; operation: Draft } | undefined;
       let successor: number | undefined;

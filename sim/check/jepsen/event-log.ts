@@ -6,6 +6,7 @@
  *     poll    [["poll"]]                  →  [["poll", {"orders/0": [[11, 6], [12, 7]]}]]
  *     assign  ["orders/0"]
  */
+import { countWhile } from '../collections.ts';
 import type { EventAnomaly } from '../evidence.ts';
 import { assertWellFormed, type History, HistoryError, type Operation } from '../history.ts';
 import { canonical, idOf, show } from '../plain.ts';
@@ -227,20 +228,9 @@ function disorderBetween(
   const { partition, offset, operation } = next;
   const words = `${formatCaller(operation)} received offset ${offset} of ${show(partition)} after ${before.offset}`;
   if (offset <= before.offset) return buildViolation('polled-backwards', [before, next], words);
-  const skipped = offsets[firstAbove(offsets, before.offset)];
+  const skipped = offsets[countWhile(offsets, (known) => known <= before.offset)];
   if (skipped === undefined || skipped >= offset) return undefined;
   return buildViolation('skipped', [before, next], `${words}, and skipped the event at ${skipped}`);
-}
-
-/** The index of the first offset above a given one. */
-function firstAbove(offsets: readonly number[], given: number): number {
-  let [low, high] = [0, offsets.length];
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if (offsets[middle]! <= given) low = middle + 1;
-    else high = middle;
-  }
-  return low;
 }
 
 function buildViolation(

@@ -1,4 +1,5 @@
 /** Whether a generator of ids ever returned the same one twice, as in Maelstrom's `unique-ids` workload. */
+import { addTo } from '../collections.ts';
 import { assertWellFormed, type History, HistoryError, type Operation } from '../history.ts';
 import { canonical, counted, idOf, show } from '../plain.ts';
 import { failed, inconclusive, passed, shownByOperations, type Verdict, type Violation } from '../verdict.ts';
@@ -28,10 +29,7 @@ export function uniqueIds(history: History): UniqueIdsVerdict {
     if (output === undefined || output === null)
       throw new HistoryError('it is ok but has no output', { at, f });
     acknowledged++;
-    const id = canonical(output);
-    const known = receivers.get(id);
-    if (known === undefined) receivers.set(id, [operation]);
-    else known.push(operation);
+    addTo(receivers, canonical(output), operation);
   }
   const violations: Violation[] = [];
   let duplicated = 0;

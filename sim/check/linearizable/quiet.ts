@@ -9,7 +9,8 @@
  * An operation of unknown outcome takes effect just before an operation that would be impossible otherwise, or never.
  * So a key that is accepted has a linearization, but one that is not accepted may have one, too.
  */
-import { assertWellFormedOperation, type History, type Operation, partitioned } from '../history.ts';
+import { groupBy } from '../collections.ts';
+import { assertWellFormedOperation, type History, type Operation } from '../history.ts';
 import { illegal, type Model, understanding } from '../models/index.ts';
 import { same } from '../plain.ts';
 
@@ -113,7 +114,7 @@ export function quietKeys(history: History, model: Model): Quiet | undefined {
       : left.size === keyStates.size
         ? history
         : history.filter((one) => left.has(model.key(one)));
-  return { keys, operations, others: partitioned(others, model.key) };
+  return { keys, operations, others: groupBy(others, model.key) };
 }
 
 const createKeyState = (initial: unknown): KeyState => ({

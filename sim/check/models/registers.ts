@@ -1,4 +1,5 @@
 /** Registers and maps: one value, or one value for each key. */
+import { countWhile } from '../collections.ts';
 import type { Operation } from '../history.ts';
 import { canonical, same, show } from '../plain.ts';
 import { defineModel, illegal, isRefused, type Model, unlike } from './model.ts';
@@ -148,11 +149,5 @@ export const appendKv: Model = defineModel({
 
 /** The first of some sorted texts that does not come before another text. */
 function firstFrom(texts: readonly string[], text: string): string | undefined {
-  let [low, high] = [0, texts.length];
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if (texts[middle]! < text) low = middle + 1;
-    else high = middle;
-  }
-  return texts[low];
+  return texts[countWhile(texts, (other) => other < text)];
 }

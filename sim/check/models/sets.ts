@@ -1,3 +1,4 @@
+import { countWhile } from '../collections.ts';
 import { canonical, same, show } from '../plain.ts';
 import { defineModel, illegal, isNothing, type Model } from './model.ts';
 
@@ -98,11 +99,5 @@ const sorted = (elements: readonly unknown[]): unknown[] =>
 /** The index of an element, or the one at which it would have to be inserted. */
 function placeOf(elements: readonly unknown[], element: unknown): number {
   const text = canonical(element);
-  let [low, high] = [0, elements.length];
-  while (low < high) {
-    const middle = (low + high) >> 1;
-    if (canonical(elements[middle]) < text) low = middle + 1;
-    else high = middle;
-  }
-  return low;
+  return countWhile(elements, (other) => canonical(other) < text);
 }

@@ -6,8 +6,8 @@
  * anti-dependency, and no anti-dependency leaves the second one. A component of states then has a cycle without two
  * adjacent anti-dependencies.
  */
-import { type Graph, rw, through } from './graph.ts';
-import type { StepBudget } from './step-budget.ts';
+import { type Graph, GraphBuilder, rw, through, ww } from './graph.ts';
+import { StepBudget } from './step-budget.ts';
 
 /** The walks to consider. */
 export interface Walk {
@@ -98,4 +98,12 @@ export function components(graph: Graph, walk: Walk, stepBudget: StepBudget): Co
     }
   }
   return { of, members };
+}
+
+/** The components of any relation between nodes that are numbered from 0. */
+export function componentsAmong(nodes: number, edges: readonly { from: number; to: number }[]): Components {
+  const builder = new GraphBuilder(nodes);
+  for (const { from, to } of edges) builder.edge(from, to, ww);
+  const unlimited = new StepBudget(Number.POSITIVE_INFINITY);
+  return components(builder.build(), { kinds: ww, isSpaced: false }, unlimited)!;
 }

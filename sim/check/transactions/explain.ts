@@ -58,9 +58,9 @@ export function describeCycle(
     return { ...dependency, key: versions.keyOf(version), before, after };
   });
   const sentences = cycle.map(({ from, to, because }, at) => {
-    const invariant = `T${from + 1} < T${to + 1}, because ${because}`;
-    if (at === 0) return `Then ${invariant}.`;
-    return at === cycle.length - 1 ? `However, ${invariant}: a contradiction.` : `And ${invariant}.`;
+    const order = `T${from + 1} < T${to + 1}, because ${because}`;
+    if (at === 0) return `Then ${order}.`;
+    return at === cycle.length - 1 ? `However, ${order}: a contradiction.` : `And ${order}.`;
   });
   return { message: [introduction(transactions), ...sentences].join(' '), transactions, cycle };
 }

@@ -26,43 +26,37 @@ type Suffix = '' | '-process' | '-realtime';
 
 /**
  * A cycle of dependencies, by its kinds of edges. The suffix says that it needs the order of processes, or real time.
+ * - `G0`: write cycle: transactions overwrite each other in opposite orders (Adya 4.2.1)
+ * - `G1c`: circular information flow: a cycle of writes and reads (Adya 4.2.2)
+ * - `G-single`: read skew: a cycle with exactly one anti-dependency (Adya 4.4.1)
+ * - `G-nonadjacent`: a cycle with several anti-dependencies, no two of them adjacent (Cerone & Gotsman 2016, theorem 9)
+ * - `G2-item`: write skew: a cycle with anti-dependencies on items (Adya 4.2.3)
  */
 export type CycleAnomalyName = `${'G0' | 'G1c' | 'G-single' | 'G-nonadjacent' | 'G2-item'}${Suffix}`;
 
 export type PlainAnomalyName =
+  /** Aborted read: a committed transaction read what an aborted one wrote (Adya 4.2.2). */
   | 'G1a'
+  /** Intermediate read: a transaction read a version that its writer overwrote before committing (Adya 4.2.2). */
   | 'G1b'
+  /** A read contradicts an earlier read or write of the same transaction (Cerone et al. 2015, axiom INT). */
   | 'internal'
+  /** A transaction read a value that it wrote only later. */
   | 'future-read'
+  /** A committed write builds on an aborted one (Elle 6.1). */
   | 'dirty-update'
+  /** Two transactions read the same version and both replaced it (Adya 4.4.1). */
   | 'lost-update'
+  /** An element was appended once but occurs twice in a list (Elle 6.1). */
   | 'duplicate-elements'
+  /** Two reads of a list, neither of which is a prefix of the other (Elle 6.1). */
   | 'incompatible-order'
+  /** The inferred order of the versions of a key has a cycle (Elle 6.1). */
   | 'cyclic-versions'
+  /** A read returned a value that was never written (Elle 6.1). */
   | 'garbage-read';
 
 export type AnomalyName = CycleAnomalyName | PlainAnomalyName;
-
-/** One line for each anomaly. */
-export const anomaliesAbout: Readonly<Record<PlainAnomalyName, string>> & Readonly<Record<string, string>> = {
-  G0: 'write cycle: transactions overwrite each other in opposite orders (Adya 4.2.1)',
-  G1a: 'aborted read: a committed transaction read what an aborted one wrote (Adya 4.2.2)',
-  G1b: 'intermediate read: a transaction read a version that its writer overwrote before committing (Adya 4.2.2)',
-  G1c: 'circular information flow: a cycle of writes and reads (Adya 4.2.2)',
-  'G-single': 'read skew: a cycle with exactly one anti-dependency (Adya 4.4.1)',
-  'G-nonadjacent':
-    'a cycle with several anti-dependencies, no two of them adjacent (Cerone & Gotsman 2016, theorem 9)',
-  'G2-item': 'write skew: a cycle with anti-dependencies on items (Adya 4.2.3)',
-  internal:
-    'a read contradicts an earlier read or write of the same transaction (Cerone et al. 2015, axiom INT)',
-  'future-read': 'a transaction read a value that it wrote only later',
-  'dirty-update': 'a committed write builds on an aborted one (Elle 6.1)',
-  'lost-update': 'two transactions read the same version and both replaced it (Adya 4.4.1)',
-  'duplicate-elements': 'an element was appended once but occurs twice in a list (Elle 6.1)',
-  'incompatible-order': 'two reads of a list, neither of which is a prefix of the other (Elle 6.1)',
-  'cyclic-versions': 'the inferred order of the versions of a key has a cycle (Elle 6.1)',
-  'garbage-read': 'a read returned a value that was never written (Elle 6.1)',
-};
 
 /** The levels directly below each level: whatever satisfies a level satisfies them too. */
 const weaker: Readonly<Record<IsolationLevel, readonly IsolationLevel[]>> = {

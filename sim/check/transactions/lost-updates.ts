@@ -32,7 +32,7 @@ export class LostUpdates {
     this.#anomalies.add('lost-update', () => ({
       message:
         `${introduction(transactions)} Both read ${show(key)} with ${show(value)} as the last write and then ` +
-        `the other.`,
+        `wrote it, so one did not see the other.`,
       transactions,
       key,
       values: [value],

@@ -1,13 +1,15 @@
 /** Which version of a register comes before which, as far as the history reveals it. */
+
+import { groupBy } from '../collections.ts';
 import type { Operation } from '../history.ts';
+import { endOf } from '../history.ts';
 import { show } from '../plain.ts';
 import type { Anomalies } from './anomalies.ts';
 import { type Access, addAntidependencies } from './antidependencies.ts';
-import { components } from './components.ts';
+import { componentsAmong } from './components.ts';
 import { introduction } from './explain.ts';
-import { GraphBuilder, ww } from './graph.ts';
+import { type GraphBuilder, ww } from './graph.ts';
 import type { KeyAssumption } from './inference.ts';
-import { StepBudget } from './step-budget.ts';
 import type { Versions } from './versions.ts';
 
 /** What a committed transaction did to a key. */
@@ -75,15 +77,10 @@ export class VersionOrder {
    * them.
    */
   #findCycles(): void {
-    const builder = new GraphBuilder(this.#versions.count);
-    for (const { of } of [this.#updates, this.#assumed]) {
-      for (const [before, successors] of of) {
-        for (const after of successors) builder.edge(before, after, ww);
-      }
-    }
-    const walk = { kinds: ww, isSpaced: false };
-    const found = components(builder.build(), walk, new StepBudget(Number.POSITIVE_INFINITY));
-    for (const members of found?.members ?? []) {
+    const edges = [...this.#updates.of, ...this.#assumed.of].flatMap(([from, successors]) =>
+      [...successors].map((to) => ({ from, to })),
+    );
+    for (const members of componentsAmong(this.#versions.count, edges).members) {
       this.#reportCycle(members.toSorted((left, right) => left - right).slice(0, shownMax));
     }
   }
@@ -181,24 +178,15 @@ function inRealTime(
   operationOf: (touch: Touch) => Operation,
   follow: Follow,
 ): void {
-  interface Timed {
-    readonly touch: Touch;
-    readonly call: number;
-    readonly end: number;
-  }
-  const byKey = new Map<number, Timed[]>();
-  for (const touch of touches) {
-    const { call, type, return: returned } = operationOf(touch);
-    const end = type === 'ok' && returned !== null ? returned : Number.POSITIVE_INFINITY;
-    const known = byKey.get(touch.keyId);
-    if (known === undefined) byKey.set(touch.keyId, [{ touch, call, end }]);
-    else known.push({ touch, call, end });
-  }
-  for (const ofKey of byKey.values()) {
+  const timed = touches.map((touch) => {
+    const operation = operationOf(touch);
+    return { touch, call: operation.call, end: endOf(operation) };
+  });
+  for (const ofKey of groupBy(timed, ({ touch }) => touch.keyId).values()) {
     const byCall = ofKey.toSorted((left, right) => left.call - right.call);
     const byEnd = ofKey.toSorted((left, right) => compare(left.end, right.end));
     let returned = 0;
-    let latest: Timed[] = [];
+    let latest: typeof ofKey = [];
     for (const { touch, call } of byCall) {
       for (let next = byEnd[returned]; next !== undefined && next.end < call; next = byEnd[++returned]) {
         const { call: nextCall } = next;

@@ -1,6 +1,8 @@
 /** Turns the result of `skerry check` into a report or an error. */
-import { type CheckReport, findingLines } from '../../../reports/check.ts';
+
+import type { CheckReport } from '../../../reports/check.ts';
 import { type Checker, checkers } from '../../check/checkers.ts';
+import { formatFinding } from '../../check/formats/findings.ts';
 import { version } from '../../installation.ts';
 import { ModuleError } from '../../loader/module-error.ts';
 import { checkerFrom, isModelFile } from '../../runner/histories/checkers.ts';
@@ -33,9 +35,10 @@ export function checkerNamed(name: string): Checker {
 export function refuse({ file, findings, findingCount, complaints }: Judged): void {
   const lines =
     findingCount > 0
-      ? findingLines(file, findings, findingCount)
+      ? findings.map((finding) => formatFinding(file, finding))
       : complaints.map(({ line, message }) => `${line === undefined ? file : `${file}:${line}`}: ${message}`);
   if (lines.length === 0) return;
+  if (findingCount > findings.length) lines.push('… and more');
   const count = Math.max(findingCount, complaints.length);
   const what = count === 1 ? 'a problem' : count > 10 ? 'more than 10 problems' : `${count} problems`;
   throw new UsageError(`${what} in ${file}; nothing was judged`, ...lines);

@@ -1,18 +1,10 @@
 /** What `judging.ts` and its worker exchange. */
+import type { CheckViolation } from '../../../reports/check.ts';
 import type { Availability } from '../../check/availability.ts';
 import type { CheckerVerdict } from '../../check/checkers.ts';
 import type { HistoryProblem } from '../../check/formats/findings.ts';
-import type { Budget, Violation } from '../../check/verdict.ts';
-import type { Witness } from '../../check/witnesses.ts';
+import type { Budget } from '../../check/verdict.ts';
 import type { HistoryPlace } from './files.ts';
-
-/** A violation, with the lines of its operations in the file. */
-export interface TracedViolation extends Violation {
-  readonly witnesses: readonly (Witness & {
-    readonly line: number | undefined;
-    readonly returnLine: number | undefined;
-  })[];
-}
 
 /** Why the checker cannot judge a history. */
 export interface Complaint {
@@ -36,7 +28,7 @@ export interface Judged {
   readonly complaints: readonly Complaint[];
   /** Absent if nothing was judged. It has at most 20 violations. */
   readonly judgement?: Omit<CheckerVerdict, 'violations'> & {
-    readonly violations?: readonly TracedViolation[];
+    readonly violations?: readonly CheckViolation[];
     readonly reason?: string;
     readonly budget?: Budget;
   };

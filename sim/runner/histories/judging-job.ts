@@ -1,4 +1,5 @@
 /** Reads a history and judges it: the job of the worker in `judging.ts`. */
+import type { CheckViolation } from '../../../reports/check.ts';
 import { measureAvailability } from '../../check/availability.ts';
 import type { Checker, CheckerVerdict } from '../../check/checkers.ts';
 import { HistoryReader, type RecordedHistory } from '../../check/formats/read.ts';
@@ -9,14 +10,7 @@ import { whereOf } from '../../guards/nondeterminism.ts';
 import type { JobContext } from '../../threads/job.ts';
 import { checkerFrom, isModelFile } from './checkers.ts';
 import { HistoryFileError, readText } from './files.ts';
-import {
-  type Complaint,
-  type Judged,
-  type JudgingJob,
-  type JudgingReply,
-  progressAt,
-  type TracedViolation,
-} from './judged.ts';
+import { type Complaint, type Judged, type JudgingJob, type JudgingReply, progressAt } from './judged.ts';
 
 const complaintsMax = 10;
 /** At most this many violations are returned. */
@@ -168,7 +162,7 @@ function complaintOf(error: HistoryError, history: RecordedHistory): Complaint {
   return { line: lineOf(operation), message: `${operation.f}: ${error.problem}${where}` };
 }
 
-function traced(violations: readonly Violation[], history: RecordedHistory): TracedViolation[] {
+function traced(violations: readonly Violation[], history: RecordedHistory): CheckViolation[] {
   const all = violations.map((violation) => ({ violation, witnesses: witnessesOf(violation) }));
   const lines = history.linesOf(all.flatMap(({ witnesses }) => witnesses.map(({ operation }) => operation)));
   return all.map(({ violation, witnesses }) => ({

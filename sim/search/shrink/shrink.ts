@@ -1,6 +1,6 @@
 /**
  * Reduces a failed run to a small one that violates the same check: with fewer faults, operations, clients and servers, less
- * time, a simpler environment and rounder numbers. The run is first written as a script (`scriptOf`), so that removing an entry
+ * time, a simpler environment and rounder numbers. The run is first written as a script (`toScript`), so that removing an entry
  * does not change the random choices of the others.
  */
 import type { Violation } from '../../check/index.ts';
@@ -51,7 +51,7 @@ export interface Shrunk {
   readonly isCutShort: boolean;
   /** Whether real time ended the search, or a part of it. The result may then differ on another machine. */
   readonly ranOutOfTime: boolean;
-  /** For each remaining fault, whether the check holds without it. */
+  /** For each remaining fault, whether the check passes without it. */
   readonly necessity: readonly Necessity[];
   /**
    * The random choices that matter: the check is also violated if all others are 0. Absent if the budget did not

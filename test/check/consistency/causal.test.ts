@@ -1,6 +1,7 @@
 import { describe, expect, test } from 'vitest';
-import { type CausalOptions, causal, timeline } from '../../../sim/check/index.ts';
+import { type CausalOptions, causal } from '../../../sim/check/index.ts';
 import { randomNumbers } from '../random.ts';
+import { timeline } from '../timeline.ts';
 import { evidenceOf, ruleOf, violationOf, violationsOf } from '../violations.ts';
 import { randomSessions } from './definitions.ts';
 

@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { checkers, convergence, timeline } from '../../../sim/check/index.ts';
+import { checkers, convergence } from '../../../sim/check/index.ts';
+import { timeline } from '../timeline.ts';
 import { ruleOf, violationOf } from '../violations.ts';
 
 const judged = (picture: string, settleUs = 0) => convergence(timeline(picture), { settleUs });

@@ -1,6 +1,7 @@
 import { describe, expect, test } from 'vitest';
-import { checkers, type Operation, timeline } from '../../../sim/check/index.ts';
+import { checkers, type Operation } from '../../../sim/check/index.ts';
 import { casesOf, randomNumbers } from '../random.ts';
+import { timeline } from '../timeline.ts';
 import { randomSessions } from './definitions.ts';
 
 const verdictOf = (history: readonly Operation[], options = {}): string =>

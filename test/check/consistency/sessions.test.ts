@@ -7,11 +7,11 @@ import {
   type Operation,
   readYourWrites,
   type SessionOptions,
-  timeline,
   type Verdict,
   writesFollowReads,
 } from '../../../sim/check/index.ts';
 import { randomNumbers } from '../random.ts';
+import { timeline } from '../timeline.ts';
 import { evidenceOf, violationOf, violationsOf } from '../violations.ts';
 import { randomSessions } from './definitions.ts';
 

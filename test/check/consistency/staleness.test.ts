@@ -5,9 +5,9 @@ import {
   HistoryError,
   type Operation,
   type StalenessOptions,
-  timeline,
 } from '../../../sim/check/index.ts';
 import { randomHistory } from '../brute-force.ts';
+import { timeline } from '../timeline.ts';
 import { evidenceOf, violationOf } from '../violations.ts';
 
 // A column of a timeline is a virtual millisecond.

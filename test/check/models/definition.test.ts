@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { linearizable, modelNamed, type Operation, timeline } from '../../../sim/check/index.ts';
+import { linearizable, modelNamed, type Operation } from '../../../sim/check/index.ts';
+import { timeline } from '../timeline.ts';
 
 /** Histories that a model accepts, and histories that it rejects, by what they show. */
 interface Cases {

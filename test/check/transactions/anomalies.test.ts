@@ -2,7 +2,6 @@
 import { describe, expect, test } from 'vitest';
 import {
   type AnomalyName,
-  anomaliesAbout,
   type IsolationLevel,
   isolated,
   isolationLevels,
@@ -299,8 +298,4 @@ describe('registers', () => {
     expect(Object.keys(counts)).toEqual(['G-single']);
     expect(edges.ww).toBe(2);
   });
-});
-
-test('every anomaly is documented', () => {
-  for (const about of Object.values(anomaliesAbout)) expect(about).not.toBe('');
 });

@@ -6,6 +6,7 @@
  * A put of unknown outcome took effect if its value was taken. Otherwise it may be ignored, since a value can be left
  * out together with its take.
  */
+import { groupBy } from '../../collections.ts';
 import { endOf, type Operation } from '../../history.ts';
 import { canonical } from '../../plain.ts';
 import { calledAt, named } from '../../wording.ts';
@@ -16,6 +17,7 @@ import { smallest } from './smallest.ts';
 export interface Interval {
   readonly value: unknown;
   readonly put: Operation;
+  /** Undefined if no operation is known to have taken it out. */
   readonly take: Operation | undefined;
   /** The call of its put: it was outside before. */
   readonly call: number;
@@ -61,15 +63,11 @@ export function containerEngine(model: string, put: string, fits: Fits): Engine 
 
 /** Values can be left out, with all operations on them, as long as the rest is impossible. */
 function contradiction(history: readonly Operation[], put: string, fits: Fits): Decision {
-  const groups = new Map<unknown, Operation[]>();
-  for (const operation of history) {
+  const groups = groupBy(history, (operation) => {
     const { f, type, value, output } = operation;
-    const name =
-      f === put ? canonical(value) : type === 'ok' && !isEmpty(operation) ? canonical(output) : operation;
-    const known = groups.get(name);
-    if (known === undefined) groups.set(name, [operation]);
-    else known.push(operation);
-  }
+    if (f === put) return canonical(value);
+    return type === 'ok' && !isEmpty(operation) ? canonical(output) : operation;
+  });
   let work = shrinkingMax;
   const conflict = smallest([...groups.values()], (some) => {
     const operations = some.flat();
@@ -157,7 +155,7 @@ function possible(
   return choose(0) || (left > 0 ? false : undefined);
 }
 
-const intervalOf = (put: Operation, take: Operation | undefined): Interval => ({
+export const intervalOf = (put: Operation, take: Operation | undefined): Interval => ({
   value: put.value,
   put,
   take,

@@ -12,11 +12,12 @@
  * value with the earliest deadline gets the one with the earliest call. Together with dequeues that found the queue
  * empty, this may leave a history undecided.
  */
+
 import { endOf, type Operation } from '../../history.ts';
 import { show } from '../../plain.ts';
 import { calledAt, named, returnedAt } from '../../wording.ts';
 import { type Decision, type Engine, type Illegal, illegalBecause } from '../engine.ts';
-import { containerEngine } from './intervals.ts';
+import { containerEngine, type Interval, intervalOf } from './intervals.ts';
 import { ascending, firstAtLeast } from './order.ts';
 import { Values } from './values.ts';
 
@@ -74,10 +75,11 @@ export const queueEngine: Engine = {
 
 /** Queues to which some values are added several times. */
 export const repeatingQueueEngine: Engine = {
-  ...containerEngine('queue', 'enqueue', (intervals, empty) => {
-    const all = intervals.map(({ put, take }) => intervalOf(put, take));
-    return judgeIntervals(all, empty, []).verdict === 'linearizable';
-  }),
+  ...containerEngine(
+    'queue',
+    'enqueue',
+    (all, empty) => judgeIntervals(all, empty, []).verdict === 'linearizable',
+  ),
   name: 'repeating queue',
 };
 
@@ -96,36 +98,13 @@ function dequeuedTooEarly(enqueue: Operation, dequeue: Operation): Illegal {
   return illegalBecause('dequeued-before-enqueued', why, [enqueue, dequeue]);
 }
 
-/** The time that a value spent in the queue. */
-interface Interval {
-  readonly enqueue: Operation;
-  /** Undefined if no operation is known to have taken it out. */
-  readonly dequeue: Operation | undefined;
-  /** The call of the enqueue: the value was outside before. */
-  readonly call: number;
-  /** The value was certainly inside between these. */
-  readonly begin: number;
-  readonly end: number;
-  /** The value was certainly outside after this. */
-  readonly gone: number;
-}
-
-const intervalOf = (enqueue: Operation, dequeue: Operation | undefined): Interval => ({
-  enqueue,
-  dequeue,
-  call: enqueue.call,
-  begin: endOf(enqueue),
-  end: dequeue?.call ?? Number.POSITIVE_INFINITY,
-  gone: dequeue === undefined ? Number.POSITIVE_INFINITY : endOf(dequeue),
-});
-
 function judgeIntervals(
   all: readonly Interval[],
   empty: readonly Operation[],
   unknownCalls: readonly number[],
 ): Decision {
-  const taken = all.filter(({ dequeue }) => dequeue !== undefined);
-  const left = all.filter(({ dequeue }) => dequeue === undefined);
+  const taken = all.filter(({ take }) => take !== undefined);
+  const left = all.filter(({ take }) => take === undefined);
   const certain = overtaken(taken) ?? emptyWhileFull(taken, empty);
   if (certain !== undefined) return certain;
   if (left.length === 0) return { verdict: 'linearizable' };
@@ -157,16 +136,16 @@ function overtaken(intervals: readonly Interval[]): Illegal | undefined {
     ) {
       if (slowest === undefined || next.end > slowest.end) slowest = next;
     }
-    if (slowest === undefined || later.dequeue === undefined || later.gone >= slowest.end) continue;
-    const { enqueue, dequeue } = slowest;
+    if (slowest === undefined || later.take === undefined || later.gone >= slowest.end) continue;
+    const { put: enqueue, take: dequeue } = slowest;
     const fate =
       dequeue === undefined
         ? `${show(enqueue.value)} was never taken out`
         : `${named(dequeue)} was not called until ${calledAt(dequeue)}`;
     const why =
-      `${enqueuedFirst(enqueue, later.enqueue)}; but ${named(later.dequeue)} returned at ` +
-      `${returnedAt(later.dequeue)}, and ${fate}`;
-    const operations = [enqueue, later.enqueue, dequeue, later.dequeue].filter((one) => one !== undefined);
+      `${enqueuedFirst(enqueue, later.put)}; but ${named(later.take)} returned at ` +
+      `${returnedAt(later.take)}, and ${fate}`;
+    const operations = [enqueue, later.put, dequeue, later.take].filter((one) => one !== undefined);
     return illegalBecause(dequeue === undefined ? 'skipped' : 'overtaken', why, operations);
   }
   return undefined;
@@ -192,13 +171,13 @@ function emptyWhileFull(intervals: readonly Interval[], empty: readonly Operatio
     const period = periods[firstAtLeast(begins, dequeue.call) - 1];
     if (period === undefined || period.end <= endOf(dequeue)) continue;
     const cover = coverOf(dequeue, inside);
-    const values = cover.slice(0, namedMax).map(({ enqueue }) => show(enqueue.value));
+    const values = cover.slice(0, namedMax).map(({ value }) => show(value));
     const why =
       `${named(dequeue)}, called at ${calledAt(dequeue)} and returned at ${returnedAt(dequeue)}, found ` +
       `the queue empty; but some value was inside the whole time: ` +
       `${values.join(', then ')}${cover.length > values.length ? ' and others' : ''}`;
     const operations = cover
-      .flatMap((interval) => [interval.enqueue, interval.dequeue])
+      .flatMap((interval) => [interval.put, interval.take])
       .filter((one) => one !== undefined);
     return illegalBecause('empty-while-full', why, [dequeue, ...operations]);
   }
@@ -248,13 +227,13 @@ function tooFewDequeues(
   overtakes.sort((one, other) => one.later.gone - other.later.gone);
   for (const [place, { missing, later }] of overtakes.entries()) {
     const call = unknownCalls[place];
-    if ((call !== undefined && call <= later.gone) || later.dequeue === undefined) continue;
+    if ((call !== undefined && call <= later.gone) || later.take === undefined) continue;
     const why =
-      `${enqueuedFirst(missing.enqueue, later.enqueue)}; but ${named(later.dequeue)} returned at ` +
-      `${returnedAt(later.dequeue)}, and no operation is known to have taken ` +
-      `${show(missing.enqueue.value)} out: too few dequeues of unknown outcome had been called by then ` +
+      `${enqueuedFirst(missing.put, later.put)}; but ${named(later.take)} returned at ` +
+      `${returnedAt(later.take)}, and no operation is known to have taken ` +
+      `${show(missing.put.value)} out: too few dequeues of unknown outcome had been called by then ` +
       `for all values that are missing`;
-    return illegalBecause('skipped', why, [missing.enqueue, later.enqueue, later.dequeue]);
+    return illegalBecause('skipped', why, [missing.put, later.put, later.take]);
   }
   return undefined;
 }

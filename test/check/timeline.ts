@@ -1,5 +1,5 @@
 /**
- * A small language for histories in tests and documentation: a picture in which columns are time.
+ * A small language for histories in tests: a picture in which columns are time.
  *
  *     c1: [put x 1]           [get x -> 1]
  *     c2:       [put x 2 ?]
@@ -9,7 +9,7 @@
  * Inside are the function, the key (a bare word), the arguments (JSON without spaces; several make a list) and, after
  * `->`, the answer. `?` marks an operation of unknown outcome, `!` one that failed.
  */
-import { HistoryError, type Operation } from './history.ts';
+import { HistoryError, type Operation } from '../../sim/check/history.ts';
 
 const usPerColumn = 1000;
 
