@@ -32,22 +32,16 @@ export const reporters: ReadonlyMap<string, Reporter> = new Map(
 
 export { ablationText } from './ablation.ts';
 export { adviceFor } from './advice.ts';
-export {
-  type CheckReport,
-  checkerOptionText,
-  checkJson,
-  checkText,
-} from './check.ts';
+export { type CheckReport, checkerOptionText, checkJson, checkText } from './check.ts';
 export { comparisonText } from './comparison.ts';
 export { violationText } from './counterexample.ts';
 export { type DriveReport, driveData, driveText } from './drive.ts';
 export { bySize, formatTitle, kindOf, kindOfSmallest } from './groups.ts';
 export { type JsonReport, jsonFinding, jsonSweep } from './json.ts';
 export { mutationText } from './mutation.ts';
-export { compact, counted, duration, grouped, moment, percent, virtual } from './numbers.ts';
+export { compact, counted, duration, grouped } from './numbers.ts';
 export { plainPalette } from './palette.ts';
 export { printable, printableInColor, printableLines, withoutLineBreaks } from './printable.ts';
-export { reference } from './reference.ts';
 export {
   countViolations,
   isGood,
@@ -66,6 +60,5 @@ export { type StoredSweep, storedSweeps } from './stored.ts';
 export { type Reporter, type Style, wrapped } from './style.ts';
 export { type Command, sweepFailureText, testFailureText } from './test-failure.ts';
 export { traceLines } from './trace.ts';
-export { operationText, stepText } from './words/counterexample.ts';
 export { causeLines, differenceText } from './words/difference.ts';
 export { reasonsText, reasonText } from './words/reasons.ts';

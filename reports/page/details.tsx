@@ -8,22 +8,22 @@ const effectsMax = 6;
 const linesMax = 12;
 const fieldsMax = 14;
 
+/** What every part needs that links to events. */
+interface Linking {
+  readonly model: RunModel;
+  readonly onSelect: (seq: number) => void;
+}
+
 export function EventDetails({
   model,
   seq,
   isPinned,
   onPin,
   onSelect,
-}: {
-  readonly model: RunModel;
-  readonly seq: number;
-  readonly isPinned: boolean;
-  readonly onPin: () => void;
-  readonly onSelect: (seq: number) => void;
-}) {
+}: Linking & { readonly seq: number; readonly isPinned: boolean; readonly onPin: () => void }) {
   const event = model.trace[seq];
   if (event === undefined) return null;
-  const cause = event.cause < 0 ? undefined : model.firstOf(event.cause);
+  const cause = event.cause < 0 ? undefined : model.index.firstOf(event.cause);
   const effects = model.effectsOf(event.event);
   const states = model.statesAt(seq);
   const changed = states.filter(({ isChanged }) => isChanged);
@@ -81,15 +81,7 @@ export function EventDetails({
   );
 }
 
-function EventLink({
-  event,
-  model,
-  onSelect,
-}: {
-  readonly event: TraceEvent;
-  readonly model: RunModel;
-  readonly onSelect: (seq: number) => void;
-}) {
+function EventLink({ event, model, onSelect }: Linking & { readonly event: TraceEvent }) {
   return (
     <button type="button" class="link" onClick={() => onSelect(event.seq)}>
       {event.host !== undefined && <b>{event.host} </b>}
@@ -100,17 +92,7 @@ function EventLink({
 }
 
 /** What the machine had logged last. */
-function Log({
-  model,
-  host,
-  until,
-  onSelect,
-}: {
-  readonly model: RunModel;
-  readonly host: string;
-  readonly until: number;
-  readonly onSelect: (seq: number) => void;
-}) {
+function Log({ model, host, until, onSelect }: Linking & { readonly host: string; readonly until: number }) {
   const lines: TraceEvent[] = [];
   for (let seq = until - 1; seq >= 0 && lines.length < linesMax; seq -= 1) {
     const event = model.trace[seq]!;

@@ -108,11 +108,6 @@ export class RunModel {
     return { past, future };
   }
 
-  /** The first trace event of an event of the loop. */
-  firstOf(event: number): TraceEvent | undefined {
-    return this.index.firstOf(event);
-  }
-
   /** The trace events that an event of the loop caused directly. */
   effectsOf(event: number): readonly number[] {
     if (this.#effects === undefined) {

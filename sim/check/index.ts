@@ -10,34 +10,15 @@ export {
   type During,
   type FaultPeriod,
   type FaultTimeline,
-  Measurement,
   measureAvailability,
   type Service,
   type ServiceByPeriod,
 } from './availability.ts';
-export type {
-  Checker,
-  CheckerOption,
-} from './checker.ts';
+export type { Checker, CheckerOption } from './checker.ts';
 export { checkers } from './checkers.ts';
-export { type CausalOptions, causal } from './consistency/causal.ts';
-export { convergence } from './consistency/convergence.ts';
-export {
-  monotonicReads,
-  monotonicWrites,
-  readYourWrites,
-  type SessionOptions,
-  writesFollowReads,
-} from './consistency/sessions.ts';
 export { siblingsKept } from './consistency/siblings.ts';
-export { boundedStaleness, type StalenessOptions } from './consistency/staleness.ts';
-export type {
-  Anomaly,
-  Evidence,
-  LinearizabilityEvidence,
-} from './evidence.ts';
-export { formatFinding, type HistoryProblem } from './formats/findings.ts';
-export { HistoryReader, type ReadOptions, type RecordedHistory, readHistory } from './formats/read.ts';
+export { formatFinding } from './formats/findings.ts';
+export { readHistory } from './formats/read.ts';
 export { operationLine } from './formats/write.ts';
 export {
   type History,
@@ -113,26 +94,18 @@ export {
 export { type Effect, type Sagas, sagaOrder, sagasEnd } from './invariants/saga.ts';
 export { either, exposing, type Selector, select, where, withRole } from './invariants/selector.ts';
 export { deletedStaysDeleted, type Entry, tableNeverGoesBack } from './invariants/tables.ts';
-export { bank } from './jepsen/bank.ts';
 export { eventLog } from './jepsen/event-log.ts';
-export { longFork } from './jepsen/long-fork.ts';
 export { setFull } from './jepsen/set-full.ts';
 export { uniqueIds } from './jepsen/unique-ids.ts';
 export { linearizable } from './linearizable/linearizable.ts';
 
 export { casRegister, illegal, kv, type Model, modelNamed, models, register } from './models/index.ts';
 
-export { type IsolationOptions, type IsolationVerdict, isolated } from './transactions/isolated.ts';
-export {
-  type AnomalyName,
-  type IsolationLevel,
-  isolationLevelNamed,
-  isolationLevels,
-} from './transactions/levels.ts';
-export type { MicroOperation, TransactionWorkload } from './transactions/transaction.ts';
+export { isolated } from './transactions/isolated.ts';
+export { isolationLevelNamed, isolationLevels } from './transactions/levels.ts';
+export type { MicroOperation } from './transactions/transaction.ts';
 export {
   type Budget,
-  combined,
   failed,
   inconclusive,
   passed,
@@ -142,4 +115,4 @@ export {
   type Verdict,
   type Violation,
 } from './verdict.ts';
-export { type Witness, witnessesOf } from './witnesses.ts';
+export type { Witness } from './witnesses.ts';

@@ -27,26 +27,11 @@ export interface DamageTotals {
   readonly bytesMisdirected: number;
 }
 
-type Counters = { -readonly [K in keyof DamageTotals]: DamageTotals[K] };
-
-const zero: DamageTotals = {
-  unsyncedChangesLost: 0,
-  syncedBytesLost: 0,
-  bytesRotted: 0,
-  bytesMisdirected: 0,
-};
-const fields = Object.keys(zero) as readonly (keyof DamageTotals)[];
-
-export interface FileDamage extends DamageTotals {
-  readonly host: HostId;
-  readonly file: string;
-}
-
 export class DamageLedger {
   /** The machines whose synced data was damaged. They may be unable to boot. */
   readonly damaged: ReadonlySet<HostId>;
   readonly #damaged = new Set<HostId>();
-  readonly #counters = new Map<HostId, Map<string, Counters>>();
+  readonly #totals = { unsyncedChangesLost: 0, syncedBytesLost: 0, bytesRotted: 0, bytesMisdirected: 0 };
   readonly #servers: readonly HostId[];
   readonly #choices: Choices;
   /** The servers that may be damaged under the budget `recoverable`; chosen when first needed. */
@@ -70,50 +55,24 @@ export class DamageLedger {
     return this.#minority.has(host);
   }
 
-  lost(host: HostId, file: string, { unsyncedChanges, syncedBytes }: FileLoss): void {
-    const counters = this.#countersOf(host, file);
-    counters.unsyncedChangesLost += unsyncedChanges;
-    counters.syncedBytesLost += syncedBytes;
+  lost(host: HostId, { unsyncedChanges, syncedBytes }: FileLoss): void {
+    this.#totals.unsyncedChangesLost += unsyncedChanges;
+    this.#totals.syncedBytesLost += syncedBytes;
     if (syncedBytes > 0) this.#damaged.add(host);
   }
 
-  rotted(host: HostId, file: string, bytes: number): void {
-    this.#countersOf(host, file).bytesRotted += bytes;
+  rotted(host: HostId, bytes: number): void {
+    this.#totals.bytesRotted += bytes;
     this.#damaged.add(host);
   }
 
-  misdirected(host: HostId, file: string, bytes: number): void {
-    this.#countersOf(host, file).bytesMisdirected += bytes;
+  misdirected(host: HostId, bytes: number): void {
+    this.#totals.bytesMisdirected += bytes;
     this.#damaged.add(host);
   }
 
   /** The damage of all files together. */
   totals(): DamageTotals {
-    const totals: Counters = { ...zero };
-    for (const damage of this.files()) {
-      for (const field of fields) totals[field] += damage[field];
-    }
-    return totals;
-  }
-
-  /** The damage of each file, in the order in which they were first damaged. */
-  files(): FileDamage[] {
-    return [...this.#counters].flatMap(([host, files]) =>
-      [...files].map(([file, counters]) => ({ host, file, ...counters })),
-    );
-  }
-
-  #countersOf(host: HostId, file: string): Counters {
-    let files = this.#counters.get(host);
-    if (files === undefined) {
-      files = new Map();
-      this.#counters.set(host, files);
-    }
-    let counters = files.get(file);
-    if (counters === undefined) {
-      counters = { ...zero };
-      files.set(file, counters);
-    }
-    return counters;
+    return { ...this.#totals };
   }
 }

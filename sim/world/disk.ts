@@ -122,7 +122,7 @@ export class StoredFiles {
   losePower(
     draw: Draw,
     storage: Exclude<Storage, 'keep'> = 'lose-unsynced',
-    lost: (name: string, loss: FileLoss) => void = () => {},
+    lost: (loss: FileLoss) => void = () => {},
   ): number {
     const { atomicRenames } = this.traits;
     return losePower(this.#directory, { storage, draw, atomicRenames, lost });

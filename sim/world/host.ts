@@ -207,7 +207,7 @@ export function handleMessage(incarnation: Incarnation, packet: Packet): boolean
   const from = incarnation.machine.world.names[packet.from]!;
   const wrong = incarnation.shapes[packet.kind.number]?.(packet.body);
   if (wrong !== undefined) {
-    refuseMisfit(incarnation, packet, `'${packet.kind.name}' from ${from}: the request${wrong}`);
+    refuseMalformed(incarnation, packet, `'${packet.kind.name}' from ${from}: the request${wrong}`);
     return false;
   }
   const request = (packet.holdsBytes ? copyMessage(packet.body) : packet.body) as never;
@@ -229,7 +229,7 @@ export function handleMessage(incarnation: Incarnation, packet: Packet): boolean
  * Refuses a request that does not have its declared shape. Unless the network damaged it or its sender is Byzantine, the program
  * is wrong.
  */
-function refuseMisfit(incarnation: Incarnation, packet: Packet, reason: string): void {
+function refuseMalformed(incarnation: Incarnation, packet: Packet, reason: string): void {
   const { world, index } = incarnation.machine;
   if (packet.role === 'call') sendFailure(incarnation, packet, 'refusal', reason);
   const isDamaged = packet.transit !== undefined && packet.transit.flip !== 0;

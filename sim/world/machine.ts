@@ -300,7 +300,7 @@ export class Machine implements MachineContext {
   #losePower(storage: Exclude<Storage, 'keep'>): number {
     const { choices, ledger } = this.world;
     const draw = (limit: number, label: string) => choices.below(limit, `${this.id} ${label}`);
-    return this.files.losePower(draw, storage, (file, loss) => ledger.lost(this.id, file, loss));
+    return this.files.losePower(draw, storage, (loss) => ledger.lost(this.id, loss));
   }
 
   #end(): void {

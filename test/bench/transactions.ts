@@ -1,10 +1,7 @@
 /** Time to check 100,000 transactions of ten clients, with about four micro-operations each. */
-import {
-  isolated,
-  type MicroOperation,
-  type Operation,
-  type TransactionWorkload,
-} from '../../sim/check/index.ts';
+
+import { isolated, type MicroOperation, type Operation } from '../../sim/check/index.ts';
+import type { TransactionWorkload } from '../../sim/check/transactions/transaction.ts';
 import { xorshift } from './baseline.ts';
 import type { Subject } from './measure.ts';
 

@@ -1,11 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import {
-  available,
-  type History,
-  Measurement,
-  measureAvailability,
-  type Operation,
-} from '../../sim/check/index.ts';
+import { Measurement } from '../../sim/check/availability.ts';
+import { available, type History, measureAvailability, type Operation } from '../../sim/check/index.ts';
 import { type Random, randomNumbers } from './random.ts';
 import { timeline } from './timeline.ts';
 

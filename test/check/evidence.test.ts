@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
+import type { LinearizabilityEvidence } from '../../sim/check/evidence.ts';
 import {
   casRegister,
   kv,
-  type LinearizabilityEvidence,
   linearizable,
   type Model,
   modelNamed,

@@ -1,6 +1,5 @@
 import { expect, test } from 'vitest';
 import {
-  combined,
   failed,
   inconclusive,
   type Operation,
@@ -10,6 +9,7 @@ import {
   type Violation,
 } from '../../sim/check/index.ts';
 import { canonical, same, show, showUs } from '../../sim/check/plain.ts';
+import { combined } from '../../sim/check/verdict.ts';
 import { timeline } from './timeline.ts';
 
 const violation = (check: string): Violation => ({ check, message: 'failed', about: { hosts: ['n1'] } });

@@ -1,6 +1,8 @@
 /** Parts of verdicts, for assertions. */
+
 import { expect } from 'vitest';
-import type { Evidence, Verdict, Violation } from '../../sim/check/index.ts';
+import type { Evidence } from '../../sim/check/evidence.ts';
+import type { Verdict, Violation } from '../../sim/check/index.ts';
 
 /** The violations of a verdict; none if it is not broken. */
 export const violationsOf = (verdict: Verdict): readonly Violation[] =>

@@ -2,15 +2,16 @@
  * Runs a workload against a protocol on real sockets, timers and files, and checks it like a scenario. All hosts are in
  * this process.
  */
+
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { AnyProgram, HostId } from '../../protocols/host.ts';
 import { type NodeHost, nodeHost } from '../../protocols/node-host.ts';
 import { catalogue } from '../../scenarios/catalogue.ts';
+import { combined } from '../../sim/check/verdict.ts';
 import {
   type Check,
-  combined,
   epochUs,
   type FinishedRun,
   type HistoryEvent,

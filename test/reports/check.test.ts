@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import { type CheckReport, checkJson, checkText, plainPalette } from '../../reports/index.ts';
-import { checkers, readHistory, witnessesOf } from '../../sim/check/index.ts';
+import { checkers, readHistory } from '../../sim/check/index.ts';
+import { witnessesOf } from '../../sim/check/witnesses.ts';
 
 const textOf = (lines: readonly object[]): string => lines.map((line) => JSON.stringify(line)).join('\n');
 

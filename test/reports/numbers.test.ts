@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
-import { compact, counted, duration, grouped, moment, percent, virtual } from '../../reports/index.ts';
+import { compact, counted, duration, grouped } from '../../reports/index.ts';
+import { moment, percent, virtual } from '../../reports/numbers.ts';
 
 test.each([
   [0, '0'],

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { operationText, stepText } from '../../reports/index.ts';
+import { operationText, stepText } from '../../reports/words/counterexample.ts';
 import { decisionTexts } from '../../reports/words/decisions.ts';
 import { faultBegan, faultEnded, faultName } from '../../reports/words/faults.ts';
 import { plainContradiction, plainOperation } from '../../reports/words/plain.ts';

@@ -3,7 +3,7 @@ import { Ajv2020 } from 'ajv/dist/2020.js';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { parse as parseYaml } from 'yaml';
-import { reference } from '../../reports/index.ts';
+import { reference } from '../../reports/reference.ts';
 import {
   defineScenario,
   editorJsonSchema,

@@ -268,7 +268,7 @@ describe('corrupt', () => {
       damage: 'none',
     });
     expect(fault).toBeUndefined();
-    expect(world.ledger.files()).toEqual([]);
+    expect(Object.values(world.ledger.totals())).toEqual([0, 0, 0, 0]);
   });
 });
 
@@ -339,9 +339,8 @@ describe('lie', () => {
       });
       world.machine('n1').kill('lose-all');
       expect(fault!.tookEffect()).toBe(true);
-      expect(world.ledger.files()).toMatchObject([
-        { host: 'n1', file: 'a', syncedBytesLost: 4, bytesRotted: 0 },
-      ]);
+      expect(world.ledger.totals()).toMatchObject({ syncedBytesLost: 4, bytesRotted: 0 });
+      expect([...world.ledger.damaged]).toEqual(['n1']);
     },
   );
 

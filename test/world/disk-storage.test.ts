@@ -107,12 +107,12 @@ describe('torn', () => {
 test('wipe removes all files, and reports what was lost', () => {
   const files = synced(['a', 'b']);
   files.write('a', 5, bytes('!'));
-  const losses: [string, FileLoss][] = [];
-  files.losePower(keepAll, 'wipe', (name, loss) => losses.push([name, loss]));
+  const losses: FileLoss[] = [];
+  files.losePower(keepAll, 'wipe', (loss) => losses.push(loss));
   expect(view(files)).toEqual({});
   expect(losses).toEqual([
-    ['a', { unsyncedChanges: 1, syncedBytes: 5 }],
-    ['b', { unsyncedChanges: 0, syncedBytes: 5 }],
+    { unsyncedChanges: 1, syncedBytes: 5 },
+    { unsyncedChanges: 0, syncedBytes: 5 },
   ]);
 });
 
@@ -195,7 +195,7 @@ describe('a sync that fails (Rebello et al., ATC 2020, §3)', () => {
 describe('a sync that lies', () => {
   const lossesOf = (files: StoredFiles, draw = loseAll) => {
     const losses: FileLoss[] = [];
-    files.losePower(draw, 'lose-unsynced', (_, loss) => losses.push(loss));
+    files.losePower(draw, 'lose-unsynced', (loss) => losses.push(loss));
     return losses;
   };
 

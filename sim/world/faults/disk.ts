@@ -7,7 +7,7 @@ import type { Machine } from '../machine.ts';
 import type { Fault, FaultOf } from '../spec.ts';
 import type { FaultContext } from './context.ts';
 import { addTo, type FaultInjector, onEach } from './injector.ts';
-import { Misdirection } from './misdirection.ts';
+import { misdirectWrites } from './misdirection.ts';
 
 type DiskFault = FaultOf<'disk'>;
 
@@ -133,7 +133,7 @@ function createHooks(
       return corruptReads(fault, machine, random, context, count);
     case 'misdirect': {
       const isPermanent = context.damage === 'any';
-      return new Misdirection(machine, random, fault.odds, isPermanent, context.world.ledger, count);
+      return misdirectWrites(machine, random, fault.odds, isPermanent, context.world.ledger, count);
     }
   }
 }
@@ -157,7 +157,7 @@ function corruptReads(
       count(true);
       if (rot === 'transient') return;
       file.corrupt(offset + at, bytes.slice(at, at + 1), isPermanent);
-      world.ledger.rotted(machine.id, name, 1);
+      world.ledger.rotted(machine.id, 1);
     },
   };
 }

@@ -20,76 +20,63 @@ interface StrayWrite {
  * `DamageLedger`). So the write succeeds at first, and moves to the wrong place when a later sync has made its loss
  * detectable. The wrong place is one where corruption can be detected, too.
  */
-export class Misdirection implements DiskFaultHooks {
-  readonly #machine: Machine;
-  readonly #random: RandomStream;
-  readonly #odds: Ratio;
-  readonly #isPermanent: boolean;
-  readonly #ledger: DamageLedger;
-  readonly #count: (happens: boolean) => void;
-  #strays: StrayWrite[] = [];
+export function misdirectWrites(
+  machine: Machine,
+  random: RandomStream,
+  odds: Ratio,
+  isPermanent: boolean,
+  ledger: DamageLedger,
+  count: (happens: boolean) => void,
+): DiskFaultHooks {
+  let strays: StrayWrite[] = [];
 
-  constructor(
-    machine: Machine,
-    random: RandomStream,
-    odds: Ratio,
-    isPermanent: boolean,
-    ledger: DamageLedger,
-    count: (happens: boolean) => void,
-  ) {
-    this.#machine = machine;
-    this.#random = random;
-    this.#odds = odds;
-    this.#isPermanent = isPermanent;
-    this.#ledger = ledger;
-    this.#count = count;
-  }
-
-  misdirect(name: string, offset: number, bytes: Uint8Array): boolean {
-    if (bytes.length === 0 || !this.#random.chance(this.#odds)) return false;
-    const { files } = this.#machine;
+  function misdirect(name: string, offset: number, bytes: Uint8Array): boolean {
+    if (bytes.length === 0 || !random.chance(odds)) return false;
+    const { files } = machine;
     const end = offset + bytes.length;
-    if (this.#isPermanent) {
+    if (isPermanent) {
       // The length is metadata, which the file system updates as if the write had succeeded.
       if (end > files.size(name)) files.truncate(name, end);
-      this.#writeElsewhere(name, offset, bytes);
+      writeElsewhere(name, offset, bytes);
       return true;
     }
     const oldBytes = new Uint8Array(bytes.length);
     oldBytes.set(files.read(name, offset, bytes.length));
     files.write(name, offset, bytes);
-    this.#strays.push({ name, file: files.file(name)!, offset, oldBytes, bytes: bytes.slice() });
+    strays.push({ name, file: files.file(name)!, offset, oldBytes, bytes: bytes.slice() });
     return true;
   }
 
-  afterSync(): void {
-    if (this.#strays.length === 0) return;
-    this.#strays = this.#strays.filter((stray) => {
+  function afterSync(): void {
+    if (strays.length === 0) return;
+    strays = strays.filter((stray) => {
       const { name, file, offset, oldBytes, bytes } = stray;
-      const isUnchanged = this.#machine.files.file(name) === file && contains(file, offset, bytes);
+      const isUnchanged = machine.files.file(name) === file && contains(file, offset, bytes);
       if (!isUnchanged) return false;
       if (offset + bytes.length > file.detectableBefore) return true;
       file.corrupt(offset, oldBytes, false);
-      this.#writeElsewhere(name, offset, bytes);
+      writeElsewhere(name, offset, bytes);
       return false;
     });
   }
 
-  #writeElsewhere(name: string, offset: number, bytes: Uint8Array): void {
-    const { files, id } = this.#machine;
-    this.#count(true);
-    this.#ledger.misdirected(id, name, bytes.length);
+  function writeElsewhere(name: string, offset: number, bytes: Uint8Array): void {
+    const { files, id } = machine;
+    count(true);
+    ledger.misdirected(id, bytes.length);
     const source = files.file(name);
     const names = [name, ...files.list('').filter((other) => other !== name)];
-    const victim = files.file(this.#random.pick(names))!;
-    const length = this.#isPermanent ? victim.current.length : victim.detectableBefore;
+    const victim = files.file(random.pick(names))!;
+    const length = isPermanent ? victim.current.length : victim.detectableBefore;
     if (length === 0) return;
-    const at = this.#random.below(length);
+    const at = random.below(length);
     const written = bytes.subarray(0, length - at);
     // If the two places overlap, the bytes are lost, as if they had gone to an unused part of the disk.
     const overlaps = victim === source && at < offset + bytes.length && offset < at + written.length;
-    if (!overlaps) victim.corrupt(at, written, this.#isPermanent);
+    if (!overlaps) victim.corrupt(at, written, isPermanent);
   }
+
+  return { misdirect, afterSync };
 }
 
 function contains(file: StoredFile, offset: number, bytes: Uint8Array): boolean {

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { type CausalOptions, causal } from '../../../sim/check/index.ts';
+import { type CausalOptions, causal } from '../../../sim/check/consistency/causal.ts';
 import { randomNumbers } from '../random.ts';
 import { timeline } from '../timeline.ts';
 import { evidenceOf, ruleOf, violationOf, violationsOf } from '../violations.ts';

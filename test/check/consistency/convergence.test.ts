@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { checkers, convergence } from '../../../sim/check/index.ts';
+import { convergence } from '../../../sim/check/consistency/convergence.ts';
+import { checkers } from '../../../sim/check/index.ts';
 import { timeline } from '../timeline.ts';
 import { ruleOf, violationOf } from '../violations.ts';
 

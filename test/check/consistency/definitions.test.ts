@@ -1,14 +1,14 @@
 /** Compares the checkers of sessions and causal consistency with the definitions, on thousands of small histories. */
+
 import { describe, expect, test } from 'vitest';
+import { causal } from '../../../sim/check/consistency/causal.ts';
 import {
-  causal,
-  type History,
   monotonicReads,
   monotonicWrites,
   readYourWrites,
-  type Verdict,
   writesFollowReads,
-} from '../../../sim/check/index.ts';
+} from '../../../sim/check/consistency/sessions.ts';
+import type { History, Verdict } from '../../../sim/check/index.ts';
 import { casesOf, randomNumbers } from '../random.ts';
 import {
   type Causal,

@@ -1,15 +1,12 @@
 import { describe, expect, test } from 'vitest';
 import {
-  checkers,
-  HistoryError,
   monotonicReads,
   monotonicWrites,
-  type Operation,
   readYourWrites,
   type SessionOptions,
-  type Verdict,
   writesFollowReads,
-} from '../../../sim/check/index.ts';
+} from '../../../sim/check/consistency/sessions.ts';
+import { checkers, HistoryError, type Operation, type Verdict } from '../../../sim/check/index.ts';
 import { randomNumbers } from '../random.ts';
 import { timeline } from '../timeline.ts';
 import { evidenceOf, violationOf, violationsOf } from '../violations.ts';

@@ -1,11 +1,7 @@
 import { describe, expect, test } from 'vitest';
+import { boundedStaleness, type StalenessOptions } from '../../../sim/check/consistency/staleness.ts';
 import { endOf } from '../../../sim/check/history.ts';
-import {
-  boundedStaleness,
-  HistoryError,
-  type Operation,
-  type StalenessOptions,
-} from '../../../sim/check/index.ts';
+import { HistoryError, type Operation } from '../../../sim/check/index.ts';
 import { randomHistory } from '../brute-force.ts';
 import { timeline } from '../timeline.ts';
 import { evidenceOf, violationOf } from '../violations.ts';

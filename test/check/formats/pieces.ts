@@ -1,11 +1,8 @@
 /** Texts read in pieces, and damaged texts. */
+
 import fc from 'fast-check';
-import {
-  HistoryReader,
-  type ReadOptions,
-  type RecordedHistory,
-  readHistory,
-} from '../../../sim/check/index.ts';
+import { HistoryReader, type ReadOptions, type RecordedHistory } from '../../../sim/check/formats/read.ts';
+import { readHistory } from '../../../sim/check/index.ts';
 
 /** Where a text has mistakes: `line` or `line:column`. */
 export const mistakesIn = (text: string, options: ReadOptions = {}): string[] =>

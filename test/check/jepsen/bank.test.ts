@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
-import { bank, HistoryError, type Operation } from '../../../sim/check/index.ts';
+import { HistoryError, type Operation } from '../../../sim/check/index.ts';
+import { bank } from '../../../sim/check/jepsen/bank.ts';
 import { evidenceOf, violationOf } from '../violations.ts';
 
 const read = (output: unknown, call: number): Operation => ({

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
-import { HistoryError, longFork, type MicroOperation, type Operation } from '../../../sim/check/index.ts';
+import { HistoryError, type MicroOperation, type Operation } from '../../../sim/check/index.ts';
+import { longFork } from '../../../sim/check/jepsen/long-fork.ts';
 import { evidenceOf, violationsOf } from '../violations.ts';
 
 const txn = (call: number, ...output: MicroOperation[]): Operation => ({

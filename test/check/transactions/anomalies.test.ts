@@ -1,12 +1,8 @@
 /** One history for each anomaly: its name, and the isolation levels that it rules out. */
+
 import { describe, expect, test } from 'vitest';
-import {
-  type AnomalyName,
-  type IsolationLevel,
-  isolated,
-  isolationLevels,
-  type Operation,
-} from '../../../sim/check/index.ts';
+import { isolated, isolationLevels, type Operation } from '../../../sim/check/index.ts';
+import type { AnomalyName, IsolationLevel } from '../../../sim/check/transactions/levels.ts';
 import { lists, names, registers } from './notation.ts';
 
 /**

@@ -1,5 +1,7 @@
 import { describe, expect, test } from 'vitest';
-import { type IsolationLevel, isolated, type TransactionWorkload } from '../../../sim/check/index.ts';
+import { isolated } from '../../../sim/check/index.ts';
+import type { IsolationLevel } from '../../../sim/check/transactions/levels.ts';
+import type { TransactionWorkload } from '../../../sim/check/transactions/transaction.ts';
 import { casesOf, randomNumbers } from '../random.ts';
 import { isSerializable, isSnapshotIsolated, type Order } from './definition.ts';
 import { type Isolation, recorded, withWrongRead } from './stores.ts';

@@ -1,13 +1,13 @@
 import { describe, expect, test } from 'vitest';
+import type { Anomaly } from '../../../sim/check/evidence.ts';
 import {
-  type Anomaly,
   checkers,
   HistoryError,
-  type IsolationOptions,
   isolated,
   isolationLevelNamed,
   type Operation,
 } from '../../../sim/check/index.ts';
+import type { IsolationOptions } from '../../../sim/check/transactions/isolated.ts';
 import { evidenceOf, violationOf, violationsOf } from '../violations.ts';
 import { lists, names, registers } from './notation.ts';
 import { recorded } from './stores.ts';

@@ -3,7 +3,9 @@
  * rx2` writes and reads registers. It may begin with `p3` (the process; by default each transaction has its own) and
  * `@10-20` (call and return; by default all are concurrent), and end with `!` (failed) or `?` (outcome unknown).
  */
-import type { IsolationVerdict, MicroOperation, Operation } from '../../../sim/check/index.ts';
+
+import type { MicroOperation, Operation } from '../../../sim/check/index.ts';
+import type { IsolationVerdict } from '../../../sim/check/transactions/isolated.ts';
 
 export function lists(...transactions: readonly string[]): Operation[] {
   return transactions.map((text, at) =>

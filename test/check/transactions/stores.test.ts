@@ -1,13 +1,10 @@
 /** Histories of simulated stores: correct ones hold, and one wrong answer is found. */
+
 import { describe, expect, test } from 'vitest';
 import { endOf } from '../../../sim/check/history.ts';
-import {
-  type IsolationLevel,
-  isolated,
-  type MicroOperation,
-  type Operation,
-  type TransactionWorkload,
-} from '../../../sim/check/index.ts';
+import { isolated, type MicroOperation, type Operation } from '../../../sim/check/index.ts';
+import type { IsolationLevel } from '../../../sim/check/transactions/levels.ts';
+import type { TransactionWorkload } from '../../../sim/check/transactions/transaction.ts';
 import { names } from './notation.ts';
 import { type Isolation, recorded, type Shape } from './stores.ts';
 

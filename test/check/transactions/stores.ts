@@ -1,5 +1,7 @@
 /** Random histories of simulated stores whose isolation level is known. */
-import type { MicroOperation, Operation, TransactionWorkload } from '../../../sim/check/index.ts';
+
+import type { MicroOperation, Operation } from '../../../sim/check/index.ts';
+import type { TransactionWorkload } from '../../../sim/check/transactions/transaction.ts';
 import { type Random, randomNumbers } from '../random.ts';
 
 /**
