@@ -13,7 +13,7 @@ export * from './explain/finding.ts';
 export * from './explain/point-of-no-return.ts';
 export { Choices } from './kernel/choices.ts';
 export * from './run/outcome.ts';
-export type { Moment, Probe } from './run/probe.ts';
+export type { Probe } from './run/probe.ts';
 export type { RunReason } from './run/reason.ts';
 export { BodyDriver } from './run/test-body/body-driver.ts';
 export type { InjectedFault, TestWorld } from './run/test-body/test-world.ts';

@@ -96,7 +96,7 @@ export interface RunRecord {
 }
 
 /** What one fault affected. */
-export interface FaultHit {
+interface FaultHit {
   readonly kind: FaultKind;
   readonly hosts: readonly string[];
   /** Whether the fault has changed what happened. */
