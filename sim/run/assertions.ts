@@ -69,11 +69,21 @@ export function uncaughtViolation(host: string, error: unknown, atUs: number): V
   };
 }
 
+/** Anything can be thrown, even objects that have a cycle or no `toString`. */
+export function formatThrown(value: unknown): string {
+  if (typeof value !== 'object' || value === null) return String(value);
+  try {
+    return 'stack' in value ? String(value) : JSON.stringify(value);
+  } catch {
+    return `{ ${Object.keys(value).join(', ')} }`;
+  }
+}
+
 /** `RangeError: out of range (at read (store.ts:12:7))`. */
 function thrown(error: unknown): Pick<Violation, 'evidence'> & { readonly text: string } {
   if (!(error instanceof Error) && typeof (error as Error | undefined)?.message !== 'string') {
     const name = typeof error;
-    return { text: `a thrown ${name}: ${String(error)}`, evidence: { type: 'error', name } };
+    return { text: `a thrown ${name}: ${formatThrown(error)}`, evidence: { type: 'error', name } };
   }
   const { name, message: own, stack, cause } = error as Error;
   // `fetch` says only that it failed.

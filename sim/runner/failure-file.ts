@@ -26,6 +26,8 @@ export interface Failure {
     readonly value: Scenario;
     /** The `--set` options that turned `file` into `value`. Absent if `value` cannot be compared with the file. */
     readonly set?: readonly string[] | undefined;
+    /** The test that defines or generates the scenario, if it has no file of its own. */
+    readonly owner?: string | undefined;
   };
   /** The program that ran; see `LoadedModule` for a user's module. */
   readonly program: { readonly hash: string; readonly modules: readonly string[] };
@@ -135,6 +137,7 @@ const Stored = z.object({
     hash: word,
     value: z.looseObject({ schema: z.number() }),
     set: z.array(word).optional(),
+    owner: word.optional(),
   }),
   program: z.object({ hash: word, modules: z.array(word) }),
   seed: word,
@@ -155,13 +158,16 @@ export function hashOf(value: unknown): string {
   return sha256(sorted);
 }
 
-/** The path of a failure file: `.skerry/failures/raft-partition-42.json`. */
-export function failurePath(scenario: string, seed: string): string {
+/**
+ * The path of a failure file: `.skerry/failures/raft-partition-42.json`.
+ * @param variant tells scenarios with the same name apart; the path gets its hash
+ */
+export function failurePath(scenario: string, seed: string, variant?: unknown): string {
   const name = `${scenario}-${seed}`;
   let plain = name.replace(/[^\w.]+/g, '-').replace(/^[-.]+/, '');
   // Seeds may be any text, so different names could become the same file name.
-  if (!/^[\w.-]{1,40}(\+[a-z-]+)?$/.test(seed) || plain.length > 120) {
-    plain = `${plain.slice(0, 100)}-${hashOf(name).slice(0, 8)}`;
+  if (variant !== undefined || !/^[\w.-]{1,40}(\+[a-z-]+)?$/.test(seed) || plain.length > 120) {
+    plain = `${plain.slice(0, 100)}-${hashOf([name, variant]).slice(0, 8)}`;
   }
   return join('.skerry', 'failures', `${plain}.json`);
 }
@@ -198,16 +204,28 @@ export interface FailureSource extends Omit<Failure['scenario'], 'value'> {
   readonly modules: readonly string[];
 }
 
+/** A path that no other scenario uses. The plain name belongs to the first scenario file that fails with it, and runs without `--set`. */
+export async function ownFailurePath(
+  { name, file, hash, set, owner }: FailureSource,
+  seed: string,
+): Promise<string> {
+  const own = failurePath(name, seed, owner ?? [near(resolve(file)), set ?? hash]);
+  if (owner !== undefined || set?.length) return own;
+  const plain = failurePath(name, seed);
+  const there = (await readFailure(plain).catch(() => undefined))?.scenario ?? { file, hash };
+  return resolve(there.file) === resolve(file) && (set !== undefined || there.hash === hash) ? plain : own;
+}
+
 /** Writes the failure file of a finding to `.skerry/failures`, and returns its path. */
-export function saveFailure(
+export async function saveFailure(
   source: FailureSource,
   { outcome, shrunk }: Finding,
   test?: Failure['test'],
 ): Promise<string> {
-  const { name, file, hash, set, scenario, programHash, modules } = source;
+  const { name, file, hash, set, owner, scenario, programHash, modules } = source;
   const { seed, verdict, violations, fingerprint, events } = outcome;
-  return writeFailure({
-    scenario: { name, file, hash, set, value: scenario },
+  const failure = {
+    scenario: { name, file, hash, set, owner, value: scenario },
     seed,
     program: { hash: programHash, modules },
     verdict,
@@ -216,7 +234,8 @@ export function saveFailure(
     events,
     ...(shrunk !== undefined && { shrunk: keptOf(shrunk) }),
     ...(test && { test }),
-  });
+  };
+  return writeFailure(failure, '.', await ownFailurePath(source, seed));
 }
 
 function keptOf({ outcome: { violations, fingerprint, events }, ...shrunk }: Shrunk): KeptShrunk {

@@ -7,7 +7,7 @@ import type { Finding, Outcome, Scenario, ShrinkBudget, ShrinkObstacle, ShrinkPr
 import { buildFinding, withoutRecord } from '../index.ts';
 import { writeWhole } from '../loader/whole-file.ts';
 import { runFully, shrinkFailure } from './engine.ts';
-import { type Failure, failurePath, saveFailure } from './failure-file.ts';
+import { type Failure, ownFailurePath, saveFailure } from './failure-file.ts';
 import type { Loaded } from './load.ts';
 import { shellWord } from './shell.ts';
 import { withLastOperations } from './test-body.ts';
@@ -135,7 +135,7 @@ async function save(
   let saved: { replay: string; file?: string } = { replay: seedCommand(loaded, seed) };
   const isRepeatable = verdict === 'failed' && finding.repeatedAs === undefined;
   if (loaded.scenario.regression !== undefined || !isRepeatable) return saved;
-  const file = failurePath(loaded.name, seed);
+  const file = await ownFailurePath(loaded, seed);
   try {
     if (!loaded.isRealTime) {
       const test = describeTest?.(finding, file);

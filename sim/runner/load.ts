@@ -40,6 +40,8 @@ export interface Loaded {
   readonly isRealTime?: true;
   /** The `--set` options with which a scenario file was loaded. */
   readonly set?: readonly string[] | undefined;
+  /** The test that defines or generates the scenario. It tells failure files apart. */
+  readonly owner?: string | undefined;
   /** Of a failure file that was loaded as its shrunk run: the run as it was found. */
   readonly original?: Loaded;
   /** Its catalogue or its driver has functions that exist only in this thread, so neither a worker nor a command can run it. */

@@ -17,13 +17,13 @@ export interface BodyOptions
       ScenarioValue,
       'workload' | 'recovery' | 'core' | 'atLeast' | 'expect' | 'seeds' | 'schema' | 'without'
     >,
-    Pick<TestOptions, 'seed' | 'seeds' | 'priorities' | 'budgetMs' | 'shrink' | 'twice'>,
+    Pick<TestOptions, 'seed' | 'seeds' | 'priorities' | 'budgetMs' | 'shrink' | 'twice' | 'signal'>,
     Omit<InputOptions, 'checks' | 'set'> {
   /** The number of client machines c1, c2 … Default: 3. */
   readonly clients?: number;
   /** The model for `linearizable`. Default: `kv`. */
   readonly model?: string;
-  /** Your own checks; list their names in `checks`. */
+  /** Your own checks that `checks` refers to by name, for example to give them options. */
   readonly ownChecks?: InputOptions['checks'];
 }
 
@@ -131,7 +131,7 @@ const anyClient: ClientKind<null> = { name: 'any', of: () => () => null };
 /** The scenario in which the body takes the place of the workload. */
 async function loadWorld(name: string, options: BodyOptions): Promise<Loaded> {
   const { clients = 3, model = 'kv', ownChecks = [], workloads = [], models = [], ...rest } = options;
-  const { seed, seeds, priorities, budgetMs, shrink, ...file } = rest;
+  const { seed, seeds, priorities, budgetMs, shrink, twice, signal, ...file } = rest;
   const body: Workload = {
     name: 'body',
     about: 'What the body of a test asks for.',
@@ -146,7 +146,8 @@ async function loadWorld(name: string, options: BodyOptions): Promise<Loaded> {
       duration: '10m',
       checks: [],
       ...file,
-      name,
+      // The limit of a scenario's name.
+      name: name.slice(0, 200),
       recovery: '0s',
       atLeast: { operations: 0 },
       workload: { type: 'body', clients },

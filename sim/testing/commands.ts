@@ -10,6 +10,8 @@ export interface TestLocation {
   /** Relative to the working directory if it is inside. */
   readonly file?: string;
   readonly test?: string;
+  /** Unique within the file. */
+  readonly id?: string;
   /** Stack lines for an error that points there. */
   readonly frames?: readonly string[];
 }
@@ -19,6 +21,16 @@ export function callingLocation(): TestLocation {
   const frames = foreignFrames(stackHere());
   const where = whereIn(framesOf(frames[0] ?? ''));
   return where === undefined ? { frames } : { file: where.replace(/:\d+:\d+$/, ''), frames };
+}
+
+/** Where vitest and jest keep their `expect`. */
+const runners = globalThis as Record<PropertyKey, unknown>;
+type Expect = { getState?(): { currentTestName?: string } } | undefined;
+
+/** Identifies the running test by its full name or, if the test runner does not tell it, by the line that called skerry. */
+export function identifyTest({ file = '', id, frames = [] }: TestLocation): string {
+  const expect = (runners[Symbol.for('expect-global')] ?? runners.expect) as Expect;
+  return `${file} > ${id ?? expect?.getState?.().currentTestName ?? whereIn(framesOf(frames[0] ?? ''))}`;
 }
 
 /** The lines of a stack that belong neither to Node nor to a package. */
@@ -37,7 +49,12 @@ export function testCommand({ file, test }: TestLocation, environment: Environme
     const name = test === undefined ? [] : ['-t', shellWord(test.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&'))];
     return ['npx vitest run', ...path, ...name].join(' ');
   }
-  if (environment.JEST_WORKER_ID !== undefined) return ['npx jest', ...path].join(' ');
+  if (environment.JEST_WORKER_ID !== undefined) {
+    // jest cannot load skerry without this flag.
+    const flag = '--experimental-vm-modules';
+    const options = environment.NODE_OPTIONS?.includes(flag) ? environment.NODE_OPTIONS : flag;
+    return [`NODE_OPTIONS=${shellWord(options)} npx jest`, ...path].join(' ');
+  }
   if (environment.NODE_TEST_CONTEXT !== undefined) return ['node --test', ...path].join(' ');
   if (path.length > 0) return ['node', ...path].join(' ');
   return environment.npm_lifecycle_event === undefined

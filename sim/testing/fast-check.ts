@@ -228,7 +228,7 @@ export interface ScenarioOptions extends Pick<FaultScheduleOptions, 'kinds' | 'm
   /** The time for recovery. Default: `2s`. */
   readonly recovery?: string;
   /** Default: the checks of the workload. */
-  readonly checks?: ScenarioFile['checks'];
+  readonly checks?: ScenarioValue['checks'];
   /** Options of the protocol. */
   readonly options?: fc.Arbitrary<NonNullable<ScenarioFile['options']>>;
   /** The highest packet loss in percent. Default: 5. */

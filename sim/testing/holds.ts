@@ -6,7 +6,7 @@ import { readFailure } from '../runner/failure-file.ts';
 import { shellWord } from '../runner/shell.ts';
 import { seedsBetween } from '../search/seeds.ts';
 import { type CheckOptions, throwUnlessOk } from './check.ts';
-import { callingLocation, testCommand } from './commands.ts';
+import { callingLocation, identifyTest, testCommand } from './commands.ts';
 import { type Input, loadInput, type ScenarioValue } from './input.ts';
 import { type CheckResult, runTest } from './run-test.ts';
 import { seedsFor } from './seeds.ts';
@@ -34,7 +34,7 @@ const discardedMax = 20;
  * Creates the predicate of a property. It runs a scenario, saves its failure in `.skerry/failures`, and throws what `assertHolds` throws.
  * By default, each scenario runs with two seeds, and `shrink` is off because fast-check shrinks the scenario.
  * An inconclusive scenario is discarded with `fc.pre` and counted in `counts`; if most are, the predicate prints a warning.
- * With `SKERRY_FAILURE=<failure file>`, it runs the scenario of that file in place of the generated ones.
+ * With `SKERRY_FAILURE=<failure file>`, the property that saved the file runs its scenario in place of the generated ones.
  *
  * @example
  * import * as fc from 'fast-check';
@@ -50,7 +50,9 @@ export function holds(options: CheckOptions = {}): Predicate {
   const repeat = (file: string) => `SKERRY_FAILURE=${shellWord(file)} ${testCommand(location)}`;
   let hasWarned = false;
   const predicate = async (value: ScenarioValue): Promise<void> => {
-    const generated = await loadInput(value, options);
+    // All scenarios of a property have one owner, so a smaller failure replaces the file of a larger one.
+    const owner = identifyTest(location);
+    const generated = { loaded: { ...(await loadInput(value, options)).loaded, owner } };
     const isChosen = options.seed !== undefined || options.seeds !== undefined;
     const { input, seeds } = (await savedInPlaceOf(generated)) ?? {
       input: generated,
@@ -99,11 +101,19 @@ const hasIdleFault = ({ reasons }: Outcome): boolean =>
 
 const hasPassedChecks = (outcome: Outcome): boolean => outcome.verdict === 'passed' || hasIdleFault(outcome);
 
+/** Tests that have said that `SKERRY_FAILURE` is not theirs. */
+const bystanders = new Set<string | undefined>();
+
 /** The run in the file that `SKERRY_FAILURE` names, with the protocol of the generated scenario. Undefined if it belongs to another property. */
 async function savedInPlaceOf({ loaded }: Input): Promise<{ input: Input; seeds: string[] } | undefined> {
   const file = process.env.SKERRY_FAILURE;
   if (file === undefined || file === '') return undefined;
   const { scenario, seed } = await readFailure(file);
-  if (scenario.name !== loaded.name) return undefined;
-  return { input: { loaded: { ...loaded, scenario: scenario.value, hash: scenario.hash } }, seeds: [seed] };
+  const { name, owner = loaded.owner, value, hash } = scenario;
+  if (name === loaded.name && owner === loaded.owner)
+    return { input: { loaded: { ...loaded, scenario: value, hash } }, seeds: [seed] };
+  if (!bystanders.has(loaded.owner))
+    console.warn(`${loaded.owner} runs as usual: SKERRY_FAILURE is ${name} from ${owner}`);
+  bystanders.add(loaded.owner);
+  return undefined;
 }

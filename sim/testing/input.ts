@@ -45,7 +45,12 @@ export interface WorkloadValue {
 }
 
 /** A scenario in the notation of scenario files. The protocol may be a value. Paths are relative to the working directory. */
-export type ScenarioValue = Omit<Partial<ScenarioExtension>, 'schema' | 'name' | 'protocol' | 'workload'> & {
+export type ScenarioValue = Omit<
+  Partial<ScenarioExtension>,
+  'schema' | 'name' | 'protocol' | 'workload' | 'checks'
+> & {
+  /** Checks as a scenario file names them, or your own as values. */
+  readonly checks?: readonly (NonNullable<ScenarioExtension['checks']>[number] | Check)[];
   readonly workload?: WorkloadValue;
   readonly schema?: 1;
   readonly name?: string;
@@ -99,21 +104,37 @@ export async function loadInput(given: string | ScenarioValue, options: InputOpt
   const { protocol, ...rest } = given;
   const called = typeof protocol === 'object' ? protocol.name : protocol;
   const subject = called ?? given.extends ?? Object.keys(given.machines ?? {}).join(' and ');
+  const values = Array.isArray(given.checks) ? given.checks.filter(isCheck) : [];
   const value = {
     name: `a test of ${subject}`,
     ...rest,
+    ...(values.length > 0 && { checks: given.checks!.map((check) => (isCheck(check) ? check.name : check)) }),
     schema: 1,
     ...(called !== undefined && { protocol: called }),
   };
   const { name } = value;
-  const { workloads = [], checks = [], models = [] } = options;
+  const { workloads = [], models = [] } = options;
+  const checks = [...new Set([...(options.checks ?? []), ...values])];
   const isOwn = typeof protocol === 'object' || workloads.length + checks.length + models.length > 0;
   const draft = await withBases(readValue(value, name), '.');
   const resolved = await resolveWith(name, programsOf(draft), protocol, { workloads, checks, models });
   const parsed = parseDraft(draft, { catalogue: resolved.catalogue, set });
-  if (!parsed.ok) throw new ScenarioError(parsed.problems);
+  if (!parsed.ok)
+    throw new ScenarioError(parsed.problems.map((problem) => (isOwn ? withValueHint(problem) : problem)));
   const loaded = await createLoaded(name, resolve('scenario'), parsed.scenario, resolved);
   return { loaded: { ...loaded, ...(isOwn && { isInMemory: true }) } };
+}
+
+const isCheck = (entry: unknown): entry is Check =>
+  typeof (entry as Partial<Check> | null)?.kind === 'string';
+
+/** A protocol that is a value does not bring the other exports of its module with it. */
+function withValueHint(problem: Problem): Problem {
+  if (!problem.message.startsWith('unknown check')) return problem;
+  return {
+    ...problem,
+    message: `${problem.message} (if it is your own, put the check itself in checks, not its name)`,
+  };
 }
 
 /** @throws ScenarioError the protocol's module, or an entry, is invalid */

@@ -27,7 +27,7 @@ import { callingThread } from '../runner/perform.ts';
 import { type Plan, runScenarios } from '../runner/scenarios.ts';
 import { shellWord } from '../runner/shell.ts';
 import { withWorkerPool } from '../runner/worker-pool.ts';
-import { showTrace, type TestLocation, testCommand } from './commands.ts';
+import { identifyTest, showTrace, type TestLocation, testCommand } from './commands.ts';
 import type { Input } from './input.ts';
 import { type SeedOptions, seedInFocus, seedsFor, seedsText } from './seeds.ts';
 
@@ -48,6 +48,8 @@ export interface TestOptions extends SeedOptions {
   readonly twice?: boolean;
   /** Whether the first failure is shrunk, which takes up to a thousand further runs. Default: true. */
   readonly shrink?: boolean;
+  /** Stops the seeds and the shrinking, and rejects with its reason. Pass that of the test, so that a test that times out does not keep running. */
+  readonly signal?: AbortSignal | undefined;
 }
 
 /** The result of a scenario. */
@@ -89,7 +91,9 @@ export async function runTest(
   options: TestOptions,
   kind: TestKind = {},
 ): Promise<CheckResult> {
-  const { loaded, file } = input;
+  const { file } = input;
+  const owner = file === undefined ? `${identifyTest(location)} > ${input.loaded.hash}` : undefined;
+  const loaded = { owner, ...input.loaded };
   const { name, scenario } = loaded;
   const seeds = kind.seeds ?? seedsFor(options, scenario);
   const isFixed = options.seed !== undefined || kind.seeds !== undefined;
@@ -97,7 +101,8 @@ export async function runTest(
   const again = (seed: string, saved?: string): string =>
     (saved && kind.repeat?.(saved)) ?? (isFixed ? whole : `SKERRY_SEED=${shellWord(seed)} ${whole}`);
   const warnings: string[] = [];
-  const result = await sweepSeeds(input, seeds, options, {
+  const result = await sweepSeeds({ ...input, loaded }, seeds, options, {
+    ...(options.signal && { signal: options.signal }),
     ...(loaded.isInMemory && {
       describeTest: (finding, saved) => ({
         command: again(finding.outcome.seed, saved),
@@ -199,7 +204,9 @@ function sweepSeeds(
       shrink: { what: options.shrink === false ? 'nothing' : 'unexpected', budget: shrinkBudget },
       skipsExpected: true,
     });
-    return (await results.next()).value.result;
+    const { value } = await results.next();
+    options.signal?.throwIfAborted();
+    return value.result;
   });
 }
 

@@ -32,10 +32,20 @@ const simulateBy =
   (name, { timeout = timeoutMsDefault, ...options }, body) => {
     const { frames = [] } = callingLocation();
     api(name, { timeout }, (context) => {
-      const location = { file: near(context.task.file.filepath), test: name, frames };
-      return assertBodyAt(location, { ...options, name }, (world) => body(world, context));
+      const { task, signal } = context;
+      const location = { file: near(task.file.filepath), test: name, id: task.id, frames };
+      return assertBodyAt(location, { signal, ...options }, (world) => runBody(body, world, context));
     });
   };
+
+/** `expect.soft` only notes its error in the test. The body must throw it, or no seed would be to blame. */
+function runBody(body: SimulationBody, world: TestWorld, context: TestContext): Promise<unknown> {
+  const known = context.task.result?.errors?.length ?? 0;
+  return (async () => body(world, context))().finally(() => {
+    const [soft] = context.task.result?.errors?.splice(known) ?? [];
+    if (soft !== undefined) throw Object.assign(new Error(), soft);
+  });
+}
 
 type Run = (context: TestContext) => Promise<void>;
 

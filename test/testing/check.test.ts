@@ -1,7 +1,7 @@
 /** Scenarios in tests: `check`, `assertHolds` and the matchers. */
-import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
+import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
-import { join, relative } from 'node:path';
+import { basename, dirname, join, relative } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { violationText } from '../../reports/counterexample.ts';
 import { reasonText } from '../../reports/index.ts';
@@ -9,6 +9,7 @@ import { kv } from '../../sim/check/index.ts';
 import { historyOf } from '../../sim/index.ts';
 import { readFailure } from '../../sim/runner/failure-file.ts';
 import { assertHolds, check, SimulationError } from '../../sim/testing/check.ts';
+import { testCommand } from '../../sim/testing/commands.ts';
 import { ScenarioError, type ScenarioValue } from '../../sim/testing/input.ts';
 import type { CheckResult } from '../../sim/testing/run-test.ts';
 import '../../sim/testing/vitest.ts';
@@ -169,7 +170,7 @@ describe('assertHolds', () => {
 
   test('writes a failure file and a page, and the file fails without the test', async () => {
     const error = await assertHolds(forgets, { seeds: 50 }).catch((thrown) => thrown);
-    const file = `.skerry/failures/restart-of-a-store-${error.seed}.json`;
+    const [file] = /\.skerry\/failures\/restart-of-a-store-\S+\.json/.exec(error.message)!;
     const page = file.replace(/json$/, 'html');
     expect(error.commands[1]).toEqual({ what: 'without the test', command: `npx skerry replay ${file}` });
     expect(error.message).toContain(page);
@@ -184,6 +185,33 @@ describe('assertHolds', () => {
     const { test: saved } = await readFailure(failure!.file!);
     expect(saved!.command).toBe(commands[0]!.command);
     expect(saved!.report).toContain(violationText(failure!.run!.outcome.violations[0]!));
+  });
+
+  test('scenarios with the same name keep their own failure files', async () => {
+    const [one, other] = ['a', 'b'].map((name) => join(folder, name, basename(folder), 'same.yaml'));
+    for (const file of [one!, other!]) {
+      await mkdir(dirname(file), { recursive: true });
+      await writeFile(file, JSON.stringify({ ...forgets, schema: 1 }));
+    }
+    const saved = async (scenario: string | ScenarioValue, ...set: string[]) =>
+      (await check(scenario, { seeds: 50, bail: true, jobs: 0, shrink: false, set })).failure!.file!;
+    const files = [
+      await saved(one!),
+      await saved(other!),
+      await saved(one!, 'recovery=2s'),
+      await saved(one!, 'recovery=3s'),
+      await saved(partitioned),
+      await saved({ ...partitioned, duration: '4s' }),
+    ];
+    expect(new Set(files).size).toBe(files.length);
+    expect(files[0]).toMatch(/-same-\d+\.json$/);
+    expect([await saved(one!), await saved(other!)]).toEqual(files.slice(0, 2));
+  });
+
+  test('under jest, the command has the flag that jest needs', () => {
+    expect(testCommand({ file: 'a.jest.mjs' }, { JEST_WORKER_ID: '1' })).toBe(
+      'NODE_OPTIONS=--experimental-vm-modules npx jest a.jest.mjs',
+    );
   });
 
   test('saves the values that replace those of a scenario file', async () => {

@@ -187,7 +187,9 @@ describe('a property that fails under a partition', () => {
 
   test('is explained, with a command that repeats it whatever fast-check generates', async () => {
     expect(fc.stringify(found.counterexample)).toContain('"protocol":"forgetful-pair"');
-    const { message, commands } = found.errorInstance as SimulationError;
+    const { message, commands }: SimulationError = await holds()(found.counterexample![0]).catch(
+      (error) => error,
+    );
     const [, file] = /^SKERRY_FAILURE=(\S+) npx vitest run test\/testing\/fast-check\.test\.ts$/.exec(
       commands[0]!.command,
     )!;
@@ -196,6 +198,18 @@ describe('a property that fails under a partition', () => {
     vi.stubEnv('SKERRY_FAILURE', file);
     onTestFinished(() => void vi.unstubAllEnvs());
     await expect(holds()(harmless)).rejects.toThrow(message.split('\n')[1]);
+  });
+
+  test('is not replayed by the property of another test', async () => {
+    const { commands } = found.errorInstance as SimulationError;
+    vi.stubEnv('SKERRY_FAILURE', /=(\S+)/.exec(commands[0]!.command)![1]);
+    const warn = vi.spyOn(console, 'warn').mockImplementation(() => {});
+    onTestFinished(() => {
+      vi.unstubAllEnvs();
+      warn.mockRestore();
+    });
+    await holds()({ ...found.counterexample![0], faults: [] });
+    expect(warn).toHaveBeenCalledExactlyOnceWith(expect.stringContaining('another test runs as usual'));
   });
 });
 

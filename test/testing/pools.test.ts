@@ -29,7 +29,8 @@ const pools =
 test.each(pools)('--pool %s', async (pool) => {
   const file = 'test/testing/fixtures/pool.test.ts';
   const text = await vitest('--pool', pool, '--config', 'test/testing/fixtures/vitest.config.ts', file);
-  expect(text).toMatch(/Tests {2}1 failed \| 4 passed/);
+  expect(text).toMatch(/Tests {2}3 failed \| 5 passed/);
+  expect(text).toMatch(/SKERRY_SEED=2 .* 'a soft assertion fails'/);
   expect(text).toMatch(/real randomness is reported: seed 1 /);
   expect(text).toMatch(/Math\.random.*pool\.test\.ts:14:8/);
 });

@@ -4,7 +4,7 @@ import { type Host, isRefused, isTimedOut } from '../../protocols/host.ts';
 import { lockClients, singleServerLock } from '../../protocols/locks/main.ts';
 import type { Protocol } from '../../protocols/protocol.ts';
 import { raft } from '../../protocols/raft/index.ts';
-import type { TestWorld } from '../../sim/index.ts';
+import { always, exposing, type TestWorld } from '../../sim/index.ts';
 import { readFailure } from '../../sim/runner/failure-file.ts';
 import { assertBodyAt, type BodyResult, checkBody } from '../../sim/testing/body.ts';
 import { SimulationError } from '../../sim/testing/check.ts';
@@ -240,6 +240,8 @@ describe('a failing test body', () => {
       /20s.*c1's get "x"/,
     ],
     ['throws what is no error', () => Promise.reject('no'), /\bno\b/],
+    ['throws an object', () => Promise.reject({ code: 42 }), /it threw \{"code":42\}/],
+    ['throws an object without a prototype', () => Promise.reject(Object.create(null)), /it threw \{\}/],
     [
       'forgets to wait for what fails',
       async (world) => {
@@ -257,6 +259,15 @@ describe('a failing test body', () => {
     expect(ok).toBe(false);
     const check = outcomes[0]!.violations[0]?.check;
     expect([check, (thrown as Error | undefined)?.message, text].join('\n')).toMatch(message);
+  });
+
+  const files = new Set<string | undefined>();
+  test.each([1, 2])('has its own failure file, whatever its name: %d', async () => {
+    const { failure: found } = await checkBody('запись '.repeat(40), { ...pair, shrink: false }, () =>
+      Promise.reject('no'),
+    );
+    expect(files).not.toContain(found!.file);
+    files.add(found!.file);
   });
 
   test('a body that reads the real clock is not deterministic, and the report says where', async () => {
@@ -304,6 +315,23 @@ describe('the checks of a simulation', () => {
       await world.client('c2').get('x');
     });
     expect(outcomes[0]!.violations).toMatchObject([{ check: 'linearizable', about: { key: 'x' } }]);
+  });
+
+  test('can be values, and an unknown name says so', async () => {
+    const empty = always(
+      'empty',
+      'No key is stored.',
+      exposing('keys'),
+      () =>
+        ({ state }) =>
+          state.keys ? { message: 'not empty', about: {} } : undefined,
+    );
+    const options = { ...pair, shrink: false, twice: false };
+    const { outcomes } = await checkBody('a test', { ...options, checks: ['linearizable', empty] }, (world) =>
+      world.client().put('x', 1),
+    );
+    expect(outcomes[0]!.violations).toMatchObject([{ check: 'empty' }]);
+    await expect(failure({ checks: ['empty'] }, () => {})).rejects.toThrow('put the check itself in checks');
   });
 
   test('that need a recovery phase are rejected, because a test body has none', async () => {

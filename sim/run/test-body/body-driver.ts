@@ -18,6 +18,7 @@ import { alarm } from '../../world/host.ts';
 import type { Incarnation } from '../../world/incarnation.ts';
 import type { Machine } from '../../world/machine.ts';
 import type { Output } from '../../world/process-host.ts';
+import { formatThrown } from '../assertions.ts';
 import { type Driver, type DriverContext, testCheck } from './driver.ts';
 import { connectionOn } from './test-connection.ts';
 import { TestFaults } from './test-faults.ts';
@@ -415,6 +416,6 @@ function microseconds(time: VirtualTime): number {
 }
 
 const messageOf = (error: unknown): string => {
-  const text = error instanceof Error ? error.message : `it threw ${String(error)}`;
+  const text = error instanceof Error ? error.message : `it threw ${formatThrown(error)}`;
   return text === '' ? 'it threw an error without a message' : text;
 };
