@@ -45,9 +45,22 @@ export function kindOfSmallest(
 ): FailureKind | undefined {
   if (violation === undefined) return undefined;
   const { check, evidence } = violation;
-  const faults = shrunk && [...new Set(shrunk.faults.map(({ fault }) => fault.kind))].sort();
+  const faults = shrunk && [...new Set(shrunk.faults.map(({ fault }) => faultName(fault)))].sort();
   const where = evidence?.type === 'error' ? evidence.where : undefined;
-  return { protocol, check, ...(faults && { faults }), ...(where && { where }) };
+  // Scenarios in different folders name the same module with different numbers of `../`.
+  return {
+    protocol: protocol.replace(/^(\.\.?\/)+/, ''),
+    check,
+    ...(faults && { faults }),
+    ...(where && { where }),
+  };
+}
+
+/** Variants of a fault that reveal different bugs have different names. Shrinking turns a power loss into a kill if it can. */
+function faultName(fault: Scenario['faults'][number]['fault']): string {
+  if (fault.kind === 'disk') return `disk ${fault.shape}`;
+  if (fault.kind !== 'kill' || fault.storage === 'keep') return fault.kind;
+  return fault.storage === 'wipe' ? 'disk wipe' : 'power loss';
 }
 
 export function formatTitle({ protocol, check, faults, where }: FailureKind): string {

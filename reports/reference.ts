@@ -37,7 +37,7 @@ const types: Readonly<Record<string, string>> = {
   Ppm: 'clock rate',
   Targets: 'targets',
   FaultKind: 'fault kind',
-  Host: 'host',
+  Host: 'machine',
   Check: 'check',
   OptionValue: 'option value',
 };

@@ -87,7 +87,10 @@ function failed(result: Result, style: Style): string {
     return lines(`${sign} ${summary(result, style)}`, ...reasons, ...advice(result, style));
   }
   const blocks = findings.map((finding, index) => {
-    const all = result.seedsAsked === 1 ? '' : ` of ${grouped(result.seedsAsked)}`;
+    const of = `of ${grouped(result.seedsAsked)}`;
+    // The seeds of a range or a shard are not counted from 1.
+    const isCounted = Number.parseInt(finding.outcome.seed, 10) <= result.seedsAsked;
+    const all = result.seedsAsked === 1 ? '' : isCounted ? ` ${of}` : ` (one ${of})`;
     const seed = `${palette.strong(`seed ${finding.outcome.seed}`)}${all}`;
     return lines(
       index === 0 ? `${sign} ${name(result, style)}  ${seed}` : `  also in ${seed}`,

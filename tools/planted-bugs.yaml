@@ -269,7 +269,7 @@
       with: "if (keys.length > 0) continue;\n      } else this.#feedPosition = null;"
 
 - name: gossip-trusts-delta-after-restart
-  about: "A host that has lost its entries in a restart accepts the version vector of an update computed for its previous life."
+  about: "A machine that has lost its entries in a restart accepts the version vector of an update computed for its previous life."
   source: quickwit-oss/chitchat 129
   protocols: [gossip/map]
   edits:
@@ -477,9 +477,9 @@
       replace: "await journal.sync();\n    return { after: from, keys };"
       with: "return { after: from, keys };"
 
-# No host restarted after the writes had stopped, and no check looked at the clock.
+# No machine restarted after the writes had stopped, and no check looked at the clock.
 - name: gossip-version-falls-behind-dropped-tombstone
-  about: "A host derives its next version from the entries alone, not from its version vector, so that versions go back once the latest tombstone has been dropped."
+  about: "A machine derives its next version from the entries alone, not from its version vector, so that versions go back once the latest tombstone has been dropped."
   source: etcd-io/etcd 17780
   protocols: [gossip/map]
   edits:
@@ -523,7 +523,7 @@
               this.#accepted(progress, Math.min(storedTo, replica.log.lastIndex));
 
 - name: primary-failed-handover-waives-lease
-  about: A primary whose handover has timed out stays in office, but still tells the successor that its epoch is over, which lets a failover ignore its lease.
+  about: A primary whose handover has timed out remains the primary, but still tells the successor that its epoch is over, which lets a failover ignore its lease.
   source: tikv/raft-rs 234
   protocols: [replication/primary-secondary]
   edits:

@@ -61,7 +61,7 @@ export interface NodeHostOptions {
    */
   readonly onUncaught?: (error: unknown, during: UncaughtDuring) => void;
   /**
-   * A secret that all hosts share, of at least 16 characters. Hosts prove to each other that they know it before they
+   * A secret that all machines share, of at least 16 characters. They prove to each other that they know it before they
    * exchange anything else, and it is never sent.
    */
   readonly secret?: string;

@@ -31,6 +31,8 @@ export interface OptionSpec {
   readonly repeatable?: boolean;
   /** The only values that it takes. */
   readonly choices?: readonly string[];
+  /** Values for shell completion; unlike with `choices`, others are allowed. */
+  readonly suggestions?: readonly string[];
   /** `--budget shrink=30s` sets the part `shrink`, which is read as the option `budget shrink`. */
   readonly parts?: readonly string[];
   /** Options that cannot be given with it. */

@@ -34,6 +34,7 @@ export const outputOptions: Readonly<Record<string, OptionSpec>> = {
     value: 'NAME[:PATH]',
     about: `What to print, or to write to a file: ${names.join(', ')}. See skerry list reporters`,
     example: 'junit:report.xml',
+    suggestions: names,
     repeatable: true,
   },
 };

@@ -64,6 +64,11 @@ export async function main(argv: readonly string[]): Promise<void> {
 /** Runs the command line. Never throws: an error becomes an explanation and an exit code. */
 export async function program(argv: readonly string[], session: Session): Promise<ExitCode> {
   try {
+    if (/^completion (bash|zsh|fish)$/.test(argv.join(' '))) {
+      // yargs takes the shell from the environment.
+      process.env.SHELL = argv[1];
+      return await dispatch(['completion'], session);
+    }
     return await dispatch(argv[0] === 'help' ? [...argv.slice(1), '--help'] : argv, session);
   } catch (error) {
     return reportError(error, argv, session.terminal);
@@ -73,7 +78,7 @@ export async function program(argv: readonly string[], session: Session): Promis
 async function dispatch(argv: readonly string[], session: Session): Promise<ExitCode> {
   const { terminal } = session;
   let reached: Reached = { path: [], commands };
-  let operands: readonly string[] = [];
+  let suggestions: readonly string[] = [];
   let code: ExitCode = exitCodes.ok;
   let output = '';
 
@@ -90,7 +95,8 @@ async function dispatch(argv: readonly string[], session: Session): Promise<Exit
       const builder = async (inner: Argv, wantsHelp?: boolean) => {
         const command = await entry.load();
         reached = { path, command };
-        if (argv[0] === '--get-yargs-completions') operands = (await command.operands?.()) ?? [];
+        if (argv[0] === '--get-yargs-completions')
+          suggestions = await suggestionsAfter(argv.at(-2)!, command);
         // yargs lays out the help before every command, and wrapping it is slow.
         if (!wantsHelp) inner.wrap(null);
         declare(inner, command, entry.about);
@@ -106,7 +112,9 @@ async function dispatch(argv: readonly string[], session: Session): Promise<Exit
   const complete: FallbackCompletionFunction = (current, _parsed, suggest, done) =>
     suggest((_error, words = []) => {
       // Without suggestions, the shell offers file names.
-      done(current.startsWith('-') ? words : [...words.filter((word) => !word.startsWith('-')), ...operands]);
+      done(
+        current.startsWith('-') ? words : [...words.filter((word) => !word.startsWith('-')), ...suggestions],
+      );
     });
 
   const parser = yargs()
@@ -140,6 +148,13 @@ async function dispatch(argv: readonly string[], session: Session): Promise<Exit
     });
   if (output !== '') terminal.printText(output.replace(/^[A-Z][a-z ]+:$/gm, terminal.palette.strong));
   return code;
+}
+
+/** The values of an option that takes one, or else the operands. yargs adds an option's `choices`. */
+async function suggestionsAfter(word: string, { options, operands }: Command): Promise<readonly string[]> {
+  const [, option] =
+    Object.entries(options).find(([name, { short }]) => [`--${name}`, `-${short}`].includes(word)) ?? [];
+  return (option?.value === undefined ? await operands?.() : option.suggestions) ?? [];
 }
 
 /** Tells yargs the options of a command, and the text of its help. */

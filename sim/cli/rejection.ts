@@ -61,6 +61,8 @@ function noCommand(name: string, table: CommandTable, word: string | undefined):
   if (word === undefined || word.startsWith('-')) {
     return new UsageError(`${name} needs a command first: ${names.join(', ')}`, help);
   }
+  if (name === 'skerry' && word === 'completion')
+    return new UsageError('skerry completion takes a shell: bash, zsh or fish');
   const [group] = Object.entries(commands).find(([, entry]) => Object.hasOwn(subcommands(entry), word)) ?? [];
   return new UsageError(
     `${name} has no command ${quoted(word)}`,

@@ -130,7 +130,11 @@ function changesMax(given: ParsedArgs): number | undefined {
 
 async function runCommand(given: ParsedArgs, session: Session): Promise<ExitCode> {
   const plan = buildPlan(given);
-  if (given.flag('dry-run')) return dryRun(given, session);
+  if (given.flag('dry-run')) {
+    // Rejects unknown reporters.
+    new Output(given, session.terminal, []);
+    return dryRun(given, session);
+  }
   const scenarios = [];
   for (const loaded of await loadScenarios(given.positional, plan)) scenarios.push(await failingRun(loaded));
   const output = new Output(given, session.terminal, scenarios);

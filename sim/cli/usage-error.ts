@@ -1,4 +1,6 @@
 /** A user error: it is explained, without a stack trace. */
+import { existsSync } from 'node:fs';
+import { dirname } from 'node:path';
 import { formatProblem, type Problem } from '../scenario/problem.ts';
 
 export class UsageError extends Error {
@@ -22,11 +24,11 @@ export function badScenarios(problems: readonly Problem[]): UsageError {
 
 /** Why a file or folder could not be used. */
 export function fileTrouble(error: unknown): string {
-  const { code, syscall } = (error ?? {}) as Partial<NodeJS.ErrnoException>;
+  const { code, syscall, path = '' } = (error ?? {}) as Partial<NodeJS.ErrnoException>;
   // `mkdir` says so if a file is where a folder should be.
   switch (code === 'EEXIST' && syscall === 'mkdir' ? 'ENOTDIR' : code) {
     case 'ENOENT':
-      return 'it does not exist';
+      return existsSync(dirname(path)) ? 'it does not exist' : 'its folder does not exist';
     case 'EACCES':
     case 'EPERM':
       return 'there is no permission';

@@ -12,7 +12,7 @@ const timer = 'use host.clock.after(ms, task) or await host.clock.sleep(ms)';
 const random = 'use host.random.below(limit, label) or host.random.chance(odds, label)';
 const disk = 'use host.disk; in an ordinary program, use another function of fs';
 const network = 'use host.send or host.call';
-const channel = 'use host.send or host.call between hosts, and promises within one';
+const channel = 'use host.send or host.call between machines, and promises within one';
 const pool =
   'it finishes at an unpredictable real time; use the synchronous version, or call it before the run';
 const machine =
@@ -80,10 +80,10 @@ export const modules: Readonly<Record<string, ForbiddenModule>> = {
   http2: { instead: network },
   timers: { instead: timer, only: ['setTimeout', 'setInterval', 'setImmediate'] },
   'timers/promises': { instead: timer },
-  child_process: { instead: 'a program starts no processes; another host can do the work' },
-  cluster: { instead: 'a program starts no processes; another host can do the work' },
+  child_process: { instead: 'a program starts no processes; another machine can do the work' },
+  cluster: { instead: 'a program starts no processes; another machine can do the work' },
   worker_threads: {
-    instead: 'a program starts no threads; another host can do the work',
+    instead: 'a program starts no threads; another machine can do the work',
     only: ['Worker', 'MessageChannel', 'BroadcastChannel'],
   },
   crypto: {

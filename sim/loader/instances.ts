@@ -1,10 +1,10 @@
 /**
  * Instances of a user's module. A real process loses the variables of its modules when it is killed, and shares them with
- * no other process. So every incarnation of a host runs an instance of its own.
+ * no other process. So every incarnation of a machine runs an instance of its own.
  */
 import type { BuildFailure } from 'esbuild';
 
-/** Running a larger program for every boot of a host would take too long. All hosts then share one instance. */
+/** Running a larger program for every boot of a machine would take too long. All machines then share one instance. */
 const lengthMax = 300_000;
 
 /**

@@ -129,10 +129,12 @@ async function shrunkFailure(
 async function save(
   loaded: Loaded,
   finding: Finding,
-  { describeTest, listener }: ExamineOptions,
+  { describeTest, listener, shrink }: ExamineOptions,
 ): Promise<Pick<ReportedFinding, 'replay' | 'file' | 'page'>> {
   const { seed, verdict } = finding.outcome;
-  let saved: { replay: string; file?: string } = { replay: seedCommand(loaded, seed) };
+  // `replay` would shrink the run, and show another one.
+  const asShown = shrink.what === 'nothing' && !loaded.isRealTime ? ' --no-shrink' : '';
+  let saved: { replay: string; file?: string } = { replay: seedCommand(loaded, seed) + asShown };
   const isRepeatable = verdict === 'failed' && finding.repeatedAs === undefined;
   if (loaded.scenario.regression !== undefined || !isRepeatable) return saved;
   const file = await ownFailurePath(loaded, seed);
@@ -140,7 +142,7 @@ async function save(
     if (!loaded.isRealTime) {
       const test = describeTest?.(finding, file);
       await saveFailure(loaded, finding, test);
-      saved = { replay: test?.command ?? `skerry replay ${shellWord(file)}`, file };
+      saved = { replay: test?.command ?? `skerry replay ${shellWord(file)}${asShown}`, file };
     }
     if (finding.run === undefined) return saved;
     const page = file.replace(/json$/, 'html');

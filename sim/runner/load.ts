@@ -1,6 +1,7 @@
 /** Loads scenarios, together with everything that they name. */
 
-import { basename, dirname, resolve } from 'node:path';
+import { existsSync } from 'node:fs';
+import { basename, dirname, relative, resolve } from 'node:path';
 import {
   asRegression,
   type Catalogue,
@@ -12,7 +13,7 @@ import {
 } from '../index.ts';
 import { ModuleError } from '../loader/module-error.ts';
 import type { Driver } from '../run/test-body/driver.ts';
-import { missingFrom } from '../scenario/catalogue.ts';
+import { isModulePath, missingFrom, splitModulePath } from '../scenario/catalogue.ts';
 import { nothingRequired } from '../scenario/regression.ts';
 import { loadCatalogue, type Resolved } from './catalogue.ts';
 import { readDraft } from './drafts.ts';
@@ -99,7 +100,7 @@ export async function loadFromValue(name: string, file: string, scenario: Scenar
   const isFailure = /\.json$/i.test(file);
   const home = isFailure
     ? await readFailure(file).then(
-        (failure) => failure.scenario.file,
+        (failure) => homeOf(failure, file) ?? failure.scenario.file,
         () => file,
       )
     : file;
@@ -128,11 +129,37 @@ export async function loadFailure(file: string): Promise<{ failure: Failure; ori
     seeds: [seed],
     expect: { verdict: 'passed' },
   };
-  const original = await loadFromValue(scenario.name, scenario.file, value);
+  const home = homeOf(failure, file);
+  if (home === undefined) {
+    const message = `its program ${programPath(value)}, relative to ${scenario.file}, was not found`;
+    const hint = `replay it in the directory from which ${scenario.file} was run`;
+    throw new ModuleError([{ file, code: 'not-found', message, hint }]);
+  }
+  const original = await loadFromValue(scenario.name, home, value);
   const problems = missingFrom(original.catalogue, value).map((details): Problem => ({ file, ...details }));
   if (problems.length > 0) throw new ModuleError(problems);
-  return { failure, original };
+  return { failure: { ...failure, scenario: { ...scenario, file: home } }, original };
 }
+
+/**
+ * The scenario file of a failure, as a path from the working directory. It was recorded as a path from the directory of that run,
+ * which is looked for here, above the failure file, and above here. Undefined if none of them has the program.
+ */
+function homeOf({ scenario: { file, value } }: Failure, failureFile: string): string | undefined {
+  const program = programPath(value);
+  const isHome = (home: string) => existsSync(program ? resolve(dirname(home), program) : home);
+  if (isHome(file)) return file;
+  const above = (path: string): string[] =>
+    dirname(path) === path ? [] : [dirname(path), ...above(dirname(path))];
+  const homes = [failureFile, '.']
+    .flatMap((path) => above(resolve(path)))
+    .map((folder) => relative('.', resolve(folder, file)));
+  return homes.find(isHome) ?? (program ? undefined : file);
+}
+
+/** The protocol's module, or the program of one machine. Undefined for a built-in protocol. */
+const programPath = ({ protocol, machines = {} }: Scenario): string | undefined =>
+  isModulePath(protocol) ? splitModulePath(protocol).path : Object.values(machines)[0]?.run;
 
 async function loadFailureAsScenario(file: string, set: readonly string[]): Promise<Loading> {
   if (set.length > 0) {

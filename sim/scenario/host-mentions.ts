@@ -40,9 +40,9 @@ export function hostIssues({ servers, clients }: Hosts, sections: Sections, writ
   const ids = servers.map(({ id }) => id);
   const known = new Set([...ids, ...clients]);
   const roles = [...new Set(servers.map(({ role }) => role))];
-  const ranges = [...roles.map((role) => ids.filter((_, at) => servers[at]!.role === role)), clients].map(
-    range,
-  );
+  const ranges = [...roles.map((role) => ids.filter((_, at) => servers[at]!.role === role)), clients]
+    .filter(({ length }) => length > 0)
+    .map(range);
   const hint = `the machines are ${listed(ranges)}`;
   const strangers = mentions
     .filter(({ host }) => !known.has(host))

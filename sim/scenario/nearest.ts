@@ -18,7 +18,7 @@ export function listed(names: readonly string[], word = 'and'): string {
   return `${names.slice(0, -1).join(', ')} ${word} ${names[names.length - 1]}`;
 }
 
-/** The most similar name, if at most a third of its letters differ. */
+/** The most similar name, if at most a third of its letters differ; otherwise the same name in a family: `transactions/saga`. */
 export function nearest(name: string, known: readonly string[]): string | undefined {
   let best: string | undefined;
   let bestDistance = Number.POSITIVE_INFINITY;
@@ -31,7 +31,7 @@ export function nearest(name: string, known: readonly string[]): string | undefi
       bestDistance = distance;
     }
   }
-  return best;
+  return best ?? known.find((candidate) => candidate.endsWith(`/${name}`));
 }
 
 /** The number of insertions, deletions, substitutions and swaps of neighbors between two texts (optimal string alignment). */

@@ -27,7 +27,7 @@ export const requests = z
   );
 
 /**
- * The requests to hosts that are no machines, such as `localhost`, which would all be refused.
+ * The requests to names that are not machines, such as `localhost`, which would all be refused.
  * @param machines their names, without numbers
  */
 export const unknownHostsIn = (

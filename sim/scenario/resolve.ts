@@ -63,7 +63,7 @@ class Resolver {
     const protocol = this.#protocol(written);
     const nodes = protocol && this.#nodes(protocol);
     const options = protocol && this.#options(this.#sections.options, protocol.options, ['options']);
-    const workload = this.#workload(protocol);
+    const workload = this.#workload(protocol, isMap(written.workload) && 'clients' in written.workload);
     const checks = this.#checks(workload);
     this.#checkExpectation(checks, 'checks' in written);
     this.#checkRegression();
@@ -203,7 +203,10 @@ class Resolver {
     });
   }
 
-  #workload(protocol: Protocol | undefined): { spec: WorkloadSpec; info: Workload } | undefined {
+  #workload(
+    protocol: Protocol | undefined,
+    hasClientCount: boolean,
+  ): { spec: WorkloadSpec; info: Workload } | undefined {
     const written = this.#sections.workload;
     if (written === undefined) return undefined;
     const found = this.#workloadInfo(written.type, protocol);
@@ -214,11 +217,12 @@ class Resolver {
     if (requests && protocol?.name === machinesProtocol)
       this.issues.push(...unknownHostsIn(requests, Object.keys(protocol.roles)));
     const options = this.#options(written, info.options, ['workload'], workloadKeys);
+    const isClientless = info.operations?.length === 0 && Object.keys(protocol?.clients ?? {}).length === 0;
     return {
       info,
       spec: {
         type: info.name,
-        clients,
+        clients: isClientless && protocol && !hasClientCount ? 0 : clients,
         rate,
         keys,
         options: options ?? {},

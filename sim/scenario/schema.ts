@@ -139,7 +139,9 @@ const workload = z
       .describe(
         'The name of the workload (see `skerry list`). Default: the first one that the protocol supports.',
       ),
-    clients: whole(1, 1_000).prefault(5).describe('The number of clients.'),
+    clients: whole(1, 1_000)
+      .prefault(5)
+      .describe('The number of clients. A protocol without client libraries gets none by default.'),
     rate: whole(1, 1_000_000).prefault(50).describe('Operations per second, of all clients together.'),
     keys: whole(1, 1_000_000).prefault(5).describe('The number of different keys.'),
     script: z

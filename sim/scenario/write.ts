@@ -89,7 +89,7 @@ function writeWorkload(
   // In the type of a map with arbitrary keys, all values would be options.
   return {
     type,
-    clients,
+    ...(clients > 0 && { clients }),
     rate,
     keys,
     ...own,

@@ -119,8 +119,12 @@ export async function loadInput(given: string | ScenarioValue, options: InputOpt
   const draft = await withBases(readValue(value, name), '.');
   const resolved = await resolveWith(name, programsOf(draft), protocol, { workloads, checks, models });
   const parsed = parseDraft(draft, { catalogue: resolved.catalogue, set });
-  if (!parsed.ok)
-    throw new ScenarioError(parsed.problems.map((problem) => (isOwn ? withValueHint(problem) : problem)));
+  if (!parsed.ok) {
+    if (!isOwn) throw new ScenarioError(parsed.problems);
+    // Without a protocol, the test's own workloads and checks are not in the catalogue, and would be reported as unknown.
+    const first = parsed.problems.filter(({ path }) => path === 'protocol');
+    throw new ScenarioError(first.length > 0 ? first : parsed.problems.map(withValueHint));
+  }
   const loaded = await createLoaded(name, resolve('scenario'), parsed.scenario, resolved);
   return { loaded: { ...loaded, ...(isOwn && { isInMemory: true }) } };
 }
@@ -151,7 +155,7 @@ async function resolveWith(
   const { catalogue } = resolved;
   const called = isOwn ? protocol.name : (programs.protocol ?? machinesProtocol);
   const found = isOwn ? protocol : catalogue.protocols.get(called);
-  // An unknown name is reported together with the other problems of the scenario.
+  // An unknown name is reported when the scenario is parsed.
   if (found === undefined) return resolved;
   const added = withModule(catalogue, called, { ...own, protocol: found });
   if (!added.ok) throw new ScenarioError([{ file: name, code: 'invalid-file', message: added.message }]);

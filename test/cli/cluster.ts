@@ -12,7 +12,7 @@ interface Life {
   readonly ended: Promise<Ended>;
 }
 
-const patienceMs = 60_000;
+const waitMs = 60_000;
 
 export class Cluster {
   /** By name. */
@@ -113,7 +113,7 @@ export class Cluster {
     what: string,
     look: (states: readonly (readonly [id: string, state: Record<string, unknown> | undefined])[]) => T,
   ): Promise<NonNullable<T>> {
-    const untilMs = performance.now() + patienceMs;
+    const untilMs = performance.now() + waitMs;
     while (performance.now() < untilMs) {
       const found = look(Object.entries(await this.states()));
       if (found) return found;

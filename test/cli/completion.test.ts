@@ -30,6 +30,8 @@ test.each([
   [['check', 'history.jsonl', '--format', 'je'], ['jepsen']],
   [['list', 'linea'], ['linearizable']],
   [['run', 'README'], ['']],
+  [['run', '--reporter', 'ju'], ['junit']],
+  [['run', '--seed', 'raft'], ['']],
 ])('%j becomes one of %j', async (words, expected) => {
   expect(await completed(...words)).toEqual(expected);
 });

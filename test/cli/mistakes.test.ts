@@ -26,7 +26,7 @@ describe('scenario files', slow, () => {
     ['a module that does not exist', scenario('./nowhere.ts'), 'nowhere.ts: '],
     ['a module that throws as it loads', scenario(fixture('throws-on-load')), 'this module has had enough'],
     ['a module without a protocol', scenario(fixture('no-protocol')), 'no-protocol.ts: '],
-    ['a role whose hosts are called like clients', scenario(fixture('client-prefix')), '"cache"'],
+    ['a role whose machines are called like clients', scenario(fixture('client-prefix')), '"cache"'],
     ['an unknown role', scenario(fixture('sound'), { nodes: '{ leader: 1 }' }), 'leader'],
   ])('%s', async (_, text, part) => {
     write('bad.yaml', text);

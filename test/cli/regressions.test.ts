@@ -1,10 +1,10 @@
 /** The life of a bug: red means that it exists, for every command and every file. */
-import { readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, beforeEach, describe, expect, test } from 'vitest';
 import { failureIn, scenario, workplace } from './skerry.ts';
 
-const { folder, write, skerry, reported } = workplace();
+const { folder, write, skerry, reported, start } = workplace();
 const slow = { timeout: 60_000 };
 
 /**
@@ -101,6 +101,19 @@ describe('the life of a bug', slow, () => {
     expect(await reports()).toEqual([true, true, true]);
   });
 
+  test('its file replays in any directory, and says where its program is missing', async () => {
+    mkdirSync(join(folder, 'sub'));
+    const { code, out, error } = await start(['replay', join('..', failure)], {}, 'sub').ended;
+    expect({ code, sign: out[0], error }).toEqual({ code: 1, sign: '✗', error: '' });
+    rmSync(join(folder, 'store.mjs'));
+    expect((await skerry('replay', failure)).error).toContain('the directory from which store.yaml was run');
+  });
+
+  test('a failure that was not shrunk is replayed as it was shown', async () => {
+    const { report } = await reported('run', 'store.yaml', '--seed', '3', '--no-shrink');
+    expect(report.findings[0]!.replay).toMatch(/json --no-shrink$/);
+  });
+
   test('everything is green once it is fixed', async () => {
     write('store.mjs', store(true));
     expect(await signal('run', 'store.yaml', '--seed', '1')).toBe(green);
@@ -133,7 +146,7 @@ describe('the life of a bug', slow, () => {
   test('a failure is known only while its regression test still fails', async () => {
     const known = async () => (await reported('run', 'store.yaml', '--seed', '2')).report.groups;
     const [before] = await known();
-    expect(before).toMatchObject({ known: kept });
+    expect(before).toMatchObject({ known: kept, title: 'store.mjs violates linearizable with power loss' });
     write('store.mjs', store("(await disk.size('store')) < 40"));
     const [after] = await known();
     expect(after).toMatchObject({ title: before!.title });

@@ -136,8 +136,8 @@ export async function raftServer(host: Host<RaftWire>): Promise<void> {
       await host.clock.sleep(heartbeatMs);
       continue;
     }
-    const patienceMs = electionMsMin + host.random.below(electionMsMin, 'election timeout');
-    await host.clock.sleep(patienceMs / 4);
-    if (host.clock.elapsed() - lastHeardMs > patienceMs) await stand();
+    const electionMs = electionMsMin + host.random.below(electionMsMin, 'election timeout');
+    await host.clock.sleep(electionMs / 4);
+    if (host.clock.elapsed() - lastHeardMs > electionMs) await stand();
   }
 }

@@ -28,7 +28,7 @@ test('a name tells the role of a server', () => {
   expect(inOrder(two, ['x', 's1', 'n10', 'n2'])).toEqual(['n2', 'n10', 's1', 'x']);
 });
 
-describe('roles whose hosts could not be told apart are rejected', () => {
+describe('roles whose machines could not be told apart are rejected', () => {
   test.each<[string, Protocol['roles'], RegExp]>([
     ['the prefix of clients', { cache: role('c') }, /"cache".*"c".*clients/],
     ['one prefix for two roles', { a: role('n'), b: role('n') }, /"a".*"b".*"n"/],

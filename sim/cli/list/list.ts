@@ -128,7 +128,7 @@ async function familyLines(
   ];
 }
 
-/** One line for each entry. Terminals get only what fits. */
+/** One line for each entry. Terminals get only what fits; in a pipe, the text is wrapped. */
 async function described(heading: string, entries: readonly Entry[], layout: Layout): Promise<string[]> {
   if (entries.length > entriesMax) {
     return [layout.palette.strong(heading), ...paragraph(joinedNames(entries), wrapping(layout))];
@@ -138,7 +138,7 @@ async function described(heading: string, entries: readonly Entry[], layout: Lay
     const text = await about();
     return [name, text.length <= room ? text : `${text.slice(0, room - 1).trimEnd()}…`] as const;
   });
-  return section(heading, await Promise.all(rows), layout);
+  return section(heading, await Promise.all(rows), wrapping(layout));
 }
 
 function grid(

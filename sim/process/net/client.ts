@@ -1,4 +1,4 @@
-/** Reaches the programs of machines from hosts that run none, such as the clients of a test. */
+/** Reaches the programs of machines from machines that run none, such as the clients of a test. */
 import type { Host } from '../../../protocols/host.ts';
 import { ActiveHandles } from '../active-handles.ts';
 import { createTimers } from '../timers.ts';

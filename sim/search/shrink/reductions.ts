@@ -126,6 +126,8 @@ function* milderThan(line: TimedFault): Iterable<TimedFault> {
     for (const part of [10, 2]) yield { ...line, forUs: Math.max(10_000, rounded(forUs / part)) };
   }
   for (const smaller of withOneHostLess(fault)) yield { ...line, fault: smaller };
+  if (fault.kind === 'kill' && fault.storage !== 'keep')
+    yield { ...line, fault: { ...fault, storage: 'keep' } };
   if (fault.kind === 'kill' && fault.afterEffects !== undefined) {
     // An immediate kill is easier to understand than one in the middle of a turn.
     const { afterEffects: _, ...immediate } = fault;

@@ -126,7 +126,7 @@ async function leaderAndFollowers(world: TestWorld): Promise<readonly string[]> 
 
 describe('a running cluster', () => {
   simulate(
-    '§4.2.2 a leader that is removed stays in office until that is committed, and then another one leads',
+    '§4.2.2 a leader that is removed keeps leading until that is committed, and then another one leads',
     stage,
     async (world) => {
       const [before] = await leaderAndFollowers(world);

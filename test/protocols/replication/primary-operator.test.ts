@@ -50,14 +50,18 @@ simulate('manual failover: a primary that restarts resumes its office', manual, 
   expect((await store.status()).primary).toBe(primary);
 });
 
-simulate('manual failover: a primary that is cut off for a while stays in office', manual, async (world) => {
-  const { store, primary, epoch } = await started(world);
-  const cut = world.partition([[primary], [...othersThan(world, primary), ...world.clients]]);
-  await world.sleep('3s');
-  cut.heal();
-  await store.put('x', 'new');
-  expect(await store.status()).toMatchObject({ primary, epoch });
-});
+simulate(
+  'manual failover: a primary that is cut off for a while remains the primary',
+  manual,
+  async (world) => {
+    const { store, primary, epoch } = await started(world);
+    const cut = world.partition([[primary], [...othersThan(world, primary), ...world.clients]]);
+    await world.sleep('3s');
+    cut.heal();
+    await store.put('x', 'new');
+    expect(await store.status()).toMatchObject({ primary, epoch });
+  },
+);
 
 simulate('manual failover: a primary that an operator removes is replaced', manual, async (world) => {
   const { store, primary } = await started(world);
