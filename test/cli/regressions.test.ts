@@ -146,7 +146,7 @@ describe('the life of a bug', slow, () => {
   test('a failure is known only while its regression test still fails', async () => {
     const known = async () => (await reported('run', 'store.yaml', '--seed', '2')).report.groups;
     const [before] = await known();
-    expect(before).toMatchObject({ known: kept, title: 'store.mjs violates linearizable with power loss' });
+    expect(before).toMatchObject({ known: kept, title: 'store.mjs violates linearizable with kill' });
     write('store.mjs', store("(await disk.size('store')) < 40"));
     const [after] = await known();
     expect(after).toMatchObject({ title: before!.title });

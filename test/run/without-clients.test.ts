@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import type { Host } from '../../protocols/host.ts';
-import { always, check, type Protocol } from '../../sim/main.ts';
+import { always, check, checkBody, type Protocol } from '../../sim/main.ts';
+import { loadInput } from '../../sim/testing/input.ts';
 
 const protocol: Protocol = {
   name: 'silent',
@@ -22,3 +23,18 @@ test.each([
     expect(await check(scenario, { seeds: 1, checks })).toMatchObject({ verdict });
   },
 );
+
+test('it gets no client machines unless the scenario asks for some', async () => {
+  const clientsOf = async (more: object) =>
+    (await loadInput({ protocol, duration: '1s', checks: [], ...more }, {})).loaded.scenario.workload.clients;
+  expect(await clientsOf({})).toBe(0);
+  expect(await clientsOf({ workload: { clients: 2 } })).toBe(2);
+});
+
+test('an unknown protocol is the only problem of a test body', async () => {
+  await expect(
+    checkBody('u', { protocol: 'primary-secondary', seeds: 1 }, async () => {}),
+  ).rejects.toMatchObject({
+    problems: [{ suggestion: 'replication/primary-secondary' }],
+  });
+});
