@@ -50,7 +50,7 @@ test('keep shrinks a failure; later reports know it', slow, async () => {
     { expected: false, seeds: 1, medians: { operations: 1 } },
     { expected: false, seeds: 3 },
   ]);
-  expect(report.groups.map(({ known }) => known)).toEqual([kept, kept]);
+  expect(report.groups.map(({ known }) => known)).toEqual([kept]);
   const merged = await reported('merge', 'all.json', '--reporter', 'html:all.html');
   expect(merged).toMatchObject({ code: 1, report: { groups: report.groups } });
 });
