@@ -82,7 +82,7 @@ export function combinedAvailability(outcomes: readonly Outcome[]): SweepAvailab
     withinUs,
     overall: overall.result(),
     clients: [...byClient]
-      .sort(([left], [right]) => (left.length - right.length || left < right ? -1 : 1))
+      .sort(([left], [right]) => left.length - right.length || (left < right ? -1 : 1))
       .map(([client, periods]) => ({ client, ...periods.result() })),
     longestGap: gapAt(gaps.length - 1),
     medianGap: gapAt(Math.floor((gaps.length - 1) / 2)),
