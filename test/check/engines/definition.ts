@@ -51,7 +51,7 @@ const priorities: Specification = (state, operation) => {
 const mutex: Specification = (state, operation) => {
   const isRefused = operation.type === 'ok' && operation.output === false;
   if (operation.f === 'release') return state === 'held' ? 'free' : undefined;
-  if (isRefused) return state === 'passed' ? state : undefined;
+  if (isRefused) return state === 'held' ? state : undefined;
   return state === 'free' ? 'held' : undefined;
 };
 

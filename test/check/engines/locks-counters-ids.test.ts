@@ -40,14 +40,14 @@ describe('locks', () => {
   test.each([
     ['free', 0, 0],
     ['free', 4, 5],
-    ['passed', 3, 4],
+    ['held', 3, 4],
   ])('compared with the definition: initially %s, one in %i unknown', (initial, unknownOneIn, wrongOneIn) => {
     const tally = compared({
       ...subject,
       model: { ...mutex, initial },
       count: 20_000,
       shape: { unknownOneIn, wrongOneIn },
-      object: (random) => mutexObject(random, initial === 'passed'),
+      object: (random) => mutexObject(random, initial === 'held'),
     });
     expect(tally.undecided).toBe(0);
     expect(Math.min(tally.linearizable, tally.illegal)).toBeGreaterThan(2000);
