@@ -16,8 +16,11 @@ export const main = fileURLToPath(new URL('../../dist/skerry.js', import.meta.ur
 export interface Ended {
   readonly code: number | null;
   readonly out: string;
+  /** Without announcements of failures, which appear only if the computer is slow enough. */
   readonly error: string;
 }
+
+const announcement = /^.* fails with seed .*\n.*the counterexample follows.*\n/gm;
 
 export interface Workplace {
   readonly folder: string;
@@ -54,7 +57,9 @@ export function workplace(): Workplace {
     child.stderr.on('data', (bytes) => {
       error += bytes;
     });
-    const ended = new Promise<Ended>((resolve) => child.on('close', (code) => resolve({ code, out, error })));
+    const ended = new Promise<Ended>((resolve) =>
+      child.on('close', (code) => resolve({ code, out, error: error.replace(announcement, '') })),
+    );
     return { child, ended };
   };
   return {

@@ -12,8 +12,7 @@ import { type Rules, soundRules } from './rules.ts';
 
 /**
  * Multi-primary replication with a conflict resolution of the application, or with some rules replaced.
- * @param merge combines concurrent values of a register or a field; replaces the option `conflict`
- * @param rules for known-bad protocols
+ * `merge` combines concurrent values of a register or a field, and replaces the option `conflict`. `rules` is for known-bad protocols.
  */
 export function multiPrimaryWith({
   merge,
