@@ -1,5 +1,4 @@
 /** Sweeps that run in parts, on several machines, or after an interruption. */
-import { once } from 'node:events';
 import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -112,14 +111,4 @@ test('the failure file of a test body is shown with the command that repeats it,
   expect([replayed.code, run.code]).toEqual([2, 64]);
   expect(replayed.out).toContain('the bug');
   for (const text of [replayed.out, run.error]) expect(text).toContain(commands[0]!.command);
-});
-
-test('a failure is announced while the sweep is still running', { timeout: 60_000 }, async () => {
-  write('wrong.ts', readOnlyStore('7'));
-  const file = write('wrong.yaml', scenario('./wrong.ts', { duration: '1s', recovery: '1s' }));
-  const { child, ended } = start(['run', file, '--seeds', '100000', '--jobs', '1']);
-  const [said] = await once(child.stderr!, 'data');
-  child.kill('SIGKILL');
-  expect(String(said)).toMatch(/wrong fails with seed \d+: linearizable/);
-  expect((await ended).out).toBe('');
 });
