@@ -6,7 +6,7 @@ import { SkippedReporter } from './test/skipped-reporter.ts';
 const isLong = process.env.SKERRY_LONG === '1';
 
 /**
- * Tests that start the built program or install the package, the slowest first. They take longer than all others together.
+ * Tests that start the built program or other slow processes, the slowest first. They take longer than all others together.
  * They run with `SKERRY_PROGRAMS=1`, or if the command names them.
  */
 const programs = [
@@ -17,7 +17,14 @@ const programs = [
   'test/cli/',
   'test/testing/pools.test.ts',
   'test/protocols/real-hosts.test.ts',
+  'test/determinism/process.test.ts',
+  'test/runner/sweep-workers.test.ts',
+  'test/process/maelstrom.test.ts',
 ];
+/** Sweeps over the built-in scenarios. They run with `SKERRY_LONG=1`, or with a few seeds if the command names them. */
+const sweeps = ['correct', 'faults', 'known-bad', 'saved-failures', 'swarm'].map(
+  (name) => `test/zoo/${name}.test.ts`,
+);
 const onlyPrograms = process.env.SKERRY_PROGRAMS === '1';
 const named = process.argv.slice(2).filter((word) => word.startsWith('test/'));
 const isNamed = (path: string) => named.some((word) => word.startsWith(path.replace(/(\/|\.test\.ts)$/, '')));
@@ -36,7 +43,7 @@ class SlowestFirst extends BaseSequencer {
 const leftOut =
   onlyPrograms || isLong || named.length > 0
     ? undefined
-    : 'tests of the built program (npm run test:programs), long sweeps (npm run test:long)';
+    : 'tests of the built program (npm run test:programs), sweeps over the built-in scenarios (npm run test:long)';
 
 export default defineConfig({
   test: {
@@ -45,6 +52,7 @@ export default defineConfig({
       'test/**/fixtures/**',
       '**/node_modules/**',
       ...patternsOf(programs.filter((path) => !onlyPrograms && !isNamed(path))),
+      ...(isLong || named.some((word) => word.startsWith('test/zoo')) ? [] : sweeps),
     ],
     setupFiles: 'test/fixed-seed.ts',
     // Not threads: a simulation drains the microtask queue of a main thread, and replaces globals while it does.

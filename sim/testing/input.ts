@@ -134,7 +134,8 @@ const isCheck = (entry: unknown): entry is Check =>
 
 /** A protocol that is a value does not bring the other exports of its module with it. */
 function withValueHint(problem: Problem): Problem {
-  if (!problem.message.startsWith('unknown check')) return problem;
+  if (problem.code !== 'unknown-name' || !/^checks\[\d+\](\.[^.]+)?$/.test(problem.path ?? ''))
+    return problem;
   return {
     ...problem,
     message: `${problem.message} (if it is your own, put the check itself in checks, not its name)`,

@@ -14,9 +14,5 @@ export function randomNumbers(seed: number): Random {
 
 const isLong = process.env.SKERRY_LONG === '1';
 
-/**
- * How many random cases to judge instead of `count`, which is what CI judges: a quarter on a developer's machine, so that
- * `npm test` ends soon, and many times as many in long runs.
- */
-export const casesOf = (count: number, long = 10): number =>
-  isLong ? count * long : process.env.CI ? count : Math.ceil(count / 4);
+/** How many random cases to judge: a quarter of `count`, so that `npm test` ends soon, and `long` times `count` in long runs. */
+export const casesOf = (count: number, long = 10): number => (isLong ? count * long : Math.ceil(count / 4));
