@@ -11,6 +11,7 @@
  *    had done before.
  * 3. When the promise of `close` settles, no worker and no timer is left.
  */
+import { existsSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { Worker } from 'node:worker_threads';
 import { runsFromSource } from '../installation.ts';
@@ -367,18 +368,19 @@ function describeAbort({ heartbeat }: Member, cause: AbortedJob['cause'], error:
   return { cause, error, event, machine, isInProgram: isInSlice };
 }
 
-/** Modules of the sources that were bundled for workers, by their URL. */
-const bundled = new Map<string, Promise<string>>();
+/** The URLs of the bundles of source modules, by the URL of the module. */
+const bundles = new Map<string, string>();
 
-/** Not every supported version of Node can import TypeScript, so a module of the sources is bundled first, once. */
-function importable({ href, pathname }: URL): string | Promise<string> {
+/**
+ * Not every supported version of Node can import TypeScript, so a module of the sources is bundled first. The bundle is in
+ * the cache, which may have been deleted since.
+ */
+async function importable({ href, pathname }: URL): Promise<string> {
   if (!pathname.endsWith('.ts')) return href;
-  const known = bundled.get(href) ?? bundledUrl(fileURLToPath(href));
-  bundled.set(href, known);
-  return known;
-}
-
-async function bundledUrl(file: string): Promise<string> {
+  const known = bundles.get(href);
+  if (known !== undefined && existsSync(new URL(known))) return known;
   const { bundle } = await import('../loader/bundle.ts');
-  return (await bundle(file)).url;
+  const { url } = await bundle(fileURLToPath(href));
+  bundles.set(href, url);
+  return url;
 }

@@ -1,4 +1,8 @@
-import { describe, expect, test, vi } from 'vitest';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { type AbortedJob, type Batch, WorkerError, Workers } from '../../sim/threads/workers.ts';
 import type { Job } from './jobs.ts';
 
@@ -30,6 +34,28 @@ test('the number of workers does not change the results', async () => {
   expect(one).toEqual(jobs.map(({ double }) => 2 * double + 1));
   expect(await resultsOf(jobs, 3, { plus: 1 })).toEqual(one);
   expect(await resultsOf([], 2)).toEqual([]);
+});
+
+test('workers start although the cache was deleted since the last batch', async () => {
+  const home = process.cwd();
+  const folder = mkdtempSync(join(tmpdir(), 'skerry-workers-'));
+  onTestFinished(() => {
+    process.chdir(home);
+    rmSync(folder, { recursive: true });
+  });
+  process.chdir(folder);
+  writeFileSync('double.ts', 'export const work = (job: number) => 2 * job;');
+  const results: number[] = [];
+  const batch = {
+    module: pathToFileURL('double.ts'),
+    workers: 1,
+    onResult: (_: number, result: number) => void results.push(result),
+    onAborted: unexpected,
+  };
+  await runJobs({ ...batch, jobs: [1] });
+  rmSync('.skerry', { recursive: true });
+  await runJobs({ ...batch, jobs: [2] });
+  expect(results).toEqual([2, 4]);
 });
 
 test('a job that hangs is reported with its event, and the other jobs continue', async () => {
