@@ -1,5 +1,5 @@
 /** What many sweeps say together: groups of failures, rare coverage points and slow seeds. */
-import { groupFailures } from './groups.ts';
+import { type FailureGroup, groupFailures } from './groups.ts';
 import { counted, duration, grouped } from './numbers.ts';
 import type { Result } from './result.ts';
 import { type Style, spoken } from './style.ts';
@@ -19,16 +19,33 @@ function failures(results: readonly Result[], style: Style): string[] {
   const rows = (isKnown: boolean) =>
     groups
       .filter(({ known }) => (known !== undefined) === isKnown)
-      .flatMap(({ title, seeds, known, example: { scenario, seed, replay } }) => [
-        `  ${palette.bad(title)}   ${palette.faint(`${counted(seeds, 'seed')}; the smallest in ${scenario}, seed ${seed}`)}`,
-        `    ${palette.faint('replay:')} ${palette.command(replay)}`,
-        ...(known === undefined ? [] : [`    ${palette.faint(`known: ${known}`)}`]),
-      ]);
+      .flatMap((group) => {
+        const {
+          title,
+          known,
+          example: { scenario, seed, replay },
+        } = group;
+        const seeds = `${sharesSeeds(group, groups) ? 'up to ' : ''}${counted(group.seeds, 'seed')}`;
+        return [
+          `  ${palette.bad(title)}   ${palette.faint(`${seeds}; the smallest in ${scenario}, seed ${seed}`)}`,
+          `    ${palette.faint('replay:')} ${palette.command(replay)}`,
+          ...(known === undefined ? [] : [`    ${palette.faint(`known: ${known}`)}`]),
+        ];
+      });
   return [
     ...section('New failures, by their probable cause', rows(false), style),
     ...section('Known failures', rows(true), style),
   ];
 }
+
+/** Few seeds are shrunk, so the others may belong to any group of their check. */
+const sharesSeeds = (group: FailureGroup, all: readonly FailureGroup[]): boolean =>
+  all.some(
+    (other) =>
+      other !== group &&
+      other.check === group.check &&
+      other.scenarios.some((name) => group.scenarios.includes(name)),
+  );
 
 /** The rarest coverage points first: more seeds or other faults would show more of them. */
 function coveragePoints(results: readonly Result[], style: Style): string[] {

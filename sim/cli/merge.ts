@@ -10,6 +10,8 @@ import type { Command, ParsedArgs, Session } from './command.ts';
 import { codeOf, type ExitCode, exitCodes, exitCodesHelp, worst } from './exit.ts';
 import { Output, outputOptions } from './output.ts';
 import { Regressions } from './regressions.ts';
+import { warnNotSaved } from './sweeps.ts';
+import type { Terminal } from './terminal.ts';
 import { badScenarios, fileTrouble, UsageError } from './usage-error.ts';
 
 export const merge: Command = {
@@ -48,7 +50,7 @@ async function mergeCommand(given: ParsedArgs, { terminal }: Session): Promise<E
   for (const result of results) {
     const findings = await Promise.all(
       result.findings.map(async ({ known: _, ...finding }) => ({
-        ...(await keptHere(result, finding)),
+        ...(await keptHere(result, finding, terminal)),
         ...(await regressions.find({ file: result.sweep.file, scenario: result.scenario }, finding)),
       })),
     );
@@ -107,14 +109,23 @@ function add(merger: Merger, path: string, report: JsonReport): void {
 async function keptHere(
   { sweep, scenario, origin }: Result,
   finding: ReportedFinding,
+  terminal: Terminal,
 ): Promise<ReportedFinding> {
   const isRegression = scenario.regression !== undefined;
   if (isRegression || finding.outcome.verdict !== 'failed' || finding.repeatedAs !== undefined)
     return finding;
   const { hash, program } = origin!;
   const source = { name: sweep.scenario, file: sweep.file, hash, scenario };
-  const file = await saveFailure({ ...source, programHash: program.hash, modules: program.modules }, finding);
-  return { ...finding, replay: `skerry replay ${shellWord(file)}` };
+  try {
+    const file = await saveFailure(
+      { ...source, programHash: program.hash, modules: program.modules },
+      finding,
+    );
+    return { ...finding, replay: `skerry replay ${shellWord(file)}` };
+  } catch (error) {
+    warnNotSaved(terminal, finding.outcome.seed, error);
+    return finding;
+  }
 }
 
 /** The page contains the program, so that it can simulate. */

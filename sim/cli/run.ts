@@ -98,6 +98,7 @@ function parseShrinking(given: ParsedArgs): Shrinking {
 function buildPlan(given: ParsedArgs): Plan {
   const shard = parseShard(given.text('shard'));
   const seeds = seedChoice(checkSeed(given.text('seed')), given.text('seeds'));
+  const regressions = new Regressions();
   return {
     shrink: parseShrinking(given),
     asked: { seeds, ...(shard && { shard }) },
@@ -112,7 +113,7 @@ function buildPlan(given: ParsedArgs): Plan {
     coverage: given.flag('coverage') || given.list('reporter').some((name) => /^lcov(:|$)/.test(name)),
     isRecorded: given.list('reporter').some((name) => /^(prometheus|perfetto|shiviz|jepsen)(:|$)/.test(name)),
     set: given.list('set'),
-    regressions: new Regressions(),
+    findKnown: (loaded, finding) => regressions.find(loaded, finding),
   };
 }
 

@@ -1,12 +1,6 @@
 /** Chooses the seeds of `skerry run`, and shows how its sweeps are going. */
 import { dirname, resolve } from 'node:path';
-import {
-  notShrunkLines,
-  printable,
-  type ReportedFinding,
-  type Result,
-  violationText,
-} from '../../reports/index.ts';
+import { notShrunkLines, printable, type Result, violationText } from '../../reports/index.ts';
 import type { SeedRequest } from '../index.ts';
 import { seedCommand } from '../runner/findings.ts';
 import type { Loaded } from '../runner/load.ts';
@@ -15,7 +9,6 @@ import { shellWord } from '../runner/shell.ts';
 import { seedsOf } from '../search/seeds.ts';
 import type { Session } from './command.ts';
 import { Progress, Tally } from './progress.ts';
-import type { Regressions } from './regressions.ts';
 import { shrinkingLine } from './shrinking.ts';
 import type { Terminal } from './terminal.ts';
 import { fileTrouble } from './usage-error.ts';
@@ -27,7 +20,6 @@ export interface Plan extends Omit<RunnerPlan, keyof Context> {
   /** The files and folders that the command names. */
   readonly named: readonly string[];
   readonly set: readonly string[];
-  readonly regressions: Regressions;
 }
 
 export type Context = Pick<RunnerPlan, 'pool' | 'around'>;
@@ -67,11 +59,8 @@ export async function* sweeps(
   const listener = { ...createListener(terminal), failed };
   try {
     for await (const { loaded, result } of runScenarios(targets, { ...plan, ...context, signal, listener })) {
-      const findings: ReportedFinding[] = [];
-      for (const finding of result.findings)
-        findings.push({ ...finding, ...(await plan.regressions.find(loaded, finding)) });
       clearTimeout(announcements.get(loaded));
-      yield { loaded, result: { ...result, findings } };
+      yield { loaded, result };
     }
   } finally {
     for (const timer of announcements.values()) clearTimeout(timer);
@@ -111,7 +100,11 @@ function createListener(terminal: Terminal): Listener {
       for (const line of notShrunkLines(obstacle, shellWord(file), shellWord(seed))) warn(line);
     },
     notRepeated: (seed, error) => warn(`seed ${seed} could not be repeated: ${error.message}`),
-    notSaved: (seed, error) =>
-      warn(`warning: no failure file for seed ${seed} in .skerry/failures: ${fileTrouble(error)}`),
+    notSaved: (seed, error) => warnNotSaved(terminal, seed, error),
   };
+}
+
+export function warnNotSaved(terminal: Terminal, seed: string, error: unknown): void {
+  const text = `warning: no failure file for seed ${seed} in .skerry/failures: ${fileTrouble(error)}`;
+  terminal.say(terminal.sayPalette.doubt(text));
 }

@@ -22,10 +22,12 @@ export interface ExamineOptions {
   readonly skipsExpected?: boolean;
   /** For a scenario that only its test can run: how to repeat the failure in `file`, and what the test reports. */
   describeTest?(finding: Finding, file: string): NonNullable<Failure['test']>;
+  /** The regression test that still fails in the same way as a finding. */
+  findKnown?(loaded: Loaded, finding: Finding): Promise<Pick<ReportedFinding, 'known'>>;
   readonly listener?: ExamineListener;
 }
 
-/** Which failures are shrunk: at most the first of each scenario. */
+/** Which failures are shrunk: the first of each scenario, and more only if that one is known. */
 export interface Shrinking {
   readonly what: 'nothing' | 'unexpected' | 'all';
   readonly budget: Partial<ShrinkBudget>;
@@ -44,8 +46,8 @@ export const isUnexpected = ({ expect }: Scenario, { verdict, violations }: Outc
   (expect.verdict === 'passed' || (expect.by !== undefined && violations[0]?.check !== expect.by));
 
 /**
- * Repeats the first seed that violated each check, shrinks the first of them, and writes failure files. After an interrupt,
- * the rest is only written.
+ * Repeats the first seed that violated each check, shrinks the first of them, and writes failure files. If that failure is
+ * known, it looks for a new one among the other seeds. After an interrupt, the rest is only written.
  */
 export async function examineFailures(
   loaded: Loaded,
@@ -53,25 +55,67 @@ export async function examineFailures(
   options: ExamineOptions,
 ): Promise<ReportedFinding[]> {
   const { scenario } = loaded;
-  const { skipsExpected, listener } = options;
+  const { skipsExpected } = options;
   const chosen = worthExamining(
     skipsExpected ? outcomes.filter((outcome) => isUnexpected(scenario, outcome)) : outcomes,
   );
   const toShrink = chosen.find((outcome) => isWorthShrinking(loaded, outcome, options.shrink));
   const findings: ReportedFinding[] = [];
   for (const outcome of chosen) {
-    const examined = await examine(loaded, outcome, outcome === toShrink, options).catch((error: Error) => {
-      listener?.notRepeated?.(outcome.seed, error);
-      return { outcome };
-    });
-    const finding = loaded.createDriver === undefined ? examined : withLastOperations(examined);
-    findings.push({ ...finding, ...(await save(loaded, finding, options)) });
+    const finding = await examine(loaded, outcome, outcome === toShrink, options);
+    const hidden = await findHiddenFailure(loaded, finding, outcomes, options);
+    for (const one of hidden === undefined ? [finding] : [finding, hidden])
+      findings.push({ ...one, ...(await save(loaded, one, options)) });
   }
   return findings;
 }
 
-/** Repeats a failed run with everything recorded, unless it is recorded already. */
+type Examined = Finding & Pick<ReportedFinding, 'known'>;
+
 async function examine(
+  loaded: Loaded,
+  outcome: Outcome,
+  shrinks: boolean,
+  options: ExamineOptions,
+): Promise<Examined> {
+  const repeated = await repeat(loaded, outcome, shrinks, options).catch((error: Error) => {
+    options.listener?.notRepeated?.(outcome.seed, error);
+    return { outcome };
+  });
+  const finding = loaded.createDriver === undefined ? repeated : withLastOperations(repeated);
+  return { ...finding, ...(await options.findKnown?.(loaded, finding)) };
+}
+
+/** At most this many further seeds are shrunk after a known failure. */
+const suspectsMax = 8;
+
+/**
+ * A new failure of the same check as a known one, which would hide it. Runs that lack a kind of fault that the known failure
+ * needs are shrunk first: they are the most likely to have another cause.
+ */
+async function findHiddenFailure(
+  loaded: Loaded,
+  { outcome: first, shrunk, known }: Examined,
+  outcomes: readonly Outcome[],
+  options: ExamineOptions,
+): Promise<Examined | undefined> {
+  if (known === undefined || shrunk === undefined) return undefined;
+  const lacksFault = ({ faults }: Outcome) => shrunk.scenario.faults.some(({ fault }) => !faults[fault.kind]);
+  const others = outcomes.filter(
+    ({ seed, violations }) => seed !== first.seed && violations[0]?.check === first.violations[0]?.check,
+  );
+  const suspects = [...others.filter(lacksFault), ...others.filter((outcome) => !lacksFault(outcome))];
+  for (const outcome of suspects.slice(0, suspectsMax)) {
+    const finding = await examine(loaded, outcome, true, options);
+    // Shrinking that was interrupted leaves faults that the failure does not need.
+    if (options.signal?.aborted) break;
+    if (finding.known === undefined) return finding;
+  }
+  return undefined;
+}
+
+/** Repeats a failed run with everything recorded, unless it is recorded already. */
+async function repeat(
   loaded: Loaded,
   outcome: Outcome,
   shrinks: boolean,
@@ -134,11 +178,12 @@ async function save(
   const { seed, verdict } = finding.outcome;
   // `replay` would shrink the run, and show another one.
   const asShown = shrink.what === 'nothing' && !loaded.isRealTime ? ' --no-shrink' : '';
-  let saved: { replay: string; file?: string } = { replay: seedCommand(loaded, seed) + asShown };
+  const unsaved = { replay: seedCommand(loaded, seed) + asShown };
   const isRepeatable = verdict === 'failed' && finding.repeatedAs === undefined;
-  if (loaded.scenario.regression !== undefined || !isRepeatable) return saved;
+  if (loaded.scenario.regression !== undefined || !isRepeatable) return unsaved;
   const file = await ownFailurePath(loaded, seed);
   try {
+    let saved: Pick<ReportedFinding, 'replay' | 'file'> = unsaved;
     if (!loaded.isRealTime) {
       const test = describeTest?.(finding, file);
       await saveFailure(loaded, finding, test);
@@ -154,7 +199,7 @@ async function save(
   } catch (error) {
     // A folder that cannot be written to must not cost the result.
     listener?.notSaved?.(seed, error);
-    return saved;
+    return unsaved;
   }
 }
 

@@ -1,0 +1,102 @@
+/** Which failures of a sweep are examined. */
+import { beforeAll, describe, expect, test } from 'vitest';
+import type { ReportedFinding } from '../../reports/index.ts';
+import { overviewLines } from '../../reports/overview.ts';
+import { plainStyle } from '../../reports/style.ts';
+import { judgeSweep, type Outcome } from '../../sim/index.ts';
+import { sweep } from '../../sim/runner/engine.ts';
+import { examineFailures } from '../../sim/runner/findings.ts';
+import { callingThread } from '../../sim/runner/perform.ts';
+import { loadInput } from '../../sim/testing/input.ts';
+
+/** Every seed loses the write. */
+const { loaded } = await loadInput(
+  {
+    name: 'a lost write',
+    protocol: 'zoo/no-sync',
+    nodes: 1,
+    duration: '2s',
+    recovery: '0s',
+    workload: {
+      type: 'kv',
+      clients: 1,
+      script: [
+        { client: 'c1', at: '200ms', f: 'put', key: 'x', value: 7 },
+        { client: 'c1', at: '1500ms', f: 'get', key: 'x' },
+      ],
+    },
+    faults: [{ at: '1s', kill: { targets: 'all', storage: 'lose-all' }, restartAfter: '50ms' }],
+    checks: ['linearizable'],
+  },
+  {},
+);
+
+let outcomes: readonly Outcome[] = [];
+beforeAll(async () => {
+  const seeds = Array.from({ length: 12 }, (_, index) => String(index + 1));
+  ({ outcomes } = await sweep(loaded, { seeds, pool: callingThread }));
+  expect(outcomes.filter(({ verdict }) => verdict !== 'failed')).toEqual([]);
+});
+
+/** The findings, and the seeds that were shrunk to get them. */
+async function examine(isKnown: (seed: string) => boolean, failures = outcomes) {
+  const shrunk: string[] = [];
+  const findings = await examineFailures(loaded, failures, {
+    pool: callingThread,
+    shrink: { what: 'unexpected', budget: { runs: 20 } },
+    findKnown: async (_, finding) => {
+      if (finding.shrunk !== undefined) shrunk.push(finding.outcome.seed);
+      return isKnown(finding.outcome.seed) ? { known: 'regressions/lost.yaml' } : {};
+    },
+  });
+  return { findings, shrunk, reported: findings.map(({ outcome }) => outcome.seed) };
+}
+
+test('a new failure stands for all others of its check', async () => {
+  expect(await examine(() => false)).toMatchObject({ shrunk: ['1'], reported: ['1'] });
+});
+
+describe('after a known failure', () => {
+  test('other seeds are shrunk until one is new, and both are reported', async () => {
+    expect(await examine((seed) => seed !== '3')).toMatchObject({
+      shrunk: ['1', '2', '3'],
+      reported: ['1', '3'],
+    });
+  });
+
+  test('at most eight more are shrunk', async () => {
+    const { shrunk, reported } = await examine(() => true);
+    expect({ shrunk: shrunk.length, reported }).toEqual({ shrunk: 9, reported: ['1'] });
+  });
+
+  test('runs that lack one of its faults come first', async () => {
+    const failures = outcomes.map((outcome) =>
+      outcome.seed === '12' ? { ...outcome, faults: {} } : outcome,
+    );
+    expect(await examine((seed) => seed !== '12', failures)).toMatchObject({ shrunk: ['1', '12'] });
+  });
+});
+
+test('groups of one check do not each claim all of its seeds', async () => {
+  const { name, file, scenario } = loaded;
+  const first = (await examine(() => false)).findings[0]!;
+  const other = { ...first, shrunk: { ...first.shrunk!, scenario: { ...scenario, faults: [] } } };
+  const counts = (findings: readonly ReportedFinding[]) =>
+    overviewLines(
+      [
+        {
+          sweep: { scenario: name, file, outcomes, ...judgeSweep(scenario, outcomes) },
+          scenario,
+          findings,
+          wallMs: 0,
+          seedsAsked: 12,
+          nondeterministic: [],
+        },
+      ],
+      plainStyle,
+    )
+      .join('\n')
+      .match(/(up to )?12 seeds/g);
+  expect(counts([first])).toEqual(['12 seeds']);
+  expect(counts([first, other])).toEqual(['up to 12 seeds', 'up to 12 seeds']);
+});
