@@ -54,7 +54,7 @@ export function checkBody(
   options: BodyOptions,
   body: (world: TestWorld) => unknown,
 ): Promise<BodyResult> {
-  return checkBodyAt({ ...callingLocation(), test: name }, options, body);
+  return checkBodyAt(callingLocation(), name, options, body);
 }
 
 /**
@@ -74,15 +74,16 @@ export function assertBody(
   options: BodyOptions,
   body: (world: TestWorld) => unknown,
 ): Promise<void> {
-  return assertBodyAt({ ...callingLocation(), test: name }, options, body);
+  return assertBodyAt(callingLocation(), name, options, body);
 }
 
 export async function assertBodyAt(
-  location: TestLocation & { readonly test: string },
+  location: TestLocation,
+  name: string,
   options: BodyOptions,
   body: (world: TestWorld) => unknown,
 ): Promise<void> {
-  const result = await checkBodyAt(location, options, body, true);
+  const result = await checkBodyAt(location, name, options, body, true);
   if (!result.ok) throw createError(result, location);
 }
 
@@ -103,7 +104,8 @@ function createError(
 
 /** @param isThrown whether the caller shows the message of the body's error itself */
 async function checkBodyAt(
-  location: TestLocation & { readonly test: string },
+  location: TestLocation,
+  name: string,
   options: BodyOptions,
   body: (world: TestWorld) => unknown,
   isThrown = false,
@@ -112,7 +114,7 @@ async function checkBodyAt(
   const errors = new Map<string | undefined, unknown>();
   const createDriver = () =>
     new BodyDriver(body, (error, message) => errors.has(message) || errors.set(message, error));
-  const loaded: Loaded = { ...(await loadWorld(location.test, options)), createDriver };
+  const loaded: Loaded = { ...(await loadWorld(name, options)), createDriver };
   const result = await runTest(
     location,
     { loaded },

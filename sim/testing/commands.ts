@@ -9,6 +9,7 @@ import { shellWord } from '../runner/shell.ts';
 export interface TestLocation {
   /** Relative to the working directory if it is inside. */
   readonly file?: string;
+  /** The name by which the test runner knows it. */
   readonly test?: string;
   /** Unique within the file. */
   readonly id?: string;
@@ -46,7 +47,8 @@ type Environment = Readonly<Record<string, string | undefined>>;
 export function testCommand({ file, test }: TestLocation, environment: Environment = process.env): string {
   const path = file === undefined ? [] : [shellWord(file)];
   if (environment.VITEST !== undefined) {
-    const name = test === undefined ? [] : ['-t', shellWord(test.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&'))];
+    // With a hyphen in front, the pattern would be taken for an option.
+    const name = test === undefined ? [] : ['-t', shellWord(test.replace(/^-|[\\^$.*+?()[\]{}|]/g, '\\$&'))];
     return ['npx vitest run', ...path, ...name].join(' ');
   }
   if (environment.JEST_WORKER_ID !== undefined) {

@@ -34,7 +34,7 @@ const simulateBy =
     api(name, { timeout }, (context) => {
       const { task, signal } = context;
       const location = { file: near(task.file.filepath), test: name, id: task.id, frames };
-      return assertBodyAt(location, { signal, ...options }, (world) => runBody(body, world, context));
+      return assertBodyAt(location, name, { signal, ...options }, (world) => runBody(body, world, context));
     });
   };
 

@@ -214,6 +214,12 @@ describe('assertHolds', () => {
     );
   });
 
+  test('under vitest, the name of the test is neither a pattern nor an option', () => {
+    expect(testCommand({ test: '--bail (again)' }, { VITEST: 'true' })).toBe(
+      String.raw`npx vitest run -t '\--bail \(again\)'`,
+    );
+  });
+
   test('saves the values that replace those of a scenario file', async () => {
     const file = relative('.', join(folder, 'forgets.yaml'));
     await writeFile(file, JSON.stringify({ ...forgets, schema: 1 }));

@@ -174,8 +174,9 @@ describe('a failing test body', () => {
       {},
     ]);
     expect(result.commands.map(({ command }) => command)).toEqual([
-      `SKERRY_SEED=${seed} npx vitest run test/testing/simulate.test.ts -t 'a test'`,
-      "SKERRY_SEEDS=1..50 npx vitest run test/testing/simulate.test.ts -t 'a test'",
+      // The name of the body need not be that of its test, so it cannot be a filter.
+      `SKERRY_SEED=${seed} npx vitest run test/testing/simulate.test.ts`,
+      'SKERRY_SEEDS=1..50 npx vitest run test/testing/simulate.test.ts',
     ]);
     expect((result.thrown as Error).message).toContain('expected null to be 1');
     expect(result.text).toContain('expected null to be 1');
@@ -220,7 +221,7 @@ describe('a failing test body', () => {
 
   test('fails the test like its own assertion, with the explanation in the message', async () => {
     const body = async (world: TestWorld) => expect(await world.client().get('x')).toBe(1);
-    const error = await assertBodyAt({ test: 'a test' }, pair, body).catch((thrown) => thrown);
+    const error = await assertBodyAt({}, 'a test', pair, body).catch((thrown) => thrown);
     expect(error).toBeInstanceOf(SimulationError);
     expect(error).toMatchObject({ seed: '1', actual: null, expected: 1 });
     expect(error.message).toMatch(/^expected null to be 1.*\n\na test: [\s\S]*SKERRY_SEED=1 /);
