@@ -225,7 +225,8 @@ export async function saveFailure(
   const { name, file, hash, set, owner, scenario, programHash, modules } = source;
   const { seed, verdict, violations, fingerprint, events } = outcome;
   const failure = {
-    scenario: { name, file, hash, set, owner, value: scenario },
+    // With an absolute path, a copy of the project would replay the program of the original.
+    scenario: { name, file: near(file), hash, set, owner, value: scenario },
     seed,
     program: { hash: programHash, modules },
     verdict,

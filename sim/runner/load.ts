@@ -1,7 +1,7 @@
 /** Loads scenarios, together with everything that they name. */
 
 import { existsSync } from 'node:fs';
-import { basename, dirname, relative, resolve } from 'node:path';
+import { basename, dirname, isAbsolute, join, relative, resolve } from 'node:path';
 import {
   asRegression,
   type Catalogue,
@@ -131,8 +131,8 @@ export async function loadFailure(file: string): Promise<{ failure: Failure; ori
   };
   const home = homeOf(failure, file);
   if (home === undefined) {
-    const message = `its program ${programPath(value)}, relative to ${scenario.file}, was not found`;
-    const hint = `replay it in the directory from which ${scenario.file} was run`;
+    const message = `its program ${join(dirname(scenario.file), programPath(value)!)} was not found`;
+    const hint = `replay it in the directory from which ${scenario.owner === undefined ? scenario.file : 'its test'} was run`;
     throw new ModuleError([{ file, code: 'not-found', message, hint }]);
   }
   const original = await loadFromValue(scenario.name, home, value);
@@ -143,17 +143,19 @@ export async function loadFailure(file: string): Promise<{ failure: Failure; ori
 
 /**
  * The scenario file of a failure, as a path from the working directory. It was recorded as a path from the directory of that run,
- * which is looked for here, above the failure file, and above here. Undefined if none of them has the program.
+ * which is looked for where the failure file was written, here, above the failure file, and above here. Undefined if none of them
+ * has the program.
  */
 function homeOf({ scenario: { file, value } }: Failure, failureFile: string): string | undefined {
   const program = programPath(value);
   const isHome = (home: string) => existsSync(program ? resolve(dirname(home), program) : home);
-  if (isHome(file)) return file;
   const above = (path: string): string[] =>
     dirname(path) === path ? [] : [dirname(path), ...above(dirname(path))];
-  const homes = [failureFile, '.']
-    .flatMap((path) => above(resolve(path)))
-    .map((folder) => relative('.', resolve(folder, file)));
+  const around = above(resolve(failureFile));
+  const owners = around.filter((folder) => basename(folder) === '.skerry').map((folder) => dirname(folder));
+  const homes = [...owners, '.', ...around, ...above(resolve('.'))].map((folder) =>
+    isAbsolute(file) ? file : relative('.', resolve(folder, file)),
+  );
   return homes.find(isHome) ?? (program ? undefined : file);
 }
 

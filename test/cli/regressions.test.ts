@@ -1,5 +1,5 @@
 /** The life of a bug: red means that it exists, for every command and every file. */
-import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, beforeEach, describe, expect, test } from 'vitest';
 import { failureIn, scenario, workplace } from './skerry.ts';
@@ -107,6 +107,37 @@ describe('the life of a bug', slow, () => {
     expect({ code, sign: out[0], error }).toEqual({ code: 1, sign: '✗', error: '' });
     rmSync(join(folder, 'store.mjs'));
     expect((await skerry('replay', failure)).error).toContain('the directory from which store.yaml was run');
+  });
+
+  test('its file runs the program of its own project, even from one with the same names', async () => {
+    write('twin/store.mjs', store(true));
+    write('twin/store.yaml', read('store.yaml'));
+    expect(await start(['replay', join('..', failure)], {}, 'twin').ended).toMatchObject({ code: 1 });
+  });
+
+  test('a copy of the project runs its own program, even if the scenario was named by an absolute path', async () => {
+    for (const name of ['store.mjs', 'store.yaml']) write(`first/${name}`, read(name));
+    const words = [
+      'run',
+      join(folder, 'first/store.yaml'),
+      '--seed',
+      '1',
+      '--no-shrink',
+      '--reporter',
+      'json',
+    ];
+    const file = failureIn(JSON.parse((await start(words, {}, 'first').ended).out));
+    cpSync(join(folder, 'first'), join(folder, 'second'), { recursive: true });
+    write('first/store.mjs', store(true));
+    expect(await start(['replay', file, '--no-shrink'], {}, 'second').ended).toMatchObject({ code: 1 });
+  });
+
+  test('merge reports it even if it cannot save it', async () => {
+    // A file in place of the folder stops root, too.
+    write('blocked/.skerry', '');
+    await skerry('run', 'store.yaml', '--seed', '1', '--reporter', 'json:blocked/part.json');
+    const { code, error } = await start(['merge', 'part.json'], {}, 'blocked').ended;
+    expect({ code, error }).toEqual({ code: 1, error: expect.stringContaining('.skerry/failures') });
   });
 
   test('a failure that was not shrunk is replayed as it was shown', async () => {

@@ -65,7 +65,9 @@ async function bisectCommand(given: ParsedArgs, { terminal, signal }: Session): 
     share(top, worktree);
     if (place !== worktree) share(resolve('.'), place);
     const seeds = given.text('seeds') ?? seedsDefault;
-    const test = isFailureFile ? [resolve(file)] : [copyInto(worktree, top, file), '--set', 'expect=passed'];
+    const test = isFailureFile
+      ? [copyFailure(worktree, file)]
+      : [copyScenario(worktree, top, file), '--set', 'expect=passed'];
     const options = ['--seeds', seeds, '--bail', '--no-shrink'];
     const command = [process.execPath, process.argv[1]!, 'run', ...test, ...options];
     await mustBe(1, to, place, command, signal);
@@ -105,8 +107,15 @@ async function programsIn(file: string, isFailureFile: boolean): Promise<Program
   );
 }
 
+/** In its own place, a failure file would run the program of the working tree. Returns the path of the copy. */
+function copyFailure(worktree: string, file: string): string {
+  const copy = join(worktree, 'skerry-bisect.json');
+  cpSync(file, copy);
+  return copy;
+}
+
 /** A scenario names its program by a relative path, and older commits do not contain it. Returns the path of the copy. */
-function copyInto(worktree: string, top: string, file: string): string {
+function copyScenario(worktree: string, top: string, file: string): string {
   const folder = relative(top, dirname(realpathSync(file)));
   if (folder.startsWith('..')) throw new UsageError(`${file} is not in this repository`);
   const copy = join(worktree, folder, 'skerry-bisect.yaml');
