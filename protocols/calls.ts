@@ -99,6 +99,11 @@ export class Attempts {
     this.#mayHaveHappened = true;
   }
 
+  /** Records that the client no longer waits for an attempt, which may still take effect. */
+  abandoned(): void {
+    this.#mayHaveHappened = true;
+  }
+
   /** What to throw when there is no time left: `Refused` if no attempt can have taken effect. */
   get error(): Refused | TimedOut {
     return this.#mayHaveHappened

@@ -349,10 +349,20 @@ export class ShardClient implements ShardedStore {
     const { clock } = this.#host;
     const attempts = new Attempts(clock, deadlineMs - clock.elapsed());
     let blocked = { by: '', sinceMs: 0 };
+    let refreshed: Promise<void> | undefined;
     while (attempts.leftMs > 0) {
       try {
         const owner = this.#map.ownerOf(shard);
-        const reply = await send(this.#map.groups[owner]!, owner);
+        const group = this.#map.groups[owner]!;
+        const sent = send(group, owner);
+        if (refreshed !== undefined) await Promise.race([sent, refreshed]);
+        // The new map names other servers. Waiting for the old ones would use up the remaining time.
+        if (group !== this.#map.groups[this.#map.ownerOf(shard)]) {
+          attempts.abandoned();
+          inBackground(clock, answerOf(sent));
+          continue;
+        }
+        const reply = await sent;
         // The client that split the shard may have crashed before it recorded that.
         if (reply.status === 'split') await this.#map.record(reply);
         if (reply.status === 'elsewhere') await this.#map.refresh();
@@ -366,7 +376,8 @@ export class ShardClient implements ShardedStore {
       } catch (error) {
         attempts.failed(error);
         // In the background: the group may be reachable again before the map is.
-        inBackground(clock, answerOf(this.#map.refresh()));
+        refreshed = answerOf(this.#map.refresh());
+        inBackground(clock, refreshed);
       }
       await clock.sleep(retryPauseMs);
     }

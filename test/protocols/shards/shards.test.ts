@@ -73,7 +73,10 @@ simulate(
   },
 );
 
-simulate('every server is replaced', { protocol: shards, nodes: 6, seeds: 2 }, async (world) => {
+/** A client can wait for each of three dead servers in turn, and still has time for its request. */
+const replacing = { protocol: shards, nodes: 6, seeds: 2, options: { attemptTimeout: '100ms' } } as const;
+
+simulate('every server is replaced', replacing, async (world) => {
   await use(world, 'c1', (store) => store.transact([one, other], () => ({ [one]: 1, [other]: 2 })));
   const leaders: HostId[] = [];
   await use(world, 'c1', async (store) => {
@@ -100,6 +103,21 @@ simulate('every server is replaced', { protocol: shards, nodes: 6, seeds: 2 }, a
   }
   expect(statistics.writes).toBeGreaterThan(0);
 });
+
+simulate(
+  'a request turns to the new servers of a group as soon as the client has the new map',
+  // The map arrives only after the client has begun to try the old servers again.
+  { ...replacing, seeds: 1, network: { latency: '6ms' } },
+  async (world) => {
+    await use(world, 'c1', (store) => store.transact([one, other], () => ({ [one]: 1, [other]: 2 })));
+    for (const old of ['n1', 'n2', 'n3']) {
+      await world.use(memberClients, (members) => members.remove(old), 'c2');
+      world.kill(old);
+    }
+    const read = (store: ShardedStore) => Promise.all([store.get(one), store.get(other)]);
+    expect(await use(world, 'c1', read)).toEqual([1, 2]);
+  },
+);
 
 simulate(
   'ranges of keys can be split, moved and read in order',
