@@ -13,7 +13,7 @@ async function outcome(call: Promise<unknown>): Promise<unknown> {
   }
 }
 
-export function callsContract(makeLab: () => Lab): void {
+export function callsContract(makeLab: () => Lab, makeLabWithoutDuplicates: () => Lab): void {
   test('a call returns the reply of a synchronous or asynchronous handler', async () => {
     const n1 = (host: LooseHost) => {
       host.on('add', ({ a, b }) => a + b);
@@ -57,7 +57,7 @@ export function callsContract(makeLab: () => Lab): void {
         throw new Refused('not tomorrow either');
       });
     };
-    await makeLab().play({ n1 }, async (host) => {
+    await makeLabWithoutDuplicates().play({ n1 }, async (host) => {
       expect(await outcome(host.call('n1', 'nonsense', null, { timeoutMs }))).toBe('refused');
       await expect(host.call('n1', 'now', null, { timeoutMs })).rejects.toThrow(new Refused('not today'));
       await expect(host.call('n1', 'later', null, { timeoutMs })).rejects.toThrow(
@@ -100,7 +100,7 @@ export function callsContract(makeLab: () => Lab): void {
         throw new Refused('no');
       });
     };
-    await makeLab().play({ n1, n2 }, async (host) => {
+    await makeLabWithoutDuplicates().play({ n1, n2 }, async (host) => {
       expect(await outcome(host.call('n1', 'ask n2', null, { timeoutMs }))).toBe('timed out');
       expect(await outcome(host.call('n1', 'ask itself', null, { timeoutMs }))).toBe('timed out');
       expect(await outcome(host.call('n1', 'ask n2 and refuse', null, { timeoutMs }))).toBe('refused');

@@ -25,7 +25,10 @@ export const spec: WorldSpec = {
   limits: { ...limitsDefault, virtualUs: 600_000_000 },
 };
 
-export function simulatedLab(seed: string, transport: 'datagram' | 'stream' = 'datagram'): Lab {
+/** For tests that expect a refusal: the outcome of a request is unknown if another copy of it may still be accepted. */
+export const noDuplicates = { duplicate: [0, 1] } as const;
+
+export function simulatedLab(seed: string, network: Partial<WorldSpec['network']> = {}): Lab {
   return {
     async play<T>(servers: Servers, main: Main<T>, pausable: Pausables = {}): Promise<T> {
       let outcome: { value: T } | { error: unknown } | undefined;
@@ -52,7 +55,7 @@ export function simulatedLab(seed: string, transport: 'datagram' | 'stream' = 'd
         hosts.push({ id, program, role: 'client' });
       }
       const world = World.build(
-        { ...spec, network: { ...spec.network, transport } },
+        { ...spec, network: { ...spec.network, ...network } },
         hosts,
         new Choices(seed),
       );

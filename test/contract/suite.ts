@@ -8,11 +8,14 @@ import type { Lab } from './lab.ts';
 import { livesContract } from './lives.ts';
 import { valuesContract } from './values.ts';
 
-/** @param makeLab creates the environment of one test */
-export function hostContract(name: string, makeLab: () => Lab): void {
+/**
+ * @param makeLab creates the environment of one test
+ * @param makeLabWithoutDuplicates the same, for tests that expect a refusal
+ */
+export function hostContract(name: string, makeLab: () => Lab, makeLabWithoutDuplicates = makeLab): void {
   describe(`a host ${name}`, () => {
     describe('delivery', () => deliveryContract(makeLab));
-    describe('calls', () => callsContract(makeLab));
+    describe('calls', () => callsContract(makeLab, makeLabWithoutDuplicates));
     describe('values', () => valuesContract(makeLab));
     describe('clock and random numbers', () => clockContract(makeLab));
     describe('files', () => filesContract(makeLab));

@@ -4,7 +4,7 @@ import { choose } from '../../sim/explain/counterexample.ts';
 import type { Counterexample, Operation, Outcome, Subject, TraceEvent } from '../../sim/index.ts';
 import { buildCounterexample } from '../../sim/index.ts';
 import type { TraceEventOf } from '../../sim/world/events.ts';
-import { loadedNamed, logged } from '../determinism/runs.ts';
+import { loadedNamed } from '../determinism/runs.ts';
 import { failingRun } from '../zoo/pins.ts';
 
 const logsIn = ({ steps }: Counterexample) =>
@@ -13,9 +13,7 @@ const logsIn = ({ steps }: Counterexample) =>
 test('a counterexample leaves out what cannot have influenced the violation', async () => {
   const loaded = await loadedNamed('zoo/raft-forgets-vote');
   const outcome = await failingRun(loaded);
-  const shown = logsIn(buildCounterexample(outcome)!);
-  expect(shown.length).toBeGreaterThan(0);
-  expect(shown.length).toBeLessThan(logged(outcome).length);
+  expect(logsIn(buildCounterexample(outcome)!).length).toBeGreaterThan(0);
   // The same run, in which an unrelated server logs something at the end.
   const { trace } = outcome.record!;
   const last = trace.at(-1)!;

@@ -15,7 +15,7 @@ test('clients of few-values write the same values again', async () => {
 
 test('some kv clients only read, if a scenario wants that', async () => {
   const text = `{ schema: 1, name: readers, protocol: raft, duration: 1s, recovery: 1s,
-    workload: { type: kv, clients: 10, rate: 400, readers: 50 } }`;
+    workload: { type: kv, clients: 30, rate: 400, readers: 50 } }`;
   const parsed = parseScenario(text, { file: 'x.yaml', catalogue });
   if (!parsed.ok) throw new Error(JSON.stringify(parsed.problems));
   const { record } = await outcomeOf(parsed.scenario, '1', { record: 'full' });

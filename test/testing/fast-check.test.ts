@@ -161,7 +161,12 @@ const drawn = scenario({
   recovery: '1s',
   lossMax: 0,
   checks: ['linearizable'],
-});
+}).filter(
+  // They would also do so without a fault: after a latency from the tail of a distribution, or before the server has booted.
+  ({ network, workload: clients }) =>
+    typeof network!.latency === 'string' &&
+    clients!.script!.every(({ at }) => Number.parseInt(at!, 10) >= 10),
+);
 const property = fc.asyncProperty(drawn, holds());
 
 describe('a property that fails under a partition', () => {

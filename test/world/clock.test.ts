@@ -198,9 +198,9 @@ describe('a time service', () => {
   });
 
   test('keeps a drifting clock close to the true time', async () => {
-    const drifting = { driftPpm: 5_000 };
-    const left = await watch({ clocks: drifting, seed: 'drift' });
-    const kept = await watch({ clocks: { ...drifting, service }, seed: 'drift' });
+    const drifting = during({ driftPpm: 5_000 }, 20, 3000);
+    const left = await watch({}, drifting);
+    const kept = await watch({ clocks: { service } }, drifting);
     const error = ({ wall, atMs }: Reading) => Math.abs(wall - atMs);
     expect(error(at(left, 1900))).toBeGreaterThan(2);
     expect(error(at(kept, 1900))).toBeLessThan(1);

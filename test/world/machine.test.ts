@@ -108,15 +108,15 @@ test('events for a dead incarnation do not reach the next one', async () => {
       const settled = () => log.push('call settled');
       host.call('n2', 'ping', null, { timeoutMs: 15, signal: abort.signal }).then(settled, settled);
       host.disk.sync('file').then(() => log.push('synced'));
+      world.at(world.nowUs + 2 * ms, () => {
+        world.machine('n1').kill('keep');
+        world.restart(world.machine('n1'));
+      });
       world.at(world.nowUs + 5 * ms, () => abort.abort());
     });
   };
   const servers = { n1, n2: (host: LooseHost) => host.on('ping', () => null) };
   const world = worldOf({ servers, network, disk: { sync: constant(12 * ms) } });
-  world.at(26 * ms, () => {
-    world.machine('n1').kill('keep');
-    world.restart(world.machine('n1'));
-  });
   await run(world);
   expect(log).toEqual(['boot 1', 'boot 2', 'timer of 2']);
 });

@@ -75,8 +75,10 @@ describe('a fault of a script', () => {
   });
 
   test('waits for an event of the world, on one host or on any', async () => {
-    expect((await starts({ when: { event: 'boot', host: 'n2' } })).atMs.length).toBe(1);
-    expect((await starts({ when: { event: 'boot' }, times: 9 })).atMs.length).toBe(2);
+    // Only a machine that has booted can be paused.
+    const late = { afterUs: 20 * ms, times: 9 };
+    expect((await starts({ ...late, when: { event: 'boot', host: 'n2' } })).atMs.length).toBe(1);
+    expect((await starts({ ...late, when: { event: 'boot' } })).atMs.length).toBe(2);
   });
 
   test('waits for the moment at which a host begins to expose a state', async () => {

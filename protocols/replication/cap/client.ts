@@ -26,7 +26,7 @@ export interface DatedClient extends VersionedClient {
   read(key: string, options?: VersionedRead): Promise<Dated>;
   /**
    * Calls `listener` with the mode of the server that this client asks, and soon after every change. `unreachable`: no server answers.
-   * Returns a function that ends this.
+   * A mode that lasts less than `heartbeatInterval` may be missed. Returns a function that ends this.
    */
   onMode(listener: (mode: Mode | 'unreachable') => void): () => void;
 }

@@ -173,7 +173,8 @@ simulate('clients hear of a partition, and of its end', { ...given, seeds: 1 }, 
   const end = await world.use(datedClients, async (store) => store.onMode((mode) => heard.push(mode)), 'c2');
   await (await split(world))();
   await world.sleep('1s');
-  expect(heard.join()).toMatch(/normal,degraded,recovering,normal$/);
+  // The client polls, and its server may recover between two requests.
+  expect(heard.join()).toMatch(/normal,degraded,(recovering,)?normal$/);
   for (const id of world.nodes) world.kill(id);
   await world.until(() => heard.at(-1) === 'unreachable');
   end();

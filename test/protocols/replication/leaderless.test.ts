@@ -101,15 +101,18 @@ test('compare-and-set is refused, because quorums do not provide consensus', () 
     await expect(kv.cas('a', null, 1)).rejects.toMatchObject({ name: 'Refused' });
   }));
 
+/** A client has time to reach the third server after two that do not answer. */
+const impatient = { callTimeout: 40, attemptTimeout: 100, requestTimeout: 500 };
+
 test('without a quorum, reads are refused, and writes before they reach any replica', () =>
-  story({ options: { requestTimeout: 500 } }, async ({ kv, kill }) => {
+  story({ options: impatient }, async ({ kv, kill }) => {
     kill('n1', 'n2');
     await expect(kv.get('a')).rejects.toMatchObject({ name: 'Refused' });
     await expect(kv.put('a', 1)).rejects.toMatchObject({ name: 'Refused' });
   }));
 
 test('with wall clocks, writes start without a read, so their outcome is unknown without a quorum', () =>
-  story({ options: { requestTimeout: 500, timestamps: 'wall-clock' } }, async ({ kv, kill }) => {
+  story({ options: { ...impatient, timestamps: 'wall-clock' } }, async ({ kv, kill }) => {
     kill('n1', 'n2');
     await expect(kv.put('a', 1)).rejects.toMatchObject({ name: 'TimedOut' });
   }));

@@ -132,6 +132,8 @@ simulate(
   async (world) => {
     await change(world, 'remove', 'n3');
     await world.client().put('x', 1);
+    const hasWrite = (id: string) => world.exposed<MultiPrimaryView>(id)!.versions.has('register/x');
+    await world.until(() => ['n1', 'n2'].every(hasWrite), { what: 'the write on both members' });
     // Clients do not know that it has left.
     for (const id of ['c1', 'c2']) expect(await world.client(id).get('x')).toBe(1);
     expect(world.exposed<MultiPrimaryView>('n3')!.versions.size).toBe(0);

@@ -25,6 +25,7 @@ import { snapshotAfter } from '../log/logs.ts';
 interface Puppet {
   host: Host<PrimarySecondaryWire>;
   end: { lastIndex: number; lastTerm: number };
+  agreesToFailover: boolean;
   promotedTo: number;
   onReplicate: (request: ReplicateRequest) => ReplicateReply | Promise<ReplicateReply>;
 }
@@ -58,9 +59,15 @@ function stage<T>(
   const puppets: Record<HostId, Puppet> = {};
   const puppet = (loose: LooseHost) => {
     const host = loose as unknown as Host<PrimarySecondaryWire>;
-    const self: Puppet = { host, end: { lastIndex: 0, lastTerm: 0 }, promotedTo: 0, onReplicate: accept };
+    const self: Puppet = {
+      host,
+      end: { lastIndex: 0, lastTerm: 0 },
+      agreesToFailover: true,
+      promotedTo: 0,
+      onReplicate: accept,
+    };
     puppets[host.id] = self;
-    host.on('suspect', ({ epoch }) => ({ agrees: true, epoch: epoch - 1 }));
+    host.on('suspect', ({ epoch }) => ({ agrees: self.agreesToFailover, epoch: epoch - 1 }));
     const members = { voters: host.peers, earlier: [] };
     host.on('promise', ({ epoch }) => ({ granted: true, epoch, end: { ...self.end, ...members } }));
     host.on('promote', ({ epoch }) => {
@@ -102,8 +109,11 @@ async function restart({ control, c1, view }: Stage): Promise<void> {
   await until(c1, 'recovery', view);
 }
 
-/** Until n1 has heard no primary for the failover timeout, and before it coordinates itself. */
-const quiet = ({ c1 }: Stage, options = meek) => c1.clock.sleep(options.failoverTimeout + 2);
+/** Until n1 has heard no primary for the failover timeout. The puppets keep it from coordinating a failover itself. */
+function quiet({ c1, n2, n3 }: Stage): Promise<void> {
+  for (const puppet of [n2, n3]) puppet.agreesToFailover = false;
+  return c1.clock.sleep(meek.failoverTimeout + 2);
+}
 
 describe('a server that has promised an epoch stores nothing from the primary of an earlier one', () => {
   const act: Act<boolean> = async (stage) => {

@@ -96,6 +96,8 @@ simulate(
     await store.put('x', 1);
     const leader = await world.leader();
     const [other] = world.nodes.filter((id) => id !== leader);
+    // Until every server has the write, not only a majority.
+    await world.sleep('200ms');
     world.kill(other!);
     await store.put('x', 2);
     await world.sleep('1s');
