@@ -1,7 +1,7 @@
 /** The machines that the sections of a scenario name. */
 import type { HostId } from '../../protocols/host.ts';
 import type { Protocol } from '../../protocols/protocol.ts';
-import type { Fault, FaultOf } from '../world/spec.ts';
+import type { Fault } from '../world/spec.ts';
 import { hostsOf } from './hosts.ts';
 import type { Scenario } from './index.ts';
 
@@ -39,10 +39,15 @@ export function restrictedTo(fault: Fault, isKept: (id: HostId) => boolean): Fau
   if ('targets' in fault && Array.isArray(fault.targets)) {
     const targets = fault.targets.filter(isKept);
     if (targets.length === 0) return undefined;
-    const { afterEffects } = fault as FaultOf<'kill'>;
-    if (afterEffects === undefined) return { ...fault, targets } as Fault;
-    const kept = afterEffects.filter((_, index) => isKept(fault.targets[index] as HostId));
-    return { ...fault, targets, afterEffects: kept } as Fault;
+    if (fault.kind !== 'kill') return { ...fault, targets } as Fault;
+    const { afterEffects, interrupts, ...rest } = fault;
+    const kept = afterEffects?.filter((_, index) => isKept(fault.targets[index] as HostId));
+    return {
+      ...rest,
+      targets,
+      ...(kept && { afterEffects: kept }),
+      ...(interrupts !== undefined && isKept(interrupts) && { interrupts }),
+    };
   }
   if (fault.kind === 'partition' && fault.shape === 'groups') {
     const groups = fault.groups.map((group) => group.filter(isKept)).filter((group) => group.length > 0);

@@ -250,6 +250,8 @@ export type Fault =
        * middle of a turn. In the order of the targets. Default: 0 each.
        */
       readonly afterEffects?: readonly number[];
+      /** A target that does not die at once even if it has no more effects, but when it attempts the next one. */
+      readonly interrupts?: HostId;
       /** Restarts the targets this long after the kill. Default: when the fault ends. */
       readonly restartAfterUs?: number;
     }

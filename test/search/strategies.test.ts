@@ -1,5 +1,6 @@
 /** The faults that strategies add to those of the nemesis. */
 import { describe, expect, test } from 'vitest';
+import type { Outcome } from '../../sim/index.ts';
 import { toScript } from '../../sim/search/shrink/script.ts';
 import { runOf, type Setup, scenarioOf } from '../run/fixture.ts';
 
@@ -134,6 +135,32 @@ describe('majorities', () => {
   });
 });
 
+test('a script lets a machine do what it did before a crash at the first effect of its turn', async () => {
+  const server: Setup['server'] = async (host) => {
+    await host.disk.write('file', 0, new Uint8Array(8));
+    await host.disk.sync('file');
+    for (const offset of [0, 4]) await host.disk.write('file', offset, new Uint8Array(4));
+    host.log('overwritten');
+    await host.disk.sync('file');
+  };
+  const { setup, outcomes } = await runsOf(
+    '+firsts',
+    'faults: [kill], every: 1900ms, targets: [one]',
+    server,
+    3,
+  );
+  const logsOf = ({ record }: Outcome) =>
+    record!.trace.flatMap(({ type, atUs }) => (type === 'log' ? [atUs] : []));
+  expect(outcomes.some(({ record }) => record!.faults.some(({ label }) => label === 'overwrite 1'))).toBe(
+    true,
+  );
+  for (const outcome of outcomes) {
+    const change = () => toScript(scenarioOf(setup), outcome, false);
+    const scripted = await runOf({ ...setup, change, seed: outcome.seed, options: { record: 'full' } });
+    expect(logsOf(scripted)).toEqual(logsOf(outcome));
+  }
+});
+
 test.each(['+priorities', '+firsts', '+majorities'])(
   'the faults of %s can be written as a script, for shrinking',
   async (strategy) => {
@@ -144,14 +171,7 @@ test.each(['+priorities', '+firsts', '+majorities'])(
       8,
       3,
     );
-    // A script cannot say that a machine crashes after a packet has arrived but before its first effect.
-    const isScriptable = ({ record }: (typeof outcomes)[number]) =>
-      !record!.trace.some(({ type, event }, at, trace) => {
-        return type === 'kill' && trace[at - 1]?.type === 'deliver' && trace[at - 1]!.event === event;
-      });
-    const scriptable = outcomes.filter(isScriptable);
-    expect(scriptable.length).toBeGreaterThan(0);
-    for (const outcome of scriptable) {
+    for (const outcome of outcomes) {
       const change = () => toScript(scenarioOf(setup), outcome, false);
       const { record, damage } = await runOf({
         ...setup,

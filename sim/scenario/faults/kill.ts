@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import type { FaultOf } from '../../world/spec.ts';
 import { whenValid } from '../issues.ts';
-import { map, storage, targets, whole } from '../values.ts';
+import { hostId, map, storage, targets, whole } from '../values.ts';
 import { notation, writeTargets } from './notation.ts';
 
 export const kill = notation({
@@ -28,6 +28,11 @@ export const kill = notation({
           .describe(
             'For each listed target: how many more effects (sends, writes …) it completes before it dies. Default: none.',
           ),
+        interrupts: hostId
+          .optional()
+          .describe(
+            'A target that does not die at once even if it completes no more effects, but when it attempts the next one.',
+          ),
       }),
     ])
     .transform(
@@ -37,9 +42,10 @@ export const kill = notation({
       }),
     )
     .describe('Crashes the targets. `storage` says what happens to their disks.'),
-  write: ({ targets, storage, afterEffects }) => ({
+  write: ({ targets, storage, afterEffects, interrupts }) => ({
     targets: writeTargets(targets),
     storage,
     ...(afterEffects && { afterEffects: [...afterEffects] }),
+    ...(interrupts && { interrupts }),
   }),
 });

@@ -130,7 +130,7 @@ function* milderThan(line: TimedFault): Iterable<TimedFault> {
     yield { ...line, fault: { ...fault, storage: 'keep' } };
   if (fault.kind === 'kill' && fault.afterEffects !== undefined) {
     // An immediate kill is easier to understand than one in the middle of a turn.
-    const { afterEffects: _, ...immediate } = fault;
+    const { afterEffects: _, interrupts: __, ...immediate } = fault;
     yield { ...line, fault: immediate };
     if (line.atUs !== undefined) {
       for (const laterUs of [20_000, 100_000]) yield { ...line, atUs: line.atUs + laterUs, fault: immediate };

@@ -29,7 +29,7 @@ export const kill: FaultInjector<'kill'> = {
       }
       const random = midTurn ? context.below(effectsMax) : 0;
       const effects = fault.afterEffects?.[index] ?? random;
-      if (effects === 0) machine.kill(storage);
+      if (effects === 0 && machine.id !== fault.interrupts) machine.kill(storage);
       else {
         const { kills } = machine;
         machine.killAfter(effects, storage);
@@ -46,10 +46,12 @@ export const kill: FaultInjector<'kill'> = {
     };
     const ending = onEach(fault, targets, restart);
     if (fault.restartAfterUs !== undefined) world.at(world.nowUs + fault.restartAfterUs, ending.undo);
+    // Before its first effect, a program may have logged something or drawn a random number. A script must let it do that, too.
+    const interrupts = options.interrupts?.effects === 0 ? options.interrupts.machine.id : undefined;
     return {
       ...ending,
-      ...(afterEffects.some((effects) => effects > 0) && {
-        fault: { ...fault, targets: ending.hosts, afterEffects },
+      ...((interrupts !== undefined || afterEffects.some((effects) => effects > 0)) && {
+        fault: { ...fault, targets: ending.hosts, afterEffects, ...(interrupts && { interrupts }) },
       }),
       down: targets,
       tookEffect: () => isAllowed && targets.some((machine) => machine.kills > killsBefore.get(machine)!),
