@@ -6,7 +6,7 @@ about: >
 machines:
   editor: { run: ./editor.js, count: 3, env: { EDITORS: editor1 editor2 editor3 } }
 duration: 8s
-recovery: 8s
+recovery: 11s
 workload:
   clients: 4
   rate: 20
@@ -18,6 +18,7 @@ workload:
     get: GET http://editor:8080/{key}
 nemesis: { faults: [kill, partition, packet] }
 checks:
-  - convergence: { settle: 6s }
+  # TCP doubles its timeout after each loss. After 8 s of faults, it may wait as long again before it sends.
+  - convergence: { settle: 9s }
   - requests-answered
 atLeast: { operations: 50, faults: 1 }
