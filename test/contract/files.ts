@@ -192,7 +192,8 @@ export function filesContract(makeLab: () => Lab): void {
       boots += 1;
       host.on('read', () => readText(disk, 'log'));
       host.on('fail', async () => {
-        if (failed) return;
+        // A copy of the request must not answer in its place.
+        if (failed) await new Promise(() => {});
         failed = true;
         await disk.write('log', 0, encode('kept'));
         throw new DiskError('io', 'broken');

@@ -92,7 +92,8 @@ export function livesContract(makeLab: () => Lab): void {
       });
     };
     await makeLab().play({ n2, n1 }, async (host, control) => {
-      await host.clock.sleep(50);
+      // Well before the reply.
+      await host.clock.sleep(20);
       control.kill('n1');
       control.restart('n1');
       await until(host, 'the answer and the timer', () => answers.length > 0 && fired.length > 0);

@@ -25,7 +25,10 @@ export const spec: WorldSpec = {
   limits: { ...limitsDefault, virtualUs: 600_000_000 },
 };
 
-/** For tests that expect a refusal: the outcome of a request is unknown if another copy of it may still be accepted. */
+/**
+ * For tests that count requests, or expect a particular reply to one. The reply to a copy may come first, and a request that has a
+ * copy is never refused.
+ */
 export const noDuplicates = { duplicate: [0, 1] } as const;
 
 export function simulatedLab(seed: string, network: Partial<WorldSpec['network']> = {}): Lab {

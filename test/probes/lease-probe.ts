@@ -5,8 +5,8 @@
 import { type Host, Refused } from '../../protocols/host.ts';
 
 export const leaseMs = 150;
-/** Runs between the holder's check of its lease and its write. */
-export const workMs = 60;
+/** Runs between the holder's check of its lease and its write. The test must pause the holder within this time. */
+export const workMs = 100;
 
 export type LeaseWire = {
   acquire(ask: null): { token: number; leaseMs: number };

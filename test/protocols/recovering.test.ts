@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import type { Host } from '../../protocols/host.ts';
 import { recovering } from '../../protocols/recovering.ts';
-import { simulatedLab } from '../contract/simulated.ts';
+import { noDuplicates, simulatedLab } from '../contract/simulated.ts';
 
 type CountWire = { next(request: null): number };
 
@@ -17,7 +17,7 @@ test('messages that arrive before a server is open wait for it', async () => {
       },
       { next: (state) => ++state.count },
     );
-  await simulatedLab('recovering').play({ n1: server }, async (client) => {
+  await simulatedLab('recovering', noDuplicates).play({ n1: server }, async (client) => {
     expect(await client.call('n1', 'next', null, { timeoutMs: 1000 })).toBe(7);
     expect(openedAtMs).toBeGreaterThan(0);
     expect(await client.call('n1', 'next', null, { timeoutMs: 1000 })).toBe(8);

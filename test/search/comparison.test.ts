@@ -14,7 +14,8 @@ test('a scenario is run without faults, with each kind alone, and with all', () 
 });
 
 test('a row separates what must never happen from what has to happen in time', async () => {
-  const outcome = await outcomeOf({ ...loaded.scenario, durationUs: 2_000_000, recoveryUs: 0 }, '1');
+  const { nemesis: _, ...faultFree } = loaded.scenario;
+  const outcome = await outcomeOf({ ...faultFree, durationUs: 2_000_000, recoveryUs: 0 }, '1');
   const brokenBy = (check: string): Outcome => ({
     ...outcome,
     verdict: 'failed',

@@ -20,13 +20,14 @@ async function server(host: LooseHost): Promise<void> {
   }
 }
 
-/** Waits for 300 events, then returns the share that came within 10 ms. */
+/** Waits for many events, then returns the shares that came within 10 ms and later. */
 async function shareOfSoon(wait: 'afterEvent' | 'beforeEffect') {
   const world = worldOf({ servers: { n1: server }, limits: { virtualUs: 5 * seconds } });
   const events = new EventKinds(world);
   const counts = { soon: 0, later: 0 };
+  const total = 2000;
   world.at(2 * seconds + 100 * ms, () => {
-    for (let number = 0; number < 300; number += 1) {
+    for (let number = 0; number < total; number += 1) {
       events[wait](world.choices.stream('test'), ({ machine }) => {
         expect(machine.id).toBe('n1');
         counts[world.nowUs < 2 * seconds + 110 * ms ? 'soon' : 'later'] += 1;
@@ -34,21 +35,21 @@ async function shareOfSoon(wait: 'afterEvent' | 'beforeEffect') {
     }
   });
   await run(world);
-  return counts;
+  return { soon: counts.soon / total, later: counts.later / total };
 }
 
 test('a rare kind of event is as likely to be chosen as a frequent one', async () => {
   // Two kinds of messages, a log event, a change of state, and the boot, which does not happen again.
   const { soon, later } = await shareOfSoon('afterEvent');
-  expect(soon / 300).toBeCloseTo(1 / 5, 1);
-  expect(later / 300).toBeCloseTo(3 / 5, 1);
+  expect(soon).toBeCloseTo(1 / 5, 1);
+  expect(later).toBeCloseTo(3 / 5, 1);
 });
 
 test('a rare kind of effect is as likely to be chosen as a frequent one', async () => {
   // Two kinds of messages, writing and renaming.
   const { soon, later } = await shareOfSoon('beforeEffect');
-  expect(soon / 300).toBeCloseTo(1 / 4, 1);
-  expect(later / 300).toBeCloseTo(3 / 4, 1);
+  expect(soon).toBeCloseTo(1 / 4, 1);
+  expect(later).toBeCloseTo(3 / 4, 1);
 });
 
 test('a message is sent before sync if it leaves before the disk has everything', async () => {

@@ -30,7 +30,7 @@ async function proposals(
       host.clock.after(round, () => {
         for (const to of ['n2', 'n3']) {
           host.send(to, 'propose', { round, item: `item ${round}`, mark: round });
-          host.send(to, 'vote', { round, item: `item ${round}`, mark: 'done', seen: [round] });
+          host.send(to, 'vote', { round, item: `item ${round}`, mark: `done ${round}`, seen: [round] });
         }
       });
     }
@@ -88,7 +88,9 @@ describe('a Byzantine host', () => {
   test('is to blame for requests without the declared shape, not the program', async () => {
     const { errors, heard } = await proposals({ deceived: ['n3'], fields: ['mark'] });
     expect(errors).toEqual([]);
-    expect(heard.n2!.length).toBe(200);
-    expect(heard.n3!.length).toBeLessThan(200);
+    // The first rounds may arrive before the receiver has booted.
+    const countAt = (host: string) => heard[host]!.filter(({ round }) => round >= 10).length;
+    expect(countAt('n2')).toBe(180);
+    expect(countAt('n3')).toBeLessThan(180);
   });
 });

@@ -176,7 +176,9 @@ test('the choice of spare servers depends on the seed only', async () => {
     return [...asked, world.fingerprint.hex()];
   };
   expect(await once('1')).toEqual(await once('1'));
-  const joined = await Promise.all([...'123456'].map(async (seed) => (await once(seed))[0]));
+  const joined = await Promise.all(
+    Array.from({ length: 16 }, async (_, seed) => (await once(String(seed)))[0]),
+  );
   expect(new Set(joined)).toEqual(new Set(['add n5', 'add n6']));
 });
 

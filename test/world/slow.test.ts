@@ -94,7 +94,8 @@ test('a kill loses the waiting events', async () => {
   world.at(50 * ms, () => {
     faults.start({ kind: 'slow', targets: ['n1'], cost: constant(50 * ms) }, { label: 'fault 1' });
   });
-  world.at(160 * ms, () => {
+  // Between the first packet and the second, whenever n2 has booted.
+  world.at(180 * ms, () => {
     world.machine('n1').kill('keep');
     world.restart(world.machine('n1'));
   });

@@ -1,6 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { LeaseTable, trustedUntil } from '../../../protocols/ids/lease-table.ts';
 import { loadedNamed, outcomeOf } from '../../determinism/runs.ts';
+import { failingRun } from '../../zoo/pins.ts';
 
 const limits = { count: 2, lease: 1000, reserve: 100 };
 const fresh = () => new LeaseTable([], limits, 0);
@@ -69,8 +70,9 @@ describe('a worker that is paused for longer than its lease', () => {
   });
 
   test('generates duplicate ids if the number comes without a floor', async () => {
-    const { scenario } = await loadedNamed('lessons/number-outlived');
-    const { violations } = await outcomeOf({ ...scenario, protocol: 'zoo/ids-number-without-past' }, '1');
+    const loaded = await loadedNamed('lessons/number-outlived');
+    const scenario = { ...loaded.scenario, protocol: 'zoo/ids-number-without-past' };
+    const { violations } = await failingRun({ ...loaded, scenario });
     expect(new Set(violations.map(({ check }) => check))).toEqual(new Set(['unique-ids']));
   });
 });

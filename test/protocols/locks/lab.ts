@@ -20,7 +20,7 @@ const protocols = {
   coordination: coordinationLock,
 };
 
-export interface Setting extends Pick<Scripted, 'seed' | 'options'> {
+export interface Setting extends Pick<Scripted, 'seed' | 'options' | 'network' | 'disk'> {
   readonly protocol?: keyof typeof protocols;
 }
 

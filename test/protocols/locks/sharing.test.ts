@@ -8,12 +8,14 @@ import { type Part, play } from './lab.ts';
 /** Holds the key for 100 ms from a given time, and returns when it got it. */
 const holds =
   (atMs: number, options: LockOptions) =>
-  async ({ locks, host }: Part): Promise<number> => {
-    await host.clock.sleep(1000 + atMs - host.clock.elapsed());
+  async ({ locks, host, world }: Part): Promise<number> => {
+    // Finding the leader and opening a session could change the order of the requests.
+    await locks.using(host.id, async () => {});
+    await host.clock.sleep(1000 + atMs - world.now);
     return locks.using(
       'a',
       async () => {
-        const gotMs = host.clock.elapsed() - 1000;
+        const gotMs = world.now - 1000;
         await host.clock.sleep(100);
         return Math.floor(gotMs / 100);
       },
@@ -22,7 +24,13 @@ const holds =
   };
 
 describe.each(['coordination', 'raft', 'single-node'] as const)('a lock in %s', (protocol) => {
-  const setting = { protocol, options: { retryDelay: 5 } };
+  // Requests are 10 ms apart, so a slow packet or sync would change their order.
+  const setting = {
+    protocol,
+    options: { retryDelay: 5 },
+    network: { latency: '1ms' },
+    disk: { sync: '1ms' },
+  };
 
   test('is shared by readers, and a writer waits for all of them', async () => {
     const reader = { shared: true };

@@ -14,7 +14,7 @@ import {
 import { UpdateQueue } from '../../../protocols/membership/update-queue.ts';
 import { defaultsOf } from '../../../protocols/options.ts';
 import { type LooseHost, until } from '../../contract/lab.ts';
-import { simulatedLab } from '../../contract/simulated.ts';
+import { noDuplicates, simulatedLab } from '../../contract/simulated.ts';
 import { loadedNamed, outcomeOf } from '../../determinism/runs.ts';
 
 const state = (status: Status, incarnation: number) => ({ status, incarnation });
@@ -145,8 +145,13 @@ test('§4.2 a member that did not answer is pinged again with the suspicion, so 
       pings.push(updates);
       return new Promise<never>(() => {});
     });
-  const servers = { n1: swim.roles.node.program(options) as never, n2: deaf };
-  await simulatedLab('accusation').play(servers, async (c1) => {
+  const prober = async (host: LooseHost) => {
+    // The first ping must not arrive before n2 has booted.
+    await host.clock.sleep(20);
+    await swim.roles.node.program(options)(host as never);
+  };
+  const servers = { n1: prober, n2: deaf };
+  await simulatedLab('accusation', noDuplicates).play(servers, async (c1) => {
     await until(c1, 'two pings', () => pings.length === 2);
     expect(c1.clock.elapsed()).toBeLessThan(1000);
   });

@@ -56,6 +56,6 @@ simulate(
     cut.heal();
     await world.sleep('2500ms');
     await client.get('x');
-    expect(await durationOfGet()).toBe(direct);
+    expect(await durationOfGet()).toBeCloseTo(direct, 6);
   },
 );

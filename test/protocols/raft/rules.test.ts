@@ -15,7 +15,7 @@ import {
 } from '../../../protocols/raft/index.ts';
 import type { AppendReply, AppendRequest, InstallRequest } from '../../../protocols/raft/messages.ts';
 import { type Control, type LooseHost, until } from '../../contract/lab.ts';
-import { simulatedLab } from '../../contract/simulated.ts';
+import { noDuplicates, simulatedLab } from '../../contract/simulated.ts';
 import { snapshotAfter } from '../log/logs.ts';
 
 /** A server played by the test: it grants all votes, and replies to AppendEntries as the test says. */
@@ -63,11 +63,14 @@ function stage<T>(
     });
   };
   const program = raftServer({ ...defaults, ...options }, { ...paperRules, ...rules });
-  return simulatedLab(seed).play({ n1: program, n2: puppet, n3: puppet }, async (c1, control) => {
-    const view = () => control.view('n1') as RaftView;
-    await until(c1, 'recovery', view);
-    return act({ control, c1, n2: puppets.n2!, n3: puppets.n3!, view });
-  });
+  return simulatedLab(seed, noDuplicates).play(
+    { n1: program, n2: puppet, n3: puppet },
+    async (c1, control) => {
+      const view = () => control.view('n1') as RaftView;
+      await until(c1, 'recovery', view);
+      return act({ control, c1, n2: puppets.n2!, n3: puppets.n3!, view });
+    },
+  );
 }
 
 /** For tests in which puppets lead: n1 starts no elections. */

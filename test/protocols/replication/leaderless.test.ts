@@ -102,7 +102,7 @@ test('compare-and-set is refused, because quorums do not provide consensus', () 
   }));
 
 /** A client has time to reach the third server after two that do not answer. */
-const impatient = { callTimeout: 40, attemptTimeout: 100, requestTimeout: 500 };
+const impatient = { callTimeout: 20, attemptTimeout: 50, requestTimeout: 500 };
 
 test('without a quorum, reads are refused, and writes before they reach any replica', () =>
   story({ options: impatient }, async ({ kv, kill }) => {
@@ -262,7 +262,7 @@ const valueIn = (state: unknown) => (state as { value: Value }).value;
 
 describe('an operation can choose its own consistency', () => {
   test('with two of three replicas down, only `one` succeeds', () =>
-    story({ options: { requestTimeout: 500 } }, async ({ kv, kill, stored }) => {
+    story({ options: impatient }, async ({ kv, kill, stored }) => {
       await kv.put('a', 1);
       await stored('a', 3);
       kill('n1', 'n2');
@@ -318,9 +318,10 @@ describe('an operation can choose its own consistency', () => {
 describe('a deletion', () => {
   const options = {
     tombstoneGrace: 400,
-    requestTimeout: 150,
-    callTimeout: 30,
-    attemptTimeout: 70,
+    // Both steps of a write may first try a server that is down.
+    requestTimeout: 180,
+    callTimeout: 20,
+    attemptTimeout: 45,
     hintedHandoff: false,
   };
 

@@ -18,7 +18,7 @@ import { quorumsOf } from '../../../protocols/replication/primary-secondary/quor
 import { type Rules, soundRules } from '../../../protocols/replication/primary-secondary/rules.ts';
 import { primarySecondaryServer } from '../../../protocols/replication/primary-secondary/server.ts';
 import { type Control, type LooseHost, until } from '../../contract/lab.ts';
-import { simulatedLab } from '../../contract/simulated.ts';
+import { noDuplicates, simulatedLab } from '../../contract/simulated.ts';
 import { snapshotAfter } from '../log/logs.ts';
 
 /** A server played by the test: it agrees to everything, and replies to entries as the test says. */
@@ -77,11 +77,14 @@ function stage<T>(
     host.on('replicate', (request) => self.onReplicate(request));
   };
   const program = primarySecondaryServer({ ...defaults, ...options }, { ...soundRules, ...rules });
-  return simulatedLab(seed).play({ n1: program, n2: puppet, n3: puppet }, async (c1, control) => {
-    const view = () => control.view('n1') as PrimarySecondaryView;
-    await until(c1, 'recovery', view);
-    return act({ control, c1, n2: puppets.n2!, n3: puppets.n3!, view });
-  });
+  return simulatedLab(seed, noDuplicates).play(
+    { n1: program, n2: puppet, n3: puppet },
+    async (c1, control) => {
+      const view = () => control.view('n1') as PrimarySecondaryView;
+      await until(c1, 'recovery', view);
+      return act({ control, c1, n2: puppets.n2!, n3: puppets.n3!, view });
+    },
+  );
 }
 
 const timeoutMs = 1000;

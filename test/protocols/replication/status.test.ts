@@ -30,8 +30,9 @@ for (const protocol of [primarySecondary, leaderless, multiPrimary, raft, cap, c
       // A reply does not change afterwards, and does not keep the servers from counting.
       await world.use(statusClients, (store) => store.status());
       await Promise.all(['c1', 'c2', 'c3'].map((id) => world.client(id).put('x', id)));
-      await world.sleep('1s');
       world.kill('n3');
+      // Until the counts stand still: n3 may have been the leader.
+      await world.sleep('1s');
       const { servers, statistics } = await world.use(statusClients, (store) => store.status());
       const counted = world.nodes
         .filter((id) => id !== 'n3')

@@ -25,7 +25,7 @@ import {
   through,
   tokenBucket,
 } from '../../../protocols/traffic/main.ts';
-import { simulatedLab } from '../../contract/simulated.ts';
+import { noDuplicates, simulatedLab } from '../../contract/simulated.ts';
 
 /** Runs a test in virtual time. */
 const timed = (title: string, body: (host: Host<never>) => Promise<void>) =>
@@ -68,7 +68,7 @@ describe('rate limits', () => {
   });
   test('a shared limit counts the calls of all clients, each alone while its server is down', async () => {
     const keeper = (host: Host<LimitWire>) => keepLimits(host, { mails: slidingWindow(60_000, 3) });
-    await simulatedLab('1').play({ n1: keeper as AnyProgram }, async (host, control) => {
+    await simulatedLab('1', noDuplicates).play({ n1: keeper as AnyProgram }, async (host, control) => {
       const outcomes = async (name: string) => {
         const client = () =>
           sharedLimit(host as unknown as Host<LimitWire>, 'n1', name, slidingWindow(60_000, 1));
@@ -99,7 +99,7 @@ describe('retries', () => {
     });
     expect(await call(options)).toBe('done');
     expect(given).toEqual([50, 50, 50]);
-    await expect(call({ timeoutMs: 0.5 }).then(() => given.at(-1))).resolves.toBe(0.5);
+    await expect(call({ timeoutMs: 0.5 }).then(() => given.at(-1))).resolves.toBeCloseTo(0.5, 6);
   });
   timed('are rare when everything fails, because of the budget', async (host) => {
     let attempts = 0;

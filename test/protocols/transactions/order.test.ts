@@ -11,7 +11,7 @@ import { admits, rulesOf } from '../../../protocols/transactions/order/services.
 import { sagaClient } from '../../../protocols/transactions/saga/client.ts';
 import { simulate } from '../../../sim/testing/vitest.ts';
 import type { LooseHost } from '../../contract/lab.ts';
-import { simulatedLab } from '../../contract/simulated.ts';
+import { noDuplicates, simulatedLab } from '../../contract/simulated.ts';
 import { loadedNamed, recorded } from '../../determinism/runs.ts';
 
 const one: Order = { customer: 1, number: 7, product: 2, quantity: 3 };
@@ -113,7 +113,7 @@ test('orders are mended at all orchestrators that are up', async () => {
     });
   };
   const ids = ['o1', 'o2', 'inventory1', 'payments1', 'desk1', 'messenger1', 'lock1'];
-  await simulatedLab('mend').play({ o1: () => {}, o2 }, async (host) => {
+  await simulatedLab('mend', noDuplicates).play({ o1: () => {}, o2 }, async (host) => {
     const shop = order.clients.shop(host as unknown as Host<never>, ids, options);
     await expect(shop.mend(), 'the other orchestrator is reported').rejects.toThrow();
     expect(unparked).toEqual(['x']);
