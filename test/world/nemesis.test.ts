@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest';
+import { EventKinds } from '../../sim/search/strategies/events/event-kinds.ts';
 import { AimedFaults } from '../../sim/search/strategies/events/events.ts';
 import { Faults } from '../../sim/world/faults/faults.ts';
 import { Nemesis } from '../../sim/world/faults/nemesis.ts';
@@ -260,6 +261,23 @@ describe('a nemesis that waits for events', () => {
       ({ fault }) => fault.kind === 'kill' && fault.afterEffects?.some((n) => n > 0),
     );
     expect(interrupted.length).toBeGreaterThan(3);
+    const again = await arrivals((world, faults) => new Script(world, faults, lines, 3 * seconds).start());
+    expect(again.arrived).toEqual(arrived);
+  });
+
+  test('a script also repeats a kill that was aimed at the first turn of a host', async () => {
+    const { arrived, lines } = await arrivals((world, faults) => {
+      const nemesis = new Nemesis(world, faults, kills, 3 * seconds);
+      const fault = { kind: 'kill', targets: ['n2'], storage: 'keep', afterEffects: [0] } as const;
+      const planned = { label: 'first turn', kind: kills.faults[0]!, fault, lastsUs: 50 * ms };
+      let hasBegun = false;
+      new EventKinds(world).beforeEachEffect((_, point) => {
+        if (hasBegun || point.machine.id !== 'n2') return;
+        hasBegun = true;
+        nemesis.begin(planned, point);
+      });
+    });
+    expect(lines).toHaveLength(1);
     const again = await arrivals((world, faults) => new Script(world, faults, lines, 3 * seconds).start());
     expect(again.arrived).toEqual(arrived);
   });

@@ -12,6 +12,8 @@ export interface TurnPoint {
   readonly machine: Machine;
   /** How many effects the machine has had at this instant of virtual time. */
   readonly effects: number;
+  /** Whether the machine has booted at this instant. */
+  readonly isBooting?: boolean;
 }
 
 export interface FaultOptions {

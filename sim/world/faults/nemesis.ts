@@ -98,6 +98,11 @@ export class Nemesis {
   begin({ label, kind, fault, lastsUs }: PlannedFault, interrupts?: TurnPoint): void {
     const { nowUs, servers } = this.#world;
     if (nowUs >= this.untilUs) return;
+    if (interrupts?.isBooting) {
+      // A script could not repeat this: at the same instant, its fault would come before the boot.
+      this.#world.at(nowUs + 1, () => this.begin({ label, kind, fault, lastsUs }));
+      return;
+    }
     const forUs = Math.min(lastsUs, this.untilUs - nowUs);
     const options = {
       midTurn: true,

@@ -47,7 +47,10 @@ export class EventKinds {
   #replacements: readonly { readonly among: readonly Machine[]; readonly action: Action }[] = [];
   #onEffect: ((kind: unknown, point: TurnPoint) => void) | undefined;
   /** By machine, since it booted: when it last had effects, and how many. */
-  readonly #lives = new Map<Machine, { readonly early: EarlyAnswers; effectUs: number; effects: number }>();
+  readonly #lives = new Map<
+    Machine,
+    { readonly early: EarlyAnswers; readonly bootUs: number; effectUs: number; effects: number }
+  >();
   /** By machine: the exposed fields when it last had a turn. */
   readonly #states = new Map<Machine, Map<string, unknown>>();
 
@@ -64,7 +67,12 @@ export class EventKinds {
         if (machine === undefined) return;
         this.#happened(name, machine);
         if (name === 'boot')
-          this.#lives.set(machine, { early: new EarlyAnswers(machine), effectUs: 0, effects: 0 });
+          this.#lives.set(machine, {
+            early: new EarlyAnswers(machine),
+            bootUs: world.nowUs,
+            effectUs: 0,
+            effects: 0,
+          });
       },
       effect: (machine, kind, request) => this.#beforeEffect(machine, kind, request),
       turn: (machine) => {
@@ -124,7 +132,11 @@ export class EventKinds {
   #beforeEffect(machine: Machine, kind: unknown, request: Packet | undefined): void {
     const { nowUs } = this.#world;
     const life = this.#lives.get(machine)!;
-    const point = { machine, effects: life.effectUs === nowUs ? life.effects : 0 };
+    const point = {
+      machine,
+      effects: life.effectUs === nowUs ? life.effects : 0,
+      isBooting: life.bootUs === nowUs,
+    };
     life.effectUs = nowUs;
     life.effects = point.effects + 1;
     this.#effects.happened(kind, point);
