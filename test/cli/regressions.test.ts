@@ -53,7 +53,8 @@ export const protocol = {
 
 const lines = {
   nodes: '1',
-  workload: '{ type: kv, clients: 2, rate: 30, keys: 1, cas: 0, deletes: 0 }',
+  // No write after the crash hides the loss, so every seed fails.
+  workload: '{ type: kv, clients: 2, rate: 30, keys: 1, cas: 0, deletes: 0, writesUntil: 1900ms }',
   faults: '[{ at: 2s, kill: { targets: [n1] }, restartAfter: 100ms }]',
 };
 let failure = '';

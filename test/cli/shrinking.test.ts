@@ -9,7 +9,8 @@ const slow = { timeout: 60_000 };
 
 const forgetful = {
   nodes: '1',
-  workload: '{ type: kv, clients: 3, rate: 30, keys: 1, cas: 0, deletes: 0 }',
+  // No write after the crash hides the loss, so every seed fails.
+  workload: '{ type: kv, clients: 3, rate: 30, keys: 1, cas: 0, deletes: 0, writesUntil: 1900ms }',
   faults:
     '[{ at: 1s, for: 300ms, pause: { targets: [c1] } }, { at: 2s, kill: { targets: [n1] }, restartAfter: 100ms }]',
 };
@@ -115,7 +116,10 @@ describe('replay', slow, () => {
   });
 
   test('--point-of-no-return repeats the run with other futures', async () => {
-    const path = failureIn((await reported('run', 'forgetful.yaml', '--seeds', '10', '--no-shrink')).report);
+    // Here a write may hide the loss, so not every future fails.
+    const workload = '{ type: kv, clients: 3, rate: 30, keys: 1, cas: 0, deletes: 0 }';
+    write('chance.yaml', scenario(fixture('forgetful'), { ...forgetful, workload }));
+    const path = failureIn((await reported('run', 'chance.yaml', '--seeds', '10', '--no-shrink')).report);
     const { report } = await reported('replay', path, '--no-shrink', '--point-of-no-return');
     const { samples } = report.findings[0]!.pointOfNoReturn!;
     expect(samples.some(({ failures, runs }) => failures < runs)).toBe(true);

@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import axe from 'axe-core';
 import { afterAll, describe, expect, test } from 'vitest';
+import { diagramOfSteps } from '../../reports/diagram.ts';
 import type { CheckReport, Result } from '../../reports/index.ts';
 import type { PageData, PageRun } from '../../reports/page/data.ts';
 import { course } from '../../scenarios/lessons/course.ts';
@@ -15,6 +16,7 @@ import {
   judgeSweep,
   kv,
   linearizable,
+  type Outcome,
   type Scenario,
   simulate,
 } from '../../sim/index.ts';
@@ -22,12 +24,13 @@ import { loadFailure, loadScenario } from '../../sim/runner/load.ts';
 import { coursePage, findingPage, historyPage, lessonPage, sweepPage } from '../../sim/runner/page.ts';
 import { bundleSimulator, pageText } from '../../sim/runner/page-simulator.ts';
 import { fixture, scenario as scenarioText } from '../cli/skerry.ts';
-import { loadedNamed, outcomeOf, recorded } from '../determinism/runs.ts';
+import { loadedNamed, outcomeOf } from '../determinism/runs.ts';
+import { failingRun } from '../zoo/pins.ts';
 import { browserPath, pages } from './browser.ts';
 
 const loaded = await loadedNamed('lessons/redlock-pause');
 const { scenario } = loaded;
-const outcome = await recorded({ scenario }, '1');
+const outcome = await failingRun(loaded);
 const finding = { ...buildFinding(scenario, outcome, loaded.catalogue.checks), replay: 'skerry replay it' };
 const text = await findingPage(loaded, finding);
 
@@ -89,9 +92,15 @@ describe.skipIf(browserPath === undefined)('in a browser (skipped without Chromi
 
   test('the answer of a machine that is down says that it refuses', async () => {
     const demo = await loadedNamed('demo/unsynced');
-    const run = await recorded({ scenario: demo.scenario }, '29');
-    const found = { ...buildFinding(demo.scenario, run, demo.catalogue.checks), replay: '' };
-    const { page } = await open(save(await findingPage(demo, found)));
+    const findingOf = (run: Outcome) => ({
+      ...buildFinding(demo.scenario, run, demo.catalogue.checks),
+      replay: '',
+    });
+    const run = await failingRun(demo, (own) => {
+      const { arrows } = diagramOfSteps(own.record!, findingOf(own).counterexample!.steps);
+      return arrows.some(({ answer }) => answer === 'refusal');
+    });
+    const { page } = await open(save(await findingPage(demo, findingOf(run))));
     expect(await page.locator('.arrow text').allTextContents()).toContain('refused');
   });
 
@@ -106,7 +115,8 @@ describe.skipIf(browserPath === undefined)('in a browser (skipped without Chromi
     await page.keyboard.press('k');
     await expect.poll(() => chosen.getAttribute('id')).toBe(first);
     await page.keyboard.press('v');
-    await expect.poll(() => page.locator('.details .faint').first().innerText()).toContain('2.409 s');
+    const violated = `${(outcome.violations[0]!.atUs! / 1_000_000).toFixed(3)} s`;
+    await expect.poll(() => page.locator('.details .faint').first().innerText()).toContain(violated);
   });
 
   test('a keyboard is enough', async () => {
@@ -153,7 +163,7 @@ describe.skipIf(browserPath === undefined)('in a browser (skipped without Chromi
   test('a changed scenario is the same run as on the command line', async () => {
     const { page, complaints } = await open(address, { at: '1/change' });
     expect(await simulated(page)).toBe(outcome.fingerprint);
-    const fingerprintOf = async (changed: Scenario, seed = '1') =>
+    const fingerprintOf = async (changed: Scenario, seed = outcome.seed) =>
       (await outcomeOf(changed, seed)).fingerprint;
 
     await page.locator('.fault input[type=checkbox]').uncheck();
