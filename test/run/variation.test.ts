@@ -28,7 +28,7 @@ vary:
 
 test('seeds choose every value', async () => {
   const chosen: Record<string, number> = {};
-  for (const seed of seedsTo(60)) {
+  for (const seed of seedsTo(300)) {
     const { drawn = {} } = await outcomeOf({ ...varied, durationUs: 1, recoveryUs: 0 }, seed);
     for (const path of ['nodes', 'options.replicas', 'network.latency.p99']) {
       const choice = `${path}=${drawn[path]}`;
@@ -44,7 +44,7 @@ test('seeds choose every value', async () => {
     'options.replicas=4',
     'options.replicas=undefined',
   ]);
-  expect(Math.min(...Object.values(chosen))).toBeGreaterThan(10);
+  expect(Math.min(...Object.values(chosen))).toBeGreaterThan(50);
 });
 
 test('many seeds change nothing, and as many change everything', () => {

@@ -3,18 +3,17 @@ import { byFault, comparisonRow, type Outcome } from '../../sim/index.ts';
 import { loadedNamed, outcomeOf } from '../determinism/runs.ts';
 
 const loaded = await loadedNamed('locks/comparison');
+const { nemesis: _, ...faultFree } = loaded.scenario;
 
 test('a scenario is run without faults, with each kind alone, and with all', () => {
   const runs = byFault(loaded.scenario);
   expect(runs.map(({ name }) => name)).toEqual([...['none', 'partition', 'kill', 'pause', 'all']]);
   expect(runs[2]!.scenario.without).toEqual(['partition', 'pause']);
   expect(runs.at(-1)!.scenario.without).toEqual([]);
-  const { nemesis: _, ...faultFree } = loaded.scenario;
   expect(byFault(faultFree).map(({ name }) => name)).toEqual(['none']);
 });
 
 test('a row separates what must never happen from what has to happen in time', async () => {
-  const { nemesis: _, ...faultFree } = loaded.scenario;
   const outcome = await outcomeOf({ ...faultFree, durationUs: 2_000_000, recoveryUs: 0 }, '1');
   const brokenBy = (check: string): Outcome => ({
     ...outcome,
@@ -48,7 +47,7 @@ test('a row separates what must never happen from what has to happen in time', a
 });
 
 test('only the operations of one function are measured if one is named', async () => {
-  const short = { ...loaded.scenario, durationUs: 2_000_000, recoveryUs: 0 };
+  const short = { ...faultFree, durationUs: 2_000_000, recoveryUs: 0 };
   const all = await outcomeOf(short, '1');
   const acquired = await outcomeOf(short, '1', { operation: 'acquire' });
   const countOf = ({ availability }: Outcome) =>

@@ -55,7 +55,7 @@ describe('priorities', () => {
   );
 
   test('keep nothing waiting beyond the safety phase, however long a latency may be', () => {
-    const latency = createSampler({ dist: 'uniform', minUs: ms, maxUs: 100 * seconds });
+    const latency = createSampler({ dist: 'uniform', minUs: ms, maxUs: 1_000_000 * seconds });
     const priorities = new Priorities(worldOf({ servers: { n1: () => {} } }), seconds);
     expect(priorities.diskLatencyUs(latency, 0, 0)).toBe(seconds);
     expect(priorities.diskLatencyUs(latency, longest, 0)).toBe(latency.sample(longest));

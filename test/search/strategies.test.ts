@@ -95,7 +95,7 @@ describe('firsts', () => {
     const tornBy = async (storage: string) => {
       const { faults } = await runsOf(
         '+firsts',
-        `faults: [kill], every: 1900ms, targets: [one], storage: [${storage}]`,
+        `faults: [kill], every: 1900ms, lasts: 10ms, targets: [one], storage: [${storage}]`,
         overwrites,
         3,
       );

@@ -245,7 +245,7 @@ describe('a killed host restarts', () => {
 
   test('after dying in the middle of a turn, at a random effect', async () => {
     const kills = new Set<number>();
-    for (let i = 0; i < 12; i += 1) {
+    for (let i = 0; i < 60 && kills.size <= 3; i += 1) {
       const staged = await stage(
         { kind: 'kill', targets: ['n1'], storage: 'lose-unsynced' },
         { label: `fault ${i}`, midTurn: true },

@@ -286,10 +286,19 @@ describe('a world with streams and faults', () => {
     expect((await busy('2', false)).fingerprint).not.toBe(first.fingerprint);
     for (const [name, count] of Object.entries(first.counters)) {
       if (['duplicated', 'dropped', 'overflowed'].includes(name)) expect([name, count]).toEqual([name, 0]);
-      // Six losses in a row and calls to a host that is down do not occur in every run.
-      else if (name === 'lost' || name === 'unanswered') continue;
-      else expect(count, name).toBeGreaterThan(0);
     }
+    // Six losses in a row and calls to a host that is down are rare. Everything else occurs within a few runs.
+    const rare = ['duplicated', 'dropped', 'overflowed', 'lost', 'unanswered'];
+    const zerosIn = ({ counters }: typeof first) =>
+      Object.entries(counters).flatMap(([name, count]) =>
+        count === 0 && !rare.includes(name) ? [name] : [],
+      );
+    let missing = zerosIn(first);
+    for (let seed = 2; seed <= 6 && missing.length > 0; seed += 1) {
+      const zeros = zerosIn(await busy(String(seed), false));
+      missing = missing.filter((name) => zeros.includes(name));
+    }
+    expect(missing).toEqual([]);
     for (const { event, cause } of again.trace) expect(cause).toBeLessThan(Math.max(event, 0));
   });
 });

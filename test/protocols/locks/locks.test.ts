@@ -6,7 +6,7 @@ import { soundRules } from '../../../protocols/locks/rules.ts';
 import { lockServer } from '../../../protocols/locks/server.ts';
 import { defaultsOf } from '../../../protocols/options.ts';
 import { until } from '../../contract/lab.ts';
-import { simulatedLab } from '../../contract/simulated.ts';
+import { noDuplicates, simulatedLab } from '../../contract/simulated.ts';
 import { type Part, play } from './lab.ts';
 
 const refused = { name: 'Refused' };
@@ -467,7 +467,7 @@ test('a node that saves once a second terminates when its disk fails', async () 
       failure = error;
     });
   };
-  await simulatedLab('full').play({ n1: node as never }, async (host) => {
+  await simulatedLab('full', noDuplicates).play({ n1: node as never }, async (host) => {
     await host.clock.sleep(200);
     const request = { key: 'a', owner: 'x', ttlMs: 50, fair: false };
     expect(await host.call('n1', 'acquire', request, { timeoutMs: 100 })).toEqual({ token: null });
@@ -481,7 +481,7 @@ test('a copy of a request that arrives after the release does not lock the key a
     { ...defaultsOf(singleServerLock.options), persistence: 'none', ttlMax: 100 },
     soundRules,
   );
-  await simulatedLab('late copy').play({ n1: node as never }, async (host) => {
+  await simulatedLab('late copy', noDuplicates).play({ n1: node as never }, async (host) => {
     await host.clock.sleep(200);
     const timeout = { timeoutMs: 100 };
     const request = { key: 'a', owner: 'x', ttlMs: 50, fair: false };

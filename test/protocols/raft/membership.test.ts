@@ -191,14 +191,19 @@ describe('a running cluster', () => {
     async (world) => {
       const [, follower, other] = await leaderAndFollowers(world);
       await world.use(learnerClients, (members) => members.addLearner(follower!));
-      expect(viewOf(world, follower!)?.configuration.learners).toEqual([follower]);
+      // A change is complete when a majority has it.
+      const learners = () => viewOf(world, follower!)!.configuration.learners;
+      await world.until(() => learners() !== undefined, {
+        what: 'the follower to know that it is a learner',
+      });
+      expect(learners()).toEqual([follower]);
       await world.client().put('x', 2);
       await world.until(() => viewOf(world, follower!)!.commitIndex === viewOf(world, other!)!.commitIndex);
       world.kill(other!, { storage: 'keep' });
       await expect(world.client().put('x', 3)).rejects.toThrow();
       world.restart(other!);
       await add(world, follower!);
-      expect(viewOf(world, follower!)?.configuration.learners).toBeUndefined();
+      await world.until(() => learners() === undefined, { what: 'the learner to know that it votes' });
       world.kill(other!, { storage: 'keep' });
       await world.client().put('x', 4);
     },

@@ -94,7 +94,7 @@ describe('a running store', () => {
 
   simulate('deleted values do not return with a node that joins again', stage, async (world) => {
     await world.client().put('x', 1);
-    await world.until(() => world.nodes.every((id) => viewOf(world, id).versions.has('x')));
+    await world.until(() => world.nodes.every((id) => viewOf(world, id)?.versions.has('x')));
     world.kill('n3', { storage: 'keep' });
     await change(world, 'remove', 'n3');
     await world.client().delete('x');

@@ -65,6 +65,9 @@ describe('a synchronous primary', () => {
   simulate('goes on without a dead one, also after a failover', synchronous, async (world) => {
     const [primary] = await primaryAndSecondaries(world);
     world.kill(primary!, { storage: 'keep' });
+    // A request during the failover may time out, waiting for the dead primary both directly and through relays.
+    const isPrimary = (id: string) => viewOf(world, id)?.role === 'primary';
+    await world.until(() => world.nodes.some(isPrimary), { what: 'the failover' });
     await world.client().put('x', 2);
     const startMs = world.now;
     await world.client().put('x', 3);

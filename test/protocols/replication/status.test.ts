@@ -30,23 +30,26 @@ for (const protocol of [primarySecondary, leaderless, multiPrimary, raft, cap, c
       // A reply does not change afterwards, and does not keep the servers from counting.
       await world.use(statusClients, (store) => store.status());
       await Promise.all(['c1', 'c2', 'c3'].map((id) => world.client(id).put('x', id)));
-      world.kill('n3');
-      // Until the counts stand still: n3 may have been the leader.
       await world.sleep('1s');
+      world.kill('n3');
+      const countsOf = (id: string) => {
+        const view = world.exposed<Counting & { store?: Counting }>(id)!;
+        return { ...(view.store ?? view).statistics };
+      };
+      const up = world.nodes.filter((id) => id !== 'n3');
+      const before = up.map(countsOf);
       const { servers, statistics } = await world.use(statusClients, (store) => store.status());
-      const counted = world.nodes
-        .filter((id) => id !== 'n3')
-        .map((id) => {
-          const view = world.exposed<Counting & { store?: Counting }>(id)!;
-          return (view.store ?? view).statistics;
-        });
-      expect(servers).toMatchObject({
-        n1: { statistics: counted[0] },
-        n2: { statistics: counted[1] },
-        n3: null,
-      });
+      expect(servers.n3).toBe(null);
+      const reported = (id: string, name: string) => (servers[id] as Counting).statistics[name]!;
+      // The servers go on counting while the client waits for n3, which may have been their leader.
+      for (const [at, id] of up.entries()) {
+        for (const [name, after] of Object.entries(countsOf(id))) {
+          expect(reported(id, name), name).toBeGreaterThanOrEqual(before[at]![name]!);
+          expect(reported(id, name), name).toBeLessThanOrEqual(after);
+        }
+      }
       for (const [name, sum] of Object.entries(statistics)) {
-        expect([name, sum]).toEqual([name, counted.reduce((all, one) => all + one![name]!, 0)]);
+        expect([name, sum]).toEqual([name, up.reduce((all, id) => all + reported(id, name), 0)]);
       }
       expect(Object.keys(statistics)).not.toHaveLength(0);
     },

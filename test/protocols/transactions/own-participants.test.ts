@@ -59,8 +59,10 @@ describe('two-phase commit with participants of a user', () => {
       await execute({ outbound1: { seat: 1 }, inbound1: { seat: 2 } });
       const failure = execute({ outbound1: { seat: 0 }, inbound1: { seat: 2 } });
       await expect(failure).rejects.toThrow(/inbound1.*seat 2 is taken/);
-      await execute({ outbound1: { seat: 0 } });
     });
+    // The client may hear of the abort before the participants do.
+    await world.sleep('200ms');
+    await world.use(transactionClients, ({ execute }) => execute({ outbound1: { seat: 0 } }));
     await world.until(() => world.exposed('outbound1')!.sold === 2);
     expect(world.exposed('outbound1')).toMatchObject({ taken: 2 });
     expect(world.exposed('inbound1')).toMatchObject({ taken: 1, sold: 1 });
