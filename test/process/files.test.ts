@@ -198,6 +198,15 @@ function randomSteps(random: RandomStream): Steps {
   return Object.fromEntries(all);
 }
 
+test('a file cannot replace the folder that contains it', async () => {
+  const code = await simulated(async (fs) => {
+    const folder = fs.mkdtempSync('/tmp/x');
+    fs.writeFileSync(`${folder}/file`, '');
+    return fs.promises.rename(`${folder}/file`, folder).catch((error: NodeJS.ErrnoException) => error.code);
+  });
+  expect(code).toBe('ENOTEMPTY');
+});
+
 test('does what the real one does with random calls', async () => {
   for (let seed = 0; seed < 15; seed += 1) {
     const steps = randomSteps(new Choices(`${seed}`).stream('calls'));

@@ -110,6 +110,8 @@ export class FileTree {
     for (const folder of [path, dest]) this.#adoptBelow(folder, true);
     if (isFolder(from) && dest.startsWith(from)) throw systemError('EINVAL', call);
     if (target !== undefined && isFolder(target)) {
+      // Linux checks this before it compares the types.
+      if (from.startsWith(target)) throw systemError('ENOTEMPTY', call);
       if (!isFolder(from)) throw systemError('EISDIR', call);
       if (this.#files.list(target).length > 1) throw systemError('ENOTEMPTY', call);
     } else if (target !== undefined && isFolder(from)) throw systemError('ENOTDIR', call);
