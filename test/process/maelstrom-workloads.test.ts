@@ -41,9 +41,9 @@ test.each(workloadNames)('%s', async (workload) => {
 });
 
 test('availability counts refusals', async () => {
-  const flags = { 'node-count': '1', availability: 'total' };
+  const flags = { 'node-count': '1', availability: 'total', concurrency: '5', rate: '50' };
   expect(await outcomeOf('txn-list-append', flags)).toMatchObject({ verdict: 'passed' });
-  // A compare-and-set of another value is refused.
+  // A compare-and-set is refused if another client has changed the value.
   const { violations } = await outcomeOf('lin-kv', flags);
   expect(violations).toMatchObject([{ check: 'available' }]);
 });

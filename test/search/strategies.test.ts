@@ -85,7 +85,11 @@ describe('firsts', () => {
           await disk.write('file', await disk.size('file'), new Uint8Array(1));
         }
       };
-      const { faults } = await runsOf('+firsts', 'faults: [kill], every: 1900ms, targets: [one]', server);
+      const { faults } = await runsOf(
+        '+firsts',
+        'faults: [kill], every: 1900ms, lasts: 10ms, targets: [one]',
+        server,
+      );
       return faults.filter(({ label }) => label.startsWith('inherited')).length;
     };
     expect(await lossesIf(false)).toBeGreaterThan(5 + 3 * (await lossesIf(true)));

@@ -20,14 +20,16 @@ const given = { nodes: 2, clients: 2, seeds: 3 };
 
 /** Runs a task on each side of a partition, one after the other, and waits until the copies are equal again. */
 async function apart(world: TestWorld, ...tasks: ((client: string) => Promise<void>)[]): Promise<void> {
+  const content = (id: string) => world.exposed<MultiPrimaryView>(id)?.content;
+  const untilEqual = () => world.until(() => content('n1') === content('n2'), { what: 'equal copies' });
+  await untilEqual();
   const partition = world.partition([
     ['n1', 'c1'],
     ['n2', 'c2'],
   ]);
   for (const [at, task] of tasks.entries()) await task(`c${at + 1}`);
   partition.heal();
-  const content = (id: string) => world.exposed<MultiPrimaryView>(id)?.content;
-  await world.until(() => content('n1') === content('n2'), { what: 'equal copies' });
+  await untilEqual();
 }
 
 const put = (world: TestWorld, value: Value) => (client: string) => world.client(client).put('x', value);

@@ -49,12 +49,14 @@ simulate('a move is completed although the client that ordered it has crashed', 
 
 simulate(
   'a transaction whose client crashes happens completely or not at all, and blocks the others only for a while',
-  setting,
+  // Without slow packets and syncs, which would add to the time that is measured.
+  { ...setting, network: { latency: '1ms' }, disk: { sync: '1ms' } },
   async (world) => {
     const read = (store: ShardedStore) => store.transact([one, other]).then((found) => [...found.values()]);
     const outcomes = new Set<string>();
     let blockedMs = 0;
-    for (let crashAfterMs = 1; crashAfterMs < 30; crashAfterMs += 2) {
+    // Later and later, until a transaction has committed before the crash.
+    for (let crashAfterMs = 1; crashAfterMs < (outcomes.has('1,1') ? 30 : 100); crashAfterMs += 2) {
       await use(world, 'c2', (store) => store.transact([one, other], () => ({ [one]: 0, [other]: 0 })));
       const transaction = use(world, 'c1', (store) =>
         store.transact([one, other], () => ({ [one]: 1, [other]: 1 })),
