@@ -41,9 +41,9 @@ test.each(workloadNames)('%s', async (workload) => {
 });
 
 test('availability counts refusals', async () => {
-  const flags = { 'node-count': '1', availability: 'total', concurrency: '5', rate: '50' };
+  const flags = { 'node-count': '1', availability: 'total', 'key-count': '50' };
   expect(await outcomeOf('txn-list-append', flags)).toMatchObject({ verdict: 'passed' });
-  // A compare-and-set is refused if another client has changed the value.
+  // A compare-and-set of a key that does not exist yet is refused.
   const { violations } = await outcomeOf('lin-kv', flags);
   expect(violations).toMatchObject([{ check: 'available' }]);
 });
