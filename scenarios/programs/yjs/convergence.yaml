@@ -6,7 +6,7 @@ about: >
 machines:
   editor: { run: ./editor.js, count: 3, env: { EDITORS: editor1 editor2 editor3 } }
 duration: 8s
-recovery: 11s
+recovery: 8s
 workload:
   clients: 4
   rate: 20
@@ -18,7 +18,6 @@ workload:
     get: GET http://editor:8080/{key}
 nemesis: { faults: [kill, partition, packet] }
 checks:
-  # TCP doubles its timeout after each loss. After 8 s of faults, it may wait as long again before it sends.
-  - convergence: { settle: 9s }
+  - convergence: { settle: 6s }
   - requests-answered
 atLeast: { operations: 50, faults: 1 }

@@ -6,7 +6,7 @@ about: >
 machines:
   editor: { run: ./editor.js, count: 3, env: { EDITORS: editor1 editor2 editor3, CATCHES_UP: no } }
 duration: 8s
-recovery: 11s
+recovery: 8s
 workload:
   clients: 4
   rate: 20
@@ -18,7 +18,7 @@ workload:
     get: GET http://editor:8080/{key}
 nemesis: { faults: [kill, partition, packet] }
 checks:
-  - convergence: { settle: 9s }
+  - convergence: { settle: 6s }
   - requests-answered
 atLeast: { operations: 50, faults: 1 }
 seeds: [2+events]
