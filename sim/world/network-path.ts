@@ -131,15 +131,16 @@ export class NetworkPath {
    * Whether the link or a fault loses a packet.
    *
    * @param attempt counts the transmissions of the packet from 0
+   * @param atUs the time of that transmission, by which a fault may have ended
    */
-  loses(packet: Packet, link: Link, hash: number, ordinal: number, attempt: number): boolean {
+  loses(packet: Packet, link: Link, hash: number, ordinal: number, attempt: number, atUs = 0): boolean {
     const { draws } = this;
     const { loss } = link;
     const suffix = suffixOfAttempt(undefined, attempt);
     if (loss[0] > 0 && draws.hits(packet, hash, aspects.loss, ordinal, loss, suffix)) return true;
     for (const fault of this.packetFaultsFor(packet)) {
       const { loss } = fault.link;
-      if (loss[0] === 0) continue;
+      if (loss[0] === 0 || (attempt > 0 && atUs >= fault.untilUs)) continue;
       const suffix = suffixOfAttempt(fault.suffix, attempt);
       if (!draws.hits(packet, hash, aspects.loss, ordinal, oddsFor(fault, loss, ordinal), suffix)) continue;
       fault.affected += 1;
@@ -152,8 +153,9 @@ export class NetworkPath {
    * Whether the link or a fault corrupts a packet: 32 random bits that say where, or 0.
    *
    * @param attempt counts the transmissions of the packet from 0
+   * @param atUs the time of that transmission, by which a fault may have ended
    */
-  flip(packet: Packet, link: Link, hash: number, ordinal: number, attempt: number): number {
+  flip(packet: Packet, link: Link, hash: number, ordinal: number, attempt: number, atUs = 0): number {
     const { draws } = this;
     const { corrupt } = link;
     const suffix = suffixOfAttempt(undefined, attempt);
@@ -163,7 +165,7 @@ export class NetworkPath {
     }
     for (const fault of this.packetFaultsFor(packet)) {
       const { corrupt } = fault.link;
-      if (corrupt[0] === 0) continue;
+      if (corrupt[0] === 0 || (attempt > 0 && atUs >= fault.untilUs)) continue;
       const suffix = suffixOfAttempt(fault.suffix, attempt);
       if (!draws.hits(packet, hash, aspects.corrupt, ordinal, oddsFor(fault, corrupt, ordinal), suffix))
         continue;

@@ -203,8 +203,8 @@ export class StreamTransport {
     let sent = packet;
     let retransmitUs = retransmitUsInitial;
     for (let attempt = 0; ; attempt += 1) {
-      const isLost = path.loses(packet, link, hash, ordinal, attempt);
-      const flip = isLost ? 0 : path.flip(packet, link, hash, ordinal, attempt);
+      const isLost = path.loses(packet, link, hash, ordinal, attempt, nowUs + delayUs);
+      const flip = isLost ? 0 : path.flip(packet, link, hash, ordinal, attempt, nowUs + delayUs);
       if (!isLost && (flip === 0 || !hasChecksums)) {
         if (flip !== 0) sent = this.#wire.corrupted(packet, flip, connection, sequence);
         break;

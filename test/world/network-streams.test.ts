@@ -44,6 +44,21 @@ describe('over a stream', () => {
     expect(Math.max(...delays)).toBeGreaterThanOrEqual(205 * ms);
   });
 
+  test('a fault does not lose what is sent again after its end', async () => {
+    const fault = {
+      kind: 'packet',
+      targets: ['n1'],
+      loss: [1, 1],
+      duplicate: [0, 1],
+      delay: noTime,
+    } as const;
+    const { numbers } = await received({}, (world) => {
+      const faults = new Faults(world);
+      world.at(startUs + 10 * ms, () => void faults.start(fault, { label: 'fault 1', forUs: 50 * ms }));
+    });
+    expect(numbers).toEqual(all);
+  });
+
   test('a corrupt packet is sent again', async () => {
     const { numbers, world } = await received({ corrupt: [1, 20] });
     expect(numbers).toEqual(all);

@@ -31,6 +31,7 @@ export const packet: FaultInjector<'packet'> = {
       },
       isRare: fault.rare ?? false,
       message: fault.message,
+      untilUs: context.world.nowUs + (context.options.forUs ?? Number.POSITIVE_INFINITY),
       suffix: labelSuffix(context.options.label),
       affected: 0,
     };
