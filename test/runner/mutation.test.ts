@@ -10,7 +10,9 @@ import { failingSeed } from '../zoo/pins.ts';
 test('the starter scenario catches a lost write, and reports what never ran', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'skerry-mutation-'));
   const file = join(folder, 'store.yaml');
-  writeFileSync(file, starterScenario('store').replace('keys: 2', 'keys: 1, cas: 0'));
+  // Two seeds are too few to promise a number of faults or operations.
+  const text = starterScenario('store').replace(/^atLeast:.*/m, 'atLeast: { operations: 1, faults: 0 }');
+  writeFileSync(file, text.replace('keys: 2', 'keys: 1, cas: 0'));
   writeFileSync(join(folder, 'store.ts'), starterProtocol('store'));
   const loading = await loadScenario(file);
   if (!loading.ok) throw new Error(JSON.stringify(loading.problems));
