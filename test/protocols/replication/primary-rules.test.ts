@@ -18,13 +18,14 @@ import { quorumsOf } from '../../../protocols/replication/primary-secondary/quor
 import { type Rules, soundRules } from '../../../protocols/replication/primary-secondary/rules.ts';
 import { primarySecondaryServer } from '../../../protocols/replication/primary-secondary/server.ts';
 import { type Control, type LooseHost, until } from '../../contract/lab.ts';
-import { simulatedLab } from '../../contract/simulated.ts';
+import { noDuplicates, simulatedLab } from '../../contract/simulated.ts';
 import { snapshotAfter } from '../log/logs.ts';
 
 /** A server played by the test: it agrees to everything, and replies to entries as the test says. */
 interface Puppet {
   host: Host<PrimarySecondaryWire>;
   end: { lastIndex: number; lastTerm: number };
+  agreesToFailover: boolean;
   promotedTo: number;
   onReplicate: (request: ReplicateRequest) => ReplicateReply | Promise<ReplicateReply>;
 }
@@ -58,9 +59,15 @@ function stage<T>(
   const puppets: Record<HostId, Puppet> = {};
   const puppet = (loose: LooseHost) => {
     const host = loose as unknown as Host<PrimarySecondaryWire>;
-    const self: Puppet = { host, end: { lastIndex: 0, lastTerm: 0 }, promotedTo: 0, onReplicate: accept };
+    const self: Puppet = {
+      host,
+      end: { lastIndex: 0, lastTerm: 0 },
+      agreesToFailover: true,
+      promotedTo: 0,
+      onReplicate: accept,
+    };
     puppets[host.id] = self;
-    host.on('suspect', ({ epoch }) => ({ agrees: true, epoch: epoch - 1 }));
+    host.on('suspect', ({ epoch }) => ({ agrees: self.agreesToFailover, epoch: epoch - 1 }));
     const members = { voters: host.peers, earlier: [] };
     host.on('promise', ({ epoch }) => ({ granted: true, epoch, end: { ...self.end, ...members } }));
     host.on('promote', ({ epoch }) => {
@@ -70,11 +77,14 @@ function stage<T>(
     host.on('replicate', (request) => self.onReplicate(request));
   };
   const program = primarySecondaryServer({ ...defaults, ...options }, { ...soundRules, ...rules });
-  return simulatedLab(seed).play({ n1: program, n2: puppet, n3: puppet }, async (c1, control) => {
-    const view = () => control.view('n1') as PrimarySecondaryView;
-    await until(c1, 'recovery', view);
-    return act({ control, c1, n2: puppets.n2!, n3: puppets.n3!, view });
-  });
+  return simulatedLab(seed, noDuplicates).play(
+    { n1: program, n2: puppet, n3: puppet },
+    async (c1, control) => {
+      const view = () => control.view('n1') as PrimarySecondaryView;
+      await until(c1, 'recovery', view);
+      return act({ control, c1, n2: puppets.n2!, n3: puppets.n3!, view });
+    },
+  );
 }
 
 const timeoutMs = 1000;
@@ -102,8 +112,11 @@ async function restart({ control, c1, view }: Stage): Promise<void> {
   await until(c1, 'recovery', view);
 }
 
-/** Until n1 has heard no primary for the failover timeout, and before it coordinates itself. */
-const quiet = ({ c1 }: Stage, options = meek) => c1.clock.sleep(options.failoverTimeout + 2);
+/** Until n1 has heard no primary for the failover timeout. The puppets keep it from coordinating a failover itself. */
+function quiet({ c1, n2, n3 }: Stage): Promise<void> {
+  for (const puppet of [n2, n3]) puppet.agreesToFailover = false;
+  return c1.clock.sleep(meek.failoverTimeout + 2);
+}
 
 describe('a server that has promised an epoch stores nothing from the primary of an earlier one', () => {
   const act: Act<boolean> = async (stage) => {

@@ -49,12 +49,14 @@ simulate('a move is completed although the client that ordered it has crashed', 
 
 simulate(
   'a transaction whose client crashes happens completely or not at all, and blocks the others only for a while',
-  setting,
+  // Without slow packets and syncs, which would add to the time that is measured.
+  { ...setting, network: { latency: '1ms' }, disk: { sync: '1ms' } },
   async (world) => {
     const read = (store: ShardedStore) => store.transact([one, other]).then((found) => [...found.values()]);
     const outcomes = new Set<string>();
     let blockedMs = 0;
-    for (let crashAfterMs = 1; crashAfterMs < 30; crashAfterMs += 2) {
+    // Later and later, until a transaction has committed before the crash.
+    for (let crashAfterMs = 1; crashAfterMs < (outcomes.has('1,1') ? 30 : 100); crashAfterMs += 2) {
       await use(world, 'c2', (store) => store.transact([one, other], () => ({ [one]: 0, [other]: 0 })));
       const transaction = use(world, 'c1', (store) =>
         store.transact([one, other], () => ({ [one]: 1, [other]: 1 })),
@@ -73,7 +75,10 @@ simulate(
   },
 );
 
-simulate('every server is replaced', { protocol: shards, nodes: 6, seeds: 2 }, async (world) => {
+/** A client can wait for each of three dead servers in turn, and still has time for its request. */
+const replacing = { protocol: shards, nodes: 6, seeds: 2, options: { attemptTimeout: '100ms' } } as const;
+
+simulate('every server is replaced', replacing, async (world) => {
   await use(world, 'c1', (store) => store.transact([one, other], () => ({ [one]: 1, [other]: 2 })));
   const leaders: HostId[] = [];
   await use(world, 'c1', async (store) => {
@@ -100,6 +105,21 @@ simulate('every server is replaced', { protocol: shards, nodes: 6, seeds: 2 }, a
   }
   expect(statistics.writes).toBeGreaterThan(0);
 });
+
+simulate(
+  'a request turns to the new servers of a group as soon as the client has the new map',
+  // The map arrives only after the client has begun to try the old servers again.
+  { ...replacing, seeds: 1, network: { latency: '6ms' } },
+  async (world) => {
+    await use(world, 'c1', (store) => store.transact([one, other], () => ({ [one]: 1, [other]: 2 })));
+    for (const old of ['n1', 'n2', 'n3']) {
+      await world.use(memberClients, (members) => members.remove(old), 'c2');
+      world.kill(old);
+    }
+    const read = (store: ShardedStore) => Promise.all([store.get(one), store.get(other)]);
+    expect(await use(world, 'c1', read)).toEqual([1, 2]);
+  },
+);
 
 simulate(
   'ranges of keys can be split, moved and read in order',
