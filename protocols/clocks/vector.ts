@@ -28,11 +28,6 @@ export const vectorClock: LogicalClock<VectorTimestamp> = {
   resumed: (bound) => bound ?? {},
 };
 
-/** Whether the events are concurrent: neither happened before the other. */
-export function areConcurrent(left: VectorTimestamp, right: VectorTimestamp): boolean {
-  return !isAtMost(left, right) && !isAtMost(right, left);
-}
-
 /** The maximum for each server. */
 export function supremum(left: VectorTimestamp, right: VectorTimestamp): VectorTimestamp {
   const maximum: Record<HostId, number> = { ...left };

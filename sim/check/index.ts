@@ -44,7 +44,6 @@ export {
   pendingAtMost,
 } from './invariants/bounds.ts';
 export {
-  clockConditionProblem,
   type HybridReading,
   hybridClockSound,
   type StampedEvent,
@@ -81,7 +80,7 @@ export {
   type ReplicatedLog,
   stateMachineSafety,
 } from './invariants/logs.ts';
-export { imbalance, needlessMove } from './invariants/placement.ts';
+export { needlessMove } from './invariants/placement.ts';
 export { progress } from './invariants/progress.ts';
 export {
   type Configuration,

@@ -32,11 +32,9 @@ const others = [
   'sometimesOver',
   'where',
   'withRole',
-  'clockConditionProblem',
   'disjointQuorums',
   'hasAny',
   'leaderReplaced',
-  'imbalance',
 
   'needlessMove',
   'perMachine',

@@ -2,12 +2,10 @@ import { describe, expect, test } from 'vitest';
 import {
   type CacheView,
   cacheCoherent,
-  clockConditionProblem,
   type GoodputOptions,
   goodputRecovers,
   type HybridReading,
   hybridClockSound,
-  imbalance,
   needlessMove,
   type Operation,
   pendingAtMost,
@@ -157,12 +155,6 @@ test('strong eventual consistency: the same updates lead to the same state (Shap
 
 describe('placement (Karger et al. 1997, §4)', () => {
   const placed = (text: string) => new Map([...text].map((owner, at) => [`k${at}`, owner]));
-  test('balance', () => {
-    expect(imbalance(placed('aabbcc'), ['a', 'b', 'c'], 100)).toBeUndefined();
-    expect(imbalance(placed('aaabbc'), ['a', 'b', 'c'], 150)).toBeUndefined();
-    expect(imbalance(placed('aaabbc'), ['a', 'b', 'c'], 100)).toBeDefined();
-    expect(imbalance(placed('ax'), ['a', 'b'], 200)).toBeDefined();
-  });
   test('keys move only to new members, or away from those that left', () => {
     const grown = { before: ['a', 'b'], after: ['a', 'b', 'c'] };
     const shrunk = { before: ['a', 'b', 'c'], after: ['a', 'b'] };
@@ -174,18 +166,6 @@ describe('placement (Karger et al. 1997, §4)', () => {
 });
 
 describe('clocks', () => {
-  const less = (left: number, right: number): boolean => left < right;
-  const ping = (received: number): StampedEvent<number>[] => [
-    { host: 'n1', stamp: 5 },
-    { host: 'n2', stamp: 1 },
-    { host: 'n2', stamp: received, sentAt: 0 },
-  ];
-  test('the clock condition (Lamport 1978)', () => {
-    expect(clockConditionProblem(ping(6), less)).toBeUndefined();
-    expect(clockConditionProblem(ping(5), less)?.events).toEqual([0, 2]);
-    expect(clockConditionProblem([...ping(6), { host: 'n2', stamp: 6 }], less)?.events).toEqual([2, 3]);
-    expect(() => clockConditionProblem([{ host: 'n1', stamp: 1, sentAt: 0 }], less)).toThrow(RangeError);
-  });
   const below = (left: readonly number[], right: readonly number[]): boolean =>
     left.every((one, at) => one <= right[at]!) && left.some((one, at) => one < right[at]!);
   test('the strong clock condition (Fidge 1988, Mattern 1989)', () => {
@@ -202,8 +182,9 @@ describe('clocks', () => {
     ];
     expect(vectorClockProblem(concurrent, below)?.events).toEqual([0, 1]);
     expect(vectorClockProblem(concurrent.toReversed(), below)?.events).toEqual([1, 0]);
+    expect(() => vectorClockProblem([{ host: 'n1', stamp: [1], sentAt: 0 }], below)).toThrow(RangeError);
   });
-  test('vector clocks satisfy both conditions, and their sums only the weaker one', () => {
+  test('vector clocks satisfy it, and their sums mostly do not', () => {
     let weaker = 0;
     for (let seed = 0; seed < 300; seed++) {
       const random = randomNumbers(seed);
@@ -220,7 +201,6 @@ describe('clocks', () => {
       expect(vectorClockProblem(events, below)).toBeUndefined();
       const sum = (stamp: readonly number[]): number => stamp.reduce((left, right) => left + right, 0);
       const bySum = (left: readonly number[], right: readonly number[]): boolean => sum(left) < sum(right);
-      expect(clockConditionProblem(events, bySum)).toBeUndefined();
       if (vectorClockProblem(events, bySum) !== undefined) weaker++;
     }
     expect(weaker).toBeGreaterThan(200);

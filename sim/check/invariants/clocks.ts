@@ -23,29 +23,6 @@ export interface ClockProblem {
 }
 
 /**
- * Lamport's clock condition (*Time, Clocks, and the Ordering of Events*, CACM 1978): if a happened before b, the
- * stamp of a is less. Linear in the number of events.
- * @param events in the order of each machine, every send before its receipt
- * @throws RangeError if a receipt comes before its send
- */
-export function clockConditionProblem<Stamp>(
-  events: readonly StampedEvent<Stamp>[],
-  isLess: (left: Stamp, right: Stamp) => boolean,
-): ClockProblem | undefined {
-  const lastOf = new Map<string, number>();
-  for (const [at, event] of events.entries()) {
-    // "Less" is transitive, so immediate predecessors are enough.
-    for (const [before, earlier] of predecessors(events, at, lastOf)) {
-      if (isLess(earlier.stamp, event.stamp)) continue;
-      const message = `${inWords(earlier, before)} happened before ${inWords(event, at)}, but its stamp is not less`;
-      return { message, events: [before, at] };
-    }
-    lastOf.set(event.host, at);
-  }
-  return undefined;
-}
-
-/**
  * The strong clock condition of vector clocks (Fidge 1988, Mattern 1989): a happened before b if and only if the
  * stamp of a is less. Takes quadratic time.
  * @param events in the order of each machine, every send before its receipt

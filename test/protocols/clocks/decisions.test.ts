@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest';
 import { hybridClock, isLessHybrid, nextHybrid, receivedHybrid } from '../../../protocols/clocks/hybrid.ts';
 import { lamportClock, precedes } from '../../../protocols/clocks/lamport.ts';
 import { timestampText } from '../../../protocols/clocks/timestamp-text.ts';
-import { areConcurrent, supremum, vectorClock } from '../../../protocols/clocks/vector.ts';
+import { supremum, vectorClock } from '../../../protocols/clocks/vector.ts';
 
 const at = (physicalUs: number, host = 'n1') => ({ host, physicalUs });
 const hybrid = (physicalUs: number, logical: number) => ({ physicalUs, logical });
@@ -53,13 +53,12 @@ describe('Mattern 1989', () => {
   });
 
   test.each([
-    ['u < v if u <= v in every component and u ≠ v', { n1: 1 }, { n1: 1, n2: 1 }, true, false],
-    ['equal vectors are neither less nor concurrent', { n1: 1 }, { n1: 1 }, false, false],
-    ['u || v if neither u < v nor v < u', { n1: 1 }, { n2: 1 }, false, true],
-  ])('§5 %s', (_, left, right, less, concurrent) => {
+    ['u < v if u <= v in every component and u ≠ v', { n1: 1 }, { n1: 1, n2: 1 }, true],
+    ['of equal vectors, neither is less', { n1: 1 }, { n1: 1 }, false],
+    ['u || v if neither u < v nor v < u', { n1: 1 }, { n2: 1 }, false],
+  ])('§5 %s', (_, left, right, less) => {
     expect(vectorClock.isLess(left, right)).toBe(less);
     expect(vectorClock.isLess(right, left)).toBe(false);
-    expect(areConcurrent(left, right)).toBe(concurrent);
   });
 });
 

@@ -5,7 +5,7 @@ import { hashPair, hashText } from '../../../protocols/placement/hash.ts';
 import { rendezvous } from '../../../protocols/placement/rendezvous.ts';
 import { ring } from '../../../protocols/placement/ring.ts';
 import type { Member, PlacementScheme } from '../../../protocols/placement/view.ts';
-import { imbalance, needlessMove } from '../../../sim/index.ts';
+import { needlessMove } from '../../../sim/index.ts';
 
 const points = 256;
 const kinds: readonly (readonly [string, PlacementScheme])[] = [
@@ -26,7 +26,10 @@ const countOf = (assignment: ReadonlyMap<string, string>, id: string) =>
 describe.each(kinds)('%s', (_, place) => {
   test('§4 balance: no server has more than 125% of an equal share (256 points each on the ring)', () => {
     const all = members(10);
-    expect(imbalance(assigned(place, all), idsOf(all), 125)).toBeUndefined();
+    const assignment = assigned(place, all);
+    expect(new Set(assignment.values())).toEqual(new Set(idsOf(all)));
+    const most = Math.max(...idsOf(all).map((id) => countOf(assignment, id)));
+    expect(most).toBeLessThanOrEqual((1.25 * keys.length) / all.length);
   });
 
   test('shares are proportional to weights, within a fifth', () => {
