@@ -18,5 +18,5 @@ workload:
     get: GET http://api:8080/notes/{key}
 nemesis: { faults: [packet, pause, slow], every: 2s, lasts: 1s }
 atLeast: { operations: 50, faults: 1 }
-seeds: [15]
+seeds: [21]
 expect: { verdict: failed, by: linearizable, within: 500 }

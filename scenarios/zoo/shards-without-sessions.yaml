@@ -1,4 +1,4 @@
 extends: shards/swarm
 protocol: zoo/shards-without-sessions
-seeds: [18]
+seeds: [13+priorities]
 expect: { verdict: failed, by: transactions-linearizable, within: 200 }
