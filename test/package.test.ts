@@ -210,9 +210,9 @@ describe('in an empty project', () => {
   test("the program runs a user's own protocol", async () => {
     await project.output('npx skerry init ledger');
     const { results } = JSON.parse(
-      await project.output('npx skerry run ledger.yaml --seeds 3 --reporter json'),
+      await project.output('npx skerry run ledger.yaml --seeds 20 --reporter json'),
     );
-    expect(results).toMatchObject([{ verdict: 'passed' }, { verdict: 'passed' }, { verdict: 'passed' }]);
+    expect(results).toMatchObject(Array(20).fill({ verdict: 'passed' }));
   });
 
   test('a failure under node:test says how to repeat it', async () => {

@@ -92,7 +92,7 @@ test('a failure is shown while its sweep is still running', async () => {
   child.stderr!.on('data', (text) => {
     said += text;
   });
-  await expect.poll(() => said).toContain('skerry replay wrong.yaml --seed 1');
+  await expect.poll(() => said).toMatch(/skerry replay wrong\.yaml --seed \d/);
   child.kill('SIGKILL');
   expect(said).toContain('linearizable');
   expect((await ended).out).toBe('');

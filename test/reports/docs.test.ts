@@ -63,10 +63,13 @@ function run(command: string, folder: string) {
 
 /**
  * What stays the same if other seeds fail in other ways: verdicts with the names of their scenarios, labels such as `replay:` or the
- * name of a check, and the first word of other lines that start at the margin, such as the rows of a table.
+ * name of a check, and the first word of other lines that start at the margin, such as the rows of a table. Which machines are
+ * down does not.
  */
 const outline = (text: string): string[] =>
-  [...text.matchAll(/^(?:[✓✗?] [^\s:]+| {2}[a-z]+(?: [a-z]+)?:|[a-z]\S*)/gm)].map(([start]) => start);
+  [...text.matchAll(/^(?:[✓✗?] [^\s:]+| {2}(?!down:)[a-z]+(?: [a-z]+)?:|[a-z]\S*)/gm)].map(
+    ([start]) => start,
+  );
 
 /** The parts of the outline in the page that a command has not printed, or not in that order. */
 function missing(printed: string, shown: string): string[] {

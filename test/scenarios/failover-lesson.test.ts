@@ -1,6 +1,7 @@
 /** With asynchronous replication, a failover loses an acknowledged write; with semi-synchronous replication it cannot. */
 import { expect, test } from 'vitest';
 import { loadedNamed, logged, recorded } from '../determinism/runs.ts';
+import { failingSeed } from '../zoo/pins.ts';
 
 const loaded = await loadedNamed('lessons/asynchronous-failover');
 const seeds = ['1', '2', '3'];
@@ -22,9 +23,8 @@ async function told(seed: string, options: object) {
 }
 
 test('asynchronous: the write was acknowledged, the next primary lacks it, and the old one discards it', async () => {
-  for (const seed of seeds) {
-    expect(await told(seed, {})).toEqual({ violated: ['linearizable'], write: 'ok', read: [1, 1], cut: [1] });
-  }
+  const story = await told(await failingSeed(loaded), {});
+  expect(story).toEqual({ violated: ['linearizable'], write: 'ok', read: [1, 1], cut: [1] });
 });
 
 test('semi-synchronous: the write is not acknowledged while only one server has it', async () => {

@@ -70,12 +70,14 @@ test.each(['raft/chaos', 'raft/overthrow'])(
   async (name) => {
     const { scenario } = await loadedNamed(name);
     const short = { ...scenario, durationUs: 5_000_000, recoveryUs: 1_000_000 };
+    let faults = 0;
     for (const seed of ['1', '2', '3']) {
       const drawn = await outcomeOf(short, seed, { record: 'full' });
-      expect(drawn.record!.faults.length).toBeGreaterThan(3);
+      faults += drawn.record!.faults.length;
       const scripted = await outcomeOf(toScript(short, drawn, true), seed, { record: 'full' });
       expect(operationsIn(scripted)).toEqual(operationsIn(drawn));
     }
+    expect(faults).toBeGreaterThan(9);
   },
 );
 

@@ -47,8 +47,8 @@ workload:
 checks: [linearizable]
 `;
   const primaries = new Set<string>();
-  for (const seed of seeds) {
-    const { broken, types, reads, elected } = await told(text, seed);
+  for (let seed = 1; seed <= (primaries.has('n1') ? seeds.length : 50); seed += 1) {
+    const { broken, types, reads, elected } = await told(text, String(seed));
     expect({ broken, types, reads }).toEqual({ broken: [], types: ['ok', 'ok', 'ok', 'ok'], reads: [1, 2] });
     if (elected.length === 1) primaries.add(elected[0]!);
   }

@@ -20,7 +20,7 @@ test('requests succeed, whichever host crashes after any event', async () => {
     checks: [],
     async execute(host) {
       const service = traffic.clients.work(host as never, Object.keys(servers), options);
-      for (const key of ['a', 'b', 'c']) await service.work(key);
+      for (const key of ['a', 'b', 'c', 'd']) await service.work(key);
     },
   };
   const { events, result: faultFree } = await endingOf(transaction);
