@@ -1,0 +1,161 @@
+/**
+ * Node's own JavaScript on simulated system calls. Modules such as `fs` and `http` are JavaScript on top of small native
+ * *bindings*. A process evaluates the JavaScript of the running Node again, with bindings that are simulated. So classes, checks of
+ * arguments and error messages are those of that version of Node, and nothing that a process changes in them reaches another.
+ */
+import { Session } from 'node:inspector';
+import { compileFunction } from 'node:vm';
+
+/** Node's internal modules and bindings have no published types. */
+// biome-ignore lint/suspicious/noExplicitAny: see above
+export type Untyped = any;
+
+interface Internals {
+  /** The real module, also one whose name starts with `internal/`. */
+  require(id: string): Untyped;
+  /** The real binding. */
+  binding(name: string): Untyped;
+  readonly primordials: object;
+}
+
+let internals: Internals | undefined;
+
+/** The internals of the running Node. They are shared by all processes, and must not be changed. */
+export function nodeInternals(): Internals {
+  internals ??= findInternals();
+  return internals;
+}
+
+/** Without a flag on the command line, only a debugger can see them: in the closure of one of Node's functions. */
+function findInternals(): Internals {
+  const session = new Session();
+  session.connect();
+  // A session with its own thread answers at once.
+  const ask = (method: string, parameters: object): Untyped => {
+    let answer: unknown;
+    session.post(method, parameters, (_, result) => {
+      answer = result;
+    });
+    return answer;
+  };
+  const propertiesOf = ({ objectId }: Untyped) =>
+    ask('Runtime.getProperties', { objectId, ownProperties: true });
+  const named = (properties: Untyped[], name: string) => properties.find((one) => one.name === name)?.value;
+  const key = Symbol.for('skerry.internals');
+  try {
+    const { result } = ask('Runtime.evaluate', { expression: 'process._linkedBinding' });
+    const scopes = propertiesOf(named(propertiesOf(result).internalProperties, '[[Scopes]]')).result;
+    const closure = scopes.find((scope: Untyped) => scope.value?.description?.startsWith('Closure'));
+    const variables = propertiesOf(closure.value).result;
+    ask('Runtime.callFunctionOn', {
+      objectId: result.objectId,
+      functionDeclaration: `(require, binding, primordials) => {
+        process[Symbol.for('${key.description}')] = { require, binding, primordials };
+      }`,
+      arguments: ['requireBuiltin', 'internalBinding', 'primordials'].map((name) => ({
+        objectId: named(variables, name).objectId,
+      })),
+    });
+    return Reflect.get(process, key);
+  } catch (cause) {
+    throw new Error(`skerry cannot simulate programs on Node ${process.version}; use Node 20, 22 or 24`, {
+      cause,
+    });
+  } finally {
+    Reflect.deleteProperty(process, key);
+    session.disconnect();
+  }
+}
+
+/** A real module or binding with some of its members replaced. */
+export const derive = (real: object, own: object): Untyped =>
+  Object.create(real, Object.getOwnPropertyDescriptors(own));
+
+type Factories = Readonly<Record<string, () => unknown>>;
+
+/** What one area, such as files, adds to the library of a process. Each function is called once, on first use. */
+export interface LibraryPart {
+  /** The modules that the process evaluates again. All others are the real ones. */
+  readonly copies?: RegExp;
+  /** What copies get instead of these modules. */
+  readonly modules?: Factories;
+  /** What copies get from `internalBinding`. */
+  readonly bindings?: Factories;
+}
+
+/** What copies see of their process. */
+export interface LibraryScope {
+  readonly process: object;
+  /** Replaces members of `primordials`, such as `DateNow`. */
+  readonly primordials?: object;
+  /** Global variables for the packages that Node bundles, such as undici. Node's own modules use none. */
+  readonly globals?: () => Readonly<Record<string, unknown>>;
+}
+
+type ModuleFunction = (...parameters: unknown[]) => void;
+const parameters = ['exports', 'require', 'module', 'process', 'internalBinding', 'primordials'];
+const compiled = new Map<string, ModuleFunction>();
+
+function compile(id: string, globals: readonly string[]): ModuleFunction {
+  const key = [id, ...globals].join();
+  if (!compiled.has(key)) {
+    const builtins = nodeInternals().binding('builtins');
+    compiled.set(
+      key,
+      globals.length === 0
+        ? builtins.compileFunction(id)
+        : compileFunction(builtins.natives[id], [...parameters, ...globals], { filename: `node:${id}` }),
+    );
+  }
+  return compiled.get(key)!;
+}
+
+/** The built-in modules of one process. */
+export class NodeLibrary {
+  readonly #scope: LibraryScope;
+  readonly #parts: LibraryPart[] = [];
+  readonly #modules = new Map<string, { exports: unknown }>();
+  readonly #bindings = new Map<string, unknown>();
+  #primordials: object | undefined;
+
+  constructor(scope: LibraryScope) {
+    this.#scope = scope;
+  }
+
+  /** Later parts take precedence. */
+  add(part: LibraryPart): this {
+    this.#parts.unshift(part);
+    return this;
+  }
+
+  readonly require = (name: string): Untyped => {
+    const id = name.startsWith('node:') ? name.slice('node:'.length) : name;
+    const known = this.#modules.get(id);
+    if (known !== undefined) return known.exports;
+    const create = this.#parts.find(({ modules }) => modules?.[id] !== undefined)?.modules?.[id];
+    if (create === undefined && this.#parts.some(({ copies }) => copies?.test(id))) return this.evaluate(id);
+    const exports = create === undefined ? nodeInternals().require(id) : create();
+    this.#modules.set(id, { exports });
+    return exports;
+  };
+
+  readonly binding = (name: string): Untyped => {
+    if (!this.#bindings.has(name)) {
+      const create = this.#parts.find(({ bindings }) => bindings?.[name] !== undefined)?.bindings?.[name];
+      this.#bindings.set(name, create === undefined ? nodeInternals().binding(name) : create());
+    }
+    return this.#bindings.get(name);
+  };
+
+  /** Makes the copy of a module. For entries of `modules` that change the copy afterwards. */
+  evaluate(id: string): Untyped {
+    const { process, primordials = {} } = this.#scope;
+    this.#primordials ??= derive(nodeInternals().primordials, primordials);
+    const globals = (id.startsWith('internal/deps/') && this.#scope.globals?.()) || {};
+    const module = { exports: {} };
+    this.#modules.set(id, module);
+    const given = [module.exports, this.require, module, process, this.binding, this.#primordials];
+    compile(id, Object.keys(globals))(...given, ...Object.values(globals));
+    return module.exports;
+  }
+}
