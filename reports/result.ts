@@ -71,8 +71,9 @@ export interface Report {
  * `passed`: every check passed, as expected. `found`: a check was violated, as expected. `failed`: an
  * unexpected violation, or an expected one that did not happen. `inconclusive`: nothing was proved.
  * `nondeterministic`: the runs depended on more than their seeds, so they prove nothing.
+ * `unsupported`: a program needs something that is not simulated, and no other seed has failed.
  */
-export type Status = 'passed' | 'found' | 'failed' | 'inconclusive' | 'nondeterministic';
+export type Status = 'passed' | 'found' | 'failed' | 'inconclusive' | 'nondeterministic' | 'unsupported';
 
 export function statusOf({ sweep, nondeterministic }: Result): Status {
   if (
@@ -80,6 +81,9 @@ export function statusOf({ sweep, nondeterministic }: Result): Status {
     sweep.outcomes.some((outcome) => outcome.nondeterminismSource !== undefined)
   ) {
     return 'nondeterministic';
+  }
+  if (sweep.verdict !== 'failed' && sweep.outcomes.some(({ unsupported }) => unsupported !== undefined)) {
+    return 'unsupported';
   }
   if (sweep.verdict === 'inconclusive') return 'inconclusive';
   if (!sweep.expected) return 'failed';

@@ -7,6 +7,7 @@ import type { ReportedFinding } from './result.ts';
 import { shrunkLine } from './shrunk.ts';
 import { plainStyle } from './style.ts';
 import { reasonText } from './words/reasons.ts';
+import { unsupportedText } from './words/unsupported.ts';
 
 /** A command and what it is for. */
 export interface Command {
@@ -33,9 +34,11 @@ export interface TestFailure {
 export function testFailureText(failure: TestFailure): string {
   const { name, finding, seeds, commands, isStated = false } = failure;
   const { outcome, counterexample, shrunk, file, page } = finding;
-  const { nondeterminismSource: source, reasons, verdict } = outcome;
+  const { nondeterminismSource: source, unsupported, reasons, verdict } = outcome;
   const { violations } = shrunk?.outcome ?? outcome;
-  const result = { passed: 'passed', failed: 'failed', inconclusive: 'is inconclusive' }[verdict];
+  const result = unsupported
+    ? 'is unsupported'
+    : { passed: 'passed', failed: 'failed', inconclusive: 'is inconclusive' }[verdict];
   const of = seeds > 1 ? ` (one of ${seeds})` : '';
   const lines = [
     `${name}: seed ${outcome.seed}${of} ${source === undefined ? result : 'is not deterministic'}`,
@@ -43,6 +46,8 @@ export function testFailureText(failure: TestFailure): string {
   if (source !== undefined) {
     const where = source.where === undefined ? '' : `, in ${source.where}`;
     lines.push(`  ${source.host} used ${source.what}${where}: ${failure.instead ?? source.instead}`);
+  } else if (unsupported !== undefined) {
+    lines.push(`  ${unsupportedText(unsupported)}`, `  ${unsupported.instead}`);
   } else {
     if (!isStated) lines.push(...violations.map((violation) => `  ${violationText(violation)}`));
     lines.push(...settingLines(finding, plainStyle));

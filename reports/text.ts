@@ -20,6 +20,7 @@ import { indented, type Reporter, type Style, spoken, wrapped } from './style.ts
 import { gapText, isLong } from './words/availability.ts';
 import { causeLines, differenceText } from './words/difference.ts';
 import { reasonText } from './words/reasons.ts';
+import { unsupportedText } from './words/unsupported.ts';
 
 export const textReporter: Reporter = {
   name: 'default',
@@ -28,7 +29,7 @@ export const textReporter: Reporter = {
   end: endText,
 };
 
-const texts = { passed, found, failed, inconclusive, nondeterministic };
+const texts = { passed, found, failed, inconclusive, nondeterministic, unsupported };
 
 export function resultText(result: Result, style: Style): string {
   const { coverage, explored, outcomes } = result.sweep;
@@ -128,6 +129,24 @@ function nondeterministic(result: Result, style: Style): string {
     ...result.nondeterministic.flatMap((difference) => divergence(difference, style)),
     ...nondeterminismSources(uncontrolled, style),
     indented(why, style, palette.faint),
+  );
+}
+
+/** Each capability once, however many seeds needed it. */
+function unsupported(result: Result, style: Style): string {
+  const { doubt, faint } = style.palette;
+  const refused = result.sweep.outcomes.filter((outcome) => outcome.unsupported !== undefined);
+  const told = new Map<string, string>();
+  for (const { seed, unsupported: need } of refused) {
+    if (need === undefined || told.has(need.capability)) continue;
+    const text = indented(`seed ${seed}: ${unsupportedText(need)}`, style, doubt);
+    told.set(need.capability, lines(text, indented(need.instead, style)));
+  }
+  const of = `${grouped(refused.length)} of ${counted(result.sweep.outcomes.length, 'seed')}`;
+  return lines(
+    `${doubt('?')} ${name(result, style)}  unsupported in ${of}`,
+    ...told.values(),
+    indented('This is a limit of skerry, and says nothing about the program.', style, faint),
   );
 }
 
@@ -248,6 +267,7 @@ function endText({ results, wallMs, isMerged }: Report, style: Style): string {
   const paint = new Map([
     ['as expected', palette.good],
     ['inconclusive', palette.doubt],
+    ['unsupported', palette.doubt],
   ]);
   const parts = [...counts].map(([word, count]) => (paint.get(word) ?? palette.bad)(`${count} ${word}`));
   const rate = wallMs >= 1 ? `, ${compact((events * 1000) / wallMs)} events/s` : '';

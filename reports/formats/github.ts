@@ -24,10 +24,12 @@ function annotation(result: Result): string {
   if (isGood(status)) return '';
   const { scenario } = result.sweep;
   const { file, line } = result.location ?? { file: result.sweep.file, line: 1 };
-  const level = status === 'inconclusive' ? 'warning' : 'error';
+  const level = isUndecided(status) ? 'warning' : 'error';
   const title = `${scenario}: ${titles[status]}`;
   return `::${level} file=${property(file)},line=${line},title=${property(title)}::${data(resultText(result, plainStyle))}`;
 }
+
+const isUndecided = (status: Status): boolean => status === 'inconclusive' || status === 'unsupported';
 
 const titles: Readonly<Record<Status, string>> = {
   passed: 'passed',
@@ -35,6 +37,7 @@ const titles: Readonly<Record<Status, string>> = {
   failed: 'failed',
   inconclusive: 'inconclusive',
   nondeterministic: 'not deterministic',
+  unsupported: 'unsupported',
 };
 
 const data = (text: string): string =>
@@ -56,7 +59,7 @@ function markdownText(report: Report): string {
   const rows = report.results.map((result) => {
     const { sweep, wallMs } = result;
     const status = statusOf(result);
-    const sign = isGood(status) ? '✅' : status === 'inconclusive' ? '❔' : '❌';
+    const sign = isGood(status) ? '✅' : isUndecided(status) ? '❔' : '❌';
     return `| ${sign} ${titles[status]} | ${cell(sweep.scenario)} | ${counted(sweep.outcomes.length, 'seed')} | ${duration(wallMs)} |`;
   });
   return [

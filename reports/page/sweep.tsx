@@ -16,6 +16,7 @@ const statusTexts: Readonly<Record<Status, string>> = {
   failed: '✕ not as expected',
   inconclusive: '? inconclusive',
   nondeterministic: '! not deterministic',
+  unsupported: '? unsupported',
 };
 
 export function SweepView({ sweeps }: { readonly sweeps: readonly PageSweep[] }) {

@@ -6,6 +6,8 @@ export function reasonText(reason: RunReason | SweepReason): string {
   switch (reason.type) {
     case 'nondeterminism':
       return `${reason.host} used ${reason.what}, which the simulator does not control`;
+    case 'unsupported':
+      return `${reason.host} needs ${reason.capability}, which skerry does not simulate`;
     case 'limit': {
       const { limit, value, atUs } = reason;
       const what = {

@@ -9,6 +9,8 @@ export const exitCodes = {
   /** A checker reached its limit, or nothing was proved. */
   inconclusive: 2,
   nondeterminism: 3,
+  /** A program needs something that is not simulated. */
+  unsupported: 4,
   /** Bad arguments or a bad scenario file. */
   usage: 64,
   /** The only case with a stack trace. */
@@ -19,7 +21,7 @@ export const exitCodes = {
 export type ExitCode = (typeof exitCodes)[keyof typeof exitCodes];
 
 /** If several apply, the first one wins. */
-const precedence: readonly ExitCode[] = [70, 64, 130, 3, 1, 2, 0];
+const precedence: readonly ExitCode[] = [70, 64, 130, 3, 1, 4, 2, 0];
 
 /** The code for several results; 0 if there are none. */
 export function worst(codes: readonly ExitCode[]): ExitCode {
@@ -37,6 +39,8 @@ export function codeOf(status: Status): ExitCode {
       return exitCodes.inconclusive;
     case 'nondeterministic':
       return exitCodes.nondeterminism;
+    case 'unsupported':
+      return exitCodes.unsupported;
   }
 }
 
@@ -46,4 +50,4 @@ export const codeOfVerdict = (verdict: 'passed' | 'failed' | 'inconclusive'): Ex
 
 /** The same as text, for `--help`. */
 export const exitCodesHelp = `Exit codes: 0 passed, 1 failed, 2 inconclusive, 3 not deterministic, \
-64 bad arguments or scenario, 70 internal error, 130 interrupted.`;
+4 unsupported, 64 bad arguments or scenario, 70 internal error, 130 interrupted.`;

@@ -14,7 +14,8 @@ export function locate(result: Result): Location {
   const [violation] = outcome?.violations ?? [];
   const evidence = violation?.evidence;
   const where =
-    outcome?.nondeterminismSource?.where ?? (evidence && 'where' in evidence ? evidence.where : '');
+    (outcome?.nondeterminismSource ?? outcome?.unsupported)?.where ??
+    (evidence && 'where' in evidence ? evidence.where : '');
   const code = inProject(where ?? '');
   if (code !== undefined) return code;
   const patterns = [

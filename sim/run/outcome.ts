@@ -55,6 +55,8 @@ export interface Outcome {
   readonly sometimes: Readonly<Record<string, boolean>>;
   /** The first use of real time, real randomness or the outside world, which makes the run inconclusive. */
   readonly nondeterminismSource?: NondeterminismSource;
+  /** What a program needed and skerry does not simulate. The run ended there, and is inconclusive. */
+  readonly unsupported?: Unsupported;
   /** What `RunSettings.observe` asked for, as plain data. A search reads it to choose further seeds. */
   readonly observed?: unknown;
   /**
@@ -165,5 +167,19 @@ export interface NondeterminismSource {
   readonly host: string;
   readonly atUs: number;
   /** The place in the program, if it is known: `store.ts:12:7`. */
+  readonly where?: string;
+}
+
+/** A capability that a program needs and skerry does not simulate. It says nothing about the program's correctness. */
+export interface Unsupported {
+  /** By the name that the program used: `child_process.spawn`. */
+  readonly capability: string;
+  /** The way round. */
+  readonly instead: string;
+  /** The package that asked for it. Absent if the program itself did. */
+  readonly package?: string;
+  readonly host: string;
+  readonly atUs: number;
+  /** The place in the program or package, if it is known: `server.js:12:7`. */
   readonly where?: string;
 }

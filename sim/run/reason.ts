@@ -15,6 +15,8 @@ export interface UndecidedCheck {
 export type RunReason =
   /** The program used something that the simulator does not control. `Outcome.nondeterminismSource` has the details. */
   | { readonly type: 'nondeterminism'; readonly host: string; readonly what: string }
+  /** The program needs something that is not simulated. `Outcome.unsupported` has the details. */
+  | { readonly type: 'unsupported'; readonly host: string; readonly capability: string }
   | {
       readonly type: 'limit';
       readonly limit: 'events' | 'virtualUs' | 'wallMs';

@@ -4,10 +4,10 @@ import type { Catalogue } from '../scenario/catalogue.ts';
 import type { Scenario } from '../scenario/index.ts';
 import { type BuildOptions, buildRun } from './build.ts';
 import { measure } from './measure.ts';
-import type { NondeterminismSource, Outcome } from './outcome.ts';
+import type { NondeterminismSource, Outcome, Unsupported } from './outcome.ts';
 import { attachProbe, type Probe } from './probe.ts';
 import type { Observer, Seed } from './strategy.ts';
-import { judge } from './verdict.ts';
+import { judge, refused } from './verdict.ts';
 
 /** How far a run goes, and what its outcome contains. */
 export interface RunControls extends Omit<BuildOptions, 'driver'> {
@@ -26,6 +26,8 @@ export interface RunHooks extends Pick<BuildOptions, 'driver'> {
   readonly watchNondeterminism?: (
     report: (source: Omit<NondeterminismSource, 'host' | 'atUs'>) => void,
   ) => void;
+  /** Receives a function that reports a capability which a program needs and which is not simulated. */
+  readonly watchUnsupported?: (report: (refusal: Omit<Unsupported, 'host' | 'atUs'>) => void) => void;
 }
 
 export async function runScenario(
@@ -50,6 +52,11 @@ export async function runScenario(
     nondeterminismSource ??= { ...source, host: world.runningHost() ?? 'the scenario', atUs: world.nowUs };
     world.loop.stop();
   });
+  let unsupported: Unsupported | undefined;
+  options.watchUnsupported?.((refusal) => {
+    unsupported ??= { ...refusal, host: world.runningHost() ?? 'the scenario', atUs: world.nowUs };
+    world.loop.stop();
+  });
 
   // Faults: those of the script, and those that the strategy adds.
   run.script.start();
@@ -72,13 +79,13 @@ export async function runScenario(
 
   // Verdict.
   const wallMs = pump.nowMs() - startMs;
-  const judgement = judge(run, stop, nondeterminismSource);
+  const judgement = unsupported ? refused(unsupported) : judge(run, stop, nondeterminismSource);
   return {
     seed: seed.text,
     ...judgement,
     wallMs,
     ...measure(run, options.operation),
-    ...(nondeterminismSource && { nondeterminismSource }),
+    ...(unsupported ? { unsupported } : nondeterminismSource && { nondeterminismSource }),
     ...(observed && { observed: observed() }),
     ...(run.recording && { record: run.recording.finish(world, run.faults, run.recorder.history()) }),
   };

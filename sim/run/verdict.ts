@@ -2,7 +2,7 @@
 import type { Violation } from '../check/index.ts';
 import type { Stop } from '../kernel/loop.ts';
 import { finishedRun, type Run } from './build.ts';
-import type { NondeterminismSource, Outcome } from './outcome.ts';
+import type { NondeterminismSource, Outcome, Unsupported } from './outcome.ts';
 import type { RunReason } from './reason.ts';
 import { testCheck } from './test-body/driver.ts';
 
@@ -19,6 +19,10 @@ const passedUnless = (reasons: readonly RunReason[]): Judgement => ({
   violations: [],
   reasons,
 });
+
+/** Nothing else counts, because a violation may be no more than the error with which the program was refused. */
+export const refused = ({ host, capability }: Unsupported): Judgement =>
+  passedUnless([{ type: 'unsupported', host, capability }]);
 
 export function judge(run: Run, stop: Stop, nondeterminism: NondeterminismSource | undefined): Judgement {
   const { world, checks } = run;

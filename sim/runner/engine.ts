@@ -83,8 +83,8 @@ function* inRounds(seeds: readonly string[]): Generator<readonly string[]> {
 }
 
 /** Whether `bail` stops at this outcome. */
-export const endsSweep = ({ verdict, nondeterminismSource }: Outcome): boolean =>
-  verdict === 'failed' || nondeterminismSource !== undefined;
+export const endsSweep = ({ verdict, nondeterminismSource, unsupported }: Outcome): boolean =>
+  verdict === 'failed' || nondeterminismSource !== undefined || unsupported !== undefined;
 
 /**
  * Runs a scenario with many seeds, and judges them together. It neither examines nor saves failures; `check` does. Without a budget

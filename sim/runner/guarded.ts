@@ -2,7 +2,8 @@
 
 import { holdGuards } from '../guards/guards.ts';
 import type { NondeterminismReport } from '../guards/nondeterminism.ts';
-import { makePump } from '../guards/pump.ts';
+import { type Guards, makePump } from '../guards/pump.ts';
+import { onRefusal, type Refusal } from '../guards/unsupported.ts';
 import type { Catalogue, Outcome, RunOptions, Scenario } from '../index.ts';
 import type { Heartbeat } from '../kernel/heartbeat.ts';
 import { simulate } from '../search/simulate.ts';
@@ -23,6 +24,7 @@ export async function runGuarded(
   realTime?: RealTime,
 ): Promise<Outcome> {
   let report: Parameters<NonNullable<RunOptions['watchNondeterminism']>>[0] = () => {};
+  let refuse: (refusal: Refusal) => void = () => {};
   let remedy: NondeterminismReport['remedy'];
   const isProgram = scenario.machines !== undefined;
   const guards = holdGuards(({ remedy: found, ...source }) => {
@@ -30,13 +32,23 @@ export async function runGuarded(
     report(isProgram ? { ...source, instead: insteadOf(source.what) } : source);
   });
   try {
-    const pump = await makePump({ guards, ...(heartbeat && { heartbeat }) });
+    const pump = await makePump({
+      guards: refusing(guards, (refusal) => refuse(refusal)),
+      ...(heartbeat && { heartbeat }),
+    });
     const watchNondeterminism: RunOptions['watchNondeterminism'] = (to) => {
       report = to;
     };
+    const watchUnsupported: RunOptions['watchUnsupported'] = (to) => {
+      refuse = to;
+    };
     const paced = realTime?.paced(pump) ?? pump;
     const own = typeof options === 'function' ? options() : options;
-    const outcome = await simulate(scenario, seed, catalogue, paced, { ...own, watchNondeterminism });
+    const outcome = await simulate(scenario, seed, catalogue, paced, {
+      ...own,
+      watchNondeterminism,
+      watchUnsupported,
+    });
     if (remedy === undefined) return outcome;
     await remedy();
   } finally {
@@ -45,6 +57,18 @@ export async function runGuarded(
   }
   return runGuarded(scenario, seed, catalogue, options, heartbeat, realTime);
 }
+
+/** Guards that also hear of what programs need and is not simulated. */
+const refusing = (guards: Guards, refuse: (refusal: Refusal) => void): Guards => ({
+  on() {
+    guards.on();
+    onRefusal(refuse);
+  },
+  off() {
+    onRefusal(undefined);
+    guards.off();
+  },
+});
 
 /** @param what the function that a program of a machine has called, such as `https.get` */
 const insteadOf = (what: string): string =>

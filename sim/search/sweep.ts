@@ -60,8 +60,9 @@ function inconclusiveReasons(
   const seeds = outcomes.length;
   if (seeds === 0) return [{ type: 'no-seeds' }];
   const inconclusive = outcomes.filter((outcome) => outcome.verdict === 'inconclusive');
-  if (inconclusive.length * 10 > seeds) {
-    const { seed, reasons } = inconclusive[0]!;
+  const refused = inconclusive.find(({ unsupported }) => unsupported !== undefined);
+  if (refused !== undefined || inconclusive.length * 10 > seeds) {
+    const { seed, reasons } = refused ?? inconclusive[0]!;
     return [
       { type: 'inconclusive-seeds', inconclusive: inconclusive.length, seeds, first: { seed, reasons } },
     ];

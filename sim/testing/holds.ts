@@ -91,7 +91,8 @@ function fateOf({ ok, verdict, outcomes, nondeterministic }: CheckResult): keyof
   if (ok) return 'passed';
   const isDeterministic =
     nondeterministic.length === 0 && outcomes.every((outcome) => outcome.nondeterminismSource === undefined);
-  if (verdict !== 'inconclusive' || !isDeterministic) return 'failed';
+  const isSupported = outcomes.every(({ unsupported }) => unsupported === undefined);
+  if (verdict !== 'inconclusive' || !isDeterministic || !isSupported) return 'failed';
   return outcomes.every(hasPassedChecks) && outcomes.some(hasIdleFault) ? 'passed' : 'discarded';
 }
 

@@ -228,6 +228,7 @@ function findBlamed(
     outcomes.find(({ seed }) => seed === nondeterministic[0]?.seed) ??
     outcomes.find(({ nondeterminismSource }) => nondeterminismSource !== undefined) ??
     failing[0] ??
+    outcomes.find(({ unsupported }) => unsupported !== undefined) ??
     outcomes.find((outcome) => verdict === 'inconclusive' && outcome.verdict === verdict)
   );
 }

@@ -1,0 +1,48 @@
+/** Ends a run whose program needs something that is not simulated. That is a limit of skerry, not a bug in the program. */
+import { unguarded } from './guards.ts';
+import { framesOf, isOwnFrame, stackHere, whereIn } from './nondeterminism.ts';
+
+/** See `Unsupported`. */
+export interface Refusal {
+  readonly capability: string;
+  readonly instead: string;
+  readonly package?: string;
+  readonly where?: string;
+}
+
+let listener: ((refusal: Refusal) => void) | undefined;
+
+/** Sets the function that hears of refusals, for the slice of events that starts now. */
+export function onRefusal(next: typeof listener): void {
+  listener = next;
+}
+
+/**
+ * Ends the run as unsupported, even if the program catches the error that is thrown here.
+ * @param capability what the program wanted, by the name that it used: `child_process.spawn`
+ * @param instead the way round, as an instruction: `run the other program as a machine of its own`
+ */
+export function unsupported(capability: string, instead: string): never {
+  listener?.(refusalHere(capability, instead));
+  const error = new Error(`${capability} is not supported in a simulated process: ${instead}`);
+  throw Object.assign(error, { code: 'ERR_SKERRY_UNSUPPORTED' });
+}
+
+/** Blames the innermost caller that is neither the simulator nor Node. */
+export function refusalHere(capability: string, instead: string): Refusal {
+  return unguarded(() => {
+    const frames = framesOf(stackHere()).filter((frame) => !isOwnFrame(frame));
+    const where = whereIn(frames);
+    const name = where === undefined ? undefined : packageOf(where);
+    return {
+      capability,
+      instead,
+      ...(name !== undefined && { package: name }),
+      ...(where !== undefined && { where }),
+    };
+  });
+}
+
+/** The name of the package to which a file belongs; undefined for a file of the user's project. */
+export const packageOf = (file: string): string | undefined =>
+  /^(?:.*\/)?node_modules\/((?:@[^/]+\/)?[^/]+)\//.exec(file.replaceAll('\\', '/'))?.[1];
