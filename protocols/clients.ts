@@ -2,7 +2,7 @@
  * How protocols offer client libraries, and the kinds that many protocols share. Every other kind belongs to the
  * protocol family that defines it.
  */
-import type { Host, HostId } from './host.ts';
+import type { Host, HostId, Wire } from './host.ts';
 
 /**
  * Creates a client library on a host. `servers` lists every server in a fixed order, including spare ones that have not
@@ -31,7 +31,19 @@ export interface ClientKind<T> {
   readonly name: string;
   /** The implementation of a protocol; undefined if it has none. */
   of(protocol: { readonly clients: Clients }): Connect<T> | undefined;
+  /**
+   * Creates a client of another protocol of the same scenario: `lockClients.connect(host, 'locks')`.
+   *
+   * @param host the host of a protocol that is an entry of `machines`
+   * @param entry the name of the other entry
+   * @throws TypeError there is no such entry, or its protocol has no clients of this kind
+   */
+  connect<W extends Wire>(host: Host<W>, entry: string): T;
 }
+
+/** The key under which the hosts of a system of several protocols have a `ConnectTo`. */
+export const connectTo: unique symbol = Symbol.for('skerry.connectTo');
+export type ConnectTo = (entry: string, kind: string) => unknown;
 
 /**
  * Defines a kind of client, so that workloads can ask for it and get its type:
@@ -41,6 +53,11 @@ export const clientKind = <T>(name: string): ClientKind<T> => ({
   name,
   // Names are matched at run time, so this is the one place that takes a protocol's word for the type.
   of: ({ clients }) => clients[name] as Connect<T> | undefined,
+  connect(host, entry) {
+    const connect = (host as { readonly [connectTo]?: ConnectTo })[connectTo];
+    if (connect !== undefined) return connect(entry, name) as T;
+    throw new TypeError(`${host.id} cannot reach "${entry}": list both protocols under machines`);
+  },
 });
 
 /** What a key may hold; null stands for nothing. */

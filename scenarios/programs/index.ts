@@ -9,7 +9,7 @@ const none: Workload = {
   about: 'Clients do nothing: the servers work by themselves.',
   // It also fits a protocol that has no clients at all.
   needs: {
-    name: programClients.name,
+    ...programClients,
     of: (protocol) =>
       Object.keys(protocol.clients).length === 0 ? () => undefined : programClients.of(protocol),
   },

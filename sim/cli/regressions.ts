@@ -1,4 +1,5 @@
 /** The failures that a project keeps as regression tests. */
+
 import { existsSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { formatTitle, kindOf, type ReportedFinding } from '../../reports/index.ts';
@@ -7,6 +8,7 @@ import { runFully } from '../runner/engine.ts';
 import { type Loaded, loadScenario } from '../runner/load.ts';
 import { findScenarios } from '../runner/scenario-files.ts';
 import { isModulePath, splitModulePath } from '../scenario/catalogue.ts';
+import { pathsOf } from '../scenario/machines.ts';
 
 /** Where `skerry keep` writes: next to the other scenarios, so that `skerry run scenarios` includes them. */
 export const regressionFolder = (): string =>
@@ -56,8 +58,11 @@ async function loadRegressions(): Promise<Loaded[]> {
 /** The same for two scenarios that run the same code, in whichever folders they are. */
 function programOf({ file, module, scenario: { protocol, machines } }: Source): string {
   if (machines !== undefined) {
-    const programs = Object.values(machines).map(({ run }) => resolve(module ?? dirname(file), run));
-    return [...new Set(programs)].sort().join();
+    const programs = pathsOf(machines).map((path) => resolve(module ?? dirname(file), path));
+    const builtIn = Object.values(machines).flatMap((entry) =>
+      'protocol' in entry && !isModulePath(entry.protocol) ? [entry.protocol] : [],
+    );
+    return [...new Set([...programs, ...builtIn])].sort().join();
   }
   if (!isModulePath(protocol)) return protocol;
   const { path, protocol: name = '' } = splitModulePath(protocol);

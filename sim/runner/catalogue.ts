@@ -79,13 +79,25 @@ async function isScript(file: string): Promise<boolean> {
  */
 export async function loadCatalogue(
   { protocol, machines }: Programs,
-  { from = '.', module: known, plant }: CatalogueOptions = {},
+  options: CatalogueOptions = {},
 ): Promise<Resolved> {
   const { catalogue } = await import('../../scenarios/catalogue.ts');
   if (machines !== undefined) {
     const { loadMachines } = await import('./machines.ts');
-    return loadMachines(catalogue, machines, resolve(known ?? from));
+    const folder = resolve(options.module ?? options.from ?? '.');
+    return loadMachines(catalogue, machines, folder, (base, name) =>
+      withProtocol(base, name, { from: folder }),
+    );
   }
+  return withProtocol(catalogue, protocol, options);
+}
+
+/** Adds the module of a protocol, if it has one. */
+async function withProtocol(
+  catalogue: Catalogue,
+  protocol: string | undefined,
+  { from = '.', module: known, plant }: CatalogueOptions,
+): Promise<Resolved> {
   if (protocol === undefined || !isModulePath(protocol)) return { catalogue };
   const { path, protocol: part } = splitModulePath(protocol);
   if (part === maelstrom) return maelstromNode(catalogue, protocol, known ?? path, from);

@@ -14,6 +14,7 @@ import {
 import { ModuleError } from '../loader/module-error.ts';
 import type { Driver } from '../run/test-body/driver.ts';
 import { isModulePath, missingFrom, splitModulePath } from '../scenario/catalogue.ts';
+import { pathsOf } from '../scenario/machines.ts';
 import { nothingRequired } from '../scenario/regression.ts';
 import { loadCatalogue, type Resolved } from './catalogue.ts';
 import { readDraft } from './drafts.ts';
@@ -161,7 +162,7 @@ function homeOf({ scenario: { file, value } }: Failure, failureFile: string): st
 
 /** The protocol's module, or the program of one machine. Undefined for a built-in protocol. */
 const programPath = ({ protocol, machines = {} }: Scenario): string | undefined =>
-  isModulePath(protocol) ? splitModulePath(protocol).path : Object.values(machines)[0]?.run;
+  isModulePath(protocol) ? splitModulePath(protocol).path : pathsOf(machines)[0];
 
 async function loadFailureAsScenario(file: string, set: readonly string[]): Promise<Loading> {
   if (set.length > 0) {

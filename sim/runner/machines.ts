@@ -1,66 +1,113 @@
-/** Ordinary Node programs as a protocol: each entry of `machines` is a role. */
+/** The entries of `machines` as one protocol. */
 
 import { dirname, join, relative } from 'node:path';
 import { programClients } from '../../protocols/clients.ts';
 import type { Host } from '../../protocols/host.ts';
 import type { Protocol, Role } from '../../protocols/protocol.ts';
+import { combine, type Part } from '../../protocols/system.ts';
 import type { LoadedModule } from '../loader/modules.ts';
 import { clientOn } from '../process/net/client.ts';
 import { loadProgram } from '../process/process.ts';
 import type { Catalogue } from '../scenario/catalogue.ts';
-import { type MachineSpec, type Machines, machinesProtocol } from '../scenario/scenario.ts';
+import { readOptions } from '../scenario/options.ts';
+import {
+  type Machines,
+  machinesProtocol,
+  type ProgramSpec,
+  type ProtocolSpec,
+} from '../scenario/scenario.ts';
 import type { ProcessHost } from '../world/process-host.ts';
+import { perPart } from './part-checks.ts';
 import { sha256 } from './program.ts';
 
+type Sources = Pick<LoadedModule, 'file' | 'url' | 'hash' | 'modules'>;
+
+/** Adds a protocol to a catalogue, if it is in a user's module. */
+type AddProtocol = (
+  catalogue: Catalogue,
+  name: string,
+) => Promise<{ readonly catalogue: Catalogue; readonly module?: Sources }>;
+
 /**
- * Adds the programs of machines to a catalogue.
- * @param folder the absolute path from which the programs are named
+ * Adds the programs and protocols of machines to a catalogue.
+ * @param folder the absolute path from which their files are named
  * @throws ModuleError a file is missing or has a syntax error
  */
 export async function loadMachines(
-  catalogue: Catalogue,
+  base: Catalogue,
   machines: Machines,
   folder: string,
+  addProtocol: AddProtocol,
 ): Promise<{ readonly catalogue: Catalogue; readonly module: LoadedModule }> {
-  const entries = await Promise.all(
-    Object.entries(machines).map(async ([name, spec]) => ({
-      name,
-      spec,
-      ...(await loadProgram(spec.run, folder)),
-    })),
-  );
-  const roles = entries.map(({ name, spec, start }): [string, Role] => {
-    const program = () => (host: Host<never>) =>
-      void start(host as ProcessHost, { argv: spec.args, env: spec.env, ...endingOf(spec) });
-    return [
-      name,
-      { prefix: name, isNamed: true, count: spec.count, program, sharesDisk: spec.disk === 'shared' },
-    ];
-  });
+  let catalogue = base;
+  const sources: Sources[] = [];
+  const parts: Part[] = [];
+  const roles: Record<string, Role> = {};
+  for (const [name, spec] of Object.entries(machines)) {
+    if ('protocol' in spec) {
+      const added = await addProtocol(catalogue, spec.protocol);
+      catalogue = added.catalogue;
+      if (added.module !== undefined) sources.push(added.module);
+      // An unknown name is reported when the scenario is parsed.
+      const protocol = catalogue.protocols.get(spec.protocol);
+      if (protocol !== undefined) parts.push(createPart(name, spec, protocol));
+    } else {
+      const { role, module } = await loadRole(name, spec, folder);
+      roles[name] = role;
+      sources.push(module);
+    }
+  }
+  const system = combine(parts);
   const protocol: Protocol = {
     name: machinesProtocol,
-    about: `Node programs: ${Object.keys(machines).join(', ')}.`,
+    about: `Machines: ${Object.keys(machines).join(', ')}.`,
     options: {},
-    roles: Object.fromEntries(roles),
-    clients: { [programClients.name]: clientOn },
+    roles: { ...roles, ...system.roles },
+    clients: { ...system.clients, [programClients.name]: clientOn },
   };
-  const files = entries.flatMap(({ module }) =>
-    module.modules.map((path) => relative(folder, join(dirname(module.file), path))),
-  );
-  return {
-    catalogue: { ...catalogue, protocols: new Map(catalogue.protocols).set(machinesProtocol, protocol) },
-    module: {
-      exports: {},
-      file: folder,
-      url: entries[0]!.module.url,
-      hash: sha256(entries.map(({ module }) => module.hash).join()),
-      modules: [...new Set(files)].sort(),
-      mutants: [],
-    },
-  };
+  const protocols = new Map(catalogue.protocols).set(machinesProtocol, protocol);
+  const checks =
+    parts.length === 0
+      ? catalogue.checks
+      : new Map([...catalogue.checks].map(([name, check]) => [name, perPart(check, parts)]));
+  return { catalogue: { ...catalogue, protocols, checks }, module: asOneModule(sources, folder) };
 }
 
-const endingOf = ({ restartUs, mayCrash = false }: MachineSpec) => ({
+/** Invalid options and counts are reported when the scenario is parsed. */
+function createPart(name: string, { count = {}, options }: ProtocolSpec, protocol: Protocol): Part {
+  const counts = typeof count === 'number' ? { [Object.keys(protocol.roles)[0]!]: count } : count;
+  return { name, protocol, counts, options: readOptions(options, protocol.options, []).values };
+}
+
+async function loadRole(name: string, spec: ProgramSpec, folder: string) {
+  const { start, module } = await loadProgram(spec.run, folder);
+  const program = () => (host: Host<never>) =>
+    void start(host as ProcessHost, { argv: spec.args, env: spec.env, ...endingOf(spec) });
+  const role: Role = {
+    prefix: name,
+    isNamed: true,
+    count: spec.count,
+    program,
+    sharesDisk: spec.disk === 'shared',
+  };
+  return { role, module };
+}
+
+const endingOf = ({ restartUs, mayCrash = false }: ProgramSpec) => ({
   mayCrash,
   ...(restartUs !== undefined && { restartMs: restartUs / 1000 }),
 });
+
+function asOneModule(sources: readonly Sources[], folder: string): LoadedModule {
+  const files = sources.flatMap(({ file, modules }) =>
+    modules.map((path) => relative(folder, join(dirname(file), path))),
+  );
+  return {
+    exports: {},
+    file: folder,
+    url: sources[0]?.url ?? '',
+    hash: sha256(sources.map(({ hash }) => hash).join()),
+    modules: [...new Set(files)].sort(),
+    mutants: [],
+  };
+}

@@ -3,6 +3,7 @@ import { mkdir } from 'node:fs/promises';
 import { dirname, relative, resolve } from 'node:path';
 import { formatScenario, type Machines, type Scenario, splitModulePath } from '../index.ts';
 import { writeWhole } from '../loader/whole-file.ts';
+import { withPaths } from '../scenario/machines.ts';
 import type { Loaded } from './load.ts';
 
 /**
@@ -32,7 +33,7 @@ const movedAll = (machines: Machines, from: string, to: string): Machines =>
   Object.fromEntries(
     Object.entries(machines).map(([name, spec]) => [
       name,
-      { ...spec, run: moved(spec.run, resolve(from, spec.run), to) },
+      withPaths(spec, (path) => moved(path, resolve(from, path), to)),
     ]),
   );
 

@@ -2,7 +2,9 @@
  * `extends`: a scenario as changes to another one. The rules are those of JSON Merge Patch (RFC 7396): maps are merged key
  * by key, `null` removes a key, and everything else replaces the inherited value.
  */
+
 import { isModulePath, splitModulePath } from './catalogue.ts';
+import { withPaths } from './machines.ts';
 import { type Data, type DataMap, type Draft, isMap } from './source.ts';
 
 /** They describe the results of one scenario, and would be wrong for any other. */
@@ -49,7 +51,6 @@ function relocatePrograms(scenario: DataMap, relocate: (path: string) => string)
   if (!isMap(machines)) return;
   for (const [name, written] of Object.entries(machines)) {
     const machine = typeof written === 'string' ? { run: written } : written;
-    if (!isMap(machine) || typeof machine.run !== 'string') continue;
-    machines[name] = { ...machine, run: relocate(machine.run) };
+    if (isMap(machine)) machines[name] = withPaths(machine, relocate);
   }
 }

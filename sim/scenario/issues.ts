@@ -107,9 +107,11 @@ const unexpected = (input: unknown, expected: readonly string[], path: Path): Is
   message: `${subjectOf(path)} must be ${listed(expected.map(inWords), 'or')}, not ${shown(input)}`,
 });
 
-/** Reports the problems of the first variant that accepts values of this type. */
+/** Reports the problems of a variant that accepts values of this type: the first of those that know the most of its keys. */
 function ofUnion(issue: z.core.$ZodIssueInvalidUnion, path: Path): Issue[] {
-  const variant = issue.errors.find((errors) => !errors.some(isOfOtherType));
+  const variant = issue.errors
+    .filter((errors) => !errors.some(isOfOtherType))
+    .sort((one, other) => countUnknownKeys(one) - countUnknownKeys(other))[0];
   if (variant !== undefined) return variant.flatMap((inner) => issuesOf(inner, path));
   const inner = leaves(issue);
   const notation = inner.find(({ facts }) => facts?.notation !== undefined)?.facts?.notation;
@@ -118,6 +120,9 @@ function ofUnion(issue: z.core.$ZodIssueInvalidUnion, path: Path): Issue[] {
   }
   return [unexpected(issue.input, [...new Set(inner.flatMap(expectedBy))], path)];
 }
+
+const countUnknownKeys = (errors: readonly ZodIssue[]): number =>
+  errors.flatMap((one) => (one.code === 'unrecognized_keys' && one.path.length === 0 ? one.keys : [])).length;
 
 /** Whether an issue says that the value is of a type for which the schema is not meant. */
 function isOfOtherType(issue: ZodIssue): boolean {

@@ -1,11 +1,12 @@
-/** The section `machines`: ordinary Node programs, each on machines of its own. */
+/** The section `machines`: ordinary Node programs and protocols, each on machines of its own. */
 import { z } from 'zod';
+import { isModulePath, splitModulePath } from './catalogue.ts';
 import { reject, whenValid } from './issues.ts';
-import type { Machines } from './scenario.ts';
+import type { MachineSpec, Machines, ProgramSpec, ProtocolSpec } from './scenario.ts';
 import { formatDuration } from './units.ts';
-import { map, positiveDuration, text, whole } from './values.ts';
+import { map, optionValue, positiveDuration, text, whole } from './values.ts';
 
-const machine = map({
+const program = map({
   run: text(1_000).describe('The program, in JavaScript or TypeScript: `./api.ts`.'),
   count: whole(1, 100)
     .prefault(1)
@@ -28,7 +29,29 @@ const machine = map({
     .boolean()
     .prefault(false)
     .describe('Whether errors that it does not catch are allowed. They end the process in any case.'),
-});
+}).transform(
+  whenValid(
+    ({ env, restart, mayCrash, ...value }): ProgramSpec => ({
+      ...value,
+      env: Object.fromEntries(Object.entries(env).map(([key, own]) => [key, String(own)])),
+      ...(restart !== undefined && { restartUs: restart }),
+      ...(mayCrash && { mayCrash }),
+    }),
+  ),
+);
+
+const protocol = map({
+  protocol: text(1_000).describe(
+    'The name of a protocol, or the path of a module. Its machines are called like the entry, followed by their usual name: `locks-n1`.',
+  ),
+  count: z
+    .union([whole(1, 1_000), z.record(z.string(), whole(1, 1_000))])
+    .optional()
+    .describe('The number of servers, or the number for each role. Default: as the protocol suggests.'),
+  options: z.record(z.string(), optionValue).prefault({}).describe('Options of the protocol.'),
+}).transform(
+  whenValid(({ count, ...value }): ProtocolSpec => ({ ...value, ...(count !== undefined && { count }) })),
+);
 
 /** Those of clients, of the operator and of the body of a test. */
 const reserved = /^(c\d*|operator|test)$/;
@@ -39,8 +62,9 @@ export const machines = z
     z.union([
       text(1_000)
         .transform((run) => ({ run }))
-        .pipe(machine),
-      machine,
+        .pipe(program),
+      program,
+      protocol,
     ]),
   )
   .transform(
@@ -60,32 +84,44 @@ export const machines = z
           'use lowercase letters, digits and -, and end with a letter; c, operator and test are reserved';
         return reject(context, { code: 'invalid-value', expected: ['name'], message, hint }, [wrong]);
       }
-      return Object.fromEntries(
-        Object.entries(entries).map(([name, { env, restart, mayCrash, ...value }]) => [
-          name,
-          {
-            ...value,
-            env: Object.fromEntries(Object.entries(env).map(([key, own]) => [key, String(own)])),
-            ...(restart !== undefined && { restartUs: restart }),
-            ...(mayCrash && { mayCrash }),
-          },
-        ]),
-      );
+      return entries;
     }),
   )
   .describe(
-    'Ordinary Node programs, in place of a protocol. Each runs on a machine that other programs reach by its name: `{ api: ./api.ts }`.',
+    'Ordinary Node programs and protocols, in place of a single protocol. Each runs on machines that the others reach by name: `{ api: ./api.ts, locks: { protocol: locks/raft } }`.',
   );
 
 export const writeMachines = (own: Machines): z.input<typeof machines> =>
-  Object.fromEntries(
-    Object.entries(own).map(([name, { args, env, restartUs, ...spec }]) => [
-      name,
-      {
-        ...spec,
-        args: [...args],
-        env: { ...env },
-        ...(restartUs !== undefined && { restart: formatDuration(restartUs) }),
-      },
-    ]),
-  );
+  Object.fromEntries(Object.entries(own).map(([name, spec]) => [name, writeEntry(spec)]));
+
+function writeEntry(spec: MachineSpec): z.input<typeof machines>[string] {
+  if ('protocol' in spec) return spec;
+  const { args, env, restartUs, ...rest } = spec;
+  return {
+    ...rest,
+    args: [...args],
+    env: { ...env },
+    ...(restartUs !== undefined && { restart: formatDuration(restartUs) }),
+  };
+}
+
+/** The entry with another path for each file that it names. */
+export function withPaths<Entry extends object>(entry: Entry, change: (path: string) => string): Entry {
+  const { run, protocol: name } = entry as Readonly<Record<string, unknown>>;
+  if (typeof run === 'string') return { ...entry, run: change(run) };
+  if (typeof name !== 'string' || !isModulePath(name)) return entry;
+  const { path } = splitModulePath(name);
+  return { ...entry, protocol: change(path) + name.slice(path.length) };
+}
+
+/** The files that the entries name, as the scenario writes them. */
+export function pathsOf(own: Machines): string[] {
+  const paths: string[] = [];
+  for (const entry of Object.values(own)) {
+    withPaths(entry, (path) => {
+      paths.push(path);
+      return path;
+    });
+  }
+  return paths;
+}

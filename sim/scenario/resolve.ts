@@ -61,7 +61,8 @@ class Resolver {
 
   resolve(written: DataMap): Scenario | undefined {
     const protocol = this.#protocol(written);
-    const nodes = protocol && this.#nodes(protocol);
+    if (!this.#checkEntries()) return undefined;
+    const nodes = protocol && this.#nodes(protocol, this.#sections.nodes, ['nodes']);
     const options = protocol && this.#options(this.#sections.options, protocol.options, ['options']);
     const workload = this.#workload(protocol, isMap(written.workload) && 'clients' in written.workload);
     const checks = this.#checks(workload);
@@ -150,34 +151,51 @@ class Resolver {
       const message = 'a scenario has either a protocol or machines';
       return this.#reject(['protocol'], { code: 'conflict', message });
     }
+    return this.#protocolCalled(name, ['protocol']);
+  }
+
+  /** Checks the protocols under `machines`. Returns false if one is unknown, so that nothing that depends on it is reported. */
+  #checkEntries(): boolean {
+    const found = Object.entries(this.#sections.machines ?? {}).map(([name, entry]) => {
+      if (!('protocol' in entry)) return true;
+      const protocol = this.#protocolCalled(entry.protocol, ['machines', name, 'protocol']);
+      if (protocol === undefined) return false;
+      this.#options(entry.options, protocol.options, ['machines', name, 'options']);
+      const before = this.issues.length;
+      this.#nodes(protocol, entry.count, ['machines', name, 'count']);
+      return this.issues.length === before;
+    });
+    return found.every(Boolean);
+  }
+
+  #protocolCalled(name: string, path: Path): Protocol | undefined {
     const { found } = lookUp(this.#catalogue.protocols, name);
     if (found !== undefined) return found;
     if (isModulePath(name)) {
       const hint = 'load it and add it to the catalogue first';
-      return this.#reject(['protocol'], {
+      return this.#reject(path, {
         code: 'not-found',
         message: `the module ${name} is not loaded`,
         hint,
       });
     }
-    this.issues.push(unknownName('protocol', name, [...this.#catalogue.protocols.keys()], ['protocol']));
+    this.issues.push(unknownName('protocol', name, [...this.#catalogue.protocols.keys()], path));
     return undefined;
   }
 
-  #nodes(protocol: Protocol): Scenario['nodes'] | undefined {
-    const written = this.#sections.nodes;
+  #nodes(protocol: Protocol, written: Sections['nodes'], path: Path): Scenario['nodes'] | undefined {
     const roles = Object.keys(protocol.roles);
     if (typeof written === 'number') {
       if (roles.length === 1) {
-        this.#checkCount(protocol, roles[0]!, written, ['nodes']);
+        this.#checkCount(protocol, roles[0]!, written, path);
         return { [roles[0]!]: written };
       }
       const counts = roles.map((role) => `${role}: ${protocol.roles[role]!.count}`).join(', ');
-      return this.#reject(['nodes'], {
+      return this.#reject(path, {
         code: 'invalid-value',
         expected: ['map'],
         message: `"${protocol.name}" has several roles`,
-        hint: `write nodes: { ${counts} }`,
+        hint: `write ${path.at(-1)}: { ${counts} }`,
       });
     }
     const nodes: Record<string, number> = {};
@@ -185,8 +203,8 @@ class Resolver {
     for (const [role, count] of Object.entries(written ?? {})) {
       if (roles.includes(role)) {
         nodes[role] = count;
-        this.#checkCount(protocol, role, count, ['nodes', role]);
-      } else this.issues.push({ ...unknownName('role', role, roles, ['nodes', role]), at: 'key' });
+        this.#checkCount(protocol, role, count, [...path, role]);
+      } else this.issues.push({ ...unknownName('role', role, roles, [...path, role]), at: 'key' });
     }
     return nodes;
   }

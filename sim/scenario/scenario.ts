@@ -19,7 +19,7 @@ export interface Scenario {
   readonly about: string;
   /** A name in the catalogue, or the path of a user's module as the file writes it. */
   readonly protocol: string;
-  /** Ordinary programs. The protocol is then `machines`, and each entry is one of its roles. */
+  /** Ordinary programs and protocols. The protocol is then `machines`, which has the roles of all entries. */
   readonly machines?: Machines;
   /** The number of servers, by role. */
   readonly nodes: Readonly<Record<string, number>>;
@@ -59,7 +59,21 @@ export interface Scenario {
   readonly regression?: string;
 }
 
-export interface MachineSpec {
+/** An entry of `machines`. */
+export type MachineSpec = ProgramSpec | ProtocolSpec;
+
+/** The servers of a protocol. */
+export interface ProtocolSpec {
+  /** A name in the catalogue, or the path of a user's module as the file writes it. */
+  readonly protocol: string;
+  /** The number of machines, or the number for each role. Default: as the protocol suggests. */
+  readonly count?: number | Readonly<Record<string, number>>;
+  /** As the file writes them. */
+  readonly options: Readonly<Record<string, number | boolean | string>>;
+}
+
+/** Machines that run an ordinary Node program. */
+export interface ProgramSpec {
   /** The path of its program, as the file writes it. */
   readonly run: string;
   /** How many machines run it. One is called like its entry, several are numbered from 1. */

@@ -1,5 +1,5 @@
 /** Tests whose body controls a simulated cluster, run with many seeds. */
-import type { ClientKind } from '../../protocols/clients.ts';
+import { type ClientKind, clientKind } from '../../protocols/clients.ts';
 import { printableInColor } from '../../reports/index.ts';
 import { BodyDriver, type TestWorld, type Workload } from '../index.ts';
 import type { Loaded } from '../runner/load.ts';
@@ -128,7 +128,7 @@ async function checkBodyAt(
 }
 
 /** Every protocol has it: a body chooses its clients as it goes. */
-const anyClient: ClientKind<null> = { name: 'any', of: () => () => null };
+const anyClient: ClientKind<null> = { ...clientKind('any'), of: () => () => null };
 
 /** The scenario in which the body takes the place of the workload. */
 async function loadWorld(name: string, options: BodyOptions): Promise<Loaded> {

@@ -157,7 +157,7 @@ async function resolveWith(
   const called = isOwn ? protocol.name : (programs.protocol ?? machinesProtocol);
   const found = isOwn ? protocol : catalogue.protocols.get(called);
   // An unknown name is reported when the scenario is parsed.
-  if (found === undefined) return resolved;
+  if (found === undefined || (!isOwn && Object.keys(found.roles).length === 0)) return resolved;
   const added = withModule(catalogue, called, { ...own, protocol: found });
   if (!added.ok) throw new ScenarioError([{ file: name, code: 'invalid-file', message: added.message }]);
   return { ...resolved, catalogue: added.catalogue };

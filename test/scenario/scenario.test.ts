@@ -219,7 +219,7 @@ describe('a module', () => {
     expect(inText(LEAST, ['protocol=./mine.ts'])).toEqual(mine);
     expect(inText('][')).toEqual({});
     expect(inValue({ protocol: 'raft' })).toEqual({ protocol: 'raft' });
-    expect(inValue({ machines: { api: './api.ts' } }).machines?.api?.run).toBe('./api.ts');
+    expect(inValue({ machines: { api: './api.ts' } }).machines?.api).toMatchObject({ run: './api.ts' });
     expect(inValue(5)).toEqual({});
   });
 });

@@ -1,0 +1,67 @@
+/** Scenarios whose machines run several protocols, and ordinary programs. */
+import { fileURLToPath } from 'node:url';
+import { describe, expect, test } from 'vitest';
+import { assertBody, check, type ScenarioValue } from '../../sim/main.ts';
+
+const fixture = (name: string) => fileURLToPath(new URL(`fixtures/mixed/${name}`, import.meta.url));
+
+const twoClusters = {
+  schema: 1,
+  name: 'two clusters',
+  machines: { first: { protocol: 'raft', count: 3 }, second: { protocol: 'raft', count: 3 } },
+  duration: '3s',
+  workload: { type: 'kv', clients: 2, rate: 20 },
+  checks: ['linearizable', 'election-safety', 'log-matching'],
+} satisfies ScenarioValue;
+
+describe('protocols under machines', () => {
+  test('are named after their entries, with the number of each role', async () => {
+    const machines = {
+      kv: { protocol: 'raft', count: 1 },
+      cache: { protocol: 'caching', count: { cache: 2 } },
+      idle: fixture('idle.mjs'),
+    };
+    await assertBody('names', { machines, seeds: ['1'] }, async (world) => {
+      expect(world.nodes).toEqual(['idle', 'kv-n1', 'cache-n1', 'cache-n2', 'cache-s1']);
+    });
+  });
+
+  test('form separate clusters, which invariants judge one by one', async () => {
+    const { verdict } = await check(twoClusters, { seeds: 3 });
+    expect(verdict).toBe('passed');
+  });
+
+  test('reach each other through their client libraries', async () => {
+    const machines = { store: { protocol: 'raft', count: 3 }, front: { protocol: fixture('front.ts') } };
+    const workload = { type: 'front', clients: 2, rate: 20 };
+    const { verdict } = await check(
+      { schema: 1, name: 'front', machines, workload, duration: '3s' },
+      { seeds: 2 },
+    );
+    expect(verdict).toBe('passed');
+  });
+
+  test('have their own options, and a violation names the entry and its machines', async () => {
+    const machines = {
+      ...twoClusters.machines,
+      front: { protocol: fixture('front.ts'), options: { limit: 2 } },
+    };
+    const { outcomes } = await check({ ...twoClusters, machines, checks: ['below-limit'] }, { seeds: 1 });
+    expect(outcomes[0]!.violations[0]).toMatchObject({
+      check: 'below-limit',
+      message: expect.stringMatching(/^in front, /),
+      about: { hosts: ['front-n1'] },
+    });
+  });
+
+  test.each([
+    [{ protocol: 'rafd' }, /machines\.kv\.protocol.*"rafd"/],
+    [{ protocol: 'raft', options: { electionTimeot: '1s' } }, /machines\.kv\.options\.electionTimeot/],
+    [{ protocol: 'caching', count: 2 }, /machines\.kv\.count.*several roles/],
+    [{ protocol: 'raft', env: {} }, /machines\.kv\.env/],
+  ])('a mistake in %j is reported where it is', async (kv, message) => {
+    await expect(check({ schema: 1, name: 'wrong', machines: { kv } } as ScenarioValue)).rejects.toThrow(
+      message,
+    );
+  });
+});
