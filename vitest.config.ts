@@ -12,6 +12,7 @@ const isLong = process.env.SKERRY_LONG === '1';
 const programs = [
   'test/reports/docs.test.ts',
   'test/package.test.ts',
+  'test/packages/',
   'test/determinism/versions.test.ts',
   'test/page/',
   'test/cli/',

@@ -3,11 +3,11 @@
  * Each rule is a function of a file's path and text, and is itself tested with a violation.
  */
 import { readFileSync } from 'node:fs';
-import { readdir } from 'node:fs/promises';
-import { join, posix } from 'node:path';
+import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import ts from 'typescript';
 import { describe, expect, test } from 'vitest';
+import { filesIn } from '../sim/runner/program.ts';
 import {
   each,
   importsOf,
@@ -400,9 +400,9 @@ function cyclesIn(graph: Graph): string[][] {
 async function allSources(): Promise<Source[]> {
   const sources: Source[] = [];
   for (const folder of ['protocols', 'sim', 'scenarios', 'reports', 'test']) {
-    for (const name of (await readdir(join(root, folder), { recursive: true })).sort()) {
-      if (!/(?<!\.d)\.tsx?$/.test(name) || name.includes('node_modules')) continue;
-      const path = posix.join(folder, name.replaceAll('\\', '/'));
+    for (const path of await filesIn(`${folder}/`)) {
+      // The programs of the gallery are ordinary ones, which import what they like.
+      if (!/(?<!\.d)\.tsx?$/.test(path) || path.startsWith('scenarios/packages/')) continue;
       sources.push(sourceOf(path, readFileSync(join(root, path), 'utf8')));
     }
   }

@@ -30,14 +30,24 @@ async function hashOfBundle(): Promise<string> {
 async function hashOfFolders(folders: readonly string[]): Promise<string> {
   const hash = createHash('sha256');
   for (const folder of folders) {
-    const names = await readdir(new URL(folder, packageRoot), { recursive: true });
-    for (const name of names.filter((name) => /(?<!\.d)\.ts$/.test(name)).sort()) {
-      const path = name.replaceAll('\\', '/');
+    for (const path of (await filesIn(folder)).filter((name) => /(?<!\.d)\.ts$/.test(name))) {
       hash.update(path);
-      hash.update(await readFile(new URL(folder + path, packageRoot)));
+      hash.update(await readFile(new URL(path, packageRoot)));
     }
   }
   return hash.digest('hex');
+}
+
+/**
+ * The files below a folder of this package, without installed packages. Paths are sorted, and relative to the package.
+ * @param folder ends with a slash
+ */
+export async function filesIn(folder: string): Promise<string[]> {
+  const entries = await readdir(new URL(folder, packageRoot), { withFileTypes: true });
+  const paths = entries
+    .filter(({ name }) => name !== 'node_modules')
+    .map((entry) => (entry.isDirectory() ? filesIn(`${folder}${entry.name}/`) : [folder + entry.name]));
+  return (await Promise.all(paths)).flat().sort();
 }
 
 /** In hexadecimal. */
