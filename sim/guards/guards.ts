@@ -18,6 +18,7 @@ import {
   whereIn,
 } from './nondeterminism.ts';
 import type { Guards } from './pump.ts';
+import { running } from './running.ts';
 
 /** Guards for one run, or for several runs in sequence. */
 export interface HeldGuards extends Guards {
@@ -165,6 +166,8 @@ function forbid<F extends AnyFunction>(original: F, what: string, { instead, whe
   const wrapper = new Proxy(original, {
     apply(target, self, args) {
       if (armed !== undefined && (when === undefined || when(args, false))) {
+        const standIn = running()?.standIn(what);
+        if (standIn !== undefined) return Reflect.apply(standIn, self, args);
         const error = caught(what, instead);
         if (error !== undefined) throw error;
       }
@@ -172,6 +175,8 @@ function forbid<F extends AnyFunction>(original: F, what: string, { instead, whe
     },
     construct(target, args, newTarget) {
       if (armed !== undefined && (when === undefined || when(args, true))) {
+        const standIn = running()?.standIn(`new ${what}`);
+        if (standIn !== undefined) return Reflect.apply(standIn, undefined, args) as object;
         const error = caught(`new ${what}`, instead);
         if (error !== undefined) throw error;
       }

@@ -11,6 +11,7 @@
 import { runInThisContext } from 'node:vm';
 import { Heartbeat } from '../kernel/heartbeat.ts';
 import type { Pump } from '../kernel/loop.ts';
+import { endSlice, running } from './running.ts';
 
 /** Switched on while virtual time runs, and off while Node's event loop has its turn. */
 export interface Guards {
@@ -64,6 +65,7 @@ export async function makePump(options: PumpOptions = {}): Promise<Pump> {
       if (slice === undefined) return;
       try {
         guards?.off();
+        endSlice();
       } finally {
         heartbeat.toggleSlice();
         noteMemory();
@@ -102,16 +104,20 @@ function closeSlice(slice: Slice): void {
 
 /** Listens to unhandled errors of this process, and returns a function that stops listening. */
 function takeOver(): () => void {
-  const events = ['unhandledRejection', 'uncaughtException'] as const;
+  const events = ['unhandledRejection', 'uncaughtException', 'rejectionHandled'] as const;
   const listeners = events.map((event) => realProcess.rawListeners(event));
   for (const event of events) {
     realProcess.removeAllListeners(event);
-    realProcess.on(event as 'unhandledRejection', unhandled);
+    realProcess.on(event as 'unhandledRejection', handlers[event]);
   }
   const theirs = { nextTick: process.nextTick, queueMicrotask: globalThis.queueMicrotask };
+  const { emitWarning } = realProcess;
+  realProcess.emitWarning = (...args: unknown[]) =>
+    Reflect.apply(running()?.standIn('process.emitWarning') ?? emitWarning, realProcess, args);
   process.nextTick = nextTickCaught;
   globalThis.queueMicrotask = queueMicrotaskCaught;
   return () => {
+    realProcess.emitWarning = emitWarning;
     process.nextTick = theirs.nextTick;
     globalThis.queueMicrotask = theirs.queueMicrotask;
     for (const [index, event] of events.entries()) {
@@ -120,6 +126,21 @@ function takeOver(): () => void {
     }
   };
 }
+
+/** While a simulated thread runs, these events are its own. */
+const handlers = {
+  unhandledRejection(reason: unknown, promise: unknown) {
+    const thread = running();
+    if (thread === undefined || reason instanceof Quiet) unhandled(reason);
+    else thread.rejected(reason, promise);
+  },
+  uncaughtException(error: unknown) {
+    const thread = running();
+    if (thread === undefined) unhandled(error);
+    else thread.uncaught(error);
+  },
+  rejectionHandled: (promise: unknown) => running()?.handled(promise),
+};
 
 function unhandled(reason: unknown): void {
   if (reason instanceof Quiet) {
@@ -150,7 +171,7 @@ function runCaught(task: () => void): void {
     task();
   } catch (error) {
     if (slices.length === 0) throw error;
-    unhandled(error);
+    handlers.uncaughtException(error);
   }
 }
 

@@ -5,7 +5,6 @@ import type { Clock } from '../../protocols/host.ts';
 // Captured at load, because guards replace them during a run.
 const RealDate = Date;
 const RealMath = Math;
-const { AbortController, AbortSignal, DOMException } = globalThis;
 
 /** A `Date` that tells the time of a host. Its instances are ordinary dates. */
 export const createDate = (now: () => number): DateConstructor =>
@@ -16,24 +15,8 @@ export const createDate = (now: () => number): DateConstructor =>
     get: (target, key) => (key === 'now' ? () => RealMath.floor(now()) : Reflect.get(target, key)),
   });
 
-/** `AbortSignal` with a `timeout` that takes virtual time. */
-export const createAbortSignal = (
-  setTimeout: (task: () => void, ms: number) => { unref(): unknown },
-): typeof AbortSignal => {
-  const timeout = (ms: number): AbortSignal => {
-    const controller = new AbortController();
-    setTimeout(() => {
-      controller.abort(new DOMException('The operation was aborted due to timeout', 'TimeoutError'));
-    }, ms).unref();
-    return controller.signal;
-  };
-  return new Proxy(AbortSignal, {
-    get: (target, key) => (key === 'timeout' ? timeout : Reflect.get(target, key)),
-  });
-};
-
 /** Measures virtual time, and records nothing. */
-export function createPerformance(clock: Clock): object {
+export function createPerformance(clock: Pick<Clock, 'now' | 'elapsed'>): object {
   const elapsed = () => clock.elapsed();
   const none = () => {};
   const mark = (name: string) => ({

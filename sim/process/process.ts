@@ -1,13 +1,12 @@
 /** Runs ordinary Node programs on simulated hosts. */
 import { resolve } from 'node:path';
 import { whileLoading } from '../guards/guards.ts';
-import { hideOwnFrames } from '../guards/nondeterminism.ts';
 import type { LoadedModule } from '../loader/modules.ts';
 import type { ProcessHost } from '../world/process-host.ts';
 import { type Compiled, compile, type Start } from './compile.ts';
 import { ComputedNames } from './computed-names.ts';
 import { createGlobals } from './globals.ts';
-import type { ProcessOptions } from './process-object.ts';
+import type { ProcessOptions } from './system/supervision.ts';
 import { Project } from './project.ts';
 
 /** Starts a new process on a host. Returns a function that writes a line to its standard input. */
@@ -35,26 +34,12 @@ export async function loadProgram(path: string, from: string): Promise<LoadedPro
   process.setSourceMapsEnabled(true);
   await names.begin();
   const start: StartProcess = (host, options) => {
-    const { globals, process, loaded, stdin } = createGlobals(host, project, names, {
+    const { globals, runtime } = createGlobals(host, project, names, {
       ...options,
       argv: [project.pathOf(file), ...options.argv],
     });
-    host.onUncaught((error, isRejection) => {
-      const event =
-        isRejection && process.listenerCount('unhandledRejection') > 0
-          ? 'unhandledRejection'
-          : 'uncaughtException';
-      if (process.emit(event, error, event)) return true;
-      if (options.mayCrash !== true) {
-        hideOwnFrames(error);
-        return false;
-      }
-      host.print('stderr', `Uncaught ${error instanceof Error ? `${error.name}: ${error.message}` : error}`);
-      host.exit(1, options.restartMs);
-      return true;
-    });
-    void run(globals).finally(loaded);
-    return (line) => void stdin.push(`${line}\n`);
+    runtime.start(() => run(globals));
+    return runtime.writeLine;
   };
   return { start, module: { file, ...program, mutants: [] } };
 }

@@ -10,7 +10,7 @@ import type { Pump } from '../kernel/loop.ts';
 import { ModuleError, near } from '../loader/module-error.ts';
 import { Child } from '../process/child.ts';
 import type { LoadedProgram, StartProcess } from '../process/process.ts';
-import type { ProcessOptions } from '../process/process-object.ts';
+import type { ProcessOptions } from '../process/system/supervision.ts';
 import type { ProcessHost } from '../world/process-host.ts';
 import { sha256 } from './program.ts';
 

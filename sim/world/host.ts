@@ -61,6 +61,10 @@ class SimulatedHost<W extends Wire> implements SocketHost<W>, Omit<ProcessHost, 
     return this.#incarnation.ended;
   }
 
+  get isRunning(): boolean {
+    return this.#incarnation.alive;
+  }
+
   send<K extends keyof W & string>(to: HostId, kind: K, request: RequestOf<W, K>): void {
     const incarnation = this.#incarnation;
     const sent = this.#kinds.of(kind);
@@ -167,8 +171,17 @@ class SimulatedHost<W extends Wire> implements SocketHost<W>, Omit<ProcessHost, 
     this.#incarnation.onUncaught = handler;
   }
 
+  uncaught(error: unknown): void {
+    const { alive, machine } = this.#incarnation;
+    if (alive) machine.world.uncaught(machine.index, error);
+  }
+
   onTurn(handler: () => void): void {
-    this.#incarnation.onTurn = handler;
+    const before = this.#incarnation.onTurn;
+    this.#incarnation.onTurn = () => {
+      before?.();
+      handler();
+    };
   }
 
   print(stream: OutputStream, line: string): void {

@@ -4,6 +4,8 @@ import type { Host, Wire } from '../../protocols/host.ts';
 export interface ProcessHost extends Host<never> {
   /** Resolves when the program ends, in whatever way. */
   readonly ended: Promise<void>;
+  /** False once the program has ended. */
+  readonly isRunning: boolean;
   /**
    * Ends the program at once, as if its process had exited. The disk keeps everything.
    * @param restartMs a supervisor starts the program again after this time; otherwise it stays down
@@ -15,7 +17,9 @@ export interface ProcessHost extends Host<never> {
    * @param isRejection a promise was rejected, or a microtask failed
    */
   onUncaught(handler: (error: unknown, isRejection: boolean) => boolean): void;
-  /** Registers a function that is called after each event, when all that the event made runnable has run. */
+  /** Reports an error that the program has not caught. */
+  uncaught(error: unknown): void;
+  /** Adds a function that is called after each event, when all that the event made runnable has run. */
   onTurn(handler: () => void): void;
   /** Adds a line to the output of the machine. */
   print(stream: OutputStream, line: string): void;

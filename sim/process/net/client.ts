@@ -1,15 +1,15 @@
 /** Reaches the programs of machines from machines that run none, such as the clients of a test. */
 import type { Host } from '../../../protocols/host.ts';
-import { ActiveHandles } from '../active-handles.ts';
-import { createTimers } from '../timers.ts';
+import { EventLoop } from '../loop/event-loop.ts';
+import { NodeLibrary } from '../node-library.ts';
 import { createNetwork } from './modules.ts';
 import type { Socket } from './socket.ts';
 
 export function clientOn(host: Host<never>) {
-  const activeHandles = new ActiveHandles();
+  const { activeHandles, timers } = new EventLoop(host, new NodeLibrary({ process }));
   const { modules, fetch } = createNetwork(host, {
     activeHandles,
-    setTimeout: createTimers(host.clock, activeHandles).setTimeout,
+    setTimeout: timers.setTimeout,
     // Clients trust every certificate: scenarios name no authorities for them.
     env: () => ({ NODE_TLS_REJECT_UNAUTHORIZED: '0' }),
     readFile: () => '',

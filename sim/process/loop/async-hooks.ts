@@ -1,0 +1,83 @@
+/**
+ * The module `async_hooks` of a thread. Before Node 24, `AsyncLocalStorage` is built on hooks, which are called for every promise of
+ * the real process and make it several times slower. So the hooks of a thread are only enabled during slices in which it runs.
+ */
+import { afterSlice, running } from '../../guards/running.ts';
+import { derive, type NodeLibrary, nodeInternals, type Untyped } from '../node-library.ts';
+import type { EventLoop } from './event-loop.ts';
+
+export function addAsyncHooks(library: NodeLibrary, loop: EventLoop): void {
+  const internal = nodeInternals().require('internal/async_hooks');
+  const { init_symbol, before_symbol, after_symbol, destroy_symbol, promise_resolve_symbol } = internal.symbols;
+  /** The hooks that the program has enabled, and the real ones that call them. */
+  const enabled = new Map<Untyped, Untyped>();
+  let isActive = false;
+
+  const suspend = () => {
+    isActive = false;
+    for (const real of enabled.values()) real.disable();
+  };
+  const resume = () => {
+    if (isActive || enabled.size === 0) return;
+    isActive = true;
+    for (const real of enabled.values()) real.enable();
+    afterSlice(suspend);
+  };
+  const realOf = (hook: Untyped) => {
+    const own = (key: symbol) =>
+      hook[key] &&
+      ((...args: unknown[]) => {
+        if ((running() ?? loop.owner) !== loop.owner) return;
+        try {
+          hook[key](...args);
+        } catch (error) {
+          // Node would end the real process.
+          loop.owner.uncaught(error);
+        }
+      });
+    return nodeInternals()
+      .require('async_hooks')
+      .createHook({
+        init: own(init_symbol),
+        before: own(before_symbol),
+        after: own(after_symbol),
+        promiseResolve: own(promise_resolve_symbol),
+      });
+  };
+  const methods = {
+    enable() {
+      if (!enabled.has(this)) enabled.set(this, realOf(this).enable());
+      loop.onEnter = resume;
+      resume();
+      return this;
+    },
+    disable() {
+      enabled.get(this)?.disable();
+      enabled.delete(this);
+      return this;
+    },
+  };
+
+  // Node reports destroyed resources in real time, and some only when memory is collected. Here, those never are.
+  const destroyHooks = () => [...enabled.keys()].filter((hook) => hook[destroy_symbol] !== undefined);
+  const destroyHooksExist = () => enabled.size > 0 && destroyHooks().length > 0;
+  const emitDestroy = (id: number) => {
+    if (!destroyHooksExist()) return;
+    loop.poll(() => {
+      for (const hook of destroyHooks()) hook[destroy_symbol](id);
+    });
+  };
+
+  library.add({
+    copies: /^internal\/async_local_storage\/async_hooks$/,
+    modules: {
+      'internal/async_hooks': () =>
+        derive(internal, { destroyHooksExist, emitDestroy, registerDestroyHook() {} }),
+      async_hooks() {
+        const copy = library.evaluate('async_hooks');
+        Object.assign(Object.getPrototypeOf(copy.createHook({})), methods);
+        return copy;
+      },
+    },
+  });
+}

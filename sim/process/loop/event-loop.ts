@@ -1,0 +1,299 @@
+/**
+ * The event loop of a simulated thread, with the phases of libuv: poll, check (immediates), close callbacks, timers. Next-ticks and
+ * microtasks run after every callback.
+ *
+ * What the world delivers is handled in the same event. Everything else starts an *iteration*, which is an event of its own and
+ * lets a little time pass. So messages can arrive between two immediates, and a program that polls with them is no livelock.
+ */
+import { AsyncResource } from 'node:async_hooks';
+import { runInThisContext } from 'node:vm';
+import type { Host, Timer } from '../../../protocols/host.ts';
+import { type RunningThread, setRunning } from '../../guards/running.ts';
+import type { ProcessHost } from '../../world/process-host.ts';
+import { ActiveHandles, Handle } from '../active-handles.ts';
+import { type NodeLibrary, nodeInternals } from '../node-library.ts';
+import { ThreadClock } from './clock.ts';
+import { TimerBinding } from './timers.ts';
+
+/** jest gives each test file a copy of `process`. */
+const runTicks: () => void = runInThisContext('process')._tickCallback;
+
+/** An iteration takes a microsecond, and one more after each so many in a row: polling for a second takes 23,000. */
+const iterationsPerStep = 256;
+/** Less than the shortest timer, which an immediate therefore never lets pass. */
+const iterationUsMax = 500;
+/** How long the thread pool takes for one task. */
+const workUs = { min: 20, max: 400 };
+
+/** The process or worker whose loop it is. */
+export interface LoopOwner extends RunningThread {
+  /** Nothing keeps the loop alive. It is called as a callback, and again after each such call until the loop is stopped. */
+  idle?(isAgain: boolean): void;
+}
+
+type Task = () => void;
+
+/** Unwinds Node's list of timers when the thread has ended. */
+const ended = Symbol('the thread has ended');
+
+export class EventLoop {
+  readonly clock: ThreadClock;
+  readonly activeHandles = new ActiveHandles();
+  /** By default, errors are those of the host's program, and the loop never ends. */
+  owner: LoopOwner;
+  /** Called before the loop runs callbacks. */
+  onEnter: Task | undefined;
+  /** How often the loop was not idle, and for how long. */
+  readonly usage = { iterations: 0, busyMs: 0 };
+
+  readonly #host: ProcessHost;
+  readonly #library: NodeLibrary;
+  readonly #timers: TimerBinding;
+  readonly #conditions: (() => boolean)[] = [];
+  #polled: Task[] = [];
+  #closing: Task[] = [];
+  #isTimerDue = false;
+  #isEntered = false;
+  #isStopped = false;
+  #nextIteration: Timer | undefined;
+  /** The event that handles `#polled` unless the current one belongs to this machine. */
+  #wakeUp: Timer | undefined;
+  /** Iterations since the loop last had nothing to do. */
+  #streak = 0;
+
+  constructor(host: Host<never>, library: NodeLibrary) {
+    this.#host = host as ProcessHost;
+    this.#library = library;
+    this.clock = new ThreadClock(host.clock);
+    this.#timers = new TimerBinding(host.clock, library, {
+      clock: this.clock,
+      drain: () => {
+        this.#drain();
+        if (!this.isRunning) throw ended;
+      },
+      alarm: () => {
+        this.#isTimerDue = true;
+        if (this.aheadMs === 0) this.#enter(() => this.#timersPhase());
+      },
+    });
+    const fail = (error: unknown) => this.#host.uncaught(error);
+    this.owner = { uncaught: fail, rejected: fail, handled() {}, standIn: () => undefined };
+    this.#host.onTurn(() => this.#afterEvent());
+  }
+
+  /** The module `timers` of this thread. */
+  get timers(): typeof import('node:timers') {
+    return this.#library.require('timers');
+  }
+
+  /** False once the thread has ended or was killed. It runs no more callbacks then. */
+  get isRunning(): boolean {
+    return !this.#isStopped && this.#host.isRunning;
+  }
+
+  /** How far waiting for the clock has carried the thread ahead of its machine. */
+  get aheadMs(): number {
+    return this.clock.aheadMs;
+  }
+
+  /** What keeps the loop alive, by the names that `process.getActiveResourcesInfo` uses. */
+  get resources(): string[] {
+    const times = (count: number, name: string) => Array.from({ length: count }, () => name);
+    return [
+      ...this.activeHandles.names(),
+      ...times(this.#timers.referencedTimeouts, 'Timeout'),
+      ...times(this.#timers.referencedImmediates, 'Immediate'),
+    ];
+  }
+
+  stop(): void {
+    this.#isStopped = true;
+  }
+
+  /** Something that keeps the loop alive while it is active and referenced. */
+  handle(name: string): Handle {
+    return new Handle(this.activeHandles, name);
+  }
+
+  /** Keeps the loop alive whenever a condition holds. */
+  keepAliveWhile(condition: () => boolean): void {
+    this.#conditions.push(condition);
+  }
+
+  /** Runs a task in the poll phase, in the current async context. It may be called in any event of the world. */
+  poll(task: Task): void {
+    this.bind('POLL', task)();
+  }
+
+  /** Returns a function that has `callback` called in the poll phase, in the async context of this moment. */
+  bind<A extends unknown[]>(type: string, callback: (...args: A) => void): (...args: A) => void {
+    const resource = new AsyncResource(type);
+    return (...args) => {
+      if (!this.isRunning) return;
+      this.#polled.push(() => this.#call(resource, () => callback(...args)));
+      this.#wake();
+    };
+  }
+
+  /** The same as `bind` for an operation that completes once, and keeps the loop alive until then. */
+  request<A extends unknown[]>(type: string, callback: (...args: A) => void): (...args: A) => void {
+    const handle = this.handle(type);
+    handle.setActive(true);
+    return this.bind(type, (...args: A) => {
+      handle.setActive(false);
+      callback(...args);
+    });
+  }
+
+  /** Runs a task in the phase of close callbacks, in the current async context. */
+  closing(task: Task): void {
+    const resource = new AsyncResource('CLOSE');
+    this.#closing.push(() => this.#call(resource, task));
+    this.#wake();
+  }
+
+  /** Work for the thread pool. It takes a random time, so tasks can overtake each other; both functions are called at its end. */
+  work<T>(type: string, compute: () => T, done: (error: unknown, result?: T) => void): void {
+    const complete = this.request(type, () => {
+      let result: T;
+      try {
+        result = compute();
+      } catch (error) {
+        return done(error);
+      }
+      done(null, result);
+    });
+    const us = workUs.min + this.#host.random.below(workUs.max - workUs.min, 'thread pool');
+    this.#host.clock.after(this.aheadMs + us / 1000, complete);
+  }
+
+  #wake(): void {
+    if (!this.#isEntered) this.#wakeUp ??= this.#host.clock.after(0, () => {});
+  }
+
+  #isAlive(): boolean {
+    const timers = this.#timers;
+    return (
+      this.activeHandles.count + timers.referencedTimeouts + timers.referencedImmediates > 0 ||
+      this.#polled.length + this.#closing.length > 0 ||
+      this.#conditions.some((condition) => condition())
+    );
+  }
+
+  /** Called after each event of the machine. */
+  #afterEvent(): void {
+    if (this.#wakeUp !== undefined) {
+      this.#wakeUp.cancel();
+      this.#wakeUp = undefined;
+      if (this.aheadMs === 0) this.#enter(() => this.#pollPhase());
+    }
+    if (this.owner.idle !== undefined) this.#endIfIdle();
+    if (!this.isRunning || this.#nextIteration !== undefined) return;
+    const timers = this.#timers;
+    // Immediates that are not referenced run when the loop wakes up for another reason.
+    const immediates = this.#streak === 0 ? timers.immediates : timers.referencedImmediates;
+    const { aheadMs } = this;
+    if (immediates + this.#polled.length + this.#closing.length === 0 && aheadMs === 0) {
+      this.#streak = 0;
+      return;
+    }
+    this.#streak += 1;
+    const ms = aheadMs + Math.min(Math.ceil(this.#streak / iterationsPerStep), iterationUsMax) / 1000;
+    this.usage.iterations += 1;
+    this.usage.busyMs += ms;
+    this.#nextIteration = this.#host.clock.after(ms, () => this.#iterate());
+  }
+
+  #endIfIdle(): void {
+    for (let isAgain = false; this.isRunning && this.aheadMs === 0 && !this.#isAlive(); isAgain = true) {
+      this.#enter(() => this.#call(new AsyncResource('IDLE'), () => this.owner.idle!(isAgain)));
+    }
+  }
+
+  #iterate(): void {
+    this.#nextIteration = undefined;
+    if (this.aheadMs > 0) return;
+    this.#enter(() => {
+      this.#pollPhase();
+      if (this.#timers.immediates > 0) this.#untilDone(() => this.#timers.runImmediates());
+      const closing = this.#closing;
+      this.#closing = [];
+      for (const task of closing) task();
+      if (this.#isTimerDue) this.#timersPhase();
+    });
+  }
+
+  #pollPhase(): void {
+    const polled = this.#polled;
+    this.#polled = [];
+    for (const task of polled) task();
+  }
+
+  #timersPhase(): void {
+    this.#isTimerDue = false;
+    this.#untilDone(() => this.#timers.runTimers());
+  }
+
+  #enter(phases: Task): void {
+    if (!this.isRunning) return;
+    const before = setRunning(this.owner);
+    this.#isEntered = true;
+    try {
+      this.onEnter?.();
+      phases();
+    } finally {
+      this.#isEntered = false;
+      this.clock.rest();
+      setRunning(before);
+    }
+  }
+
+  #call(resource: AsyncResource, task: Task): void {
+    if (!this.isRunning) return;
+    resource.runInAsyncScope(() => {
+      try {
+        task();
+      } catch (error) {
+        this.#fail(error);
+      }
+    });
+    this.#drain();
+  }
+
+  /** Runs a list of Node's callbacks, which ends early if one of them throws. */
+  #untilDone(list: Task): void {
+    while (this.isRunning && !this.#attempt(list));
+    this.#drain();
+  }
+
+  #drain(): void {
+    while (!this.#attempt(runTicks));
+  }
+
+  /** Returns false after an error. Node has not left the async context of the callback then. */
+  #attempt(callbacks: Task): boolean {
+    const hooks = asyncHooks();
+    const outerId = hooks.executionAsyncId();
+    try {
+      callbacks();
+      return true;
+    } catch (error) {
+      this.#fail(error);
+      while (hooks.hasAsyncIdStack() && hooks.executionAsyncId() !== outerId) {
+        hooks.emitAfter(hooks.executionAsyncId());
+      }
+      return false;
+    }
+  }
+
+  #fail(error: unknown): void {
+    if (this.isRunning) this.owner.uncaught(error);
+  }
+}
+
+let hooks: { executionAsyncId(): number; hasAsyncIdStack(): boolean; emitAfter(id: number): void } | undefined;
+
+function asyncHooks() {
+  hooks ??= nodeInternals().require('internal/async_hooks');
+  return hooks!;
+}

@@ -1,0 +1,84 @@
+/** What libuv does for the module `timers`, of which each thread has a copy: it keeps one alarm, and calls back. */
+import type { Clock, Timer } from '../../../protocols/host.ts';
+import { derive, type NodeLibrary, nodeInternals } from '../node-library.ts';
+import type { ThreadClock } from './clock.ts';
+
+/** What timers need of their event loop. */
+interface Loop {
+  readonly clock: ThreadClock;
+  /** Runs next-ticks and microtasks. */
+  drain(): void;
+  /** Called in a new event when a timer is due. */
+  alarm(): void;
+}
+
+interface Callbacks {
+  /** Returns when the next timer is due, negated if it is not referenced; 0 if there is none. */
+  processTimers(nowMs: number): number;
+  processImmediate(): void;
+}
+
+export class TimerBinding {
+  /** The number of immediates, the number of referenced ones, and whether some are left after an error. */
+  readonly #immediates = new Uint32Array(3);
+  /** The number of referenced timers. */
+  readonly #timeouts = new Int32Array(1);
+  readonly #machine: Clock;
+  readonly #library: NodeLibrary;
+  readonly #loop: Loop;
+  #alarm: Timer | undefined;
+  #callbacks: Callbacks | undefined;
+
+  constructor(machine: Clock, library: NodeLibrary, loop: Loop) {
+    this.#machine = machine;
+    this.#library = library;
+    this.#loop = loop;
+    const timers = () =>
+      derive(nodeInternals().binding('timers'), {
+        immediateInfo: this.#immediates,
+        timeoutInfo: this.#timeouts,
+        getLibuvNow: () => this.#nowMs(),
+        scheduleTimer: (ms: number) => this.#schedule(ms),
+        toggleTimerRef() {},
+        toggleImmediateRef() {},
+      });
+    library.add({ copies: /^(timers|timers\/promises|internal\/timers)$/, bindings: { timers } });
+  }
+
+  get immediates(): number {
+    return this.#immediates[0]!;
+  }
+
+  get referencedImmediates(): number {
+    return this.#immediates[1]!;
+  }
+
+  get referencedTimeouts(): number {
+    return this.#timeouts[0]!;
+  }
+
+  /** If a callback throws, another call goes on with the next one. */
+  runTimers(): void {
+    const dueMs = Math.abs(this.#process().processTimers(this.#nowMs()));
+    if (dueMs > 0) this.#schedule(Math.max(1, dueMs - this.#nowMs()));
+  }
+
+  /** If a callback throws, another call goes on with the next one. */
+  runImmediates(): void {
+    this.#process().processImmediate();
+  }
+
+  #process(): Callbacks {
+    this.#callbacks ??= this.#library.require('internal/timers').getTimerCallbacks(this.#loop.drain);
+    return this.#callbacks!;
+  }
+
+  #nowMs(): number {
+    return Math.floor(this.#loop.clock.peek());
+  }
+
+  #schedule(ms: number): void {
+    this.#alarm?.cancel();
+    this.#alarm = this.#machine.after(ms + this.#loop.clock.aheadMs, this.#loop.alarm);
+  }
+}

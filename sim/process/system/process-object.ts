@@ -1,0 +1,191 @@
+/** The object `process` of a simulated thread: Node's own functions, on a simulated binding. `lifetime.ts` adds how it ends. */
+import { EventEmitter } from 'node:events';
+import { constants } from 'node:os';
+import { posix } from 'node:path';
+import { parseEnv } from 'node:util';
+import type { EventLoop } from '../loop/event-loop.ts';
+import { type NodeLibrary, nodeInternals, type Untyped } from '../node-library.ts';
+import { createEnvironment, type Environment } from './environment.ts';
+import { bootMs, createCredentials, memoryBytes } from './os.ts';
+import { createReport } from './report.ts';
+
+// Captured at load, because guards replace them during a run.
+const realProcess = process;
+const { nextTick } = process;
+
+/** Real measurements would differ from run to run. */
+const memory = { rss: 2 ** 26, heapTotal: 2 ** 25, heapUsed: 2 ** 24, external: 2 ** 20, arrayBuffers: 2 ** 14 };
+
+/** What `process` needs from the rest of a runtime. */
+export interface ProcessParts {
+  /** From the path of the program on. */
+  readonly argv: readonly string[];
+  readonly env: Readonly<Environment>;
+  readonly loop: EventLoop;
+  readonly library: NodeLibrary;
+  /** Sends a signal to this process. */
+  signal(number: number): void;
+  /** What `require` returns for a built-in module. */
+  builtin(name: string): Untyped;
+}
+
+/** An event emitter that has a class of its own, as in Node. */
+export function createEmptyProcess(): Untyped {
+  const { process: Process } = { process: class extends EventEmitter {} };
+  return Object.defineProperty(new Process(), Symbol.toStringTag, { value: 'process', writable: true });
+}
+
+/** Defines a property whose value is computed when it is first read, and that can be replaced like any other. */
+export function defineLazy(object: object, name: string, create: () => unknown): void {
+  const settle = (value: unknown) => {
+    Object.defineProperty(object, name, { value, writable: true, enumerable: true, configurable: true });
+    return value;
+  };
+  Object.defineProperty(object, name, {
+    get: () => settle(create()),
+    set: settle,
+    enumerable: true,
+    configurable: true,
+  });
+}
+
+export function completeProcess(process: Untyped, parts: ProcessParts): void {
+  const { library, loop } = parts;
+  Object.assign(process, facts(parts), { nextTick: createNextTick(process, loop) });
+  library.add({
+    copies: /^internal\/(process\/(per_thread|warning|finalization)|bootstrap\/switches\/does_own_process_state)$/,
+    bindings: {
+      process_methods: () => createMethods(process, parts),
+      credentials: () => createCredentials(process),
+    },
+  });
+  const methods = library.binding('process_methods');
+  const perThread = library.require('internal/process/per_thread');
+  const { getuid, geteuid, getgid, getegid, getgroups } = library.binding('credentials');
+  const { emitWarning, onWarning } = library.require('internal/process/warning');
+  Object.assign(process, perThread.wrapProcessMethods(methods), {
+    ...{ getuid, geteuid, getgid, getegid, getgroups, emitWarning },
+    ...(perThread.ref !== undefined && { ref: perThread.ref, unref: perThread.unref }),
+    hrtime: Object.assign(perThread.hrtime, { bigint: perThread.hrtimeBigInt }),
+    uptime: () => loop.clock.elapsed() / 1000,
+    constrainedMemory: () => 0,
+    availableMemory: () => memoryBytes.free,
+    getActiveResourcesInfo: () => loop.resources,
+    _getActiveHandles: () => [],
+    _getActiveRequests: () => [],
+    _kill: methods._kill,
+    openStdin: () => process.stdin.resume(),
+    setSourceMapsEnabled(isEnabled: boolean) {
+      nodeInternals().require('internal/validators').validateBoolean(isEnabled, 'val');
+      process.sourceMapsEnabled = isEnabled;
+    },
+    getBuiltinModule(name: string) {
+      nodeInternals().require('internal/validators').validateString(name, 'id');
+      return nodeInternals().require('module').isBuiltin(name) ? parts.builtin(name) : undefined;
+    },
+  });
+  // It adds `abort`, `umask`, `cwd`, `chdir`, `setuid` and the like.
+  library.require('internal/bootstrap/switches/does_own_process_state');
+  process.on('warning', onWarning);
+  defineLazy(process, 'report', () => createReport(process, library));
+  defineLazy(process, 'features', () => ({ ...realProcess.features }));
+  defineLazy(process, 'allowedNodeEnvironmentFlags', () => realProcess.allowedNodeEnvironmentFlags);
+  if ('finalization' in realProcess) {
+    defineLazy(process, 'finalization', () => library.require('internal/process/finalization').createFinalization());
+  }
+}
+
+const facts = ({ argv, env }: ProcessParts) => ({
+  title: 'node',
+  version: realProcess.version,
+  versions: { ...realProcess.versions },
+  release: { ...realProcess.release },
+  config: realProcess.config,
+  arch: 'x64',
+  platform: 'linux',
+  argv: ['/usr/bin/node', ...argv],
+  argv0: 'node',
+  execArgv: [],
+  execPath: '/usr/bin/node',
+  env: createEnvironment(env),
+  pid: 1,
+  ppid: 0,
+  debugPort: 9229,
+  domain: null,
+  moduleLoadList: [],
+  sourceMapsEnabled: false,
+});
+
+/** All threads share Node's queue of next-ticks, which is empty between two callbacks. */
+function createNextTick(process: Untyped, loop: EventLoop) {
+  const call = (callback: (...args: unknown[]) => void, args: unknown[]) => {
+    try {
+      if (loop.isRunning) callback(...args);
+    } catch (error) {
+      loop.owner.uncaught(error);
+    }
+  };
+  return (callback: () => void, ...args: unknown[]): void => {
+    // Node throws the error.
+    if (typeof callback !== 'function') nextTick(callback);
+    if (!process._exiting) nextTick(call, callback, args);
+  };
+}
+
+/** The binding `process_methods`. */
+function createMethods(process: Untyped, { loop, signal, builtin }: ProcessParts) {
+  const hrtimeBuffer = new Uint32Array(4);
+  const hrtimeUs = () => Math.round((bootMs + loop.clock.elapsed()) * 1000);
+  const cpuUsage = (values: Float64Array) => values.set([Math.round(loop.usage.busyMs * 1000), 0]);
+  let directory = '/';
+  let umask = 0o022;
+  return {
+    hrtimeBuffer,
+    hrtime() {
+      const us = hrtimeUs();
+      hrtimeBuffer.set([0, Math.floor(us / 1e6), (us % 1e6) * 1000]);
+    },
+    hrtimeBigInt() {
+      new BigUint64Array(hrtimeBuffer.buffer)[0] = BigInt(hrtimeUs()) * 1000n;
+    },
+    cpuUsage,
+    threadCpuUsage: cpuUsage,
+    resourceUsage(values: Float64Array) {
+      cpuUsage(values);
+      values[2] = memory.rss / 1024;
+    },
+    memoryUsage: (values: Float64Array) => values.set(Object.values(memory)),
+    rss: () => memory.rss,
+    _rawDebug: (text: string) => void process.stderr.write(`${text}\n`),
+    _kill(pid: number | string, number: number): number {
+      if (![process.pid, 0, -process.pid].includes(Number(pid))) return -constants.errno.ESRCH;
+      if (number < 0 || number > 64) return -constants.errno.EINVAL;
+      if (number !== 0) signal(number);
+      return 0;
+    },
+    abort: () => process.reallyExit(128 + constants.signals.SIGABRT),
+    // The guards refuse it.
+    execve: () => realProcess.abort(),
+    cwd: () => directory,
+    chdir(path: string) {
+      const wanted = posix.resolve(directory, path);
+      const stats = builtin('fs').statSync(wanted, { throwIfNoEntry: false });
+      if (!stats?.isDirectory()) {
+        const [code, message] = stats ? ['ENOTDIR', 'not a directory'] : ['ENOENT', 'no such file or directory'];
+        const errno = -constants.errno[code as 'ENOENT'];
+        const error = new Error(`${code}: ${message}, chdir '${directory}' -> '${path}'`);
+        throw Object.assign(error, { errno, code, syscall: 'chdir', path: directory, dest: path });
+      }
+      directory = wanted;
+    },
+    umask(mask: number | undefined) {
+      const before = umask;
+      umask = (mask ?? umask) & 0o777;
+      return before;
+    },
+    loadEnvFile(path = '.env') {
+      const variables = parseEnv(builtin('fs').readFileSync(path, 'utf8'));
+      for (const [name, value] of Object.entries(variables)) process.env[name] ??= value;
+    },
+  };
+}

@@ -1,0 +1,88 @@
+/** What the end of a process means for its machine, and how signals reach it. */
+import { constants } from 'node:os';
+import { hideOwnFrames } from '../../guards/nondeterminism.ts';
+import type { ProcessHost } from '../../world/process-host.ts';
+import type { EventLoop } from '../loop/event-loop.ts';
+import type { Ending } from './lifetime.ts';
+
+/** What a process gets from outside, and what happens when it ends. */
+export interface ProcessOptions {
+  /** After the path of the program. */
+  readonly argv: readonly string[];
+  readonly env: Readonly<Record<string, string>>;
+  /** Receives the lines of its standard output, without the line break. Default: they are printed. */
+  onLine?(line: string): void;
+  /** A supervisor starts it again after this time. */
+  readonly restartMs?: number;
+  /** An uncaught error ends it, and is no error of the run. */
+  readonly mayCrash?: boolean;
+}
+
+/** Without a handler, Node goes on after these signals. */
+const harmless = new Set(['SIGCHLD', 'SIGCONT', 'SIGPIPE', 'SIGURG', 'SIGUSR1', 'SIGWINCH', 'SIGXFSZ']);
+
+export class Supervision implements Ending {
+  readonly #host: ProcessHost;
+  readonly #options: ProcessOptions;
+  readonly #process: NodeJS.EventEmitter;
+  readonly #loop: EventLoop;
+  /** Called right before the process ends by itself. */
+  readonly cleanUps: (() => void)[] = [];
+  #isStopping = false;
+
+  constructor(host: ProcessHost, options: ProcessOptions, process: NodeJS.EventEmitter, loop: EventLoop) {
+    this.#host = host;
+    this.#options = options;
+    this.#process = process;
+    this.#loop = loop;
+    // An orderly stop waits until the process ends, or kills it when its time is up.
+    host.onStop(() => {
+      this.#isStopping = true;
+      loop.poll(() => this.#receive(constants.signals.SIGTERM));
+      return new Promise(() => {});
+    });
+  }
+
+  /** The process sends a signal to itself. Handlers are called in the poll phase; without one, it ends at once. */
+  signal(number: number): void {
+    if (namesOf(number).some((name) => this.#process.listenerCount(name) > 0)) {
+      this.#loop.poll(() => this.#receive(number));
+      return;
+    }
+    this.#receive(number);
+    if (!this.#loop.isRunning) throw new Error(`the process was ended by signal ${number}`);
+  }
+
+  exited(status: number, decision: Error): void {
+    const { restartMs, mayCrash } = this.#options;
+    const isFailure = status !== 0 && restartMs === undefined && !mayCrash && !this.#isStopping;
+    decision.message += ', and nothing restarts it';
+    this.#exit(status, isFailure ? decision : undefined);
+  }
+
+  crashed(status: number, error: unknown): void {
+    const { mayCrash = false } = this.#options;
+    if (mayCrash) {
+      const text = error instanceof Error ? `${error.name}: ${error.message}` : String(error);
+      this.#host.print('stderr', `Uncaught ${text}`);
+    } else hideOwnFrames(error);
+    // The world decides whether a fault of the disk is to blame.
+    this.#host.onUncaught(() => mayCrash);
+    this.#host.uncaught(error);
+    this.#exit(status);
+  }
+
+  #receive(number: number): void {
+    const names = namesOf(number);
+    const handled = names.filter((name) => name !== 'SIGKILL' && this.#process.emit(name, name, number));
+    if (handled.length === 0 && !names.some((name) => harmless.has(name))) this.#exit(128 + number);
+  }
+
+  #exit(status: number, error?: Error): void {
+    for (const task of this.cleanUps) task();
+    this.#host.exit(status, this.#isStopping ? undefined : this.#options.restartMs, error);
+  }
+}
+
+const namesOf = (number: number): string[] =>
+  Object.entries(constants.signals).flatMap(([name, value]) => (value === number ? [name] : []));
