@@ -3,13 +3,7 @@ import { createRequire } from 'node:module';
 import { dirname } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { ProcessHost } from '../world/process-host.ts';
-import {
-  createDate,
-  createPerformance,
-  IdleRegistry,
-  StrongRef,
-  webAssembly,
-} from './builtins.ts';
+import { createDate, createPerformance, IdleRegistry, StrongRef, webAssembly } from './builtins.ts';
 import type { ComputedNames } from './computed-names.ts';
 import { createFileSystem } from './files/fs.ts';
 import { createNetwork } from './net/modules.ts';

@@ -6,8 +6,8 @@ import type { ProcessHost } from '../world/process-host.ts';
 import { type Compiled, compile, type Start } from './compile.ts';
 import { ComputedNames } from './computed-names.ts';
 import { createGlobals } from './globals.ts';
-import type { ProcessOptions } from './system/supervision.ts';
 import { Project } from './project.ts';
+import type { ProcessOptions } from './system/supervision.ts';
 
 /** Starts a new process on a host. Returns a function that writes a line to its standard input. */
 export type StartProcess = (host: ProcessHost, options: ProcessOptions) => (line: string) => void;

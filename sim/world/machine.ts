@@ -173,6 +173,7 @@ export class Machine implements MachineContext {
   /** Ends the program because its process has exited. See `ProcessHost`. */
   exit(status: number, restartMs?: number): void {
     if (this.incarnation === undefined) return;
+    this.output.exitStatus = status;
     this.world.network.stopped(this.index);
     this.#endedBecause(status, restartMs === undefined ? undefined : Math.round(restartMs * 1000));
   }

@@ -42,4 +42,7 @@ export interface SocketHost<W extends Wire> extends Host<W> {
 export type OutputStream = 'stdout' | 'stderr';
 
 /** What the programs on a machine have printed since the start of the run, as whole lines. */
-export type Output = Readonly<Record<OutputStream, string[]>>;
+export interface Output extends Readonly<Record<OutputStream, string[]>> {
+  /** With which a program last ended by itself; 128 and its number if a signal ended it. Undefined if none has. */
+  exitStatus?: number;
+}

@@ -26,6 +26,7 @@ describe('a program', () => {
     expect(await outputOf({ clock }, 'clock', '9s')).toEqual({
       stdout: [start, ...ticks],
       stderr: [],
+      exitStatus: 2,
       isUp: false,
     });
   });

@@ -8,7 +8,8 @@ import type { EventLoop } from './event-loop.ts';
 
 export function addAsyncHooks(library: NodeLibrary, loop: EventLoop): void {
   const internal = nodeInternals().require('internal/async_hooks');
-  const { init_symbol, before_symbol, after_symbol, destroy_symbol, promise_resolve_symbol } = internal.symbols;
+  const { init_symbol, before_symbol, after_symbol, destroy_symbol, promise_resolve_symbol } =
+    internal.symbols;
   /** The hooks that the program has enabled, and the real ones that call them. */
   const enabled = new Map<Untyped, Untyped>();
   let isActive = false;

@@ -291,7 +291,9 @@ export class EventLoop {
   }
 }
 
-let hooks: { executionAsyncId(): number; hasAsyncIdStack(): boolean; emitAfter(id: number): void } | undefined;
+let hooks:
+  | { executionAsyncId(): number; hasAsyncIdStack(): boolean; emitAfter(id: number): void }
+  | undefined;
 
 function asyncHooks() {
   hooks ??= nodeInternals().require('internal/async_hooks');

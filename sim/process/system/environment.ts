@@ -17,7 +17,9 @@ export function createEnvironment(initial: Readonly<Environment>): Environment {
           throw invalid("'process.env' does not accept an accessor(getter/setter) descriptor");
         }
         if (!(configurable && writable && enumerable)) {
-          throw invalid("'process.env' only accepts a configurable, writable, and enumerable data descriptor");
+          throw invalid(
+            "'process.env' only accepts a configurable, writable, and enumerable data descriptor",
+          );
         }
         return set(variables, name, value);
       },

@@ -143,7 +143,8 @@ export class Lifetime {
   #setCapture(capture: unknown): void {
     const { codes } = nodeInternals().require('internal/errors');
     if (capture !== null) {
-      if (typeof capture !== 'function') throw new codes.ERR_INVALID_ARG_TYPE('fn', ['Function', 'null'], capture);
+      if (typeof capture !== 'function')
+        throw new codes.ERR_INVALID_ARG_TYPE('fn', ['Function', 'null'], capture);
       if (this.#capture !== null) throw new codes.ERR_UNCAUGHT_EXCEPTION_CAPTURE_ALREADY_SET();
     }
     this.#capture = capture as ((error: unknown) => void) | null;

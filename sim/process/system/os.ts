@@ -21,7 +21,12 @@ export function osPart(host: Host<never>, process: Process, elapsedMs: () => num
   /** Node's bindings describe an error in their last argument. */
   const isOwn = (pid: number, context: object, syscall: string): boolean => {
     if (pid === 0 || pid === process.pid) return true;
-    Object.assign(context, { errno: -constants.errno.ESRCH, code: 'ESRCH', message: 'no such process', syscall });
+    Object.assign(context, {
+      errno: -constants.errno.ESRCH,
+      code: 'ESRCH',
+      message: 'no such process',
+      syscall,
+    });
     return false;
   };
   const os = () => ({
@@ -37,7 +42,8 @@ export function osPart(host: Host<never>, process: Process, elapsedMs: () => num
     getUptime: () => (bootMs + elapsedMs()) / 1000,
     getUserInfo: userInfo,
     isBigEndian: false,
-    getPriority: (pid: number, context: object) => (isOwn(pid, context, 'uv_os_getpriority') ? priority : undefined),
+    getPriority: (pid: number, context: object) =>
+      isOwn(pid, context, 'uv_os_getpriority') ? priority : undefined,
     setPriority(pid: number, value: number, context: object) {
       if (!isOwn(pid, context, 'uv_os_setpriority')) return -constants.errno.ESRCH;
       priority = value;
@@ -65,17 +71,28 @@ function userInfo(options: { encoding?: string } | null | undefined) {
 export function createCredentials(process: Process): object {
   const ids = { uid: 0, euid: 0, gid: 0, egid: 0 };
   let groups = [0];
-  const idOf = (name: string | number) => (typeof name === 'number' ? name : { root: 0, nobody: 65534 }[name]);
+  const idOf = (name: string | number) =>
+    typeof name === 'number' ? name : { root: 0, nobody: 65534 }[name];
   /** Returns 1 for an unknown name. */
-  const setter = (syscall: string, ...keys: (keyof typeof ids)[]) => (name: string | number) => {
-    const id = idOf(name);
-    if (id === undefined) return 1;
-    if (ids.euid !== 0 && !keys.some((key) => ids[key] === id) && !(syscall === 'seteuid' && id === ids.uid)) {
-      throw Object.assign(new Error('EPERM, Operation not permitted'), { code: 'EPERM', errno: 1, syscall });
-    }
-    for (const key of keys) ids[key] = id;
-    return 0;
-  };
+  const setter =
+    (syscall: string, ...keys: (keyof typeof ids)[]) =>
+    (name: string | number) => {
+      const id = idOf(name);
+      if (id === undefined) return 1;
+      if (
+        ids.euid !== 0 &&
+        !keys.some((key) => ids[key] === id) &&
+        !(syscall === 'seteuid' && id === ids.uid)
+      ) {
+        throw Object.assign(new Error('EPERM, Operation not permitted'), {
+          code: 'EPERM',
+          errno: 1,
+          syscall,
+        });
+      }
+      for (const key of keys) ids[key] = id;
+      return 0;
+    };
   return {
     implementsPosixCredentials: true,
     safeGetenv: (name: string) => process.env[name],

@@ -14,7 +14,13 @@ const realProcess = process;
 const { nextTick } = process;
 
 /** Real measurements would differ from run to run. */
-const memory = { rss: 2 ** 26, heapTotal: 2 ** 25, heapUsed: 2 ** 24, external: 2 ** 20, arrayBuffers: 2 ** 14 };
+const memory = {
+  rss: 2 ** 26,
+  heapTotal: 2 ** 25,
+  heapUsed: 2 ** 24,
+  external: 2 ** 20,
+  arrayBuffers: 2 ** 14,
+};
 
 /** What `process` needs from the rest of a runtime. */
 export interface ProcessParts {
@@ -53,7 +59,8 @@ export function completeProcess(process: Untyped, parts: ProcessParts): void {
   const { library, loop } = parts;
   Object.assign(process, facts(parts), { nextTick: createNextTick(process, loop) });
   library.add({
-    copies: /^internal\/(process\/(per_thread|warning|finalization)|bootstrap\/switches\/does_own_process_state)$/,
+    copies:
+      /^internal\/(process\/(per_thread|warning|finalization)|bootstrap\/switches\/does_own_process_state)$/,
     bindings: {
       process_methods: () => createMethods(process, parts),
       credentials: () => createCredentials(process),
@@ -91,7 +98,9 @@ export function completeProcess(process: Untyped, parts: ProcessParts): void {
   defineLazy(process, 'features', () => ({ ...realProcess.features }));
   defineLazy(process, 'allowedNodeEnvironmentFlags', () => realProcess.allowedNodeEnvironmentFlags);
   if ('finalization' in realProcess) {
-    defineLazy(process, 'finalization', () => library.require('internal/process/finalization').createFinalization());
+    defineLazy(process, 'finalization', () =>
+      library.require('internal/process/finalization').createFinalization(),
+    );
   }
 }
 
@@ -171,7 +180,9 @@ function createMethods(process: Untyped, { loop, signal, builtin }: ProcessParts
       const wanted = posix.resolve(directory, path);
       const stats = builtin('fs').statSync(wanted, { throwIfNoEntry: false });
       if (!stats?.isDirectory()) {
-        const [code, message] = stats ? ['ENOTDIR', 'not a directory'] : ['ENOENT', 'no such file or directory'];
+        const [code, message] = stats
+          ? ['ENOTDIR', 'not a directory']
+          : ['ENOENT', 'no such file or directory'];
         const errno = -constants.errno[code as 'ENOENT'];
         const error = new Error(`${code}: ${message}, chdir '${directory}' -> '${path}'`);
         throw Object.assign(error, { errno, code, syscall: 'chdir', path: directory, dest: path });

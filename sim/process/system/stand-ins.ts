@@ -12,7 +12,9 @@ const timers = ['setTimeout', 'setInterval', 'setImmediate'] as const;
 
 const forwarders: Readonly<Record<string, Forwarder>> = {
   ...Object.fromEntries(
-    timers.flatMap((name) => [name, `timers.${name}`].map((key) => [key, ((_, loop) => loop.timers[name]) as Forwarder])),
+    timers.flatMap((name) =>
+      [name, `timers.${name}`].map((key) => [key, ((_, loop) => loop.timers[name]) as Forwarder]),
+    ),
   ),
   'Date.now': (_, loop) => () => Math.floor(loop.clock.now()),
   'new Date': (_, loop) => () => new RealDate(loop.clock.now()),
@@ -23,7 +25,8 @@ const forwarders: Readonly<Record<string, Forwarder>> = {
   'AbortSignal.timeout': (_, loop) => (ms: number) => {
     nodeInternals().require('internal/validators').validateUint32(ms, 'delay', false);
     const controller = new AbortController();
-    const abort = () => controller.abort(new DOMException('The operation was aborted due to timeout', 'TimeoutError'));
+    const abort = () =>
+      controller.abort(new DOMException('The operation was aborted due to timeout', 'TimeoutError'));
     loop.timers.setTimeout(abort, ms).unref();
     return controller.signal;
   },

@@ -99,7 +99,7 @@ export interface TestWorld {
   exposed<V extends object = Record<string, unknown>>(id: HostId): V | undefined;
   /**
    * What an ordinary program has printed so far, line by line, including what it printed before it was restarted:
-   * `world.machine('api').stdout`.
+   * `world.machine('api').stdout`. Once it has ended by itself, there is also its `exitStatus`.
    */
   machine(id: HostId): Output;
   isUp(id: HostId): boolean;

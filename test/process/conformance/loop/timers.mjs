@@ -1,5 +1,10 @@
 import { once } from 'node:events';
-import { setInterval as every, setImmediate as immediate, scheduler, setTimeout as sleep } from 'node:timers/promises';
+import {
+  setInterval as every,
+  setImmediate as immediate,
+  scheduler,
+  setTimeout as sleep,
+} from 'node:timers/promises';
 import { promisify } from 'node:util';
 
 await new Promise((resolve) => {
@@ -27,7 +32,9 @@ for await (const value of every(2, 'tick')) if (++count === 3 || console.log(val
 console.log(await immediate('value'), await promisify(setTimeout)(1, 'promised'));
 await scheduler.yield();
 await scheduler.wait(1);
-await sleep(1e6, 0, { signal: AbortSignal.timeout(5) }).catch((error) => console.log(error.code, error.cause.name));
+await sleep(1e6, 0, { signal: AbortSignal.timeout(5) }).catch((error) =>
+  console.log(error.code, error.cause.name),
+);
 await sleep(1, 0, { ref: 1 }).catch((error) => console.log(error.code));
 const warned = once(process, 'warning');
 setTimeout(() => {}, 2 ** 31);

@@ -11,15 +11,25 @@ const codeOf = (task) => {
 };
 process.env.NUMBER = 5;
 process.env.NOTHING = undefined;
-console.log(process.env.NUMBER, process.env.NOTHING, codeOf(() => (process.env.S = Symbol())));
+console.log(
+  process.env.NUMBER,
+  process.env.NOTHING,
+  codeOf(() => (process.env.S = Symbol())),
+);
 console.log(String(process), process.getBuiltinModule('node:os') === os, process.getBuiltinModule('no'));
-console.log(codeOf(() => (process.exitCode = 1.5)), codeOf(() => process.kill(process.pid, 'SIGNO')));
+console.log(
+  codeOf(() => (process.exitCode = 1.5)),
+  codeOf(() => process.kill(process.pid, 'SIGNO')),
+);
 fs.mkdirSync('sub');
 fs.writeFileSync('.env', 'NUMBER=6\nNAME="a b" # comment');
 process.loadEnvFile();
 console.log(process.env.NUMBER, process.env.NAME);
 process.chdir('sub');
-console.log(path.basename(path.resolve()), codeOf(() => process.chdir('missing')));
+console.log(
+  path.basename(path.resolve()),
+  codeOf(() => process.chdir('missing')),
+);
 process.umask(0o027);
 console.log(process.umask(), Object.keys(process.memoryUsage()), Object.keys(process.cpuUsage()));
 console.log(process.features.tls, typeof process.report.getReport().header.glibcVersionRuntime);
