@@ -102,7 +102,8 @@ function compile(id: string, globals: readonly string[]): ModuleFunction {
     const builtins = nodeInternals().binding('builtins');
     compiled.set(
       key,
-      globals.length === 0
+      // Node gives the scripts that start it other parameters.
+      globals.length === 0 && !id.startsWith('internal/bootstrap/')
         ? builtins.compileFunction(id)
         : compileFunction(builtins.natives[id], [...parameters, ...globals], { filename: `node:${id}` }),
     );

@@ -53,6 +53,8 @@ export class EventLoop {
   #polled: Task[] = [];
   #closing: Task[] = [];
   #isTimerDue = false;
+  /** Whether timers are the next phase. They are after the program itself, which is the first callback. */
+  #areTimersNext: boolean | undefined;
   #isEntered = false;
   #isStopped = false;
   #nextIteration: Timer | undefined;
@@ -214,11 +216,13 @@ export class EventLoop {
     this.#nextIteration = undefined;
     if (this.aheadMs > 0) return;
     this.#enter(() => {
+      if (this.#isTimerDue && this.#areTimersNext) this.#timersPhase();
       this.#pollPhase();
       if (this.#timers.immediates > 0) this.#untilDone(() => this.#timers.runImmediates());
       const closing = this.#closing;
       this.#closing = [];
       for (const task of closing) task();
+      this.#areTimersNext = true;
       if (this.#isTimerDue) this.#timersPhase();
     });
   }
@@ -226,11 +230,13 @@ export class EventLoop {
   #pollPhase(): void {
     const polled = this.#polled;
     this.#polled = [];
+    this.#areTimersNext = this.#areTimersNext === undefined;
     for (const task of polled) task();
   }
 
   #timersPhase(): void {
     this.#isTimerDue = false;
+    this.#areTimersNext = false;
     this.#untilDone(() => this.#timers.runTimers());
   }
 
