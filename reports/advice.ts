@@ -1,8 +1,17 @@
 /** Advice for scenarios that proved nothing, or did not fail as expected. */
+import type { SweepReason } from '../sim/index.ts';
 import type { Result } from './result.ts';
 
 /** With this many seeds, more seeds will not help. */
 const SEEDS_MANY = 1000;
+
+const waiver = 'If that is intended, write atLeast: { operations: 0 }.';
+
+const proofAdvice: Partial<Record<SweepReason['type'], string>> = {
+  'nothing-happened': `Add a workload, and make sure that the programs start their servers. ${waiver}`,
+  'never-succeeded': `Compare the request with what the system expects: its path, its body, its credentials. ${waiver}`,
+  'never-read': `Add a request that reads what the others write. ${waiver}`,
+};
 
 /** One sentence for each problem of the sweep. */
 export function adviceFor(result: Result): string[] {
@@ -13,6 +22,8 @@ export function adviceFor(result: Result): string[] {
   const { medians, outcomes } = sweep;
   if (outcomes.length === 0) return ['Give it more time (--budget) or remove the limit.'];
   if (sweep.verdict === 'passed') return [missing(result)];
+  const unproven = new Set(sweep.reasons.flatMap(({ type }) => proofAdvice[type] ?? []));
+  if (unproven.size > 0) return [...unproven];
   const inconclusive = outcomes.filter(({ verdict }) => verdict === 'inconclusive');
   if (inconclusive.length * 10 > outcomes.length) {
     const look = `Look at one: skerry run ${sweep.file} --seed ${inconclusive[0]!.seed} --reporter verbose.`;

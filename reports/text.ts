@@ -43,7 +43,7 @@ export function resultText(result: Result, style: Style): string {
   );
 }
 
-/** `✓ raft/partition   500 seeds   1.2M events   9.8s (virtual 2h46m)   partition×1204`. */
+/** `✓ raft/partition   500 seeds   1.2M events   97% succeeded   9.8s (virtual 2h46m)   partition×1204`. */
 function passed(result: Result, style: Style): string {
   return lines(
     `${style.palette.good('✓')} ${summary(result, style)}`,
@@ -191,10 +191,21 @@ function summary(result: Result, style: Style): string {
   const cells = [
     counted(seeds, 'seed').padStart(9),
     `${compact(events)} events`.padStart(11),
+    successText(result.sweep.outcomes),
     faults.length === 0 ? time : time.padEnd(20),
     faults.map(([kind, count]) => `${kind}×${count}`).join(' '),
   ];
   return `${name(result, style)}  ${cells.filter((cell) => cell !== '').join('   ')}`;
+}
+
+/** The share of the operations that succeeded, rounded down so that only everything is 100%. */
+function successText(outcomes: readonly Outcome[]): string {
+  let [ended, succeeded] = [0, 0];
+  for (const kind of outcomes.flatMap(({ exercised }) => Object.values(exercised?.kinds ?? {}))) {
+    ended += kind.ended;
+    succeeded += kind.succeeded;
+  }
+  return ended === 0 ? '' : `${Math.floor((100 * succeeded) / ended)}% succeeded`.padStart(14);
 }
 
 const name = ({ sweep }: Result, style: Style): string =>

@@ -43,6 +43,15 @@ export function reasonText(reason: RunReason | SweepReason): string {
     }
     case 'too-few':
       return tooFewText(reason);
+    case 'nothing-happened':
+      return 'nothing was requested, sent or asserted';
+    case 'never-succeeded': {
+      const { f, attempts, isAfterFaults, status } = reason;
+      const how = [counted(attempts, 'attempt'), ...(status === undefined ? [] : [`last status ${status}`])];
+      return `"${f}" never succeeded${isAfterFaults ? ' after the faults' : ''} (${how.join(', ')})`;
+    }
+    case 'never-read':
+      return 'no read returned a value that was written';
     case 'never-true':
       return `${reason.check} was true in none of ${reason.seeds} seeds`;
     case 'idle-nemesis':

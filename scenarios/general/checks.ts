@@ -6,9 +6,14 @@ import {
   goodputRecovers,
   inconclusive,
   linearizable,
+  type Model,
+  type Operation,
+  passed,
   progress,
+  serving,
 } from '../../sim/check/index.ts';
 import type { Check } from '../../sim/index.ts';
+import { grace } from './grace.ts';
 
 const isLinearizable: Check = {
   name: 'linearizable',
@@ -23,21 +28,43 @@ const isLinearizable: Check = {
     if (!isScripted && answered.length > 0 && answered.every((operation) => model.isOverwrite(operation))) {
       return inconclusive('every operation that succeeded was a write, so no answer could be wrong');
     }
-    return linearizable(history, model);
+    return linearizable(
+      history.map((operation) => withEmptyAnswer(operation, model)),
+      model,
+    );
   },
 };
 
+/** A service that has lost a whole list answers 404 or `null`. That is an empty list, not an answer that the model cannot judge. */
+function withEmptyAnswer(operation: Operation, model: Model): Operation {
+  const isEmpty = operation.type === 'ok' && (operation.output ?? null) === null;
+  if (!isEmpty || model.problem?.(operation) === undefined) return operation;
+  return { ...operation, output: model.initial };
+}
+
+/** In an extended run, only the requests of this last part are judged. */
+const lastPartUs = 10_000_000;
+
 const makesProgress: Check = {
   name: 'progress',
-  about: 'Once faults are over, every operation is answered within a bound.',
+  about: 'Once faults are over, operations are answered within a bound, and do not keep failing.',
   kind: 'eventually',
   options: {
     within: duration(3000, 'The longest time for recovery and for one answer.'),
+    grace,
   },
-  judge: ({ history, recoveryUs }, { within }) =>
-    recoveryUs === undefined
-      ? inconclusive('the run ended before its recovery phase')
-      : progress({ withinUs: Number(within) * 1000 }).judge(history, recoveryUs),
+  judge({ history, recoveryUs, faultTimeline: { faults = [] } }, { within, grace: graceMs = 0 }) {
+    if (recoveryUs === undefined) return inconclusive('the run ended before its recovery phase');
+    const withinUs = Number(within) * 1000;
+    const dueUs = Math.max(recoveryUs.from + withinUs, recoveryUs.to - lastPartUs);
+    const firstFaultUs = faults[0]?.fromUs ?? Number.POSITIVE_INFINITY;
+    const served = () => serving(history, { recoveryUs, dueUs, firstFaultUs });
+    if (Number(graceMs) > 0) return served();
+    const inTime = progress({ withinUs }).judge(history, recoveryUs);
+    // Without a status, a refusal may be the right answer.
+    const more = history.some(({ status }) => status !== undefined) ? served() : passed;
+    return more.verdict === 'failed' && inTime.verdict !== 'failed' ? more : inTime;
+  },
 };
 
 const isAvailable: Check = {
@@ -69,14 +96,22 @@ const isAvailable: Check = {
       about: 'Whether this is guaranteed to all clients together, or to each of them.',
     },
   },
-  judge: ({ history, faultTimeline }, { within, share, gap, during, clients }) =>
-    available(history, faultTimeline, {
-      withinUs: Number(within) * 1000,
-      share: Number(share),
-      ...(Number(gap) > 0 && { gapUs: Number(gap) * 1000 }),
-      during: during as During,
-      clients: clients === 'each' ? 'each' : 'together',
-    }),
+  // An extension of the run would improve the share.
+  judge: (
+    { history, faultTimeline, plannedEndUs = Number.POSITIVE_INFINITY },
+    { within, share, gap, during, clients },
+  ) =>
+    available(
+      history.filter(({ callUs = 0 }) => callUs <= plannedEndUs),
+      faultTimeline,
+      {
+        withinUs: Number(within) * 1000,
+        share: Number(share),
+        ...(Number(gap) > 0 && { gapUs: Number(gap) * 1000 }),
+        during: during as During,
+        clients: clients === 'each' ? 'each' : 'together',
+      },
+    ),
 };
 
 const recoversGoodput: Check = {

@@ -1,11 +1,19 @@
 /** What is guaranteed for all programs, whatever they do. */
 import { duration } from '../../protocols/options.ts';
 import { atTheEnd, exposing, failed, passed, type Violation } from '../../sim/check/index.ts';
+import { grace } from '../general/grace.ts';
 import { withOptions } from '../general/with-options.ts';
 
-/** What programs expose about HTTP requests without a response: those that they have sent, and those that they have received. */
+/** What programs expose about open HTTP requests. An entry changes whenever its response makes progress. */
 interface Exposed {
-  readonly http: { readonly waiting: readonly string[]; readonly unanswered: readonly string[] };
+  readonly http: {
+    /** Sent, and without a response. */
+    readonly waiting: readonly string[];
+    /** Received from a caller that still waits, and without a response. */
+    readonly unanswered: readonly string[];
+    /** The same, with a part of a response. */
+    readonly unfinished: readonly string[];
+  };
 }
 
 const httpUser = exposing<Exposed>('http');
@@ -13,36 +21,49 @@ const httpUser = exposing<Exposed>('http');
 /** What a machine has not done yet, with the time at which each was first seen. */
 type Waiting = ReadonlyMap<string, number>;
 
+/** The clients of a workload or test. No machine of a scenario can have such a name. */
+const isClient = (host: string): boolean => /^(c\d+|test)$/.test(host);
+
+/** Longer than TCP's keep-alive takes to notice a dead peer, and shorter than the five minutes after which `fetch` gives up. */
+export const patientAnswers = { 'requests-answered': { grace: 180_000 } };
+
 export const answersRequests = withOptions(
   {
-    within: duration(3000, 'The longest time for one response.'),
+    within: duration(3000, 'The longest time for one response, or between two parts of it.'),
+    grace,
   },
-  ({ within }) =>
-    atTheEnd('requests-answered', 'Once faults are over, every HTTP request gets a response.', () => {
-      const hosts = new Map<string, Waiting>();
+  ({ within, grace: graceMs }) =>
+    atTheEnd(
+      'requests-answered',
+      'Once faults are over, every HTTP request gets a whole response, unless its caller leaves.',
+      () => {
+        const hosts = new Map<string, Waiting>();
 
-      return {
-        observe({ host, atUs, state }) {
-          const { waiting: sent = [], unanswered = [] } = httpUser(state)?.http ?? {};
-          const waiting = [
-            ...sent.map((request) => `still waits for a response: ${request}`),
-            ...unanswered.map((request) => `has not answered a request: ${request}`),
-          ];
-          const before = hosts.get(host);
-          if (waiting.length === 0 && before === undefined) return;
-          hosts.set(host, new Map(waiting.map((request) => [request, before?.get(request) ?? atUs])));
-        },
-        judge(nowUs) {
-          const violations = [...hosts].flatMap(([host, waiting]) =>
-            [...waiting].flatMap(([what, sinceUs]): Violation[] => {
-              if (nowUs - sinceUs <= within * 1000) return [];
-              const seconds = ((nowUs - sinceUs) / 1_000_000).toFixed(1);
-              const message = `after ${seconds} s, ${host} ${what}`;
-              return [{ check: 'requests-answered', message, about: { hosts: [host] } }];
-            }),
-          );
-          return violations.length === 0 ? passed : failed(...violations);
-        },
-      };
-    }),
+        return {
+          observe({ host, atUs, state }) {
+            if (isClient(host)) return;
+            const { waiting: sent = [], unanswered = [], unfinished = [] } = httpUser(state)?.http ?? {};
+            const waiting = [
+              ...unanswered.map((request) => `has not answered a request: ${request}`),
+              ...unfinished.map((request) => `has not finished a response: ${request}`),
+              ...sent.map((request) => `still waits for a response: ${request}`),
+            ];
+            const before = hosts.get(host);
+            if (waiting.length === 0 && before === undefined) return;
+            hosts.set(host, new Map(waiting.map((request) => [request, before?.get(request) ?? atUs])));
+          },
+          judge(_, healed, { nowUs, plannedEndUs }) {
+            // What began later is not waited for, or a service with long requests would never be done.
+            const dueUs = (graceMs > 0 ? plannedEndUs : nowUs) - within * 1000;
+            const violations = [...hosts].flatMap(([host, waiting]): Violation[] => {
+              const [what, sinceUs] = [...waiting].find(([, sinceUs]) => sinceUs < dueUs) ?? [];
+              if (sinceUs === undefined || healed?.has(host) === false) return [];
+              const message = `after ${((nowUs - sinceUs) / 1_000_000).toFixed(1)} s, ${host} ${what}`;
+              return [{ check: 'requests-answered', message, about: { hosts: [host], sinceUs: [sinceUs] } }];
+            });
+            return violations.length === 0 ? passed : failed(...violations);
+          },
+        };
+      },
+    ),
 );

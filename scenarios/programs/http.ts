@@ -1,9 +1,10 @@
 /** Clients that send HTTP requests to the programs of machines, and record them as operations. */
-import { always, sometimes } from '../../protocols/assert.ts';
+import { always } from '../../protocols/assert.ts';
 import { type ProgramClient, programClients } from '../../protocols/clients.ts';
 import { type Host, Refused } from '../../protocols/host.ts';
 import type { Question, Reply, Workload, WorkloadContext } from '../../sim/index.ts';
 import { think } from '../general/workload.ts';
+import { patientAnswers } from './checks.ts';
 
 /** Less than the check `progress` allows by default. */
 const timeoutMs = 2000;
@@ -21,6 +22,8 @@ export const http: Workload<ProgramClient> = {
     },
   },
   checks: ['requests-answered', 'progress'],
+  // Long enough for the usual circuit breakers and reconnection delays, which last up to half a minute.
+  checkOptions: { ...patientAnswers, progress: { grace: 60_000 } },
   program: (context) => async (host: Host<never>) => {
     const { keys, requests = {}, options } = context;
     const quietMs = Number(options.writesUntil) || Number.POSITIVE_INFINITY;
@@ -51,11 +54,8 @@ export const http: Workload<ProgramClient> = {
 function performer({ connect, session, requests = {} }: WorkloadContext<ProgramClient>, host: Host<never>) {
   const client = connect(host);
   const { operate } = session(host);
-  return async (question: Question): Promise<Reply | undefined> => {
-    const reply = await operate(question, () => ask(client, host, requests[question.f]!, question));
-    sometimes(reply !== undefined, `"${question.f}" succeeds`);
-    return reply;
-  };
+  return (question: Question): Promise<Reply | undefined> =>
+    operate(question, () => ask(client, host, requests[question.f]!, question));
 }
 
 async function ask(
@@ -69,23 +69,39 @@ async function ask(
   const [, asked = '', path] = /^(.*?)(?: -> (\S+))?$/s.exec(request) ?? [];
   const filled = asked.replace(/\{(key|value|from|to)\}/g, (_, name: string) => String(values[name]));
   const [, method = '', url = '', body] = /^(\S+) (\S+)(?: (.+))?$/s.exec(filled) ?? [];
-  const controller = new AbortController();
-  const timer = host.clock.after(timeoutMs, () => controller.abort(new Error('no response in time')));
   try {
-    const response = await fetch(url, {
-      method,
-      signal: controller.signal,
-      ...(body !== undefined && { body, headers: { 'content-type': typeOf(body) } }),
+    const { status, text } = await inTime(host, async (signal) => {
+      const response = await fetch(url, {
+        method,
+        signal,
+        ...(body !== undefined && { body, headers: { 'content-type': typeOf(body) } }),
+      });
+      return { status: response.status, text: await response.text() };
     });
-    return replyOf(response.status, await response.text(), value, path);
+    return { ...replyOf(status, text, value, path), status };
   } catch (error) {
     // The request never left this machine.
     const { code } = ((error as Error).cause ?? {}) as { readonly code?: string };
     if (code === 'ECONNREFUSED' || code === 'ENOTFOUND') throw new Refused(code);
     throw error;
-  } finally {
-    timer.cancel();
   }
+}
+
+/**
+ * Gives up on a request after the timeout. Most such connections stay open, because only a caller that stays learns whether the
+ * response was late or forgotten.
+ */
+function inTime<T>(host: Host<never>, request: (signal: AbortSignal) => Promise<T>): Promise<T> {
+  const controller = new AbortController();
+  return new Promise((resolve, reject) => {
+    const timer = host.clock.after(timeoutMs, () => {
+      reject(new Error('no response in time'));
+      if (host.random.below(4, 'hangs up') === 3) controller.abort();
+    });
+    request(controller.signal)
+      .then(resolve, reject)
+      .finally(() => timer.cancel());
+  });
 }
 
 function typeOf(body: string): string {
@@ -101,8 +117,8 @@ function replyOf(status: number, text: string, value: unknown, path?: string): R
   const isOk = status >= 200 && status < 300;
   if (Array.isArray(value) && (isOk || status === 409 || status === 412)) return { ok: isOk };
   if (value === undefined && status === 404) return { value: null };
-  if (status >= 400 && status < 500) throw new Refused(`status ${status}`);
-  if (!isOk) throw new Error(`status ${status}`);
+  if (status >= 400 && status < 500) throw Object.assign(new Refused(`status ${status}`), { status });
+  if (!isOk) throw Object.assign(new Error(`status ${status}`), { status });
   if (value !== undefined) return {};
   return { value: path === undefined ? valueIn(text) : valueAt(path, text) };
 }

@@ -1,7 +1,7 @@
 /** What clients do in scenarios with `machines`, and what is guaranteed there. */
 import { programClients } from '../../protocols/clients.ts';
 import type { Workload } from '../../sim/index.ts';
-import { answersRequests } from './checks.ts';
+import { answersRequests, patientAnswers } from './checks.ts';
 import { http } from './http.ts';
 
 const none: Workload = {
@@ -16,6 +16,7 @@ const none: Workload = {
   options: {},
   operations: [],
   checks: ['requests-answered'],
+  checkOptions: patientAnswers,
   program: () => () => {},
 };
 

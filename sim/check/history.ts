@@ -35,6 +35,8 @@ export interface Operation {
    * - `info`: outcome unknown. It may take effect at any time after its call, or never.
    */
   readonly type: 'ok' | 'fail' | 'info';
+  /** The status of the response, if the operation is an HTTP request that got a client error or a server error. */
+  readonly status?: number;
   readonly call: number;
   /**
    * The position of the answer. Of an `info`, where the client gave up or was killed; `null` if it was still waiting
@@ -64,6 +66,8 @@ export interface HistoryEvent {
   readonly value?: unknown;
   /** Of an `ok`: `false` if a cas found another value. */
   readonly ok?: boolean;
+  /** See `Operation.status`. */
+  readonly status?: number;
   /** The position, in any unit. Without times, the order of the events counts; either all events have one or none. */
   readonly time?: number;
   readonly atUs?: number;
@@ -159,6 +163,7 @@ function draftOf({ process, client, session, f, key, value, atUs }: HistoryEvent
 function complete(draft: Draft, event: HistoryEvent, type: Operation['type'], position: number): void {
   const output = event.ok ?? event.value;
   if (type === 'ok' && output !== undefined) draft.output = output;
+  if (event.status !== undefined) draft.status = event.status;
   draft.type = type;
   draft.return = position;
   if (event.atUs !== undefined) draft.returnUs = event.atUs;

@@ -3,6 +3,7 @@
  * state of machines hold during a run. They know nothing of the simulator, so they can also judge histories and clusters
  * of other systems.
  */
+export { answerOf } from './answers.ts';
 export {
   type Availability,
   type ClientGap,
@@ -71,6 +72,7 @@ export {
   type Invariant,
   type Observation,
   perMachine,
+  type RecoveryUs,
   sometimes,
   sometimesOver,
 } from './invariants/invariant.ts';
@@ -92,6 +94,7 @@ export {
 } from './invariants/quorums.ts';
 export { type Effect, type Sagas, sagaOrder, sagasEnd } from './invariants/saga.ts';
 export { either, exposing, type Selector, select, where, withRole } from './invariants/selector.ts';
+export { serving } from './invariants/serving.ts';
 export { deletedStaysDeleted, type Entry, tableNeverGoesBack } from './invariants/tables.ts';
 export { eventLog } from './jepsen/event-log.ts';
 export { setFull } from './jepsen/set-full.ts';

@@ -8,6 +8,8 @@ const monitorKey = Symbol.for('skerry.assert');
 export class Assertions {
   /** Whether each `sometimes` was true, by name. */
   readonly sometimes: Record<string, boolean> = {};
+  /** Whether a program has asserted anything. */
+  hasAsserted = false;
   readonly #world: World;
   readonly #violated: (violation: Violation) => void;
 
@@ -41,6 +43,7 @@ export class Assertions {
     if (host === undefined) return;
     const { up, files } = this.#world.machine(host);
     if (!up) return;
+    this.hasAsserted = true;
     if (kind === 'sometimes') {
       this.sometimes[name] = isTrue || this.sometimes[name] === true;
       if (isTrue) this.#world.reach(name);

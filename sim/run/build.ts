@@ -116,7 +116,7 @@ export const createChoices = (seed: Seed, options?: ChoicesOptions): Choices =>
 export function finishedRun(run: Run): FinishedRun {
   const { durationUs, recoveryUs, workload } = run.scenario;
   const { workloads, models } = run.catalogue;
-  const { core, hasBegun } = run.recovery;
+  const { core, phaseUs } = run.recovery;
   const { model = entryOf('workload', workloads, workload.type).model } = workload;
   return {
     isScripted: workload.script !== undefined || run.driver !== undefined,
@@ -124,7 +124,8 @@ export function finishedRun(run: Run): FinishedRun {
     faultTimeline: createFaultTimeline(run.faults.started, run.world.nowUs),
     model: model === undefined ? undefined : entryOf('model', models, model),
     ...(core && { healed: new Set(core.map(({ id }) => id)) }),
-    recoveryUs: hasBegun && recoveryUs > 0 ? { from: durationUs, to: durationUs + recoveryUs } : undefined,
+    recoveryUs: phaseUs,
+    plannedEndUs: (phaseUs?.from ?? durationUs) + recoveryUs,
   };
 }
 

@@ -29,6 +29,12 @@ interface WatchedInvariant extends Pick<Invariant, 'reads'> {
   readsState: boolean;
 }
 
+interface LivenessCheck {
+  readonly name: string;
+  readonly kind: 'eventually' | 'finally';
+  readonly graceUs: number;
+}
+
 export class CheckRunner {
   readonly #scenario: Scenario;
   readonly #catalogue: Catalogue;
@@ -146,8 +152,7 @@ export class CheckRunner {
     for (const { name, options } of this.#scenario.checks) {
       const check = this.#check(name);
       if (check.kind === 'sometimes') continue;
-      // No protocol can guarantee progress after arbitrary data was destroyed.
-      if (check.kind === 'eventually' && this.#scenario.nemesis?.damage === 'any') continue;
+      if (this.#isWaived(check)) continue;
       const verdict =
         check.kind === 'always'
           ? this.#unviolated(name)
@@ -166,6 +171,31 @@ export class CheckRunner {
       }
     }
     return reasons;
+  }
+
+  /** Whether all checks of the recovery phase pass now. */
+  isLive(run: FinishedRun): boolean {
+    return this.#liveness().every(({ name }) => this.verdictOf(name, run)?.verdict === 'passed');
+  }
+
+  /** The checks of the recovery phase that do not pass now, and for which the run may be extended. */
+  waiting(run: FinishedRun): LivenessCheck[] {
+    return this.#liveness().filter(
+      ({ name, graceUs }) => graceUs > 0 && this.verdictOf(name, run)?.verdict !== 'passed',
+    );
+  }
+
+  #liveness(): LivenessCheck[] {
+    return this.#scenario.checks.flatMap(({ name, options: { grace = 0 } }) => {
+      const check = this.#check(name);
+      if ((check.kind !== 'eventually' && check.kind !== 'finally') || this.#isWaived(check)) return [];
+      return [{ name, kind: check.kind, graceUs: Number(grace) * 1000 }];
+    });
+  }
+
+  /** No protocol can guarantee progress after arbitrary data was destroyed. */
+  #isWaived({ kind }: Check): boolean {
+    return kind === 'eventually' && this.#scenario.nemesis?.damage === 'any';
   }
 
   /** Whether each coverage point was true, by name. */
@@ -204,9 +234,10 @@ export class CheckRunner {
     return hasSeenNothing ? inconclusive('no machine exposed anything that it judges') : passed;
   }
 
-  #final(name: string, { recoveryUs, healed }: FinishedRun): Verdict {
+  #final(name: string, { recoveryUs, healed, faultTimeline, plannedEndUs }: FinishedRun): Verdict {
     if (recoveryUs === undefined) return inconclusive('the run ended before its recovery phase');
-    return this.#finally.get(name)!.judge(healed);
+    const nowUs = faultTimeline.endUs ?? recoveryUs.to;
+    return this.#finally.get(name)!.judge(healed, { nowUs, plannedEndUs: plannedEndUs ?? nowUs });
   }
 
   #check(name: string): Check {

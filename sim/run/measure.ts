@@ -3,6 +3,7 @@ import { overlap } from '../check/index.ts';
 import type { World } from '../world/world.ts';
 import { measureRunAvailability } from './availability.ts';
 import { finishedRun, type Run } from './build.ts';
+import { exercisedIn } from './exercised.ts';
 import { numbersIn } from './exposed.ts';
 import type { Outcome } from './outcome.ts';
 
@@ -43,6 +44,7 @@ export function measure(
       info: count('info'),
       overlapping: overlap(history)[0],
     },
+    exercised: exercisedIn(run),
     ...(availability && { availability }),
     sometimes: { ...checks.sometimes(), ...run.assertions.sometimes },
   };

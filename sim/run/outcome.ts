@@ -49,6 +49,8 @@ export interface Outcome {
   readonly exposed?: Readonly<Record<string, number>>;
   /** The operations of all clients, by result. */
   readonly operations: OperationCounts;
+  /** What the run has shown to work. Absent if it was aborted. */
+  readonly exercised?: Exercised;
   /** How well clients were served. Absent if they called nothing. */
   readonly availability?: RunAvailability;
   /** Whether each coverage point was true in this run, by name. */
@@ -66,6 +68,27 @@ export interface Outcome {
   readonly isAborted?: true;
   /** Only with `record: 'full'`. */
   readonly record?: RunRecord;
+}
+
+/** What one run has shown to work. */
+export interface Exercised {
+  /** By the function of the operations. */
+  readonly kinds: Readonly<Record<string, KindCounts>>;
+  /** Whether some answer showed what another operation had written. Absent if nothing was written. */
+  readonly readsBack?: boolean;
+  /** Nothing was requested, sent or asserted. */
+  readonly isIdle?: true;
+}
+
+/** The numbers of operations of one kind. An HTTP status of 400 or more is no success, even where it is an answer. */
+export interface KindCounts {
+  readonly ended: number;
+  readonly succeeded: number;
+  /** Those that had not ended when the last fault did. */
+  readonly afterFaults: number;
+  readonly succeededAfterFaults: number;
+  /** The last HTTP status that was no success. */
+  readonly status?: number;
 }
 
 /** How well clients were served in one run. */

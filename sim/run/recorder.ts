@@ -10,6 +10,8 @@ type Writable<T> = { -readonly [Field in keyof T]: T[Field] };
 export class Recorder {
   /** The number of successful operations so far. */
   ok = 0;
+  /** Whether clients have been told to stop. */
+  isClosed = false;
   readonly #events: HistoryEvent[] = [];
   readonly #nowUs: () => number;
   readonly #onEvent: ((host: HostId, event: HistoryEvent) => void) | undefined;
@@ -32,6 +34,11 @@ export class Recorder {
     this.#abandon.delete(host);
   }
 
+  /** Clients start no further operations. */
+  close(): void {
+    this.isClosed = true;
+  }
+
   session(host: Host<never>): Session {
     let process = this.#nextProcess();
     const session = this.#sessions++;
@@ -47,11 +54,13 @@ export class Recorder {
       if (key !== undefined) event.key = key;
       if (reply.value !== undefined) event.value = reply.value;
       if (reply.ok !== undefined) event.ok = reply.ok;
+      if (typeof reply.status === 'number' && reply.status >= 400) event.status = reply.status;
       this.#events.push(event);
       this.#onEvent?.(host.id, event);
     };
     return {
       operate: async (question, run) => {
+        if (this.isClosed) return neverSettles();
         record('invoke', question, { value: question.value });
         let isAbandoned = false;
         this.#abandon.set(host.id, () => {
@@ -69,11 +78,12 @@ export class Recorder {
         } catch (error) {
           if (isAbandoned) return neverSettles();
           this.#abandon.delete(host.id);
+          const { status } = (error ?? {}) as Reply;
           if (isRefused(error)) {
-            record('fail', question);
+            record('fail', question, { status });
             return undefined;
           }
-          record('info', question);
+          record('info', question, { status });
           // The operation may still take effect, so the client continues with a new process id.
           process = this.#nextProcess();
           return undefined;

@@ -1,4 +1,5 @@
 /** The recovery phase: all faults end for a core of the machines, which must then make progress without the others. */
+import type { RecoveryUs } from '../check/index.ts';
 import { chooseCore } from '../world/faults/core.ts';
 import type { Faults } from '../world/faults/faults.ts';
 import type { Machine } from '../world/machine.ts';
@@ -8,7 +9,10 @@ import type { World } from '../world/world.ts';
 export class Recovery {
   /** Undefined until it is chosen, at the end of the safety phase. */
   core: readonly Machine[] | undefined;
-  hasBegun = false;
+  /** The time in which clients must be served again. Undefined until it begins, and if the scenario has none. See `Extension`. */
+  phaseUs: RecoveryUs | undefined;
+  /** When the effects of the faults are over: every connection in the core has retransmitted what they made it lose. */
+  settledUs = 0;
   /** What was chosen, for reports. */
   readonly drawn: Record<string, string> = {};
   readonly #world: World;
@@ -31,9 +35,9 @@ export class Recovery {
   }
 
   /** Begins the recovery phase. */
-  healCore(): void {
+  healCore(lastsUs: number): void {
     const world = this.#world;
-    this.hasBegun = true;
+    if (lastsUs > 0) this.phaseUs = { from: world.nowUs, to: world.nowUs + lastsUs };
     const core = this.#chooseCore();
     world.membership?.end(this.#spec === 'all');
     if (this.#spec === 'all') this.#faults.endAll();

@@ -3,6 +3,7 @@ import type { Pump } from '../kernel/loop.ts';
 import type { Catalogue } from '../scenario/catalogue.ts';
 import type { Scenario } from '../scenario/index.ts';
 import { type BuildOptions, buildRun } from './build.ts';
+import { Extension } from './extension.ts';
 import { measure } from './measure.ts';
 import type { NondeterminismSource, Outcome, Unsupported } from './outcome.ts';
 import { attachProbe, type Probe } from './probe.ts';
@@ -64,8 +65,9 @@ export async function runScenario(
   if (run.nemesis?.isStarted && driver === undefined) world.at(durationUs - 1, () => recovery.isolateCore());
 
   // All boundaries are scheduled now, so that they precede what programs schedule for the same instants.
-  world.at(durationUs, () => world.loop.stop({ reason: 'paused' }));
-  world.at(durationUs + recoveryUs, () => world.loop.stop());
+  const pauseAt = (atUs: number) => world.at(atUs, () => world.loop.stop({ reason: 'paused' }));
+  pauseAt(durationUs);
+  pauseAt(durationUs + recoveryUs);
   for (const redraw of seed.redraws) world.at(redraw.atUs, () => world.choices.reseed(redraw.seed));
   if (untilUs !== undefined) world.at(untilUs, () => world.loop.stop({ reason: 'interrupted' }));
 
@@ -74,7 +76,13 @@ export async function runScenario(
 
   // Recovery phase: the core is healed, and must make progress again.
   if (stop.reason === 'paused' && driver === undefined) {
-    stop = await world.loop.resume(checkedPump, () => recovery.healCore());
+    stop = await world.loop.resume(checkedPump, () => recovery.healCore(recoveryUs));
+    const extension = new Extension(run);
+    while (stop.reason === 'paused') {
+      const endUs = extension.next();
+      if (endUs === undefined) break;
+      stop = await world.loop.resume(checkedPump, () => pauseAt(endUs));
+    }
   }
 
   // Verdict.

@@ -54,12 +54,13 @@ export function judge(run: Run, stop: Stop, nondeterminism: NondeterminismSource
 }
 
 /** Why a run without violations shows nothing. */
-function vacuity({ scenario, seed, driver, recorder, script }: Run): RunReason[] {
+function vacuity({ scenario, catalogue, seed, driver, recorder, script }: Run): RunReason[] {
   const { workload, atLeast, machines } = scenario;
   // A driver, or a scenario that says so, may test that operations fail. An exploration needs them in its first run only.
   const mayFail =
-    (atLeast.operations === 0 &&
-      (workload.script !== undefined || workload.type === 'none' || machines !== undefined)) ||
+    (atLeast.operations === 0 && (workload.script !== undefined || machines !== undefined)) ||
+    // Whether a workload without operations shows anything is decided for the sweep.
+    catalogue.workloads.get(workload.type)?.operations?.length === 0 ||
     driver !== undefined ||
     seed.changes.size > 0;
   if (recorder.ok === 0 && !mayFail) return [{ type: 'no-operations' }];

@@ -39,6 +39,8 @@ export interface Workload<Client = unknown> {
   readonly operations?: readonly string[];
   /** The names of the checks that apply if a scenario lists none. */
   readonly checks: readonly string[];
+  /** The options of checks that a scenario does not list, or lists without any, by the name of the check. */
+  readonly checkOptions?: Readonly<Record<string, OptionValues>>;
   /** Its operations and model are those that the scenario gives as `requests` and `model`. */
   readonly takesRequests?: boolean;
   /** The program of each client. */
@@ -76,7 +78,10 @@ interface CheckInfo {
   readonly name: string;
   /** What it guarantees, in one sentence. */
   readonly about: string;
-  /** One called `within` is a bound of time; scenarios in which it cannot pass are rejected. */
+  /**
+   * One called `within` is a bound of time; scenarios in which it cannot pass are rejected. One called `grace` says for how long the
+   * run is extended while a check of the kind `eventually` or `finally` does not pass.
+   */
   readonly options?: OptionTable;
   /** What options of any other name are. */
   readonly anyOption?: Option;
@@ -118,6 +123,8 @@ export interface FinishedRun {
   readonly healed?: ReadonlySet<string>;
   /** The start and end of the recovery phase; undefined if the run ended before. */
   readonly recoveryUs: { readonly from: number; readonly to: number } | undefined;
+  /** When the recovery phase ends unless a check with `grace` extends it. */
+  readonly plannedEndUs?: number;
   /** The operations come from a script or the body of a test, which may be too short to show anything. */
   readonly isScripted?: boolean;
 }

@@ -124,7 +124,7 @@ export function writeOptions(
   return written;
 }
 
-function writeOption(option: Option | undefined, value: OptionValues[string]): OptionValues[string] {
+export function writeOption(option: Option | undefined, value: OptionValues[string]): OptionValues[string] {
   if (typeof value !== 'number') return value;
   if (option?.type === 'duration') return formatDuration(Math.round(value * 1_000));
   if (option?.type !== 'share') return value;

@@ -65,7 +65,8 @@ class Resolver {
     const nodes = protocol && this.#nodes(protocol, this.#sections.nodes, ['nodes']);
     const options = protocol && this.#options(this.#sections.options, protocol.options, ['options']);
     const workload = this.#workload(protocol, isMap(written.workload) && 'clients' in written.workload);
-    const checks = this.#checks(workload);
+    const checks = this.#checks(workload)?.map((check) => this.#withDefaults(check, workload?.info));
+    this.#checkModel(checks, workload?.info);
     this.#checkExpectation(checks, 'checks' in written);
     this.#checkRegression();
     this.#checkTimes();
@@ -80,9 +81,7 @@ class Resolver {
       const hosts = hostsOf(protocol, { nodes, spares, clients: workload.spec.clients });
       this.issues.push(...hostIssues(hosts, this.#sections, written));
     }
-    // A workload without operations shows nothing by them.
-    const isIdle = workload?.info.operations?.length === 0 && !('atLeast' in written);
-    return this.#scenario({ nodes, options, workload: workload?.spec, checks, isIdle });
+    return this.#scenario({ nodes, options, workload: workload?.spec, checks });
   }
 
   /** Undefined if a section is invalid. */
@@ -91,9 +90,8 @@ class Resolver {
     readonly options: OptionValues | undefined;
     readonly workload: WorkloadSpec | undefined;
     readonly checks: readonly CheckSpec[] | undefined;
-    readonly isIdle: boolean;
   }): Scenario | undefined {
-    const { nodes, options, workload, checks, isIdle } = resolved;
+    const { nodes, options, workload, checks } = resolved;
     const { schema, name, about, protocol, duration, recovery, network, clocks, disk } = this.#sections;
     const { faults, nemesis, seeds, expect, limits, ties, atLeast, core, buggify, without, spares } =
       this.#sections;
@@ -133,7 +131,7 @@ class Resolver {
       expect,
       limits,
       ties,
-      atLeast: isIdle ? { ...atLeast, operations: 0 } : atLeast,
+      atLeast,
       ...(regression !== undefined && { regression }),
     };
   }
@@ -291,6 +289,33 @@ class Resolver {
       this.#reject(['checks', index], { code: 'duplicate', name, message });
     }
     return written.flatMap((check, index) => this.#check(check, index, info));
+  }
+
+  /** A check for which the scenario has no options gets those of the workload. */
+  #withDefaults({ name, options }: CheckSpec, workload: Workload | undefined): CheckSpec {
+    const written = this.#sections.checks?.find((check) => check.name === name)?.options ?? {};
+    const defaults = Object.keys(written).length === 0 ? workload?.checkOptions?.[name] : undefined;
+    return { name, options: { ...options, ...defaults } };
+  }
+
+  /** A model that no check reads would promise what nothing tests. */
+  #checkModel(checks: readonly CheckSpec[] | undefined, workload: Workload | undefined): void {
+    const { regression, workload: written } = this.#sections;
+    if (written?.model === undefined || checks === undefined || workload === undefined) return;
+    const usual = this.#catalogue.workloads.get(workload.name)?.checks ?? [];
+    const own = workload.checks.filter((name) => !usual.includes(name));
+    const readsModel = ({ name }: CheckSpec) => {
+      const check = this.#catalogue.checks.get(name)!;
+      // Weaker checks, such as convergence, judge the same operations.
+      return own.includes(name) || ('judge' in check && check.fits !== undefined);
+    };
+    // A shrunk failure keeps only the check that it violates.
+    if (own.length === 0 || regression !== undefined || checks.some(readsModel)) return;
+    this.#reject(['workload', 'model'], {
+      code: 'no-effect',
+      message: `no check uses the model "${written.model}"`,
+      hint: `add ${listed(own)} to checks, or remove the model`,
+    });
   }
 
   #check(

@@ -14,6 +14,8 @@ export interface Question {
 export interface Reply {
   readonly value?: unknown;
   readonly ok?: boolean;
+  /** Of an HTTP request: the status of the response. From 400 on, the operation does not count as a success. */
+  readonly status?: number;
 }
 
 /**
@@ -29,7 +31,7 @@ export interface Reply {
 export interface Session {
   /**
    * Performs an operation and records it: `ok` with the reply, `fail` if it was refused, `info` (outcome unknown) for any
-   * other error. Never rejects. Resolves with undefined unless the operation was ok, and not at all if the client is killed.
+   * other error. The `status` of an error is recorded like that of a reply. Never rejects. Resolves with undefined unless the operation was ok, and not at all if the client is killed.
    */
   operate(question: Question, run: () => Promise<Reply>): Promise<Reply | undefined>;
 }

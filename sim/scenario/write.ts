@@ -1,13 +1,13 @@
 /** Writes scenarios for files, such as those that shrinking produces. */
 import { stringify } from 'yaml';
 import type { z } from 'zod';
-import type { OptionTable } from '../../protocols/options.ts';
+import type { OptionTable, OptionValues } from '../../protocols/options.ts';
 import type { ClockSpec, LinkSpec, NetworkSpec } from '../world/spec.ts';
 import type { Catalogue } from './catalogue.ts';
 import { writeNemesis } from './faults/nemesis.ts';
 import { writeTimedFault } from './faults/timed-fault.ts';
 import { writeMachines } from './machines.ts';
-import { writeOptions } from './options.ts';
+import { writeOption, writeOptions } from './options.ts';
 import type { CheckSpec, Scenario, ScriptedOperation, WorkloadSpec } from './scenario.ts';
 import type { ScenarioFile } from './schema.ts';
 import { formatDuration, formatOdds, formatPpm, formatSize } from './units.ts';
@@ -56,7 +56,11 @@ export function writeScenario(scenario: Scenario, catalogue: Catalogue): Scenari
       ),
     }),
     checks: scenario.checks.map((check) =>
-      writeCheck(check, catalogue.checks.get(check.name)?.options ?? {}),
+      writeCheck(
+        check,
+        catalogue.checks.get(check.name)?.options ?? {},
+        catalogue.workloads.get(scenario.workload.type)?.checkOptions?.[check.name],
+      ),
     ),
     seeds: [...scenario.seeds],
     expect,
@@ -162,7 +166,14 @@ function writeLink({
   };
 }
 
-function writeCheck({ name, options }: CheckSpec, table: OptionTable): Written<'checks'>[number] {
+/** @param implied the options that the workload gives to a check without any */
+function writeCheck(
+  { name, options }: CheckSpec,
+  table: OptionTable,
+  implied: OptionValues = {},
+): Written<'checks'>[number] {
   const written = writeOptions(options, table);
+  for (const key of Object.keys(implied))
+    written[key] = writeOption(table[key], options[key] ?? table[key]!.default);
   return Object.keys(written).length === 0 ? name : { [name]: written };
 }

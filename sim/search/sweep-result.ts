@@ -98,6 +98,18 @@ export type SweepReason =
       readonly median: number;
       readonly required: number;
     }
+  /** In no run was anything requested, sent or asserted. */
+  | { readonly type: 'nothing-happened' }
+  /** No operation with this function succeeded in any run, or none after the faults. `status` is that of one of them. */
+  | {
+      readonly type: 'never-succeeded';
+      readonly f: string;
+      readonly attempts: number;
+      readonly isAfterFaults: boolean;
+      readonly status?: number;
+    }
+  /** The workload writes, but no answer in any run showed what it had written. */
+  | { readonly type: 'never-read' }
   /** A coverage point was true in no run. */
   | { readonly type: 'never-true'; readonly check: string; readonly seeds: number }
   /** The nemesis may use this kind of fault, but it had an effect in no run. */

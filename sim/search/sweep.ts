@@ -5,13 +5,14 @@ import type { Scenario } from '../scenario/index.ts';
 import type { FaultKind } from '../world/spec.ts';
 import { combinedAvailability, median, metricsOf } from './statistics.ts';
 import type { Medians, Sweep, SweepReason } from './sweep-result.ts';
+import { unproven } from './unproven.ts';
 
 /** The number of seeds of a default run. It is enough to expect that everything rare has happened at least once. */
 const rareSeedsMin = 20;
 
 /**
  * A sweep has failed if any run has. Otherwise it is inconclusive if a run was aborted, if more than a tenth of the
- * runs are inconclusive, if the median run did less than the scenario requires, or if a coverage point was never true or a
+ * runs are inconclusive, if they do not show that the system works (see `unproven`), if the median run did less than the scenario requires, or if a coverage point was never true or a
  * kind of fault never had an effect in as many seeds as a default run has. Otherwise it has passed.
  * @param isPart whether other machines run the rest of the seeds: what all of them together must show is then not required
  */
@@ -60,17 +61,27 @@ function inconclusiveReasons(
   const seeds = outcomes.length;
   if (seeds === 0) return [{ type: 'no-seeds' }];
   const inconclusive = outcomes.filter((outcome) => outcome.verdict === 'inconclusive');
+  const notShown = unproven(scenario, outcomes);
   const refused = inconclusive.find(({ unsupported }) => unsupported !== undefined);
   if (refused !== undefined || inconclusive.length * 10 > seeds) {
     const { seed, reasons } = refused ?? inconclusive[0]!;
     return [
       { type: 'inconclusive-seeds', inconclusive: inconclusive.length, seeds, first: { seed, reasons } },
+      // Runs that ended early had no chance to show anything.
+      ...(reasons.every(({ type }) => type === 'no-operations' || type === 'check') ? notShown : []),
     ];
   }
   const { operations, overlapping, faults } = scenario.atLeast;
-  const required = { operations, overlapping: overlapping[0] / overlapping[1], faults };
+  // The default of one operation does not apply to a workload that has none.
+  const isWaived = operations === 1 && outcomes.every((outcome) => outcome.operations.invoked === 0);
+  const required = {
+    operations: isWaived ? 0 : operations,
+    overlapping: overlapping[0] / overlapping[1],
+    faults,
+  };
   const neverTrue = Object.keys(sometimes).filter((check) => sometimes[check] === 0);
   return [
+    ...notShown,
     ...(['operations', 'overlapping', 'faults'] as const)
       .filter((of) => medians[of] < required[of])
       .map((of): SweepReason => ({ type: 'too-few', of, median: medians[of], required: required[of] })),

@@ -184,6 +184,7 @@ test('a scenario with machines is deterministic under faults', async () => {
     machines: { clock: { run: ticker, count: 2, restart: '1s' } },
     duration: '10s',
     nemesis: { faults: ['kill', 'pause', 'slow'] },
+    atLeast: { operations: 0 },
   };
   const [first, second] = [await check(scenario, { seeds: 3 }), await check(scenario, { seeds: 3 })];
   const prints = ({ outcomes }: typeof first) => outcomes.map(({ fingerprint }) => fingerprint);

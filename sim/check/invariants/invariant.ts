@@ -62,16 +62,22 @@ export interface RecoveryUs {
   readonly to: number;
 }
 
+/** The moment of a verdict, and the end of the recovery phase before any extension, in virtual microseconds. */
+interface Ending {
+  readonly nowUs: number;
+  readonly plannedEndUs: number;
+}
+
 /** Holds at the end of the recovery phase, when the system is quiet. */
 export interface FinalInvariant extends Named {
   readonly kind: 'finally';
   /**
-   * A fresh watcher for one run; `judge` is called once, at the end. All faults had ended for the machines `healed`; default: all. `figures` may return what it has measured, by name:
+   * A fresh watcher for one run; `judge` is called at the end, and again if the run is extended. All faults had ended for the machines `healed`; default: all. `figures` may return what it has measured, by name:
    * totals of the run, which `skerry analyze compare` shows for each successful operation.
    */
   start(): {
     observe(observation: Observation): void;
-    judge(healed?: ReadonlySet<string>): Verdict;
+    judge(healed?: ReadonlySet<string>, ending?: Ending): Verdict;
     figures?(): Readonly<Record<string, number>>;
   };
 }
@@ -234,7 +240,7 @@ type StartFinal<State> = () => {
    * @param endUs the time of the last observation of any machine, in virtual microseconds
    * @param healed the machines for which all faults have ended; default: all
    */
-  judge(endUs: number, healed?: ReadonlySet<string>): Verdict;
+  judge(endUs: number, healed: ReadonlySet<string> | undefined, ending: Ending): Verdict;
   /** What it has measured, by name; see `FinalInvariant`. */
   figures?(endUs: number): Readonly<Record<string, number>>;
 };
@@ -295,7 +301,8 @@ export function atTheEnd(
           const selected = selection.of(observation);
           if (selected !== undefined) watcher.observe(selected);
         },
-        judge: (healed) => watcher.judge(endUs, healed),
+        judge: (healed, ending = { nowUs: endUs, plannedEndUs: endUs }) =>
+          watcher.judge(endUs, healed, ending),
         figures: () => watcher.figures?.(endUs) ?? {},
       };
     },

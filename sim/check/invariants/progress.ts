@@ -17,7 +17,8 @@ export interface ProgressOptions {
  * answer, but of five or more operations at least one must succeed. If others succeed, twenty of one kind, such as `put`,
  * may not all time out. Nor may ten of one kind from one client, if others succeed with three quarters of theirs.
  *
- * Operations whose bound ends after the phase are not judged, nor are those whose client was killed while it waited.
+ * Operations whose bound ends after the phase are not judged one by one, but most of them must not end with their
+ * outcome unknown. Those whose client was killed while it waited are not judged.
  * Inconclusive if there is nothing to judge.
  */
 export function progress({ withinUs }: ProgressOptions): LivenessCheck {
@@ -76,6 +77,17 @@ function judge(history: History, recoveryUs: RecoveryUs, withinUs: number): Verd
     return inconclusive(
       `none of ${counted(due.length, 'operation')} in the recovery phase succeeded, but that is too few to judge`,
     );
+  }
+  const late = during.filter(
+    ({ callUs, returnUs }) => callUs! >= recoveryUs.from + withinUs && returnUs !== null,
+  );
+  const unknown = late.filter(({ type }) => type === 'info');
+  if (unknown.length >= sameClientMin && unknown.length * 2 > late.length) {
+    const message =
+      `${unknown.length} of ${counted(late.length, 'operation')} ended without an answer, although they began ` +
+      `${showUs(withinUs)} or more after the recovery phase did at ${showUs(recoveryUs.from)}`;
+    const { about } = shownByOperations(unknown.slice(0, violationsMax));
+    return failed({ check: name, message, about, atUs: recoveryUs.to });
   }
   const allTimedOut = (operations: readonly Operation[], min: number) =>
     operations.length >= min && operations.every(({ type }) => type === 'info');

@@ -1,42 +1,74 @@
-/** Notes which HTTP requests have no response yet, for the check `requests-answered`. */
+/** Notes which HTTP requests someone still waits for, for the check `requests-answered`. */
 import type http from 'node:http';
 import type { Host } from '../../../protocols/host.ts';
 
 type Request = http.ClientRequest;
 type Response = http.ServerResponse;
 
+interface Open {
+  /** Counts the requests of the process, sent or received. */
+  readonly number: number;
+  readonly text: string;
+}
+
+/** Responses that are meant to stay open, and may be silent for any time. */
+const endless = /^content-type: *(text\/event-stream|multipart\/x-mixed-replace)/im;
+
 export class Unanswered {
-  /** By request or response: what this process waits for, and what others wait for. */
-  readonly #sent = new Map<object, string>();
-  readonly #received = new Map<Response, string>();
+  /** What this process waits for, and what others wait for. */
+  readonly #sent = new Map<Request, Open>();
+  readonly #received = new Map<Response, Open>();
   #count = 0;
 
   constructor(host: Host<never>) {
-    host.expose(() => ({ waiting: [...this.#sent.values()], unanswered: [...this.#received.values()] }));
+    host.expose(() => this.#state());
   }
 
   send(request: Request): void {
     this.#sent.set(
       request,
-      this.#describe(request.method, `${request.protocol}//${request.host}${request.path}`),
+      this.#open(request.method, `${request.protocol}//${request.host}${request.path}`),
     );
     for (const event of ['response', 'upgrade', 'connect', 'error', 'close'])
       request.once(event, () => this.#sent.delete(request));
   }
 
   receive(request: http.IncomingMessage, response: Response): void {
-    this.#received.set(response, this.#describe(request.method, request.url));
+    const open = this.#open(request.method, request.url);
+    this.#received.set(response, open);
     response.once('finish', () => this.#received.delete(response));
     response.once('close', () => {
-      // A program may stop when the client has gone, but one that does not watch the connection has forgotten to answer.
-      const watchers =
-        request.listenerCount('close') + request.listenerCount('aborted') + response.listenerCount('close');
-      if (watchers > 0 || !request.complete || response.headersSent) this.#received.delete(response);
+      if (!this.#received.delete(response)) return;
+      // The caller has left. Nobody needs the answers to what the process may have asked on its behalf.
+      for (const [sent, { number }] of this.#sent) if (number > open.number) this.#sent.delete(sent);
     });
   }
 
-  #describe(method: string | undefined, url: string | undefined): string {
-    this.#count += 1;
-    return `${method} ${url} (request ${this.#count})`;
+  #state() {
+    const unanswered: string[] = [];
+    const unfinished: string[] = [];
+    for (const [response, { text }] of this.#received) {
+      if (!isOwed(response)) continue;
+      const bytes = response.socket?.bytesWritten ?? 0;
+      if (response.headersSent) unfinished.push(`${text}, after ${bytes} bytes on its connection`);
+      else unanswered.push(text);
+    }
+    // A request whose body is still being written is an open stream.
+    const waiting = [...this.#sent].flatMap(([{ writableEnded }, { text }]) => (writableEnded ? [text] : []));
+    return { waiting, unanswered, unfinished };
   }
+
+  #open(method: string | undefined, url: string | undefined): Open {
+    this.#count += 1;
+    return { number: this.#count, text: `${method} ${url} (request ${this.#count})` };
+  }
+}
+
+/** Whether it is the turn of the program: it has the whole request, and the caller takes what it writes. */
+function isOwed(response: Response): boolean {
+  if (response.writableEnded || response.destroyed || response.writableNeedDrain) return false;
+  // `getHeader` does not know the headers that were passed to `writeHead`.
+  const { _header: head } = response as { _header?: string | null };
+  const type = `content-type: ${response.getHeader('content-type')}`;
+  return response.req.complete && !endless.test(head ?? type);
 }

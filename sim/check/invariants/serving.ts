@@ -1,0 +1,94 @@
+/** Liveness of a service: whether it keeps failing or refusing requests although the faults are over. */
+import { type Answer, answerOf } from '../answers.ts';
+import { groupBy } from '../collections.ts';
+import type { History, Operation } from '../history.ts';
+import { counted, showUs } from '../plain.ts';
+import { failed, inconclusive, passed, shownByOperations, type Verdict } from '../verdict.ts';
+import type { RecoveryUs } from './invariant.ts';
+
+/** The moments of a run that matter here, in virtual microseconds. */
+export interface ServingTimes {
+  readonly recoveryUs: RecoveryUs;
+  /** Requests from this time on are judged. */
+  readonly dueUs: number;
+  /** Infinite if there was no fault. */
+  readonly firstFaultUs: number;
+}
+
+/** Fewer failures may be a coincidence. */
+const failuresMin = 3;
+/** It takes this many successes before the faults to tell that a 404 is not normal. */
+const foundMin = 10;
+
+/**
+ * Judges the requests that were sent from `dueUs` on, for each kind and key by itself. It is a violation if
+ * - a tenth of them get a server error, or most find the service unavailable;
+ * - none succeeds although some did before, and they get no answer, or a client error that came only with the faults.
+ *
+ * A request that never worked is no violation, since the mistake may be in the scenario: a sweep is inconclusive then. Nor is one
+ * that the service declines because of its data, such as a booking when everything is sold out.
+ *
+ * @returns inconclusive if there are too few requests to tell
+ */
+export function serving(history: History, times: ServingTimes): Verdict {
+  const ended = history.filter(({ returnUs }) => typeof returnUs === 'number');
+  const isDue = ({ callUs }: Operation) => callUs! >= times.dueUs;
+  if (!ended.some(isDue)) return byLastRequest(ended, times);
+  let verdict: Verdict = passed;
+  for (const kind of groupBy(ended, ({ f }) => f).values()) {
+    const byKey = [...groupBy(kind, ({ key }) => key).values()];
+    for (const group of byKey.length === 1 ? [kind] : [kind, ...byKey]) {
+      const due = group.filter(isDue);
+      const failures = lastingFailures(due, group, kind, times.firstFaultUs);
+      if (failures.length >= failuresMin) return violationOf(failures, due, group !== kind, times);
+      if (failures.length > 0 && group === kind)
+        verdict = inconclusive(`${howMany(failures, due, false, times)}, but that is too few to judge`);
+    }
+  }
+  return verdict;
+}
+
+/** A script, or a slow workload, may have no request that is late enough. */
+function byLastRequest(ended: History, { recoveryUs }: ServingTimes): Verdict {
+  const last = ended.at(-1);
+  return last !== undefined && last.type === 'ok' && last.callUs! >= recoveryUs.from
+    ? passed
+    : inconclusive('no request ended late in the recovery phase, so nothing shows whether there is progress');
+}
+
+const having = (operations: History, ...answers: readonly Answer[]): Operation[] =>
+  operations.filter((operation) => answers.includes(answerOf(operation)));
+
+/** @param all the requests of the whole run from which `due` are taken, and `kind` those for all keys */
+function lastingFailures(due: History, all: History, kind: History, firstFaultUs: number): Operation[] {
+  const errors = having(due, 'error');
+  if (errors.length > 0 && errors.length * 10 >= due.length) return errors;
+  const unserved = having(due, 'error', 'unavailable');
+  if (unserved.length * 2 > due.length) return unserved;
+  if (having(all, 'success').length === 0) return [];
+  const before = kind.filter(({ returnUs }) => returnUs! < firstFaultUs);
+  const abnormal: Answer[] = ['error', 'unavailable', 'none'];
+  if (having(before, 'rejected').length === 0) abnormal.push('rejected');
+  if (having(before, 'missing').length === 0 && before.length >= foundMin) abnormal.push('missing');
+  const failures = having(due, ...abnormal);
+  return failures.length === due.length ? failures : [];
+}
+
+function violationOf(failures: History, due: History, isOneKey: boolean, times: ServingTimes): Verdict {
+  const { from, to } = times.recoveryUs;
+  const message = `${howMany(failures, due, isOneKey, times)}, although the faults were over at ${showUs(from)}`;
+  const { about } = shownByOperations(failures.slice(0, failuresMin));
+  return failed({ check: 'progress', message, about, atUs: to });
+}
+
+/** `12 of 14 put requests for key "a" since 13s failed (status 423)`. */
+function howMany(failures: History, due: History, isOneKey: boolean, { dueUs }: ServingTimes): string {
+  const { f, key } = failures[0]!;
+  const requests = counted(due.length, `${f} request`) + (isOneKey ? ` for key ${JSON.stringify(key)}` : '');
+  const ways = new Set(
+    failures.map(({ status, type }) =>
+      status === undefined ? (type === 'fail' ? 'refused' : 'no answer') : `status ${status}`,
+    ),
+  );
+  return `${failures.length} of ${requests} since ${showUs(dueUs)} failed (${[...ways].join(', ')})`;
+}

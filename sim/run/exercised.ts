@@ -1,0 +1,96 @@
+/** What a run has shown to work. A sweep passes only if its runs together have shown enough. */
+import { answerOf, type History, illegal, type Model, type Operation } from '../check/index.ts';
+import { finishedRun, type Run } from './build.ts';
+import type { Exercised, KindCounts } from './outcome.ts';
+
+/** A shorter time after the last fault gives a system no chance to show that it works again. */
+const calmUsMin = 1_000_000;
+
+export function exercisedIn(run: Run): Exercised {
+  const { workload } = run.scenario;
+  const { history, model } = finishedRun(run);
+  const readsBack =
+    model !== undefined
+      ? leavesInitialState(history, model)
+      : workload.requests !== undefined && workload.model === undefined
+        ? returnsWrittenValue(history)
+        : undefined;
+  return {
+    kinds: countKinds(history, Object.keys(workload.requests ?? {}), calmSinceUs(run)),
+    ...(readsBack !== undefined && { readsBack }),
+    ...(isIdle(run) && { isIdle: true }),
+  };
+}
+
+/** When the last fault ended; infinite if there was none, or if the run does not promise that anything works afterwards. */
+function calmSinceUs(run: Run): number {
+  const { faultTimeline, recoveryUs } = finishedRun(run);
+  const lastUs = (faultTimeline.faults ?? []).reduce((last, { toUs }) => Math.max(last, toUs), 0);
+  const sinceUs = Math.min(lastUs, recoveryUs?.from ?? lastUs);
+  const isPromised =
+    lastUs > 0 && run.scenario.nemesis?.damage !== 'any' && run.world.nowUs - sinceUs >= calmUsMin;
+  return isPromised ? sinceUs : Number.POSITIVE_INFINITY;
+}
+
+type Counting = { -readonly [Field in keyof KindCounts]: KindCounts[Field] };
+
+/** @param listed kinds that count even if no client asked for them */
+function countKinds(history: History, listed: readonly string[], calmUs: number): Record<string, KindCounts> {
+  const none = (): Counting => ({ ended: 0, succeeded: 0, afterFaults: 0, succeededAfterFaults: 0 });
+  const kinds = new Map(listed.map((f) => [f, none()]));
+  for (const operation of history) {
+    const { f, returnUs, status } = operation;
+    const counts = kinds.get(f) ?? none();
+    const isSuccess = answerOf(operation) === 'success';
+    const isAfterFaults = calmUs < Number.POSITIVE_INFINITY && (returnUs ?? calmUs) >= calmUs;
+    if (operation.return !== null) counts.ended += 1;
+    if (isSuccess) counts.succeeded += 1;
+    else if (status !== undefined) counts.status = status;
+    if (isAfterFaults) counts.afterFaults += 1;
+    if (isAfterFaults && isSuccess) counts.succeededAfterFaults += 1;
+    kinds.set(f, counts);
+  }
+  return Object.fromEntries(kinds);
+}
+
+const hasValue = ({ value }: Operation): boolean => value !== undefined && value !== null;
+
+/** Whether some answer would have been wrong in the initial state. Undefined if nothing is written. */
+function leavesInitialState(history: History, model: Model): boolean | undefined {
+  const understood = history.filter(
+    (operation) => Object.hasOwn(model.vocabulary, operation.f) && model.problem?.(operation) === undefined,
+  );
+  if (!understood.some((operation) => hasValue(operation) && !model.isReadOnly(operation))) return undefined;
+  return understood.some(
+    (operation) => operation.type === 'ok' && model.step(model.initial, operation) === illegal,
+  );
+}
+
+/** Whether some answer contains a word or number that only an earlier request did. Undefined if nothing is written. */
+function returnsWrittenValue(history: History): boolean | undefined {
+  if (!history.some(hasValue)) return undefined;
+  const writtenAt = new Map<string, number>();
+  for (const { value, call } of history) {
+    for (const word of wordsIn(value)) if (!writtenAt.has(word)) writtenAt.set(word, call);
+  }
+  return history.some((operation) => {
+    if (answerOf(operation) !== 'success') return false;
+    const own = wordsIn(operation.value);
+    const isWritten = (word: string) => (writtenAt.get(word) ?? operation.return!) < operation.return!;
+    return wordsIn(operation.output).some((word) => isWritten(word) && !own.includes(word));
+  });
+}
+
+function wordsIn(data: unknown): string[] {
+  if (typeof data === 'object' && data !== null) return Object.values(data).flatMap(wordsIn);
+  if (typeof data !== 'string' && typeof data !== 'number') return [];
+  return String(data).match(/[\p{L}\p{N}]+(?:\.\d+)?/gu) ?? [];
+}
+
+/** Whether nothing was requested, sent or asserted. A check that the scenario adds is an assertion. */
+function isIdle({ scenario, catalogue, world, recorder, assertions }: Run): boolean {
+  if (recorder.history().length > 0 || world.network.counters.sent > 0 || assertions.hasAsserted)
+    return false;
+  const usual = catalogue.workloads.get(scenario.workload.type)?.checks ?? [];
+  return scenario.checks.every(({ name }) => usual.includes(name));
+}

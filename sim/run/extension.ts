@@ -1,0 +1,46 @@
+/**
+ * Makes the recovery phase longer while checks of liveness cannot be decided yet. Runs that pass them in the time that the scenario
+ * names are not extended.
+ */
+import { finishedRun, type Run } from './build.ts';
+
+/** Each extension is twice as long as the one before, up to a limit. */
+const firstStepUs = 10_000_000;
+const stepUsMax = 40_000_000;
+/** After this much additional time, clients go on only if their operations are what is waited for. */
+const clientsUsMax = 60_000_000;
+
+export class Extension {
+  readonly #run: Run;
+  #stepUs = firstStepUs;
+
+  constructor(run: Run) {
+    this.#run = run;
+  }
+
+  /** To be called at the end of the recovery phase. Returns when the run should pause next, or undefined if it is over. */
+  next(): number | undefined {
+    const { world, recovery, checks, recorder, scenario } = this.#run;
+    const { phaseUs, settledUs } = recovery;
+    if (phaseUs === undefined) return undefined;
+    // The faults were over earlier than their effects: the system gets its full time from then on.
+    if (settledUs > phaseUs.from && !checks.isLive(finishedRun(this.#run))) {
+      recovery.phaseUs = { from: settledUs, to: settledUs + scenario.recoveryUs };
+      return recovery.phaseUs.to;
+    }
+    const graceFromUs = phaseUs.from + scenario.recoveryUs;
+    const waiting = checks
+      .waiting(finishedRun(this.#run))
+      .filter(({ graceUs }) => graceFromUs + graceUs > world.nowUs);
+    if (waiting.length === 0) return undefined;
+    const untilUs = Math.min(
+      world.nowUs + this.#stepUs,
+      ...waiting.map(({ graceUs }) => graceFromUs + graceUs),
+    );
+    this.#stepUs = Math.min(2 * this.#stepUs, stepUsMax);
+    const needsClients = waiting.some(({ kind }) => kind === 'eventually');
+    if (!needsClients && world.nowUs >= graceFromUs + clientsUsMax) recorder.close();
+    if (!recorder.isClosed) recovery.phaseUs = { ...phaseUs, to: untilUs };
+    return untilUs;
+  }
+}

@@ -1,0 +1,46 @@
+/** What the runs of a sweep must have shown, all together, before it can pass. */
+import type { KindCounts, Outcome } from '../run/outcome.ts';
+import type { Scenario } from '../scenario/index.ts';
+import type { SweepReason } from './sweep-result.ts';
+
+/**
+ * Why the runs do not show that the system works: nothing happened, a kind of operation never succeeded or not after the faults, or
+ * nothing that was written was read back. Scripts, regressions and scenarios that require no operations need not show that.
+ */
+export function unproven(scenario: Scenario, outcomes: readonly Outcome[]): SweepReason[] {
+  const { workload, regression, atLeast } = scenario;
+  if (workload.script !== undefined || regression !== undefined || atLeast.operations === 0) return [];
+  const kinds = new Map<string, KindCounts>();
+  const readsBack = new Set<boolean | undefined>();
+  let isIdle = true;
+  for (const { exercised } of outcomes) {
+    isIdle &&= exercised?.isIdle === true;
+    readsBack.add(exercised?.readsBack);
+    for (const [f, counts] of Object.entries(exercised?.kinds ?? {})) kinds.set(f, sum(counts, kinds.get(f)));
+  }
+  if (isIdle) return [{ type: 'nothing-happened' }];
+  const unsuccessful = [...kinds].flatMap(([f, counts]) => withoutSuccess(f, counts));
+  if (unsuccessful.length > 0) return unsuccessful;
+  return readsBack.has(false) && !readsBack.has(true) ? [{ type: 'never-read' }] : [];
+}
+
+const sum = (one: KindCounts, other: KindCounts | undefined): KindCounts =>
+  other === undefined
+    ? one
+    : {
+        ...other,
+        ...one,
+        ended: one.ended + other.ended,
+        succeeded: one.succeeded + other.succeeded,
+        afterFaults: one.afterFaults + other.afterFaults,
+        succeededAfterFaults: one.succeededAfterFaults + other.succeededAfterFaults,
+      };
+
+function withoutSuccess(f: string, counts: KindCounts): SweepReason[] {
+  const { ended, succeeded, afterFaults, succeededAfterFaults, status } = counts;
+  const reason = { type: 'never-succeeded', f, ...(status !== undefined && { status }) } as const;
+  if (succeeded === 0) return [{ ...reason, attempts: ended, isAfterFaults: false }];
+  // A workload may stop asking for one kind, such as writes.
+  if (afterFaults === 0 || succeededAfterFaults > 0) return [];
+  return [{ ...reason, attempts: afterFaults, isAfterFaults: true }];
+}
