@@ -51,7 +51,7 @@ function logText({ name, fields }: TraceEventOf<'log'>): string {
   return parts.length === 0 ? name : `${name} (${parts.join(', ')})`;
 }
 
-const fileCalls = new Set(['open', 'rename', 'unlink', 'mkdir', 'rmdir']);
+const fileCalls = new Set(['open', 'rename', 'unlink', 'mkdir', 'rmdir', 'link', 'symlink', 'fsync']);
 
 /** `exited with status 1`. */
 export const exitText = ({ code }: Pick<TraceEventOf<'halt'>, 'code'>): string =>
@@ -74,17 +74,19 @@ function recoveryText({ unhealed }: Extract<CounterexampleStep, { type: 'recover
  * `was killed and lost 2 unsynced writes`.
  * @param back when the machine restarted, if it did
  */
-export function killText({ storage, changesLost }: TraceEventOf<'kill'>, back?: string): string {
-  const parts = [
-    'was killed',
-    ...(storage === 'wipe'
-      ? ['lost its disk']
-      : changesLost === 0
-        ? []
-        : [`lost ${counted(changesLost, 'unsynced write')}`]),
-    ...(back === undefined ? [] : [back]),
+export function killText(kill: TraceEventOf<'kill'>, back?: string): string {
+  return listed(['was killed', ...lossTexts(kill), ...(back === undefined ? [] : [back])]);
+}
+
+/** Of the lost names, the last rename says most: programs commit their data with it. */
+function lossTexts({ storage, changesLost, namesLost = [] }: TraceEventOf<'kill'>): string[] {
+  if (storage === 'wipe') return ['lost its disk'];
+  const rename = namesLost.findLast(({ kind }) => kind === 'rename');
+  const others = changesLost - (rename === undefined ? 0 : 1);
+  return [
+    ...(rename === undefined ? [] : [`lost the unsynced rename of ${rename.name} to ${rename.to}`]),
+    ...(others === 0 ? [] : [`lost ${counted(others, 'unsynced write')}`]),
   ];
-  return listed(parts);
 }
 
 /** `the expire message from c3 to n1 was lost`. */

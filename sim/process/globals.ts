@@ -5,7 +5,7 @@ import { fileURLToPath } from 'node:url';
 import type { ProcessHost } from '../world/process-host.ts';
 import { createDate, createPerformance, IdleRegistry, StrongRef, webAssembly } from './builtins.ts';
 import type { ComputedNames } from './computed-names.ts';
-import { createFileSystem } from './files/fs.ts';
+import { addFiles } from './files/fs.ts';
 import { createNetwork } from './net/modules.ts';
 import type { Project } from './project.ts';
 import { randomnessOf } from './randomness.ts';
@@ -45,7 +45,7 @@ export function createGlobals(
   options: ProcessOptions,
 ) {
   const runtime = createRuntime(host, options, { builtin: (name) => builtin(name) });
-  const { process, loop, outputs } = runtime;
+  const { process, loop } = runtime;
   const { activeHandles, clock, timers } = loop;
   const performance = createPerformance(clock);
   const random = randomnessOf(host.random);
@@ -62,19 +62,8 @@ export function createGlobals(
     // Packages look at it when they are loaded. Only its functions are not available.
     subtle: { value: subtle },
   });
-  let files: object | undefined;
-  const fs = () => {
-    files ??= createFileSystem(
-      host,
-      project,
-      new Map([
-        [1, (bytes) => outputs[1].write(bytes)],
-        [2, (bytes) => outputs[2].write(bytes)],
-      ]),
-      activeHandles,
-    );
-    return files;
-  };
+  addFiles(runtime, host, project);
+  const fs = (): object => runtime.library.require('fs');
   const modules: Readonly<Record<string, () => unknown>> = {
     ...net.modules,
     ...runtime.modules,

@@ -121,6 +121,10 @@ export class NodeLibrary {
 
   constructor(scope: LibraryScope) {
     this.#scope = scope;
+    // Node's own function would load the real modules.
+    const defineLazyProperties = this.#defineLazyProperties.bind(this);
+    const util = () => derive(nodeInternals().require('internal/util'), { defineLazyProperties });
+    this.add({ modules: { 'internal/util': util } });
   }
 
   /** Later parts take precedence. */
@@ -134,8 +138,13 @@ export class NodeLibrary {
     const known = this.#modules.get(id);
     if (known !== undefined) return known.exports;
     const create = this.#parts.find(({ modules }) => modules?.[id] !== undefined)?.modules?.[id];
-    if (create === undefined && this.#parts.some(({ copies }) => copies?.test(id))) return this.evaluate(id);
-    const exports = create === undefined ? nodeInternals().require(id) : create();
+    if (create === undefined) {
+      // A real module is not remembered: a later part may replace it.
+      return this.#parts.some(({ copies }) => copies?.test(id))
+        ? this.evaluate(id)
+        : nodeInternals().require(id);
+    }
+    const exports = create();
     this.#modules.set(id, { exports });
     return exports;
   };
@@ -143,7 +152,8 @@ export class NodeLibrary {
   readonly binding = (name: string): Untyped => {
     if (!this.#bindings.has(name)) {
       const create = this.#parts.find(({ bindings }) => bindings?.[name] !== undefined)?.bindings?.[name];
-      this.#bindings.set(name, create === undefined ? nodeInternals().binding(name) : create());
+      if (create === undefined) return nodeInternals().binding(name);
+      this.#bindings.set(name, create());
     }
     return this.#bindings.get(name);
   };
@@ -158,5 +168,16 @@ export class NodeLibrary {
     const given = [module.exports, this.require, module, process, this.binding, this.#primordials];
     compile(id, Object.keys(globals))(...given, ...Object.values(globals));
     return module.exports;
+  }
+
+  #defineLazyProperties(target: object, id: string, keys: readonly string[], enumerable = true): void {
+    for (const key of keys) {
+      const set = (value: unknown) => {
+        Object.defineProperty(target, key, { value, writable: true, configurable: true, enumerable });
+        return value;
+      };
+      const get = () => set(this.require(id)[key]);
+      Object.defineProperty(target, key, { get, set, configurable: true, enumerable });
+    }
   }
 }

@@ -14,6 +14,13 @@ type NameChange =
   | { readonly kind: 'remove'; readonly name: string; readonly file: StoredFile }
   | { readonly kind: 'rename'; readonly from: string; readonly to: string; readonly file: StoredFile };
 
+/** A change of a name that a power loss has undone. `to` is the new name of a rename. */
+export interface LostName {
+  readonly kind: NameChange['kind'];
+  readonly name: string;
+  readonly to?: string;
+}
+
 /** What a power loss can leave of a rename that is not atomic. The first is the harmless one. */
 const tornRenames = ['done', 'both names', 'no target', 'empty target'] as const;
 
@@ -27,6 +34,7 @@ export class Directory {
   #unsynced: NameChange[] = [];
   /** What a lying sync has claimed since the last honest one. */
   #claimed: ReadonlyMap<string, StoredFile> = new Map();
+  #lost: readonly NameChange[] = [];
   /** How many syncs have started, and the number of the latest one that has succeeded. */
   #syncsStarted = 0;
   #syncDone = 0;
@@ -35,8 +43,8 @@ export class Directory {
     return this.#current.get(name);
   }
 
-  create(name: string): StoredFile {
-    const file = new StoredFile();
+  /** @param file one that has another name already, for a hard link */
+  create(name: string, file = new StoredFile()): StoredFile {
     this.#current.set(name, file);
     this.#unsynced.push({ kind: 'create', name, file });
     return file;
@@ -70,6 +78,12 @@ export class Directory {
   /** All names, sorted. */
   list(): string[] {
     return [...this.#current.keys()].sort();
+  }
+
+  namesOf(file: StoredFile): string[] {
+    const names: string[] = [];
+    for (const [name, one] of this.#current) if (one === file) names.push(name);
+    return names;
   }
 
   /** All files, sorted by name. */
@@ -113,12 +127,21 @@ export class Directory {
 
   // What a power loss can do to the names. Afterwards the remaining ones are durable.
 
+  /** What the last power loss has undone, oldest first. */
+  get lost(): LostName[] {
+    return this.#lost.map((change) =>
+      change.kind === 'rename'
+        ? { kind: change.kind, name: change.from, to: change.to }
+        : { kind: change.kind, name: change.name },
+    );
+  }
+
   loseNothing(): void {
     this.#restore(this.#current);
   }
 
   loseUnsynced(): void {
-    this.#restore(new Map(this.#durable));
+    this.#restore(new Map(this.#durable), this.#unsynced);
   }
 
   loseAll(): void {
@@ -140,17 +163,18 @@ export class Directory {
 
   #replay(remainderOf: (change: NameChange) => Remainder): number {
     const names = new Map(this.#durable);
-    let damaged = 0;
+    const damaged: NameChange[] = [];
     for (const change of this.#unsynced) {
       const remainder = remainderOf(change);
-      if (remainder !== 'done') damaged += 1;
+      if (remainder !== 'done') damaged.push(change);
       if (remainder !== 'nothing') redo(change, remainder, names);
     }
-    this.#restore(names);
-    return damaged;
+    this.#restore(names, damaged);
+    return damaged.length;
   }
 
-  #restore(names: Map<string, StoredFile>): void {
+  #restore(names: Map<string, StoredFile>, lost: readonly NameChange[] = []): void {
+    this.#lost = lost;
     this.#current = names;
     this.#durable = new Map(names);
     this.#unsynced = [];

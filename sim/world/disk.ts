@@ -2,7 +2,7 @@
  * The files of one machine. Content is durable only after `beginSync` and the end of that sync, names after
  * `beginSyncNames`. The disk outlives the programs on its machine.
  */
-import { Directory, type Draw } from './directory.ts';
+import { Directory, type Draw, type LostName } from './directory.ts';
 import { type FileLoss, losePower } from './power-loss.ts';
 import type { Storage } from './spec.ts';
 import type { Change, StoredFile, SyncOutcome } from './stored-file.ts';
@@ -38,6 +38,20 @@ export class StoredFiles {
   /** Creates an empty file. It replaces any other with this name. */
   create(name: string): StoredFile {
     return this.#directory.create(name);
+  }
+
+  /** Gives a file a second name. */
+  link(name: string, second: string): void {
+    this.#directory.create(second, this.#directory.get(name));
+  }
+
+  namesOf(file: StoredFile): string[] {
+    return this.#directory.namesOf(file);
+  }
+
+  /** The changes of names that the last power loss has undone, oldest first. */
+  get namesLost(): LostName[] {
+    return this.#directory.lost;
   }
 
   /** Adds a file that was there before the run, and is therefore durable. */
@@ -85,7 +99,7 @@ export class StoredFiles {
   /** The length of all files together. */
   usedBytes(): number {
     let used = 0;
-    for (const [, file] of this.#directory.files()) used += file.current.length;
+    for (const file of new Set(this.#directory.files().map(([, file]) => file))) used += file.current.length;
     return used;
   }
 

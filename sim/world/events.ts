@@ -1,5 +1,7 @@
 /** The trace of a run: a plain object for everything that happens in a world. Only reports turn it into words. */
+
 import type { DiskErrorCode, HostId } from '../../protocols/host.ts';
+import type { LostName } from './directory.ts';
 import type { LossReason, PacketRole } from './packet.ts';
 import type { Fault, Storage, TimedFault } from './spec.ts';
 
@@ -26,8 +28,13 @@ export interface PacketFacts {
 interface HostEvents {
   /** The program started. `incarnation` counts from 1. */
   readonly boot: { readonly incarnation: number };
-  /** The program was killed. `changesLost`: unsynced changes that its disk lost. */
-  readonly kill: { readonly incarnation: number; readonly storage: Storage; readonly changesLost: number };
+  /** The program was killed. `changesLost`: unsynced changes that its disk lost. `namesLost`: those of them that concern names. */
+  readonly kill: {
+    readonly incarnation: number;
+    readonly storage: Storage;
+    readonly changesLost: number;
+    readonly namesLost?: readonly LostName[];
+  };
   /** The program ended by itself. `code`: the disk error that it did not catch, or the exit status of its process. */
   readonly halt: { readonly incarnation: number; readonly code: DiskErrorCode | number };
   readonly pause: object;

@@ -143,7 +143,15 @@ export class Machine implements MachineContext {
     this.kills += 1;
     this.#end();
     const lost = storage === 'keep' ? 0 : this.#losePower(storage);
-    this.world.trace('kill', this.index, () => ({ incarnation: this.boots, storage, changesLost: lost }));
+    this.world.trace('kill', this.index, () => {
+      const namesLost = lost === 0 ? [] : this.files.namesLost;
+      return {
+        incarnation: this.boots,
+        storage,
+        changesLost: lost,
+        ...(namesLost.length > 0 && { namesLost }),
+      };
+    });
     this.world.stateChanged(this.index);
     return lost;
   }

@@ -63,8 +63,6 @@ export class StoredFile {
   current = new Content();
   /** The changes that are not durable yet, oldest first. */
   unsynced: Change[] = [];
-  /** When an ordinary program changed it last, by the clock of the machine. It survives a power loss. */
-  modifiedMs = 0;
 
   /** The last change that a lying sync claimed. */
   #claimed: Change | undefined;
@@ -154,7 +152,6 @@ export class StoredFile {
     copy.durable = this.durable.copy();
     copy.current = this.current.copy();
     copy.unsynced = [...this.unsynced];
-    copy.modifiedMs = this.modifiedMs;
     return copy;
   }
 

@@ -4,19 +4,24 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { describe, expect, test } from 'vitest';
-import type { Host } from '../../protocols/host.ts';
 import { Choices, type RandomStream } from '../../sim/kernel/choices.ts';
-import { ActiveHandles } from '../../sim/process/active-handles.ts';
-import { createFileSystem } from '../../sim/process/files/fs.ts';
-import { Project } from '../../sim/process/project.ts';
+import { addFiles, type FileUser } from '../../sim/process/files/fs.ts';
+import { EventLoop } from '../../sim/process/loop/event-loop.ts';
+import { NodeLibrary } from '../../sim/process/node-library.ts';
+import { StoredFiles } from '../../sim/world/disk.ts';
+import type { ProcessHost } from '../../sim/world/process-host.ts';
 import { type LooseHost, run, type Setting, seconds, worldOf } from '../world/fixture.ts';
 
 type Fs = typeof realFs;
 type Steps = Readonly<Record<string, (fs: Fs, at: (name: string) => string) => unknown>>;
 
-const noFiles = new Project('/nowhere/program.js');
-const fsOf = (host: LooseHost): Fs =>
-  createFileSystem(host as unknown as Host<never>, noFiles, new Map(), new ActiveHandles()) as Fs;
+function fsOf(host: LooseHost): Fs {
+  const library = new NodeLibrary({ process });
+  const loop = new EventLoop(host as unknown as ProcessHost, library);
+  const user = { library, loop, process, outputs: {} } as unknown as FileUser;
+  addFiles(user, host as unknown as ProcessHost, { find: () => undefined });
+  return library.require('fs');
+}
 
 /** What a task on a simulated machine returns or throws. */
 async function simulated(task: (fs: Fs) => unknown, disk: Setting['disk'] = {}): Promise<unknown> {
@@ -151,9 +156,6 @@ const steps: Steps = {
   'no path': (fs) => fs.readFileSync(null as never),
 };
 
-/** Node's sentence about a wrong argument is longer. */
-const essential = (results: unknown) => ({ ...(results as object), 'no path': 'TypeError' });
-
 test('does what the real one does', async () => {
   const folder = realFs.mkdtempSync(join(tmpdir(), 'skerry-files-'));
   try {
@@ -162,7 +164,7 @@ test('does what the real one does', async () => {
       fs.mkdirSync('/tmp/root');
       return resultsOf(steps, fs, '/tmp/root');
     });
-    expect(essential(found)).toEqual(essential(expected));
+    expect(found).toEqual(expected);
   } finally {
     realFs.rmSync(folder, { recursive: true });
   }
@@ -172,7 +174,7 @@ test('does what the real one does', async () => {
 function randomSteps(random: RandomStream): Steps {
   const below = (limit: number) => random.below(limit);
   const names = () => Array.from({ length: 1 + below(3) }, () => 'abc'[below(3)]).join('/');
-  const all = Array.from({ length: 60 }, (_, index): [string, Steps[string]] => {
+  const all = Array.from({ length: 150 }, (_, index): [string, Steps[string]] => {
     const [name, other, length] = [names(), names(), below(30)];
     const flag = ['w', 'wx', 'a', 'r+', 'ax'][below(5)]!;
     const isThorough = below(2) === 1;
@@ -192,6 +194,12 @@ function randomSteps(random: RandomStream): Steps {
       (fs, at) => fs.readdirSync(at(name)).sort(),
       (fs, at) => fs.truncateSync(at(name), length),
       (fs, at) => fs.existsSync(at(name)),
+      (fs, at) => fs.linkSync(at(name), at(other)),
+      (fs, at) => fs.symlinkSync(isThorough ? at(name) : name, at(other)),
+      (fs, at) => fs.realpathSync.native(at(name)),
+      (fs, at) => fs.lstatSync(at(name)).mode,
+      (fs, at) => fs.statSync(at(name)).isFile() && fs.statSync(at(name)).nlink,
+      (fs, at) => fs.copyFileSync(at(name), at(other), fs.constants.COPYFILE_EXCL),
     ];
     return [`${index}: ${name} ${other} ${flag}`, calls[below(calls.length)]!];
   });
@@ -208,7 +216,7 @@ test('a file cannot replace the folder that contains it', async () => {
 });
 
 test('does what the real one does with random calls', async () => {
-  for (let seed = 0; seed < 15; seed += 1) {
+  for (let seed = 0; seed < 30; seed += 1) {
     const steps = randomSteps(new Choices(`${seed}`).stream('calls'));
     const folder = realFs.mkdtempSync(join(tmpdir(), 'skerry-files-'));
     const expected = await resultsOf(steps, realFs, folder);
@@ -248,6 +256,53 @@ describe('a crash', () => {
     };
     expect(await leftOf(write)).toBe('old');
     expect(await leftOf((fs) => fs.mkdirSync('/data'))).toBe('nothing');
+  });
+
+  const { O_CREAT, O_DSYNC, O_WRONLY } = realFs.constants;
+  test.each(['as', O_CREAT | O_WRONLY | O_DSYNC])(
+    'leaves what was written with the flags %s',
+    async (flags) => {
+      const write = async (fs: Fs) => {
+        fs.mkdirSync('/data');
+        const file = await fs.promises.open('/data/x', flags);
+        await file.write('one');
+        fs.writeSync(file.fd, 'two');
+      };
+      expect(await leftOf(write)).toBe('onetwo');
+    },
+  );
+
+  test('leaves what was synced through a descriptor of a renamed file', async () => {
+    const write = (fs: Fs) => {
+      fs.mkdirSync('/new');
+      const fd = fs.openSync('/new/y', 'w');
+      fs.renameSync('/new/y', '/new/x');
+      fs.renameSync('/new', '/data');
+      fs.writeSync(fd, 'kept');
+      fs.fsyncSync(fd);
+    };
+    expect(await leftOf(write)).toBe('kept');
+  });
+
+  test('takes a rename or a link until its folder is synced', async () => {
+    for (const name of ['renameSync', 'linkSync'] as const) {
+      const write = (syncs: boolean) => (fs: Fs) => {
+        fs.mkdirSync('/data');
+        fs.writeFileSync('/data/new', 'kept', { flush: true });
+        fs[name]('/data/new', '/data/x');
+        if (syncs) fs.fsyncSync(fs.openSync('/data', 'r'));
+      };
+      expect([await leftOf(write(false)), await leftOf(write(true))]).toEqual(['nothing', 'kept']);
+    }
+  });
+
+  test('says which names it has taken', () => {
+    const files = new StoredFiles();
+    files.create('new');
+    files.beginSyncNames()();
+    files.rename('new', 'x');
+    files.losePower(() => 0, 'lose-all');
+    expect(files.namesLost).toEqual([{ kind: 'rename', name: 'new', to: 'x' }]);
   });
 });
 

@@ -106,7 +106,7 @@ test('assertions of a program are checked', async () => {
 });
 
 test('what is not simulated is reported with its line', async () => {
-  const [outcome] = await outcomesOf('watch.cjs', 'workload: { type: echo, clients: 1, rate: 5 }', 1);
-  expect(outcome?.nondeterminismSource?.what).toBe('fs.watch');
-  expect(outcome?.nondeterminismSource?.where).toContain('watch.cjs:4');
+  const [outcome] = await outcomesOf('spawns.cjs', 'workload: { type: echo, clients: 1, rate: 5 }', 1);
+  expect(outcome?.nondeterminismSource?.what).toBe('child_process.execSync');
+  expect(outcome?.nondeterminismSource?.where).toContain('spawns.cjs:4');
 });

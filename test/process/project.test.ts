@@ -18,9 +18,9 @@ test('a program reads the files of its project, and changes only a copy', async 
     expect(await get()).toBe('<h1>Home</h1>\n');
     void world.fetch('http://pages:8080/home.html', { method: 'DELETE' }).catch(() => {});
     await world.until(() => world.machine('pages').stdout.length > 0);
-    const [error = '', frame] = world.machine('pages').stdout;
+    const [error = '', ...frames] = world.machine('pages').stdout;
     expect(error).toMatch(/^Error: ENOENT.*machines\/pages\/home.html/);
-    expect(frame).toContain('forgets.cjs:10');
+    expect(frames.join()).toContain('forgets.cjs:10');
   });
   expect(existsSync(`${folder}pages/home.html`)).toBe(true);
 });

@@ -1,11 +1,27 @@
-/** The errors of Node's `fs` module. */
+/** The errors of system calls on files. */
 import { getSystemErrorMap } from 'node:util';
 import { isDiskError } from '../../../protocols/host.ts';
 
-/** Number and message, by code. */
-const known = new Map([...getSystemErrorMap()].map(([errno, [code, message]]) => [code, { errno, message }]));
+/** What a system call throws. It has only a code, because the paths in Node's errors are those that the program gave. */
+export class Errno extends Error {
+  readonly code: string;
+  readonly errno: number;
 
-interface SystemCall {
+  constructor(code: string, errno: number, message: string) {
+    super(message);
+    this.code = code;
+    this.errno = errno;
+  }
+}
+
+const known = new Map(
+  [...getSystemErrorMap()].map(([number, [code, message]]) => [code, new Errno(code, number, message)]),
+);
+
+/** @param code such as `ENOENT` */
+export const errno = (code: string): Errno => known.get(code)!;
+
+export interface SystemCall {
   readonly syscall: string;
   readonly path?: string | undefined;
   readonly dest?: string | undefined;
@@ -25,14 +41,10 @@ export function systemError(code: string, { syscall, path, dest }: SystemCall): 
   });
 }
 
-/** What a program sees of a disk fault. The cause tells the simulator that the disk is to blame if nothing catches the error. */
+/** What a program sees of a failed call. The cause tells the simulator that the disk is to blame if nothing catches the error. */
 export function errorFor(reason: unknown, call: SystemCall): unknown {
+  if (reason instanceof Errno) return systemError(reason.code, call);
   if (!isDiskError(reason)) return reason;
   const error = systemError(reason.code === 'full' ? 'ENOSPC' : 'EIO', call);
   return Object.defineProperty(error, 'cause', { value: reason, enumerable: false });
 }
-
-export const invalidArgument = (name: string, expected: string, received: unknown): TypeError =>
-  Object.assign(new TypeError(`The "${name}" argument must be ${expected}. Received ${typeof received}`), {
-    code: 'ERR_INVALID_ARG_TYPE',
-  });

@@ -1,287 +1,256 @@
 /**
- * A POSIX file system on the disk of a simulated machine: folders, times and open files. There are no links, and permissions
- * are not checked.
+ * The names of a Linux file system on the disk of a simulated machine: folders, hard links and symbolic links. Permissions are
+ * kept but not checked, as for root.
  *
  * The disk stores a file under its absolute path, and a folder as an empty file whose name ends in `/`. So a power loss
  * treats both alike. The files of the program's project are copied to the disk when the program first asks for them.
  */
 import { constants } from 'node:fs';
+import { posix } from 'node:path';
 import type { StoredFiles } from '../../world/disk.ts';
-import type { ImmediateDisk } from '../../world/immediate-disk.ts';
-import type { StoredFile } from '../../world/stored-file.ts';
 import type { Project } from '../project.ts';
-import { systemError } from './errors.ts';
-import { Stats } from './stats.ts';
+import { errno, type SystemCall } from './errors.ts';
+import { type Inode, InodeTable, statFields } from './inodes.ts';
 
-const { O_APPEND, O_CREAT, O_EXCL, O_RDONLY, O_TRUNC, O_WRONLY } = constants;
-/** The bits that say whether a file is read or written. */
-const accessMode = 3;
+const { S_IFDIR, S_IFLNK, S_IFMT } = constants;
+const [nameBytesMax, pathBytesMax, linksFollowedMax] = [255, 4095, 40];
 
-type SystemCall = Parameters<typeof systemError>[1];
-
-interface OpenFile {
-  /** The name on the disk when it was opened. */
-  readonly name: string;
-  readonly file: StoredFile;
-  readonly flags: number;
-  position: number;
+/** What a path leads to. The folder that contains it exists. */
+export interface Place {
+  /** Absolute, and without symbolic links. */
+  readonly path: string;
+  readonly inode: Inode | undefined;
 }
 
-/** What receives the bytes that a process writes to its standard streams, by number. */
-export type Outputs = ReadonlyMap<number, (bytes: Uint8Array) => void>;
+/** A place where there is something. */
+export interface Entry extends Place {
+  readonly inode: Inode;
+}
 
-const folderNamed = (path: string): string => (path === '/' ? path : `${path}/`);
-const isFolder = (name: string): boolean => name.endsWith('/');
-const parentOf = (path: string): string => path.slice(0, path.lastIndexOf('/')) || '/';
-
-interface MachineHooks {
+/** What the file system needs to know about the process that calls it. */
+export interface Caller {
   /** The wall clock. */
   nowMs(): number;
-  /** Is called after a name was created, changed or removed. */
-  renamed(call: SystemCall): void;
+  cwd(): string;
+  umask(): number;
+  owner(): { readonly uid: number; readonly gid: number };
+  /** Is called after a name was created, changed or removed, and after a sync. */
+  log(call: SystemCall): void;
 }
 
-/** The paths of each disk for which the project was consulted. What a program has removed must not come back. */
-const consulted = new WeakMap<StoredFiles, Set<string>>();
+const folderNamed = (path: string): string => (path === '/' ? path : `${path}/`);
+const parentOf = (path: string): string => path.slice(0, path.lastIndexOf('/')) || '/';
 
-/** All paths are absolute and normalized. */
+/** The name under which the disk stores it. */
+export const storedName = ({ path, inode }: Entry): string => (inode.isFolder ? folderNamed(path) : path);
+
+/** All methods throw `Errno`. */
 export class FileTree {
-  readonly #disk: ImmediateDisk;
-  readonly #machine: MachineHooks;
-  readonly #outputs: Outputs;
-  readonly #project: Project;
-  readonly #open = new Map<number, OpenFile>();
+  readonly #files: StoredFiles;
+  readonly #table: InodeTable;
+  readonly #project: Pick<Project, 'find'>;
+  readonly #caller: Caller;
 
-  constructor(disk: ImmediateDisk, project: Project, outputs: Outputs, machine: MachineHooks) {
-    this.#disk = disk;
+  constructor(files: StoredFiles, project: Pick<Project, 'find'>, caller: Caller) {
+    this.#files = files;
+    this.#table = InodeTable.of(files);
     this.#project = project;
-    this.#machine = machine;
-    this.#outputs = outputs;
+    this.#caller = caller;
     this.#repair();
   }
 
-  stat(path: string, syscall = 'stat'): Stats {
-    const name = this.#existing(path, { syscall, path });
-    return new Stats(this.#files.file(name)!, isFolder(name));
+  /** @param follows whether a symbolic link at the end of the path is followed; see path_resolution(7) */
+  resolve(given: string, follows = true): Place {
+    if (given === '') throw errno('ENOENT');
+    if (given.length > pathBytesMax) throw errno('ENAMETOOLONG');
+    const wantsFolder = given.endsWith('/');
+    const parts = namesIn(given.startsWith('/') ? given : `${this.#caller.cwd()}/${given}`);
+    let place = this.#at('/');
+    let followed = 0;
+    for (let name = parts.shift(); name !== undefined; name = parts.shift()) {
+      if (place.inode === undefined) throw errno('ENOENT');
+      if (!place.inode.isFolder) throw errno('ENOTDIR');
+      if (Buffer.byteLength(name) > nameBytesMax) throw errno('ENAMETOOLONG');
+      if (name === '.') continue;
+      const next = this.#at(name === '..' ? parentOf(place.path) : folderNamed(place.path) + name);
+      if (next.inode?.isSymbolicLink && (follows || wantsFolder || parts.length > 0)) {
+        followed += 1;
+        if (followed > linksFollowedMax) throw errno('ELOOP');
+        parts.unshift(...namesIn(next.inode.target));
+        if (next.inode.target.startsWith('/')) place = this.#at('/');
+      } else place = next;
+    }
+    if (wantsFolder && place.inode?.isFolder === false) throw errno('ENOTDIR');
+    return place;
   }
 
-  exists(path: string): boolean {
-    return this.#nameOf(path) !== undefined;
+  existing(given: string, follows = true): Entry {
+    const place = this.resolve(given, follows);
+    if (place.inode === undefined) throw errno('ENOENT');
+    return place as Entry;
   }
 
-  mkdir(path: string): void {
-    const call = { syscall: 'mkdir', path };
-    if (this.exists(path)) throw systemError('EEXIST', call);
-    this.#create(folderNamed(path), path, call);
+  /** A name that a file has now, if it has any. Files move, so `lastPath` is only a hint. */
+  locate(inode: Inode, lastPath: string): Entry | undefined {
+    const last = { path: lastPath, inode };
+    if (this.#files.file(storedName(last)) === inode.file) return last;
+    const [name] = this.#files.namesOf(inode.file);
+    return name === undefined ? undefined : { path: inode.isFolder ? name.slice(0, -1) : name, inode };
   }
 
-  rmdir(path: string): void {
-    const call = { syscall: 'rmdir', path };
-    const name = this.#existing(path, call);
-    if (!isFolder(name)) throw systemError('ENOTDIR', call);
+  stat(entry: Entry): number[] {
+    const { inode } = entry;
+    if (inode.isFolder) return statFields(inode, 2);
+    return statFields(inode, inode.isLinked ? this.#files.namesOf(inode.file).length : 1);
+  }
+
+  /** @param mode type and permissions, before the umask */
+  create({ path, inode: old }: Place, mode: number, syscall: string): Entry {
+    if (old !== undefined) throw errno('EEXIST');
+    const isFolder = (mode & S_IFMT) === S_IFDIR;
+    const inode = this.#table.get(this.#files.create(isFolder ? folderNamed(path) : path), isFolder);
+    Object.assign(inode, this.#caller.owner());
+    inode.mode = (mode & S_IFMT) === S_IFLNK ? mode : mode & ~this.#caller.umask();
+    inode.accessedMs = inode.modifiedMs = inode.changedMs = inode.bornMs = this.#caller.nowMs();
+    this.#entryChanged(path);
+    this.#caller.log({ syscall, path });
+    return { path, inode };
+  }
+
+  mkdir(given: string, permissions: number): Entry {
+    const place = this.resolve(given.replace(/(?<=.)\/+$/, ''), false);
+    return this.create(place, S_IFDIR | (permissions & 0o7777), 'mkdir');
+  }
+
+  symlink(target: string, given: string): void {
+    if (target === '') throw errno('ENOENT');
+    this.create(this.resolve(given, false), S_IFLNK | 0o777, 'symlink').inode.target = target;
+  }
+
+  link(existing: string, given: string): void {
+    const from = this.existing(existing, false);
+    const to = this.resolve(given, false);
+    if (to.inode !== undefined) throw errno('EEXIST');
+    if (from.inode.isFolder) throw errno('EPERM');
+    this.#files.link(from.path, to.path);
+    from.inode.isLinked = true;
+    this.#linksChanged(from.inode);
+    this.#entryChanged(to.path);
+    this.#caller.log({ syscall: 'link', path: from.path, dest: to.path });
+  }
+
+  rmdir(given: string): void {
+    const entry = this.existing(given, false);
+    if (!entry.inode.isFolder) throw errno('ENOTDIR');
+    if (posix.basename(given) === '.') throw errno('EINVAL');
+    if (entry.path === '/') throw errno('EBUSY');
+    if (this.list(entry).length > 0) throw errno('ENOTEMPTY');
+    this.#remove(entry, 'rmdir');
+  }
+
+  unlink(given: string): void {
+    const entry = this.existing(given, false);
+    if (entry.inode.isFolder) throw errno('EISDIR');
+    this.#remove(entry, 'unlink');
+  }
+
+  /** What is in a folder, sorted by name. */
+  list({ path, inode }: Entry): Entry[] {
+    if (!inode.isFolder) throw errno('ENOTDIR');
     this.#adoptBelow(path);
-    if (this.#files.list(name).length > 1) throw systemError('ENOTEMPTY', call);
-    this.#remove(name, path, call);
-  }
-
-  unlink(path: string): void {
-    const call = { syscall: 'unlink', path };
-    const name = this.#existing(path, call);
-    if (isFolder(name)) throw systemError('EISDIR', call);
-    this.#remove(name, path, call);
-  }
-
-  /** The names in a folder, sorted. Those of folders end in `/`. */
-  readdir(path: string): string[] {
-    const call = { syscall: 'scandir', path };
-    const name = this.#existing(path, call);
-    if (!isFolder(name)) throw systemError('ENOTDIR', call);
-    this.#adoptBelow(path);
-    return this.#files.list(name).filter((below) => /^[^/]+\/?$/.test(below));
-  }
-
-  rename(path: string, dest: string): void {
-    const call = { syscall: 'rename', path, dest };
-    this.#parent(path, call);
-    this.#parent(dest, call);
-    const from = this.#existing(path, call);
-    const target = this.#nameOf(dest);
-    if (path === dest) return;
-    for (const folder of [path, dest]) this.#adoptBelow(folder, true);
-    if (isFolder(from) && dest.startsWith(from)) throw systemError('EINVAL', call);
-    if (target !== undefined && isFolder(target)) {
-      // Linux checks this before it compares the types.
-      if (from.startsWith(target)) throw systemError('ENOTEMPTY', call);
-      if (!isFolder(from)) throw systemError('EISDIR', call);
-      if (this.#files.list(target).length > 1) throw systemError('ENOTEMPTY', call);
-    } else if (target !== undefined && isFolder(from)) throw systemError('ENOTDIR', call);
-    if (isFolder(from)) {
-      for (const below of this.#files.list(from)) this.#files.rename(from + below, `${dest}/${below}`);
-    } else this.#files.rename(from, dest);
-    this.#touch(parentOf(path));
-    this.#touch(parentOf(dest));
-    this.#machine.renamed(call);
-  }
-
-  utimes(path: string, modifiedMs: number): void {
-    this.#files.file(this.#existing(path, { syscall: 'utime', path }))!.modifiedMs = modifiedMs;
-  }
-
-  /** @param flags a combination of `O_` constants */
-  open(path: string, flags: number): number {
-    const call = { syscall: 'open', path };
-    let name = this.#nameOf(path);
-    if (name !== undefined && (flags & O_CREAT) !== 0 && (flags & O_EXCL) !== 0) {
-      throw systemError('EEXIST', call);
-    }
-    if (name === undefined && (flags & O_CREAT) !== 0) {
-      name = path;
-      this.#create(name, path, call);
-    }
-    name ??= this.#existing(path, call);
-    if (isFolder(name) && (flags & accessMode) !== O_RDONLY) throw systemError('EISDIR', call);
-    if ((flags & O_TRUNC) !== 0 && this.#files.size(name) > 0) this.#disk.truncate(name, 0);
-    let fd = 3;
-    while (this.#open.has(fd)) fd += 1;
-    this.#open.set(fd, { name, file: this.#files.file(name)!, flags, position: 0 });
-    return fd;
-  }
-
-  close(fd: number): void {
-    this.#opened(fd, 'close');
-    this.#open.delete(fd);
-  }
-
-  fstat(fd: number): Stats {
-    const { file, name } = this.#opened(fd, 'fstat');
-    return new Stats(file, isFolder(name));
-  }
-
-  /** @param at null: where the last read or write ended */
-  read(fd: number, length: number, at: number | null): Uint8Array {
-    const open = this.#opened(fd, 'read');
-    if (isFolder(open.name)) throw systemError('EISDIR', { syscall: 'read' });
-    if ((open.flags & accessMode) === O_WRONLY) throw systemError('EBADF', { syscall: 'read' });
-    const offset = at ?? open.position;
-    const bytes = this.#isInPlace(open)
-      ? this.#disk.read(open.name, offset, length)
-      : open.file.current.read(offset, length);
-    if (at === null) open.position += bytes.length;
-    return bytes;
-  }
-
-  /** @param at null: where the last read or write ended */
-  write(fd: number, bytes: Uint8Array, at: number | null): void {
-    const output = this.#outputs.get(fd);
-    if (output !== undefined) {
-      output(bytes);
-      return;
-    }
-    const open = this.#opened(fd, 'write');
-    if ((open.flags & accessMode) === O_RDONLY) throw systemError('EBADF', { syscall: 'write' });
-    const isAtEnd = (open.flags & O_APPEND) !== 0;
-    const offset = isAtEnd ? open.file.current.length : (at ?? open.position);
-    open.file.modifiedMs = this.#machine.nowMs();
-    if (this.#isInPlace(open)) this.#disk.write(open.name, offset, bytes);
-    else open.file.change({ offset, bytes: bytes.slice() });
-    if (at === null) open.position = offset + bytes.length;
-  }
-
-  ftruncate(fd: number, length: number): void {
-    const open = this.#opened(fd, 'ftruncate');
-    if ((open.flags & accessMode) === O_RDONLY) throw systemError('EINVAL', { syscall: 'ftruncate' });
-    open.file.modifiedMs = this.#machine.nowMs();
-    if (this.#isInPlace(open)) this.#disk.truncate(open.name, length);
-    else open.file.change({ length });
-  }
-
-  futimes(fd: number, modifiedMs: number): void {
-    this.#opened(fd, 'futime').file.modifiedMs = modifiedMs;
-  }
-
-  fsync(fd: number): void {
-    this.#disk.sync(this.#opened(fd, 'fsync').name);
-  }
-
-  get #files() {
-    return this.#disk.files;
-  }
-
-  /** Whether an open file still has its name. Faults concern files by name. */
-  #isInPlace({ name, file }: OpenFile): boolean {
-    return this.#files.file(name) === file;
-  }
-
-  #opened(fd: number, syscall: string): OpenFile {
-    const open = this.#open.get(fd);
-    if (open === undefined) throw systemError('EBADF', { syscall });
-    return open;
-  }
-
-  /** The name on the disk of a file or folder. */
-  #nameOf(path: string): string | undefined {
-    this.#adopt(path);
-    if (this.#files.file(path) !== undefined) return path;
     const folder = folderNamed(path);
-    return this.#files.file(folder) === undefined ? undefined : folder;
+    const names = this.#files.list(folder).filter((below) => /^[^/]+\/?$/.test(below));
+    return names
+      .map((name) => name.replace('/', ''))
+      .sort()
+      .map((name) => this.#at(folder + name) as Entry);
   }
 
-  /** Copies what the project has at a path, unless the program has changed it. */
+  rename(oldPath: string, newPath: string): void {
+    const [from, to] = [this.resolve(oldPath, false), this.resolve(newPath, false)];
+    const { inode } = from;
+    if (inode === undefined) throw errno('ENOENT');
+    if (inode === to.inode) return;
+    if (inode.isFolder && to.path.startsWith(folderNamed(from.path))) throw errno('EINVAL');
+    if (to.inode?.isFolder) {
+      // Linux checks this before it compares the types.
+      if (from.path.startsWith(folderNamed(to.path))) throw errno('ENOTEMPTY');
+      if (!inode.isFolder) throw errno('EISDIR');
+      if (this.list(to as Entry).length > 0) throw errno('ENOTEMPTY');
+    } else if (to.inode !== undefined && inode.isFolder) throw errno('ENOTDIR');
+    if (inode.isFolder) this.#moveFolder(from.path, to.path);
+    else this.#files.rename(from.path, to.path);
+    inode.changedMs = this.#caller.nowMs();
+    this.#entryChanged(from.path);
+    this.#entryChanged(to.path);
+    inode.notify('rename', undefined);
+    if (to.inode !== undefined) this.#unlinked(to.inode);
+    this.#caller.log({ syscall: 'rename', path: from.path, dest: to.path });
+  }
+
+  /** Changes attributes, and tells those who watch. */
+  update({ path, inode }: Entry, attributes: Partial<Inode>): void {
+    Object.assign(inode, attributes).changedMs = this.#caller.nowMs();
+    inode.notify('change', undefined);
+    if (path !== '') this.#at(parentOf(path)).inode?.notify('change', posix.basename(path));
+  }
+
+  #at(path: string): Place {
+    this.#adopt(path);
+    const file = this.#files.file(path);
+    const found = file ?? this.#files.file(folderNamed(path));
+    return { path, inode: found && this.#table.get(found, file === undefined || path === '/') };
+  }
+
+  #moveFolder(from: string, to: string): void {
+    this.#adoptBelow(from, true);
+    for (const below of this.#files.list(`${from}/`)) {
+      this.#table.consulted.add(posix.resolve(to, below));
+      this.#files.rename(`${from}/${below}`, `${to}/${below}`);
+    }
+  }
+
+  #remove(entry: Entry, syscall: string): void {
+    this.#files.remove(storedName(entry));
+    this.#unlinked(entry.inode);
+    this.#entryChanged(entry.path);
+    this.#caller.log({ syscall, path: entry.path });
+  }
+
+  #unlinked(inode: Inode): void {
+    if (!inode.isFolder) this.#linksChanged(inode);
+    if (!inode.isLinked || this.#files.namesOf(inode.file).length === 0) inode.notify('rename', undefined);
+  }
+
+  #linksChanged(inode: Inode): void {
+    this.update({ path: '', inode }, {});
+  }
+
+  /** A folder changes when its entries do. */
+  #entryChanged(path: string): void {
+    const folder = this.#at(parentOf(path)).inode!;
+    folder.modifiedMs = folder.changedMs = this.#caller.nowMs();
+    folder.notify('rename', posix.basename(path));
+  }
+
+  /** Copies what the project has at a path, unless a program has changed it. The folder that contains it exists. */
   #adopt(path: string): void {
-    const files = this.#files;
-    const known = consulted.get(files) ?? new Set(['/', '/tmp']);
-    consulted.set(files, known);
-    if (known.has(path)) return;
-    known.add(path);
-    const folder = this.#nameOf(parentOf(path));
+    const { consulted } = this.#table;
+    if (consulted.has(path)) return;
+    consulted.add(path);
     const found = this.#project.find(path);
-    if (found === undefined || folder === undefined || !isFolder(folder)) return;
-    const [name, bytes] =
-      found instanceof Uint8Array ? [path, found] : [folderNamed(path), new Uint8Array(0)];
-    if (files.file(name) === undefined) files.install(name, bytes);
+    if (found === undefined || (this.#files.file(path) ?? this.#files.file(`${path}/`)) !== undefined) return;
+    if (Array.isArray(found)) this.#files.install(`${path}/`, new Uint8Array(0));
+    else this.#files.install(path, found as Uint8Array);
   }
 
   #adoptBelow(folder: string, isDeep = false): void {
     const found = this.#project.find(folder);
-    if (found === undefined || found instanceof Uint8Array) return;
+    if (!Array.isArray(found)) return;
     for (const name of found) {
-      const path = folderNamed(folder) + name;
-      this.#adopt(path);
-      if (isDeep) this.#adoptBelow(path, true);
+      const { path, inode } = this.#at(folderNamed(folder) + name);
+      if (isDeep && inode?.isFolder) this.#adoptBelow(path, true);
     }
-  }
-
-  #existing(path: string, call: SystemCall): string {
-    const name = this.#nameOf(path);
-    if (name !== undefined) return name;
-    this.#parent(path, call);
-    throw systemError('ENOENT', call);
-  }
-
-  /** @throws ENOENT, ENOTDIR there is no folder that could contain this path */
-  #parent(path: string, call: SystemCall): void {
-    let above = parentOf(path);
-    if (this.exists(above) && isFolder(this.#nameOf(above)!)) return;
-    while (!this.exists(above)) above = parentOf(above);
-    throw systemError(isFolder(this.#nameOf(above)!) ? 'ENOENT' : 'ENOTDIR', call);
-  }
-
-  #create(name: string, path: string, call: SystemCall): void {
-    this.#parent(path, call);
-    this.#files.create(name).modifiedMs = this.#machine.nowMs();
-    this.#touch(parentOf(path));
-    this.#machine.renamed(call);
-  }
-
-  #remove(name: string, path: string, call: SystemCall): void {
-    this.#files.remove(name);
-    this.#touch(parentOf(path));
-    this.#machine.renamed(call);
-  }
-
-  /** A folder changes when its entries do. */
-  #touch(folder: string): void {
-    this.#files.file(folderNamed(folder))!.modifiedMs = this.#machine.nowMs();
   }
 
   /** Creates what every machine has, and folders that a power loss took from their files, as `fsck` does. */
@@ -297,8 +266,10 @@ export class FileTree {
     if (missing.length === 0) return;
     for (const folder of missing) {
       files.remove(folder.slice(0, -1));
-      files.create(folder).modifiedMs = this.#machine.nowMs();
+      files.create(folder);
     }
     files.beginSyncNames()();
   }
 }
+
+const namesIn = (path: string): string[] => path.split('/').filter((name) => name !== '');

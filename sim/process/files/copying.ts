@@ -1,0 +1,51 @@
+/** The parts of `fs.cpSync` that are native since Node 22. */
+import type realFs from 'node:fs';
+import { posix } from 'node:path';
+import { type Path, textOf, withCode } from './arguments.ts';
+
+/** @param module returns the `fs` of the process */
+export function copyingCalls(module: () => typeof realFs, cwd: () => string) {
+  return {
+    cpSyncCheckPaths(from: Path, to: Path, dereference: boolean, recursive: boolean): void {
+      const fs = module();
+      const [source, dest] = [textOf(from), textOf(to)];
+      const stat = dereference ? fs.statSync : fs.lstatSync;
+      const [original, old] = [stat(source), stat(dest, { throwIfNoEntry: false })];
+      const refuse = (code: string, message: string) => withCode(new Error(message), code);
+      if (old?.ino === original.ino)
+        throw refuse('ERR_FS_CP_EINVAL', `src and dest cannot be the same ${dest}`);
+      if (old !== undefined && old.isDirectory() !== original.isDirectory()) {
+        throw old.isDirectory()
+          ? refuse(
+              'ERR_FS_CP_NON_DIR_TO_DIR',
+              `Cannot overwrite directory ${dest} with non-directory ${source}`,
+            )
+          : refuse(
+              'ERR_FS_CP_DIR_TO_NON_DIR',
+              `Cannot overwrite non-directory ${source} with directory ${dest}`,
+            );
+      }
+      if (original.isDirectory()) {
+        if (posix.resolve(cwd(), dest).startsWith(`${posix.resolve(cwd(), source)}/`)) {
+          throw refuse('ERR_FS_CP_EINVAL', `Cannot copy ${source}/ to a subdirectory of self ${dest}`);
+        }
+        if (!recursive) {
+          throw refuse('ERR_FS_EISDIR', `Recursive option not enabled, cannot copy a directory: ${source}/`);
+        }
+      }
+      fs.mkdirSync(posix.dirname(dest), { recursive: true });
+    },
+
+    cpSyncOverrideFile(from: string, to: string, mode: number, preserveTimestamps: boolean): void {
+      module().unlinkSync(to);
+      module().cpSync(from, to, { mode, preserveTimestamps, dereference: true });
+    },
+
+    cpSyncCopyDir(from: string, to: string, ...flags: [boolean, boolean, boolean, boolean, boolean]): void {
+      const [force, dereference, errorOnExist, verbatimSymlinks, preserveTimestamps] = flags;
+      const options = { force, dereference, errorOnExist, verbatimSymlinks, preserveTimestamps };
+      // With a filter, Node walks through the folder in JavaScript.
+      module().cpSync(from, to, { ...options, recursive: true, filter: () => true });
+    },
+  };
+}

@@ -1,0 +1,171 @@
+/** The open files of a process. A descriptor refers to an inode, so it follows renames, and survives the last name of its file. */
+import { constants } from 'node:fs';
+import type { ImmediateDisk } from '../../world/immediate-disk.ts';
+import { StoredFile } from '../../world/stored-file.ts';
+import { errno } from './errors.ts';
+import { Inode, statFields } from './inodes.ts';
+import { type Caller, type Entry, type FileTree, storedName } from './tree.ts';
+
+const { O_APPEND, O_CREAT, O_DIRECTORY, O_DSYNC, O_EXCL, O_NOFOLLOW, O_RDONLY, O_RDWR, O_TRUNC, O_WRONLY } =
+  constants;
+const { S_IFCHR, S_IFIFO, S_IFREG } = constants;
+/** The bits that say whether a file is read or written. */
+const accessMode = 3;
+
+/** Files are kept in memory. */
+const fileBytesMax = 2 ** 30;
+
+/** A file without content of its own, such as the standard output. */
+export interface Device {
+  /** Without this, it is at its end. */
+  read?(length: number): Uint8Array;
+  write?(bytes: Uint8Array): void;
+}
+
+/** By path. The standard streams are `/dev/stdin`, `/dev/stdout` and `/dev/stderr`. */
+export type Devices = Readonly<Record<string, Device>>;
+
+const standardStreams = ['/dev/stdin', '/dev/stdout', '/dev/stderr'];
+
+interface OpenFile {
+  readonly inode: Inode;
+  /** Where it was last seen. Empty if it has no name. */
+  path: string;
+  readonly flags: number;
+  position: number;
+  readonly device?: Device;
+}
+
+/** The inode of a device. */
+export const deviceAt = (path: string): Inode =>
+  new Inode(1, new StoredFile(), (standardStreams.includes(path) ? S_IFIFO : S_IFCHR) | 0o666);
+
+/** All methods throw `Errno`, or `DiskError` if a fault strikes. */
+export class Descriptors {
+  readonly #tree: FileTree;
+  readonly #disk: ImmediateDisk;
+  readonly #devices: Devices;
+  readonly #caller: Caller;
+  readonly #open = new Map<number, OpenFile>();
+
+  constructor(tree: FileTree, disk: ImmediateDisk, devices: Devices, caller: Caller) {
+    this.#tree = tree;
+    this.#disk = disk;
+    this.#devices = devices;
+    this.#caller = caller;
+    for (const path of standardStreams) this.open(path, O_RDWR, 0);
+  }
+
+  isDevice(path: string): boolean {
+    return Object.hasOwn(this.#devices, path);
+  }
+
+  /** Returns the lowest number that is free. */
+  open(path: string, flags: number, permissions: number): number {
+    const opened = this.isDevice(path)
+      ? { inode: deviceAt(path), path: '', device: this.#devices[path]! }
+      : this.#find(path, flags, permissions);
+    let fd = 0;
+    while (this.#open.has(fd)) fd += 1;
+    this.#open.set(fd, { ...opened, flags, position: 0 });
+    return fd;
+  }
+
+  close(fd: number): void {
+    if (!this.#open.delete(fd)) throw errno('EBADF');
+  }
+
+  /** The file, with the path that it has now: an empty one if it has none. */
+  entry(fd: number): OpenFile {
+    const open = this.#open.get(fd);
+    if (open === undefined) throw errno('EBADF');
+    if (open.path !== '') open.path = this.#tree.locate(open.inode, open.path)?.path ?? '';
+    return open;
+  }
+
+  stat(fd: number): number[] {
+    const open = this.entry(fd);
+    if (open.path !== '') return this.#tree.stat(open);
+    return statFields(open.inode, open.device === undefined ? 0 : 1);
+  }
+
+  /** Whether each write is followed by a sync. The bits of O_SYNC include that of O_DSYNC. */
+  syncsWrites(fd: number): boolean {
+    const open = this.#open.get(fd);
+    return open !== undefined && open.device === undefined && (open.flags & O_DSYNC) !== 0;
+  }
+
+  /** @param at null: where the last read or write ended */
+  read(fd: number, length: number, at: number | null): Uint8Array {
+    const open = this.entry(fd);
+    if ((open.flags & accessMode) === O_WRONLY) throw errno('EBADF');
+    if (open.inode.isFolder) throw errno('EISDIR');
+    if (open.device !== undefined) return open.device.read?.(length) ?? new Uint8Array(0);
+    const offset = at ?? open.position;
+    // Faults concern files by name.
+    const bytes =
+      open.path === ''
+        ? open.inode.file.current.read(offset, length)
+        : this.#disk.read(open.path, offset, length);
+    if (at === null) open.position += bytes.length;
+    return bytes;
+  }
+
+  /** @param at null: where the last read or write ended. With O_APPEND it is ignored, as on Linux. */
+  write(fd: number, bytes: Uint8Array, at: number | null): void {
+    const open = this.entry(fd);
+    if ((open.flags & accessMode) === O_RDONLY) throw errno('EBADF');
+    if (bytes.length === 0) return;
+    if (open.device !== undefined) {
+      open.device.write?.(bytes);
+      return;
+    }
+    const offset = (open.flags & O_APPEND) !== 0 ? open.inode.size : (at ?? open.position);
+    if (offset + bytes.length > fileBytesMax) throw errno('EFBIG');
+    if (open.path === '') open.inode.file.change({ offset, bytes: bytes.slice() });
+    else this.#disk.write(open.path, offset, bytes);
+    if (at === null) open.position = offset + bytes.length;
+    this.#modified(open);
+  }
+
+  truncate(fd: number, length: number): void {
+    const open = this.entry(fd);
+    if ((open.flags & accessMode) === O_RDONLY || open.device !== undefined) throw errno('EINVAL');
+    if (length > fileBytesMax) throw errno('EFBIG');
+    if (open.path === '') open.inode.file.change({ length });
+    else this.#disk.truncate(open.path, length);
+    this.#modified(open);
+  }
+
+  sync(fd: number): void {
+    const open = this.entry(fd);
+    if (open.device !== undefined) throw errno('EINVAL');
+    this.#disk.sync(open.path === '' ? '' : storedName(open));
+    if (open.path !== '') this.#caller.log({ syscall: 'fsync', path: open.path });
+  }
+
+  #find(path: string, flags: number, permissions: number): Entry {
+    const has = (flag: number) => (flags & flag) !== 0;
+    const isNew = has(O_CREAT) && has(O_EXCL);
+    if (has(O_CREAT) && path.endsWith('/')) throw errno('EISDIR');
+    const place = this.#tree.resolve(path, !(isNew || has(O_NOFOLLOW)));
+    const { inode } = place;
+    if (isNew || (inode === undefined && has(O_CREAT))) {
+      return this.#tree.create(place, S_IFREG | (permissions & 0o7777), 'open');
+    }
+    if (inode === undefined) throw errno('ENOENT');
+    if (has(O_DIRECTORY) && !inode.isFolder) throw errno('ENOTDIR');
+    if (inode.isSymbolicLink) throw errno('ELOOP');
+    if (inode.isFolder && has(accessMode | O_CREAT | O_TRUNC)) throw errno('EISDIR');
+    const entry = { path: place.path, inode };
+    if (has(O_TRUNC)) {
+      if (inode.size > 0) this.#disk.truncate(place.path, 0);
+      this.#modified(entry);
+    }
+    return entry;
+  }
+
+  #modified(entry: Entry): void {
+    this.#tree.update(entry, { modifiedMs: this.#caller.nowMs() });
+  }
+}

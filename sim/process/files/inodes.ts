@@ -1,0 +1,93 @@
+/** What a file system knows about a file besides its names and its content. */
+import { constants } from 'node:fs';
+import type { StoredFiles } from '../../world/disk.ts';
+import type { StoredFile } from '../../world/stored-file.ts';
+
+const { S_IFDIR, S_IFLNK, S_IFMT, S_IFREG } = constants;
+
+/** When the files of a project were written: before any run. */
+const installedMs = Date.UTC(2025, 11, 1);
+
+/** As inotify tells it. `name` is that of an entry of the folder, or undefined for the watched file itself. */
+export type Listener = (event: 'rename' | 'change', name: string | undefined) => void;
+
+/** Its attributes survive a power loss, as long as the file has a name. Times are by the clock of the machine. */
+export class Inode {
+  readonly number: number;
+  readonly file: StoredFile;
+  /** Type and permissions, as in `stat`. */
+  mode: number;
+  uid = 0;
+  gid = 0;
+  accessedMs = installedMs;
+  modifiedMs = installedMs;
+  changedMs = installedMs;
+  bornMs = installedMs;
+  /** Of a symbolic link. */
+  target = '';
+  /** Whether it has ever had a second name. */
+  isLinked = false;
+  readonly listeners = new Set<Listener>();
+
+  constructor(number: number, file: StoredFile, mode: number) {
+    this.number = number;
+    this.file = file;
+    this.mode = mode;
+  }
+
+  get isFolder(): boolean {
+    return (this.mode & S_IFMT) === S_IFDIR;
+  }
+
+  get isSymbolicLink(): boolean {
+    return (this.mode & S_IFMT) === S_IFLNK;
+  }
+
+  get size(): number {
+    if (this.isFolder) return blockBytes;
+    return this.isSymbolicLink ? Buffer.byteLength(this.target) : this.file.current.length;
+  }
+
+  notify(...event: Parameters<Listener>): void {
+    for (const listener of this.listeners) listener(...event);
+  }
+}
+
+export const blockBytes = 4096;
+
+/** What the processes on one disk share, also across restarts. */
+export class InodeTable {
+  static readonly #tables = new WeakMap<StoredFiles, InodeTable>();
+  /** The paths for which the project was consulted. What a program has removed must not come back. */
+  readonly consulted = new Set(['/']);
+  readonly #inodes = new WeakMap<StoredFile, Inode>();
+  #last = 1;
+
+  static of(files: StoredFiles): InodeTable {
+    if (!InodeTable.#tables.has(files)) InodeTable.#tables.set(files, new InodeTable());
+    return InodeTable.#tables.get(files)!;
+  }
+
+  /** @param isFolder what a file is that has no inode yet */
+  get(file: StoredFile, isFolder: boolean): Inode {
+    let inode = this.#inodes.get(file);
+    if (inode === undefined) {
+      this.#last += 1;
+      inode = new Inode(this.#last, file, isFolder ? S_IFDIR | 0o755 : S_IFREG | 0o644);
+      this.#inodes.set(file, inode);
+    }
+    return inode;
+  }
+}
+
+/** The eighteen numbers from which Node makes a `Stats` object. */
+export function statFields(inode: Inode, links: number): number[] {
+  const { mode, uid, gid, number, size } = inode;
+  const blocks = inode.isSymbolicLink ? 0 : Math.ceil(size / blockBytes) * (blockBytes / 512);
+  const times = [inode.accessedMs, inode.modifiedMs, inode.changedMs, inode.bornMs].flatMap((ms) => {
+    const seconds = Math.floor(ms / 1000);
+    return [seconds, Math.round((ms - seconds * 1000) * 1000) * 1000];
+  });
+  const device = 2049;
+  return [device, mode, links, uid, gid, 0, blockBytes, number, size, blocks, ...times];
+}

@@ -1,0 +1,121 @@
+/**
+ * Each function of the bindings is written once, as a sequence of steps. A synchronous call takes all steps at once. Any other waits
+ * for the disk before each of them, so that other programs can come in between, and a crash, too.
+ */
+import type { DiskOperation } from '../../world/disk-faults.ts';
+import type { ImmediateDisk } from '../../world/immediate-disk.ts';
+import { errorFor, type SystemCall } from './errors.ts';
+
+/** What the disk does in one go. */
+export interface Step {
+  readonly operation: DiskOperation;
+  readonly call: SystemCall;
+  readonly run: () => unknown;
+}
+
+export type Steps<T> = Generator<Step, T, unknown>;
+
+export function* step<T>(operation: DiskOperation, call: SystemCall, run: () => T): Steps<T> {
+  return (yield { operation, call, run }) as T;
+}
+
+/** Node passes this as an argument if it wants a promise. */
+export const kUsePromises = Symbol('fs_use_promises_symbol');
+
+/** Node passes one of these as an argument if it wants a callback. */
+export class FSReqCallback {
+  oncomplete!: (error: unknown, result?: unknown) => void;
+}
+
+/** Calls `then` as an event of the process when the disk has had the time for an operation. Until then, the process keeps running. */
+export type AwaitDisk = (operation: DiskOperation, then: () => void) => void;
+
+export class Requests {
+  readonly #disk: ImmediateDisk;
+  readonly #awaitDisk: AwaitDisk;
+
+  constructor(disk: ImmediateDisk, awaitDisk: AwaitDisk) {
+    this.#disk = disk;
+    this.#awaitDisk = awaitDisk;
+  }
+
+  /** Makes a function of a binding, whose arguments say how it returns its result. */
+  offer(operation: (...args: never[]) => Steps<unknown>): (...args: unknown[]) => unknown {
+    return (...args) => {
+      const steps = operation(...(args as never[]));
+      if (args.includes(kUsePromises)) return this.promised(steps);
+      const request = args.find((one) => one instanceof FSReqCallback);
+      if (request === undefined) return this.atOnce(steps);
+      return this.#inTime(
+        steps,
+        steps.next(),
+        (result) => (result === undefined ? request.oncomplete(null) : request.oncomplete(null, result)),
+        (error) => request.oncomplete(error),
+      );
+    };
+  }
+
+  /** The same for each function of an object. */
+  offerAll<K extends string>(operations: Record<K, (...args: never[]) => Steps<unknown>>) {
+    const entries = Object.entries<(...args: never[]) => Steps<unknown>>(operations);
+    const offered = entries.map(([name, operation]) => [name, this.offer(operation)]);
+    return Object.fromEntries(offered) as Record<K, (...args: unknown[]) => unknown>;
+  }
+
+  atOnce<T>(steps: Steps<T>): T {
+    let next = steps.next();
+    while (next.done !== true) next = this.#take(steps, next.value);
+    return next.value;
+  }
+
+  promised<T>(steps: Steps<T>): Promise<T> {
+    return new Promise((resolve, reject) => this.#inTime(steps, steps.next(), resolve, reject));
+  }
+
+  #inTime<T>(
+    steps: Steps<T>,
+    next: IteratorResult<Step, T>,
+    succeed: (result: T) => void,
+    fail: (error: unknown) => void,
+  ): void {
+    if (next.done === true) {
+      succeed(next.value);
+      return;
+    }
+    this.#awaitDisk(next.value.operation, () => {
+      let after: IteratorResult<Step, T>;
+      try {
+        after = withoutStacks(() => this.#take(steps, next.value));
+      } catch (error) {
+        fail(error);
+        return;
+      }
+      this.#inTime(steps, after, succeed, fail);
+    });
+  }
+
+  #take<T>(steps: Steps<T>, { operation, call, run }: Step): IteratorResult<Step, T> {
+    let result: unknown;
+    try {
+      this.#disk.attempt(operation, call.syscall, call.path ?? '');
+      result = run();
+    } catch (error) {
+      const seen = errorFor(error, call);
+      // The few frames of a stack are for the program.
+      if (seen !== error) Error.captureStackTrace(seen as Error, this.atOnce);
+      return steps.throw(seen);
+    }
+    return steps.next(result);
+  }
+}
+
+/** As in Node, errors of asynchronous calls have no stack. Recording one takes longer than most operations. */
+function withoutStacks<T>(task: () => T): T {
+  const { stackTraceLimit } = Error;
+  Error.stackTraceLimit = 0;
+  try {
+    return task();
+  } finally {
+    Error.stackTraceLimit = stackTraceLimit;
+  }
+}
