@@ -31,7 +31,6 @@ export interface Globals extends Readonly<Runtime['globals']> {
   readonly performance: object;
   readonly crypto: object;
   readonly fetch: typeof fetch;
-  readonly AbortSignal: object;
   readonly WeakRef: object;
   readonly FinalizationRegistry: object;
   readonly WebAssembly: object;
@@ -85,7 +84,6 @@ export function createGlobals(
     performance,
     crypto,
     fetch: net.fetch,
-    AbortSignal,
     WeakRef: StrongRef,
     FinalizationRegistry: IdleRegistry,
     WebAssembly: webAssembly,

@@ -91,6 +91,10 @@ export function createRuntime(host: ProcessHost, options: ProcessOptions, contex
       ...{ setTimeout, clearTimeout, setInterval, clearInterval, setImmediate, clearImmediate },
       process,
       console: library.require('console'),
+      AbortSignal: new Proxy(AbortSignal, {
+        get: (target, key) =>
+          key === 'timeout' ? loop.owner.standIn('AbortSignal.timeout') : Reflect.get(target, key),
+      }),
     },
     /** Runs the program as the first callback. `main` returns a promise if the program has a top-level `await`. */
     start: (main: () => unknown) => lifetime.start(main),
