@@ -175,6 +175,9 @@ export interface Host<W extends Wire = Wire> {
    * if a crash interrupts one, so it must be cheap and free of side effects. It may return live data structures instead
    * of copies: the result is not kept until the next event. A second call replaces the view.
    *
+   * Pages draw `role`, `term` and other short values. To have more drawn, include a function `sketch` that returns a `Sketch`. Only
+   * runs that are recorded call it.
+   *
    * @example
    * host.expose(() => ({ role, term, commitIndex }));
    */
@@ -421,3 +424,19 @@ export const isDiskError = (error: unknown): error is DiskError => isBranded(err
 /** Whether a call failed in one of the two expected ways. Rethrow everything else: it is a bug. */
 export const isCallError = (error: unknown): error is Refused | TimedOut =>
   isRefused(error) || isTimedOut(error);
+
+/** What a page draws of a machine; see `Host.expose`. */
+export interface Sketch {
+  /** The values that it stores, by key. The first few are shown. */
+  readonly data?: { readonly [key: string]: Message };
+  /** The end of a replicated log. `first` is the index of the first of `entries`, `committed` that of the last committed entry. */
+  readonly log?: {
+    readonly first: number;
+    readonly committed: number;
+    readonly entries: readonly { readonly term: number; readonly text: string }[];
+  };
+  /** The timer that matters most, such as that for elections: the time that is left, and its whole length. */
+  readonly timer?: { readonly leftMs: number; readonly ofMs: number };
+  /** A hash ring: the owners of arcs of equal length, and the positions of keys from 0 to 1. */
+  readonly ring?: { readonly arcs: readonly HostId[]; readonly keys: { readonly [key: string]: number } };
+}

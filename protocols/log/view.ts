@@ -1,6 +1,8 @@
 /** What invariants, reports and operators may see of a replica. */
+import type { Sketch } from '../host.ts';
 import type { Log } from './log.ts';
 import type { Replica } from './replica.ts';
+import { sketchOf } from './sketch.ts';
 
 export interface ReplicaView {
   readonly commitIndex: number;
@@ -12,24 +14,26 @@ export interface ReplicaView {
   readonly log: Pick<Log, 'firstIndex' | 'lastIndex' | 'termAt' | 'prefixHashAt'>;
   /** Snapshots since the boot: of the server's own state, and of another server's. */
   readonly snapshots: Replica['snapshots'];
+  readonly sketch?: () => Sketch;
 }
 
 /** A view that is updated in place after every event. */
 export type Live<T> = { -readonly [K in keyof T]: T[K] };
 type LiveReplicaView = Live<ReplicaView> & { readonly log: Live<ReplicaView['log']> };
 
-export const replicaView = ({ log, snapshots }: Replica): LiveReplicaView => ({
+export const replicaView = (replica: Replica, timer?: () => Sketch['timer']): LiveReplicaView => ({
   commitIndex: 0,
   savedTo: 0,
   lastApplied: 0,
   stateHash: 0,
   log: {
-    firstIndex: log.firstIndex,
-    lastIndex: log.lastIndex,
-    termAt: (index) => log.termAt(index),
-    prefixHashAt: (index) => log.prefixHashAt(index),
+    firstIndex: replica.log.firstIndex,
+    lastIndex: replica.log.lastIndex,
+    termAt: (index) => replica.log.termAt(index),
+    prefixHashAt: (index) => replica.log.prefixHashAt(index),
   },
-  snapshots,
+  snapshots: replica.snapshots,
+  sketch: () => sketchOf(replica, timer?.()),
 });
 
 export function updateReplicaView(view: LiveReplicaView, replica: Replica): void {

@@ -27,6 +27,11 @@ export function ring(points: number): PlacementScheme {
         }
         return [...owners];
       },
+      arcs: (count) =>
+        Array.from({ length: size === 0 ? 0 : count }, (_, arc) => {
+          const point = firstAtOrAfter(positions, Math.floor((arc * 2 ** 32) / count));
+          return ids[ownerAt[point % size]!]!;
+        }),
     };
   };
 }

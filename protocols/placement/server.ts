@@ -3,12 +3,14 @@
  * one, which durably stops serving the key before it answers. So a key has only one owner at a time, whichever views
  * servers and clients know.
  */
+
 import { inBackground } from '../background.ts';
 import { answerOf } from '../calls.ts';
 import { CompactedJournal, type LogView } from '../compacted-journal.ts';
-import { type Host, type HostId, Refused } from '../host.ts';
+import { type Host, type HostId, Refused, type Sketch } from '../host.ts';
 import { decodeJson, encodeJson } from '../json.ts';
 import { ViewUpdater } from './directory.ts';
+import { hashText } from './hash.ts';
 import {
   type Handover,
   type OperationReply,
@@ -39,6 +41,7 @@ export interface ServerView {
   /** How many keys it received from other servers since the last boot. */
   readonly received: number;
   readonly log: LogView;
+  readonly sketch?: () => Sketch;
 }
 
 export const placementServer =
@@ -247,7 +250,18 @@ class PlacementServer {
       owners: version === 0 ? [] : [...this.#records.keys()].map((key) => [key, this.#views.owner(key)!]),
       received: this.#received,
       log: this.#journal.view,
+      sketch: () => this.#sketch(),
     };
     return this.#exposed;
+  }
+
+  #sketch(): Sketch {
+    const kept = [...this.#records.values()].filter((record) => record.handedOver === null);
+    const arcs = this.#views.arcs(120);
+    const keys = Object.fromEntries(kept.map(({ key }) => [key, hashText(key) / 2 ** 32]));
+    return {
+      data: Object.fromEntries(kept.map(({ key, value }) => [key, value])),
+      ...(arcs && { ring: { arcs, keys } }),
+    };
   }
 }

@@ -20,6 +20,8 @@ export interface Placement {
    * first one.
    */
   owners(key: string, n: number): readonly HostId[];
+  /** If it is a ring: the owners of this many arcs of equal length, as far as their beginnings tell. */
+  arcs?(count: number): readonly HostId[];
 }
 
 /** Assigns keys to members, for example by a hash ring. The result must not depend on the order of the members. */
@@ -122,6 +124,11 @@ export class ViewHistory {
   /** The first `n` owners of a key in a view; none if that view is not known. */
   owners(key: string, n: number, version = this.version): readonly HostId[] {
     return this.#placement(version)?.owners(key, n) ?? [];
+  }
+
+  /** See `Placement.arcs`; of the latest view. */
+  arcs(count: number): readonly HostId[] | undefined {
+    return this.#placement(this.version)?.arcs?.(count);
   }
 
   /** The term that includes a known view. */

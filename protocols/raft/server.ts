@@ -11,7 +11,7 @@ import { LeaderWatch } from '../log/leader-watch.ts';
 import { Replica } from '../log/replica.ts';
 import { afterStart, type Conflict, conflictAt, noConflict } from '../log/replication.ts';
 import { Redirection } from '../log/route.ts';
-import { onSilence } from '../log/silence.ts';
+import { type Countdown, onSilence } from '../log/silence.ts';
 import { IncomingSnapshot } from '../log/snapshot.ts';
 import { Staleness } from '../log/staleness.ts';
 import type { Service } from '../log/state.ts';
@@ -70,6 +70,8 @@ class Server implements LeaderContext {
   /** The leader of this term, as far as this server knows. */
   leaderId: HostId | null = null;
   voted: VoteView | null = null;
+  /** Until it tries to replace the leader. */
+  countdown: Countdown | undefined;
   leader: Leader | null = null;
   readonly heardTime: HeardTime;
   readonly statistics = new Statistics();
@@ -147,7 +149,7 @@ class Server implements LeaderContext {
     const timeoutMs =
       electionTimeout + random.below(Math.ceil(electionTimeout * 1000), 'election timeout') / 1000;
     const heardAt = () => (this.role === 'leader' ? clock.elapsed() : this.#quietSince);
-    onSilence(clock, timeoutMs, heardAt, () => {
+    this.countdown = onSilence(clock, timeoutMs, heardAt, () => {
       this.#quietSince = clock.elapsed();
       this.#awaitElection();
       inBackground(clock, this.#campaign());

@@ -4,6 +4,7 @@ import type { Host, HostId } from '../host.ts';
 import type { Configuration } from '../log/entry.ts';
 import type { Lag } from '../log/lag.ts';
 import type { Replica } from '../log/replica.ts';
+import type { Countdown } from '../log/silence.ts';
 import { type Live, type ReplicaView, replicaView, updateReplicaView } from '../log/view.ts';
 import type { Vote } from './election.ts';
 import type { Leader } from './leader.ts';
@@ -44,11 +45,12 @@ interface Seen {
   readonly lags: RaftView['lags'];
   readonly statistics: Statistics;
   readonly replica: Replica;
+  readonly countdown: Countdown | undefined;
 }
 
 export function exposeView(server: Seen): void {
   const { replica } = server;
-  const shown = replicaView(replica);
+  const shown = replicaView(replica, () => (server.role === 'leader' ? undefined : server.countdown?.()));
   const view: Live<RaftView> & typeof shown = {
     ...shown,
     role: server.role,

@@ -1,6 +1,7 @@
 /** One event: what it changed on every machine, what caused it, and what it caused. */
 import type { FileState, TraceEvent } from '../../sim/index.ts';
 import { traceEventText } from '../words/events.ts';
+import { Contents } from './contents.tsx';
 import type { HostState, RunModel } from './model.ts';
 import { Named, seconds, short } from './text.tsx';
 
@@ -40,6 +41,7 @@ export function EventDetails({
       <button type="button" class="plain" aria-pressed={isPinned} onClick={onPin}>
         {isPinned ? 'Show all events equally' : 'Highlight what influenced it, and what it influenced'}
       </button>
+      {'body' in event && <Contents body={event.body} />}
       <dl class="links">
         {cause !== undefined && (
           <div>

@@ -20,6 +20,7 @@ function noun(fault: Fault): string {
     case 'partition':
       return partitionNoun(fault);
     case 'packet':
+      if (fault.once === true) return `${onePacketFate(fault)} ${onePacketText(fault)}`;
       return `bad links of ${targetsText(fault.targets)}`;
     case 'hold':
       return `delayed packets of ${targetsText(fault.targets)}`;
@@ -49,6 +50,12 @@ function noun(fault: Fault): string {
     }
   }
 }
+
+const onePacketText = ({ message = 'packet', from, targets }: FaultOf<'packet'>): string =>
+  `${message}${from === undefined ? '' : ` from ${from}`} to ${targetsText(targets)}`;
+
+const onePacketFate = ({ loss, duplicate }: FaultOf<'packet'>) =>
+  loss[0] > 0 ? 'lost' : duplicate[0] > 0 ? 'duplicated' : 'delayed';
 
 const diskNouns = {
   slow: 'slow disk',
@@ -80,6 +87,7 @@ export function faultBegan({ fault, hosts, forUs }: FaultFacts): string {
     case 'partition':
       return partitionBegan(fault, hosts);
     case 'packet':
+      if (fault.once === true) return `the next ${onePacketText(fault)} was to be ${onePacketFate(fault)}`;
       return `the links of ${names} ${packetText(fault)}`;
     case 'hold':
       return `packets from and to ${names} were held back`;

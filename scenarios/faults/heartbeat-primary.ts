@@ -1,6 +1,6 @@
 /** Every server takes the first one whose heartbeats it receives for the primary, so there may be several. */
 import type { Value } from '../../protocols/clients.ts';
-import { type Host, type HostId, Refused } from '../../protocols/host.ts';
+import { type Host, type HostId, Refused, type Sketch } from '../../protocols/host.ts';
 import type { Protocol } from '../../protocols/protocol.ts';
 import { anyServerClient, apply, type StoreWire } from './store-client.ts';
 
@@ -41,7 +41,12 @@ function server(host: Host<Wire>): void {
     }
     return answer;
   });
-  host.expose(() => ({ role: isPrimary() ? 'leader' : 'follower' }));
+  const sketch = (): Sketch => {
+    const primary = host.peers.find(isAlive)!;
+    const leftMs = heardMs.get(primary)! + silentMsMax - host.clock.elapsed();
+    return { data: Object.fromEntries(data), ...(!isPrimary() && { timer: { leftMs, ofMs: silentMsMax } }) };
+  };
+  host.expose(() => ({ role: isPrimary() ? 'leader' : 'follower', sketch }));
 }
 
 export const heartbeatPrimary: Protocol = {

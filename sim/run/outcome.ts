@@ -1,5 +1,5 @@
 /** The results of runs, as plain data. */
-import type { HostId } from '../../protocols/host.ts';
+import type { HostId, Sketch } from '../../protocols/host.ts';
 import type { Availability, ClientGap, History, Violation } from '../check/index.ts';
 import type { Tape } from '../kernel/choices.ts';
 import type { DamageTotals } from '../world/damage-ledger.ts';
@@ -116,6 +116,8 @@ export interface RunRecord {
   readonly hits: readonly FaultHit[];
   /** How the exposed states changed, in order. */
   readonly states: readonly StateChange[];
+  /** How the sketches of machines changed, in order. */
+  readonly sketches?: readonly SketchChange[];
   /** Every machine at the end of the run. */
   readonly hosts: readonly MachineState[];
 }
@@ -138,6 +140,14 @@ export interface StateChange {
   readonly fields: Readonly<Record<string, unknown>> | null;
   /** The files on its disk that changed, by name; null if a file is gone. */
   readonly files?: Readonly<Record<string, FileState | null>>;
+}
+
+/** The parts of the sketch of a machine that have changed. */
+export interface SketchChange extends Omit<Sketch, 'timer'> {
+  readonly atUs: number;
+  readonly host: HostId;
+  /** When the timer ends, and its whole length; null if it was stopped. */
+  readonly timer?: { readonly dueUs: number; readonly ofUs: number } | null;
 }
 
 /** A file on a simulated disk. */

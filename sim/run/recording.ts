@@ -8,6 +8,7 @@ import type { Machine } from '../world/machine.ts';
 import type { World } from '../world/world.ts';
 import { toJson } from './exposed.ts';
 import type { FileState, MachineState, RunRecord, StateChange } from './outcome.ts';
+import { Sketchbook } from './sketchbook.ts';
 
 /** How many bytes at the end of a file are recorded. */
 const endBytes = 60;
@@ -18,10 +19,12 @@ export class Recording {
   /** Each machine's last state: every top-level field as JSON. */
   readonly #last = new Map<HostId, ReadonlyMap<string, string>>();
   readonly #files = new Map<HostId, ReadonlyMap<string, SeenFile>>();
+  readonly #sketchbook = new Sketchbook();
 
   observe(machine: Machine, { loop }: World): void {
     const host = machine.id;
     const state = machine.state();
+    this.#sketchbook.observe(host, state, loop.nowUs);
     const last = this.#last.get(host);
     const files = this.#changedFiles(machine);
     const position = { event: loop.event, atUs: loop.nowUs, host, ...(files && { files }) };
@@ -58,6 +61,7 @@ export class Recording {
         hadEffect: tookEffect(),
       })),
       states: this.#changes,
+      sketches: this.#sketchbook.changes,
       hosts: world.machines.map((machine) => machineState(machine, world)),
     };
   }

@@ -22,6 +22,12 @@ export interface PacketFacts {
   readonly message: string;
   readonly from: HostId;
   readonly to: HostId;
+  /** The request or reply, as `contentsOf` shortens it. Of a refusal or reset: the reason. */
+  readonly body?: unknown;
+  /** When it was sent. Absent if that was during this event. */
+  readonly sentUs?: number;
+  /** When it was due at its machine. It is handled later if it is held back, or the machine is paused or busy. */
+  readonly dueUs?: number;
 }
 
 /** What happened on one machine, by type. */

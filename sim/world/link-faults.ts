@@ -36,6 +36,15 @@ export interface PacketFault {
   affected: number;
 }
 
+/** Waits for one packet to arrive. */
+export interface Interception {
+  matches(packet: Packet): boolean;
+  readonly fate: 'lost' | 'delayed' | 'duplicated';
+  /** Of the packet, or of its copy. */
+  readonly delayUs: number;
+  isDone: boolean;
+}
+
 /** A fault for rare messages affects this many packets of a kind fully, about. Then its odds begin to halve. */
 const rareMax = 10;
 

@@ -7,6 +7,7 @@ import { type Link, Links } from './link.ts';
 import {
   type BandwidthLimit,
   type Hold,
+  type Interception,
   oddsFor,
   type PacketFault,
   type Partition,
@@ -25,6 +26,7 @@ export class NetworkPath {
   readonly partitions: Partition[] = [];
   readonly packetFaults: PacketFault[] = [];
   readonly holds: Hold[] = [];
+  readonly interceptions: Interception[] = [];
   readonly bandwidthLimits: BandwidthLimit[] = [];
   readonly equivocations: Equivocation[] = [];
   /** The indices of machines that have sent altered messages, or may have. */
@@ -75,6 +77,11 @@ export class NetworkPath {
   holdFor(packet: Packet): Hold | undefined {
     if (this.#isHealed(packet)) return undefined;
     return this.holds.find(({ hosts }) => hosts[packet.from] === 1 || hosts[packet.to] === 1);
+  }
+
+  interceptionFor(packet: Packet): Interception | undefined {
+    if (this.#isHealed(packet)) return undefined;
+    return this.interceptions.find((fault) => !fault.isDone && fault.matches(packet));
   }
 
   /** The packet as Byzantine machines send it. */

@@ -69,6 +69,7 @@ export class Network {
   /** Called when a packet reaches its machine. Returns false if the machine does not receive it, at least not now. */
   arrive(packet: Packet): boolean {
     const { path } = this;
+    if (path.interceptions.length > 0 && this.#isIntercepted(packet)) return false;
     if ((path.partitions.length > 0 || path.holds.length > 0) && packet.from !== packet.to) {
       const isSocket = packet.transit?.connection?.isSocket === true;
       if ((isSocket || !this.wire.partitionsAtSend) && this.wire.isStopped(packet)) {
@@ -236,6 +237,20 @@ export class Network {
     this.wire.enterOutbox(packet);
     this.#context.trace('duplicated', packet.from, () => this.wire.describe(packet));
     this.wire.deliver(packet, delayUs, tie, passage);
+  }
+
+  /** Returns true if the packet does not arrive now. */
+  #isIntercepted(packet: Packet): boolean {
+    const fault = this.path.interceptionFor(packet);
+    if (fault === undefined) return false;
+    fault.isDone = true;
+    if (fault.fate === 'lost') this.wire.lose(packet, 'lost');
+    else if (fault.fate === 'duplicated') this.#duplicate(packet, fault.delayUs, 0, undefined);
+    else {
+      this.#context.trace('held', packet.from, () => this.wire.describe(packet));
+      this.#context.deliverAfter(fault.delayUs, 0, packet, this.#context.cause);
+    }
+    return fault.fate !== 'duplicated';
   }
 
   #hold(packet: Packet, hold: Hold): void {

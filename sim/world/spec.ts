@@ -233,6 +233,14 @@ export type Fault =
       readonly rare?: boolean;
       /** Affects only this kind of message, named as in traces. Default: all kinds. */
       readonly message?: string;
+      /**
+       * Affects only the next packet that reaches a target, even if it is already under way: it is lost, or waits for `delay`. With
+       * `duplicate` it arrives as usual, and a copy after `delay`. Any odds above 0 count as certain. Packets on connections are only
+       * delayed. Default: false.
+       */
+      readonly once?: boolean;
+      /** With `once`: the sender of that packet. Default: any machine. */
+      readonly from?: HostId;
     }
   /**
    * Holds packets from and to the targets until the fault ends, then delivers them in their order or in a random one.

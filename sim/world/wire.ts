@@ -3,6 +3,7 @@ import type { HostId } from '../../protocols/host.ts';
 import type { Choices } from '../kernel/choices.ts';
 import type { EventHandle } from '../kernel/event-queue.ts';
 import type { Connection, LostConnection } from './connection.ts';
+import { contentsOf } from './contents.ts';
 import { withFlippedBit } from './corruption.ts';
 import type { EventOrder } from './event-order.ts';
 import type { HostEventFields, HostEventType, PacketFacts } from './events.ts';
@@ -49,6 +50,8 @@ export interface NetworkContext {
   readonly event: number;
   readonly cause: number;
   readonly order: EventOrder | undefined;
+  /** When packets were sent, and were due. Undefined unless the run is traced. */
+  readonly journeys?: WeakMap<object, Pick<PacketFacts, 'sentUs' | 'dueUs'>> | undefined;
   /**
    * Schedules the arrival of a packet.
    *
@@ -188,6 +191,8 @@ export class Wire {
       message: packet.kind.name,
       from: this.#names[packet.from]!,
       to: this.#names[packet.to]!,
+      body: contentsOf(packet.body),
+      ...this.#context.journeys?.get(packet),
     };
   }
 

@@ -118,6 +118,7 @@ export class World implements WorldContext, NetworkContext, EventHandler {
   readonly buggify: Buggify | undefined;
   /** Set before the run. Without one, each latency is drawn by itself. */
   order: EventOrder | undefined;
+  readonly journeys: NetworkContext['journeys'];
 
   readonly #observer: WorldObserver;
   readonly #indices = new Map<HostId, number>();
@@ -137,6 +138,7 @@ export class World implements WorldContext, NetworkContext, EventHandler {
     membership: Membership | undefined,
   ) {
     this.#observer = observer;
+    this.journeys = observer.trace && new WeakMap();
     this.membership = membership;
     this.choices = choices;
     this.names = machines.map(({ id }) => id);
@@ -378,6 +380,8 @@ export class World implements WorldContext, NetworkContext, EventHandler {
 
   deliverAfter(delayUs: number, tie: number, packet: Packet, cause = this.loop.event): EventHandle {
     const { queue, nowUs } = this.loop;
+    if (this.journeys?.has(packet) === false)
+      this.journeys.set(packet, { sentUs: nowUs, dueUs: nowUs + delayUs });
     return queue.push(nowUs + delayUs, tie, eventKind.deliver, packet.to, cause, packet);
   }
 

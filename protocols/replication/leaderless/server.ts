@@ -175,6 +175,12 @@ function viewOf(
     versions,
     times,
     deleted,
+    sketch() {
+      const stored = [...table.states].map(([key, state]) => [key, resolution.found(state).values] as const);
+      return {
+        data: Object.fromEntries(stored.map(([key, all]) => [key, all.length > 1 ? all : (all[0] ?? null)])),
+      };
+    },
     stores: (key) => placement.replicasOf(key).includes(host.id),
     replicaSince: (key) => placement.replicaSince(host.id, key),
     hasTakenOver: (key) => isReady() && placement.setsOf(key)[1]?.includes(host.id) === true,

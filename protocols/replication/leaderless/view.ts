@@ -1,5 +1,5 @@
 import type { LogView } from '../../compacted-journal.ts';
-import type { HostId } from '../../host.ts';
+import type { HostId, Sketch } from '../../host.ts';
 import type { QuorumSizes } from '../../quorum.ts';
 
 /** What a server exposes. Everything except `reported`, `rounds` and the statistics is durable. */
@@ -33,6 +33,7 @@ export interface LeaderlessView {
   readonly log: LogView;
   readonly quorums: QuorumSizes;
   readonly statistics: Readonly<Statistics>;
+  readonly sketch?: () => Sketch;
 }
 
 export interface Reported {

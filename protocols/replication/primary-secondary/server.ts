@@ -10,7 +10,7 @@ import type { Lag } from '../../log/lag.ts';
 import { type LeaderTerm, LeaderWatch } from '../../log/leader-watch.ts';
 import { Replica } from '../../log/replica.ts';
 import { Redirection } from '../../log/route.ts';
-import { onSilence } from '../../log/silence.ts';
+import { type Countdown, onSilence } from '../../log/silence.ts';
 import type { QuorumSizes } from '../../quorum.ts';
 import { recovering } from '../../recovering.ts';
 import { type Candidate, takeOver } from './appointment.ts';
@@ -83,6 +83,8 @@ class Server implements Candidate, Post {
   primaryId: HostId | null = null;
   follows = 0;
   voted: VoteView | null = null;
+  /** Until it tries to replace the primary. */
+  countdown: Countdown | undefined;
   /** The primaries of this epoch and of earlier ones have handed over. */
   ended = 0;
   readonly #leaderWatch = new LeaderWatch();
@@ -185,7 +187,7 @@ class Server implements Candidate, Post {
     const least = this.#failoverTimeoutMs;
     const timeoutMs = least + random.below(Math.ceil(least * 1000), 'failover timeout') / 1000;
     const heardAt = () => (this.role === 'primary' ? clock.elapsed() : this.#quietSince);
-    onSilence(clock, timeoutMs, heardAt, () => inBackground(clock, this.#attemptFailover()));
+    this.countdown = onSilence(clock, timeoutMs, heardAt, () => inBackground(clock, this.#attemptFailover()));
   }
 
   async #attemptFailover(): Promise<void> {

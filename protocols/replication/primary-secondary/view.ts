@@ -4,6 +4,7 @@ import type { Host, HostId } from '../../host.ts';
 import type { Configuration } from '../../log/entry.ts';
 import type { Lag } from '../../log/lag.ts';
 import type { Replica } from '../../log/replica.ts';
+import type { Countdown } from '../../log/silence.ts';
 import { type Live, type ReplicaView, replicaView, updateReplicaView } from '../../log/view.ts';
 import type { QuorumSizes } from '../../quorum.ts';
 import type { Statistics } from './statistics.ts';
@@ -50,6 +51,7 @@ interface Seen {
   readonly hearsPrimary: boolean;
   readonly voted: VoteView | null;
   readonly replica: Replica;
+  readonly countdown: Countdown | undefined;
   readonly statistics: Statistics;
   readonly lag: number;
   readonly lags: Readonly<Record<HostId, Lag>>;
@@ -62,7 +64,7 @@ interface Seen {
 
 export function exposeView(server: Seen): void {
   const { replica, statistics, incarnation } = server;
-  const shown = replicaView(replica);
+  const shown = replicaView(replica, () => (server.role === 'primary' ? undefined : server.countdown?.()));
   const view: Live<PrimarySecondaryView> & typeof shown = {
     ...shown,
     role: server.role,

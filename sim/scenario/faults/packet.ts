@@ -2,18 +2,19 @@ import { z } from 'zod';
 import type { FaultOf } from '../../world/spec.ts';
 import { reject, whenValid } from '../issues.ts';
 import { formatOdds } from '../units.ts';
-import { distribution, map, odds, reorder, targets } from '../values.ts';
+import { distribution, hostId, map, odds, reorder, targets } from '../values.ts';
 import { writeDistribution, writeReorder } from '../write-values.ts';
-import { notation, writeTargets } from './notation.ts';
+import { among, notation, writeTargets } from './notation.ts';
 
 export const packet = notation({
   kind: 'packet',
   about: 'links that lose, duplicate, delay, reorder or corrupt packets',
-  text: 'Affects all links from and to the targets, in addition to what `network` says. A machine drops corrupt packets that it receives; with `network: { checksums: false }` the program gets them, with one value changed. With `rare: true`, all of this happens to the first message of each kind on a link, and less and less often to later ones: an election may suffer, but few heartbeats do.',
+  text: 'Affects all links from and to the targets, in addition to what `network` says. A machine drops corrupt packets that it receives; with `network: { checksums: false }` the program gets them, with one value changed. With `rare: true`, all of this happens to the first message of each kind on a link, and less and less often to later ones: an election may suffer, but few heartbeats do. With `once: true`, only the next packet that reaches a target is affected, even if it is already under way: it is lost, or delayed, or followed by a copy after `delay`.',
   examples: [
     '{ at: 2s, for: 3s, packet: { targets: minority, loss: 20%, duplicate: 5%, delay: 50ms } }',
     '{ at: 2s, for: 3s, packet: { targets: one, reorder: { odds: 30%, by: 20ms } } }',
     '{ at: 2s, for: 3s, packet: { targets: leader, corrupt: 5% } }',
+    '{ at: 2s, packet: { targets: [n2], from: n1, once: true, loss: 100% } }',
   ],
   schema: map({
     targets,
@@ -30,10 +31,15 @@ export const packet = notation({
       .describe(
         'The only kind of message that is affected, named as in traces: `append`, or `append answer` for its replies.',
       ),
+    once: z.boolean().optional().describe('Whether only the next packet that reaches a target is affected.'),
+    from: hostId.optional().describe('With `once`: the sender of that packet.'),
   })
     .transform(
       whenValid((value, context): FaultOf<'packet'> => {
         const { loss, duplicate, delay, reorder, corrupt } = value;
+        if (value.from !== undefined && value.once !== true) {
+          return reject(context, { code: 'conflict', message: 'from requires once: true' }, ['from']);
+        }
         const chances = [loss, duplicate, reorder?.odds, corrupt];
         const isIdle = chances.every((odds) => odds === undefined || odds[0] === 0);
         if (!isIdle || delay.dist !== 'constant' || delay.valueUs > 0) return { kind: 'packet', ...value };
@@ -42,7 +48,7 @@ export const packet = notation({
       }),
     )
     .describe('Makes all links from and to the targets unreliable.'),
-  write: ({ targets, loss, duplicate, delay, reorder, corrupt, rare, message }) => ({
+  write: ({ targets, loss, duplicate, delay, reorder, corrupt, rare, message, once, from }) => ({
     targets: writeTargets(targets),
     loss: formatOdds(loss),
     duplicate: formatOdds(duplicate),
@@ -51,5 +57,11 @@ export const packet = notation({
     ...(corrupt && { corrupt: formatOdds(corrupt) }),
     ...(rare && { rare }),
     ...(message !== undefined && { message }),
+    ...(once && { once }),
+    ...(from !== undefined && { from }),
   }),
+  mentions: ({ targets, from }, path) => [
+    ...among(targets, [...path, 'targets']),
+    ...(from === undefined ? [] : [{ host: from, path: [...path, 'from'] }]),
+  ],
 });

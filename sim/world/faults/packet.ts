@@ -1,9 +1,12 @@
 /** Makes links lose, duplicate, delay, reorder and corrupt packets. */
 import type { Ratio } from '../../../protocols/host.ts';
 import { createSampler } from '../distribution.ts';
-import type { PacketFault } from '../link-faults.ts';
+import type { Interception, PacketFault } from '../link-faults.ts';
+import type { Machine } from '../machine.ts';
 import { labelSuffix } from '../packet-draws.ts';
-import { addTo, aimedAt, type FaultInjector } from './injector.ts';
+import type { FaultOf } from '../spec.ts';
+import type { FaultContext } from './context.ts';
+import { addTo, aimedAt, type FaultInjector, type Injection } from './injector.ts';
 
 const never: Ratio = [0, 1];
 const oddsChoices: readonly Ratio[] = [
@@ -19,6 +22,7 @@ export const packet: FaultInjector<'packet'> = {
   inject(fault, context) {
     const targets = context.targets(fault.targets);
     if (targets.length === 0) return undefined;
+    if (fault.once === true) return intercept(fault, targets, context);
     const packetFault: PacketFault = {
       hosts: context.mask(targets),
       link: {
@@ -62,3 +66,25 @@ export const packet: FaultInjector<'packet'> = {
 
   variants: ['loss', 'duplicate', 'delay', 'reorder', 'corrupt'],
 };
+
+/** Waits for the next packet that fits. */
+function intercept(fault: FaultOf<'packet'>, targets: readonly Machine[], context: FaultContext): Injection {
+  const { world, options } = context;
+  const isTarget = context.mask(targets);
+  const fate = fault.loss[0] > 0 ? 'lost' : fault.duplicate[0] > 0 ? 'duplicated' : 'delayed';
+  const interception: Interception = {
+    matches: ({ from, to, kind, transit }) =>
+      isTarget[to] === 1 &&
+      (fault.from === undefined || fault.from === world.names[from]) &&
+      (fault.message === undefined || fault.message === kind.name) &&
+      (fate === 'delayed' || transit?.connection === undefined),
+    fate,
+    delayUs: createSampler(fault.delay).next(world.choices.stream(`${options.label} delay`)),
+    isDone: false,
+  };
+  return {
+    ...aimedAt(fault, targets),
+    undo: addTo(world.network.path.interceptions, interception),
+    tookEffect: () => interception.isDone,
+  };
+}

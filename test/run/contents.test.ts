@@ -1,0 +1,66 @@
+/** What recorded runs tell about messages and machines, and faults that affect a single message. */
+import { expect, test } from 'vitest';
+import { catalogue } from '../../scenarios/catalogue.ts';
+import { parseScenario, type TraceEvent } from '../../sim/index.ts';
+import { contentsOf } from '../../sim/world/contents.ts';
+import { outcomeOf } from '../determinism/runs.ts';
+
+async function run(faults = '', record: 'full' | 'lean' = 'full') {
+  const text = `{ schema: 1, name: one write, protocol: raft, nodes: 3, duration: 2s, recovery: 0s, network: { latency: 10ms },
+    checks: [linearizable], faults: [${faults}],
+    workload: { type: kv, clients: 1, script: [{ client: c1, at: 1s, f: put, key: x, value: 7 }] } }`;
+  const parsed = parseScenario(text, { file: 'one.yaml', catalogue });
+  if (!parsed.ok) throw new Error(JSON.stringify(parsed.problems));
+  return outcomeOf(parsed.scenario, '1', { record });
+}
+
+const writes = (trace: readonly TraceEvent[]) =>
+  trace.flatMap((event) => ('message' in event && event.message === 'write' ? [event] : []));
+
+test('a trace has the contents of every message, and when it was sent', async () => {
+  const { record, fingerprint } = await run();
+  const [write] = writes(record!.trace);
+  expect(write).toMatchObject({ body: { operation: { kind: 'put', key: 'x', value: 7 } } });
+  expect(write!.atUs - write!.sentUs!).toBe(10_000);
+  expect((await run('', 'lean')).fingerprint).toBe(fingerprint);
+});
+
+test('large contents are cut, and bytes are hexadecimal', () => {
+  const large = { text: 'a'.repeat(9_000), list: Array(9_000).fill(1), bytes: new Uint8Array([1, 255]) };
+  expect(JSON.stringify(contentsOf(large)).length).toBeLessThan(1_000);
+  expect(contentsOf(large)).toMatchObject({ bytes: '01ff', text: expect.stringContaining('9000') });
+});
+
+test('sketches have the log, the data and the election timer', async () => {
+  const sketches = (await run()).record!.sketches!;
+  expect(sketches.findLast(({ log }) => log)!.log!.entries.at(-1)!.text).toBe('x=7');
+  expect(sketches.findLast(({ data }) => data)!.data).toEqual({ x: 7 });
+  expect(sketches.some(({ timer, atUs }) => timer && timer.dueUs > atUs)).toBe(true);
+});
+
+test.each([
+  ['loss: 100%', [['lost', 0]]],
+  [
+    'delay: 30ms',
+    [
+      ['held', 0],
+      ['deliver', 30_000],
+    ],
+  ],
+  [
+    'duplicate: 100%, delay: 3ms',
+    [
+      ['duplicated', 0],
+      ['deliver', 0],
+      ['deliver', 3_000],
+    ],
+  ],
+])('a fault with `once` and %s affects one message that is under way', async (fate, expected) => {
+  const { to, atUs, sentUs } = writes((await run()).record!.trace)[0]!;
+  const { record } = await run(
+    `{ at: ${atUs - 1}us, packet: { targets: [${to}], from: c1, message: write, once: true, ${fate} } }`,
+  );
+  const own = writes(record!.trace).filter((event) => event.sentUs === sentUs);
+  expect(own.map((event) => [event.type, event.atUs - atUs])).toEqual(expected);
+  expect(record!.history.map(({ type }) => type)).toEqual(['ok']);
+});
