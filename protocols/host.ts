@@ -428,7 +428,7 @@ export const isCallError = (error: unknown): error is Refused | TimedOut =>
 /** What a page draws of a machine; see `Host.expose`. */
 export interface Sketch {
   /** The values that it stores, by key. The first few are shown. */
-  readonly data?: { readonly [key: string]: Message };
+  readonly data?: { readonly [key: string]: unknown };
   /** The end of a replicated log. `first` is the index of the first of `entries`, `committed` that of the last committed entry. */
   readonly log?: {
     readonly first: number;
