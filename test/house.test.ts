@@ -52,7 +52,7 @@ const layers: readonly Layer[] = [
     mayImport: ['protocols', 'node:'],
     isPortable: false,
   },
-  { name: 'protocols', at: ['protocols/'], mayImport: [], isPortable: true },
+  { name: 'protocols', at: ['protocols/'], mayImport: ['fflate/browser'], isPortable: true },
   { name: 'sim/kernel', at: ['sim/kernel/'], mayImport: ['seedrandom/lib/alea.js'], isPortable: true },
   {
     name: 'sim/check',
@@ -401,8 +401,8 @@ async function allSources(): Promise<Source[]> {
   const sources: Source[] = [];
   for (const folder of ['protocols', 'sim', 'scenarios', 'reports', 'test']) {
     for (const path of await filesIn(`${folder}/`)) {
-      // The programs of the gallery are ordinary ones, which import what they like.
-      if (!/(?<!\.d)\.tsx?$/.test(path) || path.startsWith('scenarios/packages/')) continue;
+      // These programs are written as a user would, and import what they like.
+      if (!/(?<!\.d)\.tsx?$/.test(path) || /^scenarios\/(packages|programs\/[^/]+)\//.test(path)) continue;
       sources.push(sourceOf(path, readFileSync(join(root, path), 'utf8')));
     }
   }

@@ -8,9 +8,22 @@ import { clientKind, type Value } from '../clients.ts';
 export interface CacheClient {
   /** The value, or null if there is none. How stale it may be depends on the options `invalidation` and `ttl`. */
   get(key: string): Promise<Value>;
-  /** Resolves when the value is durable in the store. */
-  set(key: string, value: Value): Promise<void>;
-  delete(key: string): Promise<void>;
+  /**
+   * Resolves when the value is durable in the store.
+   *
+   * @param options.ttl milliseconds for which a cache serves this value after it has loaded it, in place of the option `ttl`.
+   *   The store keeps the value regardless.
+   * @throws RangeError `ttl` is not a positive number
+   */
+  set(key: string, value: Value, options?: { readonly ttl?: number }): Promise<void>;
+  /** Resolves to whether the key had a value. */
+  delete(key: string): Promise<boolean>;
+  /**
+   * What the first cache that has an entry for this key knows about it; null if none has one. Asking does not count as an access.
+   *
+   * @throws TimedOut a cache that may have the entry did not answer
+   */
+  info(key: string): Promise<EntryInfo | null>;
   /**
    * Drops everything that is cached for the matching keys, and resolves to the number of dropped entries. The members
    * of the latest view then serve nothing that was cached before the call.
@@ -26,6 +39,19 @@ export interface CacheClient {
   /** The sum over all members, each counting from its last boot. */
   statistics(): Promise<Statistics>;
 }
+
+/**
+ * An entry in a cache. Times are wall times in milliseconds. The cache measures them with its monotonic clock and converts them when
+ * it is asked, so they move together if its wall clock jumps.
+ */
+export type EntryInfo = {
+  readonly createdAt: number;
+  readonly expiresAt: number;
+  /** How often the entry was served. */
+  readonly accessCount: number;
+  /** Null until it is served for the first time. */
+  readonly lastAccessedAt: number | null;
+};
 
 /** Clients of a store behind caches, for `world.use` and workloads. `CacheClient` has their methods and errors. */
 export const cacheClients = clientKind<CacheClient>('cache');

@@ -9,7 +9,7 @@ import { ClientSessions } from '../placement/client-sessions.ts';
 import { ViewUpdater } from '../placement/directory.ts';
 import { ring } from '../placement/ring.ts';
 import { ViewHistory } from '../placement/view.ts';
-import { type CacheClient, type Statistics, sum } from './cache.ts';
+import { type CacheClient, type EntryInfo, type Statistics, sum } from './cache.ts';
 import type { CacheWire, Operation, Versioned, Write, Written } from './messages.ts';
 import { type CachingOptions, isStore } from './options.ts';
 import type { CachingRules } from './rules.ts';
@@ -72,12 +72,25 @@ export class CachingClient implements CacheClient {
     return (await this.read(key, attempts)).value;
   }
 
-  async set(key: string, value: Value): Promise<void> {
-    await this.#write(key, { f: 'put', value });
+  async set(key: string, value: Value, { ttl }: { readonly ttl?: number } = {}): Promise<void> {
+    if (ttl !== undefined && !(ttl > 0 && Number.isFinite(ttl))) {
+      throw new RangeError(`ttl is ${ttl}; expected a positive number of milliseconds`);
+    }
+    await this.#write(key, { f: 'put', value, ...(ttl !== undefined && { ttl }) });
   }
 
-  async delete(key: string): Promise<void> {
-    await this.#write(key, { f: 'put', value: null });
+  async delete(key: string): Promise<boolean> {
+    const { hasDeleted = false } = await this.#write(key, { f: 'put', value: null });
+    return hasDeleted;
+  }
+
+  async info(key: string): Promise<EntryInfo | null> {
+    const timeoutMs = this.#options.attemptTimeout;
+    for (const owner of await this.#owners(key)) {
+      const info = await this.#host.call(owner, 'info', { key }, { timeoutMs });
+      if (info !== null) return info;
+    }
+    return null;
   }
 
   async invalidateAll(pattern: string): Promise<number> {
@@ -134,14 +147,15 @@ export class CachingClient implements CacheClient {
     );
   }
 
-  async #write(key: string, operation: Operation): Promise<void> {
-    await this.#sessions.run(async (id) => {
+  #write(key: string, operation: Operation): Promise<Written> {
+    return this.#sessions.run(async (id) => {
       const write: Write = { ...id, key, operation };
       const attempts = this.#start();
       const isThrough = this.#options.strategy === 'write-through';
       const through = isThrough ? await this.#writeThrough(write, attempts) : undefined;
       const written = this.#notedWrite(key, through ?? (await this.#requestWrite(write, attempts)));
       if (through === undefined) await this.#informOwners(key, written.version);
+      return written;
     });
   }
 

@@ -8,13 +8,20 @@ export interface Entry {
   readonly untilMs: number;
 }
 
+/** An entry, and how it has been used. */
+interface UsedEntry extends Entry {
+  readonly createdMs: number;
+  accessCount: number;
+  accessedMs: number | null;
+}
+
 export class Entries {
   evictions = 0;
   expirations = 0;
   invalidations = 0;
   readonly #size: number;
   /** The least recently used first. */
-  readonly #entries = new Map<string, Entry>();
+  readonly #entries = new Map<string, UsedEntry>();
 
   /** @param size how many entries there is room for */
   constructor(size: number) {
@@ -33,12 +40,25 @@ export class Entries {
     return entry;
   }
 
+  /** Notes that the entry of this key was served. */
+  served(key: string, nowMs: number): void {
+    const entry = this.#entries.get(key)!;
+    entry.accessCount += 1;
+    entry.accessedMs = nowMs;
+  }
+
+  /** Like `get`, but changes nothing. */
+  peek(key: string, nowMs: number): Readonly<UsedEntry> | undefined {
+    const entry = this.#entries.get(key);
+    return entry !== undefined && entry.untilMs > nowMs ? entry : undefined;
+  }
+
   /** Does nothing if there is a newer version. */
-  put(key: string, entry: Entry): void {
+  put(key: string, entry: Entry, nowMs = 0): void {
     const known = this.#entries.get(key);
     if (known !== undefined && known.version > entry.version) return;
     this.#entries.delete(key);
-    this.#entries.set(key, entry);
+    this.#entries.set(key, { ...entry, createdMs: nowMs, accessCount: 0, accessedMs: null });
     if (this.#entries.size <= this.#size) return;
     const [oldest] = this.#entries.keys();
     this.#entries.delete(oldest!);

@@ -14,5 +14,6 @@
  *
  * @module skerry/protocols/caching
  */
-export { type CacheClient, cacheClients } from './cache.ts';
+export { type KvClient, kvClients } from '../clients.ts';
+export { type CacheClient, cacheClients, type EntryInfo } from './cache.ts';
 export { caching } from './index.ts';

@@ -4,11 +4,11 @@ import type { Shapes } from '../host.ts';
 import type { OperationId } from '../placement/client-sessions.ts';
 import { operationId } from '../placement/messages.ts';
 import type { View } from '../placement/view.ts';
-import { count, nothing, nullable, object, scalar, text, variants } from '../shape.ts';
-import type { Statistics } from './cache.ts';
+import { count, nothing, nullable, number, object, optional, scalar, text, variants } from '../shape.ts';
+import type { EntryInfo, Statistics } from './cache.ts';
 
 export type Operation =
-  | { readonly f: 'put'; readonly value: Value }
+  | { readonly f: 'put'; readonly value: Value; readonly ttl?: number }
   | { readonly f: 'cas'; readonly from: Value; readonly to: Value };
 
 /** Takes effect once, even if the request is repeated. */
@@ -21,9 +21,12 @@ export type Written = {
   readonly isDone: boolean;
   /** Whether the write was done by an earlier copy of the request. The key may have changed since. */
   readonly isRepeated: boolean;
+  /** Present if the write has deleted a value. */
+  readonly hasDeleted?: true;
 };
 
-export type Versioned = { readonly value: Value; readonly version: number };
+/** `ttl` is in milliseconds, and present if the value has a time to live of its own. */
+export type Versioned = { readonly value: Value; readonly version: number; readonly ttl?: number };
 
 export type StoreWire = {
   /** Version 0 means that the key was never written. */
@@ -70,13 +73,17 @@ export type CacheWire = StoreWire & {
     readonly dropped: number;
     readonly views: readonly View[];
   };
+  info(request: { readonly key: string }): EntryInfo | null;
   statistics(request: null): Statistics;
 };
 
 const write = {
   ...operationId,
   key: text,
-  operation: variants('f', { put: object({ value: scalar }), cas: object({ from: scalar, to: scalar }) }),
+  operation: variants('f', {
+    put: object({ value: scalar, ttl: optional(number) }),
+    cas: object({ from: scalar, to: scalar }),
+  }),
 };
 
 export const storeShapes: Shapes<StoreWire> = {
@@ -87,9 +94,10 @@ export const storeShapes: Shapes<StoreWire> = {
 
 export const cacheShapes: Shapes<CacheWire> = {
   get: object({ key: text, view: count, atLeast: count }),
-  fill: object({ key: text, token: count, value: scalar, version: count }),
+  fill: object({ key: text, token: count, value: scalar, version: count, ttl: optional(number) }),
   invalidate: object({ key: text, version: count }),
   set: object({ ...write, view: count }),
   invalidateAll: object({ pattern: text, view: count }),
+  info: object({ key: text }),
   statistics: nothing,
 };

@@ -27,7 +27,7 @@ export const cachingOptions = {
       'How caches learn about writes. none: not at all, so entries are stale for up to their ttl. writers: from the writer, ' +
       'unless the message is lost. feed: also from the change feed of the store, which misses none.',
   },
-  ttl: duration(10_000, 'How long an entry is served.'),
+  ttl: duration(10_000, 'How long an entry is served, unless it was set with a time to live of its own.'),
   size: integer(1000, 'How many entries a cache has room for.'),
   sessionKeys: integer(
     10_000,

@@ -6,7 +6,7 @@ import { type Host, type HostId, isRefused, Refused } from '../host.ts';
 import { ViewUpdater } from '../placement/directory.ts';
 import { ring } from '../placement/ring.ts';
 import { type View, ViewHistory } from '../placement/view.ts';
-import type { Statistics } from './cache.ts';
+import type { EntryInfo, Statistics } from './cache.ts';
 import { Entries } from './entries.ts';
 import { matches } from './glob.ts';
 import { type Lease, Leases } from './leases.ts';
@@ -38,10 +38,11 @@ export function cacheServer(options: CachingOptions, rules: CachingRules) {
     const node = new CacheServer(host, options, rules);
     host.accept(cacheShapes);
     host.on('get', ({ key, view, atLeast }, from) => node.get(key, view, atLeast, from));
-    host.on('fill', ({ key, token, value, version }) => node.fill(key, token, { value, version }));
+    host.on('fill', ({ key, token, ...loaded }) => node.fill(key, token, loaded));
     host.on('invalidate', ({ key, version }) => node.invalidate(key, version));
     host.on('set', ({ view, ...write }) => node.set(write, view));
     host.on('invalidateAll', ({ pattern, view }) => node.invalidateAll(pattern, view));
+    host.on('info', ({ key }) => node.info(key));
     host.on('statistics', () => node.statistics());
     await node.run();
   };
@@ -108,6 +109,7 @@ class CacheServer {
       const entry = this.#entries.get(key, this.#now());
       if (entry !== undefined && entry.version >= atLeast) {
         this.#hits += 1;
+        this.#entries.served(key, this.#now());
         return { status: 'found', value: entry.value, version: entry.version };
       }
       this.#misses += 1;
@@ -127,7 +129,7 @@ class CacheServer {
     }
   }
 
-  fill(key: string, token: number, { value, version }: Versioned): void {
+  fill(key: string, token: number, { value, version, ttl = this.#options.ttl }: Versioned): void {
     this.#changed();
     const now = this.#now();
     const lease = this.#leases.redeem(key, token, now);
@@ -137,7 +139,7 @@ class CacheServer {
       return;
     }
     const bornMs = lease === undefined ? now : this.#rules.bornMs(lease, now);
-    this.#entries.put(key, { value, version, untilMs: bornMs + this.#options.ttl });
+    this.#entries.put(key, { value, version, untilMs: bornMs + ttl }, now);
     this.#host.log('cached', { key, value, version });
   }
 
@@ -167,7 +169,8 @@ class CacheServer {
     const { version, isRepeated, isDone } = written;
     if (isDone) this.invalidate(key, version);
     if (isDone && !isRepeated && mayCache) {
-      this.fill(key, lease.token, { value: operation.f === 'put' ? operation.value : operation.to, version });
+      const stored = operation.f === 'put' ? operation : { value: operation.to };
+      this.fill(key, lease.token, { ...stored, version });
     } else this.#leases.redeem(key, lease.token, this.#now());
     if (this.#rules.mustInform(written)) this.#informOthers(key, version);
     return { status: 'done', ...written };
@@ -175,6 +178,16 @@ class CacheServer {
 
   invalidateAll(pattern: string, view: number): { dropped: number; views: readonly View[] } {
     return { dropped: this.#invalidateAll((key) => matches(pattern, key)), views: this.#views.after(view) };
+  }
+
+  info(key: string): EntryInfo | null {
+    const now = this.#now();
+    const entry = this.#entries.peek(key, now);
+    if (entry === undefined) return null;
+    const { createdMs, untilMs, accessCount, accessedMs } = entry;
+    const offset = this.#host.clock.now() - now;
+    const lastAccessedAt = accessedMs === null ? null : accessedMs + offset;
+    return { createdAt: createdMs + offset, expiresAt: untilMs + offset, accessCount, lastAccessedAt };
   }
 
   statistics(): Statistics {

@@ -6,7 +6,7 @@ import type { Value } from '../clients.ts';
 import { type Host, Refused } from '../host.ts';
 import { Journal } from '../journal.ts';
 import { decodeJson, encodeJson } from '../json.ts';
-import { type StoreWire, storeShapes, type Versioned, type Write } from './messages.ts';
+import { type StoreWire, storeShapes, type Versioned, type Write, type Written } from './messages.ts';
 
 /** The exposed state. */
 export interface StoreView {
@@ -16,11 +16,8 @@ export interface StoreView {
 }
 
 /** The outcome of a write, as it is stored in the journal. */
-interface Entry {
-  readonly version: number;
-  readonly isDone: boolean;
+interface Entry extends Versioned, Omit<Written, 'isRepeated'> {
   readonly key: string;
-  readonly value: Value;
   readonly session: string;
   readonly sequence: number;
 }
@@ -46,25 +43,28 @@ class StoreState {
     const { value, version } = this.read(key);
     const isPut = operation.f === 'put';
     const isDone = isPut || value === operation.from;
-    const entry = {
+    const written = isPut ? operation.value : operation.to;
+    const entry: Entry = {
       key,
-      value: isPut ? operation.value : operation.to,
+      value: written,
       version: isDone ? this.changes.length + 1 : version,
       isDone,
       session,
       sequence,
+      ...(isPut && operation.ttl !== undefined && { ttl: operation.ttl }),
+      ...(isPut && written === null && value !== null && { hasDeleted: true }),
     };
     return { entry, isNew: true };
   }
 
   apply(entry: Entry): void {
-    const { key, value, version, isDone, session } = entry;
+    const { key, value, version, ttl, isDone, session } = entry;
     this.#last.delete(session);
     this.#last.set(session, entry);
     const [oldest] = this.#last.keys();
     if (this.#last.size > sessionsMax) this.#last.delete(oldest!);
     if (!isDone) return;
-    this.values.set(key, { value, version });
+    this.values.set(key, { value, version, ...(ttl !== undefined && { ttl }) });
     this.changes.push(key);
   }
 
@@ -98,7 +98,7 @@ export async function store(host: Host<StoreWire>): Promise<void> {
     if (decided === null)
       throw new Refused(`session ${write.session} has moved on since write ${write.sequence}`);
     const { entry, isNew } = decided;
-    const { key, value, version, isDone } = entry;
+    const { key, value, version, isDone, hasDeleted } = entry;
     if (isNew) {
       state.apply(entry);
       exposed = null;
@@ -106,7 +106,7 @@ export async function store(host: Host<StoreWire>): Promise<void> {
       if (isDone) host.log('written', { key, value, version });
     }
     await journal.sync();
-    return { version, isDone, isRepeated: !isNew };
+    return { version, isDone, isRepeated: !isNew, ...(hasDeleted && { hasDeleted }) };
   });
   host.on('changes', async ({ after }) => {
     const from = after ?? state.changes.length;

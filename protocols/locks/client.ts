@@ -11,6 +11,7 @@ import {
 import type { Backend } from './backend.ts';
 import { assertTtl, clockMarginMs, retryDelayUs } from './lease.ts';
 import type { Lock, LockClient, LockInfo, LockOptions } from './lock.ts';
+import { notFair } from './lock.ts';
 import type { AcquireRequest, OwnedKey } from './messages.ts';
 import type { ClientOptions } from './options.ts';
 import type { LockRules } from './rules.ts';
@@ -109,11 +110,16 @@ export class LeaseClient implements LockClient {
     this.#id = `${name}-${Math.floor(host.clock.now() * 1000).toString(36)}-${nonce}`;
   }
 
+  get canBeFair(): boolean {
+    return this.#backend.hasQueue;
+  }
+
   held(): readonly HeldLock[] {
     return [...this.#held.values()].filter((lock) => lock.remaining() > 0);
   }
 
   async acquire(key: string, options: LockOptions = {}): Promise<Lock> {
+    if (options.fair === true && !this.canBeFair) throw new Refused(notFair);
     const held = this.#reenter(key, options);
     if (held !== undefined) return held;
     this.#assertOrder(key);
@@ -261,7 +267,7 @@ export class LeaseClient implements LockClient {
 
   async #retry(key: string, options: LockOptions, deadlineMs: number): Promise<Lock> {
     const { clock } = this.#host;
-    const isQueued = options.fair === true && this.#backend.hasQueue;
+    const isQueued = options.fair === true;
     const retryCount = options.retryCount ?? this.#options.retryCount;
     const retryDelayMs = options.retryDelay ?? this.#options.retryDelay;
     // A place in the queue lasts for one ttl, so up to three consecutive requests may be lost.

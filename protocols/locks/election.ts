@@ -34,7 +34,7 @@ export const elect = <T>(
   lead: (signal: AbortSignal, term: number | null) => Promise<T>,
 ): Promise<T> =>
   locks.using(group, (signal, { token }) => lead(signal, token), {
-    fair: true,
+    fair: locks.canBeFair,
     autoRenew: true,
     metadata: candidate,
     acquireTimeout: forever,

@@ -26,8 +26,8 @@ export interface LockOptions {
   readonly reentrant?: boolean;
   /**
    * First come, first served. A waiting client keeps its place in the queue by asking again at least four times per
-   * ttl, without increasing delays. Redlock servers are independent and share no queue, so there only the callers of
-   * the same client are served in order.
+   * ttl, without increasing delays.
+   * @throws Refused the lock service has no queue: see `LockClient.canBeFair`
    */
   readonly fair?: boolean;
   /**
@@ -45,6 +45,11 @@ export interface LockOptions {
   /** A text for `info`, such as the purpose of the lock. */
   readonly metadata?: string;
 }
+
+/** Why `fair` is rejected. */
+export const notFair =
+  'Redlock cannot be fair, because its servers share no queue: remove fair, or use locks/single-node, locks/replicated, ' +
+  'locks/raft or locks/coordination';
 
 /** A lock that a client holds, or has held. */
 export interface Lock {
@@ -87,6 +92,8 @@ export interface LockInfo {
 
 /** Methods reject with `Refused` if nothing happened. After any other error the outcome is unknown. */
 export interface LockClient {
+  /** Whether it takes the option `fair`. Redlock does not, because its servers are independent and share no queue. */
+  readonly canBeFair: boolean;
   /**
    * Waits for the lock and returns it. With the protocol option `ordered`, the call is refused immediately if this
    * client holds, or waits for, a key that comes later in the order of `acquireAll`.

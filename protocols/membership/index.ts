@@ -26,7 +26,8 @@ export function swimWith(rules: Partial<Rules>) {
     about: 'Group membership and failure detection: members probe each other, and gossip what they find out.',
     guarantee:
       'What a member knows about another one is never replaced by something older. Every member detects the failure of any ' +
-      'other one within 2n periods and the time for suspicion, even if it is cut off. Members that respond are eventually ' +
+      'other one within 2n periods and the time for suspicion, plus a period for each further probe that the thresholds ask for, ' +
+      'even if it is cut off. Members that respond are eventually ' +
       'considered alive, and all members learn who joins, leaves or returns. Servers that are gone are remembered and ' +
       'probed forever, so names should be reused. Das, Gupta & Motivala, SWIM, DSN 2002, §3-4.',
     options: swimOptions,

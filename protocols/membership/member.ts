@@ -105,6 +105,8 @@ class Member {
   /** The latest incarnation, which may not be durable yet. */
   #incarnation: number;
   #round: HostId[] = [];
+  /** How many probes in a row members have missed, as long as further misses would change their status. */
+  readonly #missed = new Map<HostId, number>();
   /** Whether updates may have been missed that the others no longer repeat. */
   #needsSync = false;
   #isProbing = false;
@@ -197,7 +199,8 @@ class Member {
       this.#round = [...this.#rules.probingRound(others, this.#below)];
     }
     const target = this.#round.pop();
-    if (target !== undefined) inBackground(clock, this.#probe(target));
+    if (target === undefined) return;
+    for (const member of new Set([target, ...this.#missed.keys()])) inBackground(clock, this.#probe(member));
   }
 
   /** All other members, including dead ones. */
@@ -214,11 +217,29 @@ class Member {
     const candidates = this.#others().filter((member) => member !== target);
     const helpers = sample(candidates, this.#options.helpers, this.#below);
     const answers = await Promise.all(helpers.map((helper) => this.#pingThrough(helper, target)));
-    if (answers.includes(true) || known.status !== 'alive') return;
-    // Suspect the incarnation that did not answer: there may be a newer one by now.
-    this.#receive([{ member: target, status: 'suspect', incarnation: known.incarnation }]);
+    const status = answers.includes(true) ? undefined : this.#countMiss(target, known);
+    if (status === undefined) return;
+    // Accuse the incarnation that did not answer: there may be a newer one by now.
+    this.#receive([{ member: target, status, incarnation: known.incarnation }]);
+    if (status === 'dead') return;
+    if (this.#options.failureThreshold > 0) this.#missed.set(target, 0);
     // Gossip may reach the suspect too late for a refutation to overtake the suspicion.
     await this.#ping(target);
+  }
+
+  /** Returns the new status of a member that has missed too many probes. */
+  #countMiss(member: HostId, known: MemberState): 'suspect' | 'dead' | undefined {
+    const { suspicionThreshold, failureThreshold } = this.#options;
+    const threshold = { alive: suspicionThreshold, suspect: failureThreshold, dead: 0, left: 0 }[
+      known.status
+    ];
+    if (threshold === 0) return undefined;
+    // A probe that began before the last change says nothing about the new state.
+    const isCurrent = this.#members.get(member) === known;
+    const missed = 1 + (isCurrent ? (this.#missed.get(member) ?? 0) : 0);
+    if (missed >= threshold) return known.status === 'alive' ? 'suspect' : 'dead';
+    if (isCurrent) this.#missed.set(member, missed);
+    return undefined;
   }
 
   async #ping(target: HostId): Promise<boolean> {
@@ -226,6 +247,7 @@ class Member {
     const request = { updates: this.#updatesFor(target) };
     const answer = await answerOf(this.#host.call(target, 'ping', request, { timeoutMs }));
     if (answer === undefined) return false;
+    this.#missed.delete(target);
     this.#receive(answer.updates, target);
     return true;
   }
@@ -236,6 +258,7 @@ class Member {
     const request = { member, updates: this.#updatesFor(helper) };
     const answer = await answerOf(this.#host.call(helper, 'pingRequest', request, { timeoutMs }));
     if (answer === undefined) return false;
+    if (answer.isAlive) this.#missed.delete(member);
     this.#receive(answer.updates, helper);
     return answer.isAlive;
   }
@@ -342,7 +365,7 @@ class Member {
     if (status !== 'alive' || known?.status !== 'alive') {
       this.#host.log(`member ${status}`, { member, incarnation, ...(from !== undefined && { from }) });
     }
-    if (status !== 'suspect') return;
+    if (status !== 'suspect' || this.#options.failureThreshold > 0) return;
     // A refutation would win even without the condition below, because its incarnation is higher.
     this.#host.clock.after(suspicionMs(this.#options.suspicion, this.#members.size), () => {
       if (this.#members.get(member) === state) this.#update(member, { ...state, status: 'dead' });
@@ -376,6 +399,7 @@ class Member {
 
   #set(member: HostId, state: MemberState): void {
     this.#members.set(member, state);
+    this.#missed.delete(member);
     this.#queue.transmissionsMax = transmissionsMax(this.#members.size);
     this.#revision += 1;
   }

@@ -10,6 +10,14 @@ export const swimOptions = {
     'How long a suspect has to refute before it is considered dead. In groups of more than ten, it is multiplied by the ' +
       'decimal logarithm of their size.',
   ),
+  suspicionThreshold: integer(
+    1,
+    'How many probes in a row a member must miss to become a suspect. After a miss, it is probed in every period.',
+  ),
+  failureThreshold: integer(
+    0,
+    'How many further probes in a row a suspect must miss to be considered dead. 0: the time in suspicion decides instead.',
+  ),
   updatesMax: integer(6, 'How many updates are added to a message.'),
   ...retryOptions,
 } as const satisfies OptionTable;

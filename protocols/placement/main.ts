@@ -16,4 +16,6 @@
  *
  * @module skerry/protocols/placement
  */
+
 export { rendezvousPlacement, ringPlacement } from './index.ts';
+export { ring } from './ring.ts';

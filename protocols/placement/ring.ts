@@ -8,6 +8,14 @@ import { hashText } from './hash.ts';
 import type { Member, PlacementScheme } from './view.ts';
 
 /**
+ * Assigns keys to the members of a group by consistent hashing. When a member joins or leaves, only its own keys move.
+ *
+ * @example
+ * import { ring } from 'skerry/protocols/placement';
+ *
+ * const workers = ['w1', 'w2', 'w3'].map((id) => ({ id, weight: 1 }));
+ * export const [owner] = ring(128)(workers).owners('device 17', 1);
+ *
  * @param points per unit of weight. With n points, the share of a server deviates by about 1/√n. The time for a lookup
  * is logarithmic in the number of all points.
  */

@@ -2,7 +2,7 @@
 import { cacheClients } from '../../protocols/caching/main.ts';
 import type { Value } from '../../protocols/clients.ts';
 import type { Host } from '../../protocols/host.ts';
-import { flag, integer } from '../../protocols/options.ts';
+import { duration, flag, integer } from '../../protocols/options.ts';
 import { createWorkload, deadline, nothing, weight } from '../general/workload.ts';
 
 export const cache = createWorkload({
@@ -17,6 +17,7 @@ export const cache = createWorkload({
       0,
       'Weight of invalidate among the operations, for all keys or those with a common prefix.',
     ),
+    ttlMax: duration(0, 'Each value has its own time to live, of at most this. 0: that of the caches.'),
     skewed: flag(
       true,
       'Use the n-th key 1/n as often as the first one (Zipf), instead of all equally often.',
@@ -28,10 +29,12 @@ export const cache = createWorkload({
   },
   operations: ['get', 'put', 'delete', 'invalidate'],
   checks: ['read-your-writes', 'monotonic-reads', 'progress'],
-  handlers: ({ client, operate }) => ({
+  handlers: ({ client, operate, host, options: { ttlMax } }) => ({
     get: ({ f, key = '' }) => operate({ f, key }, async () => ({ value: await client.get(key) })),
-    put: ({ f, key = '', value }) =>
-      operate({ f, key, value }, () => client.set(key, value as Value).then(nothing)),
+    put({ f, key = '', value }) {
+      const ttl = ttlMax > 0 ? ttlMax - host.random.below(Math.ceil(ttlMax), 'ttl') : undefined;
+      return operate({ f, key, value }, () => client.set(key, value as Value, { ttl }).then(nothing));
+    },
     delete: ({ f, key = '' }) => operate({ f, key }, () => client.delete(key).then(nothing)),
     invalidate: ({ f, value }) =>
       operate({ f, value }, () => client.invalidateAll(value as string).then(nothing)),

@@ -15,7 +15,7 @@ network:
   loss: 1%
   duplicate: 1%
 clocks: { skew: 500ms, drift: 500ppm }
-workload: { type: lock, ttlMax: 250ms, clients: 6, rate: 60, keys: 2, hold: 30ms, work: 40ms, autoRenew: true, fair: true }
+workload: { type: lock, ttlMax: 250ms, clients: 6, rate: 60, keys: 2, hold: 30ms, work: 40ms, autoRenew: true }
 faults:
   - { every: { dist: exponential, mean: 600ms }, for: 500ms, clock: { targets: all, offset: 5s } }
 nemesis:

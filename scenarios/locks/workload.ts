@@ -1,5 +1,6 @@
 /** Clients that lock a key, write to the resource that it protects, and release it. */
 import type { Host } from '../../protocols/host.ts';
+import { notFair } from '../../protocols/locks/lock.ts';
 import { type Lock, type LockOptions, lockClients } from '../../protocols/locks/main.ts';
 import { duration, flag, integer } from '../../protocols/options.ts';
 import type { Reply } from '../../sim/index.ts';
@@ -69,6 +70,7 @@ export const lock = createWorkload({
   // while, in which the lock may expire.
   handlers({ client: { locks, resource }, operate, host, options }) {
     const { autoRenew, fair, limit, readers, ttlMax = 0 } = options;
+    if (fair && !locks.canBeFair) throw new TypeError(notFair);
     const isReader = limit > 0 || (readers > 0 && host.random.below(100, 'reader') < readers);
     const own = new Map<string, Lock>();
     const habits: LockOptions = {

@@ -1,6 +1,8 @@
 /** Protocols and their options as command-line arguments. */
 import { type Catalogue, hintFor, type OptionTable, type OptionValues, type Protocol } from '../index.ts';
+import { ModuleError } from '../loader/module-error.ts';
 import { loadCatalogue } from '../runner/catalogue.ts';
+import { loadScenario } from '../runner/load.ts';
 import { readOptions } from '../scenario/options.ts';
 
 /** A protocol, with the catalogue that includes its module. */
@@ -19,17 +21,41 @@ export interface Wrong {
 }
 
 /**
- * Finds a built-in protocol by name, or a module by its path from the working directory.
+ * Finds a built-in protocol by name, or a module by its path from the working directory. A scenario file stands for all
+ * the protocols under its `machines`.
  * @throws ModuleError there is no such module, or it cannot be loaded
  */
 export async function chooseProtocol(
   name: string,
 ): Promise<{ readonly ok: true; readonly chosen: Chosen } | Wrong> {
+  if (/\.ya?ml$/.test(name)) return chooseSystem(name);
   const { catalogue } = await loadCatalogue({ protocol: name });
   const protocol = catalogue.protocols.get(name);
   if (protocol !== undefined) return { ok: true, chosen: { name, protocol, catalogue } };
   const hint = hintFor(name, [...catalogue.protocols.keys()]);
   return { ok: false, message: `there is no protocol "${name}"`, ...(hint !== undefined && { hint }) };
+}
+
+async function chooseSystem(file: string): ReturnType<typeof chooseProtocol> {
+  const loading = await loadScenario(file);
+  if (!loading.ok) throw new ModuleError(loading.problems);
+  const { catalogue, scenario } = loading.loaded;
+  if (scenario.machines === undefined) {
+    return {
+      ok: false,
+      message: `${file} has a single protocol`,
+      hint: `name that one: ${scenario.protocol}`,
+    };
+  }
+  const other = Object.entries(scenario.machines).find(([, entry]) => !('protocol' in entry));
+  if (other !== undefined) {
+    const hint = 'only protocols can be served; start other machines as you would in production';
+    return { ok: false, message: `"${other[0]}" in ${file} is not a protocol`, hint };
+  }
+  return {
+    ok: true,
+    chosen: { name: file, protocol: catalogue.protocols.get(scenario.protocol)!, catalogue },
+  };
 }
 
 /**

@@ -1,6 +1,7 @@
 import { retryOptions } from '../../calls.ts';
 import { compactionOptions } from '../../compacted-journal.ts';
 import { duration, type OptionsOf, type OptionTable } from '../../options.ts';
+import { compressionOptions } from '../compression.ts';
 import { conflictChoices } from './choices.ts';
 
 export const multiPrimaryOptions = {
@@ -24,6 +25,7 @@ export const multiPrimaryOptions = {
       'this brings the copies together again.',
   ),
   exchangeTimeout: duration(500, 'How long a primary waits for another one.'),
+  ...compressionOptions,
   ...retryOptions,
   ...compactionOptions,
 } as const satisfies OptionTable;

@@ -3,6 +3,7 @@ import { answerOf } from '../../calls.ts';
 import type { LogView } from '../../compacted-journal.ts';
 import { type Host, type HostId, type Program, Refused, type RequestOf, TimedOut } from '../../host.ts';
 import { recovering } from '../../recovering.ts';
+import { compressing } from '../compression.ts';
 import { hasAll, nothingSeen } from '../conflicts/context.ts';
 import { type SiblingsState, type Stamp, writerOf } from '../conflicts/resolution.ts';
 import { Copy } from './copy.ts';
@@ -42,7 +43,8 @@ const additionsMax = 8;
 
 export const primary =
   (options: MultiPrimaryOptions, rules: Rules): Program<MultiPrimaryWire> =>
-  (host) => {
+  (given) => {
+    const host = options.compress ? compressing(given, ['replicate', 'compare']) : given;
     host.accept(multiPrimaryShapes);
     return recovering(host, () => Primary.open(host, options, rules), {
       read(server, { type, key, atLeast }) {

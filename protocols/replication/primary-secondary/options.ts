@@ -2,6 +2,7 @@
 import { type Consistency, consistencyOption } from '../../consistency.ts';
 import { logOptions } from '../../log/options.ts';
 import { duration, integer, type OptionsOf, type OptionTable, settled } from '../../options.ts';
+import { compressionOptions } from '../compression.ts';
 
 /** The levels that the store offers. */
 const offered = ['strong', 'causal', 'eventual', 'one'] as const;
@@ -56,6 +57,7 @@ export const primarySecondaryOptions = {
     'The most by which a monotonic clock may be fast or slow, in parts per million. Leased reads rely on it.',
     { min: 0, max: 500_000 },
   ),
+  ...compressionOptions,
   ...logOptions,
 } as const satisfies OptionTable;
 

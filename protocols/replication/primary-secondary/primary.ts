@@ -19,7 +19,7 @@ import type { PrimarySecondaryOptions } from './options.ts';
 import { Progress } from './progress.ts';
 import { acknowledgedTo } from './quorums.ts';
 import type { Rules } from './rules.ts';
-import type { Statistics } from './statistics.ts';
+import { LagAverage, type Statistics } from './statistics.ts';
 
 /** What a primary needs from its server. */
 export interface PrimaryContext {
@@ -52,6 +52,7 @@ export class Primary {
   readonly #sinceMs: number;
   /** How far each secondary is behind. */
   lags: Readonly<Record<HostId, Lag>> = {};
+  readonly lagAverage = new LagAverage();
   /** Whether another server is about to take over, so that writes have to wait for it. */
   #isHandingOver = false;
 
@@ -183,6 +184,7 @@ export class Primary {
       ([id, one]) => [id, one.lag.measure(one.storedTo, log.lastIndex, now, this.#sinceMs)] as const,
     );
     this.lags = Object.fromEntries(lags);
+    for (const [, lag] of lags) this.lagAverage.add(lag);
     this.#changes.check();
     // A secondary that has become silent may be the only one that lacks an entry.
     this.#acknowledge();

@@ -13,6 +13,7 @@ import { Redirection } from '../../log/route.ts';
 import { type Countdown, onSilence } from '../../log/silence.ts';
 import type { QuorumSizes } from '../../quorum.ts';
 import { recovering } from '../../recovering.ts';
+import { compressing } from '../compression.ts';
 import { type Candidate, takeOver } from './appointment.ts';
 import { endOf, failOver } from './coordinator.ts';
 import {
@@ -37,7 +38,7 @@ import type { PrimarySecondaryOptions } from './options.ts';
 import { Primary } from './primary.ts';
 import type { Rules } from './rules.ts';
 import { type Post, Secondary } from './secondary.ts';
-import { type ServerStatus, Statistics } from './statistics.ts';
+import { LagAverage, type ServerStatus, Statistics } from './statistics.ts';
 import { exposeView, type ServerRole } from './view.ts';
 
 type Request<K extends keyof PrimarySecondaryWire> = RequestOf<PrimarySecondaryWire, K>;
@@ -50,7 +51,8 @@ export function primarySecondaryServer(
   options: PrimarySecondaryOptions,
   rules: Rules,
 ): Program<PrimarySecondaryWire> {
-  return (host) => {
+  return (given) => {
+    const host = options.compress ? compressing(given, ['replicate', 'install']) : given;
     host.accept(primarySecondaryShapes);
     return recovering(host, () => Server.open(host, options, rules), {
       suspect: (server, { epoch, ended }) => server.onSuspect(epoch, ended),
@@ -159,7 +161,7 @@ class Server implements Candidate, Post {
       members: configuration.voters,
       ...ends,
       secondaries: lags,
-      statistics: { ...statistics },
+      statistics: { ...statistics, ...(this.primary?.lagAverage ?? new LagAverage()).value },
     };
   }
 

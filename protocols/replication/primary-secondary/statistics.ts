@@ -13,7 +13,34 @@ export interface ServerStatus {
   readonly commitIndex: number;
   /** For a primary, the lag of each secondary. */
   readonly secondaries: Readonly<Record<HostId, Lag>>;
-  readonly statistics: Readonly<Statistics>;
+  readonly statistics: Readonly<Statistics> & AverageLag;
+}
+
+/**
+ * The mean lag of the secondaries, measured with every heartbeat since the server became primary. Both are 0 on a secondary, so
+ * their sums over a cluster with one primary are the figures of that primary.
+ */
+export interface AverageLag {
+  /** In entries. */
+  readonly averageLag: number;
+  readonly averageLagMs: number;
+}
+
+export class LagAverage {
+  #count = 0;
+  #lag = 0;
+  #lagMs = 0;
+
+  add({ lag, lagMs }: Lag): void {
+    this.#count += 1;
+    this.#lag += lag;
+    this.#lagMs += lagMs;
+  }
+
+  get value(): AverageLag {
+    const count = Math.max(1, this.#count);
+    return { averageLag: this.#lag / count, averageLagMs: this.#lagMs / count };
+  }
 }
 
 /** Counters since the boot of a server, for operators. */

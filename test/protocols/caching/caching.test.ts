@@ -250,3 +250,55 @@ test('acknowledged writes survive a crash of the store', async () => {
   });
   expect(seen).toEqual([2, false, true, 3]);
 });
+
+describe.each(['cache-aside', 'read-through', 'write-through'])('the entries of a %s cache', (strategy) => {
+  test('expire after their own time to live, and the store keeps the value', async () => {
+    const [seen] = await play({ options: { strategy, ttl: 5000 } }, async ({ cache, host }) => {
+      await cache.set('short', 1, { ttl: 300 });
+      await cache.set('usual', 2);
+      await Promise.all([cache.get('short'), cache.get('usual')]);
+      await host.clock.sleep(200);
+      const early = await cache.info('short');
+      await host.clock.sleep(150);
+      const [short, usual] = [await cache.info('short'), await cache.info('usual')];
+      return {
+        isEarlyCached: early !== null,
+        short,
+        isUsualCached: usual !== null,
+        value: await cache.get('short'),
+      };
+    });
+    expect(seen).toEqual({ isEarlyCached: true, short: null, isUsualCached: true, value: 1 });
+  });
+
+  test('report when they were created, when they expire and how they were used', async () => {
+    await play({ options: { strategy, ttl: 5000 } }, async ({ cache, host }) => {
+      const loadedAt = host.clock.now();
+      await cache.get('a');
+      await host.clock.sleep(100);
+      expect(await cache.info('a')).toMatchObject({ accessCount: 0, lastAccessedAt: null });
+      await cache.get('a');
+      await host.clock.sleep(500);
+      const accessedAt = host.clock.now();
+      await cache.get('a');
+      const info = (await cache.info('a'))!;
+      expect(info.accessCount).toBe(2);
+      expect(Math.abs(info.createdAt - loadedAt)).toBeLessThan(30);
+      expect(Math.abs(info.expiresAt - loadedAt - 5000)).toBeLessThan(30);
+      expect(Math.abs(info.lastAccessedAt! - accessedAt)).toBeLessThan(30);
+    });
+  });
+
+  test('are reported by delete only if there was one', async () => {
+    const [seen] = await play({ options: { strategy } }, async ({ cache }) => {
+      const before = await cache.delete('a');
+      await cache.set('a', 0);
+      return [before, await cache.delete('a'), await cache.delete('a')];
+    });
+    expect(seen).toEqual([false, true, false]);
+  });
+});
+
+test('a time to live that is not positive is rejected', async () => {
+  await play({}, ({ cache }) => expect(cache.set('a', 1, { ttl: 0 })).rejects.toThrow(RangeError));
+});

@@ -205,42 +205,53 @@ describe.each(['single-node', 'redlock', 'replicated', 'raft', 'coordination'] a
     });
   });
 
-  test('fair: callers on the same client are served in order', async () => {
-    await play(setting, async ({ locks, host }) => {
-      const order: number[] = [];
-      const work = async (number: number) => {
-        order.push(number);
-        await host.clock.sleep(10);
-      };
-      const caller = (number: number) => locks.using('a', () => work(number), { fair: true });
-      await Promise.all([0, 1, 2, 3, 4].map(caller));
-      expect(order).toEqual([0, 1, 2, 3, 4]);
+  if (protocol === 'redlock') {
+    test('fair is rejected, with the names of locks that are fair', async () => {
+      await play(setting, async ({ locks }) => {
+        await expect(locks.acquire('a', { fair: true })).rejects.toMatchObject({
+          ...refused,
+          message: expect.stringContaining('locks/raft'),
+        });
+      });
     });
-  });
+  } else {
+    test('fair: callers on the same client are served in order', async () => {
+      await play(setting, async ({ locks, host }) => {
+        const order: number[] = [];
+        const work = async (number: number) => {
+          order.push(number);
+          await host.clock.sleep(10);
+        };
+        const caller = (number: number) => locks.using('a', () => work(number), { fair: true });
+        await Promise.all([0, 1, 2, 3, 4].map(caller));
+        expect(order).toEqual([0, 1, 2, 3, 4]);
+      });
+    });
 
-  test('fair: a caller that times out in the queue does not let later callers overtake earlier ones', async () => {
-    await play(setting, async ({ locks, host }) => {
-      const first = await locks.acquire('a', { fair: true, autoRenew: true });
-      const order: string[] = [];
-      const waits = (name: string, acquireTimeout: number) =>
-        locks.acquire('a', { fair: true, acquireTimeout }).then(
-          (lock) => {
-            order.push(name);
-            return locks.release(lock);
-          },
-          () => void order.push(`${name} gave up`),
-        );
-      const from = host.clock.elapsed();
-      const patient = waits('patient', 4000);
-      const hasty = waits('hasty', 100);
-      const last = waits('last', 4000);
-      await hasty;
-      expect(host.clock.elapsed() - from).toBeLessThan(300);
-      await locks.release(first);
-      await Promise.all([patient, last]);
-      expect(order).toEqual(['hasty gave up', 'patient', 'last']);
+    test('fair: a caller that times out in the queue does not let later callers overtake earlier ones', async () => {
+      await play(setting, async ({ locks, host }) => {
+        const first = await locks.acquire('a', { fair: true, autoRenew: true });
+        const order: string[] = [];
+        const waits = (name: string, acquireTimeout: number) =>
+          locks.acquire('a', { fair: true, acquireTimeout }).then(
+            (lock) => {
+              order.push(name);
+              return locks.release(lock);
+            },
+            () => void order.push(`${name} gave up`),
+          );
+        const from = host.clock.elapsed();
+        const patient = waits('patient', 4000);
+        const hasty = waits('hasty', 100);
+        const last = waits('last', 4000);
+        await hasty;
+        expect(host.clock.elapsed() - from).toBeLessThan(300);
+        await locks.release(first);
+        await Promise.all([patient, last]);
+        expect(order).toEqual(['hasty gave up', 'patient', 'last']);
+      });
     });
-  });
+  }
 
   test('a ttl above ttlMax is refused', async () => {
     await play(setting, async ({ locks }) => {

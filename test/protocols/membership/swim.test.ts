@@ -157,3 +157,43 @@ test('§4.2 a member that did not answer is pinged again with the suspicion, so 
   });
   expect(pings[1]).toContainEqual({ member: 'n2', status: 'suspect', incarnation: 0 });
 });
+
+describe('thresholds as counts of missed probes', () => {
+  /** What n1 thinks of n2 whenever it probes it, and at the end. n2 answers only the probes with the given numbers. */
+  async function statusesOf(thresholds: object, answered: readonly number[]): Promise<string[]> {
+    // The time for suspicion would be over after two probes.
+    const options = { ...defaultsOf(swim.options), suspicion: 300, ...thresholds };
+    const seen: string[] = [];
+    let statusOf = (): string | undefined => undefined;
+    const deaf = (host: LooseHost) => {
+      let lastMs = Number.NEGATIVE_INFINITY;
+      host.on('ping', () => {
+        // The ping that only tells a suspect about the suspicion comes within the same period.
+        const isProbe = host.clock.elapsed() - lastMs > 150;
+        if (isProbe) lastMs = host.clock.elapsed();
+        if (isProbe) seen.push(statusOf()!);
+        return isProbe && answered.includes(seen.length) ? { updates: [] } : new Promise<never>(() => {});
+      });
+    };
+    const prober = async (host: LooseHost) => {
+      // Until the client of the lab, which reads the state, has started.
+      await host.clock.sleep(500);
+      await swim.roles.node.program(options)(host as never);
+    };
+    return simulatedLab('thresholds', noDuplicates).play({ n1: prober, n2: deaf }, async (c1, control) => {
+      statusOf = () => (control.view('n1') as SwimView | undefined)?.members.get('n2')?.status;
+      await until(c1, 'n2 to be considered dead', () => statusOf() === 'dead');
+      return [...seen];
+    });
+  }
+  const thresholds = { suspicionThreshold: 3, failureThreshold: 4 };
+  const times = (count: number, status: string) => Array.from({ length: count }, () => status);
+
+  test('decide when a member becomes a suspect, and when it is dead', async () => {
+    expect(await statusesOf(thresholds, [])).toEqual([...times(3, 'alive'), ...times(4, 'suspect')]);
+  });
+
+  test('count only misses in a row', async () => {
+    expect(await statusesOf(thresholds, [3])).toEqual([...times(6, 'alive'), ...times(4, 'suspect')]);
+  });
+});

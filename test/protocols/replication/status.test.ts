@@ -133,3 +133,24 @@ simulate(
       expect(() => store.onLeader(() => {})).toThrow('ap');
     }),
 );
+
+simulate(
+  'the statistics of a primary have the average lag of its secondaries',
+  { protocol: primarySecondary, nodes: 3, seeds: 2 },
+  async (world) => {
+    const averages = async () => (await world.use(statusClients, (store) => store.status())).statistics;
+    const primary = await world.leader();
+    await world.sleep('2s');
+    const before = await averages();
+    const paused = world.pause(world.nodes.find((id) => id !== primary)!);
+    for (let at = 0; at < 10; at++) await world.client().put('x', at);
+    await world.sleep('2s');
+    paused.heal();
+    const after = await averages();
+    // One of two secondaries lacked about ten entries for half of the time.
+    expect(before.averageLag).toBeLessThan(0.5);
+    expect(after.averageLag).toBeGreaterThan(1.5);
+    expect(after.averageLag).toBeLessThan(5);
+    expect(after.averageLagMs).toBeGreaterThan(100);
+  },
+);

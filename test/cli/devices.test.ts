@@ -1,0 +1,40 @@
+/** The service that the guide composes of protocols: in the simulator, and unchanged on real sockets. */
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { afterEach, expect, test } from 'vitest';
+import { Cluster } from './cluster.ts';
+import { workplace } from './skerry.ts';
+
+const place = workplace();
+const scenario = (name: string) =>
+  fileURLToPath(new URL(`../../scenarios/programs/${name}.yaml`, import.meta.url));
+
+let cluster: Cluster | undefined;
+afterEach(() => cluster?.end());
+
+test('it passes under the default nemesis, and its twin that trusts its locks is caught', async () => {
+  expect(await place.skerry('run', scenario('devices'), '--seeds', '4')).toMatchObject({ code: 0 });
+  expect(
+    await place.skerry('run', scenario('devices-trusting-locks'), '--seeds', '30', '--bail'),
+  ).toMatchObject({ code: 0 });
+});
+
+test('it runs on real sockets', async () => {
+  const ids = ['locks-n1', 'cache-n1', 'cache-s1', 'workers-w1', 'workers-w2'];
+  cluster = await Cluster.start(place, scenario('devices'), ids);
+  const { code } = await place.skerry(
+    ...['cluster', 'drive', scenario('devices'), '--servers', cluster.servers, '--workload', 'readings'],
+    ...['--operations', '200', '--set', 'rate=50', '--history', 'readings.jsonl'],
+  );
+  const numbers = readFileSync(join(place.folder, 'readings.jsonl'), 'utf8')
+    .trim()
+    .split('\n')
+    .map((line) => JSON.parse(line))
+    .filter(({ f, type }) => f === 'report' && type === 'ok')
+    .map(({ key, value }) => `${key} ${value}`);
+  expect(code).toBe(0);
+  expect(numbers.length).toBeGreaterThan(20);
+  expect(numbers).toEqual([...new Set(numbers)]);
+  expect(numbers).toContainEqual(expect.stringMatching(/ 2$/));
+});
