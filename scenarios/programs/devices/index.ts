@@ -77,4 +77,4 @@ const everyReadingCounted: Check = {
 };
 
 export const workloads = [readings];
-export const checks = [everyReadingCounted];
+export const checks: Check[] = [everyReadingCounted];
