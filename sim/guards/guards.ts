@@ -93,11 +93,13 @@ export function holdGuards(onNondeterminism: (report: NondeterminismReport) => v
  * Nothing is forbidden while it loads.
  */
 export async function whileLoading<T>(load: () => Promise<T>): Promise<T> {
+  const guards = holdGuards(() => {});
   swapIn();
   try {
     return await load();
   } finally {
     swapOut();
+    guards.release();
   }
 }
 
@@ -131,12 +133,6 @@ export function unguarded<T>(task: () => T): T {
   } finally {
     armed = sentry;
   }
-}
-
-/** Ends the run, because it must start again after `remedy`. */
-export function interrupt(remedy: () => Promise<void>): void {
-  if (armed === undefined) throw new Error('a module with a computed name needs a run with guards');
-  armed.report({ what: 'a module with a computed name', instead: 'the run starts again', remedy });
 }
 
 /** Reports a forbidden call and returns the error to throw; undefined if no slice is open, or if Node itself made the call. */

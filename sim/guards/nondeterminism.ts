@@ -10,8 +10,6 @@ export interface NondeterminismReport {
   readonly instead: string;
   /** `file:line:column` in the program, if known. */
   readonly where?: string;
-  /** Prepares what the program lacks. The run must then start again. */
-  readonly remedy?: () => Promise<void>;
 }
 
 /** Thrown in a program that uses real time, real randomness or the outside world. */

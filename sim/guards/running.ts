@@ -10,6 +10,8 @@ export interface RunningThread {
   handled(promise: unknown): void;
   /** What replaces a guarded function, by its name in `forbidden.ts`; undefined if it stays forbidden. */
   standIn(name: string): ((...args: never[]) => unknown) | undefined;
+  /** Puts what the thread has changed in shared objects in place, and takes it out again. Only programs have it. */
+  presence?: { enter(): void; leave(): void };
 }
 
 let current: RunningThread | undefined;
@@ -20,7 +22,10 @@ export const running = (): RunningThread | undefined => current;
 /** Returns the thread that was running before. */
 export function setRunning(thread: RunningThread | undefined): RunningThread | undefined {
   const before = current;
+  if (thread === before) return before;
+  before?.presence?.leave();
   current = thread;
+  thread?.presence?.enter();
   return before;
 }
 

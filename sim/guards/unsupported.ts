@@ -10,6 +10,9 @@ export interface Refusal {
   readonly where?: string;
 }
 
+/** The way round if there is no better one. */
+export const insteadDefault = 'do without it in simulations, for example behind an environment variable';
+
 let listener: ((refusal: Refusal) => void) | undefined;
 
 /** Sets the function that hears of refusals, for the slice of events that starts now. */

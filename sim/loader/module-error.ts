@@ -16,3 +16,14 @@ export function near(file: string): string {
   const path = relative(process.cwd(), file);
   return path === '' || path.startsWith('..') ? file : path;
 }
+
+/** A file cannot be compiled. Lines and columns count from 1. */
+export class SourceError extends SyntaxError {
+  readonly problem: Problem;
+  constructor(message: string, file: string, line: number, column: number, hint?: string) {
+    super(message);
+    this.problem = { file: near(file), line, column, code: 'invalid-file', message, ...(hint && { hint }) };
+    this.stack = `SyntaxError: ${message}\n    at ${file}:${line}:${column}`;
+    Object.defineProperty(this, 'problem', { enumerable: false });
+  }
+}

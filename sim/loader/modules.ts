@@ -1,29 +1,49 @@
 /** Loads users' modules (protocols and scenarios) in TypeScript or JavaScript. */
-import { stat } from 'node:fs/promises';
-import { resolve } from 'node:path';
+import { realpath, stat } from 'node:fs/promises';
+import { createRequire } from 'node:module';
+import { dirname, resolve } from 'node:path';
+import { fileURLToPath, pathToFileURL } from 'node:url';
 import { whileInstantiating, whileLoading } from '../guards/guards.ts';
 import { whereOf } from '../guards/nondeterminism.ts';
+import { type Preparation, restartRun } from '../guards/restart.ts';
+import { packageRoot } from '../installation.ts';
 import type { Problem, ProblemDetails } from '../scenario/problem.ts';
 import type { Mutant } from '../search/mutation.ts';
-import { bundle, type Plant } from './bundle.ts';
-import { ModuleError, near } from './module-error.ts';
+import { Graph } from './graph.ts';
+import { Loader } from './loader.ts';
+import { ModuleError, near, SourceError } from './module-error.ts';
+import { inSharedRealm } from './shared-realm.ts';
+import { type Source, Sources } from './sources.ts';
+import { survey } from './survey.ts';
+
+type Exports = Readonly<Record<string, unknown>>;
 
 export interface LoadedModule {
   /** What it exports. */
-  readonly exports: Readonly<Record<string, unknown>>;
-  /** Runs the module again and returns its exports, which share no variables with others. Absent if that is impossible. */
-  readonly instance?: () => LoadedModule['exports'];
+  readonly exports: Exports;
+  /**
+   * Runs the module and its packages again, and returns its exports, which share no variables with others. Absent for programs.
+   */
+  readonly instance?: () => Exports;
+  /** Whether it, or a module that it imports, has a top-level `await`. */
+  readonly awaits?: boolean;
   /** Its absolute path. */
   readonly file: string;
-  /** The bundle that was imported. */
-  readonly url: string;
-  /** SHA-256 in hexadecimal of the module and everything it imports by relative path. */
+  /** The files that have been loaded so far. */
+  sources(): readonly Source[];
+  /** SHA-256 in hexadecimal of its own files, and of the versions of the packages that they name. */
   readonly hash: string;
   /** The source files, relative to the folder of `file`, sorted. */
   readonly modules: readonly string[];
   /** The bugs that were planted in it. */
   readonly mutants: readonly Mutant[];
 }
+
+/** Plants bugs in a file. They are numbered from `first`. */
+export type Plant = (
+  source: Source,
+  first: number,
+) => Promise<{ readonly code: string; readonly mutants: readonly Mutant[] }>;
 
 export interface LoadOptions {
   /** The module must have one of these exports. */
@@ -36,28 +56,45 @@ export interface LoadOptions {
 
 const kinds = /\.[cm]?[jt]s$/;
 
+const suffixHint = 'a module ends in .ts, .mts, .js or .mjs';
+const bundled = fileURLToPath(new URL('dist', packageRoot));
+
+/** Node loads skerry itself, so that a user's module and the simulator share their classes. */
+export const isSkerry = (file: string): boolean => dirname(file) === bundled;
+
 /**
- * Loads a module. Stack traces name lines of its sources. Unchanged sources give the same instance.
+ * Loads a module. Stack traces name lines of its sources.
  * @throws ModuleError it is missing, has a syntax error, throws while loading, or lacks a wanted export
  */
 export async function loadModule(path: string, options: LoadOptions = {}): Promise<LoadedModule> {
   const file = resolve(options.from ?? '.', path);
   const name = near(file);
-  await mustExist(file, name);
-  const { url, hash, modules, isFunction, mutants } = await bundle(file, true, options.plant);
-  process.setSourceMapsEnabled(true);
-  let exports: LoadedModule['exports'];
-  let instance: LoadedModule['instance'];
-  try {
-    exports = (await whileLoading(() => import(url))) as LoadedModule['exports'];
-    if (isFunction) {
-      const run = exports.instance as NonNullable<LoadedModule['instance']>;
-      instance = () => whileInstantiating(run);
-      exports = instance();
-    }
-  } catch (error) {
-    throw new ModuleError([loadProblem(error, name)]);
+  const entry = await realFile(file);
+  if (!kinds.test(file)) {
+    const message = 'it is neither TypeScript nor JavaScript';
+    throw new ModuleError([{ file: name, code: 'invalid-file', message, hint: suffixHint }]);
   }
+  const sources = new Sources();
+  const { hash, modules, own, outside } = survey(entry, sources, new Graph(sources, isSkerry), isSkerry);
+  const mutants = options.plant === undefined ? [] : await planted(own, sources, options.plant);
+  const imported = new Map<string, object>();
+  for (const one of outside) imported.set(one, await import(pathToFileURL(one).href));
+  const ofNode = (one: string) =>
+    isSkerry(one) ? (imported.get(one) ?? createRequire(one)(one)) : undefined;
+  const graph = new Graph(sources, isSkerry);
+  const run = () => new Loader(inSharedRealm({ sources, graph }, ofNode)).run(entry);
+  const load = () =>
+    whileLoading(async () => {
+      const { pending, exports } = run();
+      await pending;
+      return { exports: exports(), awaits: pending !== undefined };
+    });
+  const { exports, awaits } = await load().catch((error) => {
+    throw new ModuleError([loadProblem(error, name)]);
+  });
+  const instance = awaits
+    ? fromStock(async () => (await load()).exports, exports)
+    : () => whileInstantiating(() => run().exports());
   const { wanted } = options;
   if (wanted !== undefined && !wanted.some((key) => Object.hasOwn(exports, key))) {
     const found = Object.keys(exports);
@@ -65,10 +102,44 @@ export async function loadModule(path: string, options: LoadOptions = {}): Promi
     const hint = found.length === 0 ? 'it exports nothing' : `it exports ${found.join(', ')}`;
     throw new ModuleError([{ file: name, code: 'invalid-file', message, hint }]);
   }
-  return { exports, ...(instance && { instance }), file, url, hash, modules, mutants };
+  return { exports, instance, awaits, file, sources: () => sources.all, hash, modules, mutants };
 }
 
-async function mustExist(file: string, name: string): Promise<void> {
+/** How many instances are made at once. */
+const stockSize = 64;
+
+/**
+ * A machine cannot wait for a top-level `await`, which may take real time. So instances of such a module are made between runs,
+ * and a run that finds none left starts again.
+ * @param standIn what that run gets
+ */
+function fromStock(create: () => Promise<Exports>, standIn: Exports): () => Exports {
+  const stock: Exports[] = [];
+  const refill: Preparation = async (restarts) => {
+    while (stock.length < stockSize * 2 ** restarts) stock.push(await create());
+  };
+  return () => {
+    if (stock.length === 0) restartRun(refill);
+    return stock.pop() ?? standIn;
+  };
+}
+
+async function planted(own: readonly Source[], sources: Sources, plant: Plant): Promise<Mutant[]> {
+  const all: Mutant[] = [];
+  for (const source of own) {
+    const { code, mutants } = await plant(source, all.length);
+    sources.replace(source, code);
+    all.push(...mutants.map((mutant) => ({ ...mutant, file: near(mutant.file) })));
+  }
+  return all;
+}
+
+/**
+ * The path of a file without symbolic links.
+ * @throws ModuleError there is no such file
+ */
+export async function realFile(file: string): Promise<string> {
+  const name = near(file);
   const found = await stat(file).catch((error: NodeJS.ErrnoException) => error);
   if (found instanceof Error) {
     const problem: ProblemDetails =
@@ -77,17 +148,14 @@ async function mustExist(file: string, name: string): Promise<void> {
         : { code: 'unreadable', message: `it cannot be read (${found.code})` };
     throw new ModuleError([{ file: name, ...problem }]);
   }
-  if (!found.isFile() || !kinds.test(file)) {
-    const message = found.isFile()
-      ? 'it is neither TypeScript nor JavaScript'
-      : 'it is a folder, not a module';
-    throw new ModuleError([
-      { file: name, code: 'invalid-file', message, hint: 'a module ends in .ts, .mts, .js or .mjs' },
-    ]);
-  }
+  if (found.isFile()) return realpath(file);
+  throw new ModuleError([
+    { file: name, code: 'invalid-file', message: 'it is a folder, not a module', hint: suffixHint },
+  ]);
 }
 
 function loadProblem(error: unknown, name: string): Problem {
+  if (error instanceof SourceError) return error.problem;
   const { message } = error instanceof Error ? error : { message: String(error) };
   const said = `it threw while it was loaded: ${message.split('\n')[0]}`;
   const [, file, line, column] = /^(.+):(\d+):(\d+)$/.exec(whereOf(error) ?? '') ?? [];

@@ -1,19 +1,22 @@
 /** Built-in objects of JavaScript and the web that would show real time or the state of the memory. */
 
 import type { Clock } from '../../protocols/host.ts';
+import type { Global } from './realm/intrinsics.ts';
 
-// Captured at load, because guards replace them during a run.
-const RealDate = Date;
-const RealMath = Math;
-
-/** A `Date` that tells the time of a host. Its instances are ordinary dates. */
-export const createDate = (now: () => number): DateConstructor =>
-  new Proxy(RealDate, {
-    apply: () => new RealDate(now()).toString(),
+/** Gives the objects of a new context the time and the randomness of its process. */
+export function adaptIntrinsics(global: Global, now: () => number, random: () => number): void {
+  const OwnDate = global.Date;
+  OwnDate.now = () => Math.floor(now());
+  global.Date = new Proxy(OwnDate, {
+    apply: () => new OwnDate(now()).toString(),
     construct: (target, args, newTarget) =>
       Reflect.construct(target, args.length === 0 ? [now()] : args, newTarget),
-    get: (target, key) => (key === 'now' ? () => RealMath.floor(now()) : Reflect.get(target, key)),
   });
+  OwnDate.prototype.constructor = global.Date;
+  global.Math.random = random;
+  Object.assign(global, { WeakRef: StrongRef, FinalizationRegistry: IdleRegistry });
+  compileAtOnce(Reflect.get(global, 'WebAssembly'));
+}
 
 /** Measures virtual time, and records nothing. */
 export function createPerformance(clock: Pick<Clock, 'now' | 'elapsed'>): object {
@@ -45,7 +48,7 @@ export function createPerformance(clock: Pick<Clock, 'now' | 'elapsed'>): object
 }
 
 /** When memory is collected cannot be repeated, so here it never is. */
-export class StrongRef {
+class StrongRef {
   readonly #target: object;
   constructor(target: object) {
     this.#target = target;
@@ -55,7 +58,7 @@ export class StrongRef {
   }
 }
 
-export class IdleRegistry {
+class IdleRegistry {
   register(): void {}
   unregister(): boolean {
     return false;
@@ -67,16 +70,15 @@ interface Assembly {
   readonly Module: new (bytes: Uint8Array) => object;
   readonly Instance: new (module: object, imports?: object) => object;
 }
-const real = (globalThis as unknown as { readonly WebAssembly: Assembly }).WebAssembly;
 
-/** Compiles at once: in the background, it would finish at an unpredictable time. */
-export const webAssembly: object = Object.create(real, {
-  compile: { value: async (bytes: Uint8Array) => new real.Module(bytes) },
-  instantiate: {
-    value: async (source: Uint8Array | object, imports?: object) => {
+/** In the background, compiling would finish at an unpredictable time. */
+function compileAtOnce(real: Assembly): void {
+  Object.assign(real, {
+    compile: async (bytes: Uint8Array) => new real.Module(bytes),
+    instantiate: async (source: Uint8Array | object, imports?: object) => {
       if (source instanceof real.Module) return new real.Instance(source, imports);
       const module = new real.Module(source as Uint8Array);
       return { module, instance: new real.Instance(module, imports) };
     },
-  },
-});
+  });
+}

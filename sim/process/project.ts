@@ -1,36 +1,57 @@
 /**
  * The project of a program: the folder of its package.json, from which `npm start` would run it. The program sees this folder as
- * `/`, with its files. What the program changes is changed on the simulated disk only.
+ * `/`, with its files, and all its packages in `/node_modules`. What the program changes is changed on the simulated disk only.
  */
-import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync, realpathSync, statSync } from 'node:fs';
 import { dirname, join, relative, sep } from 'node:path';
 import { unguarded } from '../guards/guards.ts';
+import { Graph } from '../loader/graph.ts';
+import { foldersFrom } from '../loader/resolver.ts';
+import { Sources } from '../loader/sources.ts';
 
 /** The content of a file, or the names in a folder. */
 export type Found = Uint8Array | readonly string[];
 
+/** Where a program sees modules that are outside its project: `/.up2/shared/log.js` is `../../shared/log.js`. */
+const above = /^\/\.up(\d+)(?=\/|$)/;
+
 export class Project {
+  readonly sources = new Sources();
+  readonly graph = new Graph(this.sources);
   readonly #root: string;
   readonly #known = new Map<string, Found | undefined>();
+  readonly #paths = new Map<string, string>();
+  readonly #files = new Map<string, string>();
 
-  /** @param program an absolute path */
+  /** @param program a real absolute path */
   constructor(program: string) {
-    let root = dirname(program);
-    while (!existsSync(join(root, 'package.json')) && dirname(root) !== root) root = dirname(root);
-    this.#root = existsSync(join(root, 'package.json')) ? root : dirname(program);
+    const folders = foldersFrom(dirname(program));
+    this.#root = folders.find((folder) => existsSync(join(folder, 'package.json'))) ?? dirname(program);
   }
 
-  /** The path by which the program knows a file. Packages may be in a folder further up. */
+  /** The path by which the program knows a real file. It does not depend on where the project is. */
   pathOf(file: string): string {
-    const path = relative(this.#root, file).split(sep);
-    return `/${path.filter((part) => part !== '..').join('/')}`;
+    let path = this.#paths.get(file);
+    if (path === undefined) {
+      path = unguarded(() => this.#pathOf(file));
+      this.#paths.set(file, path);
+      this.#files.set(path, file);
+    }
+    return path;
   }
 
-  /** The file or folder that the program knows by a path. */
+  /** The module that the program means by a path. `/../shared` is `/shared`, so it may be further up. */
   fileOf(path: string): string {
-    let root = this.#root;
-    while (!existsSync(join(root, path)) && dirname(root) !== root) root = dirname(root);
-    return join(existsSync(join(root, path)) ? root : this.#root, path);
+    let file = this.#files.get(path);
+    if (file === undefined) {
+      const outer = foldersFrom(this.#root).map((folder) => join(folder, path));
+      const isThere = (one: string) =>
+        typeof this.sources.resolver.resolve(one, this.#root, 'require') === 'string';
+      const own = this.#placesOf(path);
+      file = unguarded(() => [...own, ...outer].find((one) => existsSync(one) || isThere(one))) ?? own[0]!;
+      this.#files.set(path, file);
+    }
+    return file;
   }
 
   /** What is at a path. It stays as it was when a run first asked for it, so that all runs see the same. */
@@ -38,14 +59,50 @@ export class Project {
     if (!this.#known.has(path))
       this.#known.set(
         path,
-        unguarded(() => read(join(this.#root, path))),
+        unguarded(() => this.#read(path)),
       );
     return this.#known.get(path);
   }
+
+  /** Whether the program says that it can do without a package. */
+  isOptional(name: string): boolean {
+    return name in (this.sources.resolver.packageAround(this.#root)?.manifest.optionalDependencies ?? {});
+  }
+
+  #pathOf(file: string): string {
+    const parts = relative(this.#root, file).split(sep);
+    const steps = parts.filter((part) => part === '..').length;
+    if (steps === 0) return `/${parts.join('/')}`;
+    const candidates = parts.flatMap((part, at) =>
+      part === 'node_modules' ? `/${parts.slice(at).join('/')}` : [],
+    );
+    const leadsThere = (path: string) =>
+      realpathSync(this.#placesOf(path).find((one) => existsSync(one)) ?? '/') === file;
+    return candidates.find(leadsThere) ?? `/.up${steps}/${parts.slice(steps).join('/')}`;
+  }
+
+  /** The real places of a path, the nearest first. */
+  #placesOf(path: string): string[] {
+    const steps = above.exec(path)?.[1];
+    if (steps !== undefined) return [join(this.#root, '../'.repeat(Number(steps)), path.replace(above, '.'))];
+    const folders = /^\/node_modules(\/|$)/.test(path) ? foldersFrom(this.#root) : [this.#root];
+    return folders.map((folder) => join(folder, path));
+  }
+
+  #read(path: string): Found | undefined {
+    const found = this.#placesOf(path).flatMap((place) => [read(place)].filter((one) => one !== undefined));
+    const [nearest] = found;
+    if (!Array.isArray(nearest)) return nearest;
+    // Only the lists of packages are joined, not different versions of one.
+    const lists = /^\/node_modules(\/@[^/]+)?\/?$/.test(path) ? found.filter(Array.isArray) : [nearest];
+    const packages = path === '/' && this.find('/node_modules') !== undefined ? ['node_modules'] : [];
+    return [...new Set([...lists.flat(), ...packages])].sort();
+  }
 }
 
-function read(path: string): Found | undefined {
-  const stats = statSync(path, { throwIfNoEntry: false });
-  if (stats?.isDirectory()) return readdirSync(path).sort();
-  return stats?.isFile() ? readFileSync(path) : undefined;
+function read(place: string): Found | undefined {
+  if (!existsSync(place)) return undefined;
+  const stats = statSync(place);
+  if (stats.isDirectory()) return readdirSync(place);
+  return stats.isFile() ? readFileSync(place) : undefined;
 }

@@ -4,9 +4,8 @@
  */
 import { readFile } from 'node:fs/promises';
 import { extname, resolve } from 'node:path';
-import type { Plant } from '../loader/bundle.ts';
 import { ModuleError, near } from '../loader/module-error.ts';
-import type { LoadedModule } from '../loader/modules.ts';
+import type { LoadedModule, Plant } from '../loader/modules.ts';
 import type { LoadedProgram } from '../process/process.ts';
 import { type Catalogue, isModulePath, splitModulePath, withModule } from '../scenario/catalogue.ts';
 import type { Programs } from '../scenario/index.ts';

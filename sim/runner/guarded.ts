@@ -3,7 +3,9 @@
 import { holdGuards } from '../guards/guards.ts';
 import type { NondeterminismReport } from '../guards/nondeterminism.ts';
 import { type Guards, makePump } from '../guards/pump.ts';
-import { onRefusal, type Refusal } from '../guards/unsupported.ts';
+import { onRestart, type Preparation } from '../guards/restart.ts';
+import { running } from '../guards/running.ts';
+import { insteadDefault, onRefusal, type Refusal, refusalHere } from '../guards/unsupported.ts';
 import type { Catalogue, Outcome, RunOptions, Scenario } from '../index.ts';
 import type { Heartbeat } from '../kernel/heartbeat.ts';
 import { simulate } from '../search/simulate.ts';
@@ -11,7 +13,7 @@ import type { RealTime } from './real-time.ts';
 
 /**
  * There is no watchdog: a program with an endless loop blocks the thread.
- * @param options a function is called for each attempt: the run starts again if a program needs a module that it did not contain
+ * @param options a function is called for each attempt: a run may start again, see `restartRun`
  * @param heartbeat see `PumpOptions`
  * @param realTime the child processes of the run
  */
@@ -23,55 +25,68 @@ export async function runGuarded(
   heartbeat?: Heartbeat,
   realTime?: RealTime,
 ): Promise<Outcome> {
-  let report: Parameters<NonNullable<RunOptions['watchNondeterminism']>>[0] = () => {};
-  let refuse: (refusal: Refusal) => void = () => {};
-  let remedy: NondeterminismReport['remedy'];
-  const isProgram = scenario.machines !== undefined;
-  const guards = holdGuards(({ remedy: found, ...source }) => {
-    remedy = found;
-    report(isProgram ? { ...source, instead: insteadOf(source.what) } : source);
-  });
-  try {
-    const pump = await makePump({
-      guards: refusing(guards, (refusal) => refuse(refusal)),
-      ...(heartbeat && { heartbeat }),
-    });
-    const watchNondeterminism: RunOptions['watchNondeterminism'] = (to) => {
-      report = to;
-    };
-    const watchUnsupported: RunOptions['watchUnsupported'] = (to) => {
-      refuse = to;
-    };
-    const paced = realTime?.paced(pump) ?? pump;
-    const own = typeof options === 'function' ? options() : options;
-    const outcome = await simulate(scenario, seed, catalogue, paced, {
-      ...own,
-      watchNondeterminism,
-      watchUnsupported,
-    });
-    if (remedy === undefined) return outcome;
-    await remedy();
-  } finally {
-    guards.release();
-    await realTime?.close();
+  for (let restarts = 0; ; restarts++) {
+    const watch = new Watch();
+    try {
+      const pump = await makePump({ guards: watch, ...(heartbeat && { heartbeat }) });
+      const own = typeof options === 'function' ? options() : options;
+      const outcome = await simulate(scenario, seed, catalogue, realTime?.paced(pump) ?? pump, {
+        ...own,
+        ...watch.hooks,
+      });
+      if (watch.preparations.size === 0) return outcome;
+    } finally {
+      watch.release();
+      await realTime?.close();
+    }
+    for (const prepare of watch.preparations) await prepare(restarts);
   }
-  return runGuarded(scenario, seed, catalogue, options, heartbeat, realTime);
 }
 
-/** Guards that also hear of what programs need and is not simulated. */
-const refusing = (guards: Guards, refuse: (refusal: Refusal) => void): Guards => ({
-  on() {
-    guards.on();
-    onRefusal(refuse);
-  },
-  off() {
-    onRefusal(undefined);
-    guards.off();
-  },
-});
+/** The guards of one attempt at a run, and what they tell it. */
+class Watch implements Guards {
+  /** What must happen before the run starts again. Empty if it need not. */
+  readonly preparations = new Set<Preparation>();
+  #report: (source: NondeterminismReport) => void = () => {};
+  #refuse: (refusal: Refusal) => void = () => {};
 
-/** @param what the function that a program of a machine has called, such as `https.get` */
-const insteadOf = (what: string): string =>
-  /^(https|tls|http2)\./.test(what)
-    ? 'simulated machines have no TLS: let the program use http: here, for example with a URL from its environment'
-    : 'the programs of machines cannot use it';
+  readonly hooks: RunOptions = {
+    watchNondeterminism: (report) => {
+      this.#report = report;
+    },
+    watchUnsupported: (refuse) => {
+      this.#refuse = refuse;
+    },
+  };
+
+  readonly #guards = holdGuards((source) => {
+    // A program has its own time and randomness. If it gets to the real ones through Node, that is a gap in the simulation.
+    if (running()?.presence === undefined) this.#report(source);
+    else this.#refuse(refusalHere(source.what, insteadDefault));
+  });
+
+  readonly #restart = (prepare: Preparation): void => {
+    this.preparations.add(prepare);
+    this.#refuse({ capability: 'a restart', instead: 'this outcome is discarded' });
+  };
+
+  constructor() {
+    onRestart(this.#restart);
+  }
+
+  on(): void {
+    this.#guards.on();
+    onRefusal(this.#refuse);
+    onRestart(this.#restart);
+  }
+
+  off(): void {
+    onRefusal(undefined);
+    this.#guards.off();
+  }
+
+  release(): void {
+    onRestart(undefined);
+    this.#guards.release();
+  }
+}

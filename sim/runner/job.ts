@@ -41,7 +41,7 @@ export async function work(job: Job, context: JobContext): Promise<JobResult> {
   }
   const coverage =
     job.coverage &&
-    (await meter!.measure(shared.scenario, module?.url, (scenario, record) =>
+    (await meter!.measure(shared.scenario, module, (scenario, record) =>
       runGuarded(scenario, job.seed, catalogue, { record }, context.heartbeat, realTime),
     ));
   const result = await performJob(job, { scenario: shared.scenario, catalogue, realTime }, context.heartbeat);

@@ -20,7 +20,7 @@ import type { ProcessHost } from '../world/process-host.ts';
 import { perPart } from './part-checks.ts';
 import { sha256 } from './program.ts';
 
-type Sources = Pick<LoadedModule, 'file' | 'url' | 'hash' | 'modules'>;
+type Sources = Pick<LoadedModule, 'file' | 'sources' | 'hash' | 'modules'>;
 
 /** Adds a protocol to a catalogue, if it is in a user's module. */
 type AddProtocol = (
@@ -105,7 +105,7 @@ function asOneModule(sources: readonly Sources[], folder: string): LoadedModule 
   return {
     exports: {},
     file: folder,
-    url: sources[0]?.url ?? '',
+    sources: () => sources.flatMap((one) => one.sources()),
     hash: sha256(sources.map(({ hash }) => hash).join()),
     modules: [...new Set(files)].sort(),
     mutants: [],

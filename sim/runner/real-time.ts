@@ -168,6 +168,6 @@ export async function loadExecutable(
     throw trouble('it is not executable', `type chmod +x ${near(file)}`);
   });
   const realTime = new RealTime(file);
-  const module = { file, url: '', hash: sha256(content), modules: [basename(file)], mutants: [] };
+  const module = { file, sources: () => [], hash: sha256(content), modules: [basename(file)], mutants: [] };
   return { start: realTime.start, module, realTime };
 }

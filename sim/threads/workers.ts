@@ -379,8 +379,8 @@ async function importable({ href, pathname }: URL): Promise<string> {
   if (!pathname.endsWith('.ts')) return href;
   const known = bundles.get(href);
   if (known !== undefined && existsSync(new URL(known))) return known;
-  const { bundle } = await import('../loader/bundle.ts');
-  const { url } = await bundle(fileURLToPath(href));
+  const { bundle } = await import('./bundle.ts');
+  const url = await bundle(fileURLToPath(href));
   bundles.set(href, url);
   return url;
 }

@@ -1,10 +1,9 @@
 /** Every incarnation of a host runs an instance of the user's module of its own. */
-import { mkdtempSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { loadModule } from '../../sim/loader/modules.ts';
-import { loadCatalogue } from '../../sim/runner/catalogue.ts';
 import { runGuarded } from '../../sim/runner/guarded.ts';
 import { loadScenario } from '../../sim/runner/load.ts';
 
@@ -37,8 +36,18 @@ export const protocol = {
   clients: { kv },
 };`;
 
-test('a kill clears the variables of modules', async () => {
-  write('state.ts', 'export const map = new Map<string, unknown>();');
+const places = {
+  'a module': 'export const map = new Map<string, unknown>();',
+  'a module with a top-level await':
+    'await new Promise((resolve) => setTimeout(resolve));\nexport const map = new Map();',
+  'a package': "export { map } from 'keeper';",
+  'the global object': 'export const map = (globalThis.keptMap ??= new Map());',
+};
+
+test.each(Object.entries(places))('a kill clears what is kept in %s', async (_, state) => {
+  mkdirSync(join(folder, 'node_modules/keeper'), { recursive: true });
+  write('node_modules/keeper/index.js', 'exports.map = new Map();');
+  write('state.ts', state);
   write('store.ts', store);
   const file = write(
     'store.yaml',
@@ -75,10 +84,4 @@ export const same = () => fs.existsSync === existsSync;`,
   const [one, other] = [exports as Counter, instance!() as Counter];
   expect([one.next(), one.next(), other.next()]).toEqual([1, 2, 1]);
   expect(other.same()).toBe(true);
-});
-
-test('a module that awaits something while it loads has one instance', async () => {
-  const file = write('awaiting.ts', `${store}\nawait Promise.resolve();`);
-  const { module } = await loadCatalogue({ protocol: file });
-  expect(module?.instance).toBeUndefined();
 });

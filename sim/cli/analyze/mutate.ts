@@ -98,8 +98,8 @@ async function mutateCommand(given: ParsedArgs, session: Session): Promise<ExitC
     }).finally(() => progress.stop());
     if (result === undefined) {
       throw new UsageError(
-        `${module} cannot be mutated: it is too large, or uses await outside of functions`,
-        'Name a scenario whose protocol is a smaller module.',
+        `${module} cannot be mutated: it uses await outside of functions`,
+        'Move that await into the program of a role.',
       );
     }
     if ('failing' in result) {

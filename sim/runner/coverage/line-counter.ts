@@ -1,10 +1,11 @@
 /** Finds out which lines of a user's module are executed, with V8's own counters. */
-import { readFile } from 'node:fs/promises';
 import { type Profiler, Session } from 'node:inspector';
-import { SourceMap } from 'node:module';
-import { fileURLToPath } from 'node:url';
+import { fileURLToPath, pathToFileURL } from 'node:url';
+import { tokenizer } from 'acorn';
 import { packageRoot } from '../../installation.ts';
 import { near } from '../../loader/module-error.ts';
+import { isInPackage } from '../../loader/resolver.ts';
+import type { Compiled, Source } from '../../loader/sources.ts';
 
 /** The lines with code of one source file, and those that were executed. */
 export interface ExecutedLines {
@@ -13,7 +14,7 @@ export interface ExecutedLines {
   readonly executed: ReadonlySet<number>;
 }
 
-/** A word of a bundle, and the line that it comes from. */
+/** A word of a compiled module, and its line. */
 interface Word {
   readonly offset: number;
   readonly file: string;
@@ -23,7 +24,7 @@ interface Word {
 /** Start it before the module is loaded: V8 cannot count inside functions that it has compiled before. */
 export class LineCounter {
   readonly #session = new Session();
-  readonly #words = new Map<string, readonly Word[]>();
+  readonly #words = new WeakMap<Compiled, readonly Word[]>();
 
   constructor() {
     this.#session.connect();
@@ -31,23 +32,24 @@ export class LineCounter {
     this.#session.post('Profiler.startPreciseCoverage', { callCount: true, detailed: true });
   }
 
-  /**
-   * What was executed since the last call.
-   * @param url the bundle of the module
-   */
-  async take(url: string): Promise<ExecutedLines[]> {
+  /** What was executed since the last call. */
+  async take(sources: readonly Source[]): Promise<ExecutedLines[]> {
     const scripts = await new Promise<Profiler.ScriptCoverage[]>((resolve, reject) => {
       this.#session.post('Profiler.takePreciseCoverage', (error, taken) =>
         error === null ? resolve(taken.result) : reject(error),
       );
     });
-    const ranges = scripts
-      .filter((script) => script.url === url)
-      .flatMap(({ functions }) => functions.flatMap((one) => one.ranges))
-      .sort((left, right) => left.startOffset - right.startOffset || right.endOffset - left.endOffset);
-    const words = this.#words.get(url) ?? wordsOf(await readFile(fileURLToPath(url), 'utf8'));
-    this.#words.set(url, words);
-    return linesOf(words, ranges);
+    return sources.filter(isUsers).flatMap((source) => {
+      // The last form is the one that runs.
+      const compiled = source.compiled.at(-1);
+      if (compiled === undefined) return [];
+      const ranges = scripts
+        .filter(({ url }) => url === pathToFileURL(source.file).href || url === source.file)
+        .flatMap(({ functions }) => functions.flatMap((one) => one.ranges))
+        .sort((left, right) => left.startOffset - right.startOffset || right.endOffset - left.endOffset);
+      if (!this.#words.has(compiled)) this.#words.set(compiled, wordsOf(compiled));
+      return linesOf(this.#words.get(compiled)!, ranges);
+    });
   }
 }
 
@@ -70,24 +72,16 @@ function linesOf(words: readonly Word[], ranges: readonly Profiler.CoverageRange
   return [...files].map(([file, own]) => ({ file, ...own }));
 }
 
-/** The words of a bundle that come from the user's files. Brackets and semicolons alone are not code that runs. */
-function wordsOf(bundle: string): Word[] {
-  const comment = '//# sourceMappingURL=data:application/json;base64,';
-  const [code = '', encoded = ''] = bundle.split(comment);
-  const map = new SourceMap(JSON.parse(Buffer.from(encoded, 'base64').toString('utf8')));
-  const own = ['protocols/', 'sim/'].map((folder) => new URL(folder, packageRoot).href);
+/** Brackets and semicolons alone are not code that runs, nor are comments and imports. */
+function wordsOf({ file, text, headLength }: Compiled): Word[] {
   const words: Word[] = [];
-  let lineOffset = 0;
-  for (const [generatedLine, text] of code.split('\n').entries()) {
-    for (const { index } of text.matchAll(/[\w$"'`]+/g)) {
-      const entry = map.findEntry(generatedLine, index);
-      if (!('originalSource' in entry) || entry.generatedLine !== generatedLine) continue;
-      const { originalSource, originalLine } = entry;
-      if (own.some((folder) => originalSource.startsWith(folder))) continue;
-      const file = near(fileURLToPath(originalSource));
-      words.push({ offset: lineOffset + index, file, line: originalLine + 1 });
-    }
-    lineOffset += text.length + 1;
+  for (const { type, start, loc } of tokenizer(text, { ecmaVersion: 'latest', locations: true })) {
+    const isWord = type.keyword !== undefined || /^\w/.test(type.label);
+    if (isWord && start >= headLength) words.push({ offset: start, file: near(file), line: loc!.start.line });
   }
   return words;
 }
+
+const ofSkerry = ['protocols/', 'sim/', 'dist/'].map((folder) => fileURLToPath(new URL(folder, packageRoot)));
+const isUsers = ({ file }: Source): boolean =>
+  !isInPackage(file) && !ofSkerry.some((folder) => file.startsWith(folder));

@@ -1,5 +1,6 @@
 /** Measures what the runs of a seed exercise, in a worker. */
 import type { Outcome, Scenario } from '../../index.ts';
+import type { LoadedModule } from '../../loader/modules.ts';
 import { faultKinds } from '../../scenario/faults/kinds.ts';
 import { type Coverage, combinedCoverage, exercisedIn, type FileCoverage } from '../../search/coverage.ts';
 import { type ExecutedLines, LineCounter } from './line-counter.ts';
@@ -11,14 +12,14 @@ export class CoverageMeter {
   /**
    * Runs a seed with its faults and without any, which shows what is executed only because of faults. What has been
    * executed before the first call belongs to the loading of the module.
-   * @param url the bundle of the user's module, if there is one
+   * @param module the user's module, if there is one
    */
   async measure(
     scenario: Scenario,
-    url: string | undefined,
+    module: Pick<LoadedModule, 'sources'> | undefined,
     run: (scenario: Scenario, record: 'lean' | 'full') => Promise<Outcome>,
   ): Promise<Coverage> {
-    const take = async () => (url === undefined ? [] : this.#counter.take(url));
+    const take = async () => (module === undefined ? [] : this.#counter.take(module.sources()));
     const before = await take();
     const loading = this.#isLoaded ? [] : before;
     this.#isLoaded = true;

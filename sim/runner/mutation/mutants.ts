@@ -1,14 +1,13 @@
 /**
- * Plants bugs in a bundled program: those that Stryker creates, and those of distributed systems, which it does not know. The program
+ * Plants bugs in a file: those that Stryker creates, and those of distributed systems, which it does not know. The program
  * contains all of them, and asks a global function which one is active. Every change only inserts text around an expression, so that
  * mutants can contain each other.
  */
 
-import { SourceMap } from 'node:module';
-import { resolve } from 'node:path';
 import { type Expression, getLineInfo, type Node, type PrivateIdentifier, parse, type Super } from 'acorn';
 import { simple } from 'acorn-walk';
 import { packageRoot, runsFromSource } from '../../installation.ts';
+import type { Source } from '../../loader/sources.ts';
 import type { Mutant, MutationKind } from '../../search/mutation.ts';
 import { activeMutant } from '../job-data.ts';
 import { replacementsIn, type Span } from './stryker.ts';
@@ -37,16 +36,22 @@ const preamble = [
   '(error) => { if (last.has(kind)) return last.get(kind); throw error; }))(new Map()); ',
 ].join(' ');
 
-/** @param folder the base of relative paths in the source map */
+/** @param first the number of its first mutant */
 export async function plantMutants(
-  code: string,
-  map: string,
-  folder: string,
+  source: Source,
+  first: number,
 ): Promise<{ readonly code: string; readonly mutants: readonly Mutant[] }> {
-  const place = placesIn(code, map, folder);
+  const { code, file } = source;
+  if (ofSkerry.some((folder) => file.startsWith(folder))) return { code, mutants: [] };
+  const place = placesIn(source);
   const placeOf = ({ start, end }: Span) => place(start, code.slice(start, end));
-  const program = parse(code, { ecmaVersion: 'latest', sourceType: 'module', preserveParens: true });
-  const parts = program.body.filter(placeOf).map(({ start, end }) => ({ start, end }));
+  const program = parse(code, {
+    ecmaVersion: 'latest',
+    sourceType: source.interface ? 'module' : 'script',
+    allowReturnOutsideFunction: true,
+    preserveParens: true,
+  });
+  const parts = program.body.map(({ start, end }) => ({ start, end }));
   const general = (await replacementsIn(code, parts)).map(
     ({ kind, replacement, ...span }): Change => ({
       kind,
@@ -65,13 +70,12 @@ export async function plantMutants(
   const closings = new Map<number, string>();
   for (const { kind, shown, around, before, after, replacement } of innerFirst) {
     const found = placeOf(shown);
-    if (found === undefined) continue;
-    const opening = before(`${activeMutant}(${mutants.length})`);
+    const opening = before(`${activeMutant}(${first + mutants.length})`);
     mutants.push({ kind, ...found, ...(replacement !== undefined && { replacement }) });
     openings.set(around.start, opening + (openings.get(around.start) ?? ''));
     closings.set(around.end, (closings.get(around.end) ?? '') + after);
   }
-  let text = preamble;
+  let text = (/^(\s|\/\/.*|\/\*[\s\S]*?\*\/)*['"]use strict/.test(code) ? "'use strict'; " : '') + preamble;
   let last = 0;
   for (const at of [...new Set([...openings.keys(), ...closings.keys()])].sort(
     (left, right) => left - right,
@@ -153,31 +157,29 @@ function nameOf(callee: Expression | Super | PrivateIdentifier): string | undefi
   return 'name' in callee ? callee.name : undefined;
 }
 
-/** Finds places of the bundle in the user's files. */
-function placesIn(code: string, map: string, folder: string) {
-  const parsed = JSON.parse(map);
-  const places = new SourceMap(parsed);
-  const texts: readonly string[] = parsed.sourcesContent;
-  const own = runsFromSource ? ['protocols/', 'sim/'].map((name) => new URL(name, packageRoot).pathname) : [];
-  return (offset: number, text: string): Omit<Mutant, 'kind'> | undefined => {
+const ofSkerry = runsFromSource
+  ? ['protocols/', 'sim/'].map((name) => new URL(name, packageRoot).pathname)
+  : [];
+
+/** Finds places of the compiled code in the user's file. */
+function placesIn({ file, code, text: original }: Source) {
+  const lines = original.split('\n');
+  return (offset: number, text: string): Omit<Mutant, 'kind'> => {
     const { line, column } = getLineInfo(code, offset);
-    const entry = places.findEntry(line - 1, column);
-    if (!('originalSource' in entry) || entry.generatedLine !== line - 1) return undefined;
-    const { originalSource, originalLine, originalColumn } = entry;
-    const file = resolve(folder, originalSource);
-    if (own.some((part) => file.startsWith(part))) return undefined;
-    const lines = texts[parsed.sources.indexOf(originalSource)]?.split('\n').slice(originalLine) ?? [];
-    const source = lines.join('\n').slice(originalColumn);
-    // The map has no entry for a parenthesis, so the source may begin earlier.
+    const source = lines
+      .slice(line - 1)
+      .join('\n')
+      .slice(column);
+    // A parenthesis that the compiler has added has no place of its own.
     const [written = (!text.startsWith('(') && expressionIn(source)) || text] =
       asWritten(text).exec(source) ?? [];
     const shown = written.replace(/\s+/g, ' ');
-    return { file, line: originalLine + 1, column: originalColumn + 1, code: shown };
+    return { file, line, column: column + 1, code: shown };
   };
 }
 
 /**
- * Matches the original of bundled code. The bundler changes spaces, quotes and `undefined`, drops `!` and adds numbers to names.
+ * Matches the original of compiled code. The compiler changes spaces, quotes and `undefined`, drops `!` and adds numbers to names.
  * Code with types does not match, nor does `1000`, which becomes `1e3`.
  */
 function asWritten(text: string): RegExp {

@@ -45,7 +45,7 @@ const watchdogMs = 1_500;
 /**
  * Tries all mutants with the first seed, the surviving ones with the next two, with the next four, and so on.
  * @param module the absolute path of the protocol of all subjects
- * @returns undefined if the module cannot have instances: it is too large, or uses `await` outside of functions
+ * @returns undefined if the module has a top-level `await`: its instances are made before it is known which mutant is active
  * @throws ModuleError it cannot be loaded
  */
 export async function mutateModule(
@@ -59,8 +59,8 @@ export async function mutateModule(
     onProgress,
   }: MutationOptions,
 ): Promise<Mutation | FailingScenario | undefined> {
-  const { mutants, instance } = await loadModule(module, { plant: plantMutants });
-  if (instance === undefined) return undefined;
+  const { mutants, awaits } = await loadModule(module, { plant: plantMutants });
+  if (awaits) return undefined;
   const isWanted = (mutant: number) => mutants[mutant]!.file.includes(file);
   const pool = startWorkers();
   const caught = new Map<number, JudgedMutant['by']>();

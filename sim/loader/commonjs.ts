@@ -1,0 +1,191 @@
+/**
+ * CommonJS for one process: the class `Module`. Every `require` passes through the same members as in Node (`_load`,
+ * `_resolveFilename`, `_extensions`, `_compile`), because tracing libraries and aliases replace them.
+ */
+import { isBuiltin } from 'node:module';
+import { dirname, extname, isAbsolute, join, resolve } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { type Environment, missError } from './environment.ts';
+import { foldersFrom, isInPackage, isPath } from './resolver.ts';
+import type { Source } from './sources.ts';
+
+export interface CommonJsModule {
+  id: string;
+  /** The path by which the program knows it. */
+  filename: string | null;
+  exports: unknown;
+  loaded: boolean;
+  paths: string[];
+  readonly children: CommonJsModule[];
+  require(specifier: string): unknown;
+  load(path: string): void;
+  _compile(text: string, path: string): unknown;
+}
+
+/** How CommonJS reaches ES modules. */
+interface EsModules {
+  require(source: Source): unknown;
+  /** What `import()` is in a module. */
+  importFor(source: Source): unknown;
+}
+
+export type CommonJs = ReturnType<typeof createCommonJs>;
+
+type Parent = Pick<CommonJsModule, 'filename'> & Partial<CommonJsModule>;
+type Extensions = Record<string, (module: CommonJsModule, path: string) => void>;
+
+export function createCommonJs(environment: Environment, esModules: EsModules) {
+  const { sources, global, scope } = environment;
+  /** The files that exist only on the program's own disk. */
+  const written = new Set<string>();
+  let main: CommonJsModule | undefined;
+
+  class Module implements CommonJsModule {
+    static _cache: Record<string, CommonJsModule | undefined> = Object.create(null);
+    static _extensions: Extensions = Object.assign(Object.create(null), {
+      '.js': (module, path) => void module._compile(textOf(path), path),
+      '.json'(module, path) {
+        module.exports = parseJson(path);
+      },
+      '.node'(module, path) {
+        module.exports = environment.addon(environment.fileOf(path));
+      },
+    } satisfies Extensions);
+
+    id: string;
+    path: string;
+    exports: unknown = new global.Object();
+    filename: string | null = null;
+    loaded = false;
+    children: CommonJsModule[] = new global.Array();
+    declare parent: Parent | null | undefined;
+    #paths: string[] | undefined;
+
+    constructor(id = '', parent?: Parent | null) {
+      this.id = id;
+      this.path = dirname(id);
+      Object.defineProperty(this, 'parent', { value: parent, writable: true, configurable: true });
+      parent?.children?.push(this);
+    }
+
+    get paths(): string[] {
+      this.#paths ??= Module._nodeModulePaths(this.path);
+      return this.#paths;
+    }
+
+    set paths(paths: string[]) {
+      this.#paths = paths;
+    }
+
+    require(specifier: string): unknown {
+      if (typeof specifier === 'string' && specifier !== '') return Module._load(specifier, this, false);
+      const code = specifier === '' ? 'ERR_INVALID_ARG_VALUE' : 'ERR_INVALID_ARG_TYPE';
+      throw Object.assign(new TypeError('The "id" argument must be a non-empty string'), { code });
+    }
+
+    load(path: string): void {
+      this.filename = path;
+      (Module._extensions[extname(path)] ?? Module._extensions['.js']!)(this, path);
+      this.loaded = true;
+    }
+
+    _compile(text: string, path: string): unknown {
+      const file = environment.fileOf(path);
+      const source = sources.isTextOf(file, text) ? sources.get(file) : sources.fromText(file, text);
+      if (source.interface !== undefined) {
+        this.exports = esModules.require(source);
+        return undefined;
+      }
+      const outer = environment.evaluate(source.asCommonJs(scope.names));
+      const run = outer(esModules.importFor(source), ...scope.values) as (...all: unknown[]) => unknown;
+      return environment.loading(
+        file,
+        run.bind(this.exports, this.exports, requireFor(this), this, path, dirname(path)),
+      );
+    }
+
+    static _load(specifier: string, parent: Parent | null | undefined, isMain = false): unknown {
+      const path = Module._resolveFilename(specifier, parent, isMain);
+      if (!isAbsolute(path)) return environment.builtin(path.replace(/^node:/, ''));
+      const known = Module._cache[path];
+      if (known !== undefined) return known.exports;
+      const outside = environment.outside(environment.fileOf(path));
+      if (outside !== undefined) return outside;
+      const module = new Module(path, parent);
+      if (isMain) main = Object.assign(module, { id: '.' });
+      Module._cache[path] = module;
+      try {
+        module.load(path);
+      } finally {
+        // Catching the error would hide where it was thrown from a debugger.
+        if (!module.loaded) delete Module._cache[path];
+      }
+      return module.exports;
+    }
+
+    static _resolveFilename(
+      specifier: string,
+      parent?: Parent | null,
+      _isMain?: boolean,
+      options?: { paths?: string[] },
+    ): string {
+      if (isBuiltin(specifier)) return specifier;
+      const from = parent?.filename ?? '/[eval]';
+      const real = isAbsolute(specifier) ? environment.fileOf(specifier) : specifier;
+      const folders = options?.paths?.map((path) => environment.fileOf(path)) ?? [
+        dirname(environment.fileOf(from)),
+      ];
+      const all = folders.map((folder) => sources.resolver.resolve(real, folder, 'require'));
+      const found = all.find((one) => typeof one === 'string') ?? all[0] ?? { miss: 'MODULE_NOT_FOUND' };
+      if (typeof found === 'string') return isAbsolute(found) ? environment.pathOf(found) : found;
+      const own = isPath(specifier) ? findWritten(resolve(dirname(from), specifier)) : undefined;
+      if (own === undefined) throw missError(found.miss, specifier, from, false);
+      return own;
+    }
+
+    static _nodeModulePaths(folder: string): string[] {
+      const outer = foldersFrom(folder).filter((one) => !one.endsWith('node_modules'));
+      return outer.map((one) => join(one, 'node_modules'));
+    }
+
+    static createRequire(from: string | URL) {
+      const path = String(from).startsWith('file:') ? fileURLToPath(String(from)) : String(from);
+      const filename = path.endsWith('/') ? `${path}noop.js` : path;
+      return requireFor(Object.assign(new Module(filename), { filename }));
+    }
+  }
+
+  function requireFor(module: CommonJsModule) {
+    const require = (specifier: string): unknown => module.require(specifier);
+    const find = (specifier: string, options?: { paths?: string[] }) =>
+      Module._resolveFilename(specifier, module, false, options);
+    find.paths = (specifier: string) => (isBuiltin(specifier) ? null : module.paths);
+    require.resolve = find;
+    require.main = main;
+    require.extensions = Module._extensions;
+    require.cache = Module._cache;
+    return require;
+  }
+
+  function findWritten(base: string): string | undefined {
+    if (isInPackage(base)) return undefined;
+    const path = [base, `${base}.js`, `${base}.json`].find((one) => environment.read(one) !== undefined);
+    if (path !== undefined) written.add(path);
+    return path;
+  }
+
+  const textOf = (path: string): string =>
+    (written.has(path) ? environment.read(path) : undefined) ?? sources.text(environment.fileOf(path));
+
+  /** A program may have changed its own JSON files. Those of packages never change. */
+  function parseJson(path: string): unknown {
+    const text = (isInPackage(path) ? undefined : environment.read(path)) ?? textOf(path);
+    try {
+      return global.JSON.parse(text.replace(/^\uFEFF/, ''));
+    } catch (error) {
+      throw Object.assign(error as Error, { message: `${path}: ${(error as Error).message}` });
+    }
+  }
+
+  return { Module, requireFor, main: () => main };
+}

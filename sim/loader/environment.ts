@@ -1,0 +1,48 @@
+/** What a loader needs from the process or protocol whose modules it loads. */
+import type { Graph } from './graph.ts';
+import type { Miss } from './resolver.ts';
+import type { Compiled, Sources } from './sources.ts';
+
+export interface Environment {
+  readonly sources: Sources;
+  readonly graph: Graph;
+  /** The global object of the realm in which modules run. */
+  readonly global: typeof globalThis;
+  /** Variables that every module gets besides the global ones. */
+  readonly scope: { readonly names: string; readonly values: readonly unknown[] };
+  /** Evaluates the text of a function in that realm. */
+  evaluate(compiled: Compiled): (...parameters: unknown[]) => unknown;
+  /** @param name without `node:` */
+  builtin(name: string): unknown;
+  /** Loads a native addon. */
+  addon(file: string): unknown;
+  /** Runs the code of a module. */
+  loading<T>(file: string, run: () => T): T;
+  /** The exports of a module that is not loaded from its file, such as skerry itself; undefined for all others. */
+  outside(file: string): object | undefined;
+  /** The path by which the program knows a real file. */
+  pathOf(file: string): string;
+  /** The real file that the program knows by a path. */
+  fileOf(path: string): string;
+  /** The content of a file on the program's own disk, where it may have written it; undefined if it is not there. */
+  read(path: string): string | undefined;
+}
+
+/**
+ * The error with which Node reports that a specifier means no file.
+ * @param importer its path
+ */
+export function missError(miss: Miss, specifier: string, importer: string, isImport: boolean): Error {
+  const kind = /^[./]|^file:/.test(specifier) ? 'module' : 'package';
+  const message = {
+    MODULE_NOT_FOUND: isImport
+      ? `Cannot find ${kind} '${specifier}' imported from ${importer}`
+      : `Cannot find module '${specifier}'\nRequire stack:\n- ${importer}`,
+    ERR_PACKAGE_PATH_NOT_EXPORTED: `Package subpath '${specifier}' is not defined by "exports", imported from ${importer}`,
+    ERR_PACKAGE_IMPORT_NOT_DEFINED: `Package import specifier "${specifier}" is not defined, imported from ${importer}`,
+    ERR_UNKNOWN_BUILTIN_MODULE: `No such built-in module: ${specifier}`,
+  }[miss];
+  if (miss !== 'MODULE_NOT_FOUND') return Object.assign(new Error(message), { code: miss });
+  const details = isImport ? { code: 'ERR_MODULE_NOT_FOUND' } : { code: miss, requireStack: [importer] };
+  return Object.assign(new Error(message), details);
+}

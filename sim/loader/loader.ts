@@ -1,0 +1,185 @@
+/** The modules of one process, or of one incarnation of a protocol. Loaders share compiled code, and no variables. */
+import { dirname, isAbsolute } from 'node:path';
+import { fileURLToPath, pathToFileURL } from 'node:url';
+import { type CommonJs, createCommonJs } from './commonjs.ts';
+import { type Environment, missError } from './environment.ts';
+import { type Connections, EsModule, ForeignModule, type Importable } from './es-module.ts';
+import type { Resolution } from './resolver.ts';
+import type { Source } from './sources.ts';
+
+type Importer = Pick<Source, 'file' | 'folder' | 'isLikeCommonJs'>;
+
+export class Loader {
+  readonly commonJs: CommonJs;
+  readonly #environment: Environment;
+  /** By file, and the query of the URL with which it was imported. */
+  readonly #esModules = new Map<string, EsModule>();
+  readonly #foreign = new Map<string, ForeignModule>();
+  /** What `require` returns for ES modules. */
+  readonly #required = new Map<EsModule, unknown>();
+  #main: string | undefined;
+
+  constructor(environment: Environment) {
+    this.#environment = environment;
+    this.commonJs = createCommonJs(environment, {
+      require: (source) => this.#require(source),
+      importFor: (source) => this.importFor(source),
+    });
+  }
+
+  /**
+   * Runs a file as the main module.
+   * @param text its content, if it is not on the real disk
+   * @returns its exports, and a promise if it is waiting for a top-level `await`
+   */
+  run(
+    file: string,
+    text?: string,
+  ): { exports(): Record<string, unknown>; readonly pending: Promise<unknown> | undefined } {
+    const { sources, pathOf } = this.#environment;
+    const { Module } = this.commonJs;
+    const source = text === undefined ? sources.get(file) : sources.fromText(file, text);
+    this.#main = file;
+    if (source.interface !== undefined) {
+      const module = this.#esModule(source);
+      return { pending: module.evaluate(), exports: () => module.namespace() as Record<string, unknown> };
+    }
+    const path = pathOf(file);
+    const exports =
+      text === undefined
+        ? Module._load(path, null, true)
+        : Object.assign(new Module(path), { filename: path })._compile(text, path);
+    return { pending: undefined, exports: () => ({ default: exports, ...(exports as object) }) };
+  }
+
+  /** What `import()` is in a module. */
+  importFor(importer: Importer): (specifier: unknown) => Promise<unknown> {
+    const load = async (specifier: unknown) => {
+      // Nothing is loaded before the caller has run to its end.
+      await undefined;
+      const text = String(specifier);
+      const module = this.#importable(this.#resolve(text, importer), text, importer);
+      await module.evaluate();
+      return module.namespace();
+    };
+    return (specifier) => this.#environment.global.Promise.resolve(load(specifier));
+  }
+
+  #resolve(specifier: string, importer: Importer): Resolution {
+    const { graph, sources, fileOf } = this.#environment;
+    if (!/^(file:|\/)/.test(specifier)) return graph.resolve(specifier, importer);
+    const file = fileOf(fileURLToPath(new URL(specifier, 'file:///')));
+    return sources.resolver.resolve(file, importer.folder, 'import');
+  }
+
+  #importable(resolution: Resolution, specifier: string, importer: Importer): Importable {
+    const { graph, pathOf, outside } = this.#environment;
+    if (specifier.startsWith('data:')) return this.#inline(specifier, importer);
+    // Absolute paths are those that the program knows.
+    const file = /^(file:|\/)/.test(specifier) ? this.#resolve(specifier, importer) : resolution;
+    if (typeof file !== 'string') throw missError(file.miss, specifier, pathOf(importer.file), true);
+    const source = graph.moduleIn(file);
+    if (source !== undefined) return this.#esModule(source, /^(?:[./]|file:)[^?#]*(.*)/.exec(specifier)?.[1]);
+    const key = `${importer.isLikeCommonJs} ${file}`;
+    let module = this.#foreign.get(key);
+    if (module === undefined) {
+      const load = () =>
+        outside(file) ?? this.commonJs.Module._load(isAbsolute(file) ? pathOf(file) : file, undefined);
+      module = new ForeignModule(load, importer.isLikeCommonJs);
+      this.#foreign.set(key, module);
+    }
+    return module;
+  }
+
+  #inline(url: string, { folder }: Importer): Importable {
+    const [, type = '', data = ''] = /^data:([^,]*),(.*)$/s.exec(url) ?? [];
+    const text = type.endsWith(';base64') ? Buffer.from(data, 'base64').toString() : decodeURIComponent(data);
+    const { global, sources } = this.#environment;
+    if (type.includes('json')) return new ForeignModule(() => global.JSON.parse(text), false);
+    return this.#esModule(sources.fromText(`${folder}/[data].mjs`, text), url);
+  }
+
+  /** Creates a module and all that it imports, without running any. */
+  #esModule(source: Source, query = ''): EsModule {
+    const known = this.#esModules.get(source.file + query);
+    if (known !== undefined) return known;
+    const { graph, scope, evaluate, loading } = this.#environment;
+    const linked = graph.link(source, scope.names);
+    const create = (connections: Connections) => {
+      const meta = source.code.includes('import.meta') ? this.#metaOf(source, query) : undefined;
+      const own = [
+        connections,
+        this.importFor(source),
+        meta,
+        ...(source.isTyped ? this.#commonJsOf(source) : []),
+      ];
+      return evaluate(linked.compiled)(...own, ...scope.values) as () => unknown;
+    };
+    const module = new EsModule(source, linked, create, (run) => loading(source.file, run));
+    this.#esModules.set(source.file + query, module);
+    try {
+      const { requests } = source.interface!;
+      module.connect(
+        graph.requestsOf(source).map((file, at) => this.#importable(file, requests[at]!.specifier, source)),
+      );
+    } catch (error) {
+      this.#esModules.delete(source.file + query);
+      throw error;
+    }
+    return module;
+  }
+
+  #metaOf(source: Source, query: string): object {
+    const { pathOf } = this.#environment;
+    const filename = pathOf(source.file);
+    const url = pathToFileURL(filename).href + query;
+    const resolve = (specifier: string): string => {
+      if (/^([./]|file:)/.test(specifier)) return new URL(specifier, url).href;
+      const file = this.#resolve(specifier, source);
+      if (typeof file !== 'string') throw missError(file.miss, specifier, filename, true);
+      return isAbsolute(file) ? pathToFileURL(pathOf(file)).href : file;
+    };
+    return {
+      __proto__: null,
+      dirname: dirname(filename),
+      filename,
+      main: source.file === this.#main,
+      resolve,
+      url,
+    };
+  }
+
+  /** The variables of CommonJS, for TypeScript that mixes both kinds. */
+  #commonJsOf({ file }: Source): unknown[] {
+    const filename = this.#environment.pathOf(file);
+    const module = Object.assign(new this.commonJs.Module(filename), { filename });
+    const require = this.commonJs.requireFor(module);
+    if (file === this.#main) require.main = module;
+    return [module.exports, require, module, filename, dirname(filename)];
+  }
+
+  #require(source: Source): unknown {
+    const module = this.#esModule(source);
+    if (this.#required.has(module)) return this.#required.get(module);
+    if (module.awaits()) {
+      const message = 'require() cannot be used on an ESM graph with top-level await. Use import() instead.';
+      throw Object.assign(new Error(message), { code: 'ERR_REQUIRE_ASYNC_MODULE' });
+    }
+    module.evaluate();
+    const namespace = module.namespace() as Record<string, unknown>;
+    // Compiled code takes the default export only from modules with this mark.
+    const marked = () =>
+      Object.create(null, {
+        __esModule: { value: true, enumerable: true },
+        ...Object.getOwnPropertyDescriptors(namespace),
+      });
+    const exports =
+      'module.exports' in namespace
+        ? namespace['module.exports']
+        : 'default' in namespace
+          ? marked()
+          : namespace;
+    this.#required.set(module, exports);
+    return exports;
+  }
+}

@@ -1,0 +1,65 @@
+/**
+ * Where users' protocols, checks and scenarios run: in skerry's own realm, under the guards. A realm for each incarnation would
+ * cost more than a whole run.
+ */
+import { createRequire } from 'node:module';
+import { pathToFileURL } from 'node:url';
+import { runInThisContext } from 'node:vm';
+import type { Environment } from './environment.ts';
+import type { Compiled } from './sources.ts';
+
+const require = createRequire(import.meta.url);
+const functions = new WeakMap<Compiled, ReturnType<Environment['evaluate']>>();
+
+/** jest runs skerry in a context that only `eval` reaches. */
+const isMainRealm = runInThisContext('globalThis') === globalThis;
+
+function evaluate(compiled: Compiled): ReturnType<Environment['evaluate']> {
+  if (!functions.has(compiled)) {
+    const { script, text, file } = compiled;
+    const named = `${text}\n//# sourceURL=${pathToFileURL(file)}`;
+    // biome-ignore lint/security/noGlobalEval: see `isMainRealm`
+    functions.set(compiled, isMainRealm ? script.runInThisContext() : globalThis.eval(named));
+  }
+  return functions.get(compiled)!;
+}
+
+/** @param outside the modules that Node has loaded, by file */
+export function inSharedRealm(
+  { sources, graph }: Pick<Environment, 'sources' | 'graph'>,
+  outside: (file: string) => object | undefined,
+): Environment {
+  const global = ownGlobal();
+  return {
+    sources,
+    graph,
+    global: globalThis,
+    scope: { names: 'globalThis, global', values: [global, global] },
+    evaluate,
+    builtin: (name) => require(`node:${name}`),
+    addon: require,
+    loading: (_, run) => run(),
+    outside,
+    pathOf: (file) => file,
+    fileOf: (path) => path,
+    read: () => undefined,
+  };
+}
+
+/** The global variables that users' modules have added. */
+const added = new Set<PropertyKey>();
+
+/** `globalThis.store ??= new Map()` must not outlive an incarnation either. */
+function ownGlobal(): object {
+  const isShared = (own: object, key: PropertyKey) => !(key in own) && !added.has(key);
+  return new Proxy(Object.create(null), {
+    get: (own, key) => (isShared(own, key) ? Reflect.get(globalThis, key) : own[key]),
+    has: (own, key) => key in own || (!added.has(key) && key in globalThis),
+    set(own, key, value) {
+      if (!(key in globalThis)) added.add(key);
+      // So that a polyfill is also found by its bare name.
+      if (added.has(key)) Reflect.set(globalThis, key, value);
+      return Reflect.set(own, key, value);
+    },
+  });
+}

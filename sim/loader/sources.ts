@@ -1,0 +1,176 @@
+/** The files of a program. Each is read, translated and compiled once, however many processes run it. */
+import { readFileSync } from 'node:fs';
+import { dirname, extname } from 'node:path';
+import { Script } from 'node:vm';
+import { unguarded } from '../guards/guards.ts';
+import { rememberedSync } from './cache.ts';
+import { Resolver } from './resolver.ts';
+import { type Interface, mayImport, names, type Translated, translate } from './syntax.ts';
+import { needsCompiler, withoutTypes } from './typescript.ts';
+
+/** The text of a function around the body of a module, and that text compiled. */
+export interface Compiled {
+  readonly file: string;
+  readonly text: string;
+  /** The length of what precedes the body. */
+  readonly headLength: number;
+  readonly script: Script;
+}
+
+/** The parameters of a CommonJS module. */
+export const commonJsNames = 'exports, require, module, __filename, __dirname';
+
+/** One JavaScript or TypeScript file. */
+export class Source {
+  readonly file: string;
+  readonly folder: string;
+  /** As it was written. */
+  readonly text: string;
+  /** As JavaScript, with the same lines and columns. */
+  readonly code: string;
+  /** Absent for CommonJS. */
+  readonly interface: Interface | undefined;
+  /** Whether it is TypeScript, which may import types, and may use `require` next to `import`. */
+  readonly isTyped: boolean;
+  /** Whether it is TypeScript that a compiler would turn into CommonJS. Its imports then behave like `require`. */
+  readonly isLikeCommonJs: boolean;
+  readonly #body: string;
+  readonly #compiled = new Map<string, Compiled>();
+
+  /** @throws SourceError */
+  constructor(file: string, text: string, code: string, format: Format) {
+    this.file = file;
+    this.folder = dirname(file);
+    this.text = text;
+    this.code = code;
+    this.isTyped = needsCompiler(file);
+    this.isLikeCommonJs = this.isTyped && format !== 'module';
+    const own = this.isTyped ? 'either' : format;
+    const { body, interface: found } = this.#plain(own) ?? translated(code, file, own);
+    this.#body = body;
+    this.interface = found;
+  }
+
+  /** The function of a CommonJS module, inside one that takes `import` and the names in `scope`. */
+  asCommonJs(scope = '', body = this.#body): Compiled {
+    return this.compile(
+      `(function (${names.import}, ${scope}) { return function (${commonJsNames}) { `,
+      body,
+    );
+  }
+
+  /** @param head opens two functions, in one line */
+  compile(head: string, body = this.#body): Compiled {
+    let compiled = this.#compiled.get(head);
+    if (compiled === undefined) {
+      const { file } = this;
+      const text = `${head}${body}\n} })`;
+      const script = new Script(text, { filename: file, columnOffset: -head.length });
+      compiled = { file, text, headLength: head.length, script };
+      this.#compiled.set(head, compiled);
+    }
+    return compiled;
+  }
+
+  /** Every form in which it was compiled. */
+  get compiled(): Compiled[] {
+    return [...this.#compiled.values()];
+  }
+
+  /** Most files are CommonJS that needs no translation. V8 tells that much faster than a parser in JavaScript. */
+  #plain(format: Format): Translated | undefined {
+    if (format === 'module' || mayImport(this.code)) return undefined;
+    try {
+      this.asCommonJs('', this.code);
+      return { body: this.code };
+    } catch {
+      return undefined;
+    }
+  }
+}
+
+type Format = Parameters<typeof translate>[2];
+
+const translated = (code: string, file: string, format: Format): Translated =>
+  rememberedSync('module', format + code, () => translate(code, file, format));
+
+/** The last version of each file that this thread has compiled. Tests load the same program again and again. */
+const latest = new Map<string, { readonly settings: string; readonly source: Source }>();
+
+/** Files stay as they were when they were first read, so that all runs see the same. */
+export class Sources {
+  readonly resolver = new Resolver();
+  readonly #texts = new Map<string, string>();
+  readonly #sources = new Map<string, Source>();
+
+  /** The content of a file. */
+  text(file: string): string {
+    let text = this.#texts.get(file);
+    if (text === undefined) {
+      text = unguarded(() => readFileSync(file, 'utf8')).replace(/^\uFEFF/, '');
+      this.#texts.set(file, text);
+    }
+    return text;
+  }
+
+  isTextOf(file: string, text: string): boolean {
+    return this.#texts.get(file) === text;
+  }
+
+  /** @throws SourceError */
+  get(file: string): Source {
+    let source = this.#sources.get(file);
+    if (source === undefined) {
+      source = this.fromText(file, this.text(file));
+      this.#sources.set(file, source);
+    }
+    return source;
+  }
+
+  /** The files that have been loaded so far. */
+  get all(): Source[] {
+    return [...this.#sources.values()];
+  }
+
+  /** Lets other JavaScript take the place of a file. */
+  replace({ file, text }: Source, code: string): void {
+    this.#sources.set(file, new Source(file, text, code, this.#formatOf(file)));
+  }
+
+  /**
+   * A module that is not on the real disk, or not in this form.
+   * @throws SourceError
+   */
+  fromText(file: string, text: string): Source {
+    return unguarded(() => {
+      const format = this.#formatOf(file);
+      const options = needsCompiler(file)
+        ? (this.resolver.tsconfigAround(dirname(file))?.options ?? {})
+        : undefined;
+      const settings = JSON.stringify([format, extname(file), options]);
+      const known = latest.get(file);
+      if (known?.settings === settings && known.source.text === text) return known.source;
+      const plain = text.replace(/^#!/, '//');
+      const code = options
+        ? rememberedSync('code', settings + text, () => withoutTypes(plain, file, options))
+        : plain;
+      const source = new Source(file, text, code, format);
+      latest.set(file, { settings, source });
+      return source;
+    });
+  }
+
+  #formatOf(file: string): Format {
+    if (/\.m[jt]s$/.test(file)) return 'module';
+    if (/\.c[jt]s$/.test(file)) return 'commonjs';
+    const type = this.resolver.packageAround(dirname(file))?.manifest.type;
+    return type === 'module' || type === 'commonjs' ? type : 'either';
+  }
+}
+
+/** What kind of module a resolved name stands for. */
+export function kindOf(file: string): 'builtin' | 'json' | 'addon' | 'code' {
+  if (file.startsWith('node:')) return 'builtin';
+  if (file.endsWith('.json')) return 'json';
+  return file.endsWith('.node') ? 'addon' : 'code';
+}

@@ -1,0 +1,96 @@
+/** Looks at a program before it runs: which files it consists of, and whether they compile. */
+import { createHash } from 'node:crypto';
+import { dirname, relative, sep } from 'node:path';
+import type { Graph } from './graph.ts';
+import { ModuleError, near, SourceError } from './module-error.ts';
+import { splitSpecifier } from './packages.ts';
+import { isInPackage, isPath, type Miss } from './resolver.ts';
+import { kindOf, type Source, type Sources } from './sources.ts';
+import type { Request } from './syntax.ts';
+
+/** What a program names literally. Modules with computed names are not known before it runs. */
+export interface Survey {
+  /** SHA-256 in hexadecimal of its own files and the versions of its packages. It does not depend on where they are. */
+  readonly hash: string;
+  /** Its own files, relative to the folder of the entry, sorted. */
+  readonly modules: readonly string[];
+  /** Those of them that contain code. */
+  readonly own: readonly Source[];
+  /** The files that it names, and that are no part of it. */
+  readonly outside: readonly string[];
+}
+
+/** Calls with a literal name. Whether they are made, only a run shows. */
+const calls = /\b(require|import)\s*\(\s*(['"`])([^'"`\n$]+)\2\s*[,)]/g;
+
+/**
+ * @param entry a real absolute path
+ * @param isOutside whether a file is no part of the program
+ * @throws ModuleError a file that it imports is missing or has a syntax error
+ */
+export function survey(
+  entry: string,
+  sources: Sources,
+  graph: Graph,
+  isOutside: (file: string) => boolean,
+): Survey {
+  const files = new Set([entry]);
+  const needed = new Set([entry]);
+  const packages = new Set<string>();
+  const outside = new Set<string>();
+  const own: Source[] = [];
+  const add = (file: string) => {
+    if (isOutside(file)) outside.add(file);
+    if (kindOf(file) === 'builtin' || outside.has(file)) return;
+    // A program that is itself installed as a package consists of the files of that package.
+    const manifest =
+      packageFolderOf(file) !== packageFolderOf(entry) &&
+      isInPackage(file) &&
+      sources.resolver.packageAround(dirname(file))?.manifest;
+    if (manifest === false) files.add(file);
+    else packages.add(`${manifest?.name}@${manifest?.version}`);
+  };
+  for (const file of files) {
+    if (kindOf(file) !== 'code') continue;
+    try {
+      const source = sources.get(file);
+      own.push(source);
+      for (const [index, found] of (source.interface ? graph.requestsOf(source) : []).entries()) {
+        const request = source.interface!.requests[index]!;
+        if (typeof found === 'string') add(found);
+        else if (!/^(data:|file:|\/)/.test(request.specifier)) throw missing(found.miss, request, file);
+        if (typeof found === 'string' && needed.has(file)) needed.add(found);
+      }
+      for (const [, way, , specifier] of source.code.matchAll(calls)) {
+        const found = sources.resolver.resolve(specifier!, source.folder, way as 'require' | 'import');
+        if (typeof found === 'string') add(found);
+      }
+    } catch (error) {
+      // The program may never load the file, or catch the error.
+      if (!needed.has(file)) continue;
+      const message = error instanceof Error ? error.message : String(error);
+      throw new ModuleError([
+        error instanceof SourceError ? error.problem : { file: near(file), code: 'invalid-file', message },
+      ]);
+    }
+  }
+  const named = [...files]
+    .map((file) => [relative(dirname(entry), file).replaceAll(sep, '/'), file] as const)
+    .sort();
+  const contents = named.map(([name, file]) => [name, sources.text(file)]);
+  const hash = createHash('sha256').update(JSON.stringify([contents, [...packages].sort()]));
+  return { hash: hash.digest('hex'), modules: named.map(([name]) => name), own, outside: [...outside] };
+}
+
+const packageFolderOf = (file: string) => /^.*[\\/]node_modules[\\/](@[^\\/]+[\\/])?[^\\/]+/.exec(file)?.[0];
+
+function missing(miss: Miss, { specifier, line, column }: Request, file: string): SourceError {
+  const error = (message: string, hint?: string) => new SourceError(message, file, line, column, hint);
+  const { name } = splitSpecifier(specifier);
+  if (miss === 'ERR_PACKAGE_PATH_NOT_EXPORTED') return error(`${name} exports no "${specifier}"`);
+  if (miss === 'ERR_UNKNOWN_BUILTIN_MODULE')
+    return error(`Node ${process.version} has no module "${specifier}"`);
+  if (miss !== 'MODULE_NOT_FOUND' || isPath(specifier))
+    return error(`the module "${specifier}" was not found`);
+  return error(`the package "${name}" was not found`, `run npm install ${name}`);
+}

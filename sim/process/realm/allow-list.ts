@@ -1,0 +1,297 @@
+/**
+ * Every built-in module, member and global variable of Node 20, 22 and 24. A process gets Node's own version of a member only if it
+ * is listed as pure. Whatever is not listed is refused when it is called, and makes a test fail until someone has looked at it.
+ * Names are separated by spaces.
+ */
+
+export interface Entry {
+  /** Each process has its own. If it turns out to be Node's, it is refused. */
+  readonly simulated?: string;
+  /** They reach nothing outside the process. A process may have its own nevertheless. */
+  readonly pure?: string;
+  readonly refused?: string;
+  /** The way round for what is refused. */
+  readonly instead?: string;
+  /** Node's module is never loaded, because that alone has effects. */
+  readonly isAvoided?: true;
+}
+
+const asMachine = 'run the other program as a machine of its own, and talk to it over the network';
+
+const webStreams = `ReadableStream ReadableStreamDefaultReader ReadableStreamBYOBReader ReadableStreamBYOBRequest
+  ReadableByteStreamController ReadableStreamDefaultController TransformStream TransformStreamDefaultController WritableStream
+  WritableStreamDefaultWriter WritableStreamDefaultController ByteLengthQueuingStrategy CountQueuingStrategy TextEncoderStream
+  TextDecoderStream`;
+
+const performanceClasses = `Performance PerformanceEntry PerformanceMark PerformanceMeasure PerformanceObserver
+  PerformanceObserverEntryList PerformanceResourceTiming`;
+
+/** Those of JavaScript itself belong to the context of the process, and are not listed. */
+export const globals: Entry = {
+  simulated: `process global console setTimeout clearTimeout setInterval clearInterval setImmediate clearImmediate performance crypto
+    fetch WebSocket navigator Navigator BroadcastChannel MessageChannel MessagePort CompressionStream DecompressionStream
+    structuredClone ${performanceClasses}`,
+  pure: `Buffer URL URLSearchParams URLPattern DOMException AbortController AbortSignal Event EventTarget CustomEvent MessageEvent
+    CloseEvent TextEncoder TextDecoder atob btoa queueMicrotask Blob File FormData Headers Request Response Crypto CryptoKey
+    SubtleCrypto ${webStreams}`,
+};
+
+const withSync = (names: string): string => names.replace(/\S+/g, '$& $&Sync');
+
+const fileOperations = `access appendFile chmod chown copyFile cp glob lchmod lchown link lstat lutimes mkdir mkdtemp open opendir
+  readdir readFile readlink realpath rename rm rmdir stat statfs symlink truncate unlink utimes writeFile`;
+
+const dns: Entry = {
+  simulated: `lookup lookupService Resolver getServers setServers getDefaultResultOrder setDefaultResultOrder resolve resolve4 resolve6
+    resolveAny resolveCaa resolveCname resolveMx resolveNaptr resolveNs resolvePtr resolveSoa resolveSrv resolveTlsa resolveTxt
+    reverse promises`,
+};
+
+const assert: Entry = {
+  pure: `AssertionError CallTracker Assert fail ok equal notEqual deepEqual notDeepEqual deepStrictEqual notDeepStrictEqual
+    partialDeepStrictEqual strictEqual notStrictEqual throws rejects doesNotThrow doesNotReject ifError match doesNotMatch strict`,
+};
+
+const path: Entry = {
+  simulated: 'resolve relative toNamespacedPath _makeLong win32 posix',
+  pure: 'normalize isAbsolute join dirname basename extname format parse matchesGlob',
+};
+
+const util: Entry = {
+  simulated: 'debug debuglog isDeepStrictEqual isPartialDeepStrictEqual log parseArgs styleText',
+  pure: `_errnoException _exceptionWithHostPort _extend aborted callbackify convertProcessSignalToExitCode debounce deprecate diff format
+    formatWithOptions getCallSite getCallSites getSystemErrorMap getSystemErrorMessage getSystemErrorName inherits inspect isArray
+    isBoolean isBuffer isDate isError isFunction isNull isNullOrUndefined isNumber isObject isPrimitive isRegExp isString isSymbol
+    isUndefined markPromiseAsHandled MIMEParams MIMEType parseEnv promisify stripVTControlCharacters TextDecoder TextEncoder throttle
+    toUSVString transferableAbortController transferableAbortSignal types`,
+  refused: 'setTraceSigInt',
+};
+
+const inspector: Entry = {
+  simulated: 'url close console',
+  refused: 'open waitForDebugger Session Network NetworkResources DOMStorage',
+  instead: 'to debug a program, replay its seed with node --inspect-brk',
+  isAvoided: true,
+};
+
+const compressors =
+  'Deflate Inflate Gzip Gunzip DeflateRaw InflateRaw Unzip BrotliCompress BrotliDecompress ZstdCompress ZstdDecompress';
+const compressions = compressors.replace(/\b\w/g, (letter) => letter.toLowerCase());
+
+const readableStatics = 'ReadableState _fromList from fromWeb toWeb wrap';
+
+/** By name, without `node:`. Numbers, strings, symbols and `constants` are always pure. */
+export const modules: Readonly<Record<string, Entry>> = {
+  _http_agent: { simulated: 'Agent globalAgent', pure: 'hasPendingRead' },
+  _http_client: { simulated: 'ClientRequest' },
+  _http_common: {
+    simulated: 'parsers',
+    pure: `_checkInvalidHeaderChar _checkIsHttpToken chunkExpression continueExpression freeParser methods HTTPParser isLenient
+      prepareError calculateLenientFlags`,
+  },
+  _http_incoming: { pure: 'IncomingMessage readStart readStop asciiEqualIgnoreCase getRawHeader' },
+  _http_outgoing: {
+    pure: 'parseUniqueHeadersOption validateHeaderName validateHeaderValue OutgoingMessage isValidHeaderName isValidHeaderValue',
+  },
+  _http_server: {
+    simulated: 'Server setupConnectionsTracking httpServerPreClose',
+    pure: 'STATUS_CODES ServerResponse storeHTTPOptions _connectionListener',
+  },
+  _stream_duplex: { pure: 'fromWeb toWeb from' },
+  _stream_passthrough: {},
+  _stream_readable: { pure: readableStatics },
+  _stream_transform: {},
+  _stream_wrap: { refused: 'StreamWrap', isAvoided: true },
+  _stream_writable: { pure: 'WritableState fromWeb toWeb' },
+  _tls_common: { pure: 'SecureContext createSecureContext translatePeerCertificate' },
+  _tls_wrap: { simulated: 'TLSSocket Server createServer connect' },
+  assert,
+  'assert/strict': assert,
+  async_hooks: {
+    simulated: 'createHook',
+    pure: 'AsyncLocalStorage AsyncResource asyncWrapProviders executionAsyncId executionAsyncResource triggerAsyncId',
+  },
+  buffer: { pure: 'Buffer SlowBuffer transcode isUtf8 isAscii btoa atob Blob File resolveObjectURL' },
+  child_process: {
+    refused: '_forkChild ChildProcess exec execFile execFileSync execSync fork spawn spawnSync',
+    instead: asMachine,
+    isAvoided: true,
+  },
+  cluster: {
+    simulated: 'workers settings setupPrimary setupMaster _events _maxListeners',
+    refused: 'Worker fork disconnect',
+    instead: 'run the program of a worker directly, on several machines (count:)',
+    isAvoided: true,
+  },
+  constants: {},
+  crypto: {
+    simulated: `randomBytes randomFill randomFillSync randomInt randomUUID randomUUIDv7 getRandomValues prng pseudoRandomBytes rng
+      ${withSync('generateKey generateKeyPair generatePrime')} checkPrime pbkdf2 scrypt hkdf argon2 sign verify createSign Sign
+      createECDH ECDH createDiffieHellman createDiffieHellmanGroup getDiffieHellman DiffieHellman DiffieHellmanGroup publicEncrypt
+      encapsulate decapsulate webcrypto subtle`,
+    pure: `checkPrimeSync pbkdf2Sync scryptSync hkdfSync argon2Sync createCipher createDecipher createCipheriv createDecipheriv createHash
+      createHmac createMac createPrivateKey createPublicKey createSecretKey createVerify diffieHellman getCiphers getCipherInfo getCurves
+      getFips getHashes getMacs hash parsePKCS12 privateDecrypt privateEncrypt publicDecrypt timingSafeEqual Certificate Cipher Cipheriv
+      Decipher Decipheriv Hash Hmac KeyObject Verify X509Certificate`,
+    refused: 'setEngine setFips secureHeapUsed',
+  },
+  dgram: { simulated: '_createSocketHandle createSocket Socket' },
+  diagnostics_channel: { simulated: 'channel hasSubscribers subscribe tracingChannel unsubscribe Channel' },
+  dns,
+  'dns/promises': dns,
+  domain: {
+    simulated: 'active _stack',
+    refused: 'Domain create createDomain',
+    instead: 'use AsyncLocalStorage, and process.on("uncaughtException")',
+    isAvoided: true,
+  },
+  events: {
+    pure: `addAbortListener once on getEventListeners getMaxListeners setMaxListeners listenerCount init EventEmitter
+      EventEmitterAsyncResource`,
+  },
+  fs: {
+    simulated: `${withSync(`${fileOperations} close exists fchmod fchown fdatasync fstat fsync ftruncate futimes read readv write writev`)}
+      mkdtempDisposableSync createReadStream createWriteStream openAsBlob watch watchFile unwatchFile Dir ReadStream WriteStream
+      FileReadStream FileWriteStream Utf8Stream promises`,
+    pure: 'Dirent Stats _toUnixTimestamp',
+  },
+  'fs/promises': { simulated: `${fileOperations} mkdtempDisposable watch` },
+  http: {
+    simulated:
+      'Agent ClientRequest Server createServer get request globalAgent setMaxIdleHTTPParsers setGlobalProxyFromEnv WebSocket',
+    pure: `_connectionListener METHODS STATUS_CODES IncomingMessage OutgoingMessage ServerResponse validateHeaderName validateHeaderValue
+      isValidHeaderName isValidHeaderValue CloseEvent MessageEvent`,
+  },
+  http2: {
+    simulated: 'connect createServer createSecureServer performServerHandshake',
+    pure: 'getDefaultSettings getPackedSettings getUnpackedSettings Http2ServerRequest Http2ServerResponse',
+  },
+  https: { simulated: 'Agent globalAgent Server createServer get request' },
+  inspector,
+  'inspector/promises': inspector,
+  module: {
+    simulated: `_cache _extensions _initPaths _load _nodeModulePaths _pathCache _resolveFilename builtinModules createRequire
+      enableCompileCache findSourceMap flushCompileCache getCompileCacheDir getSourceMapsSupport globalPaths Module setSourceMapsSupport
+      syncBuiltinESMExports wrap wrapper`,
+    pure: 'isBuiltin SourceMap',
+    refused: `_debug _findPath _preloadModules _readPackage _resolveLookupPaths _stat findPackageJSON register registerHooks runMain
+      stripTypeScriptTypes`,
+    instead: 'skerry loads TypeScript itself; start the program without other loaders and hooks',
+  },
+  net: {
+    simulated: `_createServerHandle _setSimultaneousAccepts connect createConnection createServer Server Socket Stream BoundSocket
+      _TransferredBoundSocket getDefaultAutoSelectFamily setDefaultAutoSelectFamily getDefaultAutoSelectFamilyAttemptTimeout
+      setDefaultAutoSelectFamilyAttemptTimeout`,
+    pure: '_normalizeArgs BlockList SocketAddress isIP isIPv4 isIPv6',
+  },
+  os: {
+    simulated: `arch availableParallelism cpus endianness freemem getPriority homedir hostname loadavg machine networkInterfaces platform
+      release setPriority tmpdir totalmem type uptime userInfo version`,
+  },
+  path,
+  'path/posix': path,
+  'path/win32': path,
+  perf_hooks: {
+    simulated: `${performanceClasses} performance monitorEventLoopDelay eventLoopUtilization timerify createSlidingWindowHistogram`,
+    pure: 'createHistogram importHistogram',
+  },
+  punycode: { simulated: 'ucs2 decode encode toASCII toUnicode', isAvoided: true },
+  querystring: { pure: 'unescapeBuffer unescape escape stringify encode parse decode' },
+  readline: {
+    pure: 'Interface clearLine clearScreenDown createInterface cursorTo emitKeypressEvents moveCursor promises',
+  },
+  'readline/promises': { pure: 'Interface Readline createInterface' },
+  repl: {
+    refused: 'start writer REPLServer Recoverable isValidSyntax builtinModules _builtinLibs',
+    isAvoided: true,
+  },
+  sea: { pure: 'isSea', refused: 'getAsset getRawAsset getAssetAsBlob getAssetKeys' },
+  sqlite: {
+    refused: 'DatabaseSync StatementSync Session backup',
+    instead: 'use Postgres as a service of the scenario, or a SQLite in WebAssembly, such as sql.js',
+    isAvoided: true,
+  },
+  stream: {
+    pure: `Stream Readable Writable Duplex Transform PassThrough duplexPair pipeline addAbortSignal finished destroy compose isDestroyed
+      isDisturbed isErrored isReadable isWritable setDefaultHighWaterMark getDefaultHighWaterMark promises _isArrayBufferView
+      _isUint8Array _uint8ArrayToBuffer`,
+  },
+  'stream/consumers': { pure: 'arrayBuffer blob buffer bytes json text' },
+  'stream/promises': { pure: 'finished pipeline' },
+  'stream/web': {
+    simulated: 'CompressionStream DecompressionStream',
+    pure: `${webStreams} ReadableStreamTee`,
+  },
+  string_decoder: { pure: 'StringDecoder' },
+  sys: { ...util, isAvoided: true },
+  test: {
+    refused: `test it describe suite skip todo only expectFailure before beforeEach after afterEach run mock snapshot assert
+      getTestContext`,
+    instead: 'run the test outside, and let it start the simulation with assertBody or assertHolds',
+    isAvoided: true,
+  },
+  'test/reporters': { refused: 'dot junit lcov spec tap', isAvoided: true },
+  timers: {
+    simulated:
+      'setTimeout clearTimeout setImmediate clearImmediate setInterval clearInterval _unrefActive active enroll unenroll promises',
+  },
+  'timers/promises': { simulated: 'setTimeout setImmediate setInterval scheduler' },
+  tls: {
+    simulated:
+      'TLSSocket Server createServer connect createSecurePair getCACertificates setDefaultCACertificates',
+    pure: `checkServerIdentity convertALPNProtocols createSecureContext getCertificateCompressionAlgorithms getCiphers rootCertificates
+      SecureContext`,
+  },
+  trace_events: { refused: 'createTracing getEnabledCategories', isAvoided: true },
+  tty: {
+    simulated: 'isatty',
+    refused: 'ReadStream WriteStream',
+    instead: 'use process.stdin and process.stdout',
+    isAvoided: true,
+  },
+  url: {
+    simulated: 'pathToFileURL',
+    pure: `Url URL URLPattern URLSearchParams parse resolve resolveObject format domainToASCII domainToUnicode fileURLToPath
+      fileURLToPathBuffer urlToHttpOptions`,
+  },
+  util,
+  'util/types': {
+    pure: `External Date ArgumentsObject BigIntObject BooleanObject NumberObject StringObject SymbolObject NativeError RegExp AsyncFunction
+      GeneratorFunction GeneratorObject Promise Map Set MapIterator SetIterator WeakMap WeakSet ArrayBuffer DataView SharedArrayBuffer
+      Proxy ModuleNamespaceObject AnyArrayBuffer BoxedPrimitive ArrayBufferView TypedArray Uint8Array Uint8ClampedArray Uint16Array
+      Uint32Array Int8Array Int16Array Int32Array Float16Array Float32Array Float64Array BigInt64Array BigUint64Array KeyObject
+      CryptoKey EventTarget`.replace(/\S+/g, 'is$&'),
+  },
+  v8: {
+    simulated:
+      'deserialize getHeapStatistics getHeapSpaceStatistics getHeapCodeStatistics setFlagsFromString startupSnapshot',
+    pure: 'serialize Serializer Deserializer DefaultSerializer DefaultDeserializer cachedDataVersionTag',
+    refused: `getHeapSnapshot writeHeapSnapshot setHeapSnapshotNearHeapLimit getCppHeapStatistics takeCoverage stopCoverage promiseHooks
+      queryObjects GCProfiler isStringOneByteRepresentation startCpuProfile`,
+  },
+  vm: {
+    simulated: 'Script createScript createContext runInNewContext runInThisContext compileFunction',
+    pure: 'runInContext isContext',
+    refused: 'measureMemory Module SourceTextModule SyntheticModule',
+  },
+  wasi: {
+    refused: 'WASI',
+    instead: 'use a build of the WebAssembly module that needs no WASI',
+    isAvoided: true,
+  },
+  worker_threads: {
+    simulated: `Worker MessagePort MessageChannel BroadcastChannel parentPort workerData resourceLimits receiveMessageOnPort
+      setEnvironmentData getEnvironmentData threadName`,
+    pure: 'markAsUntransferable isMarkedAsUntransferable markAsUncloneable',
+    refused: 'moveMessagePortToContext postMessageToThread locks',
+  },
+  zlib: {
+    simulated: `${compressors} ${compressors.replace(/\S+/g, 'create$&')} ${compressions}`,
+    pure: `${compressions.replace(/\S+/g, '$&Sync')} crc32 codes`,
+  },
+};
+
+/** Each process builds these from nothing, so they have no member of Node's. */
+export const handMade: readonly string[] = ['process', 'console'];
+
+export const namesIn = (list = ''): string[] => list.match(/\S+/g) ?? [];

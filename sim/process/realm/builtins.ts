@@ -1,0 +1,176 @@
+/** Applies the allow list: what a process gets for a built-in module, and for a global variable of Node. */
+import { originalOf, unguarded } from '../../guards/guards.ts';
+import { insteadDefault, unsupported } from '../../guards/unsupported.ts';
+import { nodeInternals } from '../node-library.ts';
+import { type Entry, globals, handMade, modules, namesIn } from './allow-list.ts';
+import { type Global, mainGlobal } from './intrinsics.ts';
+import { watch } from './shared-objects.ts';
+
+/** Gives a member to the module of one process. */
+type Step = (module: object) => void;
+
+/** What each module needs after a process has made its own part of it. That is the same for all processes. */
+const plans = new Map<string, readonly Step[]>();
+const refusals = new WeakSet<object>();
+
+export const isRefusal = (value: unknown): boolean => refusals.has(value as object);
+
+/**
+ * @param name without `node:`
+ * @param own what the process simulates of it; Node's module or undefined if nothing
+ */
+export function completeModule(name: string, own: object | undefined): object {
+  if (handMade.includes(name)) return own!;
+  const entry = modules[name] ?? { isAvoided: true };
+  const real: object | undefined = entry.isAvoided
+    ? undefined
+    : unguarded(() => nodeInternals().require(name));
+  // `events` and `stream` are classes, which must be the ones that Node's other modules extend.
+  if (typeof real === 'function' && own === real) {
+    watch(real);
+    return real;
+  }
+  const module = (own === real ? undefined : own) ?? (name === 'test' ? refusal('node:test', entry) : {});
+  if (!plans.has(name))
+    plans.set(
+      name,
+      unguarded(() => planFor(name, entry, real ?? {}, module)),
+    );
+  for (const step of plans.get(name)!) step(module);
+  if (modules[name] !== undefined) return module;
+  return new Proxy(module, {
+    get: (_, key) => (key === 'then' ? undefined : refusal(`node:${name}`, entry)),
+  });
+}
+
+/** The names of the members of a module. */
+export const membersOf = (module: object): string[] =>
+  Object.getOwnPropertyNames(module).filter(
+    (key) =>
+      typeof module !== 'function' || !['length', 'name', 'prototype', 'arguments', 'caller'].includes(key),
+  );
+
+/** Whether a member is pure without being listed. */
+export const isData = (key: string, value: unknown): boolean =>
+  key === 'constants' || (value != null && Object(value) !== value);
+
+function planFor(name: string, entry: Entry, real: object, sample: object): Step[] {
+  const [simulated, pure] = [entry.simulated, entry.pure].map((list) => new Set(namesIn(list))) as [
+    Set<string>,
+    Set<string>,
+  ];
+  const keys = entry.isAvoided ? namesIn(entry.refused) : membersOf(real);
+  return keys.flatMap((key): Step[] => {
+    const theirs = Object.getOwnPropertyDescriptor(real, key) ?? { enumerable: true };
+    const ours = ownDescriptor(sample, key, real);
+    const isOwn =
+      ours !== undefined &&
+      (ours.get ? ours.get !== theirs.get : originalOf(ours.value) !== originalOf(theirs.value));
+    const isListed = pure.has(key) || simulated.has(key);
+    if (isOwn && isListed) return [];
+    // Reading some members prints a warning.
+    const value = theirs.get && isListed ? undefined : quietly(() => Reflect.get(real, key));
+    const isPure = pure.has(key) || isData(key, value);
+    if (isPure && (isOwn || (ours !== undefined && Object(value) !== value && !theirs.get))) return [];
+    const { enumerable } = theirs;
+    if (!isPure)
+      return [
+        (module) => defineLazy(module, key, () => refusalFor(`${name}.${key}`, entry, value), enumerable),
+      ];
+    if (theirs.get) return [(module) => defineLazy(module, key, () => shared(real, key), enumerable)];
+    const descriptor = {
+      value: shared(real, key),
+      writable: true,
+      configurable: true,
+      enumerable: enumerable === true,
+    };
+    return [(module) => Reflect.defineProperty(module, key, descriptor)];
+  });
+}
+
+function quietly<T>(read: () => T): T {
+  const { noDeprecation } = mainGlobal.process;
+  Reflect.set(mainGlobal.process, 'noDeprecation', true);
+  try {
+    return read();
+  } finally {
+    Reflect.set(mainGlobal.process, 'noDeprecation', noDeprecation);
+  }
+}
+
+/** Also an inherited one, unless it is inherited from Node's module. */
+function ownDescriptor(module: object, key: string, real: object): PropertyDescriptor | undefined {
+  for (
+    let link: object | null = module;
+    link !== null && link !== real;
+    link = Reflect.getPrototypeOf(link)
+  ) {
+    const found = Object.getOwnPropertyDescriptor(link, key);
+    if (found !== undefined) return found;
+  }
+  return undefined;
+}
+
+function shared(owner: object, key: string): unknown {
+  return unguarded(() => {
+    const value = originalOf(Reflect.get(owner, key));
+    watch(value);
+    return value;
+  });
+}
+
+/** Looking at it is fine, and so is extending it: packages do both without ever using it. */
+function refusal(capability: string, { instead = insteadDefault }: Entry): object {
+  function refused(): never {
+    return unsupported(capability, instead);
+  }
+  refusals.add(refused);
+  return Object.defineProperty(refused, 'name', { value: capability.slice(capability.lastIndexOf('.') + 1) });
+}
+
+/** @param real what Node has there; of an object, the methods are refused */
+function refusalFor(capability: string, entry: Entry, real: unknown): unknown {
+  if (real === null) return null;
+  const refused = refusal(capability, entry);
+  if (typeof real === 'function') return refused;
+  const members = new Proxy(refused, {
+    get: (_, key) =>
+      key in refused || typeof key === 'symbol' || key === 'then'
+        ? Reflect.get(refused, key)
+        : refusal(`${capability}.${key}`, entry),
+  });
+  refusals.add(members);
+  return members;
+}
+
+/** An ordinary property whose value is made when it is first read. */
+function defineLazy(owner: object, key: string, create: () => unknown, enumerable = false): void {
+  const set = (value: unknown) => {
+    Reflect.defineProperty(owner, key, { value, writable: true, configurable: true, enumerable });
+    return value;
+  };
+  let made: { readonly value: unknown } | undefined;
+  const get = () => {
+    made ??= { value: set(create()) };
+    return made.value;
+  };
+  Reflect.defineProperty(owner, key, { get, set, configurable: true, enumerable });
+}
+
+const [simulatedGlobals, pureGlobals] = [namesIn(globals.simulated), new Set(namesIn(globals.pure))];
+const nodeGlobals = [...simulatedGlobals, ...pureGlobals].filter((name) => name in mainGlobal);
+const enumerableGlobals = new Set(Object.keys(mainGlobal));
+
+/**
+ * Adds Node's global variables to a new context.
+ * @param own those that the process simulates; getters are called on first use
+ */
+export function completeGlobals(global: Global, own: object): void {
+  for (const name of new Set([...nodeGlobals, ...Object.keys(own)])) {
+    const create = () => {
+      if (name in own) return Reflect.get(own, name);
+      return pureGlobals.has(name) ? shared(mainGlobal, name) : refusalFor(name, globals, undefined);
+    };
+    defineLazy(global, name, create, enumerableGlobals.has(name));
+  }
+}

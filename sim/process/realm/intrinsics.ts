@@ -1,0 +1,159 @@
+/**
+ * Makes two realms look like one. Each process has its own `Object`, `Error`, `Promise` and so on, while Node's modules use those
+ * of the main realm. Programs must not notice: not with `instanceof`, not when they test for plain objects, and not in deep
+ * comparisons.
+ */
+import { types } from 'node:util';
+import { runInThisContext } from 'node:vm';
+
+export type Global = typeof globalThis;
+
+/** Where Node's modules live. Under jest, skerry itself runs in another realm. */
+export const mainGlobal: Global = runInThisContext('globalThis');
+
+const errors = [
+  'Error',
+  'TypeError',
+  'RangeError',
+  'SyntaxError',
+  'ReferenceError',
+  'URIError',
+  'EvalError',
+  'AggregateError',
+];
+const arrays = [
+  'Int8',
+  'Uint8',
+  'Uint8Clamped',
+  'Int16',
+  'Uint16',
+  'Int32',
+  'Uint32',
+  'Float32',
+  'Float64',
+  'BigInt64',
+  'BigUint64',
+];
+
+/** The classes whose instances pass between realms. */
+const classes = [
+  ...['Object', 'Function', 'Array', 'Promise', 'Date', 'RegExp', 'Map', 'Set', 'WeakMap', 'WeakSet'],
+  ...['ArrayBuffer', 'SharedArrayBuffer', 'DataView', ...arrays.map((name) => `${name}Array`), ...errors],
+];
+
+type Class = { readonly prototype: object };
+const classIn = (global: object, name: string): Class => Reflect.get(global, name);
+
+/** The name of the class, by its prototype in any realm. */
+const names = new WeakMap<object, string>();
+const { getPrototypeOf, setPrototypeOf } = Reflect;
+const ordinary = Function.prototype[Symbol.hasInstance];
+const isObject = (value: unknown): value is object =>
+  (typeof value === 'object' && value !== null) || typeof value === 'function';
+
+/** Subclasses inherit it, and get the ordinary answer. */
+function hasInstance(this: Class, value: unknown): boolean {
+  if (ordinary.call(this, value)) return true;
+  const name = isObject(value) ? names.get(this.prototype) : undefined;
+  if (name === undefined) return false;
+  for (let link = getPrototypeOf(value as object); link !== null; link = getPrototypeOf(link)) {
+    if (names.get(link) === name) return true;
+  }
+  return false;
+}
+
+/** From now on, `instanceof` accepts instances of this realm in all joined ones, and the other way round. */
+function join(global: Global): void {
+  if (names.has(global.Object.prototype)) return;
+  for (const name of classes) {
+    const own = classIn(global, name);
+    names.set(own.prototype, name);
+    // The other errors inherit from `Error`.
+    if (name !== 'Error' && errors.includes(name)) continue;
+    Reflect.defineProperty(own, Symbol.hasInstance, {
+      value: hasInstance,
+      configurable: true,
+      writable: true,
+    });
+  }
+}
+
+export const isIntrinsic = (value: object): boolean =>
+  names.has(value) || (typeof value === 'function' && names.has(value.prototype));
+
+/** The intrinsics of one process. */
+export class Intrinsics {
+  readonly #prototypes: ReadonlyMap<string, object>;
+  readonly #constructors: readonly unknown[];
+
+  /** @param global that of a new context */
+  constructor(global: Global) {
+    for (const one of [mainGlobal, globalThis, global]) join(one);
+    this.#prototypes = new Map(classes.map((name) => [name, classIn(global, name).prototype]));
+    this.#constructors = disguised.map(({ name }) => classIn(global, name));
+    for (const owner of [global.Object, global.Reflect]) {
+      const original = owner.getPrototypeOf;
+      owner.getPrototypeOf = { getPrototypeOf: (value: object) => this.#own(original(value)) }.getPrototypeOf;
+    }
+    // Older versions of Node add these to the main realm only.
+    for (const name of ['dispose', 'asyncDispose']) {
+      if (!(name in global.Symbol))
+        Reflect.defineProperty(global.Symbol, name, { value: Reflect.get(Symbol, name) });
+    }
+  }
+
+  /** While the process runs, `value.constructor === Object` is true for Node's objects, too. */
+  enter(): void {
+    for (let at = 0; at < disguised.length; at++)
+      disguised[at]!.prototype.constructor = this.#constructors[at];
+  }
+
+  leave(): void {
+    for (const { prototype, original } of disguised) prototype.constructor = original;
+  }
+
+  /** Makes data that Node has just created, and that nothing else refers to, data of this process. */
+  adopt<T>(value: T): T {
+    this.#move([value], []);
+    return value;
+  }
+
+  /** Runs a comparison while everything in its operands belongs to one realm. */
+  comparing<T>(operands: readonly unknown[], compare: () => T): T {
+    const moved: [object, object][] = [];
+    this.#move(operands, moved);
+    try {
+      return compare();
+    } finally {
+      for (const [value, prototype] of moved) setPrototypeOf(value, prototype);
+    }
+  }
+
+  #own(prototype: object | null): object | null {
+    const name = prototype === null ? undefined : names.get(prototype);
+    return name === undefined ? prototype : this.#prototypes.get(name)!;
+  }
+
+  /** @param moved receives each object that got another prototype, with its former one */
+  #move(roots: readonly unknown[], moved: [object, object][]): void {
+    const found = new Set(roots);
+    const add = (value: unknown) => typeof value === 'object' && found.add(value);
+    for (const value of found) {
+      if (typeof value !== 'object' || value === null || types.isProxy(value) || names.has(value)) continue;
+      const prototype = getPrototypeOf(value);
+      const own = this.#own(prototype);
+      if (own !== prototype && setPrototypeOf(value, own)) moved.push([value, prototype!]);
+      if (ArrayBuffer.isView(value)) continue;
+      if (types.isMap(value)) Map.prototype.forEach.call(value, (item, key) => [item, key].forEach(add));
+      if (types.isSet(value)) Set.prototype.forEach.call(value, add);
+      for (const key of Reflect.ownKeys(value))
+        if (key !== 'stack') add(Object.getOwnPropertyDescriptor(value, key)?.value);
+    }
+  }
+}
+
+/** Not arrays and promises: V8 would give up its fast paths for them, in all realms. */
+const disguised = ['Object', 'Error', 'TypeError', 'RangeError'].map((name) => {
+  const original: unknown = classIn(mainGlobal, name);
+  return { name, original, prototype: classIn(mainGlobal, name).prototype as { constructor: unknown } };
+});

@@ -1,0 +1,150 @@
+/** The JavaScript side of a simulated thread: a context with its own global object and intrinsics, and its own modules. */
+import { EventEmitter } from 'node:events';
+import { dirname } from 'node:path';
+import stream from 'node:stream';
+import { inspect } from 'node:util';
+import { constants, createContext } from 'node:vm';
+import type { Environment } from '../../loader/environment.ts';
+import { Loader } from '../../loader/loader.ts';
+import { names } from '../../loader/syntax.ts';
+import type { Untyped } from '../node-library.ts';
+import type { Project } from '../project.ts';
+import type { Runtime } from '../runtime.ts';
+import { Addons } from './addons.ts';
+import { modules as allowList } from './allow-list.ts';
+import { completeGlobals, completeModule } from './builtins.ts';
+import { type Global, Intrinsics } from './intrinsics.ts';
+import { addIntrospection } from './introspection.ts';
+import { keepReversible, OwnChanges, watch, watchSetting } from './shared-objects.ts';
+import { createVm } from './vm.ts';
+
+/** What a thread simulates of Node. */
+export interface Simulated {
+  readonly runtime: Pick<Runtime, 'process' | 'loop' | 'library'>;
+  /** By name, without `node:`. Each is called at most once. Other modules come from the library. */
+  readonly modules: Readonly<Record<string, () => unknown>>;
+  /** Getters are called on first use. */
+  readonly globals: object;
+  /** Replaces the members of JavaScript's own objects that would show real time or randomness. */
+  adapt(global: Global): void;
+}
+
+const monitorKey = Symbol.for('skerry.assert');
+
+export class Realm {
+  readonly global = createContext(constants.DONT_CONTEXTIFY) as Global;
+  readonly #intrinsics = new Intrinsics(this.global);
+  readonly #project: Project;
+  readonly #simulated: Simulated;
+  readonly #loader: Loader;
+  readonly #factories: Simulated['modules'];
+  readonly #builtins = new Map<string, unknown>();
+
+  constructor(project: Project, simulated: Simulated) {
+    const { global } = this;
+    const { library, process, loop } = simulated.runtime;
+    const intrinsics = this.#intrinsics;
+    this.#project = project;
+    this.#simulated = simulated;
+    this.#loader = new Loader(this.#environment());
+    this.#factories = {
+      ...addIntrospection({ library, process, intrinsics, Module: this.#loader.commonJs.Module }),
+      vm: () => createVm(global, simulated.adapt),
+      ...simulated.modules,
+    };
+    keepReversible(global);
+    simulated.adapt(global);
+    const own = { global, structuredClone: (...all: [unknown]) => intrinsics.adopt(structuredClone(...all)) };
+    completeGlobals(
+      global,
+      Object.defineProperties(own, Object.getOwnPropertyDescriptors(simulated.globals)),
+    );
+    Object.defineProperties(global, {
+      [Symbol.toStringTag]: { value: 'global', configurable: true },
+      [monitorKey]: { get: () => Reflect.get(globalThis, monitorKey) },
+    });
+    watchBasics();
+    const changes = new OwnChanges();
+    loop.owner.presence = {
+      enter() {
+        changes.enter();
+        intrinsics.enter();
+      },
+      leave() {
+        intrinsics.leave();
+        changes.leave();
+      },
+    };
+  }
+
+  /**
+   * Runs the main module. Returns a promise if it has a top-level `await`.
+   * @param file its real path
+   * @param text its content, if it is not on the real disk
+   */
+  run(file: string, text?: string): Promise<unknown> | undefined {
+    // For code that a program compiles itself.
+    const value = this.#loader.importFor({ file, folder: dirname(file), isLikeCommonJs: false });
+    Object.defineProperty(this.global, names.import, { value, configurable: true });
+    Object.defineProperty(this.#simulated.runtime.process, 'mainModule', {
+      get: this.#loader.commonJs.main,
+      configurable: true,
+    });
+    return this.#loader.run(file, text).pending;
+  }
+
+  /** What `require` returns for a built-in module. */
+  builtin(specifier: string): unknown {
+    const name = specifier.replace(/^node:/, '');
+    if (!this.#builtins.has(name)) {
+      const isAvoided = allowList[name]?.isAvoided ?? allowList[name] === undefined;
+      const own =
+        this.#factories[name]?.() ?? (isAvoided ? undefined : this.#simulated.runtime.library.require(name));
+      this.#builtins.set(name, completeModule(name, own as object | undefined));
+    }
+    return this.#builtins.get(name);
+  }
+
+  #environment(): Environment {
+    const project = this.#project;
+    const addons = new Addons(project, this.#simulated.runtime.loop);
+    return {
+      sources: project.sources,
+      graph: project.graph,
+      global: this.global,
+      scope: { names: '', values: [] },
+      evaluate: ({ script }) => script.runInContext(this.global),
+      builtin: (name) => this.builtin(name),
+      addon: (file) => addons.load(file),
+      loading: (file, run) => addons.loading(file, run),
+      outside: (file) => addons.finder(file),
+      pathOf: (file) => project.pathOf(file),
+      fileOf: (path) => project.fileOf(path),
+      read: (path) => {
+        const fs: Untyped = this.builtin('fs');
+        return fs.statSync(path, { throwIfNoEntry: false })?.isFile()
+          ? fs.readFileSync(path, 'utf8')
+          : undefined;
+      },
+    };
+  }
+}
+
+let isWatching = false;
+
+/** What every process can reach without asking for a module. */
+function watchBasics(): void {
+  if (isWatching) return;
+  isWatching = true;
+  for (const value of [EventEmitter, stream, Buffer, inspect, inspect.defaultOptions]) watch(value);
+  watchSetting(
+    () => EventEmitter.defaultMaxListeners,
+    (count) => Reflect.set(EventEmitter, 'defaultMaxListeners', count),
+  );
+  for (const isObjectMode of [false, true]) {
+    watchSetting(
+      () => stream.getDefaultHighWaterMark(isObjectMode),
+      (size) => stream.setDefaultHighWaterMark(isObjectMode, size),
+    );
+  }
+}

@@ -1,0 +1,161 @@
+/**
+ * Keeps what a process changes in Node's classes, such as `EventEmitter.prototype`, from all others.
+ *
+ * Comparing all shared objects whenever another process gets its turn would take too long. So they are compared once per slice of
+ * events. An object that has changed is *contested* from then on, and the run starts again. Changes to contested objects are
+ * taken out when their process ends a turn, and put back when it begins the next.
+ */
+import { restartRun } from '../../guards/restart.ts';
+import { afterSlice } from '../../guards/running.ts';
+import { isIntrinsic } from './intrinsics.ts';
+
+/** The properties that differ; undefined for a deleted one. */
+type Changes = Map<PropertyKey, PropertyDescriptor | undefined>;
+
+interface Watched {
+  /** Makes the present state the one to compare with. */
+  accept(): void;
+  /** Undoes all changes, and returns a function that makes them again; undefined if there were none. */
+  undo(): (() => void) | undefined;
+}
+
+const objects = new WeakSet<object>();
+const calm = new Set<Watched>();
+const contested = new Set<Watched>();
+let isInSlice = false;
+
+/** Classes, their static members, and the members of those. */
+const depthMax = 3;
+
+/** Watches an object that all processes get, and what it contains. */
+export function watch(value: unknown, depth = depthMax): void {
+  if (Object(value) !== value || objects.has(value as object) || isIntrinsic(value as object)) return;
+  const object = value as object;
+  if (ArrayBuffer.isView(object)) return;
+  objects.add(object);
+  if (!Object.isFrozen(object)) calm.add(new WatchedObject(object));
+  watch(Reflect.getPrototypeOf(object), depth);
+  if (typeof object === 'function') watch(object.prototype, 0);
+  if (depth === 0) return;
+  for (const key of Object.keys(object))
+    watch(Object.getOwnPropertyDescriptor(object, key)?.value, depth - 1);
+}
+
+/** Watches a setting that Node keeps in a variable. That is cheap enough for every turn. */
+export function watchSetting<T>(get: () => T, set: (value: T) => void): void {
+  let usual = get();
+  contested.add({
+    accept() {
+      usual = get();
+    },
+    undo() {
+      const own = get();
+      if (own === usual) return undefined;
+      set(usual);
+      return () => set(own);
+    },
+  });
+}
+
+/** What one process has changed in shared objects. */
+export class OwnChanges {
+  #redo: (() => void)[] = [];
+
+  enter(): void {
+    if (!isInSlice) beginSlice();
+    for (const redo of this.#redo) redo();
+  }
+
+  leave(): void {
+    if (this.#redo.length > 0) this.#redo = [];
+    for (const watched of contested) {
+      const redo = watched.undo();
+      if (redo !== undefined) this.#redo.push(redo);
+    }
+  }
+}
+
+function beginSlice(): void {
+  isInSlice = true;
+  // Between slices, a test runner may have changed something.
+  for (const watched of [...calm, ...contested]) watched.accept();
+  afterSlice(() => {
+    isInSlice = false;
+    const changed = [...calm].filter((watched) => watched.undo() !== undefined);
+    for (const watched of changed) {
+      calm.delete(watched);
+      contested.add(watched);
+    }
+    if (changed.length > 0) restartRun(() => {});
+  });
+}
+
+class WatchedObject implements Watched {
+  readonly #object: object;
+  readonly #usual: Changes = new Map();
+
+  constructor(object: object) {
+    this.#object = object;
+    this.accept();
+  }
+
+  accept(): void {
+    for (const [key, descriptor] of this.#changes() ?? []) {
+      if (descriptor === undefined) this.#usual.delete(key);
+      else this.#usual.set(key, descriptor);
+    }
+  }
+
+  undo(): (() => void) | undefined {
+    const changes = this.#changes();
+    if (changes === undefined) return undefined;
+    for (const key of changes.keys()) this.#put(key, this.#usual.get(key));
+    return () => {
+      for (const [key, descriptor] of changes) this.#put(key, descriptor);
+    };
+  }
+
+  #changes(): Changes | undefined {
+    let changes: Changes | undefined;
+    let kept = 0;
+    for (const key of Reflect.ownKeys(this.#object)) {
+      const [now, usual] = [Reflect.getOwnPropertyDescriptor(this.#object, key)!, this.#usual.get(key)];
+      if (usual !== undefined) kept += 1;
+      if (usual && Object.is(now.value, usual.value) && now.get === usual.get && now.set === usual.set)
+        continue;
+      changes ??= new Map();
+      changes.set(key, now);
+    }
+    if (kept === this.#usual.size) return changes;
+    changes ??= new Map();
+    for (const key of this.#usual.keys()) if (!Object.hasOwn(this.#object, key)) changes.set(key, undefined);
+    return changes;
+  }
+
+  #put(key: PropertyKey, descriptor: PropertyDescriptor | undefined): void {
+    if (descriptor === undefined) Reflect.deleteProperty(this.#object, key);
+    else Reflect.defineProperty(this.#object, key, descriptor);
+  }
+}
+
+/** What is permanent could not be taken out again. So in shared objects, a process defines only configurable properties. */
+export function keepReversible({ Object: own, Reflect: reflect }: typeof globalThis): void {
+  const { defineProperty, defineProperties, freeze } = own;
+  const define = reflect.defineProperty;
+  const loose = (target: object, key: PropertyKey, descriptor: PropertyDescriptor): PropertyDescriptor =>
+    objects.has(target) && Reflect.getOwnPropertyDescriptor(target, key)?.configurable !== false
+      ? { ...descriptor, configurable: true }
+      : descriptor;
+  Object.assign(own, {
+    defineProperty: (target, key, descriptor) =>
+      defineProperty(target, key, loose(target as object, key, descriptor)),
+    defineProperties(target, all) {
+      if (!objects.has(target as object)) return defineProperties(target, all);
+      for (const key of Reflect.ownKeys(all)) own.defineProperty(target, key, all[key]!);
+      return target;
+    },
+    freeze: (target: object) => (objects.has(target) ? target : freeze(target)),
+  } satisfies Partial<Record<keyof ObjectConstructor, unknown>> &
+    Pick<ObjectConstructor, 'defineProperty' | 'defineProperties'>);
+  reflect.defineProperty = (target, key, descriptor) => define(target, key, loose(target, key, descriptor));
+}
