@@ -107,6 +107,6 @@ test('assertions of a program are checked', async () => {
 
 test('what is not simulated is reported with its line', async () => {
   const [outcome] = await outcomesOf('spawns.cjs', 'workload: { type: echo, clients: 1, rate: 5 }', 1);
-  expect(outcome?.nondeterminismSource?.what).toBe('child_process.execSync');
-  expect(outcome?.nondeterminismSource?.where).toContain('spawns.cjs:4');
+  expect(outcome?.unsupported?.capability).toBe('child_process.execSync');
+  expect(outcome?.unsupported?.where).toContain('spawns.cjs:4');
 });

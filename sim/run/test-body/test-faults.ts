@@ -50,11 +50,15 @@ export class TestFaults {
 
   restart(hosts: readonly HostId[]): void {
     for (const machine of hosts.map((id) => this.#world.machine(id))) {
+      // The end of a kill boots the machine. A second boot would start a program again that ends at once.
+      let isBooting = false;
       for (const started of this.#faults.started) {
         const isKill = started.line.fault.kind === 'kill' && started.endedUs === undefined;
-        if (isKill && started.down.length === 1 && started.down[0] === machine) this.#faults.end(started);
+        if (!isKill || started.down.length !== 1 || started.down[0] !== machine) continue;
+        this.#faults.end(started);
+        isBooting = true;
       }
-      if (!machine.up) this.#world.restart(machine);
+      if (!machine.up && !isBooting) this.#world.restart(machine);
     }
   }
 
