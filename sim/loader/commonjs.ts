@@ -59,22 +59,14 @@ export function createCommonJs(environment: Environment, esModules: EsModules) {
     loaded = false;
     children: CommonJsModule[] = new global.Array();
     declare parent: Parent | null | undefined;
-    #paths: string[] | undefined;
+    paths: string[];
 
     constructor(id = '', parent?: Parent | null) {
       this.id = id;
       this.path = dirname(id);
+      this.paths = Module._nodeModulePaths(this.path);
       Object.defineProperty(this, 'parent', { value: parent, writable: true, configurable: true });
       parent?.children?.push(this);
-    }
-
-    get paths(): string[] {
-      this.#paths ??= Module._nodeModulePaths(this.path);
-      return this.#paths;
-    }
-
-    set paths(paths: string[]) {
-      this.#paths = paths;
     }
 
     require(specifier: string): unknown {
@@ -144,8 +136,7 @@ export function createCommonJs(environment: Environment, esModules: EsModules) {
     }
 
     static _nodeModulePaths(folder: string): string[] {
-      const outer = foldersFrom(folder).filter((one) => !one.endsWith('node_modules'));
-      return outer.map((one) => join(one, 'node_modules'));
+      return [...packageFoldersFrom(folder)];
     }
 
     static createRequire(from: string | URL) {
@@ -188,4 +179,17 @@ export function createCommonJs(environment: Environment, esModules: EsModules) {
   }
 
   return { Module, requireFor, main: () => main };
+}
+
+const packageFolders = new Map<string, readonly string[]>();
+
+function packageFoldersFrom(folder: string): readonly string[] {
+  if (!packageFolders.has(folder)) {
+    const outer = foldersFrom(folder).filter((one) => !one.endsWith('node_modules'));
+    packageFolders.set(
+      folder,
+      outer.map((one) => join(one, 'node_modules')),
+    );
+  }
+  return packageFolders.get(folder)!;
 }

@@ -5,6 +5,7 @@
 import { existsSync, readdirSync, readFileSync, realpathSync, statSync } from 'node:fs';
 import { dirname, join, relative, sep } from 'node:path';
 import { unguarded } from '../guards/guards.ts';
+import { resolveOwn } from '../installation.ts';
 import { Graph } from '../loader/graph.ts';
 import { foldersFrom } from '../loader/resolver.ts';
 import { Sources } from '../loader/sources.ts';
@@ -15,9 +16,17 @@ export type Found = Uint8Array | readonly string[];
 /** Where a program sees modules that are outside its project: `/.up2/shared/log.js` is `../../shared/log.js`. */
 const above = /^\/\.up(\d+)(?=\/|$)/;
 
+let ofNodeHost: string | undefined;
+
+/** The file of `skerry/node`. A process may get a simulated module in its place. */
+export function nodeHostFile(): string {
+  ofNodeHost ??= unguarded(() => realpathSync(resolveOwn('skerry/node')!));
+  return ofNodeHost;
+}
+
 export class Project {
   readonly sources = new Sources();
-  readonly graph = new Graph(this.sources);
+  readonly graph = new Graph(this.sources, (file) => file === nodeHostFile());
   readonly #root: string;
   readonly #known = new Map<string, Found | undefined>();
   readonly #paths = new Map<string, string>();

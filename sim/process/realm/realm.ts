@@ -8,7 +8,7 @@ import type { Environment } from '../../loader/environment.ts';
 import { Loader } from '../../loader/loader.ts';
 import { names } from '../../loader/syntax.ts';
 import type { Untyped } from '../node-library.ts';
-import type { Project } from '../project.ts';
+import { nodeHostFile, type Project } from '../project.ts';
 import type { Runtime } from '../runtime.ts';
 import { Addons } from './addons.ts';
 import { modules as allowList } from './allow-list.ts';
@@ -21,7 +21,7 @@ import { createVm } from './vm.ts';
 /** What a thread simulates of Node. */
 export interface Simulated {
   readonly runtime: Pick<Runtime, 'process' | 'loop' | 'library'>;
-  /** By name, without `node:`. Each is called at most once. Other modules come from the library. */
+  /** By name, without `node:`, and `skerry/node`. Each is called at most once. Other modules come from the library. */
   readonly modules: Readonly<Record<string, () => unknown>>;
   /** Getters are called on first use. */
   readonly globals: object;
@@ -105,6 +105,12 @@ export class Realm {
     return this.#builtins.get(name);
   }
 
+  #nodeHost(): object | undefined {
+    if (!this.#builtins.has('skerry/node'))
+      this.#builtins.set('skerry/node', this.#factories['skerry/node']?.());
+    return this.#builtins.get('skerry/node') as object | undefined;
+  }
+
   #environment(): Environment {
     const project = this.#project;
     const addons = new Addons(project, this.#simulated.runtime.loop);
@@ -117,7 +123,7 @@ export class Realm {
       builtin: (name) => this.builtin(name),
       addon: (file) => addons.load(file),
       loading: (file, run) => addons.loading(file, run),
-      outside: (file) => addons.finder(file),
+      outside: (file) => (file === nodeHostFile() ? this.#nodeHost() : addons.finder(file)),
       pathOf: (file) => project.pathOf(file),
       fileOf: (path) => project.fileOf(path),
       read: (path) => {
