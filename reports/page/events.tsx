@@ -26,7 +26,7 @@ const kinds = {
   operations: { title: 'Operations', types: ['operation'] },
   log: { title: 'Log', types: ['log'] },
   messages: { title: 'Messages', types: ['deliver', 'lost', 'duplicated', 'held', 'reset'] },
-  others: { title: 'Timers and disks', types: ['timer', 'timeout', 'disk'] },
+  others: { title: 'Timers and disks', types: ['timer', 'timeout', 'disk', 'socket'] },
 } satisfies Readonly<Record<string, { title: string; types: readonly TraceEvent['type'][] }>>;
 type Kind = keyof typeof kinds;
 

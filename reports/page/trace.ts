@@ -156,6 +156,7 @@ export function marksOf(event: TraceEvent): DiagramMark[] {
     case 'deliver':
     case 'timer':
     case 'timeout':
+    case 'socket':
     case 'disk':
     case 'disk error':
       return [{ host: event.host, sign: 'event' }];

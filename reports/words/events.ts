@@ -25,6 +25,8 @@ export function traceEventText(event: TraceEvent): string {
       return `the connection from ${event.from} to ${event.to} was reset`;
     case 'timer':
       return 'a timer fired';
+    case 'socket':
+      return 'a socket was ready';
     case 'timeout':
       return 'a call timed out';
     case 'disk':

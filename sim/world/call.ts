@@ -2,11 +2,9 @@
 import { type HostId, Refused, TimedOut } from '../../protocols/host.ts';
 import { copyMessage } from '../../protocols/message.ts';
 import type { EventHandle } from '../kernel/event-queue.ts';
-import { invariant } from '../kernel/invariant.ts';
-import type { Connection, ConnectionLoss } from './connection.ts';
 import { eventKind } from './context.ts';
 import type { Incarnation } from './incarnation.ts';
-import type { Call, Packet } from './packet.ts';
+import type { Call, CallConnection, Packet } from './packet.ts';
 
 /**
  * The refusal of a call. A handler that lets it through has not refused its own request: it may have done something
@@ -30,7 +28,7 @@ function withoutStack<T>(make: () => T): T {
 /** Settles once, and never after the death of the incarnation that made the call. */
 export class PendingCall implements Call {
   readonly incarnation: Incarnation;
-  connection: Connection<Packet> | undefined = undefined;
+  connection: CallConnection | undefined = undefined;
   readonly #kind: string;
   readonly #to: HostId;
   readonly #resolve: (reply: unknown) => void;
@@ -67,7 +65,6 @@ export class PendingCall implements Call {
 
   /** Takes a reply, refusal or reset. Like the methods below, returns false if the call was already settled. */
   receive(packet: Packet): boolean {
-    invariant(packet.transit?.connection === this.connection, 'a reply uses the connection of its call');
     if (!this.#settle()) return false;
     if (packet.role === 'reply') {
       this.#resolve(packet.holdsBytes ? copyMessage(packet.body) : packet.body);
@@ -76,11 +73,11 @@ export class PendingCall implements Call {
     return true;
   }
 
-  /** If the connection was refused, the request had no effect. The `cause` of other errors is the argument. */
-  loseConnection(why: ConnectionLoss): boolean {
+  /** If the connection was never open, the request had no effect. */
+  loseConnection(wasOpen: boolean): boolean {
     if (!this.#settle()) return false;
-    if (why === 'refused') this.#reject(refused(`${this.#kind} to ${this.#to}: the connection was refused`));
-    else this.#reject(Object.assign(this.#timedOut('the connection was lost'), { cause: why }));
+    if (wasOpen) this.#reject(this.#timedOut('the connection was lost'));
+    else this.#reject(refused(`${this.#kind} to ${this.#to}: no connection could be opened`));
     return true;
   }
 

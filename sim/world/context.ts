@@ -20,9 +20,9 @@ import type { Storage } from './spec.ts';
 
 /**
  * The kinds of events in the queue of a world. `task` belongs to the simulator; the subject of the others is the index
- * of a machine.
+ * of a machine. `stack` is a task of its network stack, `socket` a turn in which the program handles a socket.
  */
-export const eventKind = { task: 0, deliver: 1, timer: 2, callTimeout: 3, disk: 4, boot: 5 } as const;
+export const eventKind = { task: 0, deliver: 1, timer: 2, callTimeout: 3, disk: 4, boot: 5, stack: 6, socket: 7 } as const;
 
 /** How long each kind of file operation takes. */
 export interface DiskSamplers {
@@ -56,6 +56,8 @@ export interface WorldContext {
   trace<T extends HostEventType>(type: T, index: number, fields: () => HostEventFields<T>): void;
   /** The program of a machine did not catch an error. A disk error ends the program. */
   uncaught(index: number, error: unknown): void;
+  /** Traces that the program of a machine handles a socket, unless the current event is in the trace already. */
+  traceSocket(index: number): void;
   /** Runs a task of the simulator at a virtual time. */
   at(atUs: number, task: () => void): void;
   /** Handles an event that `Machine.defer` took over. */

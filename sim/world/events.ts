@@ -2,7 +2,7 @@
 
 import type { DiskErrorCode, HostId } from '../../protocols/host.ts';
 import type { LostName } from './directory.ts';
-import type { LossReason, PacketRole } from './packet.ts';
+import type { LossReason, PacketRole, SocketFacts } from './packet.ts';
 import type { Fault, Storage, TimedFault } from './spec.ts';
 
 /** Where an event stands in its run. */
@@ -16,8 +16,11 @@ interface Position {
   readonly atUs: number;
 }
 
-/** `message` is the kind of message, with the names of its mounts: `raft/appendEntries`. */
-export interface PacketFacts {
+/**
+ * `message` is the kind of message, with the names of its mounts: `raft/appendEntries`. Sockets send `tcp/connect`,
+ * `tcp/accept`, `tcp/data`, `tcp/end`, `tcp/reset` and `udp/data`.
+ */
+export interface PacketFacts extends Partial<SocketFacts> {
   readonly role: PacketRole;
   readonly message: string;
   readonly from: HostId;
@@ -50,6 +53,8 @@ interface HostEvents {
   readonly log: { readonly name: string; readonly fields: Readonly<Record<string, unknown>> };
   readonly timer: object;
   readonly timeout: object;
+  /** The program learnt what had happened at one of its sockets. */
+  readonly socket: object;
   /** A file operation ended. */
   readonly disk: object;
   /**
@@ -70,7 +75,7 @@ interface HostEvents {
   readonly duplicated: PacketFacts;
   /** A packet waits until a fault ends. */
   readonly held: PacketFacts;
-  /** A connection was reset or refused. */
+  /** The connection of `from` with `to` was reset or refused, or has timed out. */
   readonly reset: { readonly from: HostId; readonly to: HostId };
 }
 

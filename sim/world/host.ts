@@ -26,12 +26,13 @@ import { eventKind, type MachineContext } from './context.ts';
 import { SimulatedDisk } from './host-disk.ts';
 import { type Handler, type Incarnation, neverSettles } from './incarnation.ts';
 import type { Call, MessageKind, MessageKinds, Packet, PacketRole } from './packet.ts';
-import type { OutputStream, ProcessHost, SocketHost } from './process-host.ts';
+import type { OutputStream, ProcessHost } from './process-host.ts';
+import type { Sockets } from './sockets/api.ts';
 
 /** How much of a line the trace contains. */
 const lineMax = 1000;
 
-class SimulatedHost<W extends Wire> implements SocketHost<W>, Omit<ProcessHost, keyof Host> {
+class SimulatedHost<W extends Wire> implements Host<W>, Omit<ProcessHost, keyof Host> {
   readonly id: HostId;
   readonly peers: readonly HostId[];
   readonly clock: Clock;
@@ -41,20 +42,21 @@ class SimulatedHost<W extends Wire> implements SocketHost<W>, Omit<ProcessHost, 
   /** The names of the mounts that lead here: '' or `outer/inner/`. */
   readonly #prefix: string;
   readonly #kinds: MessageKinds;
-  /** Of the connections that its messages use. */
-  readonly #channel: number;
 
-  constructor(incarnation: Incarnation, prefix: string, channel = 0) {
+  constructor(incarnation: Incarnation, prefix: string) {
     const { machine } = incarnation;
     this.#incarnation = incarnation;
     this.#prefix = prefix;
-    this.#channel = channel;
     this.#kinds = machine.world.network.kinds(prefix);
     this.id = machine.id;
     this.peers = machine.world.servers;
     this.clock = new SimulatedClock(incarnation);
     this.disk = new SimulatedDisk(incarnation, prefix);
     this.random = new SimulatedRandom(incarnation, prefix);
+  }
+
+  get sockets(): Sockets {
+    return this.#incarnation.sockets;
   }
 
   get ended(): Promise<void> {
@@ -71,7 +73,7 @@ class SimulatedHost<W extends Wire> implements SocketHost<W>, Omit<ProcessHost, 
     if (!incarnation.effect(sent)) return;
     const destination = incarnation.machine.world.find(to);
     if (destination === undefined) incarnation.machine.world.network.counters.dropped += 1;
-    else sendRequest(incarnation, destination, 'send', sent, request, undefined, this.#channel);
+    else sendRequest(incarnation, destination, 'send', sent, request, undefined);
   }
 
   call<K extends keyof W & string>(
@@ -91,7 +93,7 @@ class SimulatedHost<W extends Wire> implements SocketHost<W>, Omit<ProcessHost, 
     if (destination === undefined) return Promise.reject(new CallRefused(`there is no host '${to}'`));
     return new Promise((resolve, reject) => {
       const call = new PendingCall(incarnation, to, kind, resolve as (reply: unknown) => void, reject);
-      if (sendRequest(incarnation, destination, 'call', sent, request, call, this.#channel)) {
+      if (sendRequest(incarnation, destination, 'call', sent, request, call)) {
         call.wait(timeoutMs, signal);
       } else reject(new CallRefused(`the outbox of ${this.id} is full`));
     });
@@ -145,19 +147,6 @@ class SimulatedHost<W extends Wire> implements SocketHost<W>, Omit<ProcessHost, 
     if (!incarnation.alive) return;
     const { world, index } = incarnation.machine;
     world.trace('log', index, () => ({ name: this.#prefix + event, fields: { ...detail } }));
-  }
-
-  channel(number: number): SimulatedHost<W> {
-    return new SimulatedHost(this.#incarnation, this.#prefix, number);
-  }
-
-  lookupFails(): boolean {
-    return this.#incarnation.machine.lookupFaults.some((fails) => fails());
-  }
-
-  release(): void {
-    const { alive, machine } = this.#incarnation;
-    if (alive) machine.world.network.release(machine.index, this.#channel);
   }
 
   exit(status: number, restartMs?: number, error?: Error): void {
@@ -245,7 +234,7 @@ export function handleMessage(incarnation: Incarnation, packet: Packet): boolean
 function refuseMalformed(incarnation: Incarnation, packet: Packet, reason: string): void {
   const { world, index } = incarnation.machine;
   if (packet.role === 'call') sendFailure(incarnation, packet, 'refusal', reason);
-  const isDamaged = packet.transit !== undefined && packet.transit.flip !== 0;
+  const isDamaged = packet.flip !== 0;
   const isForged = world.network.path.wereByzantine.has(packet.from);
   if (!isDamaged && !isForged) world.uncaught(index, new TypeError(reason));
 }
@@ -291,13 +280,12 @@ function sendRequest(
   kind: MessageKind,
   body: unknown,
   call: Call | undefined,
-  channel: number,
 ): boolean {
   const { machine } = incarnation;
   const { network, freezer } = machine.world;
   freezer.freeze(body);
   if (!network.wire.hasRoom(machine.index, freezer.bytes)) return false;
-  sendFrozen(machine, to, role, kind, body, call, channel);
+  sendFrozen(machine, to, role, kind, body, call);
   return true;
 }
 
@@ -340,7 +328,8 @@ export function replyFailure(
     bytes: 0,
     hash: role === 'refusal' ? 1 : 2,
     hasCopy: false,
-    transit: undefined,
+    flip: 0,
+    carrier: undefined,
   });
 }
 
@@ -352,7 +341,6 @@ function sendFrozen(
   kind: MessageKind,
   body: unknown,
   call: Call | undefined,
-  channel = 0,
 ): void {
   const { network, freezer, fingerprint } = machine.world;
   const { hash, hash2, bytes, holdsBytes } = freezer;
@@ -369,8 +357,8 @@ function sendFrozen(
     bytes,
     hash,
     hasCopy: false,
-    channel,
-    transit: undefined,
+    flip: 0,
+    carrier: undefined,
   });
 }
 

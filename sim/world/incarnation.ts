@@ -2,6 +2,7 @@
 import type { HostId, Shape } from '../../protocols/host.ts';
 import type { MachineContext } from './context.ts';
 import type { Packet } from './packet.ts';
+import type { Sockets } from './sockets/api.ts';
 import type { Storage } from './spec.ts';
 
 export type Handler = (request: never, from: HostId) => unknown;
@@ -36,6 +37,7 @@ export class Incarnation {
   end: () => void = () => {};
   /** The state of a program that exposes nothing itself. It asks each mount only when its part is read. */
   #mounts: { readonly count: number; readonly state: object } | undefined;
+  #sockets: Sockets | undefined;
 
   constructor(machine: MachineContext, number: number) {
     this.machine = machine;
@@ -61,6 +63,23 @@ export class Incarnation {
     }
     this.effectsUntilKill -= 1;
     return true;
+  }
+
+  get sockets(): Sockets {
+    const { world, index, lookupFaults } = this.machine;
+    this.#sockets ??= world.network.socketsFor(index, this, () => lookupFaults.some((fails) => fails()));
+    return this.#sockets;
+  }
+
+  /** Runs the handler of one of its sockets. */
+  run(handler: () => void): void {
+    const { world, index } = this.machine;
+    world.traceSocket(index);
+    try {
+      handler();
+    } catch (error) {
+      if (this.alive) world.uncaught(index, error);
+    }
   }
 
   /** What the program exposes, with the state of each mount under its name; undefined if it exposes nothing. */

@@ -28,8 +28,6 @@ export interface PacketFault {
   /** See `FaultOf<'packet'>`. */
   readonly isRare: boolean;
   readonly message: string | undefined;
-  /** When it is due to end; infinite if that is unknown. Streams decide about retransmissions in advance. */
-  readonly untilUs: number;
   /** Separates its draws from those of links and other faults. */
   readonly suffix: LabelSuffix;
   /** How often it has changed what happened to a packet. */

@@ -127,12 +127,14 @@ export class Machine implements MachineContext {
     this.boots += 1;
     const incarnation = new Incarnation(this, this.boots);
     this.incarnation = incarnation;
+    this.world.network.stackOf(this.index).boot();
     this.world.trace('boot', this.index, () => ({ incarnation: incarnation.number }));
     startProgram(incarnation, this.#program);
   }
 
   /**
    * Ends the program at once. The machine then stays down until it is booted, even if a supervisor was about to do so.
+   * With the storage `keep` only the program dies, and its connections are closed. With any other, the machine loses power.
    *
    * @returns how many unsynced changes the disk lost
    */
@@ -141,6 +143,7 @@ export class Machine implements MachineContext {
     if (this.incarnation === undefined && !this.isHalted) return 0;
     this.#cancelRestart();
     this.kills += 1;
+    if (wanted !== 'keep') this.world.network.stackOf(this.index).losePower();
     this.#end();
     const lost = storage === 'keep' ? 0 : this.#losePower(storage);
     this.world.trace('kill', this.index, () => {
@@ -182,7 +185,6 @@ export class Machine implements MachineContext {
   exit(status: number, restartMs?: number): void {
     if (this.incarnation === undefined) return;
     this.output.exitStatus = status;
-    this.world.network.stopped(this.index);
     this.#endedBecause(status, restartMs === undefined ? undefined : Math.round(restartMs * 1000));
   }
 
@@ -207,9 +209,7 @@ export class Machine implements MachineContext {
           if (incarnation.alive) this.world.uncaught(this.index, error);
         }
       }
-      if (!incarnation.alive) return;
-      this.world.network.stopped(this.index);
-      this.kill('keep');
+      if (incarnation.alive) this.kill('keep');
     };
     // After a kill the current task never settles.
     await Promise.race([stopping(), incarnation.ended]);
@@ -290,13 +290,8 @@ export class Machine implements MachineContext {
   #refuse(packet: Packet): void {
     const { network, choices } = this.world;
     network.counters.unanswered += 1;
-    const connection = packet.transit?.connection;
-    if (packet.role !== 'call' && connection === undefined) return;
+    if (packet.role !== 'call') return;
     const reply = choices.below(3, `${this.id} down, answers ${this.world.names[packet.from]}`);
-    if (connection !== undefined) {
-      network.refuseConnection(connection, reply);
-      return;
-    }
     if (reply === 1) replyFailure(this, packet, 'refusal', `${this.id} is down`);
     if (reply === 2) replyFailure(this, packet, 'reset', `${this.id} reset the connection`);
   }
@@ -330,7 +325,7 @@ export class Machine implements MachineContext {
     }
     this.#held = [];
     this.#queued = [];
-    network.killed(this.index);
+    network.stackOf(this.index).endProgram();
   }
 
   /** Handles everything that waits for the processor without further delay. */

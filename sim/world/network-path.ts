@@ -16,7 +16,7 @@ import {
 } from './link-faults.ts';
 import { LinkQueues } from './link-queue.ts';
 import type { Packet } from './packet.ts';
-import { aspects, PacketDraws, suffixOfAttempt } from './packet-draws.ts';
+import { aspects, PacketDraws } from './packet-draws.ts';
 import type { NetworkSpec } from './spec.ts';
 
 export class NetworkPath {
@@ -66,11 +66,6 @@ export class NetworkPath {
   partitionFor(packet: Pick<Packet, 'from' | 'to'>): Partition | undefined {
     if (this.#isHealed(packet)) return undefined;
     return this.partitions.find((partition) => partition.blocks(packet.from, packet.to));
-  }
-
-  /** Whether a partition drops everything that one machine sends to another, both given by index. */
-  isCut(from: number, to: number): boolean {
-    return this.partitionFor({ from, to }) !== undefined;
   }
 
   /** The hold that a packet has to wait for, if any. */
@@ -134,21 +129,15 @@ export class NetworkPath {
     }
   }
 
-  /**
-   * Whether the link or a fault loses a packet.
-   *
-   * @param attempt counts the transmissions of the packet from 0
-   * @param atUs the time of that transmission, by which a fault may have ended
-   */
-  loses(packet: Packet, link: Link, hash: number, ordinal: number, attempt: number, atUs = 0): boolean {
+  /** Whether the link or a fault loses a packet. */
+  loses(packet: Packet, link: Link, hash: number, ordinal: number): boolean {
     const { draws } = this;
     const { loss } = link;
-    const suffix = suffixOfAttempt(undefined, attempt);
-    if (loss[0] > 0 && draws.hits(packet, hash, aspects.loss, ordinal, loss, suffix)) return true;
+    if (loss[0] > 0 && draws.hits(packet, hash, aspects.loss, ordinal, loss)) return true;
     for (const fault of this.packetFaultsFor(packet)) {
       const { loss } = fault.link;
-      if (loss[0] === 0 || (attempt > 0 && atUs >= fault.untilUs)) continue;
-      const suffix = suffixOfAttempt(fault.suffix, attempt);
+      if (loss[0] === 0) continue;
+      const { suffix } = fault;
       if (!draws.hits(packet, hash, aspects.loss, ordinal, oddsFor(fault, loss, ordinal), suffix)) continue;
       fault.affected += 1;
       return true;
@@ -156,24 +145,18 @@ export class NetworkPath {
     return false;
   }
 
-  /**
-   * Whether the link or a fault corrupts a packet: 32 random bits that say where, or 0.
-   *
-   * @param attempt counts the transmissions of the packet from 0
-   * @param atUs the time of that transmission, by which a fault may have ended
-   */
-  flip(packet: Packet, link: Link, hash: number, ordinal: number, attempt: number, atUs = 0): number {
+  /** Whether the link or a fault corrupts a packet: 32 random bits that say where, or 0. */
+  flip(packet: Packet, link: Link, hash: number, ordinal: number): number {
     const { draws } = this;
     const { corrupt } = link;
-    const suffix = suffixOfAttempt(undefined, attempt);
     let flip = 0;
-    if (corrupt[0] > 0 && draws.hits(packet, hash, aspects.corrupt, ordinal, corrupt, suffix)) {
-      flip = draws.raw(packet, hash, aspects.flip, ordinal, suffix);
+    if (corrupt[0] > 0 && draws.hits(packet, hash, aspects.corrupt, ordinal, corrupt)) {
+      flip = draws.raw(packet, hash, aspects.flip, ordinal);
     }
     for (const fault of this.packetFaultsFor(packet)) {
       const { corrupt } = fault.link;
-      if (corrupt[0] === 0 || (attempt > 0 && atUs >= fault.untilUs)) continue;
-      const suffix = suffixOfAttempt(fault.suffix, attempt);
+      if (corrupt[0] === 0) continue;
+      const { suffix } = fault;
       if (!draws.hits(packet, hash, aspects.corrupt, ordinal, oddsFor(fault, corrupt, ordinal), suffix))
         continue;
       flip ^= draws.raw(packet, hash, aspects.flip, ordinal, suffix);

@@ -1,16 +1,19 @@
 /**
- * Carries packets between machines, which are given by index: as datagrams, or over the connections of `stream-transport.ts`. Both
+ * Carries packets between machines, which are given by index: as datagrams, or over the TCP connections of `sockets/`. Both
  * put their packets on the `Wire`, and `network-path.ts` knows the links and the faults on the way.
  */
 import type { Ratio } from '../../protocols/host.ts';
-import type { Connection } from './connection.ts';
 import type { Link } from './link.ts';
 import { type BandwidthLimit, type Hold, oddsFor, type QueuePassage } from './link-faults.ts';
 import type { NetworkPath } from './network-path.ts';
 import { MessageKind, MessageKinds, type Packet } from './packet.ts';
 import { aspects, type LabelSuffix } from './packet-draws.ts';
 import type { NetworkSpec } from './spec.ts';
-import { StreamTransport } from './stream-transport.ts';
+import type { Sockets } from './sockets/api.ts';
+import { MessageTransport } from './sockets/messages.ts';
+import { Ports, type PortsContext } from './sockets/ports.ts';
+import { SegmentPath } from './sockets/segment-path.ts';
+import type { NetworkStack, Owner } from './sockets/stack.ts';
 import { type NetworkContext, type NetworkCounters, Wire } from './wire.ts';
 
 const always: Ratio = [1, 1];
@@ -28,14 +31,46 @@ export class Network {
   readonly #kinds = new Map<string, MessageKind>();
   /** By prefix. */
   readonly #mounts = new Map<string, MessageKinds>();
-  readonly #streams: StreamTransport | undefined;
+  readonly #segments: SegmentPath;
+  readonly #streams: MessageTransport | undefined;
+  /** By machine: those of the last incarnation that has used a socket. */
+  readonly #ports = new Map<number, Ports>();
 
   constructor(spec: NetworkSpec, context: NetworkContext) {
     this.#context = context;
     this.wire = new Wire(spec, context);
     this.path = this.wire.path;
     this.counters = this.wire.counters;
-    if (spec.transport === 'stream') this.#streams = new StreamTransport(this.wire, spec, context);
+    this.#segments = new SegmentPath(this.wire, spec, context, this.kinds('tcp/'));
+    if (spec.transport === 'stream') this.#streams = new MessageTransport(this.#segments);
+  }
+
+  stackOf(machine: number): NetworkStack {
+    return this.#segments.stacks[machine]!;
+  }
+
+  /** The sockets of a new incarnation. */
+  socketsFor(machine: number, owner: Owner, lookupFails: () => boolean): Sockets {
+    const context: PortsContext = {
+      path: this.#segments,
+      kind: this.#kind('udp/data'),
+      transmit: (packet) => this.#transmitAlone(packet),
+      portsOn: (other) => this.#ports.get(other),
+      socketsOn: (other) => this.#ports.get(other)?.datagramSockets ?? [],
+    };
+    const ports = new Ports(context, this.stackOf(machine), owner, lookupFails);
+    if (owner.alive) this.#ports.set(machine, ports);
+    return ports;
+  }
+
+  /**
+   * The time of the latest retransmission that a TCP connection is waiting for; undefined if none has lost anything. Until then, a
+   * connection may be silent although its faults have ended.
+   *
+   * @param among only connections between these machines count
+   */
+  retransmitsAtUs(among?: readonly number[]): number | undefined {
+    return this.#segments.retransmitsAtUs(among);
   }
 
   /** The kinds of messages of a mount. The same kind reached by another prefix is the same object. */
@@ -48,10 +83,17 @@ export class Network {
     return kinds;
   }
 
+  /** Sends a message of a `Host`. */
   transmit(original: Packet): void {
     const { from, to } = original;
     const isHonest = from === to || this.path.equivocations.length === 0;
     const packet = isHonest ? original : this.path.altered(original);
+    if (this.#streams !== undefined && from !== to) this.#streams.transmit(packet);
+    else this.#transmitAlone(packet);
+  }
+
+  #transmitAlone(packet: Packet): void {
+    const { from, to } = packet;
     this.counters.sent += 1;
     this.wire.enterOutbox(packet);
     if (from === to) {
@@ -62,8 +104,7 @@ export class Network {
     const ordinal = packet.kind.nextOrdinal(from, to);
     const hash = path.draws.hashOf(packet);
     const link = path.links.everywhere ?? path.links.of(from, to);
-    if (this.#streams !== undefined) this.#streams.transmit(packet, link, hash, ordinal);
-    else this.#transmitDatagram(packet, link, hash, ordinal);
+    this.#transmitDatagram(packet, link, hash, ordinal);
   }
 
   /** Called when a packet reaches its machine. Returns false if the machine does not receive it, at least not now. */
@@ -71,10 +112,8 @@ export class Network {
     const { path } = this;
     if (path.interceptions.length > 0 && this.#isIntercepted(packet)) return false;
     if ((path.partitions.length > 0 || path.holds.length > 0) && packet.from !== packet.to) {
-      const isSocket = packet.transit?.connection?.isSocket === true;
-      if ((isSocket || !this.wire.partitionsAtSend) && this.wire.isStopped(packet)) {
-        if (this.#streams === undefined) this.wire.lose(packet, 'cut');
-        else this.#streams.stoppedByPartition(packet);
+      if (!this.wire.partitionsAtSend && this.wire.isStopped(packet)) {
+        this.wire.lose(packet, 'cut');
         return false;
       }
       const hold = path.holdFor(packet);
@@ -83,15 +122,15 @@ export class Network {
         return false;
       }
     }
-    if (packet.transit !== undefined) {
-      const { connection, flip } = packet.transit;
-      if (connection !== undefined && !this.#streams!.receive(packet)) return false;
-      if (flip !== 0 && this.wire.hasChecksums) {
-        this.wire.lose(packet, 'corrupted');
-        return false;
-      }
-      if (flip !== 0) this.counters.corrupted += 1;
+    if (packet.flip !== 0 && this.wire.hasChecksums) {
+      this.wire.lose(packet, 'corrupted');
+      return false;
     }
+    if (packet.carrier !== undefined && !this.stackOf(packet.to).hasPower) {
+      this.discard(packet);
+      return false;
+    }
+    if (packet.flip !== 0) this.counters.corrupted += 1;
     this.wire.leaveOutbox(packet);
     this.counters.delivered += 1;
     return true;
@@ -100,30 +139,6 @@ export class Network {
   /** A machine was killed before it handled a packet that had arrived. */
   discard(packet: Packet): void {
     this.wire.lose(packet, 'killed');
-  }
-
-  /** A machine was killed: its connections are reset. */
-  killed(machine: number): void {
-    this.#streams?.killed(machine);
-  }
-
-  /** A program has stopped: its connections are closed after what it sent has arrived. */
-  stopped(machine: number): void {
-    this.#streams?.stopped(machine);
-  }
-
-  /**
-   * A packet arrived over a connection at a machine that is down.
-   *
-   * @param reply 0: none; 1: the connection is refused; 2: it is reset
-   */
-  refuseConnection(connection: Connection<Packet>, reply: number): void {
-    this.#streams?.refuse(connection, reply);
-  }
-
-  /** See `SocketHost`. */
-  release(machine: number, channel: number): void {
-    this.#streams?.release(machine, channel);
   }
 
   /** Delivers some of the packets that wait for a hold. */
@@ -184,7 +199,7 @@ export class Network {
       delayUs += extraUs;
     }
     const tie = this.wire.tie(packet, hash, ordinal);
-    const flip = hasFaults || link.corrupt[0] > 0 ? path.flip(packet, link, hash, ordinal, 0) : 0;
+    const flip = hasFaults || link.corrupt[0] > 0 ? path.flip(packet, link, hash, ordinal) : 0;
     this.wire.deliver(flip === 0 ? packet : this.wire.corrupted(packet, flip), delayUs, tie, passage);
     if (link.duplicate[0] > 0 && draws.hits(packet, hash, aspects.duplicate, ordinal, link.duplicate)) {
       const copyUs = link.latency.sample(draws.raw(packet, hash, aspects.copyDelay, ordinal));

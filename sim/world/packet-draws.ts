@@ -28,28 +28,19 @@ export const aspects = {
   reorderBy: aspect('reorder by'),
   corrupt: aspect('corrupt'),
   flip: aspect('flip'),
-  handshake: aspect('handshake'),
-  reset: aspect('reset'),
   release: aspect('release'),
   late: aspect('late'),
   postponed: aspect('postponed'),
   lateCopy: aspect('late copy'),
 };
 
-/** The end of a label, which separates the draws of a fault, or of a retransmission, from those of the link itself. */
+/** The end of a label, which separates the draws of a fault from those of the link itself. */
 export interface LabelSuffix {
   readonly hash: number;
   readonly text: string;
 }
 
 export const labelSuffix = (text: string): LabelSuffix => ({ hash: hashText(text), text });
-
-/** @param attempt counts the transmissions of a packet from 0 */
-export function suffixOfAttempt(suffix: LabelSuffix | undefined, attempt: number): LabelSuffix | undefined {
-  if (attempt === 0) return suffix;
-  const text = `try ${attempt + 1}`;
-  return labelSuffix(suffix === undefined ? text : `${suffix.text} ${text}`);
-}
 
 /** `hash` is the result of `hashOf` for the packet, which callers compute once. */
 export class PacketDraws {

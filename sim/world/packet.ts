@@ -1,6 +1,5 @@
 /** The packets of the simulated network. */
 import { hashText } from '../kernel/choices.ts';
-import type { Connection, ConnectionUser } from './connection.ts';
 
 export type PacketRole =
   | 'send'
@@ -14,21 +13,44 @@ export type PacketRole =
 /** Why a packet did not arrive. */
 export type LossReason = 'lost' | 'cut' | 'killed' | 'corrupted' | 'overflowed' | 'reset';
 
-/** What only some packets have: those that are corrupt or travel over a connection. */
-interface Transit {
-  /** 32 random bits that say which bit of the message flipped; 0: none did. */
-  readonly flip: number;
-  readonly connection: Connection<Packet> | undefined;
-  /** Numbers the packets of one direction of the connection, from 0. */
-  readonly sequence: number;
-  /** How often partitions have stopped it; only for sockets. */
-  readonly stopped?: number;
+/** What the trace says about a packet of a socket. */
+export interface SocketFacts {
+  /** Of the sender and of the receiver. */
+  readonly ports: readonly [number, number];
+  /** How much data it carries. */
+  readonly bytes?: number;
+  /** The first 2,048 bytes of the data, one character for each. */
+  readonly content?: string;
+}
+
+/** What makes a packet a TCP segment or a UDP datagram. The network stack of the receiver handles it, not the program. */
+export interface Carrier {
+  /** @param packet may be a corrupt copy */
+  arrive(packet: Packet): void;
+  /** The packet was lost. */
+  miss(): void;
+  describe(packet: Packet): SocketFacts | undefined;
+}
+
+/** A socket that has something for its program. */
+export interface Waiter {
+  /** Called in a turn of the machine. Returns false if no code of the program ran. */
+  run(): boolean;
+}
+
+/** The connection that carries a call. */
+export interface CallConnection {
+  /** Those that wait for a reply. */
+  readonly calls: Set<Call>;
+  reply(packet: Packet): void;
 }
 
 /** A call as the network sees it. */
-export interface Call extends ConnectionUser {
-  /** The connection that carries the request; undefined for datagrams. */
-  connection: Connection<Packet> | undefined;
+export interface Call {
+  /** Undefined for datagrams. */
+  connection: CallConnection | undefined;
+  /** Returns false if the call was already settled. */
+  loseConnection(wasOpen: boolean): boolean;
   /** Takes a reply, refusal or reset. Returns false if the call was already settled. */
   receive(packet: Packet): boolean;
 }
@@ -48,9 +70,9 @@ export interface Packet {
   readonly hash: number;
   /** Whether another copy exists, or this is a corrupt one: refusing one of them does not refuse the request. */
   hasCopy: boolean;
-  /** Streams of different channels are independent; see `SocketHost`. */
-  readonly channel?: number;
-  transit: Transit | undefined;
+  /** 32 random bits that say which bit of the message flipped; 0: none did. */
+  readonly flip: number;
+  carrier: Carrier | undefined;
 }
 
 /** A kind of message. Counts its packets on each link, to number the random choices about them. */

@@ -1,7 +1,9 @@
-/** What a simulated operating system process needs besides a `Host`: it ends by itself, and has an output. */
-import type { Host, Wire } from '../../protocols/host.ts';
+/** What a simulated operating system process needs besides a `Host`: it ends by itself, and has sockets and an output. */
+import type { Host } from '../../protocols/host.ts';
+import type { Sockets } from './sockets/api.ts';
 
 export interface ProcessHost extends Host<never> {
+  readonly sockets: Sockets;
   /** Resolves when the program ends, in whatever way. */
   readonly ended: Promise<void>;
   /** False once the program has ended. */
@@ -23,20 +25,6 @@ export interface ProcessHost extends Host<never> {
   onTurn(handler: () => void): void;
   /** Adds a line to the output of the machine. */
   print(stream: OutputStream, line: string): void;
-}
-
-/** A host whose messages can travel over separate connections, as those of sockets do. */
-export interface SocketHost<W extends Wire> extends Host<W> {
-  /**
-   * The same host with connections of its own: what is late or lost on others does not affect it. They are open at once,
-   * because a socket has a handshake of its own.
-   * @param number more than 0
-   */
-  channel(number: number): SocketHost<W>;
-  /** Whether a fault makes the lookup of a name fail at this moment. */
-  lookupFails(): boolean;
-  /** Forgets the connections of this channel. What was sent still arrives. */
-  release(): void;
 }
 
 export type OutputStream = 'stdout' | 'stderr';

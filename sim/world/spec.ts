@@ -69,27 +69,20 @@ export interface NetworkSpec extends LinkSpec {
    */
   readonly partitions?: 'delivery' | 'send';
   /**
-   * How messages travel. `datagram` (the default): each packet on its own. `stream`: over connections that behave like
-   * TCP.
+   * How the messages of a `Host` travel. `datagram` (the default): each packet on its own. `stream`: over TCP, like the data of
+   * sockets; `sockets/tcp.ts` describes it.
    *
    * A machine opens a connection when it first sends to another machine, which takes one round trip. Replies return on the
    * same connection; requests of the other machine use a connection of their own, as with the sockets of `protocols/node`.
    *
-   * Packets arrive once and in order. A lost or corrupt packet is sent again after 200 ms, then after twice that, and
-   * so on (RFC 6298 §5.5), and later packets wait for it. `duplicate` and `reorder` do not apply, and senders wait
-   * where a queue is full.
+   * Messages arrive once and in order. One that is lost, corrupt or stopped by a partition is sent again, and later ones wait for it.
+   * `duplicate` and `reorder` do not apply, and senders wait where a queue is full.
    *
-   * A connection is reset when a partition drops a packet, when either machine crashes, with the odds of `reset`, and when
-   * a packet is lost six times in a row. Everything in transit is then lost, pending calls end with `TimedOut` as soon
-   * as the caller can know, and the next message opens a new connection. A machine that is down refuses or resets
-   * connections, or never replies. A program that stops in an orderly way closes its connections after what it sent has
-   * arrived.
-   *
-   * The sockets of ordinary programs retransmit for as long as real ones: a partition delays what they send, and they give up after a
-   * quarter of an hour.
+   * When a connection ends, pending calls end with `TimedOut`, and the next message opens a new one. If that is refused, or gets no
+   * answer within three seconds, its messages are dropped and its calls end with `Refused`.
    */
   readonly transport?: 'datagram' | 'stream';
-  /** The odds that a packet finds its connection reset; only for streams. Default: 0. */
+  /** The odds that a packet finds its connection reset; only for TCP. Default: 0. */
   readonly reset?: Ratio;
 }
 
@@ -235,8 +228,8 @@ export type Fault =
       readonly message?: string;
       /**
        * Affects only the next packet that reaches a target, even if it is already under way: it is lost, or waits for `delay`. With
-       * `duplicate` it arrives as usual, and a copy after `delay`. Any odds above 0 count as certain. Packets on connections are only
-       * delayed. Default: false.
+       * `duplicate` it arrives as usual, and a copy after `delay`. Any odds above 0 count as certain. TCP sends a lost packet again, and
+       * drops a copy. Default: false.
        */
       readonly once?: boolean;
       /** With `once`: the sender of that packet. Default: any machine. */

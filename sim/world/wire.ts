@@ -2,14 +2,14 @@
 import type { HostId } from '../../protocols/host.ts';
 import type { Choices } from '../kernel/choices.ts';
 import type { EventHandle } from '../kernel/event-queue.ts';
-import type { Connection, LostConnection } from './connection.ts';
+import type { Fingerprint } from '../kernel/fingerprint.ts';
 import { contentsOf } from './contents.ts';
 import { withFlippedBit } from './corruption.ts';
 import type { EventOrder } from './event-order.ts';
 import type { HostEventFields, HostEventType, PacketFacts } from './events.ts';
 import type { QueuePassage } from './link-faults.ts';
 import { NetworkPath } from './network-path.ts';
-import type { LossReason, Packet } from './packet.ts';
+import type { LossReason, Packet, Waiter } from './packet.ts';
 import { aspects } from './packet-draws.ts';
 import type { NetworkSpec } from './spec.ts';
 
@@ -32,9 +32,9 @@ export interface NetworkCounters {
   overflowed: number;
   /** Waited for the end of a hold. */
   held: number;
-  /** Transmissions that were repeated on a stream. */
+  /** TCP segments that were sent again. */
   retransmitted: number;
-  /** Connections that were reset or refused. */
+  /** Ends of connections that were reset or refused, or have timed out. */
   resets: number;
   /** Lost because their connection was reset. */
   severed: number;
@@ -44,6 +44,7 @@ export interface NetworkCounters {
 export interface NetworkContext {
   readonly names: readonly HostId[];
   readonly choices: Choices;
+  readonly fingerprint: Fingerprint;
   readonly hasRandomTies: boolean;
   readonly nowUs: number;
   /** The number of the current event, and of the event that scheduled it. */
@@ -59,10 +60,19 @@ export interface NetworkContext {
    * @param cause the event that sent the packet; default: the current one
    */
   deliverAfter(delayUs: number, tie: number, packet: Packet, cause?: number): EventHandle;
-  /** Returns false if the packet has arrived. */
+  /** Also for `inStackAfter`. Returns false if it is too late. */
   cancelDelivery(delivery: EventHandle): boolean;
-  /** Makes the calls of a machine over a lost connection fail. */
-  loseConnectionAfter(delayUs: number, machine: number, connection: LostConnection): void;
+  /** Schedules a task of a machine's network stack. It does not wait for the program. */
+  inStackAfter(delayUs: number, machine: number, task: () => void): EventHandle;
+  /**
+   * Schedules a turn of a machine's program. The first one that its network stack asks for without delay needs no event of its own.
+   * @param cause default: the current event
+   */
+  wake(delayUs: number, machine: number, waiter: Waiter, cause?: number): void;
+  /** Tells the trace and the subscribers that a packet has arrived. */
+  arrived(packet: Packet): void;
+  /** The same for a message, which it then passes to the program. Returns false if none of its code ran. */
+  receive(packet: Packet): boolean;
   trace<T extends HostEventType>(type: T, machine: number, fields: () => HostEventFields<T>): void;
 }
 
@@ -155,15 +165,16 @@ export class Wire {
    * Schedules the arrival of a packet that is being sent.
    *
    * @param passage how it gets through queues, if there are any; `delayUs` includes the time
+   * @param cause see `NetworkContext.deliverAfter`
    */
-  deliver(packet: Packet, delayUs: number, tie: number, passage: QueuePassage | undefined): void {
-    const delivery = this.#context.deliverAfter(delayUs, tie, packet);
+  deliver(packet: Packet, delayUs: number, tie: number, passage: QueuePassage | undefined, cause = this.#context.event): void {
+    const delivery = this.#context.deliverAfter(delayUs, tie, packet, cause);
     if (passage === undefined || passage.waits.length === 0) return;
-    const { nowUs, event } = this.#context;
+    const { nowUs } = this.#context;
     const waits = passage.waits.map((wait) => ({ ...wait }));
     const delayed = {
       packet,
-      cause: event,
+      cause,
       tie,
       enteredUs: passage.enteredUs,
       waits,
@@ -180,8 +191,18 @@ export class Wire {
 
   /** Counts and traces that a packet is lost. */
   lose(packet: Packet, why: LossReason): void {
-    this.counters[counterOf[why]] += 1;
     this.leaveOutbox(packet);
+    this.#report(packet, why);
+    packet.carrier?.miss();
+  }
+
+  /** Counts and traces that a packet which is not in transit is lost with its connection. */
+  sever(packet: Packet): void {
+    this.#report(packet, 'reset');
+  }
+
+  #report(packet: Packet, why: LossReason): void {
+    this.counters[counterOf[why]] += 1;
     this.#context.trace('lost', packet.from, () => ({ ...this.describe(packet), why }));
   }
 
@@ -191,7 +212,7 @@ export class Wire {
       message: packet.kind.name,
       from: this.#names[packet.from]!,
       to: this.#names[packet.to]!,
-      body: contentsOf(packet.body),
+      ...(packet.carrier?.describe(packet) ?? { body: contentsOf(packet.body) }),
       ...this.#context.journeys?.get(packet),
     };
   }
@@ -200,12 +221,11 @@ export class Wire {
    * A corrupt copy of a packet, to be delivered in its place. Returns the packet itself if there is no checksum and
    * nothing in the message can change.
    */
-  corrupted(packet: Packet, flip: number, connection?: Connection<Packet>, sequence = 0): Packet {
-    const transit = { flip, connection, sequence };
+  corrupted(packet: Packet, flip: number): Packet {
     // A machine that refuses the corrupt request has not refused the original one, hence `hasCopy`.
-    if (this.hasChecksums) return { ...packet, transit, hasCopy: true };
+    if (this.hasChecksums) return { ...packet, flip, hasCopy: true };
     const body = withFlippedBit(packet.body, flip);
     if (body === packet.body) return packet;
-    return { ...packet, body, hash: packet.hash ^ flip, transit, hasCopy: true };
+    return { ...packet, body, hash: packet.hash ^ flip, flip, hasCopy: true };
   }
 }

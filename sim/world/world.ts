@@ -10,7 +10,6 @@ import { Fingerprint } from '../kernel/fingerprint.ts';
 import { type EventHandler, type Limits, Loop, type Pump, type Stop } from '../kernel/loop.ts';
 import { Buggify } from './buggify.ts';
 import type { PendingCall } from './call.ts';
-import type { LostConnection } from './connection.ts';
 import { type DiskSamplers, eventKind, type WorldContext } from './context.ts';
 import { DamageLedger } from './damage-ledger.ts';
 import { type DiskTraits, StoredFiles } from './disk.ts';
@@ -28,7 +27,7 @@ import type { PendingDiskOperation } from './host-disk.ts';
 import { Machine } from './machine.ts';
 import type { Membership } from './membership.ts';
 import { Network } from './network.ts';
-import type { Packet } from './packet.ts';
+import type { Packet, Waiter } from './packet.ts';
 import type { BuggifySpec, ClockSpec, DiskSpec, NetworkSpec } from './spec.ts';
 import { TimeService } from './time-service.ts';
 import type { NetworkContext } from './wire.ts';
@@ -125,6 +124,11 @@ export class World implements WorldContext, NetworkContext, EventHandler {
   #subscribers: readonly Subscriber[] = [];
   /** How many events the trace has. */
   #traced = 0;
+  /** The last event of the loop that is in the trace. */
+  #tracedEvent = -1;
+  /** The machine whose network stack is at work, or -1; and the socket that it has woken first. */
+  #inStack = -1;
+  #woken: Waiter | undefined;
   /** The machine of the current event; -1 for a task of the simulator. */
   #current = -1;
   /** An error of an observer in the middle of a turn, where throwing it would pass it to the program. */
@@ -277,8 +281,24 @@ export class World implements WorldContext, NetworkContext, EventHandler {
       return true;
     }
     const machine = this.machines[subject]!;
+    const isForStack =
+      kind === eventKind.deliver ? (payload as Packet).carrier !== undefined : kind === eventKind.stack;
+    if (isForStack) return this.#runStack(machine, payload as Packet | (() => void));
     if (machine.mayDefer && kind !== eventKind.boot && machine.defer(kind, payload)) return false;
     return this.#handle(machine, kind, payload);
+  }
+
+  /** Returns true if the program then handled a socket. */
+  #runStack(machine: Machine, work: Packet | (() => void)): boolean {
+    this.#current = -1;
+    this.#inStack = machine.index;
+    if (typeof work === 'function') work();
+    else if (this.network.arrive(work)) work.carrier!.arrive(work);
+    const woken = this.#woken;
+    this.#inStack = -1;
+    this.#woken = undefined;
+    if (woken === undefined || (machine.mayDefer && machine.defer(eventKind.socket, woken))) return false;
+    return this.#handle(machine, eventKind.socket, woken);
   }
 
   handleDeferred(index: number, kind: number, payload: unknown): void {
@@ -291,13 +311,15 @@ export class World implements WorldContext, NetworkContext, EventHandler {
     this.#current = index;
     switch (kind) {
       case eventKind.deliver:
-        return this.#deliver(machine, payload as Packet);
+        return this.network.arrive(payload as Packet) && this.receive(payload as Packet);
+      case eventKind.socket:
+        return (payload as Waiter).run();
       case eventKind.timer:
         this.#record('timer', index, noFields);
         return this.#fire(machine, payload as SimulatedTimer);
       case eventKind.callTimeout:
         this.#record('timeout', index, noFields);
-        return (payload as PendingCall | LostConnection).timeOut();
+        return (payload as PendingCall).timeOut();
       case eventKind.disk: {
         this.#record('disk', index, noFields);
         const operation = payload as PendingDiskOperation;
@@ -311,13 +333,16 @@ export class World implements WorldContext, NetworkContext, EventHandler {
     }
   }
 
-  #deliver(machine: Machine, packet: Packet): boolean {
-    if (!this.network.arrive(packet)) return false;
+  receive(packet: Packet): boolean {
+    this.arrived(packet);
+    return this.machines[packet.to]!.receive(packet);
+  }
+
+  arrived(packet: Packet): void {
     this.fingerprint.add(packet.hash);
-    this.#record('deliver', machine.index, () => this.network.wire.describe(packet));
+    this.#record('deliver', packet.to, () => this.network.wire.describe(packet));
     if (this.#subscribers.length > 0)
       for (const subscriber of this.#subscribers) subscriber.arrival?.(packet);
-    return machine.receive(packet);
   }
 
   #fire(machine: Machine, timer: SimulatedTimer): boolean {
@@ -389,8 +414,17 @@ export class World implements WorldContext, NetworkContext, EventHandler {
     return this.loop.queue.cancel(delivery);
   }
 
-  loseConnectionAfter(delayUs: number, index: number, connection: LostConnection): void {
-    this.machines[index]!.schedule(delayUs, eventKind.callTimeout, connection);
+  inStackAfter(delayUs: number, index: number, task: () => void): EventHandle {
+    return this.loop.schedule(delayUs, 0, eventKind.stack, index, task);
+  }
+
+  wake(delayUs: number, index: number, waiter: Waiter, cause = this.loop.event): void {
+    if (delayUs === 0 && index === this.#inStack && this.#woken === undefined) this.#woken = waiter;
+    else this.loop.queue.push(this.nowUs + delayUs, 0, eventKind.socket, index, cause, waiter);
+  }
+
+  traceSocket(index: number): void {
+    if (this.#tracedEvent !== this.loop.event) this.#record('socket', index, noFields);
   }
 
   trace<T extends HostEventType>(type: T, index: number, fields: () => HostEventFields<T>): void {
@@ -414,6 +448,7 @@ export class World implements WorldContext, NetworkContext, EventHandler {
     const { nowUs, event, cause } = this.loop;
     const position = { seq: this.#traced, event, cause, atUs: nowUs, type };
     this.#traced += 1;
+    this.#tracedEvent = event;
     const where = index < 0 ? position : Object.assign(position, { host: this.names[index]! });
     trace.call(this.#observer, Object.assign(where, fields()) as unknown as TraceEvent);
   }

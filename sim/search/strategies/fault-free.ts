@@ -12,7 +12,7 @@ import type { Stage, Strategy } from '../../run/strategy.ts';
 import type { Sampler } from '../../world/distribution.ts';
 import { type EventOrder, longest } from '../../world/event-order.ts';
 import type { Packet } from '../../world/packet.ts';
-import { aspects, readPacketLabel, suffixOfAttempt } from '../../world/packet-draws.ts';
+import { aspects, readPacketLabel, labelSuffix } from '../../world/packet-draws.ts';
 import type { World } from '../../world/world.ts';
 
 export const faultFree: Strategy = {
@@ -125,7 +125,7 @@ class Postponements implements EventOrder {
     const transit = this.#transits.get(packet);
     if (transit === undefined || world.nowUs > transit.deadlineUs || this.#waiting.has(packet)) return false;
     const { hash, ordinal, cause, deadlineUs } = transit;
-    const suffix = suffixOfAttempt(undefined, transit.taken);
+    const suffix = transit.taken === 0 ? undefined : labelSuffix(`try ${transit.taken + 1}`);
     transit.taken += 1;
     if (!world.network.path.draws.hits(packet, hash, aspects.postponed, ordinal, [1, 2], suffix))
       return false;

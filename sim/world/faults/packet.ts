@@ -35,7 +35,6 @@ export const packet: FaultInjector<'packet'> = {
       },
       isRare: fault.rare ?? false,
       message: fault.message,
-      untilUs: context.world.nowUs + (context.options.forUs ?? Number.POSITIVE_INFINITY),
       suffix: labelSuffix(context.options.label),
       affected: 0,
     };
@@ -73,11 +72,10 @@ function intercept(fault: FaultOf<'packet'>, targets: readonly Machine[], contex
   const isTarget = context.mask(targets);
   const fate = fault.loss[0] > 0 ? 'lost' : fault.duplicate[0] > 0 ? 'duplicated' : 'delayed';
   const interception: Interception = {
-    matches: ({ from, to, kind, transit }) =>
+    matches: ({ from, to, kind }) =>
       isTarget[to] === 1 &&
       (fault.from === undefined || fault.from === world.names[from]) &&
-      (fault.message === undefined || fault.message === kind.name) &&
-      (fate === 'delayed' || transit?.connection === undefined),
+      (fault.message === undefined || fault.message === kind.name),
     fate,
     delayUs: createSampler(fault.delay).next(world.choices.stream(`${options.label} delay`)),
     isDone: false,

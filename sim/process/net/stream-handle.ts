@@ -1,0 +1,266 @@
+/** What the handles of TCP and Unix sockets have in common: a stream of libuv on a socket of the world. */
+import type { Listener, SocketErrorCode, StreamSocket } from '../../world/sockets/api.ts';
+import { nodeInternals } from '../node-library.ts';
+import { attempt, LoopHandle, Request, type Status, statusOf } from './system.ts';
+
+/** Node passes the sizes of reads and writes through an array in this binding. */
+interface StreamBinding {
+  readonly streamBaseState: Int32Array;
+  readonly kReadBytesOrError: number;
+  readonly kArrayBufferOffset: number;
+  readonly kBytesWritten: number;
+  /** A version of Node has one of these two. */
+  readonly kLastWriteWasAsync?: number;
+  readonly kLastWriteErr?: number;
+}
+
+let binding: StreamBinding | undefined;
+
+function streamBinding(): StreamBinding {
+  binding ??= nodeInternals().binding('stream_wrap');
+  return binding!;
+}
+
+/** A write that has not fitted into the send buffer. */
+interface PendingWrite {
+  rest: Uint8Array;
+  readonly complete: (status: Status) => void;
+}
+
+/** Later versions of Node pass no request, and expect one back if the write has to wait. */
+type WriteResult = Status | Request;
+
+export abstract class StreamHandle extends LoopHandle {
+  bytesRead = 0;
+  bytesWritten = 0;
+  /** Set by Node's JavaScript. `onread` returns the next buffer if the program provides them. */
+  onread: ((this: StreamHandle, data?: ArrayBufferLike) => Uint8Array | undefined) | undefined;
+  onconnection: ((status: Status, handle: StreamHandle) => void) | undefined;
+  socket: StreamSocket | undefined;
+  protected listener: Listener | undefined;
+  #isReading = false;
+  /** What has been read from the socket but not passed on: data, and at last the status for its end or failure. */
+  readonly #inbox: (Uint8Array | Status)[] = [];
+  #userBuffer: Uint8Array | undefined;
+  readonly #writes: PendingWrite[] = [];
+  #connected: ((status: Status) => void) | undefined;
+  /** Set from `shutdown` until FIN is sent. */
+  #shutDown: ((status: Status) => void) | undefined;
+
+  /** A handle for a connection that this one has accepted. */
+  protected abstract newHandle(): StreamHandle;
+
+  get writeQueueSize(): number {
+    return this.#writes.reduce((sum, { rest }) => sum + rest.length, 0);
+  }
+
+  protected get isShuttingDown(): boolean {
+    return this.#shutDown !== undefined;
+  }
+
+  setBlocking(): Status {
+    return 0;
+  }
+
+  useUserBuffer(buffer: Uint8Array): void {
+    this.#userBuffer = buffer;
+  }
+
+  readStart(): Status {
+    if (this.isClosed) return statusOf('EINVAL');
+    if (this.socket === undefined) return statusOf('ENOTCONN');
+    this.#setReading(true);
+    if (this.#inbox.length > 0) this.poll(() => this.#passOn());
+    return 0;
+  }
+
+  readStop(): Status {
+    this.#setReading(false);
+    return 0;
+  }
+
+  writeBuffer(request: Request | null, bytes: Uint8Array): WriteResult {
+    if (!ArrayBuffer.isView(bytes)) {
+      throw Object.assign(new TypeError('Second argument must be a buffer'), { code: 'ERR_INVALID_ARG_TYPE' });
+    }
+    const { streamBaseState, kBytesWritten, kLastWriteWasAsync, kLastWriteErr } = streamBinding();
+    let rest = bytes;
+    const status =
+      this.socket === undefined || this.isClosed
+        ? statusOf('EBADF')
+        : attempt(() => {
+            if (this.#writes.length === 0) rest = this.#fillSendBuffer(bytes);
+          });
+    const waits = status === 0 && (rest.length > 0 || this.#writes.length > 0);
+    this.bytesWritten += bytes.length;
+    streamBaseState[kBytesWritten] = bytes.length;
+    if (kLastWriteWasAsync !== undefined) streamBaseState[kLastWriteWasAsync] = Number(waits);
+    if (kLastWriteErr !== undefined) streamBaseState[kLastWriteErr] = 0;
+    if (!waits) return status;
+    const own = request ?? Object.assign(new Request(), { writeStatus: null });
+    const complete = this.system.loop.request('WRITEWRAP', (result: Status) => own.oncomplete(result));
+    this.#writes.push({ rest, complete });
+    return request === null ? own : 0;
+  }
+
+  /** @param chunks unless `areBuffers`, each is followed by its encoding */
+  writev(request: Request | null, chunks: readonly (Uint8Array | string)[], areBuffers: boolean): WriteResult {
+    const buffers: Uint8Array[] = [];
+    for (let at = 0; at < chunks.length; at += areBuffers ? 1 : 2) {
+      const chunk = chunks[at]!;
+      buffers.push(typeof chunk === 'string' ? Buffer.from(chunk, chunks[at + 1] as BufferEncoding) : chunk);
+    }
+    return this.writeBuffer(request, Buffer.concat(buffers));
+  }
+
+  writeUtf8String(request: Request | null, text: string): WriteResult {
+    return this.writeBuffer(request, Buffer.from(text));
+  }
+
+  writeLatin1String(request: Request | null, text: string): WriteResult {
+    return this.writeBuffer(request, Buffer.from(text, 'latin1'));
+  }
+
+  writeAsciiString(request: Request | null, text: string): WriteResult {
+    return this.writeLatin1String(request, text);
+  }
+
+  writeUcs2String(request: Request | null, text: string): WriteResult {
+    return this.writeBuffer(request, Buffer.from(text, 'ucs2'));
+  }
+
+  shutdown(request: Request): Status {
+    if (this.socket === undefined || this.isClosed || this.isShuttingDown) return statusOf('ENOTCONN');
+    this.#shutDown = this.system.loop.request('SHUTDOWNWRAP', (status: Status) => request.oncomplete(status));
+    this.#writeOn();
+    return 0;
+  }
+
+  /** Passes connections on to `onconnection`. */
+  protected startListening(listen: (accept: (socket: StreamSocket) => void) => Listener): Status {
+    return attempt(() => {
+      this.listener ??= listen((socket) => {
+        const handle = this.newHandle();
+        handle.attach(socket);
+        this.poll(() => this.onconnection!(0, handle));
+      });
+      this.setActive(true);
+    });
+  }
+
+  protected startConnecting(type: string, request: Request, connect: () => StreamSocket): Status {
+    if (this.socket !== undefined) return statusOf(this.#connected === undefined ? 'EISCONN' : 'EALREADY');
+    const status = attempt(() => this.attach(connect()));
+    if (status === 0) this.#connected = this.whenConnected(type, request);
+    return status;
+  }
+
+  protected whenConnected(type: string, request: Request): (status: Status) => void {
+    return this.system.loop.request(type, (status: Status) =>
+      request.oncomplete(status, this, request, status === 0, status === 0),
+    );
+  }
+
+  protected attach(socket: StreamSocket): void {
+    this.socket = socket;
+    socket.pause();
+    socket.handler = {
+      connected: () => this.#endConnecting(0),
+      received: (bytes) => this.#receive(bytes),
+      ended: () => this.#receive(statusOf('EOF')),
+      drained: () => this.poll(() => this.#writeOn()),
+      failed: (code) => this.#fail(code),
+    };
+  }
+
+  protected override release(): void {
+    this.listener?.close();
+    // Data that the program has not seen is as good as unread.
+    if (this.#inbox.some((item) => typeof item !== 'number')) this.socket?.reset();
+    else this.socket?.close();
+    this.#endConnecting(statusOf('ECANCELED'));
+    this.#endWrites(statusOf('ECANCELED'));
+  }
+
+  #endConnecting(status: Status): void {
+    this.#connected?.(status);
+    this.#connected = undefined;
+  }
+
+  #endWrites(status: Status): void {
+    for (const { complete } of this.#writes.splice(0)) complete(status);
+    this.#shutDown?.(status);
+    this.#shutDown = undefined;
+  }
+
+  #fail(code: SocketErrorCode): void {
+    if (this.#connected !== undefined) {
+      this.#endConnecting(statusOf(code));
+      return;
+    }
+    // After the end of the data, only a write can fail.
+    if (code !== 'EPIPE') this.#receive(statusOf(code));
+    if (this.#writes.length > 0) this.poll(() => this.#endWrites(statusOf(code)));
+  }
+
+  #setReading(isReading: boolean): void {
+    this.#isReading = isReading;
+    this.setActive(isReading && !this.isClosed);
+    if (isReading) this.socket?.resume();
+    else this.socket?.pause();
+  }
+
+  #receive(item: Uint8Array | Status): void {
+    this.#inbox.push(item);
+    this.poll(() => this.#passOn());
+  }
+
+  #passOn(): void {
+    while (this.#isReading && !this.isClosed && this.#inbox.length > 0) {
+      const item = this.#inbox.shift()!;
+      if (typeof item === 'number') {
+        this.#setReading(false);
+        this.#read(item);
+      } else if (this.#userBuffer === undefined) this.#read(item.length, item);
+      else this.#readInto(this.#userBuffer, item);
+    }
+  }
+
+  #readInto(buffer: Uint8Array, bytes: Uint8Array): void {
+    const count = Math.min(bytes.length, buffer.length);
+    if (count < bytes.length) this.#inbox.unshift(bytes.subarray(count));
+    buffer.set(bytes.subarray(0, count));
+    this.#userBuffer = this.#read(count) ?? buffer;
+  }
+
+  /** @param result a number of bytes, or a status */
+  #read(result: number, bytes?: Uint8Array): Uint8Array | undefined {
+    const { streamBaseState, kReadBytesOrError, kArrayBufferOffset } = streamBinding();
+    this.bytesRead += Math.max(0, result);
+    streamBaseState[kReadBytesOrError] = result;
+    streamBaseState[kArrayBufferOffset] = bytes?.byteOffset ?? 0;
+    return this.onread?.(bytes?.buffer);
+  }
+
+  /** Returns what did not fit. */
+  #fillSendBuffer(bytes: Uint8Array): Uint8Array {
+    const socket = this.socket!;
+    const count = Math.min(bytes.length, socket.roomBytes);
+    socket.write(count === bytes.length ? bytes : bytes.subarray(0, count));
+    return bytes.subarray(count);
+  }
+
+  /** Goes on with the writes that wait, and sends FIN after them if that was asked for. */
+  #writeOn(): void {
+    const status = attempt(() => {
+      for (let write = this.#writes[0]; write !== undefined; write = this.#writes[0]) {
+        write.rest = this.#fillSendBuffer(write.rest);
+        if (write.rest.length > 0) return;
+        this.#writes.shift()!.complete(0);
+      }
+    });
+    if (status === 0 && this.#writes.length > 0) return;
+    if (this.isShuttingDown) this.socket!.end();
+    this.#endWrites(status);
+  }
+}

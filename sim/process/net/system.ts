@@ -1,0 +1,101 @@
+/** What the simulated bindings of sockets have in common. */
+import type { ProcessHost } from '../../world/process-host.ts';
+import { type Endpoint, SocketError } from '../../world/sockets/api.ts';
+import type { Handle } from '../active-handles.ts';
+import type { EventLoop } from '../loop/event-loop.ts';
+import { type NodeLibrary, nodeInternals } from '../node-library.ts';
+
+/** The process that a socket belongs to. */
+export interface System {
+  readonly host: ProcessHost;
+  readonly loop: EventLoop;
+  readonly library: NodeLibrary;
+}
+
+/** The result of a function of libuv: 0, or the negative number of an error. */
+export type Status = number;
+
+/** An operation that ends later. Node's JavaScript sets `oncomplete`. */
+export class Request {
+  declare oncomplete: (...results: unknown[]) => void;
+}
+
+/** @param code such as `EPIPE` */
+export const statusOf = (code: string): Status => nodeInternals().binding('uv')[`UV_${code}`];
+
+/** Turns the `SocketError` of a system call into its status. */
+export function attempt(call: () => void): Status {
+  try {
+    call();
+    return 0;
+  } catch (error) {
+    if (error instanceof SocketError) return statusOf(error.code);
+    throw error;
+  }
+}
+
+/** The usual spelling of an address; undefined unless it is one of this family. */
+export function canonical(address: string, family: 4 | 6): string | undefined {
+  const { require, binding } = nodeInternals();
+  if (require('internal/net').isIP(address) !== family) return undefined;
+  return family === 4 ? address : binding('cares_wrap').canonicalizeIP(address.replace(/%.*/, ''));
+}
+
+/** Fills in the result of `getsockname` or `getpeername`. */
+export function describeEndpoint(out: object, { address, port }: Endpoint): Status {
+  Object.assign(out, { address, family: address.includes(':') ? 'IPv6' : 'IPv4', port });
+  return 0;
+}
+
+/** A handle of libuv, as Node's JavaScript sees it. */
+export class LoopHandle {
+  /** Simulated sockets have no file descriptors, like those of Windows. */
+  readonly fd = -1;
+  protected readonly system: System;
+  protected isClosed = false;
+  /** Runs a task in the poll phase, in the async context in which the handle was created, unless it is closed by then. */
+  protected readonly poll: (task: () => void) => void;
+  readonly #reference: Handle;
+  readonly #asyncId: number = nodeInternals().require('internal/async_hooks').newAsyncId();
+
+  /** @param type as `async_hooks` shows it; `name` as `process.getActiveResourcesInfo` does */
+  constructor(system: System, type: string, name: string) {
+    this.system = system;
+    this.#reference = system.loop.handle(name);
+    this.poll = system.loop.bind(type, (task: () => void) => {
+      if (!this.isClosed) task();
+    });
+  }
+
+  getAsyncId(): number {
+    return this.#asyncId;
+  }
+
+  ref(): void {
+    this.#reference.ref();
+  }
+
+  unref(): void {
+    this.#reference.unref();
+  }
+
+  hasRef(): boolean {
+    return !this.isClosed && this.#reference.hasRef();
+  }
+
+  close(closed?: () => void): void {
+    if (this.isClosed) return;
+    this.isClosed = true;
+    this.setActive(false);
+    this.release();
+    if (typeof closed === 'function') this.system.loop.closing(closed);
+  }
+
+  /** While it is active and referenced, it keeps the process alive. */
+  protected setActive(isActive: boolean): void {
+    this.#reference.setActive(isActive);
+  }
+
+  /** Closes its socket. */
+  protected release(): void {}
+}

@@ -1,0 +1,229 @@
+/** The binding `udp_wrap`. */
+import { unsupported } from '../../guards/unsupported.ts';
+import { isMulticast } from '../../world/sockets/addresses.ts';
+import type { DatagramSocket, Endpoint } from '../../world/sockets/api.ts';
+import { nodeInternals } from '../node-library.ts';
+import { attempt, canonical, describeEndpoint, LoopHandle, Request, type Status, type System, statusOf } from './system.ts';
+
+type Family = 4 | 6;
+
+/** `net.core.wmem_default` and `wmem_max`, and the same for receiving. */
+const bufferBytes = 212_992;
+
+class UdpHandle extends LoopHandle {
+  /** Set by Node's JavaScript. */
+  onmessage: ((result: number, handle: UdpHandle, data?: Buffer, from?: object) => void) | undefined;
+  #socket: DatagramSocket | undefined;
+  #sendBufferBytes = bufferBytes;
+
+  constructor(system: System) {
+    super(system, 'UDPWRAP', 'UDPWrap');
+  }
+
+  open(): Status {
+    return unsupported('a UDP socket from a file descriptor', 'bind it to a port');
+  }
+
+  bind(address: string, port: number, flags: number): Status {
+    return this.#bind(canonical(address, 4), port, flags);
+  }
+
+  bind6(address: string, port: number, flags: number): Status {
+    return this.#bind(canonical(address, 6), port, flags);
+  }
+
+  connect(address: string, port: number): Status {
+    return this.#connect(4, address, port);
+  }
+
+  connect6(address: string, port: number): Status {
+    return this.#connect(6, address, port);
+  }
+
+  disconnect(): Status {
+    if (this.#socket?.peer === undefined) return statusOf('ENOTCONN');
+    this.#socket.peer = undefined;
+    return 0;
+  }
+
+  /** Returns one more than the number of bytes if it has sent them. A connected socket is given no port and address. */
+  send(_: Request, chunks: Uint8Array[], _count: number, port: unknown, address: unknown): Status {
+    return this.#send(4, chunks, port, address);
+  }
+
+  send6(_: Request, chunks: Uint8Array[], _count: number, port: unknown, address: unknown): Status {
+    return this.#send(6, chunks, port, address);
+  }
+
+  recvStart(): Status {
+    const status = this.#autoBind(4);
+    if (status !== 0) return status;
+    this.setActive(true);
+    this.#socket!.handler = {
+      received: (bytes, from) => this.poll(() => this.#passOn(bytes, from)),
+      refused: () => this.poll(() => this.onmessage!(statusOf('ECONNREFUSED'), this)),
+    };
+    return 0;
+  }
+
+  recvStop(): Status {
+    this.setActive(false);
+    if (this.#socket !== undefined) this.#socket.handler = undefined;
+    return 0;
+  }
+
+  getsockname(out: object): Status {
+    return this.#withSocket(({ local }) => describeEndpoint(out, local));
+  }
+
+  getpeername(out: object): Status {
+    const peer = this.#socket?.peer;
+    return peer === undefined ? statusOf('ENOTCONN') : describeEndpoint(out, peer);
+  }
+
+  setBroadcast(isOn: number): Status {
+    return this.#withSocket((socket) => {
+      socket.broadcasts = isOn !== 0;
+      return 0;
+    });
+  }
+
+  setMulticastLoopback(isOn: number): Status {
+    return this.#withSocket((socket) => {
+      socket.loopsBack = isOn !== 0;
+      return 0;
+    });
+  }
+
+  /** All machines are one hop apart. */
+  setTTL(hops: number): Status {
+    return hops < 1 || hops > 255 ? statusOf('EINVAL') : this.#withSocket(() => 0);
+  }
+
+  setMulticastTTL(hops: number): Status {
+    return hops < -1 || hops > 255 ? statusOf('EINVAL') : this.#withSocket(() => 0);
+  }
+
+  setMulticastInterface(address: string): Status {
+    const own = anyFamily(address);
+    if (own === undefined) return statusOf('EINVAL');
+    if (own.includes(':')) return this.#withSocket(() => 0);
+    return this.#withSocket(() => attempt(() => this.system.host.sockets.localEndpoint({ address: own, port: 1 })));
+  }
+
+  addMembership(group: string, interfaceAddress?: string): Status {
+    return this.#changeGroups(group, interfaceAddress, true);
+  }
+
+  dropMembership(group: string, interfaceAddress?: string): Status {
+    return this.#changeGroups(group, interfaceAddress, false);
+  }
+
+  addSourceSpecificMembership(source: string, group: string): Status {
+    if (anyFamily(source) === undefined || !isMulticast(anyFamily(group) ?? '')) return statusOf('EINVAL');
+    return unsupported('dgram.Socket.addSourceSpecificMembership', 'use addMembership, and check the sender of each message');
+  }
+
+  dropSourceSpecificMembership(source: string, group: string): Status {
+    return statusOf(anyFamily(source) === undefined || anyFamily(group) === undefined ? 'EINVAL' : 'EADDRNOTAVAIL');
+  }
+
+  /**
+   * Sets the size of a buffer, or reads it if `bytes` is 0. Linux reserves twice what is asked for.
+   * @param error receives the details if the result is undefined
+   */
+  bufferSize(bytes: number, isForReceiving: boolean, error: object): number | undefined {
+    const socket = this.#socket;
+    if (socket === undefined || bytes >= 2 ** 31) {
+      const errno = statusOf(bytes >= 2 ** 31 ? 'EINVAL' : 'EBADF');
+      const [code, message] = nodeInternals().require('internal/errors').uvErrmapGet(errno);
+      Object.assign(error, { errno, code, message, syscall: `uv_${isForReceiving ? 'recv' : 'send'}_buffer_size` });
+      return undefined;
+    }
+    if (bytes === 0) return isForReceiving ? socket.receiveBufferBytes : this.#sendBufferBytes;
+    const reserved = 2 * Math.min(bytes, bufferBytes);
+    if (isForReceiving) socket.receiveBufferBytes = Math.max(reserved, 2304);
+    else this.#sendBufferBytes = Math.max(reserved, 4608);
+    return bytes;
+  }
+
+  /** Datagrams never wait to be sent. */
+  getSendQueueSize(): number {
+    return 0;
+  }
+
+  getSendQueueCount(): number {
+    return 0;
+  }
+
+  protected override release(): void {
+    this.#socket?.close();
+    this.#socket = undefined;
+  }
+
+  #withSocket(task: (socket: DatagramSocket) => Status): Status {
+    return this.#socket === undefined ? statusOf('EBADF') : task(this.#socket);
+  }
+
+  #bind(address: string | undefined, port: number, flags: number): Status {
+    if (address === undefined || this.#socket !== undefined) return statusOf('EINVAL');
+    const { binding } = nodeInternals();
+    const { UV_UDP_IPV6ONLY, UV_UDP_REUSEPORT = 0 } = binding('udp_wrap').constants;
+    const shares = UV_UDP_REUSEPORT | binding('constants').os.UV_UDP_REUSEADDR;
+    const options = { ipv6Only: (flags & UV_UDP_IPV6ONLY) !== 0, reusePort: (flags & shares) !== 0 };
+    if (options.ipv6Only && !address.includes(':')) return statusOf('ENOPROTOOPT');
+    return attempt(() => {
+      this.#socket = this.system.host.sockets.bindDatagrams({ address, port: port & 0xffff }, options);
+    });
+  }
+
+  #autoBind(family: Family): Status {
+    return this.#socket === undefined ? this.#bind(family === 4 ? '0.0.0.0' : '::', 0, 0) : 0;
+  }
+
+  #connect(family: Family, given: string, port: number): Status {
+    const address = canonical(given, family);
+    const status = address === undefined ? statusOf('EINVAL') : this.#autoBind(family);
+    return status === 0 ? attempt(() => this.#socket!.connect({ address: address!, port })) : status;
+  }
+
+  #send(family: Family, chunks: Uint8Array[], port: unknown, given: unknown): Status {
+    const address = typeof given === 'string' ? canonical(given, family) : undefined;
+    const to = address === undefined ? this.#socket?.peer : { address, port: Number(port) };
+    if (to === undefined) return statusOf(typeof given === 'string' ? 'EINVAL' : 'EDESTADDRREQ');
+    const bytes = Buffer.concat(chunks);
+    return this.#autoBind(family) || attempt(() => this.#socket!.send(bytes, to)) || bytes.length + 1;
+  }
+
+  #passOn(bytes: Uint8Array, from: Endpoint): void {
+    const sender = {};
+    describeEndpoint(sender, from);
+    this.onmessage!(bytes.length, this, Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length), sender);
+  }
+
+  #changeGroups(given: string, interfaceAddress: string | undefined, joins: boolean): Status {
+    const group = anyFamily(given);
+    const own = typeof interfaceAddress === 'string' ? anyFamily(interfaceAddress) : '::';
+    if (group === undefined || !isMulticast(group) || own === undefined) return statusOf('EINVAL');
+    if (attempt(() => this.system.host.sockets.localEndpoint({ address: own, port: 1 })) !== 0) return statusOf('ENODEV');
+    const status = this.#autoBind(group.includes(':') ? 6 : 4);
+    if (status !== 0) return status;
+    const { groups } = this.#socket!;
+    // A socket may join a group once on each interface.
+    if (groups.has(group) === joins && (!joins || own === '::')) return statusOf(joins ? 'EADDRINUSE' : 'EADDRNOTAVAIL');
+    if (joins) groups.add(group);
+    else groups.delete(group);
+    return 0;
+  }
+}
+
+const anyFamily = (address: string): string | undefined => canonical(address, 4) ?? canonical(address, 6);
+
+export function createUdpBinding(system: System): object {
+  class UDP extends UdpHandle {
+    constructor() {
+      super(system);
+    }
+  }
+  return { UDP, SendWrap: Request, constants: nodeInternals().binding('udp_wrap').constants };
+}

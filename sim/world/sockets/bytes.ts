@@ -1,0 +1,62 @@
+/** The buffers of sockets. */
+
+/** Bytes in the order in which they were added, without the boundaries between them. */
+export class ByteQueue {
+  length = 0;
+  #chunks: Uint8Array[] = [];
+  /** The index of the first chunk that has not been taken. */
+  #first = 0;
+
+  add(bytes: Uint8Array): void {
+    this.#chunks.push(bytes);
+    this.length += bytes.length;
+  }
+
+  /** Removes `count` bytes, which must be there. */
+  take(count: number): Uint8Array[] {
+    const taken: Uint8Array[] = [];
+    for (let left = count; left > 0; left -= taken.at(-1)!.length) {
+      const chunk = this.#chunks[this.#first]!;
+      if (chunk.length <= left) this.#first += 1;
+      else this.#chunks[this.#first] = chunk.subarray(left);
+      taken.push(chunk.length <= left ? chunk : chunk.subarray(0, left));
+    }
+    this.length -= count;
+    if (2 * this.#first >= this.#chunks.length) {
+      this.#chunks = this.#chunks.slice(this.#first);
+      this.#first = 0;
+    }
+    return taken;
+  }
+}
+
+export const lengthOf = (chunks: readonly Uint8Array[]): number =>
+  chunks.reduce((sum, { length }) => sum + length, 0);
+
+/** A copy of the chunks in one piece. */
+export function joined(chunks: readonly Uint8Array[]): Uint8Array {
+  const whole = new Uint8Array(lengthOf(chunks));
+  let at = 0;
+  for (const chunk of chunks) {
+    whole.set(chunk, at);
+    at += chunk.length;
+  }
+  return whole;
+}
+
+/** FNV-1a, for the fingerprint of a run. */
+export function hashOf(bytes: Uint8Array): number {
+  let hash = 0x811c9dc5 | 0;
+  for (let at = 0; at < bytes.length; at += 1) hash = Math.imul(hash ^ bytes[at]!, 0x01000193);
+  return hash;
+}
+
+/** How much of the data in a packet the trace contains. */
+const contentBytesMax = 2048;
+
+/** What the trace says about the data in a packet. */
+export function describeData(chunks: readonly Uint8Array[]): { bytes: number; content: string } {
+  let content = '';
+  for (const chunk of chunks) content += String.fromCharCode(...chunk.subarray(0, contentBytesMax - content.length));
+  return { bytes: lengthOf(chunks), content };
+}

@@ -1,0 +1,177 @@
+/** The sockets of one incarnation, and the ports that they occupy. */
+import {
+  addressesOf,
+  addressOf,
+  type Bound,
+  boundTo,
+  collide,
+  isForMany,
+  isLoopback,
+  isOwn,
+  machineAt,
+  routeOf,
+  seenFrom,
+  unmapped,
+} from './addresses.ts';
+import {
+  type BindOptions,
+  type DatagramSocket,
+  type Endpoint,
+  type Listener,
+  type ListenOptions,
+  SocketError,
+  type Sockets,
+  type StreamSocket,
+  type UnixEndpoint,
+} from './api.ts';
+import { TcpListener } from './listener.ts';
+import type { NetworkStack, Owner } from './stack.ts';
+import { TcpSocket } from './stream-socket.ts';
+import type { Answer } from './tcp.ts';
+import { type DatagramRoutes, UdpSocket } from './udp.ts';
+
+/** `net.ipv4.ip_local_port_range`. */
+const portsMin = 32_768;
+const portsCount = 28_232;
+/** `tcp_syn_retries`: an attempt to connect fails after 127 s. */
+const connectRetries = 6;
+
+/** What the ports of one machine know of the others. */
+export interface PortsContext extends DatagramRoutes {
+  /** Undefined if no program on the machine has ever used a socket. */
+  portsOn(machine: number): Ports | undefined;
+}
+
+export class Ports implements Sockets {
+  readonly address: string;
+  readonly lookupFails: () => boolean;
+  readonly #context: PortsContext;
+  readonly #stack: NetworkStack;
+  readonly #owner: Owner;
+  #listeners: TcpListener[] = [];
+  #datagramSockets: UdpSocket[] = [];
+  /** Counts from `portsMin`. */
+  #lastPort: number | undefined;
+
+  constructor(context: PortsContext, stack: NetworkStack, owner: Owner, lookupFails: () => boolean) {
+    this.#context = context;
+    this.#stack = stack;
+    this.#owner = owner;
+    this.address = addressOf(stack.index);
+    this.lookupFails = lookupFails;
+  }
+
+  get datagramSockets(): readonly UdpSocket[] {
+    this.#datagramSockets = this.#datagramSockets.filter(({ isOpen }) => isOpen);
+    return this.#datagramSockets;
+  }
+
+  get #openListeners(): readonly TcpListener[] {
+    this.#listeners = this.#listeners.filter(({ isOpen }) => isOpen);
+    return this.#listeners;
+  }
+
+  addressesOf(name: string): string[] {
+    return addressesOf(name, this.#context.path.context.names);
+  }
+
+  nameOf(address: string): string | undefined {
+    const { names } = this.#context.path.context;
+    const plain = unmapped(address);
+    return isLoopback(plain) ? 'localhost' : names[machineAt(plain, names.length) ?? -1];
+  }
+
+  localEndpoint({ address, port }: Endpoint): Endpoint {
+    if (!isOwn(this.#stack.index, address)) throw new SocketError('EADDRNOTAVAIL');
+    return { address, port: port === 0 ? this.#freePort() : port };
+  }
+
+  listen(at: Endpoint | UnixEndpoint, accept: (socket: StreamSocket) => void, options: ListenOptions = {}): Listener {
+    const bound = { local: 'path' in at ? endpointOf(at) : this.localEndpoint(at), options };
+    checkFree(bound, this.#openListeners);
+    const listener = new TcpListener(this.#context.path, this.#stack, this.#owner, bound, accept);
+    this.#listeners.push(listener);
+    return this.#unlessDead(listener);
+  }
+
+  connect(to: Endpoint | UnixEndpoint, from: Partial<Endpoint> = {}): StreamSocket {
+    const { path } = this.#context;
+    const { index } = this.#stack;
+    const { machine, local, remote } = 'path' in to ? this.#unixRoute(to) : this.#route(to, from);
+    const own = 'path' in to ? '' : to.address;
+    const socket = new TcpSocket(path, {
+      owner: this.#owner,
+      machines: [index, machine],
+      local: seenFrom(own, local),
+      remote: seenFrom(own, remote),
+      knock: () => {
+        const ports = this.#context.portsOn(machine);
+        return ports === undefined ? 'refuse' : ports.#answer(index, remote, local);
+      },
+    });
+    if (this.#owner.effect(path.kind('connect'))) socket.connect(connectRetries);
+    return this.#unlessDead(socket);
+  }
+
+  bindDatagrams(at: Endpoint, options: BindOptions = {}): DatagramSocket {
+    const { port } = this.localEndpoint(isForMany(at.address) ? { ...at, address: '::' } : at);
+    const bound = { local: { address: at.address, port }, options };
+    checkFree(bound, this.datagramSockets);
+    const socket = new UdpSocket(this.#context, this.#stack, this.#owner, bound);
+    this.#datagramSockets.push(socket);
+    return this.#unlessDead(socket);
+  }
+
+  /** The code of a dead incarnation may run on for a moment. */
+  #unlessDead<T extends { close(): void }>(socket: T): T {
+    if (!this.#owner.alive) socket.close();
+    return socket;
+  }
+
+  #unixRoute(to: UnixEndpoint) {
+    return { machine: this.#stack.index, local: endpointOf({ path: '' }), remote: endpointOf(to) };
+  }
+
+  #route(to: Endpoint, { address = '::', port = 0 }: Partial<Endpoint>) {
+    const { index, open } = this.#stack;
+    if (isForMany(to.address)) throw new SocketError('ENETUNREACH');
+    const { machine, source, destination } = routeOf(index, this.#context.path.stacks.length, address, to.address);
+    const local = this.localEndpoint({ address: source, port });
+    const remote = { address: destination, port: to.port };
+    if (port !== 0) {
+      checkFree({ local, options: {} }, this.#openListeners);
+      const isTwin = (other: object) =>
+        other instanceof TcpSocket && isSame(other.local, local) && isSame(other.remote, remote);
+      if ([...open].some(isTwin)) throw new SocketError('EADDRNOTAVAIL');
+    }
+    return { machine, local, remote };
+  }
+
+  #answer(from: number, local: Endpoint, remote: Endpoint): Answer {
+    const listeners = boundTo(this.#openListeners, local);
+    const listener = listeners[remote.port % listeners.length];
+    if (listener === undefined) return 'refuse';
+    const own = local.port === 0 ? '' : listener.local.address;
+    return listener.answer(from, seenFrom(own, local), seenFrom(own, remote));
+  }
+
+  #freePort(): number {
+    const { choices, names } = this.#context.path.context;
+    const bound: readonly Bound[] = [...this.#openListeners, ...this.datagramSockets];
+    this.#lastPort ??= choices.below(portsCount, `${names[this.#stack.index]} first port`);
+    for (let tried = 0; tried < portsCount; tried += 1) {
+      this.#lastPort = (this.#lastPort + 1) % portsCount;
+      const port = portsMin + this.#lastPort;
+      if (bound.every(({ local }) => local.port !== port)) return port;
+    }
+    throw new SocketError('EADDRINUSE');
+  }
+}
+
+const endpointOf = ({ path }: UnixEndpoint): Endpoint => ({ address: path, port: 0 });
+
+const isSame = (one: Endpoint, other: Endpoint): boolean => one.address === other.address && one.port === other.port;
+
+function checkFree(wanted: Bound, others: readonly Bound[]): void {
+  if (others.some((other) => collide(wanted, other))) throw new SocketError('EADDRINUSE');
+}

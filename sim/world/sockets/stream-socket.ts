@@ -1,0 +1,313 @@
+/**
+ * A TCP connection that carries bytes. It keeps no boundaries between writes: those of one turn may share a segment, long ones are cut
+ * at multiples of the segment size, and the program reads all that has arrived at once.
+ */
+import type { Packet, SocketFacts } from '../packet.ts';
+import {
+  type Endpoint,
+  SocketError,
+  type SocketErrorCode,
+  type StreamHandler,
+  type StreamSocket,
+} from './api.ts';
+import { ByteQueue, describeData, hashOf, joined } from './bytes.ts';
+import { KeepAlive, WindowProbes } from './probes.ts';
+import { packetOf, type SegmentPath } from './segment-path.ts';
+import type { Owner } from './stack.ts';
+import { type Answer, type Failure, Tcp } from './tcp.ts';
+
+/** The data in a full Ethernet frame. Network cards hand over up to `burstMax` of them as one piece. */
+const segmentBytes = 1448;
+const burstMax = 45;
+/** How much one `read` of Node returns. */
+const readBytesMax = 65_536;
+const receiveBufferBytes = 256 * 1024;
+/** Linux sizes the buffer by the route. */
+const sendBufferBytes = { remote: 512 * 1024, local: 2560 * 1024 };
+
+const codes: Readonly<Record<Failure, SocketErrorCode>> = {
+  refused: 'ECONNREFUSED',
+  reset: 'ECONNRESET',
+  timeout: 'ETIMEDOUT',
+};
+
+const noHandler: StreamHandler = { received() {}, ended() {}, failed() {} };
+
+/** What a socket is made with. */
+export interface SocketPlan {
+  readonly owner: Owner;
+  /** The indices of its own machine and of the other one. */
+  readonly machines: readonly [number, number];
+  readonly local: Endpoint;
+  readonly remote: Endpoint;
+  /** For the end that connects: finds the other one. */
+  readonly knock?: () => Answer;
+  /** For the other end: called when the handshake is complete. */
+  readonly opened?: (socket: TcpSocket) => void;
+}
+
+export class TcpSocket extends Tcp implements StreamSocket {
+  handler = noHandler;
+  readonly local: Endpoint;
+  readonly remote: Endpoint;
+  readonly #plan: SocketPlan;
+  readonly #unsent = new ByteQueue();
+  readonly #unread = new ByteQueue();
+  #sentBytes = 0;
+  #readBytes = 0;
+  /** The event of the last write. */
+  #written = -1;
+  /** Its own FIN, and that of the other end. */
+  #end: 'none' | 'due' | 'sent' = 'none';
+  #peerEnd: 'none' | 'arrived' | 'read' = 'none';
+  #error: SocketErrorCode | undefined = undefined;
+  /** Whether the program has the socket, and has not closed it or learnt of its failure. */
+  #isHeld: boolean;
+  #isPaused = false;
+  /** Whether the program has yet to learn that it is connected, or that the send buffer has room. */
+  #awaitsConnection: boolean;
+  #awaitsRoom = false;
+  #keepAlive: KeepAlive | undefined = undefined;
+  #windowProbes: WindowProbes | undefined = undefined;
+
+  constructor(path: SegmentPath, plan: SocketPlan) {
+    super(path, ...plan.machines);
+    this.#plan = plan;
+    this.local = plan.local;
+    this.remote = plan.remote;
+    this.#isHeld = plan.knock !== undefined;
+    this.#awaitsConnection = this.#isHeld;
+    if (this.#isHeld) this.stack.open.add(this);
+  }
+
+  /** The program accepts the connection. */
+  accept(): void {
+    this.#isHeld = true;
+    this.stack.open.add(this);
+    this.#wakeIfReady();
+  }
+
+  get isBroken(): boolean {
+    // A Unix socket knows at once that the other end is closed.
+    return this.state === 'closed' || this.#end !== 'none' || (this.local.port === 0 && this.peer?.isOrphan === true);
+  }
+
+  get roomBytes(): number {
+    return Math.max(0, this.#sendBufferBytes - this.#unsent.length - this.unacknowledged.bytes);
+  }
+
+  write(bytes: Uint8Array): boolean {
+    const { context } = this.path;
+    if (!this.#plan.owner.effect(this.path.kind('data'))) return true;
+    if (this.isBroken) throw new SocketError(this.#error ?? 'EPIPE');
+    if (bytes.length > 0) {
+      context.fingerprint.add(hashOf(bytes));
+      this.#unsent.add(new Uint8Array(bytes));
+      if (this.#written === context.event) this.#fillLastSegment();
+      this.#written = context.event;
+      this.flush();
+    }
+    if (this.roomBytes > 0) return true;
+    this.#awaitsRoom = true;
+    return false;
+  }
+
+  end(): void {
+    if (this.#end !== 'none' || !this.#plan.owner.effect(this.path.kind('end'))) return;
+    this.#finish();
+  }
+
+  close(): void {
+    if (!this.stack.open.has(this)) return;
+    if (this.isGone || this.state !== 'open' || this.#unread.length > 0) {
+      this.reset();
+      return;
+    }
+    this.#release();
+    this.orphan();
+    this.#finish();
+  }
+
+  reset(): void {
+    this.#release();
+    this.#windowProbes?.stop();
+    this.abort(true);
+  }
+
+  pause(): void {
+    this.#isPaused = true;
+  }
+
+  resume(): void {
+    this.#isPaused = false;
+    this.#wakeIfReady();
+  }
+
+  setKeepAlive(idleMs: number | undefined, intervalMs = 1000, probes = 10): void {
+    this.#keepAlive?.stop();
+    if (idleMs === undefined || this.isLocal || !this.#isHeld) return;
+    const settings = { idleUs: Math.round(idleMs * 1000), intervalUs: Math.round(intervalMs * 1000), probes };
+    this.#keepAlive = new KeepAlive(this, this.path.context, this.stack, settings);
+  }
+
+  describe({ from, body }: Packet): SocketFacts {
+    const [own, other] = [this.local.port, this.remote.port];
+    const ports = from === this.from ? ([own, other] as const) : ([other, own] as const);
+    return { ports, ...(body !== null && describeData(body as Uint8Array[])) };
+  }
+
+  get #sendBufferBytes(): number {
+    return this.isLocal ? sendBufferBytes.local : sendBufferBytes.remote;
+  }
+
+  get #windowBytes(): number {
+    return this.peerWindowEnd - this.#sentBytes;
+  }
+
+  protected get windowEnd(): number {
+    return this.#readBytes + receiveBufferBytes;
+  }
+
+  protected get isWaiting(): boolean {
+    return this.#unsent.length > 0 || this.#awaitsRoom || this.#end === 'due';
+  }
+
+  protected knock(): Answer {
+    return this.#plan.knock!();
+  }
+
+  protected opened(): void {
+    this.#plan.opened?.(this);
+    this.#wakeIfReady();
+  }
+
+  #finish(): void {
+    if (this.#end === 'none') this.#end = 'due';
+    if (this.#unsent.length === 0) this.#written = this.path.context.event;
+    this.flush();
+  }
+
+  #release(): void {
+    this.#isHeld = false;
+    this.#awaitsRoom = false;
+    this.stack.open.delete(this);
+    this.#keepAlive?.stop();
+  }
+
+  /** A draw of 0 gives the largest pieces. */
+  #below(limit: number): number {
+    const { choices, names } = this.path.context;
+    return choices.below(limit, `${names[this.from]} segment sizes`);
+  }
+
+  /** Usually, a write joins a segment of the same turn that is not full. */
+  #fillLastSegment(): void {
+    const { unacknowledged } = this;
+    const { last } = unacknowledged;
+    if (last?.cause !== this.path.context.event || !this.maySend || this.path.wire.path.hasQueues) return;
+    const freeBytes = (segmentBytes - (last.bytes % segmentBytes)) % segmentBytes;
+    const count = Math.min(freeBytes, this.#unsent.length, this.#windowBytes);
+    if (count === 0 || this.#below(4) === 3) return;
+    (last.packet.body as Uint8Array[]).push(...this.#unsent.take(count));
+    last.bytes += count;
+    unacknowledged.bytes += count;
+    this.#sentBytes += count;
+  }
+
+  /** How many of these bytes the next packet carries. */
+  #packetBytes(bytes: number): number {
+    if (this.isLocal || bytes <= segmentBytes) return bytes;
+    const most = Math.min(2 * Math.ceil(bytes / segmentBytes), burstMax);
+    return Math.min(bytes, (most - this.#below(most)) * segmentBytes);
+  }
+
+  protected sendWaiting(): void {
+    const { path, from, to } = this;
+    while (this.maySend && this.#unsent.length > 0 && this.#windowBytes > 0) {
+      const count = this.#packetBytes(Math.min(this.#unsent.length, this.#windowBytes));
+      const packet = packetOf(path.kind('data'), from, to, undefined, this.#unsent.take(count), count);
+      this.#sentBytes += count;
+      this.#windowProbes?.stop();
+      this.#windowProbes = undefined;
+      this.send(packet, count, this.#written);
+    }
+    if (this.maySend && this.#unsent.length === 0 && this.#end === 'due') {
+      this.#end = 'sent';
+      this.send(packetOf(path.kind('end'), from, to, undefined), 0, this.#written);
+    }
+    const isBlocked = this.#unsent.length > 0 && this.unacknowledged.first === undefined;
+    if (isBlocked && !this.isLocal) this.#windowProbes ??= new WindowProbes(this, path.context, this.stack);
+    this.#wakeIfReady();
+  }
+
+  protected receive({ body }: Packet): void {
+    if (body === null) this.#peerEnd = 'arrived';
+    else for (const chunk of body as Uint8Array[]) this.#unread.add(chunk);
+    this.#wakeIfReady();
+  }
+
+  protected failed(failure: Failure): void {
+    this.#error = failure === 'reset' && this.#peerEnd !== 'none' ? 'EPIPE' : codes[failure];
+    this.#keepAlive?.stop();
+    this.#windowProbes?.stop();
+    this.#wakeIfReady();
+  }
+
+  /** What the program learns next. As on Linux, data that arrived before a failure can still be read. */
+  get #news(): 'connected' | 'drained' | 'received' | 'ended' | 'failed' | undefined {
+    if (!this.#isHeld) return undefined;
+    if (this.#awaitsConnection && this.peer !== undefined) return 'connected';
+    const hasFailed = this.#error !== undefined;
+    if (this.#awaitsRoom && !hasFailed && 3 * this.roomBytes >= this.#sendBufferBytes) return 'drained';
+    if (!this.#isPaused && this.#unread.length > 0) return 'received';
+    if (!this.#isPaused && this.#peerEnd === 'arrived') return 'ended';
+    const notices = !this.#isPaused || this.#awaitsRoom || this.#awaitsConnection;
+    return hasFailed && notices ? 'failed' : undefined;
+  }
+
+  #wakeIfReady(): void {
+    if (this.#news !== undefined) this.wake();
+  }
+
+  protected notify(): boolean {
+    if (this.#news === undefined) return false;
+    this.#plan.owner.run(() => this.#tell());
+    this.#wakeIfReady();
+    return true;
+  }
+
+  #tell(): void {
+    const { handler } = this;
+    switch (this.#news) {
+      case 'connected':
+        this.#awaitsConnection = false;
+        handler.connected?.();
+        break;
+      case 'drained':
+        this.#awaitsRoom = false;
+        handler.drained?.();
+        break;
+      case 'received':
+        handler.received(this.#read());
+        break;
+      case 'ended':
+        this.#peerEnd = 'read';
+        handler.ended();
+        break;
+      default:
+        this.#release();
+        handler.failed(this.#error!);
+    }
+  }
+
+  #read(): Uint8Array {
+    const chunks = this.#unread.take(Math.min(this.#unread.length, readBytesMax));
+    const [first] = chunks;
+    const isWhole = chunks.length === 1 && first!.length === first!.buffer.byteLength;
+    const bytes = isWhole ? first! : joined(chunks);
+    this.#readBytes += bytes.length;
+    const grownBytes = this.windowEnd - this.peer!.peerWindowEnd;
+    if (this.state === 'open' && 4 * grownBytes >= receiveBufferBytes) this.acknowledge();
+    return bytes;
+  }
+}
