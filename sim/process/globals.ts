@@ -22,13 +22,14 @@ export function createGlobals(host: ProcessHost, project: Project, options: Proc
   const { activeHandles, clock, timers } = loop;
   const performance = createPerformance(clock);
   const random = randomnessOf(host.random);
-  const net = createNetwork(host, {
-    activeHandles,
-    setTimeout: timers.setTimeout,
-    env: () => process.env,
-    readFile: (path) => String((fs() as { readFileSync(path: string): unknown }).readFileSync(path)),
-  });
-  runtime.cleanUps.push(net.close);
+  const net = createNetwork(
+    { host, loop, library: runtime.library },
+    {
+      setTimeout: timers.setTimeout,
+      env: () => process.env,
+      readFile: (path) => String((fs() as { readFileSync(path: string): unknown }).readFileSync(path)),
+    },
+  );
   const crypto = Object.create(RealCrypto, {
     randomUUID: { value: random.functions.randomUUID },
     getRandomValues: { value: random.functions.randomFillSync },

@@ -33,15 +33,14 @@ export function resolve(
   return { scenario: resolver.issues.length > 0 ? undefined : scenario, issues: resolver.issues };
 }
 
-/** Fills in the sections of a scenario with machines: their programs are the protocol, and expect ordered connections. */
+/** Fills in the sections of a scenario with machines: their programs are the protocol. */
 function withMachines(sections: Sections, written: DataMap): Sections {
-  const { machines: own, network, nemesis, core, workload } = sections;
+  const { machines: own, nemesis, core, workload } = sections;
   if (own === undefined || 'protocol' in written) return sections;
   const isLimited = isMap(written.nemesis) && 'budget' in written.nemesis;
   return {
     ...sections,
     protocol: machinesProtocol,
-    ...(network && { network: { ...network, transport: 'stream' } }),
     // Services have no majority that must stay up, or that suffices.
     ...(workload && { workload: Object.assign({ type: workload.requests ? 'http' : 'none' }, workload) }),
     ...(core && !('core' in written) && { core: 'all' }),

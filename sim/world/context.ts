@@ -22,7 +22,16 @@ import type { Storage } from './spec.ts';
  * The kinds of events in the queue of a world. `task` belongs to the simulator; the subject of the others is the index
  * of a machine. `stack` is a task of its network stack, `socket` a turn in which the program handles a socket.
  */
-export const eventKind = { task: 0, deliver: 1, timer: 2, callTimeout: 3, disk: 4, boot: 5, stack: 6, socket: 7 } as const;
+export const eventKind = {
+  task: 0,
+  deliver: 1,
+  timer: 2,
+  callTimeout: 3,
+  disk: 4,
+  boot: 5,
+  stack: 6,
+  socket: 7,
+} as const;
 
 /** How long each kind of file operation takes. */
 export interface DiskSamplers {

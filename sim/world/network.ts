@@ -8,12 +8,12 @@ import { type BandwidthLimit, type Hold, oddsFor, type QueuePassage } from './li
 import type { NetworkPath } from './network-path.ts';
 import { MessageKind, MessageKinds, type Packet } from './packet.ts';
 import { aspects, type LabelSuffix } from './packet-draws.ts';
-import type { NetworkSpec } from './spec.ts';
 import type { Sockets } from './sockets/api.ts';
 import { MessageTransport } from './sockets/messages.ts';
 import { Ports, type PortsContext } from './sockets/ports.ts';
 import { SegmentPath } from './sockets/segment-path.ts';
 import type { NetworkStack, Owner } from './sockets/stack.ts';
+import type { NetworkSpec } from './spec.ts';
 import { type NetworkContext, type NetworkCounters, Wire } from './wire.ts';
 
 const always: Ratio = [1, 1];

@@ -167,7 +167,13 @@ export class Wire {
    * @param passage how it gets through queues, if there are any; `delayUs` includes the time
    * @param cause see `NetworkContext.deliverAfter`
    */
-  deliver(packet: Packet, delayUs: number, tie: number, passage: QueuePassage | undefined, cause = this.#context.event): void {
+  deliver(
+    packet: Packet,
+    delayUs: number,
+    tie: number,
+    passage: QueuePassage | undefined,
+    cause = this.#context.event,
+  ): void {
     const delivery = this.#context.deliverAfter(delayUs, tie, packet, cause);
     if (passage === undefined || passage.waits.length === 0) return;
     const { nowUs } = this.#context;

@@ -1,19 +1,23 @@
 /** Reaches the programs of machines from machines that run none, such as the clients of a test. */
+import type { Socket } from 'node:net';
 import type { Host } from '../../../protocols/host.ts';
+import type { ProcessHost } from '../../world/process-host.ts';
 import { EventLoop } from '../loop/event-loop.ts';
 import { NodeLibrary } from '../node-library.ts';
 import { createNetwork } from './modules.ts';
-import type { Socket } from './socket.ts';
 
 export function clientOn(host: Host<never>) {
-  const { activeHandles, timers } = new EventLoop(host, new NodeLibrary({ process }));
-  const { modules, fetch } = createNetwork(host, {
-    activeHandles,
-    setTimeout: timers.setTimeout,
-    // Clients trust every certificate: scenarios name no authorities for them.
-    env: () => ({ NODE_TLS_REJECT_UNAUTHORIZED: '0' }),
-    readFile: () => '',
-  });
+  const library = new NodeLibrary({ process });
+  const loop = new EventLoop(host, library);
+  const { modules, fetch } = createNetwork(
+    { host: host as ProcessHost, loop, library },
+    {
+      setTimeout: loop.timers.setTimeout,
+      // Clients trust every certificate: scenarios name no authorities for them.
+      env: () => ({ NODE_TLS_REJECT_UNAUTHORIZED: '0' }),
+      readFile: () => '',
+    },
+  );
   return {
     /** Resolves when the whole response has arrived. */
     async fetch(url: string, init?: RequestInit): Promise<Response> {

@@ -23,7 +23,10 @@ class PipeHandle extends StreamHandle {
 
   open(): Status {
     if (this.#isServer) return statusOf('ENOTSOCK');
-    return unsupported('a net.Socket for a standard stream', 'use process.stdin, process.stdout or process.stderr');
+    return unsupported(
+      'a net.Socket for a standard stream',
+      'use process.stdin, process.stdout or process.stderr',
+    );
   }
 
   bind(path: string): Status {
@@ -33,7 +36,11 @@ class PipeHandle extends StreamHandle {
       this.#bound = { path, key: this.#keyOf(path) };
     });
     // libuv reports a missing folder like Windows does.
-    return status === statusOf('EEXIST') ? statusOf('EADDRINUSE') : status === statusOf('ENOENT') ? statusOf('EACCES') : status;
+    return status === statusOf('EEXIST')
+      ? statusOf('EADDRINUSE')
+      : status === statusOf('ENOENT')
+        ? statusOf('EACCES')
+        : status;
   }
 
   listen(backlog: number): Status {
@@ -51,7 +58,9 @@ class PipeHandle extends StreamHandle {
         })
       : statusOf('EINVAL');
     if (status === 0) {
-      return this.startConnecting('PIPECONNECTWRAP', request, () => this.system.host.sockets.connect({ path: key }));
+      return this.startConnecting('PIPECONNECTWRAP', request, () =>
+        this.system.host.sockets.connect({ path: key }),
+      );
     }
     this.whenConnected('PIPECONNECTWRAP', request)(status);
     return 0;

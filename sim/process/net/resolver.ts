@@ -1,7 +1,7 @@
 /** The binding `cares_wrap`. The names of machines are the only ones, and they have only IPv4 addresses. */
 import { unsupported } from '../../guards/unsupported.ts';
-import { isLoopback } from '../../world/sockets/addresses.ts';
 import type { ProcessHost } from '../../world/process-host.ts';
+import { isLoopback } from '../../world/sockets/addresses.ts';
 import { derive, nodeInternals } from '../node-library.ts';
 import { canonical, Request, type Status, type System, statusOf } from './system.ts';
 
@@ -44,12 +44,19 @@ function answerLater({ loop }: System, type: string, request: Request, answer: (
 }
 
 /** @param order a `DNS_ORDER_*`; in early versions of Node 20, false if IPv4 comes first */
-function addressInfo(host: ProcessHost, name: string, family: number, hints: number, order: unknown): unknown[] {
+function addressInfo(
+  host: ProcessHost,
+  name: string,
+  family: number,
+  hints: number,
+  order: unknown,
+): unknown[] {
   const { AI_V4MAPPED, DNS_ORDER_IPV6_FIRST } = nodeInternals().binding('cares_wrap');
   const all = lookUp(host, name);
   if (all === undefined) return [statusOf('EAI_AGAIN'), null];
   const [v4, v6] = [all.filter((address) => !isIPv6(address)), all.filter(isIPv6)];
-  const mapped = v6.length === 0 && (hints & AI_V4MAPPED) !== 0 ? v4.map((address) => `::ffff:${address}`) : v6;
+  const mapped =
+    v6.length === 0 && (hints & AI_V4MAPPED) !== 0 ? v4.map((address) => `::ffff:${address}`) : v6;
   const both = order === DNS_ORDER_IPV6_FIRST ? [...v6, ...v4] : all;
   const found = family === 4 ? v4 : family === 6 ? mapped : both;
   return found.length === 0 ? [statusOf('EAI_NONAME'), null] : [0, found];
@@ -76,7 +83,9 @@ class Channel {
   }
 
   setLocalAddress(first: string, second?: string): void {
-    const families = [first, second].map((address) => (canonical(address ?? '', 4) ? 4 : canonical(address ?? '', 6) && 6));
+    const families = [first, second].map((address) =>
+      canonical(address ?? '', 4) ? 4 : canonical(address ?? '', 6) && 6,
+    );
     const wrong = (text: string) => Object.assign(new TypeError(text), { code: 'ERR_INVALID_ARG_VALUE' });
     if (!families[0]) throw wrong('Invalid first argument.');
     if (second !== undefined && !families[1]) throw wrong('Invalid second argument.');
@@ -97,7 +106,11 @@ class Channel {
   }
 
   queryAny(request: Request, name: string): Status {
-    const recordOf = (address: string) => ({ address, ttl: ttlSeconds, type: isIPv6(address) ? 'AAAA' : 'A' });
+    const recordOf = (address: string) => ({
+      address,
+      ttl: ttlSeconds,
+      type: isIPv6(address) ? 'AAAA' : 'A',
+    });
     return this.query(request, name, (addresses) => addresses.map(recordOf));
   }
 
@@ -113,7 +126,10 @@ class Channel {
   query(request: Request, name: string, recordsOf: (addresses: string[]) => unknown[]): Status {
     const { sockets } = this.#system.host;
     if (this.#servers.some(([address]) => sockets.nameOf(address) !== undefined)) {
-      unsupported('a query to a DNS server on a simulated machine', 'leave out setServers: the names of machines resolve without it');
+      unsupported(
+        'a query to a DNS server on a simulated machine',
+        'leave out setServers: the names of machines resolve without it',
+      );
     }
     return this.#ask(request, () => {
       const addresses = lookUp(this.#system.host, name);
@@ -158,7 +174,9 @@ export function createResolverBinding(system: System): object {
     getnameinfo: (request: Request, address: string, port: number) =>
       answerLater(system, 'GETNAMEINFOREQWRAP', request, () => {
         const name = host.sockets.nameOf(address);
-        return name === undefined ? [statusOf('EAI_NONAME'), null, null] : [0, name, services[port] ?? String(port)];
+        return name === undefined
+          ? [statusOf('EAI_NONAME'), null, null]
+          : [0, name, services[port] ?? String(port)];
       }),
   });
 }

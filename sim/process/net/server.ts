@@ -1,8 +1,9 @@
 /** Servers on the simulated network: `net.Server`, and what `http.Server` inherits from it. */
 import type { EventEmitter } from 'node:events';
 import { unguarded } from '../../guards/guards.ts';
-import { Handle } from '../active-handles.ts';
-import { Socket, type SocketEnvironment } from './socket.ts';
+import type { Listener, SocketError } from '../../world/sockets/api.ts';
+import type { Handle } from '../active-handles.ts';
+import { failure, Socket, type SocketEnvironment } from './socket.ts';
 
 type Callback = (...args: unknown[]) => void;
 type Constructor = abstract new (...args: never[]) => EventEmitter;
@@ -15,7 +16,7 @@ interface AnyServer extends EventEmitter {
 /** A listening port, and the connections to it. */
 interface Listening {
   readonly handle: Handle;
-  port: number | undefined;
+  listener: Listener | undefined;
   readonly sockets: Set<Socket>;
   isClosing: boolean;
 }
@@ -41,8 +42,8 @@ export function serverOn<T extends Constructor>(
   function Server(this: AnyServer | undefined, ...args: unknown[]): unknown {
     if (!(this instanceof (Server as unknown as Constructor))) return Reflect.construct(Server, args);
     unguarded(() => Reflect.apply(Real as unknown as Callback, this, args));
-    const handle = new Handle(network.activeHandles);
-    states.set(this, { handle, port: undefined, sockets: new Set(), isClosing: false });
+    const handle = network.loop.handle('TCPServerWrap');
+    states.set(this, { handle, listener: undefined, sockets: new Set(), isClosing: false });
     created?.(this, args);
     return this;
   }
@@ -63,12 +64,19 @@ export function serverOn<T extends Constructor>(
       const given = typeof first === 'object' && first !== null ? (first as { port?: unknown }).port : first;
       const isPath = typeof given === 'string' && !/^\d+$/.test(given);
       if (isPath) throw new Error(`servers at a path are not simulated (${given}): use a port`);
-      if (state.port !== undefined) {
+      if (state.listener !== undefined) {
         const error = new Error('Listen method has been called more than once without closing.');
         throw Object.assign(error, { code: 'ERR_SERVER_ALREADY_LISTEN' });
       }
+      const port = typeof given === 'function' ? 0 : Number(given ?? 0);
+      const host =
+        typeof args[1] === 'string' ? args[1] : ((first as { host?: string } | undefined)?.host ?? '::');
+      const address = network.host.sockets.addressesOf(host)[0] ?? host;
       try {
-        state.port = network.listen(typeof given === 'function' ? 0 : Number(given ?? 0), (link) => {
+        const accepted = network.loop.bind('TCPSERVERWRAP', (socket: Socket) =>
+          this.emit('connection', socket),
+        );
+        state.listener = network.host.sockets.listen({ address, port }, (link) => {
           const { allowHalfOpen = false } = this;
           const socket = newSocket({ allowHalfOpen }).accepted(link);
           state.sockets.add(socket);
@@ -76,26 +84,26 @@ export function serverOn<T extends Constructor>(
             state.sockets.delete(socket);
             emitClosed(this);
           });
-          this.emit('connection', socket);
-          return socket;
+          accepted(socket);
         });
         state.handle.setActive(true);
         process.nextTick(() => this.emit('listening'));
       } catch (error) {
-        process.nextTick(() => this.emit('error', error));
+        const failed = failure((error as SocketError).code, 'listen', `${address}:${port}`);
+        process.nextTick(() => this.emit('error', failed));
       }
       return this;
     },
     close(this: AnyServer, listener?: Callback): unknown {
       const state = stateOf(this);
-      if (state.port === undefined) {
+      if (state.listener === undefined) {
         const error = Object.assign(new Error('Server is not running.'), { code: 'ERR_SERVER_NOT_RUNNING' });
         if (listener !== undefined) process.nextTick(listener, error);
         return this;
       }
       if (listener !== undefined) this.once('close', () => listener());
-      network.unlisten(state.port);
-      state.port = undefined;
+      state.listener.close();
+      state.listener = undefined;
       state.handle.setActive(false);
       state.isClosing = true;
       (this as { closeIdleConnections?: () => void }).closeIdleConnections?.();
@@ -111,8 +119,8 @@ export function serverOn<T extends Constructor>(
       for (const socket of stateOf(this).sockets) if (!isBusy(socket)) socket.destroy();
     },
     address(this: AnyServer): object | null {
-      const { port } = stateOf(this);
-      return port === undefined ? null : { address: '::', family: 'IPv6', port };
+      const local = stateOf(this).listener?.local;
+      return local === undefined ? null : { ...local, family: local.address.includes(':') ? 'IPv6' : 'IPv4' };
     },
     getConnections(this: AnyServer, listener: Callback): unknown {
       process.nextTick(listener, null, stateOf(this).sockets.size);
@@ -144,7 +152,7 @@ export function serverOn<T extends Constructor>(
   });
   Object.defineProperty(Server.prototype, 'listening', {
     get(this: object) {
-      return states.get(this)?.port !== undefined;
+      return states.get(this)?.listener !== undefined;
     },
   });
   Object.setPrototypeOf(Server, Real);

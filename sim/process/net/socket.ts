@@ -1,8 +1,10 @@
-/** `net.Socket` on the simulated network. */
+/** The sockets under `http` and `tls`. */
 import { Duplex, type DuplexOptions } from 'node:stream';
-import { Handle } from '../active-handles.ts';
+import { originalOf } from '../../guards/guards.ts';
+import type { SocketError, StreamSocket } from '../../world/sockets/api.ts';
+import type { Handle } from '../active-handles.ts';
 import { systemError } from '../files/errors.ts';
-import type { End, Link, Network } from './network.ts';
+import type { System } from './system.ts';
 
 type Callback = (error?: Error | null) => void;
 type Listener = (...args: unknown[]) => void;
@@ -14,7 +16,7 @@ interface Timeout {
 
 /** What sockets need of their process. */
 export interface SocketEnvironment {
-  readonly network: Network;
+  readonly network: System;
   readonly setTimeout: (task: () => void, ms: number) => Timeout;
 }
 
@@ -25,10 +27,15 @@ interface ConnectOptions {
   readonly path?: string | null;
 }
 
-/** How much may be sent before the receiver has read it, as with a small send buffer. */
-const windowBytes = 65_536;
+/** The members of a built-in module, without the wrappers of guards. */
+export function originals<T extends object>(module: T): T {
+  return Object.fromEntries(Object.entries(module).map(([name, value]) => [name, originalOf(value)])) as T;
+}
 
-export class Socket extends Duplex implements End {
+export const failure = (code: string, syscall: string, where = ''): Error =>
+  Object.assign(systemError(code, { syscall }), { message: `${syscall} ${code} ${where}`.trim() });
+
+export class Socket extends Duplex {
   connecting = false;
   timeout = 0;
   bytesRead = 0;
@@ -39,15 +46,11 @@ export class Socket extends Duplex implements End {
   localAddress: string | undefined;
   localPort: number | undefined;
   readonly #environment: SocketEnvironment;
-  #link: Link | undefined;
+  #link: StreamSocket | undefined;
   readonly #handle: Handle;
   #idle: Timeout | undefined;
-  /** Bytes that the peer has not read yet. */
-  #underWay = 0;
   /** Continues writing when the peer has read enough. */
   #resume: Callback | undefined;
-  /** Bytes that were passed to the program, and not reported yet. */
-  #unreported = 0;
 
   constructor(environment: SocketEnvironment, options: DuplexOptions = {}) {
     const { allowHalfOpen = false, readableHighWaterMark, writableHighWaterMark, signal } = options;
@@ -61,25 +64,27 @@ export class Socket extends Duplex implements End {
       ...(signal && { signal }),
     });
     this.#environment = environment;
-    this.#handle = new Handle(environment.network.activeHandles);
+    this.#handle = environment.network.loop.handle('TCPSocketWrap');
   }
 
   /** Takes over a connection that a server has accepted. */
-  accepted(link: Link): this {
+  accepted(link: StreamSocket): this {
     this.#handle.setActive(true);
     this.#attach(link);
     return this;
   }
 
   /** Takes over the connection of another socket, as TLS does. If one of them closes, so does the other. */
-  takeOver(other: Socket): void {
+  takeOver(other: import('node:net').Socket | Socket): void {
     this.once('close', () => other.destroy());
     other.once('close', () => this.destroy());
     this.#handle.setActive(true);
     this.connecting = other.connecting;
     const attach = () => {
-      const link = other.#link;
-      other.#link = undefined;
+      const handle = Reflect.get(other, '_handle');
+      const link = other instanceof Socket ? other.#link : handle?.socket;
+      if (other instanceof Socket) other.#link = undefined;
+      else if (handle) handle.socket = undefined;
       if (link !== undefined) this.#attach(link);
       this.#isConnected();
     };
@@ -108,24 +113,39 @@ export class Socket extends Duplex implements End {
 
   async #open(host: string, port: number): Promise<void> {
     const { network } = this.#environment;
-    const peer = await lookUp(network, host);
+    const { address } = await network.library.require('dns').promises.lookup(host);
     if (this.destroyed) return;
-    this.emit('lookup', null, network.names.addressOf(peer), 4, host);
-    const link = network.link(peer, port);
-    this.#attach(link);
-    await network.connected(link);
-    this.#isConnected();
+    this.emit('lookup', null, address, 4, host);
+    this.#attach(network.host.sockets.connect({ address, port }));
   }
 
-  #attach(link: Link): void {
-    const { names, host } = this.#environment.network;
+  #attach(link: StreamSocket): void {
+    const poll = this.#environment.network.loop.bind(
+      'TCPWRAP',
+      (task: () => void) => this.destroyed || task(),
+    );
+    const { local, remote } = link;
     this.#link = link;
-    link.end = this;
-    this.remoteAddress = names.addressOf(link.peer);
-    this.remotePort = link.remotePort;
-    this.remoteFamily = 'IPv4';
-    this.localAddress = names.addressOf(host.id);
-    this.localPort = link.localPort;
+    link.handler = {
+      connected: () => poll(() => this.#isConnected()),
+      received: (bytes) => poll(() => this.received(bytes)),
+      ended: () => poll(() => this.ended()),
+      drained: () => poll(() => this.#resume?.()),
+      failed: (code) =>
+        poll(() =>
+          this.destroy(
+            this.connecting
+              ? failure(code, 'connect', `${remote.address}:${remote.port}`)
+              : failure(code, 'read'),
+          ),
+        ),
+    };
+    link.resume();
+    this.remoteAddress = remote.address;
+    this.remotePort = remote.port;
+    this.remoteFamily = remote.address.includes(':') ? 'IPv6' : 'IPv4';
+    this.localAddress = local.address;
+    this.localPort = local.port;
   }
 
   #isConnected(): void {
@@ -136,43 +156,25 @@ export class Socket extends Duplex implements End {
   }
 
   received(bytes: Uint8Array): void {
-    // Its first data may overtake the reply to the request for the connection.
-    this.#isConnected();
     this.#touch();
     this.bytesRead += bytes.length;
-    this.#unreported += bytes.length;
-    if (this.push(Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length))) this._read();
+    if (!this.push(Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length))) this.#link?.pause();
   }
 
   ended(): void {
-    this.#isConnected();
+    this.#handle.setActive(false);
     this.push(null);
     // Otherwise a program that reads nothing would never learn of it.
     if (this.readableLength === 0) this.read(0);
   }
 
-  hasRead(bytes: number): void {
-    this.#underWay -= bytes;
-    if (this.#underWay >= windowBytes) return;
-    const resume = this.#resume;
-    this.#resume = undefined;
-    resume?.();
-  }
-
-  lost(error: Error): void {
-    this.#link = undefined;
-    this.destroy(error);
-  }
-
   /** Sends bytes that are no data of the program. */
   protected transmit(bytes: Uint8Array): void {
-    this.#link?.write(bytes);
+    if (this.#link?.isBroken === false) this.#link.write(bytes);
   }
 
   override _read(): void {
-    if (this.#unreported < windowBytes / 2) return;
-    this.#link?.consumed(this.#unreported);
-    this.#unreported = 0;
+    this.#link?.resume();
   }
 
   override _write(chunk: Buffer, _: BufferEncoding, done: Callback): void {
@@ -180,15 +182,16 @@ export class Socket extends Duplex implements End {
       this.once('connect', () => this._write(chunk, _, done));
       return;
     }
-    if (this.#link === undefined) {
-      done(Object.assign(systemError('EPIPE', { syscall: 'write' }), { message: 'write EPIPE' }));
+    this.#touch();
+    this.bytesWritten += chunk.length;
+    let hasRoom: boolean;
+    try {
+      hasRoom = this.#link!.write(chunk);
+    } catch (error) {
+      done(failure((error as SocketError).code ?? 'EPIPE', 'write'));
       return;
     }
-    this.#touch();
-    this.#link.write(chunk);
-    this.bytesWritten += chunk.length;
-    this.#underWay += chunk.length;
-    if (this.#underWay < windowBytes) done();
+    if (hasRoom) done();
     else this.#resume = done;
   }
 
@@ -201,7 +204,7 @@ export class Socket extends Duplex implements End {
       this.once('connect', () => this._final(done));
       return;
     }
-    this.#link?.finish();
+    this.#link?.end();
     done();
   }
 
@@ -209,12 +212,8 @@ export class Socket extends Duplex implements End {
     this.connecting = false;
     this.#handle.setActive(false);
     this.#idle?.close();
-    const link = this.#link;
+    this.#link?.close();
     this.#link = undefined;
-    if (link !== undefined) {
-      if (link.isOpen && !this.writableFinished) link.finish();
-      link.forget();
-    }
     done(error);
     process.nextTick(() => this.emit('close', error !== null && error !== undefined));
   }
@@ -270,12 +269,13 @@ export class Socket extends Duplex implements End {
       : { address: this.localAddress, family: 'IPv4', port: this.localPort };
   }
 
-  // Nothing to do: data is sent at once, and lost peers are always noticed.
+  // Nothing to do: data is sent at once.
   setNoDelay(): this {
     return this;
   }
 
-  setKeepAlive(): this {
+  setKeepAlive(isOn = false, idleMs = 0): this {
+    this.#link?.setKeepAlive(isOn && idleMs > 0 ? idleMs : undefined);
     return this;
   }
 
@@ -288,22 +288,6 @@ export class Socket extends Duplex implements End {
     this.#handle.unref();
     return this;
   }
-}
-
-/**
- * Resolves a name as `dns.lookup` does, to a random one of the machines that it stands for.
- * @throws an error with the code ENOTFOUND or EAI_AGAIN
- */
-export async function lookUp(network: Network, name: string): Promise<string> {
-  const { host, names } = network;
-  const failed = (code: string) =>
-    Object.assign(new Error(`getaddrinfo ${code} ${name}`), { code, syscall: 'getaddrinfo', hostname: name });
-  await host.clock.sleep(0);
-  if ((!names.isLocal(name) && host.lookupFails()) || host.buggify('DNS lookup fails'))
-    throw failed('EAI_AGAIN');
-  const machines = names.resolve(name);
-  if (machines.length === 0) throw failed('ENOTFOUND');
-  return machines[machines.length === 1 ? 0 : host.random.below(machines.length, 'address')]!;
 }
 
 /** `(port, host?, listener?)`, `(options, listener?)`, or the list of these that Node itself passes on. */

@@ -81,7 +81,9 @@ export abstract class StreamHandle extends LoopHandle {
 
   writeBuffer(request: Request | null, bytes: Uint8Array): WriteResult {
     if (!ArrayBuffer.isView(bytes)) {
-      throw Object.assign(new TypeError('Second argument must be a buffer'), { code: 'ERR_INVALID_ARG_TYPE' });
+      throw Object.assign(new TypeError('Second argument must be a buffer'), {
+        code: 'ERR_INVALID_ARG_TYPE',
+      });
     }
     const { streamBaseState, kBytesWritten, kLastWriteWasAsync, kLastWriteErr } = streamBinding();
     let rest = bytes;
@@ -104,7 +106,11 @@ export abstract class StreamHandle extends LoopHandle {
   }
 
   /** @param chunks unless `areBuffers`, each is followed by its encoding */
-  writev(request: Request | null, chunks: readonly (Uint8Array | string)[], areBuffers: boolean): WriteResult {
+  writev(
+    request: Request | null,
+    chunks: readonly (Uint8Array | string)[],
+    areBuffers: boolean,
+  ): WriteResult {
     const buffers: Uint8Array[] = [];
     for (let at = 0; at < chunks.length; at += areBuffers ? 1 : 2) {
       const chunk = chunks[at]!;

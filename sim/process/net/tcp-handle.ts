@@ -3,7 +3,15 @@ import { unsupported } from '../../guards/unsupported.ts';
 import type { BindOptions, Endpoint, StreamSocket } from '../../world/sockets/api.ts';
 import { nodeInternals } from '../node-library.ts';
 import { StreamHandle } from './stream-handle.ts';
-import { attempt, canonical, describeEndpoint, Request, type Status, type System, statusOf } from './system.ts';
+import {
+  attempt,
+  canonical,
+  describeEndpoint,
+  Request,
+  type Status,
+  type System,
+  statusOf,
+} from './system.ts';
 
 /** `net.ipv4.tcp_keepalive_*`, which apply if the program names no idle time. */
 const keepAliveDefaults = [7_200_000, 75_000, 9] as const;
@@ -32,7 +40,9 @@ class TcpHandle extends StreamHandle {
 
   listen(backlog: number): Status {
     const at = this.#bound ?? { address: '0.0.0.0', port: 0 };
-    return this.startListening((accept) => this.system.host.sockets.listen(at, accept, { ...this.#options, backlog }));
+    return this.startListening((accept) =>
+      this.system.host.sockets.listen(at, accept, { ...this.#options, backlog }),
+    );
   }
 
   connect(request: Request, address: string, port: number): Status {
@@ -91,7 +101,10 @@ class TcpHandle extends StreamHandle {
   #bind(address: string | undefined, port: number, flags: number): Status {
     if (address === undefined || this.#bound !== undefined) return statusOf('EINVAL');
     const { UV_TCP_IPV6ONLY, UV_TCP_REUSEPORT = 0 } = nodeInternals().binding('tcp_wrap').constants;
-    this.#options = { ipv6Only: (flags & UV_TCP_IPV6ONLY) !== 0, reusePort: (flags & UV_TCP_REUSEPORT) !== 0 };
+    this.#options = {
+      ipv6Only: (flags & UV_TCP_IPV6ONLY) !== 0,
+      reusePort: (flags & UV_TCP_REUSEPORT) !== 0,
+    };
     return attempt(() => {
       this.#bound = this.system.host.sockets.localEndpoint({ address, port: port | 0 });
     });

@@ -4,9 +4,8 @@ import net from 'node:net';
 import tls from 'node:tls';
 import { originalOf } from '../../guards/guards.ts';
 import { judge } from './certificates.ts';
-import { originals } from './net.ts';
 import { serverOn } from './server.ts';
-import { connectArguments, Socket } from './socket.ts';
+import { connectArguments, originals, Socket } from './socket.ts';
 import {
   type SecureContext,
   type Side,
@@ -109,7 +108,9 @@ export function connectTls(environment: TlsEnvironment, args: readonly unknown[]
   const options = { ...given, ...(more as Options | undefined) } as Options;
   const socket = new TlsSocket(environment, options);
   if (listener !== undefined) socket.once('secureConnect', listener);
-  if (options.socket instanceof Socket) socket.takeOver(options.socket);
+  const own = environment.network.library.require('net').Socket;
+  if (options.socket instanceof Socket || options.socket instanceof own)
+    socket.takeOver(options.socket as Socket);
   else if (options.socket) throw new Error('TLS is simulated only on connections of net');
   else socket.connect(options);
   socket.greet(sideOf(options));

@@ -3,7 +3,16 @@ import { unsupported } from '../../guards/unsupported.ts';
 import { isMulticast } from '../../world/sockets/addresses.ts';
 import type { DatagramSocket, Endpoint } from '../../world/sockets/api.ts';
 import { nodeInternals } from '../node-library.ts';
-import { attempt, canonical, describeEndpoint, LoopHandle, Request, type Status, type System, statusOf } from './system.ts';
+import {
+  attempt,
+  canonical,
+  describeEndpoint,
+  LoopHandle,
+  Request,
+  type Status,
+  type System,
+  statusOf,
+} from './system.ts';
 
 type Family = 4 | 6;
 
@@ -108,7 +117,9 @@ class UdpHandle extends LoopHandle {
     const own = anyFamily(address);
     if (own === undefined) return statusOf('EINVAL');
     if (own.includes(':')) return this.#withSocket(() => 0);
-    return this.#withSocket(() => attempt(() => this.system.host.sockets.localEndpoint({ address: own, port: 1 })));
+    return this.#withSocket(() =>
+      attempt(() => this.system.host.sockets.localEndpoint({ address: own, port: 1 })),
+    );
   }
 
   addMembership(group: string, interfaceAddress?: string): Status {
@@ -121,11 +132,16 @@ class UdpHandle extends LoopHandle {
 
   addSourceSpecificMembership(source: string, group: string): Status {
     if (anyFamily(source) === undefined || !isMulticast(anyFamily(group) ?? '')) return statusOf('EINVAL');
-    return unsupported('dgram.Socket.addSourceSpecificMembership', 'use addMembership, and check the sender of each message');
+    return unsupported(
+      'dgram.Socket.addSourceSpecificMembership',
+      'use addMembership, and check the sender of each message',
+    );
   }
 
   dropSourceSpecificMembership(source: string, group: string): Status {
-    return statusOf(anyFamily(source) === undefined || anyFamily(group) === undefined ? 'EINVAL' : 'EADDRNOTAVAIL');
+    return statusOf(
+      anyFamily(source) === undefined || anyFamily(group) === undefined ? 'EINVAL' : 'EADDRNOTAVAIL',
+    );
   }
 
   /**
@@ -137,7 +153,12 @@ class UdpHandle extends LoopHandle {
     if (socket === undefined || bytes >= 2 ** 31) {
       const errno = statusOf(bytes >= 2 ** 31 ? 'EINVAL' : 'EBADF');
       const [code, message] = nodeInternals().require('internal/errors').uvErrmapGet(errno);
-      Object.assign(error, { errno, code, message, syscall: `uv_${isForReceiving ? 'recv' : 'send'}_buffer_size` });
+      Object.assign(error, {
+        errno,
+        code,
+        message,
+        syscall: `uv_${isForReceiving ? 'recv' : 'send'}_buffer_size`,
+      });
       return undefined;
     }
     if (bytes === 0) return isForReceiving ? socket.receiveBufferBytes : this.#sendBufferBytes;
@@ -205,12 +226,14 @@ class UdpHandle extends LoopHandle {
     const group = anyFamily(given);
     const own = typeof interfaceAddress === 'string' ? anyFamily(interfaceAddress) : '::';
     if (group === undefined || !isMulticast(group) || own === undefined) return statusOf('EINVAL');
-    if (attempt(() => this.system.host.sockets.localEndpoint({ address: own, port: 1 })) !== 0) return statusOf('ENODEV');
+    if (attempt(() => this.system.host.sockets.localEndpoint({ address: own, port: 1 })) !== 0)
+      return statusOf('ENODEV');
     const status = this.#autoBind(group.includes(':') ? 6 : 4);
     if (status !== 0) return status;
     const { groups } = this.#socket!;
     // A socket may join a group once on each interface.
-    if (groups.has(group) === joins && (!joins || own === '::')) return statusOf(joins ? 'EADDRINUSE' : 'EADDRNOTAVAIL');
+    if (groups.has(group) === joins && (!joins || own === '::'))
+      return statusOf(joins ? 'EADDRINUSE' : 'EADDRNOTAVAIL');
     if (joins) groups.add(group);
     else groups.delete(group);
     return 0;

@@ -12,7 +12,7 @@ import type { Stage, Strategy } from '../../run/strategy.ts';
 import type { Sampler } from '../../world/distribution.ts';
 import { type EventOrder, longest } from '../../world/event-order.ts';
 import type { Packet } from '../../world/packet.ts';
-import { aspects, readPacketLabel, labelSuffix } from '../../world/packet-draws.ts';
+import { aspects, labelSuffix, readPacketLabel } from '../../world/packet-draws.ts';
 import type { World } from '../../world/world.ts';
 
 export const faultFree: Strategy = {

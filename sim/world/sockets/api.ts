@@ -72,7 +72,11 @@ export interface Sockets {
    * Accepts TCP connections. The addresses `::` and `0.0.0.0` stand for all of this machine; 127.0.0.1 cannot be reached from others.
    * @throws SocketError EADDRINUSE, EADDRNOTAVAIL
    */
-  listen(at: Endpoint | UnixEndpoint, accept: (socket: StreamSocket) => void, options?: ListenOptions): Listener;
+  listen(
+    at: Endpoint | UnixEndpoint,
+    accept: (socket: StreamSocket) => void,
+    options?: ListenOptions,
+  ): Listener;
   /**
    * Starts to open a connection. The handler of the socket learns the outcome.
    * @throws SocketError ENETUNREACH: no machine has the address; EADDRINUSE, EADDRNOTAVAIL or EINVAL: `from` cannot be used

@@ -57,6 +57,7 @@ const contentBytesMax = 2048;
 /** What the trace says about the data in a packet. */
 export function describeData(chunks: readonly Uint8Array[]): { bytes: number; content: string } {
   let content = '';
-  for (const chunk of chunks) content += String.fromCharCode(...chunk.subarray(0, contentBytesMax - content.length));
+  for (const chunk of chunks)
+    content += String.fromCharCode(...chunk.subarray(0, contentBytesMax - content.length));
   return { bytes: lengthOf(chunks), content };
 }

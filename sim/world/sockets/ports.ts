@@ -86,7 +86,11 @@ export class Ports implements Sockets {
     return { address, port: port === 0 ? this.#freePort() : port };
   }
 
-  listen(at: Endpoint | UnixEndpoint, accept: (socket: StreamSocket) => void, options: ListenOptions = {}): Listener {
+  listen(
+    at: Endpoint | UnixEndpoint,
+    accept: (socket: StreamSocket) => void,
+    options: ListenOptions = {},
+  ): Listener {
     const bound = { local: 'path' in at ? endpointOf(at) : this.localEndpoint(at), options };
     checkFree(bound, this.#openListeners);
     const listener = new TcpListener(this.#context.path, this.#stack, this.#owner, bound, accept);
@@ -135,7 +139,12 @@ export class Ports implements Sockets {
   #route(to: Endpoint, { address = '::', port = 0 }: Partial<Endpoint>) {
     const { index, open } = this.#stack;
     if (isForMany(to.address)) throw new SocketError('ENETUNREACH');
-    const { machine, source, destination } = routeOf(index, this.#context.path.stacks.length, address, to.address);
+    const { machine, source, destination } = routeOf(
+      index,
+      this.#context.path.stacks.length,
+      address,
+      to.address,
+    );
     const local = this.localEndpoint({ address: source, port });
     const remote = { address: destination, port: to.port };
     if (port !== 0) {
@@ -170,7 +179,8 @@ export class Ports implements Sockets {
 
 const endpointOf = ({ path }: UnixEndpoint): Endpoint => ({ address: path, port: 0 });
 
-const isSame = (one: Endpoint, other: Endpoint): boolean => one.address === other.address && one.port === other.port;
+const isSame = (one: Endpoint, other: Endpoint): boolean =>
+  one.address === other.address && one.port === other.port;
 
 function checkFree(wanted: Bound, others: readonly Bound[]): void {
   if (others.some((other) => collide(wanted, other))) throw new SocketError('EADDRINUSE');

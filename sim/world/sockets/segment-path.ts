@@ -125,7 +125,9 @@ export class SegmentPath {
     const ordinal = ack.kind.nextOrdinal(ack.from, ack.to);
     const hash = path.draws.hashOf(ack);
     const { latency } = path.links.of(ack.from, ack.to);
-    return latency.sample(path.draws.raw(ack, hash, aspects.delay, ordinal)) + this.#addedUs(ack, hash, ordinal);
+    return (
+      latency.sample(path.draws.raw(ack, hash, aspects.delay, ordinal)) + this.#addedUs(ack, hash, ordinal)
+    );
   }
 
   /** Whether a packet finds its connection reset; see `NetworkSpec.reset`. */
@@ -154,7 +156,9 @@ export class SegmentPath {
     const { path } = this.wire;
     let addedUs = 0;
     for (const fault of path.packetFaultsFor(packet)) {
-      const delayUs = fault.link.delay.sample(path.draws.raw(packet, hash, aspects.delay, ordinal, fault.suffix));
+      const delayUs = fault.link.delay.sample(
+        path.draws.raw(packet, hash, aspects.delay, ordinal, fault.suffix),
+      );
       if (delayUs > 0) fault.affected += 1;
       addedUs += delayUs;
     }

@@ -75,7 +75,8 @@ export class Unacknowledged {
 
   /** Does nothing to a segment that has been acknowledged. */
   markLost(segment: Segment, isLost: boolean): void {
-    if (segment.isLost === isLost || this.first === undefined || segment.sequence < this.first.sequence) return;
+    if (segment.isLost === isLost || this.first === undefined || segment.sequence < this.first.sequence)
+      return;
     segment.isLost = isLost;
     this.lostCount += isLost ? 1 : -1;
   }

@@ -89,7 +89,11 @@ export class TcpSocket extends Tcp implements StreamSocket {
 
   get isBroken(): boolean {
     // A Unix socket knows at once that the other end is closed.
-    return this.state === 'closed' || this.#end !== 'none' || (this.local.port === 0 && this.peer?.isOrphan === true);
+    return (
+      this.state === 'closed' ||
+      this.#end !== 'none' ||
+      (this.local.port === 0 && this.peer?.isOrphan === true)
+    );
   }
 
   get roomBytes(): number {

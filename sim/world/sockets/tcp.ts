@@ -294,7 +294,8 @@ export abstract class Tcp implements Sender, Waiter {
   /** One of its segments has reached the other machine. */
   arrived(segment: Segment, packet: Packet): void {
     const peer = this.peer!;
-    const isUnwanted = peer.isOrphan && segment.sequence >= peer.#received && packet.kind !== this.path.kind('end');
+    const isUnwanted =
+      peer.isOrphan && segment.sequence >= peer.#received && packet.kind !== this.path.kind('end');
     if (peer.isGone || isUnwanted) {
       if (!this.isLocal) this.path.wire.sever(packet);
       peer.abort(false);

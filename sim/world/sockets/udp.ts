@@ -1,7 +1,23 @@
 /** UDP sockets. Their datagrams meet the same faults as the messages of a `Host`. */
 import type { MessageKind, Packet, Waiter } from '../packet.ts';
-import { type Bound, boundTo, covers, isBroadcast, isForMany, isMulticast, routeOf, seenFrom, unmapped } from './addresses.ts';
-import { type BindOptions, type DatagramHandler, type DatagramSocket, type Endpoint, SocketError } from './api.ts';
+import {
+  type Bound,
+  boundTo,
+  covers,
+  isBroadcast,
+  isForMany,
+  isMulticast,
+  routeOf,
+  seenFrom,
+  unmapped,
+} from './addresses.ts';
+import {
+  type BindOptions,
+  type DatagramHandler,
+  type DatagramSocket,
+  type Endpoint,
+  SocketError,
+} from './api.ts';
 import { describeData, hashOf } from './bytes.ts';
 import { packetOf, type SegmentPath } from './segment-path.ts';
 import type { NetworkStack, Owner } from './stack.ts';
