@@ -31,6 +31,7 @@ interface PendingWrite {
 type WriteResult = Status | Request;
 
 export abstract class StreamHandle extends LoopHandle {
+  readonly isStreamBase = true;
   bytesRead = 0;
   bytesWritten = 0;
   /** Set by Node's JavaScript. `onread` returns the next buffer if the program provides them. */
