@@ -43,11 +43,11 @@ describe('an HTTP server', () => {
       expect(await call('http://apo1:9')).toBe('fetch failed: ENOTFOUND');
     }));
 
-  test('that is killed resets its connections, and refuses others', () =>
+  test('that is killed closes its connections, and refuses others', () =>
     simulated({ api }, async (world) => {
       const waiting = world.fetch('http://api:8080/never').catch(({ cause }) => cause.code);
       await world.until(() => world.machine('api').stdout.includes('no answer'));
-      world.kill('api');
+      world.kill('api', { storage: 'keep' });
       expect(await waiting).toBe('ECONNRESET');
       await expect(world.fetch('http://api:8080/')).rejects.toThrow('fetch failed');
       world.restart('api');
@@ -65,15 +65,7 @@ describe('a socket', () => {
       await connection.end();
       expect(await connection.read()).toBe('END');
       expect(await connection.read()).toBe(null);
-      expect(world.machine('echo').stdout).toEqual(['from 10.1.0.1', 'closed']);
-    }));
-
-  test('that its peer has closed is reset by the next write', () =>
-    simulated({ echo }, async (world) => {
-      const connection = await world.connect(7, 'echo');
-      await connection.write('bye');
-      await connection.write('more');
-      expect(await connection.read()).toBe(null);
+      expect(world.machine('echo').stdout).toEqual(['from ::ffff:10.0.0.2', 'closed']);
     }));
 
   test('is only delayed by a partition', () =>

@@ -52,7 +52,7 @@ describe('an HTTPS service', () => {
       const fault = world.partition([['api'], ['front']]);
       const calling = call(world, 'front', 'https://api/');
       await world.sleep('1s');
-      world.kill('api');
+      world.kill('api', { storage: 'keep' });
       fault.heal();
       expect(await calling).toMatch(/ECONN(RESET|REFUSED)/);
     }));
