@@ -46,6 +46,7 @@ export class Recovery {
       this.drawn['recovery core'] = servers.map(({ id }) => id).join(', ');
       this.#faults.heal(core);
     }
+    this.settledUs = world.network.retransmitsAtUs(core.map(({ index }) => index)) ?? 0;
     world.traceWorld('recovery', () => ({ core: core.map(({ id }) => id) }));
   }
 

@@ -181,7 +181,9 @@ describe('a connection ends', () => {
 
   test('after a power loss only when the machine is back, and gets a message', async () => {
     const { ends } = await calls({}, dies('lose-all'));
-    expect(ends.filter(({ end }) => end !== 'answered')).toMatchObject([{ end: 'timed out', tookUs: 220 * ms }]);
+    expect(ends.filter(({ end }) => end !== 'answered')).toMatchObject([
+      { end: 'timed out', tookUs: 220 * ms },
+    ]);
     expect(ends.at(-1)!.end).toBe('answered');
   });
 

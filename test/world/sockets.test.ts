@@ -35,7 +35,10 @@ interface Options {
 /** n2 connects to n1 at 100 ms, and is connected at 110 ms. */
 async function connection(script: (stage: Stage) => void, options: Options = {}) {
   const { seed = 'test', network, address = '0.0.0.0' } = options;
-  const ends = { server: { events: [] }, client: { events: [] } } as unknown as Pick<Stage, 'server' | 'client'>;
+  const ends = { server: { events: [] }, client: { events: [] } } as unknown as Pick<
+    Stage,
+    'server' | 'client'
+  >;
   const watch = (end: End, socket: StreamSocket) => {
     const note = (what: string) => void end.events.push([what, world.nowUs / ms]);
     end.socket = socket;
@@ -76,7 +79,8 @@ const losing = (loss: readonly [number, number]): Fault => ({
   duplicate: [0, 1],
   delay: { dist: 'constant', valueUs: 0 },
 });
-const messagesIn = (trace: readonly TraceEvent[]) => trace.flatMap((event) => (event.type === 'deliver' ? [event] : []));
+const messagesIn = (trace: readonly TraceEvent[]) =>
+  trace.flatMap((event) => (event.type === 'deliver' ? [event] : []));
 const textOf = (events: End['events']) => events.map(([what]) => what).join('');
 const seeds = Array.from({ length: 20 }, (_, seed) => String(seed));
 
@@ -126,7 +130,10 @@ describe('TCP', () => {
           fault(8500, 300, { kind: 'hold', targets: ['n2'], release: 'at-once' });
           fault(9500, 600, cut);
         },
-        { seed, network: { latency: { dist: 'exponential', meanUs: 5 * ms }, loss: [1, 50], corrupt: [1, 50] } },
+        {
+          seed,
+          network: { latency: { dist: 'exponential', meanUs: 5 * ms }, loss: [1, 50], corrupt: [1, 50] },
+        },
       );
       for (const events of [server, client])
         expect(textOf(events).replaceAll('drained', '') === `${lines.join('')}ended`).toBe(true);
@@ -144,7 +151,10 @@ describe('TCP', () => {
       at(2000, () => waits.push(world.network.retransmitsAtUs()));
     });
     // 210, 420 and 840 ms after the attempt before. The second write waits for the ACK.
-    expect(server).toEqual([['a', 1675], ['b', 1685]]);
+    expect(server).toEqual([
+      ['a', 1675],
+      ['b', 1685],
+    ]);
     expect(waits).toEqual([1670 * ms, undefined, undefined]);
   });
 
@@ -192,7 +202,13 @@ describe('TCP', () => {
       at(60_000, () => world.machine('n1').resume());
       at(61_000, () => client.socket.close());
     });
-    expect([server, client]).toEqual([[['aa', 60_000], ['ended', 61_005]], []]);
+    expect([server, client]).toEqual([
+      [
+        ['aa', 60_000],
+        ['ended', 61_005],
+      ],
+      [],
+    ]);
     expect(world.network.counters.retransmitted).toBe(0);
   });
 
@@ -208,7 +224,11 @@ describe('the other end of a connection', () => {
       at(201, () => world.machine('n1').kill('keep'));
       at(300, () => client.socket.write(bytesOf('a')));
     });
-    expect(client).toEqual([['bye', 205], ['ended', 206], ['EPIPE', 310]]);
+    expect(client).toEqual([
+      ['bye', 205],
+      ['ended', 206],
+      ['EPIPE', 310],
+    ]);
   });
 
   test('gets RST if the program had unread data', async () => {
@@ -264,7 +284,8 @@ describe('a port', () => {
     ['127.0.0.1', '10.0.0.1', undefined],
     ['127.0.0.1', '10.0.0.2', 'EADDRNOTAVAIL'],
   ])('at %s and at %s gives %s', async (first, second, code) => {
-    const listen = (sockets: Sockets) => [first, second].map((address) => sockets.listen({ address, port: 7 }, () => {}));
+    const listen = (sockets: Sockets) =>
+      [first, second].map((address) => sockets.listen({ address, port: 7 }, () => {}));
     expect(await codeOf(listen)).toBe(code);
   });
 

@@ -84,7 +84,7 @@ export class Socket extends Duplex {
       const handle = Reflect.get(other, '_handle');
       const link = other instanceof Socket ? other.#link : handle?.socket;
       if (other instanceof Socket) other.#link = undefined;
-      else if (handle) handle.socket = undefined;
+      else if (handle) Object.assign(handle, { socket: undefined, readStart: () => 0 });
       if (link !== undefined) this.#attach(link);
       this.#isConnected();
     };
@@ -117,6 +117,7 @@ export class Socket extends Duplex {
     if (this.destroyed) return;
     this.emit('lookup', null, address, 4, host);
     this.#attach(network.host.sockets.connect({ address, port }));
+    this.setKeepAlive(true, 60_000);
   }
 
   #attach(link: StreamSocket): void {

@@ -252,9 +252,11 @@ export abstract class StreamHandle extends LoopHandle {
   /** Returns what did not fit. */
   #fillSendBuffer(bytes: Uint8Array): Uint8Array {
     const socket = this.socket!;
-    const count = Math.min(bytes.length, socket.roomBytes);
-    socket.write(count === bytes.length ? bytes : bytes.subarray(0, count));
-    return bytes.subarray(count);
+    for (let rest = bytes; ; ) {
+      const fitting = rest.subarray(0, socket.roomBytes);
+      rest = rest.subarray(fitting.length);
+      if (!socket.write(fitting) || rest.length === 0) return rest;
+    }
   }
 
   /** Goes on with the writes that wait, and sends FIN after them if that was asked for. */

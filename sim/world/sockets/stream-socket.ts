@@ -102,7 +102,7 @@ export class TcpSocket extends Tcp implements StreamSocket {
 
   write(bytes: Uint8Array): boolean {
     const { context } = this.path;
-    if (!this.#plan.owner.effect(this.path.kind('data'))) return true;
+    if (!this.#plan.owner.effect(this.path.kind('data'))) return false;
     if (this.isBroken) throw new SocketError(this.#error ?? 'EPIPE');
     if (bytes.length > 0) {
       context.fingerprint.add(hashOf(bytes));
