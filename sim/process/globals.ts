@@ -19,7 +19,7 @@ const subtle = new Proxy({}, { get: (_, name) => () => Reflect.get(globalThis.cr
 export function createGlobals(host: ProcessHost, project: Project, options: ProcessOptions) {
   const runtime = createRuntime(host, options, { builtin: (name) => realm.builtin(name) });
   const { process, loop } = runtime;
-  const { activeHandles, clock, timers } = loop;
+  const { clock, timers } = loop;
   const performance = createPerformance(clock);
   const random = randomnessOf(host.random);
   const net = createNetwork(
