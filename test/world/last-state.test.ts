@@ -80,7 +80,7 @@ describe('observers see the last state of a program', () => {
           const kind = network.kinds('').of('ask');
           const common = { kind, from: 1, to: 0, body: null, holdsBytes: false, bytes: 0, hash: 0 };
           const call = { answer: () => false } as never;
-          network.transmit({ role: 'call', ...common, call, hasCopy: false, transit: undefined });
+          network.transmit({ role: 'call', ...common, call, hasCopy: false, flip: 0, carrier: undefined });
         });
       },
     );
