@@ -22,6 +22,7 @@ export * from './scenario/content.ts';
 export * from './scenario/hosts.ts';
 export * from './scenario/index.ts';
 export { asRegression } from './scenario/regression.ts';
+export type { Flow, RequestPlan, RequestTemplate } from './scenario/request-plan.ts';
 export type { Question, Reply, Session } from './scenario/session.ts';
 export * from './search/ablation.ts';
 export * from './search/comparison.ts';

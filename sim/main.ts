@@ -21,6 +21,7 @@ export {
 } from '../protocols/clients.ts';
 export type { OptionsOf, OptionTable, OptionValues } from '../protocols/options.ts';
 export type { Protocol, Role } from '../protocols/protocol.ts';
+export type { HttpClient } from '../scenarios/programs/http/functions.ts';
 export type { History, Operation } from './check/history.ts';
 export { always, atTheEnd, type Observation, sometimes } from './check/invariants/invariant.ts';
 export { exposing, type Selector, withRole } from './check/invariants/selector.ts';

@@ -23,6 +23,10 @@ export function reasonText(reason: RunReason | SweepReason): string {
       return `the run was stopped at ${moment(reason.atUs)}`;
     case 'check':
       return `${reason.check}: ${reason.text}`;
+    case 'set-up': {
+      const { message, hint } = reason.failure;
+      return `the set-up failed: ${message}${hint === undefined ? '' : ` (${hint})`}`;
+    }
     case 'no-operations':
       return 'no operation succeeded';
     case 'idle-fault':

@@ -10,6 +10,7 @@ import {
   type Operation,
   passed,
   progress,
+  serialEquivalenceCheck,
   serving,
 } from '../../sim/check/index.ts';
 import type { Check } from '../../sim/index.ts';
@@ -20,7 +21,7 @@ const isLinearizable: Check = {
   about:
     'The servers behave like a single copy of the data: every operation takes effect at one moment between its call and its return.',
   kind: 'history',
-  fits: ({ model }) => model !== undefined,
+  fits: ({ model }) => model !== undefined && model !== 'self',
   judge({ history, model, isScripted = false }) {
     if (model === undefined) return inconclusive('the workload has no model to check its history against');
     const answered = history.filter(({ type }) => type === 'ok');
@@ -44,6 +45,17 @@ function withEmptyAnswer(operation: Operation, model: Model): Operation {
 
 /** In an extended run, only the requests of this last part are judged. */
 const lastPartUs = 10_000_000;
+
+const isSeriallyEquivalent: Check = {
+  name: serialEquivalenceCheck,
+  about:
+    'The system gives the same answers, and ends in the same state, as if it got the operations one at a time.',
+  kind: 'history',
+  fits: ({ model }) => model === 'self',
+  // It takes further runs, so a run that has passed everything else gets this verdict afterwards.
+  judge: ({ isComparedSerially }) =>
+    isComparedSerially ? passed : inconclusive('it needs a workload with model: self'),
+};
 
 const makesProgress: Check = {
   name: 'progress',
@@ -147,6 +159,7 @@ const everywhere = (name: string, about: string): Check => ({
 
 export const generalChecks: readonly Check[] = [
   isLinearizable,
+  isSeriallyEquivalent,
   makesProgress,
   isAvailable,
   recoversGoodput,

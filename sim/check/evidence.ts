@@ -12,6 +12,7 @@ export type Evidence =
   | AssertionEvidence
   | GoodputEvidence
   | LinearizabilityEvidence
+  | SerialEvidence
   | Anomaly
   | ReadsEvidence
   | ElementEvidence
@@ -57,6 +58,31 @@ interface GoodputEvidence {
   readonly beforeUs: number;
   readonly after: number;
   readonly afterUs: number;
+}
+
+/** Of `serial-equivalence`: the operations up to the first answer that no order explains, and the order that comes closest. */
+export interface SerialEvidence {
+  readonly type: 'serial';
+  /** In the order of their calls. */
+  readonly rows: readonly SerialRow[];
+  /** The read that shows a wrong final state, if the answers before it were right. */
+  readonly finalRead?: SerialRow;
+  /** The `place` of the wrong answer. */
+  readonly wrongPlace: number;
+  /** Where in its output it is wrong; `*` is an element of a list. */
+  readonly field: readonly string[];
+  /** How many orders were tried. All others begin like one of them. */
+  readonly orders: number;
+}
+
+export interface SerialRow {
+  readonly operation: Operation;
+  /** The operation for people: `POST /bookings {"seat":"1A"}`. */
+  readonly text: string;
+  readonly wasRepeated?: true;
+  /** Its place in the closest order, from 0, and its answer there. Absent if it is left out, or comes after the wrong answer. */
+  readonly place?: number;
+  readonly serial?: Pick<Operation, 'type' | 'status' | 'output'>;
 }
 
 /** Of `linearizable`. The operations of the violation are a *core*: they alone have no linearization. */

@@ -35,7 +35,7 @@ export interface Operation {
    * - `info`: outcome unknown. It may take effect at any time after its call, or never.
    */
   readonly type: 'ok' | 'fail' | 'info';
-  /** The status of the response, if the operation is an HTTP request that got a client error or a server error. */
+  /** The status of the response, if the operation is an HTTP request. Below 400, only with `model: self`. */
   readonly status?: number;
   readonly call: number;
   /**

@@ -18,6 +18,7 @@ export {
 export type { Checker, CheckerOption } from './checker.ts';
 export { checkers } from './checkers.ts';
 export { siblingsKept } from './consistency/siblings.ts';
+export type { SerialEvidence, SerialRow } from './evidence.ts';
 export { formatFinding } from './formats/findings.ts';
 export { readHistory } from './formats/read.ts';
 export { operationLine } from './formats/write.ts';
@@ -100,9 +101,16 @@ export { eventLog } from './jepsen/event-log.ts';
 export { setFull } from './jepsen/set-full.ts';
 export { uniqueIds } from './jepsen/unique-ids.ts';
 export { linearizable } from './linearizable/linearizable.ts';
-
 export { casRegister, illegal, kv, type Model, modelNamed, models, register } from './models/index.ts';
-
+export type { Call, OperationTraits } from './self/calls.ts';
+export type { Answer as SerialAnswer } from './self/comparison.ts';
+export { serialEquivalenceCheck } from './self/explain.ts';
+export {
+  type ConcurrentRun,
+  type RunSerially,
+  type SerialVariant,
+  serialEquivalence,
+} from './self/serial-equivalence.ts';
 export { isolated } from './transactions/isolated.ts';
 export { isolationLevelNamed, isolationLevels } from './transactions/levels.ts';
 export type { MicroOperation } from './transactions/transaction.ts';

@@ -1,6 +1,7 @@
 /** From argv to an exit code. yargs parses, validates, dispatches, and writes the help and the completions. */
 import yargs, { type Argv, type FallbackCompletionFunction } from 'yargs';
 import { version } from '../installation.ts';
+import { ModuleError } from '../loader/module-error.ts';
 import { MissingPackageError } from '../loader/optional-packages.ts';
 import { type Command, ParsedArgs, type Session } from './command.ts';
 import { type CommandTable, commands } from './commands.ts';
@@ -8,7 +9,7 @@ import { type ExitCode, exitCodes, exitCodesHelp, worst } from './exit.ts';
 import { sayInternalError } from './internal-error.ts';
 import { explainRejection, type Reached } from './rejection.ts';
 import { openTerminal, type Terminal } from './terminal.ts';
-import { UsageError } from './usage-error.ts';
+import { badScenarios, UsageError } from './usage-error.ts';
 
 declare module 'yargs' {
   interface Argv<T> {
@@ -216,6 +217,7 @@ function reportError(error: unknown, argv: readonly string[], terminal: Terminal
   if (error instanceof MissingPackageError) {
     return reportError(new UsageError(error.message, `To install it: ${error.command}`), argv, terminal);
   }
+  if (error instanceof ModuleError) return reportError(badScenarios(error.problems), argv, terminal);
   if (error instanceof UsageError) {
     terminal.say(`${terminal.sayPalette.bad('error:')} ${error.message}`);
     for (const hint of error.hints) terminal.say(`  ${hint}`);

@@ -8,6 +8,7 @@ import { type Catalogue, entryOf } from '../scenario/catalogue.ts';
 import type { FinishedRun } from '../scenario/content.ts';
 import { changesMembers, hostsOf, operatorId } from '../scenario/hosts.ts';
 import type { Scenario } from '../scenario/index.ts';
+import { ownModel } from '../scenario/own-model.ts';
 import { type ChosenSetting, chooseSettings, withSettings } from '../scenario/settings.ts';
 import { Faults } from '../world/faults/faults.ts';
 import { Nemesis } from '../world/faults/nemesis.ts';
@@ -17,7 +18,7 @@ import { World, type WorldMachine, type WorldObserver, type WorldSpec } from '..
 import { Assertions, uncaughtViolation } from './assertions.ts';
 import { createFaultTimeline } from './availability.ts';
 import { CheckRunner } from './check-runner.ts';
-import { clientProgram } from './client-program.ts';
+import { Clients, type Conductor } from './client-program.ts';
 import { Recorder } from './recorder.ts';
 import { Recording } from './recording.ts';
 import { Recovery } from './recovery.ts';
@@ -31,6 +32,7 @@ export interface BuildOptions {
   readonly replay?: ChoicesOptions['replay'];
   /** Controls the run in place of the workload. The run ends when the driver ends it, or after the safety phase. */
   readonly driver?: Driver;
+  readonly conductor?: Conductor;
 }
 
 /** The parts of a run. */
@@ -38,6 +40,8 @@ export interface Run extends Stage {
   readonly catalogue: Catalogue;
   readonly settings: readonly ChosenSetting[];
   readonly driver: Driver | undefined;
+  /** Undefined if there is a driver. */
+  readonly clients: Clients | undefined;
   readonly script: Script;
   readonly recovery: Recovery;
   readonly checks: CheckRunner;
@@ -48,7 +52,7 @@ export interface Run extends Stage {
 
 /** Every machine is about to boot, and no fault is scheduled yet. */
 export function buildRun(given: Scenario, seed: Seed, catalogue: Catalogue, options: BuildOptions): Run {
-  const { record, replay, driver } = options;
+  const { record, replay, driver, conductor } = options;
   const choices = createChoices(seed, { record: record === 'full', ...(replay && { replay }) });
   const settings = chooseSettings(given, choices);
   const scenario = withSettings(given, settings);
@@ -82,19 +86,23 @@ export function buildRun(given: Scenario, seed: Seed, catalogue: Catalogue, opti
     verdictOf: (check) => checks.verdictOf(check, finishedRun(run)),
     end,
   });
-  const { machines, membership } = createMachines(scenario, protocol, (clients, servers) => {
-    if (driver !== undefined) return driverHosts(driver, clients, driverContext);
-    const program = clientProgram(scenario, catalogue, protocol, servers, recorder, () => world);
-    return clients.map((id) => ({ id, program, role: 'client' }));
+  let clients: Clients | undefined;
+  const { machines, membership } = createMachines(scenario, protocol, (ids, servers) => {
+    if (driver !== undefined) return driverHosts(driver, ids, driverContext);
+    clients = new Clients({ scenario, catalogue, protocol, servers, recorder, conductor, run: () => run });
+    const { program } = clients;
+    return ids.map((id) => ({ id, program, role: 'client' }));
   });
   const world: World = World.build(worldSpec(scenario), machines, choices, observer, membership);
   const faults = new Faults(world, new Set(scenario.without));
+  faults.areHeld = clients?.setUpFailure !== undefined;
   const run: Run = {
     scenario,
     seed,
     catalogue,
     settings,
     driver,
+    clients,
     world,
     faults,
     script: new Script(world, faults, scenario.faults, scenario.durationUs),
@@ -120,9 +128,10 @@ export function finishedRun(run: Run): FinishedRun {
   const { model = entryOf('workload', workloads, workload.type).model } = workload;
   return {
     isScripted: workload.script !== undefined || run.driver !== undefined,
+    isComparedSerially: run.clients?.context.isOwnModel === true,
     history: run.recorder.history(),
     faultTimeline: createFaultTimeline(run.faults.started, run.world.nowUs),
-    model: model === undefined ? undefined : entryOf('model', models, model),
+    model: model === undefined || model === ownModel ? undefined : entryOf('model', models, model),
     ...(core && { healed: new Set(core.map(({ id }) => id)) }),
     recoveryUs: phaseUs,
     plannedEndUs: (phaseUs?.from ?? durationUs) + recoveryUs,

@@ -16,19 +16,28 @@ export function exercisedIn(run: Run): Exercised {
         ? returnsWrittenValue(history)
         : undefined;
   return {
-    kinds: countKinds(history, Object.keys(workload.requests ?? {}), calmSinceUs(run)),
+    kinds: countKinds(history, listedKinds(run), calmSinceUs(run)),
     ...(readsBack !== undefined && { readsBack }),
     ...(isIdle(run) && { isIdle: true }),
   };
 }
+
+const listedKinds = ({ clients }: Run): string[] =>
+  (clients?.context.requests?.flows ?? []).flatMap(({ weight, steps }) =>
+    weight === 0 ? [] : steps.map(({ name }) => name),
+  );
 
 /** When the last fault ended; infinite if there was none, or if the run does not promise that anything works afterwards. */
 function calmSinceUs(run: Run): number {
   const { faultTimeline, recoveryUs } = finishedRun(run);
   const lastUs = (faultTimeline.faults ?? []).reduce((last, { toUs }) => Math.max(last, toUs), 0);
   const sinceUs = Math.min(lastUs, recoveryUs?.from ?? lastUs);
+  // With `model: self`, clients hardly act after the faults. The final state shows whether the system works.
   const isPromised =
-    lastUs > 0 && run.scenario.nemesis?.damage !== 'any' && run.world.nowUs - sinceUs >= calmUsMin;
+    lastUs > 0 &&
+    !run.clients?.context.isOwnModel &&
+    run.scenario.nemesis?.damage !== 'any' &&
+    run.world.nowUs - sinceUs >= calmUsMin;
   return isPromised ? sinceUs : Number.POSITIVE_INFINITY;
 }
 

@@ -1,5 +1,6 @@
 /** Why a verdict is inconclusive, as data. `reports/words/reasons.ts` turns it into sentences. */
 import type { Budget } from '../check/verdict.ts';
+import type { SetUpFailure } from '../scenario/content.ts';
 import type { IdleFault } from '../world/faults/script.ts';
 
 /** A check could not decide, and says why. */
@@ -37,6 +38,8 @@ export type RunReason =
   /** The run was stopped on request (`RunOptions.untilUs`). */
   | { readonly type: 'stopped'; readonly atUs: number }
   | UndecidedCheck
+  /** The workload could not begin. */
+  | { readonly type: 'set-up'; readonly failure: SetUpFailure }
   | { readonly type: 'no-operations' }
   /** A fault of the scenario had no effect. */
   | { readonly type: 'idle-fault'; readonly fault: IdleFault };

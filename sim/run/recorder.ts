@@ -54,7 +54,7 @@ export class Recorder {
       if (key !== undefined) event.key = key;
       if (reply.value !== undefined) event.value = reply.value;
       if (reply.ok !== undefined) event.ok = reply.ok;
-      if (typeof reply.status === 'number' && reply.status >= 400) event.status = reply.status;
+      if (typeof reply.status === 'number') event.status = reply.status;
       this.#events.push(event);
       this.#onEvent?.(host.id, event);
     };

@@ -3,15 +3,26 @@ import type { Pump } from '../kernel/loop.ts';
 import type { Catalogue } from '../scenario/catalogue.ts';
 import type { Scenario } from '../scenario/index.ts';
 import { type BuildOptions, buildRun } from './build.ts';
+import type { Conductor } from './client-program.ts';
 import { Extension } from './extension.ts';
 import { measure } from './measure.ts';
 import type { NondeterminismSource, Outcome, Unsupported } from './outcome.ts';
 import { attachProbe, type Probe } from './probe.ts';
-import type { Observer, Seed } from './strategy.ts';
+import {
+  comparedSerially,
+  isComparedSerially,
+  type Observed,
+  observe,
+  type SerialCache,
+} from './self/own-model.ts';
+import { calmScenario, conductTrial } from './self/serial-run.ts';
+import type { Observer, Seed, Strategy } from './strategy.ts';
 import { judge, refused } from './verdict.ts';
 
 /** How far a run goes, and what its outcome contains. */
-export interface RunControls extends Omit<BuildOptions, 'driver'> {
+export interface RunControls extends Omit<BuildOptions, 'driver' | 'conductor'> {
+  /** Only sets the system up and tries the requests, without faults. A mistake becomes a reason of the type `set-up`. */
+  readonly isTrial?: boolean;
   /** Measures how well clients were served by the operations of this function only. Default: by all. */
   readonly operation?: string;
   /** Stops the run at this virtual time, in microseconds. Only what was violated until then is reported. */
@@ -21,6 +32,8 @@ export interface RunControls extends Omit<BuildOptions, 'driver'> {
 /** Code that takes part in a run. */
 export interface RunHooks extends Pick<BuildOptions, 'driver'> {
   readonly observer?: Observer;
+  /** Saves serial runs. It must only be shared by runs of the same programs. */
+  readonly serialCache?: SerialCache;
   /** Is called with everything that affects the run. */
   readonly probe?: Probe;
   /** Receives a function that reports code which uses real time, real randomness or the outside world. */
@@ -38,6 +51,29 @@ export async function runScenario(
   pump: Pump,
   options: RunControls & RunHooks,
 ): Promise<Outcome> {
+  const { watchNondeterminism, watchUnsupported, serialCache } = options;
+  const conduct = async (calm: Scenario, base: string, conductor: Conductor) => {
+    const plain = { text: base, base, strategy: noStrategy, changes: new Map(), redraws: [] };
+    return (await runOnce(calm, plain, catalogue, pump, { conductor, watchNondeterminism, watchUnsupported }))
+      .outcome;
+  };
+  if (options.isTrial) return conduct(calmScenario(scenario), seed.base, conductTrial(scenario));
+  const startMs = pump.nowMs();
+  const { outcome, finalState } = await runOnce(scenario, seed, catalogue, pump, options);
+  if (finalState === undefined || outcome.verdict === 'failed') return outcome;
+  const compared = await comparedSerially(outcome, finalState, seed.base, conduct, serialCache);
+  return { ...compared, wallMs: pump.nowMs() - startMs };
+}
+
+const noStrategy: Strategy = { name: 'none', about: 'No faults.', appliesTo: () => false, install() {} };
+
+async function runOnce(
+  scenario: Scenario,
+  seed: Seed,
+  catalogue: Catalogue,
+  pump: Pump,
+  options: RunControls & RunHooks & BuildOptions,
+): Promise<{ readonly outcome: Outcome; readonly finalState: Observed | undefined }> {
   const { driver, probe, untilUs } = options;
   const startMs = pump.nowMs();
 
@@ -85,10 +121,19 @@ export async function runScenario(
     }
   }
 
+  // A system that is its own model shows its final state.
+  let finalState: Observed | undefined;
+  if (stop.reason === 'paused' && isComparedSerially(run)) {
+    stop = await world.loop.resume(checkedPump, async () => {
+      finalState = await observe(run);
+      world.loop.stop();
+    });
+  }
+
   // Verdict.
   const wallMs = pump.nowMs() - startMs;
   const judgement = unsupported ? refused(unsupported) : judge(run, stop, nondeterminismSource);
-  return {
+  const outcome: Outcome = {
     seed: seed.text,
     ...judgement,
     wallMs,
@@ -97,4 +142,5 @@ export async function runScenario(
     ...(observed && { observed: observed() }),
     ...(run.recording && { record: run.recording.finish(world, run.faults, run.recorder.history()) }),
   };
+  return { outcome, finalState };
 }

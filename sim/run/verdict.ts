@@ -42,6 +42,8 @@ export function judge(run: Run, stop: Stop, nondeterminism: NondeterminismSource
     ]);
   }
   if (stop.reason === 'interrupted') return passedUnless([{ type: 'stopped', atUs }]);
+  const failure = run.clients?.setUpFailure;
+  if (failure !== undefined) return passedUnless([{ type: 'set-up', failure }]);
   const unfinished = run.driver?.unfinished();
   if (unfinished !== undefined) return failed([{ check: testCheck, message: unfinished, about: {}, atUs }]);
   const undecided = checks.finish(finishedRun(run));

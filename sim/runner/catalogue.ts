@@ -77,16 +77,19 @@ async function isScript(file: string): Promise<boolean> {
  * @throws ModuleError if there is no such module, or it does not contain the protocol
  */
 export async function loadCatalogue(
-  { protocol, machines }: Programs,
+  { protocol, machines, workload }: Programs,
   options: CatalogueOptions = {},
 ): Promise<Resolved> {
   const { catalogue } = await import('../../scenarios/catalogue.ts');
   if (machines !== undefined) {
     const { loadMachines } = await import('./machines.ts');
     const folder = resolve(options.module ?? options.from ?? '.');
-    return loadMachines(catalogue, machines, folder, (base, name) =>
+    const loaded = await loadMachines(catalogue, machines, folder, (base, name) =>
       withProtocol(base, name, { from: folder }),
     );
+    if (workload?.run === undefined) return loaded;
+    const { withWorkloadModule } = await import('./workload-module.ts');
+    return withWorkloadModule(loaded, workload.run);
   }
   return withProtocol(catalogue, protocol, options);
 }

@@ -189,7 +189,7 @@ export async function findFailingSeed(loaded: Loaded, options: PoolOption = {}):
   return outcomes.find(({ verdict }) => verdict === 'failed')?.seed;
 }
 
-type OneRunOptions = Pick<SweepOptions, 'pool' | 'watchdogMs'>;
+export type OneRunOptions = Pick<SweepOptions, 'pool' | 'watchdogMs'>;
 
 /** Runs one seed and records everything. */
 export async function runFully(
@@ -205,7 +205,11 @@ export async function runFully(
   return (await runOne(loaded, job, options)).outcome;
 }
 
-async function runOne(loaded: Loaded, job: Job, { pool, watchdogMs }: OneRunOptions): Promise<JobResult> {
+export async function runOne(
+  loaded: Loaded,
+  job: Job,
+  { pool, watchdogMs }: OneRunOptions,
+): Promise<JobResult> {
   let result: JobResult | undefined;
   await withWorkerPool(pool, (workers) =>
     workers.run(loaded, {

@@ -15,6 +15,7 @@ import { ModuleError } from '../loader/module-error.ts';
 import type { Driver } from '../run/test-body/driver.ts';
 import { isModulePath, missingFrom, splitModulePath } from '../scenario/catalogue.ts';
 import { pathsOf } from '../scenario/machines.ts';
+import type { Issue } from '../scenario/problem.ts';
 import { nothingRequired } from '../scenario/regression.ts';
 import { loadCatalogue, type Resolved } from './catalogue.ts';
 import { readDraft } from './drafts.ts';
@@ -42,6 +43,8 @@ export interface Loaded {
   readonly isRealTime?: true;
   /** The `--set` options with which a scenario file was loaded. */
   readonly set?: readonly string[] | undefined;
+  /** Finds the line of a mistake that only shows when the scenario runs. */
+  readonly locate?: (issue: Issue) => Problem;
   /** The test that defines or generates the scenario. It tells failure files apart. */
   readonly owner?: string | undefined;
   /** Of a failure file that was loaded as its shrunk run: the run as it was found. */
@@ -75,7 +78,11 @@ export async function loadScenario(file: string, { set = [] }: LoadOptions = {})
     if (!parsed.ok) return parsed;
     return {
       ok: true,
-      loaded: { ...(await createLoaded(nameOf(file), file, parsed.scenario, resolved)), set },
+      loaded: {
+        ...(await createLoaded(nameOf(file), file, parsed.scenario, resolved)),
+        set,
+        locate: (issue) => draft.source.locate(issue),
+      },
     };
   } catch (error) {
     if (error instanceof ModuleError) return { ok: false, problems: error.problems };

@@ -10,6 +10,7 @@ import {
   withoutRecord,
 } from '../index.ts';
 import type { Heartbeat } from '../kernel/heartbeat.ts';
+import type { SerialCache } from '../run/self/own-model.ts';
 import { runTwice } from './difference.ts';
 import { runGuarded } from './guarded.ts';
 import type { Job, JobResult } from './job-data.ts';
@@ -26,15 +27,21 @@ interface Program extends Pick<Loaded, 'createDriver'> {
   readonly realTime?: RealTime | undefined;
 }
 
+/** The seeds of a sweep, and the attempts of shrinking, share their serial runs. */
+const serialCaches = new WeakMap<Catalogue, SerialCache>();
+
 export async function performJob(job: Job, program: Program, heartbeat?: Heartbeat): Promise<JobResult> {
   const { scenario, catalogue, realTime, createDriver } = program;
   const { seed, settings, twice } = job;
+  // A mutant is another program in the same catalogue.
+  const serialCache = (job.mutant === undefined && serialCaches.get(catalogue)) || new Map();
+  if (job.mutant === undefined) serialCaches.set(catalogue, serialCache);
   const simulate = (own: Scenario, ownSeed: string, options: () => RunOptions): Promise<Outcome> =>
     runGuarded(
       own,
       ownSeed,
       catalogue,
-      () => ({ ...(createDriver && { driver: createDriver() }), ...options() }),
+      () => ({ ...(createDriver && { driver: createDriver() }), serialCache, ...options() }),
       heartbeat,
       realTime,
     );

@@ -22,8 +22,15 @@ export async function saveScenario(
     machines === undefined
       ? { protocol: module === undefined ? scenario.protocol : moved(scenario.protocol, module, folder) }
       : {};
+  const { run } = scenario.workload;
+  const workload = {
+    ...scenario.workload,
+    ...(run !== undefined && { run: moved(run, resolve(module!, run), folder) }),
+  };
   const own =
-    machines === undefined ? scenario : { ...scenario, machines: movedAll(machines, module!, folder) };
+    machines === undefined
+      ? scenario
+      : { ...scenario, workload, machines: movedAll(machines, module!, folder) };
   await mkdir(folder, { recursive: true });
   await writeWhole(path, formatScenario(own, catalogue, changes));
 }

@@ -11,6 +11,7 @@ import { explore } from './explore.ts';
 import { type ExamineListener, type ExamineOptions, examineFailures, isUnexpected } from './findings.ts';
 import { expectsFailure, type Loaded } from './load.ts';
 import { callingThread } from './perform.ts';
+import { tryWorkload } from './trial.ts';
 
 /** A scenario with its seeds. */
 export interface Target {
@@ -60,12 +61,16 @@ interface SweepListener {
   stop(): void;
 }
 
-/** Yields the result of each scenario, in order. After an interrupt, scenarios that have not started are left out. */
+/**
+ * Yields the result of each scenario, in order. After an interrupt, scenarios that have not started are left out.
+ * @throws ModuleError before any seed runs, if the set-up or a capture of a workload does not work
+ */
 export async function* runScenarios(
   targets: readonly Target[],
   plan: Plan,
 ): AsyncGenerator<{ readonly loaded: Loaded; readonly result: Result }> {
   const { budgetMs, coverage, changesMax } = plan;
+  for (const { loaded } of targets) if (!plan.signal?.aborted) await tryWorkload(loaded, plan);
   const takesTurns = budgetMs !== undefined && targets.length > 1 && !coverage && changesMax === undefined;
   for await (const swept of takesTurns ? await inTurns(targets, plan, budgetMs) : inOrder(targets, plan)) {
     yield { loaded: swept.loaded, result: await examined(swept, plan) };

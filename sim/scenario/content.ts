@@ -10,8 +10,12 @@ import type {
   History,
   Invariant,
   Model,
+  Operation,
+  OperationTraits,
   Verdict,
 } from '../check/index.ts';
+import type { Path } from './problem.ts';
+import type { RequestPlan } from './request-plan.ts';
 import type { Question, Session } from './session.ts';
 
 /** The exports of such a module. */
@@ -50,6 +54,34 @@ export interface Workload<Client = unknown> {
    * has ended, whatever its result. Scripts and shrinking need it.
    */
   performer?(context: WorkloadContext<Client>, host: Host<never>): (question: Question) => Promise<unknown>;
+  /** Prepares one client after the other, before any fault. It is called for `model: self`, and for requests with a set-up. */
+  setUp?(context: WorkloadContext<Client>, host: Host<never>): Promise<SetUpFailure | undefined>;
+  /** Looks for mistakes in the requests of a scenario. It is called once before a sweep, on the first client. */
+  tryOut?(context: WorkloadContext<Client>, host: Host<never>): Promise<SetUpFailure | undefined>;
+  /** For `model: self`. Default: only `get` and `read` change nothing. */
+  traitsOf?(context: WorkloadContext<Client>, operation: Operation): OperationTraits;
+  /** For `model: self`: the operations that show the final state. Default: `get` and `read` of each key in the history. */
+  finalReads?(context: WorkloadContext<Client>, history: History): readonly ScriptedQuestion[];
+}
+
+/** An operation, and the client that performs it. */
+export interface ScriptedQuestion extends Question {
+  readonly client: HostId;
+}
+
+/** Why a workload cannot begin: a mistake at this path in the scenario. */
+export interface SetUpFailure {
+  readonly path: Path;
+  readonly message: string;
+  readonly hint?: string;
+}
+
+/** A moment at which clients act, with `model: self`. */
+export interface Round {
+  /** From 0. */
+  readonly round: number;
+  /** Whether several clients act in it. */
+  readonly isShared: boolean;
 }
 
 /** What the clients of a workload work with. */
@@ -60,8 +92,16 @@ export interface WorkloadContext<Client = unknown> {
   /** Mean microseconds between two operations of one client. */
   readonly thinkUs: number;
   readonly keys: readonly string[];
-  /** The HTTP requests of the scenario, by operation. */
-  readonly requests?: Readonly<Record<string, string>>;
+  /** The HTTP requests of the scenario. */
+  readonly requests?: RequestPlan;
+  /** Whether the scenario has `model: self`. */
+  readonly isOwnModel?: boolean;
+  /** Whether operations come one at a time, to show what the system does when nothing goes wrong. */
+  readonly isSerial?: boolean;
+  /** With `model: self`: waits for the next round of a client. Unless the workload takes requests, each operation does so by itself. */
+  nextRound?(host: Host<never>): Promise<Round>;
+  /** In a simulation: what a function returns, for all clients of the run. It is called once. */
+  shared?<T>(create: () => T): T;
   /** The options of the workload. */
   readonly options: OptionValues;
   /** Creates a client of the kind that the workload needs. */
@@ -127,4 +167,6 @@ export interface FinishedRun {
   readonly plannedEndUs?: number;
   /** The operations come from a script or the body of a test, which may be too short to show anything. */
   readonly isScripted?: boolean;
+  /** The run is compared with serial runs when it is over. */
+  readonly isComparedSerially?: boolean;
 }

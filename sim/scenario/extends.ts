@@ -43,11 +43,12 @@ function merge(inherited: Data | undefined, changes: Data): Data {
 }
 
 function relocatePrograms(scenario: DataMap, relocate: (path: string) => string): void {
-  const { protocol, machines } = scenario;
+  const { protocol, machines, workload } = scenario;
   if (typeof protocol === 'string' && isModulePath(protocol)) {
     const { path } = splitModulePath(protocol);
     scenario.protocol = relocate(path) + protocol.slice(path.length);
   }
+  if (isMap(workload) && typeof workload.run === 'string') workload.run = relocate(workload.run);
   if (!isMap(machines)) return;
   for (const [name, written] of Object.entries(machines)) {
     const machine = typeof written === 'string' ? { run: written } : written;

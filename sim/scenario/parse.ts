@@ -52,17 +52,20 @@ export function readScenario(value: unknown, options: ParseOptions): Parsed {
 export const defineScenario = (scenario: ScenarioFile | ScenarioExtension): typeof scenario => scenario;
 
 /** What the servers of a scenario run. */
-export type Programs = Partial<Pick<Scenario, 'protocol' | 'machines'>>;
+export type Programs = Partial<Pick<Scenario, 'protocol' | 'machines'>> & {
+  readonly workload?: Pick<Scenario['workload'], 'run'>;
+};
 
 /** The protocol or machines that a draft names. Their modules must be loaded before it can be parsed. */
 export function programsOf(draft: Draft, set: readonly string[] = []): Programs {
   const source = new Source('', structuredClone(draft.source.root));
   for (const assignment of set) assign(source, assignment);
   if (!isMap(source.root)) return {};
-  const { protocol } = source.root;
+  const { protocol, workload } = source.root;
   if (typeof protocol === 'string') return { protocol };
   const { data } = check(machines, source.root.machines, ['machines']);
-  return data === undefined ? {} : { machines: data };
+  const run = isMap(workload) ? workload.run : undefined;
+  return data === undefined ? {} : { machines: data, ...(typeof run === 'string' && { workload: { run } }) };
 }
 
 /** Checks a draft whose `extends` has been resolved. It applies `set` to the draft itself. */

@@ -1,87 +1,120 @@
-/**
- * The operations of clients as HTTP requests: `put: PUT http://api:8080/items/{key} {value}`. A path may say where the value is in
- * the response: `get: GET http://api:8080/items/{key} -> item.price`.
- */
+/** The keys of `workload` that describe HTTP requests, as scenario files write them. */
 import { z } from 'zod';
-import type { Catalogue } from './catalogue.ts';
-import type { Workload } from './content.ts';
-import { reject, unknownName, whenValid } from './issues.ts';
-import type { Issue } from './problem.ts';
-import { text } from './values.ts';
+import { reject, whenValid } from './issues.ts';
+import { map, text, whole } from './values.ts';
 
-const request = text(10_000).transform(
+const line = text(10_000)
+  .transform(
+    whenValid((value, context) => {
+      if (/^[A-Z]+ (https?:\/\/|[/{])\S*( .+)?$/s.test(value)) return value;
+      return reject(context, {
+        code: 'syntax',
+        message: 'a request consists of a method, a URL and perhaps a body',
+        hint: 'write GET http://api:8080/items/{key}',
+      });
+    }),
+  )
+  .describe(
+    'A method, a URL and perhaps a body: `PUT /items/{key} {value}`. `{name}` or `{{name}}` is replaced by a variable. For other models than `self`, `-> item.price` at the end says where the value is in a JSON response, and `-> *.id` returns a list.',
+  );
+
+const fields = z.record(z.string(), z.union([z.string(), z.number(), z.boolean()]));
+
+const capture = text(1_000).transform(
   whenValid((value, context) => {
-    if (/^[A-Z]+ https?:\/\/\S+( .+)?$/s.test(value)) return value;
-    return reject(context, {
-      code: 'syntax',
-      message: 'a request consists of a method, a URL and perhaps a body',
-      hint: 'write GET http://api:8080/items/{key}',
-    });
+    try {
+      if (value.startsWith('regex ')) new RegExp(value.slice('regex '.length));
+      if (/^((header|cookie|jsonpath) \S+|regex .+|\S+)$/s.test(value)) return value;
+    } catch {
+      return reject(context, { code: 'syntax', message: 'this is not a regular expression' });
+    }
+    const hint = 'write $.user.token, header Location, cookie session or regex value="(.*?)"';
+    return reject(context, { code: 'syntax', message: 'this names no part of a response', hint });
   }),
 );
 
-export const requests = z
-  .record(z.string(), request)
-  .describe(
-    'What clients ask the programs of machines, by the name of the operation: `{ put: "PUT http://api:8080/items/{key} {value}" }`. `{key}` and `{value}` are replaced; `{from}` and `{to}` are the two values of `cas`. `-> item.price` at the end says where the value is in a JSON response, and `-> *.id` returns a list.',
-  );
+const weight = whole(0, 1_000)
+  .optional()
+  .describe('How often it is chosen, relative to the others. Default: 1.');
 
-/**
- * The requests to names that are not machines, such as `localhost`, which would all be refused.
- * @param machines their names, without numbers
- */
-export const unknownHostsIn = (
-  own: Readonly<Record<string, string>>,
-  machines: readonly string[],
-): readonly Issue[] =>
-  Object.entries(own).flatMap(([operation, asked]) => {
-    const host = /^\S+ https?:\/\/([a-z][a-z\d.-]*)/i.exec(asked)?.[1]?.toLowerCase();
-    if (host === undefined || machines.includes(host.replace(/\d*\.?$/, ''))) return [];
-    return [unknownName('machine', host, machines, ['workload', 'requests', operation])];
-  });
+const stepKeys = {
+  request: line,
+  headers: fields.optional().describe('Its headers, besides those of the workload.'),
+  json: z
+    .json()
+    .optional()
+    .describe('A JSON body. A text that is only a variable gets the type of its value.'),
+  form: fields.optional().describe('A body with the fields of a form.'),
+  capture: z
+    .record(z.string(), capture)
+    .optional()
+    .describe(
+      'Variables for later requests, and where they are in the response: `$.user.token`, `$.items[*].id`, `header Location`, `cookie session` or `regex value="(.*?)"`.',
+    ),
+  retries: whole(0, 10)
+    .optional()
+    .describe(
+      'How often the same request is sent again after a time-out, a lost connection or a status from 500. Clients then sometimes give up early on purpose. Default: 0.',
+    ),
+  status: whole(100, 599).optional().describe('A status from 400 that counts as a success.'),
+};
 
-/** The workload with the operations, model and checks that follow from its requests. */
-export function withRequests(
-  workload: Workload,
-  given: {
-    readonly requests: Readonly<Record<string, string>> | undefined;
-    readonly model: string | undefined;
-  },
-  { models }: Catalogue,
-): { readonly info: Workload; readonly issues: readonly Issue[] } {
-  const { requests: own, model } = given;
-  const failed = (issue: Issue) => ({ info: workload, issues: [issue] });
-  if (workload.takesRequests !== true) {
-    const key = Object.entries(given).find(([, value]) => value !== undefined)?.[0];
-    if (key === undefined) return { info: workload, issues: [] };
-    const message = `the workload "${workload.name}" has no ${key}`;
-    return failed({
-      path: ['workload', key],
-      code: 'unsupported',
-      message,
-      hint: 'those of http and machines do',
-    });
-  }
-  const path = ['workload', 'requests'];
-  if (own === undefined || Object.keys(own).length === 0) {
-    return failed({
-      path,
-      code: 'missing',
-      message: 'requests are missing',
-      hint: 'write get: GET http://api:8080/',
-    });
-  }
-  const operations = Object.keys(own);
-  if (model === undefined) return { info: { ...workload, operations }, issues: [] };
-  const known = models.get(model);
-  if (known === undefined)
-    return failed(unknownName('model', model, [...models.keys()], ['workload', 'model']));
-  const vocabulary = Object.keys(known.vocabulary ?? {});
-  const stranger = operations.find((name) => vocabulary.length > 0 && !vocabulary.includes(name));
-  if (stranger !== undefined)
-    return failed({ ...unknownName('operation', stranger, vocabulary, [...path, stranger]), at: 'key' });
-  return {
-    info: { ...workload, operations, model, checks: ['linearizable', ...workload.checks] },
-    issues: [],
-  };
-}
+const step = z.union([line, map(stepKeys)]).meta({
+  id: 'Request',
+  description: 'An HTTP request: a method, a URL and perhaps a body in one line, or a map.',
+});
+const steps = z.array(step).min(1);
+
+const flow = z.union([
+  line,
+  steps,
+  map({
+    ...stepKeys,
+    request: line.optional(),
+    flow: steps
+      .optional()
+      .describe('In place of `request`: several, of which each is sent if the one before has succeeded.'),
+    weight,
+  }),
+]);
+
+export const requestKeys = {
+  requests: z
+    .record(z.string(), flow)
+    .optional()
+    .describe(
+      'What clients ask the programs of machines, by the name of the operation: `{ put: "PUT http://api:8080/items/{key} {value}" }`. A list is a flow of several requests. The variables `{key}`, `{value}`, `{client}` and `{uuid}` always exist; `{from}` and `{to}` are the two values of `cas`.',
+    ),
+  run: text(1_000)
+    .optional()
+    .describe(
+      'In place of `requests`: a module whose default export sends them with `fetch`, such as `./shopper.ts`.',
+    ),
+  target: z
+    .url({ protocol: /^https?$/ })
+    .optional()
+    .describe('What precedes the URLs that begin with `/`: `http://api:8080`.'),
+  headers: fields
+    .optional()
+    .describe('The headers of all requests. Each is sent as soon as its variables are captured.'),
+  variables: z
+    .record(z.string(), z.union([z.array(z.json()).min(1), map({ min: z.int(), max: z.int() })]))
+    .optional()
+    .describe(
+      'Values for requests to choose from: a list, or a range of whole numbers. Keep them few, so that requests collide.',
+    ),
+  setup: steps.optional().describe('Requests that are sent once, before any others and before any fault.'),
+  login: steps
+    .optional()
+    .describe(
+      'Requests that each client sends after `setup`. What they capture belongs to that client, like its cookies.',
+    ),
+  observe: steps
+    .optional()
+    .describe('With `model: self`: reads of the final state, besides the `GET` requests among `requests`.'),
+};
+
+export type WrittenStep = z.output<typeof step>;
+
+/** These keys as a scenario contains them. `planRequests` gives them one form. */
+export type RequestSettings = Readonly<z.output<z.ZodObject<typeof requestKeys>>>;

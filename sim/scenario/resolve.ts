@@ -11,13 +11,14 @@ import { hostsOf } from './hosts.ts';
 import { unknownName } from './issues.ts';
 import { listed } from './nearest.ts';
 import { readOptions } from './options.ts';
+import { ownModel } from './own-model.ts';
 import type { Issue, Path, ProblemDetails } from './problem.ts';
-import { unknownHostsIn, withRequests } from './requests.ts';
 import { type CheckSpec, machinesProtocol, type Scenario, type WorkloadSpec } from './scenario.ts';
 import type { Sections } from './schema.ts';
 import { type DataMap, isMap } from './source.ts';
 import { formatDuration } from './units.ts';
 import { workloadKeys } from './validation.ts';
+import { modelSettingsOf, withModel } from './workload-model.ts';
 
 /**
  * @param written the file as data, which shows whether a value was given or is a default
@@ -42,7 +43,9 @@ function withMachines(sections: Sections, written: DataMap): Sections {
     ...sections,
     protocol: machinesProtocol,
     // Services have no majority that must stay up, or that suffices.
-    ...(workload && { workload: Object.assign({ type: workload.requests ? 'http' : 'none' }, workload) }),
+    ...(workload && {
+      workload: Object.assign({ type: (workload.requests ?? workload.run) ? 'http' : 'none' }, workload),
+    }),
     ...(core && !('core' in written) && { core: 'all' }),
     ...(nemesis && !isLimited && { nemesis: { ...nemesis, down: 'none' } }),
   };
@@ -63,7 +66,7 @@ class Resolver {
     if (!this.#checkEntries()) return undefined;
     const nodes = protocol && this.#nodes(protocol, this.#sections.nodes, ['nodes']);
     const options = protocol && this.#options(this.#sections.options, protocol.options, ['options']);
-    const workload = this.#workload(protocol, isMap(written.workload) && 'clients' in written.workload);
+    const workload = this.#workload(protocol, isMap(written.workload) ? written.workload : {});
     const checks = this.#checks(workload)?.map((check) => this.#withDefaults(check, workload?.info));
     this.#checkModel(checks, workload?.info);
     this.#checkExpectation(checks, 'checks' in written);
@@ -220,30 +223,32 @@ class Resolver {
 
   #workload(
     protocol: Protocol | undefined,
-    hasClientCount: boolean,
+    given: DataMap,
   ): { spec: WorkloadSpec; info: Workload } | undefined {
     const written = this.#sections.workload;
     if (written === undefined) return undefined;
     const found = this.#workloadInfo(written.type, protocol);
     if (found === undefined) return undefined;
-    const { clients, rate, keys, script, requests, model } = written;
-    const { info, issues } = withRequests(found, { requests, model }, this.#catalogue);
+    // With few clients and keys, the few operations of such a run collide.
+    const isSmall = (key: string) => written.model === ownModel && !(key in given);
+    const [clients, keys] = [isSmall('clients') ? 3 : written.clients, isSmall('keys') ? 2 : written.keys];
+    const { rate, script } = written;
+    const settings = modelSettingsOf(written);
+    const machines = protocol?.name === machinesProtocol ? Object.keys(protocol.roles) : undefined;
+    const { info, issues } = withModel(found, settings, this.#catalogue, machines);
     this.issues.push(...issues);
-    if (requests && protocol?.name === machinesProtocol)
-      this.issues.push(...unknownHostsIn(requests, Object.keys(protocol.roles)));
     const options = this.#options(written, info.options, ['workload'], workloadKeys);
     const isClientless = info.operations?.length === 0 && Object.keys(protocol?.clients ?? {}).length === 0;
     return {
       info,
       spec: {
         type: info.name,
-        clients: isClientless && protocol && !hasClientCount ? 0 : clients,
+        clients: isClientless && protocol && !('clients' in given) ? 0 : clients,
         rate,
         keys,
         options: options ?? {},
         ...(script && { script }),
-        ...(requests && { requests }),
-        ...(model !== undefined && { model }),
+        ...settings,
       },
     };
   }

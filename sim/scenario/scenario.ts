@@ -11,6 +11,8 @@ import type {
   NetworkSpec,
   TimedFault,
 } from '../world/spec.ts';
+import type { OwnModelSettings } from './own-model.ts';
+import type { RequestSettings } from './requests.ts';
 
 export interface Scenario {
   readonly schema: 1;
@@ -119,7 +121,7 @@ export const variedSections = [
 
 export type Changes = { readonly [Section in (typeof variedSections)[number]]?: Partial<Scenario[Section]> };
 
-export interface WorkloadSpec {
+export interface WorkloadSpec extends RequestSettings, OwnModelSettings {
   readonly type: string;
   /** The number of clients. */
   readonly clients: number;
@@ -130,9 +132,7 @@ export interface WorkloadSpec {
   readonly options: OptionValues;
   /** The operations of the clients, instead of random ones. */
   readonly script?: readonly ScriptedOperation[];
-  /** The HTTP request of each operation, as `requests.ts` describes it. */
-  readonly requests?: Readonly<Record<string, string>>;
-  /** The model for `requests`. */
+  /** `self`, or the model for `requests`. */
   readonly model?: string;
 }
 

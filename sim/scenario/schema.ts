@@ -10,7 +10,8 @@ import { timedFault } from './faults/timed-fault.ts';
 import { reject, whenValid } from './issues.ts';
 import { machines } from './machines.ts';
 import { network } from './network.ts';
-import { requests } from './requests.ts';
+import { ownModelKeys } from './own-model.ts';
+import { requestKeys } from './requests.ts';
 import { type Expectation, failsWithinDefault, type ScriptedOperation } from './scenario.ts';
 import type { workloadKeys } from './validation.ts';
 import {
@@ -148,10 +149,13 @@ const workload = z
       .array(scriptedOperation)
       .optional()
       .describe('The operations of the clients, instead of random ones.'),
-    requests: requests.optional(),
+    ...requestKeys,
     model: text(100)
       .optional()
-      .describe('With `requests`: the model for the check `linearizable` (see `skerry list`).'),
+      .describe(
+        '`self` compares the system with itself, given the same operations one at a time; `clients` is then 3 by default, and `keys` 2. With `requests`, also a model for the check `linearizable` (see `skerry list`).',
+      ),
+    ...ownModelKeys,
   } satisfies Record<(typeof workloadKeys)[number], z.ZodType>)
   .catchall(optionValue)
   .describe('What the clients do. All other keys are options of the workload.');

@@ -8,6 +8,8 @@ export interface Question {
   readonly key?: string;
   /** The argument, such as the value to write. */
   readonly value?: unknown;
+  /** It repeats an operation whose answer never arrived, so its client must not learn anything from the answer. */
+  readonly isUnanswered?: boolean;
 }
 
 /** The answer, as the model expects it: the value read, or whether a conditional operation took effect. */

@@ -4,7 +4,25 @@ import { validatePrefixes } from './hosts.ts';
 import { listed } from './nearest.ts';
 
 /** The keys of a scenario's `workload` section that are not options of the workload. */
-export const workloadKeys = ['type', 'clients', 'rate', 'keys', 'script', 'requests', 'model'] as const;
+export const workloadKeys = [
+  'type',
+  'clients',
+  'rate',
+  'keys',
+  'script',
+  'requests',
+  'run',
+  'target',
+  'headers',
+  'variables',
+  'setup',
+  'login',
+  'observe',
+  'model',
+  'rounds',
+  'consistency',
+  'ignore',
+] as const;
 
 type Properties = Readonly<Record<string, unknown>>;
 type Shape = Readonly<Record<string, 'string' | 'number' | 'function' | 'object'>>;

@@ -86,7 +86,7 @@ export const formatScenario = (
   );
 
 function writeWorkload(
-  { type, clients, rate, keys, script, options, requests, model }: WorkloadSpec,
+  { type, clients, rate, keys, script, options, ...settings }: WorkloadSpec,
   catalogue: Catalogue,
 ): Written<'workload'> {
   const own = writeOptions(options, catalogue.workloads.get(type)?.options ?? {});
@@ -98,8 +98,7 @@ function writeWorkload(
     keys,
     ...own,
     ...(script && { script: script.map(writeOperation) }),
-    ...(requests && { requests: { ...requests } }),
-    ...(model !== undefined && { model }),
+    ...structuredClone(settings),
   } as Written<'workload'>;
 }
 

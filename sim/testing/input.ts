@@ -126,7 +126,9 @@ export async function loadInput(given: string | ScenarioValue, options: InputOpt
     throw new ScenarioError(first.length > 0 ? first : parsed.problems.map(withValueHint));
   }
   const loaded = await createLoaded(name, resolve('scenario'), parsed.scenario, resolved);
-  return { loaded: { ...loaded, ...(isOwn && { isInMemory: true }) } };
+  return {
+    loaded: { ...loaded, locate: (issue) => draft.source.locate(issue), ...(isOwn && { isInMemory: true }) },
+  };
 }
 
 const isCheck = (entry: unknown): entry is Check =>

@@ -21,6 +21,7 @@ import {
   testHostId,
   type Violation,
 } from '../index.ts';
+import { ModuleError } from '../loader/module-error.ts';
 import { runFully } from '../runner/engine.ts';
 import { isUnexpected, seedCommand } from '../runner/findings.ts';
 import { callingThread } from '../runner/perform.ts';
@@ -28,7 +29,7 @@ import { type Plan, runScenarios } from '../runner/scenarios.ts';
 import { shellWord } from '../runner/shell.ts';
 import { withWorkerPool } from '../runner/worker-pool.ts';
 import { identifyTest, showTrace, type TestLocation, testCommand } from './commands.ts';
-import type { Input } from './input.ts';
+import { type Input, ScenarioError } from './input.ts';
 import { type SeedOptions, seedInFocus, seedsFor, seedsText } from './seeds.ts';
 
 export interface TestOptions extends SeedOptions {
@@ -204,7 +205,9 @@ function sweepSeeds(
       shrink: { what: options.shrink === false ? 'nothing' : 'unexpected', budget: shrinkBudget },
       skipsExpected: true,
     });
-    const { value } = await results.next();
+    const { value } = await results.next().catch((error) => {
+      throw error instanceof ModuleError ? new ScenarioError(error.problems) : error;
+    });
     options.signal?.throwIfAborted();
     return value.result;
   });

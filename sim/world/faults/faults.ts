@@ -28,6 +28,8 @@ export class Faults implements SharedFaultState {
   /** All faults of the run, in the order in which they started. */
   readonly started: StartedFault[] = [];
   readonly without: ReadonlySet<FaultKind>;
+  /** While clients set a system up, no fault begins: nobody would know in which state that ends. */
+  areHeld = false;
   readonly killed = new ReferenceCounts();
   readonly paused = new ReferenceCounts();
   readonly wrongClocks = new ReferenceCounts();
@@ -61,7 +63,7 @@ export class Faults implements SharedFaultState {
 
   /** Starts a fault. Returns undefined if there is no machine that it could affect. */
   start(fault: Fault, options: FaultOptions): StartedFault | undefined {
-    if (this.without.has(fault.kind)) return undefined;
+    if (this.areHeld || this.without.has(fault.kind)) return undefined;
     const injection = injectorOf(fault.kind).inject(fault, new FaultContext(this.#world, options, this));
     if (injection === undefined) return undefined;
     const { label, forUs, damage } = options;

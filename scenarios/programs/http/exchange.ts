@@ -1,0 +1,157 @@
+/** Sends one HTTP request as a client would: with cookies, redirects, a time-out and retries. */
+import type { ProgramClient } from '../../../protocols/clients.ts';
+import { type Host, isRefused, Refused } from '../../../protocols/host.ts';
+import type { CookieJar } from './cookies.ts';
+
+export interface Outgoing {
+  readonly method: string;
+  readonly url: string;
+  readonly headers: Readonly<Record<string, string>>;
+  readonly body?: string;
+}
+
+export interface Received {
+  readonly status: number;
+  readonly headers: Headers;
+  readonly text: string;
+  /** The text as JSON, if it is that. Null if it is empty. */
+  readonly body: unknown;
+  readonly changesCookies: boolean;
+}
+
+export interface Sender {
+  readonly host: Host<never>;
+  readonly client: ProgramClient;
+  readonly jar: CookieJar;
+  readonly timeoutMs: number;
+}
+
+export interface Retries {
+  readonly count: number;
+  /** Whether the first attempt may be given up at once, as by a user with a bad connection. */
+  readonly mayBeImpatient: boolean;
+  /** Is called before a request is repeated that may have taken effect. */
+  onRepeat(): void;
+}
+
+const impatienceMsMax = 30;
+const backoffMs = 100;
+
+/** @throws Refused if no attempt has left this machine; another error if there is no response */
+export async function sendWithRetries(
+  sender: Sender,
+  request: Outgoing,
+  retries: Retries,
+): Promise<Received> {
+  const { clock, random } = sender.host;
+  let isUnknown = false;
+  for (let attempt = 0; ; attempt += 1) {
+    const isLast = attempt === retries.count;
+    const isImpatient =
+      attempt === 0 && !isLast && retries.mayBeImpatient && random.below(3, 'impatient') === 2;
+    if (isUnknown) retries.onRepeat();
+    try {
+      const received = await send(
+        sender,
+        request,
+        isImpatient ? 1 + random.below(impatienceMsMax, 'patience') : undefined,
+      );
+      if (received.status < 500 || isLast) return received;
+      isUnknown = true;
+    } catch (error) {
+      isUnknown ||= !isRefused(error);
+      if (isLast) throw isUnknown ? new Error((error as Error).message, { cause: error }) : error;
+    }
+    if (!isImpatient) await clock.sleep(backoffMs * (attempt + 1));
+  }
+}
+
+/**
+ * Gives up on a request after the time-out. Most such connections stay open, because only a caller that stays learns whether the
+ * response was late or forgotten.
+ * @param patienceMs hangs up after this time instead
+ * @throws Refused if the request has not left this machine; another error if there is no response
+ */
+export function send(sender: Sender, request: Outgoing, patienceMs?: number): Promise<Received> {
+  const { clock, random } = sender.host;
+  const controller = new AbortController();
+  let isLate = false;
+  return new Promise((resolve, reject) => {
+    const timer = clock.after(patienceMs ?? sender.timeoutMs, () => {
+      isLate = true;
+      reject(new Error('no response in time'));
+      if (patienceMs !== undefined || random.below(4, 'hangs up') === 3) controller.abort();
+    });
+    follow(sender, request, controller.signal, () => isLate)
+      .then(resolve, reject)
+      .finally(() => timer.cancel());
+  });
+}
+
+const redirectsMax = 20;
+
+/** A redirect after a write is its response: the page that it leads to is another read. */
+async function follow(
+  sender: Sender,
+  request: Outgoing,
+  signal: AbortSignal,
+  isLate: () => boolean,
+): Promise<Received> {
+  const { host, client, jar } = sender;
+  const { method, body } = request;
+  let url = new URL(request.url);
+  let changesCookies = false;
+  for (let redirects = 0; ; redirects += 1) {
+    const cookie = [request.headers.cookie, jar.header(url, host.clock.now())].filter(Boolean).join('; ');
+    const headers = { ...request.headers, ...(cookie !== '' && { cookie }) };
+    const response = await client
+      .fetch(url.href, { method, headers, signal, redirect: 'manual', ...(body !== undefined && { body }) })
+      .catch((error) => {
+        const { code } = (error as { readonly cause?: { readonly code?: string } }).cause ?? {};
+        throw redirects === 0 && (code === 'ECONNREFUSED' || code === 'ENOTFOUND')
+          ? new Refused(code)
+          : error;
+      });
+    const [{ status }, text] = [response, await response.text()];
+    for (const header of isLate() ? [] : response.headers.getSetCookie()) {
+      if (jar.store(header, url, host.clock.now())) changesCookies = true;
+    }
+    const location = response.headers.get('location');
+    const isFollowed =
+      status === 307 || status === 308 || (method === 'GET' && status > 300 && status <= 303);
+    if (location === null || !isFollowed || redirects === redirectsMax || isLate()) {
+      return { status, headers: response.headers, text, body: parsed(text), changesCookies };
+    }
+    url = new URL(location, url);
+  }
+}
+
+/** Text as JSON, if it is that. */
+export function parsed(text: string): unknown {
+  if (text === '') return null;
+  try {
+    return JSON.parse(text);
+  } catch {
+    return text;
+  }
+}
+
+const connectMs = 100;
+
+/** Resolves with whether a program listens at the address of a URL within the time. */
+export async function listens({ host, client }: Sender, address: string, withinMs: number): Promise<boolean> {
+  const { hostname, port, protocol } = new URL(address);
+  const untilMs = host.clock.elapsed() + withinMs;
+  while (host.clock.elapsed() < untilMs) {
+    const connection = await client
+      .connect(Number(port || (protocol === 'https:' ? 443 : 80)), hostname)
+      .catch(() => undefined);
+    connection
+      ?.on('error', () => {})
+      .resume()
+      .end();
+    if (connection !== undefined) return true;
+    await host.clock.sleep(connectMs);
+  }
+  return false;
+}

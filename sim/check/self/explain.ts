@@ -1,0 +1,176 @@
+/** Says what no serial run explains, in the words of the workload. */
+import type { SerialEvidence, SerialRow } from '../evidence.ts';
+import { shownByOperations, type Violation } from '../verdict.ts';
+import { type Call, type Obligation, overlaps } from './calls.ts';
+import type { Answer, FieldPath, Mismatch } from './comparison.ts';
+import type { Attempt, Fit } from './orders.ts';
+
+export const serialEquivalenceCheck = 'serial-equivalence';
+
+export interface SerialFit extends Fit {
+  /** To the operations of the order, and then to the final reads. */
+  readonly answers: readonly Answer[];
+  /** The first answer that differs. */
+  readonly wrong: Wrong | undefined;
+}
+
+interface Wrong {
+  readonly at: number;
+  readonly call: Call;
+  readonly answer: Answer;
+  readonly mismatches: readonly Mismatch[];
+}
+
+interface Explained {
+  readonly calls: readonly Call[];
+  readonly finalReads: readonly Call[];
+  readonly endUs: number;
+}
+
+/** @param closest the order that explains the most */
+export function violationOf(
+  { calls, finalReads, endUs }: Explained,
+  obligations: readonly Obligation[],
+  { order, fit }: Attempt<SerialFit>,
+  orders: number,
+): Violation {
+  const wrong = fit.wrong!;
+  const serial = [...order.map((index) => obligations[index]!.source), ...finalReads];
+  const isFinal = finalReads.includes(wrong.call);
+  const earlier = obligations
+    .map(({ source }) => source)
+    .filter(({ operation }) => isFinal || operation.call <= wrong.call.operation.return!);
+  const writes = earlier.filter(({ isRead }) => !isRead);
+  const rowOf = (call: Call): SerialRow => {
+    const place = serial.indexOf(call);
+    return {
+      operation: call.operation,
+      text: call.text,
+      ...(place >= 0 && place <= wrong.at && { place, serial: fit.answers[place]! }),
+      ...(call.wasRepeated && { wasRepeated: true }),
+    };
+  };
+  const shown = calls.filter(({ operation }) => isFinal || operation.call <= wrong.call.operation.return!);
+  const evidence: SerialEvidence = {
+    type: 'serial',
+    rows: shown.map(rowOf),
+    ...(isFinal && { finalRead: rowOf(wrong.call) }),
+    wrongPlace: wrong.at,
+    field: wrong.mismatches[0]!.path.slice(1),
+    orders,
+  };
+  const suspects = shown.filter((call) => call === wrong.call || isSuspect(call, shown));
+  return {
+    check: serialEquivalenceCheck,
+    message: isFinal || wrong.call.isRead ? readText(wrong, writes, shown) : writeText(wrong, writes, shown),
+    about: shownByOperations((suspects.length > 0 ? suspects : shown).map(({ operation }) => operation))
+      .about,
+    // The final state is part of the evidence, so the run cannot end earlier.
+    atUs: endUs,
+    evidence,
+  };
+}
+
+const isSuspect = (call: Call, all: readonly Call[]): boolean =>
+  call.operation.type === 'info' || call.wasRepeated === true || all.some((other) => overlaps(call, other));
+
+const nameOf = ({ operation: { client, f } }: Call): string => `${client}'s "${f}"`;
+
+/** `c1's and c2's "book"`. */
+function namesOf(calls: readonly Call[]): string {
+  const [{ f }] = calls.map(({ operation }) => operation) as [Call['operation']];
+  if (calls.length > 3) return `${calls.length} operations`;
+  const isOneKind = calls.every(({ operation }) => operation.f === f);
+  const names = isOneKind ? calls.map(({ operation }) => `${operation.client}'s`) : calls.map(nameOf);
+  const all = names.length === 1 ? names[0] : `${names.slice(0, -1).join(', ')} and ${names.at(-1)}`;
+  return isOneKind ? `${all} "${f}"` : all!;
+}
+
+/** `c1's and c2's "book" both got 201; one at a time, the second gets 409`. */
+function writeText({ call, mismatches }: Wrong, writes: readonly Call[], all: readonly Call[]): string {
+  const mismatch = mismatches[0]!;
+  const [got, gets] = [sideText(mismatch, 'observed'), sideText(mismatch, 'serial')];
+  const others = writes.filter((other) => overlaps(call, other) && other.operation.type === 'ok');
+  const twin = others.find(({ operation }) => {
+    if (operation.f !== call.operation.f || operation.status !== call.operation.status) return false;
+    return mismatch.kind === 'outcome' || valueAt(operation.output, mismatch.path) === mismatch.observed;
+  });
+  if (twin !== undefined) {
+    const both = [twin, call].sort((one, other) => one.operation.call - other.operation.call);
+    return `${namesOf(both)} both got ${got}; one at a time, the second gets ${gets}`;
+  }
+  const when =
+    others.length > 0
+      ? `during ${namesOf(others)}, `
+      : causeText(
+          writes.filter((one) => one !== call),
+          all,
+        );
+  return `${when}${nameOf(call)} got ${got}; one at a time, it gets ${gets}`;
+}
+
+/** `after c1's and c2's "add" ran at the same time, GET /stock returned 3; one at a time, it returns 5`. */
+function readText({ call, mismatches }: Wrong, writes: readonly Call[], all: readonly Call[]): string {
+  const mismatch = mismatches[0]!;
+  const [got, gets] = [sideText(mismatch, 'observed'), sideText(mismatch, 'serial')];
+  const unknown = writes.filter(({ operation }) => operation.type === 'info');
+  const either =
+    unknown.length === 0 ? '' : `, and leaving out ${namesOf(unknown)} does not explain it either`;
+  return `${causeText(writes, all)}${call.text} returned ${got}; one at a time, it returns ${gets}${either}`;
+}
+
+function causeText(writes: readonly Call[], all: readonly Call[]): string {
+  const answered = all.filter(({ operation }) => operation.type === 'ok');
+  const together = answered.filter((call) =>
+    answered.some((other) => overlaps(call, other) && (writes.includes(call) || writes.includes(other))),
+  );
+  const repeated = writes.filter(({ wasRepeated }) => wasRepeated);
+  if (repeated.length > 0) return `after ${namesOf(repeated)} had to be sent again, `;
+  if (together.length > 1) return `after ${namesOf(together)} ran at the same time, `;
+  return writes.length === 0 ? '' : `after ${namesOf(writes)}, `;
+}
+
+/** Why a system cannot be its own model, and what to do about it. */
+export function disagreementText({ text }: Call, mismatch: Mismatch): string {
+  const [one, other] = [sideText(mismatch, 'observed'), sideText(mismatch, 'serial')];
+  const field = mismatch.path.slice(mismatch.path.length > 1 ? 1 : 0).join('.');
+  const eventual = 'if the system needs time to settle, write consistency: eventual';
+  const advice =
+    mismatch.kind === 'outcome'
+      ? `${eventual}; otherwise leave this operation out`
+      : `if that may vary, write ignore: [${/^[\w.]+$/.test(field) ? field : `'${field}'`}] in the workload; ${eventual}`;
+  return `two runs with the same operations, one at a time, disagree: ${text} returned ${one} in one and ${other} in the other (${advice})`;
+}
+
+/** `409`, `seats: 3`, `2 entries in charges`. */
+function sideText(mismatch: Mismatch, side: 'observed' | 'serial'): string {
+  const value = mismatch[side];
+  const field = mismatch.path.slice(1).filter((step) => step !== '*');
+  switch (mismatch.kind) {
+    case 'outcome': {
+      const { type, status } = value as Answer;
+      return String(status ?? (type === 'ok' ? 'an answer' : 'no answer'));
+    }
+    case 'length':
+      return `${value} ${value === 1 ? 'entry' : 'entries'}${field.length === 0 ? '' : ` in ${field.join('.')}`}`;
+    case 'value': {
+      const other = mismatch[side === 'observed' ? 'serial' : 'observed'];
+      if (value === undefined) return field.length === 0 ? 'nothing' : `no ${field.join('.')}`;
+      return `${field.length === 0 ? '' : `${field.join('.')}: `}${excerpt(value, other)}`;
+    }
+  }
+}
+
+const excerptMax = 60;
+
+/** A value as JSON. Of a long one, the part in which it begins to differ from the other. */
+function excerpt(value: unknown, other: unknown): string {
+  const [text, others] = [JSON.stringify(value), JSON.stringify(other) ?? ''];
+  if (text.length <= excerptMax) return text;
+  const from = Math.max(0, text.split('').findIndex((letter, at) => letter !== others[at]) - excerptMax / 2);
+  const end = from + excerptMax;
+  return `${from > 0 ? '…' : ''}${text.slice(from, end)}${end < text.length ? '…' : ''}`;
+}
+
+const valueAt = (output: unknown, path: FieldPath): unknown =>
+  path.slice(1).reduce((value, step) => (value as Record<string, unknown> | undefined)?.[step], output);

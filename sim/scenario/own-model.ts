@@ -1,0 +1,29 @@
+/** The keys of `workload` that belong to `model: self`. */
+import { z } from 'zod';
+import { nameOf, text, whole } from './values.ts';
+
+/** The value of `model` with which the system is its own model. */
+export const ownModel = 'self';
+
+export const roundsDefault = 6;
+
+export const ownModelKeys = {
+  rounds: whole(1, 100)
+    .optional()
+    .describe(
+      `With \`model: self\`: how often in a run one client acts, or several at once. It takes the place of \`rate\`. Default: ${roundsDefault}.`,
+    ),
+  consistency: nameOf('consistency', ['strict', 'relaxed', 'eventual'])
+    .optional()
+    .describe(
+      'With `model: self`: what is compared. `strict`: every answer. `relaxed`: neither reads that overlap a write, nor the order of lists. `eventual`: only the final state. Default: `relaxed` for HTTP, otherwise `strict`.',
+    ),
+  ignore: z
+    .array(text(1_000))
+    .optional()
+    .describe(
+      'With `model: self`: fields of answers that are not compared, by the end of their path: `[views, author.rank]`. A path begins with the name of the operation.',
+    ),
+};
+
+export type OwnModelSettings = Readonly<z.output<z.ZodObject<typeof ownModelKeys>>>;
