@@ -53,6 +53,9 @@ export const unlisted = (name: string, request: Template, variables: readonly st
   variables,
 });
 
+/** A machine has one network stack for each boot. */
+const createClients = () => new Map<Host<never>, ProgramClient>();
+
 export class User {
   readonly host: Host<never>;
   readonly plan: RequestPlan;
@@ -70,7 +73,9 @@ export class User {
     this.memory = context.shared!(createMemory);
     this.variables = new Variables(context);
     this.#context = context;
-    this.#client = context.connect(host);
+    const clients = context.shared!(createClients);
+    this.#client = clients.get(host) ?? context.connect(host);
+    clients.set(host, this.#client);
     this.#identity = this.memory.identityOf(host.id);
     this.#idleSessions = [context.session(host)];
   }
