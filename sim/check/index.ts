@@ -102,7 +102,7 @@ export { setFull } from './jepsen/set-full.ts';
 export { uniqueIds } from './jepsen/unique-ids.ts';
 export { linearizable } from './linearizable/linearizable.ts';
 export { casRegister, illegal, kv, type Model, modelNamed, models, register } from './models/index.ts';
-export type { Call, OperationTraits } from './self/calls.ts';
+export type { Call, Consistency, OperationTraits } from './self/calls.ts';
 export type { Answer as SerialAnswer } from './self/comparison.ts';
 export { serialEquivalenceCheck } from './self/explain.ts';
 export {

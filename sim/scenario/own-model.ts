@@ -1,5 +1,6 @@
 /** The keys of `workload` that belong to `model: self`. */
 import { z } from 'zod';
+import type { Consistency } from '../check/index.ts';
 import { nameOf, text, whole } from './values.ts';
 
 /** The value of `model` with which the system is its own model. */
@@ -26,4 +27,8 @@ export const ownModelKeys = {
     ),
 };
 
-export type OwnModelSettings = Readonly<z.output<z.ZodObject<typeof ownModelKeys>>>;
+export interface OwnModelSettings {
+  readonly rounds?: number;
+  readonly consistency?: Consistency;
+  readonly ignore?: readonly string[];
+}

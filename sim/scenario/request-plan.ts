@@ -1,6 +1,6 @@
 /** The requests of a scenario in one form, however they were written. */
 import type { Path } from './problem.ts';
-import type { RequestSettings, WrittenStep } from './requests.ts';
+import type { RequestSettings, WrittenFlow, WrittenStep } from './requests.ts';
 
 /** An HTTP request with variables, which are written as `{name}`. */
 export interface RequestTemplate {
@@ -58,13 +58,13 @@ export function planRequests(settings: RequestSettings): RequestPlan {
     });
   const [setup, login] = [inOrder('setup'), inOrder('login')];
   const flows = Object.entries(requests).map(([name, written]): Flow => {
-    const own =
+    const own: WrittenFlow =
       typeof written === 'string'
         ? { request: written }
         : Array.isArray(written)
           ? { flow: written }
           : written;
-    const { weight = 1, flow, request = '', ...rest } = own as Exclude<typeof written, string | unknown[]>;
+    const { weight = 1, flow, request = '', ...rest } = own;
     const path = ['requests', name, ...(Array.isArray(written) || flow === undefined ? [] : ['flow'])];
     const steps = flow?.map((step, index) =>
       templateOf(step, `${name}/${index + 1}`, [...path, index], base, headers),

@@ -114,7 +114,38 @@ export const requestKeys = {
     .describe('With `model: self`: reads of the final state, besides the `GET` requests among `requests`.'),
 };
 
-export type WrittenStep = z.output<typeof step>;
+type Fields = Readonly<Record<string, string | number | boolean>>;
+
+interface StepOptions {
+  readonly headers?: Fields;
+  readonly json?: unknown;
+  readonly form?: Fields;
+  readonly capture?: Readonly<Record<string, string>>;
+  readonly retries?: number;
+  readonly status?: number;
+}
+
+interface FullStep extends StepOptions {
+  readonly request: string;
+}
+
+export type WrittenStep = string | FullStep;
+
+/** It has either `request` or `flow`. */
+export interface WrittenFlow extends StepOptions {
+  readonly request?: string;
+  readonly flow?: WrittenStep[];
+  readonly weight?: number;
+}
 
 /** These keys as a scenario contains them. `planRequests` gives them one form. */
-export type RequestSettings = Readonly<z.output<z.ZodObject<typeof requestKeys>>>;
+export interface RequestSettings {
+  readonly requests?: Readonly<Record<string, string | WrittenStep[] | WrittenFlow>>;
+  readonly run?: string;
+  readonly target?: string;
+  readonly headers?: Fields;
+  readonly variables?: Readonly<Record<string, unknown[] | { readonly min: number; readonly max: number }>>;
+  readonly setup?: readonly WrittenStep[];
+  readonly login?: readonly WrittenStep[];
+  readonly observe?: readonly WrittenStep[];
+}

@@ -57,12 +57,10 @@ export function withModel(
   );
   return {
     info: { ...info, model, checks: ['linearizable', ...info.checks] },
-    issues: strangers
-      .slice(0, 1)
-      .map((name) => ({
-        ...unknownName('operation', name, vocabulary, ['workload', 'requests', name]),
-        at: 'key',
-      })),
+    issues: strangers.slice(0, 1).map((name) => ({
+      ...unknownName('operation', name, vocabulary, ['workload', 'requests', name]),
+      at: 'key',
+    })),
   };
 }
 
