@@ -2,6 +2,7 @@
 import type { RecoveryUs } from '../check/index.ts';
 import { chooseCore } from '../world/faults/core.ts';
 import type { Faults } from '../world/faults/faults.ts';
+import type { Permissions } from '../world/faults/permissions.ts';
 import type { Machine } from '../world/machine.ts';
 import type { Core } from '../world/spec.ts';
 import type { World } from '../world/world.ts';
@@ -25,13 +26,24 @@ export class Recovery {
     this.#spec = spec;
   }
 
-  /** Kills the servers outside the core in half of the runs. Otherwise they might help it, although it must suffice. */
-  isolateCore(): void {
+  /** Kills the servers outside the core in half of the runs, as far as the nemesis may. Otherwise they might help it, although it must suffice. */
+  isolateCore(permissions: Permissions): void {
     const { serverMachines, choices } = this.#world;
     const core = this.#chooseCore();
-    const others = serverMachines.filter((machine) => !core.includes(machine)).map(({ id }) => id);
-    if (others.length === 0 || choices.below(2, 'recovery without the others') === 0) return;
-    this.#faults.start({ kind: 'kill', targets: others, storage: 'keep' }, { label: 'recovery' });
+    const others = serverMachines.filter(
+      (machine) => !core.includes(machine) && permissions.mayStrike(machine),
+    );
+    if (
+      !permissions.allows('kill') ||
+      others.length === 0 ||
+      choices.below(2, 'recovery without the others') === 0
+    )
+      return;
+    const targets = others.map(({ id }) => id);
+    this.#faults.start(
+      { kind: 'kill', targets, storage: permissions.storage('keep') },
+      { label: 'recovery' },
+    );
   }
 
   /** Begins the recovery phase. */

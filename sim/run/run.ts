@@ -79,7 +79,7 @@ async function runOnce(
 
   // Build: machines with their programs, and everything that watches them.
   const run = buildRun(scenario, seed, catalogue, options);
-  const { world, recovery } = run;
+  const { world, recovery, nemesis } = run;
   const { durationUs, recoveryUs } = run.scenario;
   const checkedPump = run.assertions.watching(pump);
   const observed = options.observer?.(run);
@@ -98,7 +98,8 @@ async function runOnce(
   // Faults: those of the script, and those that the strategy adds.
   run.script.start();
   seed.strategy.install(run);
-  if (run.nemesis?.isStarted && driver === undefined) world.at(durationUs - 1, () => recovery.isolateCore());
+  if (nemesis?.isStarted && driver === undefined)
+    world.at(durationUs - 1, () => recovery.isolateCore(nemesis.permissions));
 
   // All boundaries are scheduled now, so that they precede what programs schedule for the same instants.
   const pauseAt = (atUs: number) => world.at(atUs, () => world.loop.stop({ reason: 'paused' }));

@@ -32,6 +32,7 @@ import {
   sagaOrder,
   sagasEnd,
   sameUpdatesSameState,
+  serving,
   siblingsKept,
   stateMachineSafety,
   successiveQuorumsMeet,
@@ -244,6 +245,12 @@ export const violationsOfInvariants: Readonly<Record<string, () => Violation | u
   progress: () => {
     const history = timeline('c1: [put x 1 ?]\nc2:            [get x -> 1]');
     return violationOf(progress({ withinUs: 10_000 }).judge(history, { from: 5000, to: 90_000 }));
+  },
+  serving: () => {
+    const history = timeline('c1: [put x 1] [put x 2] [put x 3]').map(
+      (one) => ({ ...one, type: 'info', status: 500 }) as const,
+    );
+    return violationOf(serving(history, { recoveryUs: { from: 0, to: 90_000 }, dueUs: 0, firstFaultUs: 0 }));
   },
   sagaOrder: () =>
     violationsIn(sagaOrder('saga-order', 'In order.', sagas), [

@@ -76,7 +76,7 @@ export const multiRegister: Model = defineModel({
 });
 
 /** What an operation found and stored, in order. What an operation of unknown outcome found is not known. */
-function accessesOf({ f, type, value, output }: Operation): Access[] {
+export function accessesOf({ f, type, value, output }: Operation): Access[] {
   if (f === 'write') return (value as Pairs).map(([key, stored]) => ({ isWrite: true, key, value: stored }));
   if (f === 'read') {
     return type === 'ok'
@@ -89,7 +89,7 @@ function accessesOf({ f, type, value, output }: Operation): Access[] {
 }
 
 /** The pairs of key and value that were read. */
-function observedIn(history: readonly Operation[]): Set<string> {
+export function observedIn(history: readonly Operation[]): Set<string> {
   const reads = history.flatMap(accessesOf).filter(({ isWrite }) => !isWrite);
   return new Set(reads.map(({ key, value }) => canonical([key, value])));
 }

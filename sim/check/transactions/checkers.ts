@@ -29,8 +29,7 @@ export const transactionCheckers: readonly Checker[] = [
   checker({
     name: 'rw-register',
     kind,
-    about:
-      'Transactions that write registers and read them show no anomaly, as far as the order of versions is known.',
+    about: 'Transactions that write registers and read them show no anomaly that a level forbids (--level).',
     vocabulary: { txn: '' },
     options: {
       level,
@@ -38,7 +37,7 @@ export const transactionCheckers: readonly Checker[] = [
         type: 'choice',
         of: ['nothing', 'sequential-keys', 'linearizable-keys'],
         default: 'nothing',
-        about: 'What may be assumed about each key by itself',
+        about: 'What may be assumed about each key by itself, beyond what the level guarantees',
       },
     },
     judge: (history, { level: guaranteed, assume }) =>

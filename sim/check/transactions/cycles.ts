@@ -25,12 +25,6 @@ export interface Cycle {
   readonly steps: readonly Step[];
 }
 
-export interface Cycles {
-  readonly cycles: readonly Cycle[];
-  /** False if the budget ran out: then there may be other kinds of cycles. */
-  readonly isComplete: boolean;
-}
-
 const dependencies = ww | wr | rw;
 
 /** The orders that may complete a cycle: none, that of each session, or real time as well. */
@@ -49,14 +43,14 @@ const examplesMax = 10;
 /** The most edges followed to shorten the examples of one phenomenon. */
 const shorteningSteps = 2_000_000;
 
-export function findCycles(whole: Graph, stepBudget: StepBudget): Cycles {
+/** If the budget is exhausted afterwards, there may be other kinds of cycles. */
+export function findCycles(whole: Graph, stepBudget: StepBudget): readonly Cycle[] {
   const tangled = components(
     whole,
     { kinds: dependencies | session | realTime, isSpaced: false },
     stepBudget,
   );
-  if (tangled === undefined) return { cycles: [], isComplete: false };
-  if (tangled.members.length === 0) return { cycles: [], isComplete: true };
+  if (tangled === undefined || tangled.members.length === 0) return [];
   const nodes = tangled.members.flat().sort((left, right) => left - right);
   const graph = induced(whole, nodes);
   const search = new Search(graph);
@@ -71,7 +65,7 @@ export function findCycles(whole: Graph, stepBudget: StepBudget): Cycles {
       search.addExamples(walk, by, found, all);
     }
   }
-  return { cycles: search.found, isComplete: !stepBudget.isExhausted };
+  return search.found;
 }
 
 /** An edge with its source. */

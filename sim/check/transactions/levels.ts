@@ -54,7 +54,9 @@ export type PlainAnomalyName =
   /** The inferred order of the versions of a key has a cycle (Elle 6.1). */
   | 'cyclic-versions'
   /** A read returned a value that was never written (Elle 6.1). */
-  | 'garbage-read';
+  | 'garbage-read'
+  /** No cycle is certain, but every order of the versions leads to one. */
+  | 'no-schedule';
 
 export type AnomalyName = CycleAnomalyName | PlainAnomalyName;
 
@@ -114,6 +116,30 @@ export function levelsGiven(anomalies: Iterable<AnomalyName>): Levels {
   }
   return { ruledOut: [...ruledOut], possible: isolationLevels.filter((level) => !ruledOut.has(level)) };
 }
+
+/** A level, and all that are stronger. */
+export const levelsFrom = (level: IsolationLevel): IsolationLevel[] =>
+  isolationLevels.filter((other) => implies(other, level));
+
+const implies = (level: IsolationLevel, other: IsolationLevel): boolean =>
+  level === other || weaker[level].some((below) => implies(below, other));
+
+/** How transactions may run: one after the other or on snapshots, and which order they respect. */
+export interface ScheduleRules {
+  readonly snapshots: boolean;
+  readonly order: 'none' | 'session' | 'real-time';
+}
+
+/** The weakest levels have none: if their dependencies have no cycle, any order of versions that respects them will do. */
+export const scheduleRules: Readonly<Partial<Record<IsolationLevel, ScheduleRules>>> = {
+  'repeatable-read': { snapshots: false, order: 'none' },
+  'snapshot-isolation': { snapshots: true, order: 'none' },
+  serializable: { snapshots: false, order: 'none' },
+  'strong-session-snapshot-isolation': { snapshots: true, order: 'session' },
+  'strong-session-serializable': { snapshots: false, order: 'session' },
+  'strong-snapshot-isolation': { snapshots: true, order: 'real-time' },
+  'strict-serializable': { snapshots: false, order: 'real-time' },
+};
 
 /** @throws RangeError listing all levels if none has this name */
 export function isolationLevelNamed(name: string): IsolationLevel {

@@ -24,18 +24,27 @@ export interface Touch {
   readonly written: number | undefined;
 }
 
-/** The most versions of a cycle that a message lists. */
-const shownMax = 8;
+/** Why one version comes before another: a transaction replaced it, or it ended before another one that had the other version. */
+type Reason = readonly [Touch] | readonly [before: Touch, after: Touch];
 
 /** The direct successors of versions. */
 class Successors {
-  readonly of = new Map<number, Set<number>>();
+  readonly #of = new Map<number, Map<number, Reason>>();
 
-  add(before: number, after: number): void {
-    if (before === after) return;
-    const known = this.of.get(before);
-    if (known === undefined) this.of.set(before, new Set([after]));
-    else known.add(after);
+  add(before: number, after: number, reason: Reason): void {
+    if (before !== after) this.#of.set(before, (this.#of.get(before) ?? new Map()).set(after, reason));
+  }
+
+  of(version: number): number[] {
+    return [...(this.#of.get(version)?.keys() ?? [])];
+  }
+
+  reason(before: number, after: number): Reason | undefined {
+    return this.#of.get(before)?.get(after);
+  }
+
+  get edges(): { readonly from: number; readonly to: number }[] {
+    return [...this.#of.keys()].flatMap((from) => this.of(from).map((to) => ({ from, to })));
   }
 }
 
@@ -62,11 +71,13 @@ export class VersionOrder {
     assume: KeyAssumption | undefined,
   ): void {
     const open = touches.filter(({ keyId }) => !given.has(keyId));
-    for (const { read, written } of open) {
-      if (read !== undefined && written !== undefined) this.#updates.add(read, written);
+    for (const touch of open) {
+      const { read, written } = touch;
+      if (read !== undefined && written !== undefined) this.#updates.add(read, written, [touch]);
     }
     const operationOf = ({ transaction }: Touch): Operation => this.#versions.operation(transaction);
-    const follow = (before: Touch, after: Touch): void => this.#assumed.add(before.last, after.first);
+    const follow = (before: Touch, after: Touch): void =>
+      this.#assumed.add(before.last, after.first, [before, after]);
     if (assume === 'sequential-keys') inSessions(open, operationOf, follow);
     if (assume === 'linearizable-keys') inRealTime(open, operationOf, follow);
     this.#findCycles();
@@ -77,30 +88,46 @@ export class VersionOrder {
    * them.
    */
   #findCycles(): void {
-    const edges = [...this.#updates.of, ...this.#assumed.of].flatMap(([from, successors]) =>
-      [...successors].map((to) => ({ from, to })),
-    );
+    const edges = [...this.#updates.edges, ...this.#assumed.edges];
     for (const members of componentsAmong(this.#versions.count, edges).members) {
-      this.#reportCycle(members.toSorted((left, right) => left - right).slice(0, shownMax));
+      this.#cyclicKeys.add(this.#versions.keyIdOf(members[0]!));
+      this.#anomalies.add('cyclic-versions', () => this.#describeCycle(this.#cycleAmong(members)));
     }
   }
 
-  #reportCycle(cycle: readonly number[]): void {
-    const [first] = cycle;
-    if (first === undefined) return;
-    this.#cyclicKeys.add(this.#versions.keyIdOf(first));
-    const key = this.#versions.keyOf(first);
-    const values = cycle.map((version) => this.#versions.valueAt(version));
-    const writers = cycle.map((version) => this.#versions.writerOf(version)).filter((writer) => writer >= 0);
-    const transactions = [...new Set(writers)].map((writer) => this.#versions.operation(writer));
-    this.#anomalies.add('cyclic-versions', () => ({
-      message:
-        `${introduction(transactions)} Each of them read ${show(key)} before it wrote it, so these values ` +
-        `replaced each other in a circle: ${values.map(show).join(', ')}.`,
-      transactions,
-      key,
-      values,
-    }));
+  /** The shortest cycle through the first of some versions that all lead to each other. */
+  #cycleAmong(members: readonly number[]): number[] {
+    const first = members.reduce((least, version) => Math.min(least, version));
+    const among = new Set(members);
+    const cameFrom = new Map([[first, first]]);
+    for (const [version] of cameFrom) {
+      for (const next of [...this.#updates.of(version), ...this.#assumed.of(version)]) {
+        if (next === first) return pathTo(version, cameFrom);
+        if (among.has(next) && !cameFrom.has(next)) cameFrom.set(next, version);
+      }
+    }
+    throw new Error('a component has a cycle through each of its members');
+  }
+
+  #describeCycle(cycle: readonly number[]) {
+    const versions = this.#versions;
+    const key = versions.keyOf(cycle[0]!);
+    const values = cycle.map((version) => versions.valueAt(version));
+    const reasons = cycle.map((version, at) => {
+      const next = cycle[(at + 1) % cycle.length]!;
+      return this.#updates.reason(version, next) ?? this.#assumed.reason(version, next)!;
+    });
+    const numbers = [...new Set(reasons.flat().map(({ transaction }) => transaction))];
+    const name = ({ transaction }: Touch) => `T${numbers.indexOf(transaction) + 1}`;
+    const steps = reasons.map(([before, after], at) => {
+      const [old, value] = [values[at], values[(at + 1) % values.length]].map(show);
+      if (after === undefined) return `${name(before)} read ${old} and then wrote ${value}`;
+      const had = `${name(before)} ${before.written === undefined ? 'read' : 'wrote'} ${old}`;
+      return `${had} and ended before ${name(after)} ${after.read === undefined ? 'wrote' : 'read'} ${value}`;
+    });
+    const transactions = numbers.map((transaction) => versions.operation(transaction));
+    const message = `${introduction(transactions)} The values of ${show(key)} replaced each other in a circle: ${steps.join('; ')}.`;
+    return { message, transactions, key, values };
   }
 
   /** Adds the dependencies of one key, and returns whether its versions have a completely known order. */
@@ -110,8 +137,8 @@ export class VersionOrder {
     this.#readersBefore(readersOf(initial), installed);
     if (this.#cyclicKeys.has(keyId)) return false;
     for (const version of written) {
-      const assumed = this.#assumed.of.get(version) ?? [];
-      const updates = this.#updates.of.get(version) ?? [];
+      const assumed = this.#assumed.of(version);
+      const updates = this.#updates.of(version);
       this.#readersBefore(readersOf(version), [...new Set([...updates, ...assumed])]);
       // Updates need no ww edge: a wr edge already leads to the transaction that read the version and replaced it.
       for (const after of assumed) this.#overwritten(version, after);
@@ -139,14 +166,17 @@ export class VersionOrder {
   /** The length of the chain from the initial version on in which every version has exactly one known successor. */
   #chainLength(initial: number): number {
     let length = 0;
-    let successors = this.#updates.of.get(initial);
-    while (successors?.size === 1) {
-      length++;
-      const [only = -1] = successors;
-      successors = this.#updates.of.get(only);
-    }
+    for (let next = this.#updates.of(initial); next.length === 1; next = this.#updates.of(next[0]!)) length++;
     return length;
   }
+}
+
+/** The versions from the one that came from itself to this one. */
+function pathTo(last: number, cameFrom: ReadonlyMap<number, number>): number[] {
+  const path = [last];
+  for (let version = last; cameFrom.get(version) !== version; path.push(version))
+    version = cameFrom.get(version)!;
+  return path.reverse();
 }
 
 type Follow = (before: Touch, after: Touch) => void;

@@ -13,6 +13,7 @@ import type { Sampler } from '../../world/distribution.ts';
 import { type EventOrder, longest } from '../../world/event-order.ts';
 import type { Packet } from '../../world/packet.ts';
 import { aspects, labelSuffix, readPacketLabel } from '../../world/packet-draws.ts';
+import type { Storage } from '../../world/spec.ts';
 import type { World } from '../../world/world.ts';
 
 export const faultFree: Strategy = {
@@ -34,6 +35,15 @@ export const faultFreeSeed = `1+${faultFree.name}`;
 const delays = [2 ** 31, longest];
 /** How long a crashed machine is down. */
 const downUs = 50_000;
+/** What a crash does to the disk, by the value of its draw, so that a seed says it. */
+const crashes: readonly (Storage | undefined)[] = [
+  undefined,
+  'lose-unsynced',
+  'keep',
+  'lose-all',
+  'torn',
+  'wipe',
+];
 
 /** Network, disks and crashes, where 0 is the fault-free outcome. The choices of programs and clients have no such outcome. */
 const isEnvironment = (label: string): boolean =>
@@ -44,14 +54,20 @@ const isEnvironment = (label: string): boolean =>
  * otherwise the protocol need not survive it.
  */
 function offerCrashes({ world, scenario, nemesis, seed }: Stage): void {
+  const permissions = nemesis?.permissions;
   // A shrunk scenario has no nemesis, but keeps the crashes of its seed.
-  if (!nemesis?.allows('kill') && ![...seed.changes.keys()].some((label) => label.endsWith(' crashes')))
-    return;
+  const hasCrashes = [...seed.changes.keys()].some((label) => label.endsWith(' crashes'));
+  if (!(permissions?.allows('kill') ?? hasCrashes)) return;
+  // An exploration tries the highest value of a draw.
+  const highest = permissions ? crashes.indexOf(permissions.storage('lose-unsynced')) : crashes.length - 1;
   world.subscribe({
     effect(machine) {
       if (world.nowUs >= scenario.durationUs || !world.serverMachines.includes(machine)) return;
-      if (world.choices.below(2, `${machine.id} crashes`) === 0) return;
-      machine.kill('lose-unsynced');
+      if (permissions?.mayStrike(machine) === false) return;
+      const storage = crashes[world.choices.below(highest + 1, `${machine.id} crashes`)];
+      const down = world.serverMachines.filter(({ up, boots }) => !up && boots > 0).length;
+      if (storage === undefined || down >= (permissions?.downMax ?? Number.POSITIVE_INFINITY)) return;
+      machine.kill(storage);
       world.at(world.nowUs + downUs, () => world.restart(machine));
     },
   });

@@ -28,10 +28,7 @@ export const firsts: Strategy = {
     if (kind === undefined) return;
     crashWithUnsyncedData(world, aimed.kinds, (machine, storage, label, interrupts) => {
       const kill = nemesis.drawFault({ label, kind }) as FaultOf<'kill'>;
-      const allowed = nemesis.spec.storage?.some(
-        (own) => own === storage || (storage === 'lose-all' && own !== 'keep'),
-      );
-      if (allowed === false || world.nowUs >= nemesis.untilUs) return;
+      if (!nemesis.permissions.allowsStorage(storage) || world.nowUs >= nemesis.untilUs) return;
       if (!aimed.serversAmong(kill).includes(machine)) return;
       const lastsUs = 1 + world.choices.below(quickUsMax, `${label} lasts`);
       nemesis.begin({ label, kind, fault: killOf(kill, [machine], storage), lastsUs }, interrupts);

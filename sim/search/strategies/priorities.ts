@@ -10,6 +10,7 @@ import type { Strategy } from '../../run/strategy.ts';
 import { createSampler, type Sampler } from '../../world/distribution.ts';
 import { type EventOrder, longest } from '../../world/event-order.ts';
 import type { Faults } from '../../world/faults/faults.ts';
+import { Permissions } from '../../world/faults/permissions.ts';
 import type { MessageKind, Packet } from '../../world/packet.ts';
 import type { NemesisSpec } from '../../world/spec.ts';
 import type { World } from '../../world/world.ts';
@@ -111,9 +112,8 @@ const delayUsChoices = [10_000, 20_000, 40_000, 80_000, 160_000, 320_000];
  */
 function starveMessages(world: World, faults: Faults, spec: NemesisSpec, durationUs: number): void {
   const untilUs = durationUs - 1;
-  const ways = (['delay', 'delay', 'loss'] as const).filter((way) =>
-    spec.faults.some(({ kind, variants }) => kind === 'packet' && (variants?.includes(way) ?? true)),
-  );
+  const permissions = new Permissions(spec, world);
+  const ways = (['delay', 'delay', 'loss'] as const).filter((way) => permissions.allows('packet', way));
   if (ways.length === 0) return;
   const kinds = new Set<MessageKind>();
   world.subscribe({ arrival: ({ kind }) => void kinds.add(kind) });
@@ -128,10 +128,11 @@ function starveMessages(world: World, faults: Faults, spec: NemesisSpec, duratio
       if (kinds.size === 0) return;
       const isLost = random.pick(ways) === 'loss';
       const minUs = random.pick(delayUsChoices);
+      const some = random.pick(spec.targets);
       faults.start(
         {
           kind: 'packet',
-          targets: random.pick([random.pick(spec.targets), 'all'] as const),
+          targets: random.pick([some, permissions.mayStrikeAll ? 'all' : some] as const),
           message: random.pick([...kinds]).name,
           loss: [isLost ? 1 : 0, 1],
           duplicate: [0, 1],

@@ -8,7 +8,7 @@ const effectsMax = 24;
 /** Kills a machine that is to die after some effects, but has too few, after this time. */
 const killUsMax = 100_000;
 /** A crash of the process alone is milder than a power loss, and reveals other bugs. */
-const storageChoices: readonly Storage[] = ['keep', 'lose-unsynced', 'lose-unsynced', 'torn'];
+export const storageChoices: readonly Storage[] = ['keep', 'lose-unsynced', 'lose-unsynced', 'torn'];
 
 export const kill: FaultInjector<'kill'> = {
   inject(fault, context) {

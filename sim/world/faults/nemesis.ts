@@ -1,11 +1,12 @@
 /** Starts random faults at random times until the safety phase ends. A search strategy can decide when each one begins. */
 import { createSampler, type Sampler } from '../distribution.ts';
-import type { Fault, FaultKind, NemesisKind, NemesisSpec } from '../spec.ts';
+import type { Fault, NemesisKind, NemesisSpec } from '../spec.ts';
 import type { World } from '../world.ts';
 import type { TurnPoint } from './context.ts';
 import { isLatent } from './disk.ts';
 import type { Faults } from './faults.ts';
 import { injectorOf } from './injectors.ts';
+import { Permissions } from './permissions.ts';
 import { drawSwarm, type Swarm } from './swarm.ts';
 
 /** A fault of which only the kind is drawn. */
@@ -25,6 +26,7 @@ export class Nemesis {
   isStarted = false;
   /** When the safety phase ends: by then every fault has ended. */
   readonly untilUs: number;
+  readonly permissions: Permissions;
   readonly #world: World;
   readonly #faults: Faults;
   readonly #given: NemesisSpec;
@@ -36,6 +38,7 @@ export class Nemesis {
     this.#faults = faults;
     this.#given = spec;
     this.untilUs = untilUs;
+    this.permissions = new Permissions(spec, world);
   }
 
   /** The faults of this run. Swarm testing may have omitted some of those of the scenario. */
@@ -46,11 +49,6 @@ export class Nemesis {
   /** What swarm testing chose for this run, for reports; empty without it. */
   get drawn(): Swarm['drawn'] {
     return this.#prepared?.drawn ?? {};
-  }
-
-  /** Whether the scenario has faults of this kind, even if swarm testing has omitted them. */
-  allows(kind: FaultKind): boolean {
-    return this.#given.faults.some((allowed) => allowed.kind === kind);
   }
 
   /** Calls `strike` at random times. By default, each fault begins at once. */
@@ -96,7 +94,9 @@ export class Nemesis {
 
   /** Starts a fault within the limits of the scenario. Does nothing after the safety phase. */
   begin({ label, kind, fault, lastsUs }: PlannedFault, interrupts?: TurnPoint): void {
-    const { nowUs, servers } = this.#world;
+    const { nowUs } = this.#world;
+    const { permissions } = this;
+    const { downMax } = permissions;
     if (nowUs >= this.untilUs) return;
     if (interrupts?.isBooting) {
       // A script could not repeat this: at the same instant, its fault would come before the boot.
@@ -108,7 +108,7 @@ export class Nemesis {
       midTurn: true,
       damage: this.spec.damage ?? 'recoverable',
       skipsWrongClocks: kind.offsetUsMax !== undefined || kind.driftPpmMax !== undefined,
-      ...(this.spec.down === 'minority' && { downMax: Math.floor((servers.length - 1) / 2) }),
+      ...(downMax !== undefined && { downMax }),
     };
     const started = this.#faults.start(fault, {
       label,
@@ -116,9 +116,9 @@ export class Nemesis {
       ...options,
       ...(interrupts && { interrupts }),
     });
-    if (started === undefined || !isLatent(fault) || !this.allows('kill')) return;
+    if (started === undefined || !isLatent(fault) || !permissions.allows('kill')) return;
     // The program reads its files while the fault lasts.
-    const crash: Fault = { kind: 'kill', targets: started.hosts, storage: 'keep' };
+    const crash: Fault = { kind: 'kill', targets: started.hosts, storage: permissions.storage('keep') };
     this.#world.at(nowUs + Math.floor(forUs / 2), () => {
       this.#faults.start(crash, { label: `${label} kill`, forUs: Math.floor(forUs / 4), ...options });
     });

@@ -273,10 +273,10 @@ describe('registers', () => {
     breaks(registers('wx1 !', 'wx2', 'rx2'), ['dirty-update'], ['read-committed'], { x: [1, 2] });
     breaks(registers('wx1 ?', 'wx2', 'rx1', 'rx2'), ['G1a'], ['read-committed'], { x: [2] });
   });
-  test('a stale read is found only if the version order is known or assumed', () => {
+  test('a stale read is found if the version order is known, assumed or guaranteed', () => {
     const history = registers('@0-1 wx1', '@2-3 wx2', '@4-5 rx1');
     const judge = (options: object) => isolated(history, { workload: 'rw-register', ...options });
-    expect(judge({})).toMatchObject({ verdict: 'inconclusive', inference: { strength: 'partial' } });
+    expect(judge({})).toMatchObject({ verdict: 'failed', inference: { strength: 'partial' } });
     expect(names(judge({ versionOrders: { x: [1, 2] } }))).toEqual(['G-single-realtime']);
     expect(judge({ versionOrders: { x: [2, 1] } }).verdict).toBe('failed');
     expect(names(judge({ assume: 'linearizable-keys' }))).toEqual(['cyclic-versions']);
@@ -284,7 +284,7 @@ describe('registers', () => {
   test('sequential keys: a session sees and writes the versions of a key in order', () => {
     const history = registers('p1 @0-0 wx1', 'p1 @0-0 wx2 wy1', 'rx1 ry1');
     const judge = (options: object) => isolated(history, { workload: 'rw-register', ...options });
-    expect(judge({}).counts).toEqual({});
+    expect(judge({ level: 'serializable' }).counts).toEqual({});
     expect(names(judge({ assume: 'sequential-keys' }))).toEqual(['G-single']);
     expect(judge({ assume: 'sequential-keys' }).edges.ww).toBe(1);
   });

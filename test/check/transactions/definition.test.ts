@@ -1,12 +1,19 @@
 import { describe, expect, test } from 'vitest';
-import { isolated } from '../../../sim/check/index.ts';
+import { isolated, type Operation } from '../../../sim/check/index.ts';
 import type { IsolationLevel } from '../../../sim/check/transactions/levels.ts';
 import type { TransactionWorkload } from '../../../sim/check/transactions/transaction.ts';
 import { casesOf, randomNumbers } from '../random.ts';
-import { isSerializable, isSnapshotIsolated, type Order } from './definition.ts';
+import {
+  isReadCommitted,
+  isReadUncommitted,
+  isSerializable,
+  isSnapshotIsolated,
+  type Order,
+} from './definition.ts';
 import { type Isolation, recorded, withWrongRead } from './stores.ts';
 
 const levels: readonly (readonly [IsolationLevel, typeof isSerializable, Order])[] = [
+  ['repeatable-read', isSerializable, 'none'],
   ['serializable', isSerializable, 'none'],
   ['strong-session-serializable', isSerializable, 'session'],
   ['strict-serializable', isSerializable, 'realtime'],
@@ -42,28 +49,42 @@ function small(seed: number, workload: TransactionWorkload, wrongOfFour: number)
   return { ...store, history };
 }
 
+const workloads = ['list-append', 'rw-register'] as const;
+
+/** Fails if a verdict contradicts the definition, or if there is none without a reason. */
+function compared(
+  count: number,
+  workload: TransactionWorkload,
+  level: IsolationLevel,
+  isSatisfied: (history: readonly Operation[]) => boolean,
+) {
+  const tally = { failed: 0, decided: 0, searched: 0 };
+  for (let seed = 0; seed < count; seed++) {
+    const { history } = small(seed, workload, 3);
+    const expected = isSatisfied(history) ? 'passed' : 'failed';
+    const { verdict, inference } = isolated(history, { workload, level });
+    if (verdict === 'inconclusive' && (inference.strength === 'nothing' || level === 'read-uncommitted'))
+      continue;
+    if (verdict !== expected)
+      expect.fail(`seed ${seed}: ${verdict}, not ${expected}: ${JSON.stringify(history)}`);
+    tally.decided++;
+    if (verdict === 'failed') tally.failed++;
+    else if (inference.strength === 'partial') tally.searched++;
+  }
+  return tally;
+}
+
 describe.each(levels)('%s, compared with the definition', (level, isSatisfied, order) => {
   const count = casesOf(isSatisfied === isSerializable ? 2000 : 700, 30);
   const timeout = 1_200_000;
 
-  test('lists: never wrongly failed; and never wrongly passed, if all version orders are known', {
-    timeout,
-  }, () => {
-    let broken = 0;
-    let complete = 0;
-    for (let seed = 0; seed < count; seed++) {
-      const { history } = small(seed, 'list-append', 3);
-      const expected = isSatisfied(history, { order }) ? 'passed' : 'failed';
-      if (expected === 'failed') broken++;
-      const { verdict, inference } = isolated(history, { workload: 'list-append', level });
-      const isComplete = inference.strength === 'complete';
-      if (isComplete) complete++;
-      const isWrong = verdict === 'failed' ? expected === 'passed' : isComplete && expected === 'failed';
-      if (isWrong) expect.fail(`seed ${seed}: ${verdict}, not ${expected}: ${JSON.stringify(history)}`);
-    }
-    expect(broken / count).toBeGreaterThan(0.25);
-    expect(broken / count).toBeLessThan(0.7);
-    expect(complete / count).toBeGreaterThan(0.5);
+  test.each(workloads)('%s: the same verdict', { timeout }, (workload) => {
+    const { failed, searched } = compared(count, workload, level, (history) =>
+      isSatisfied(history, { order }),
+    );
+    expect(failed / count).toBeGreaterThan(0.2);
+    expect(failed / count).toBeLessThan(0.8);
+    expect(searched).toBeGreaterThan(0);
   });
 
   test('registers with given version orders: the same verdict', { timeout }, () => {
@@ -81,20 +102,16 @@ describe.each(levels)('%s, compared with the definition', (level, isSatisfied, o
     expect(broken / count).toBeGreaterThan(0.3);
     expect(broken / count).toBeLessThan(0.7);
   });
+});
 
-  test('registers without version orders: never wrongly failed', { timeout }, () => {
-    let broken = 0;
-    let found = 0;
-    for (let seed = 0; seed < count; seed++) {
-      const { history } = small(seed, 'rw-register', 4);
-      const isCorrect = isSatisfied(history, { order });
-      if (!isCorrect) broken++;
-      const { verdict } = isolated(history, { workload: 'rw-register', level });
-      if (verdict !== 'failed') continue;
-      found++;
-      if (isCorrect) expect.fail(`seed ${seed}: wrongly broken: ${JSON.stringify(history)}`);
-    }
-    expect(broken / count).toBeGreaterThan(0.3);
-    expect(found / broken).toBeGreaterThan(0.5);
+describe.each([
+  ['read-committed', isReadCommitted],
+  ['read-uncommitted', isReadUncommitted],
+] as const)('%s, compared with the definition', (level, isSatisfied) => {
+  test.each(workloads)('%s: the same verdict, or none', { timeout: 1_200_000 }, (workload) => {
+    const count = casesOf(2000, 30);
+    expect(compared(count, workload, level, isSatisfied).decided / count).toBeGreaterThan(
+      level === 'read-committed' ? 0.8 : 0.1,
+    );
   });
 });

@@ -1,5 +1,5 @@
 /**
- * Serializability and snapshot isolation by definition: every serial order, and every schedule of snapshots and
+ * Isolation levels by definition: every serial order, and every schedule of snapshots and
  * commits, with every choice of the transactions whose outcome is unknown. Only for a handful of transactions.
  */
 import { endOf } from '../../../sim/check/history.ts';
@@ -28,6 +28,82 @@ export function isSerializable(history: readonly Operation[], question: Question
  */
 export function isSnapshotIsolated(history: readonly Operation[], question: Question): boolean {
   return choices(history).some((chosen) => scheduled(chosen, new Map(), chosen, [], question, chosen));
+}
+
+/**
+ * Adya's PL-2: some order of commits in which every read returns what an earlier commit left behind, or what its own transaction
+ * has written so far. Elements that a transaction has appended may follow either.
+ */
+export function isReadCommitted(history: readonly Operation[]): boolean {
+  const commit = (left: readonly Operation[], stores: readonly Store[]): boolean =>
+    left.length === 0 ||
+    left.some((operation) => {
+      const store = stores.at(-1)!;
+      const after = ran({ ...operation, type: 'info' }, store, store, { order: 'none' })!;
+      const rest = left.filter((other) => other !== operation);
+      return readsFrom(operation, stores) && commit(rest, [...stores, after]);
+    });
+  return choices(history).some((chosen) => commit(chosen, [new Map()]));
+}
+
+function readsFrom({ type, output }: Operation, stores: readonly Store[]): boolean {
+  const steps = type === 'ok' ? (output as MicroOperation[]) : [];
+  return steps.every(([f, key, found], at) => {
+    if (f !== 'r') return true;
+    const own = steps.slice(0, at).flatMap(([f, to, value]) => (f !== 'r' && to === key ? [value] : []));
+    if (!Array.isArray(found))
+      return own.includes(found) || stores.some((store) => (store.get(key) ?? null) === found);
+    const lists = stores.map((store) => (store.get(key) as unknown[]) ?? []);
+    const ends = Array.from({ length: own.length + 1 }, (_, count) => own.slice(0, count));
+    return lists.some((list) => ends.some((end) => String([...list, ...end]) === String(found)));
+  });
+}
+
+/**
+ * Adya's PL-1: reads may return anything that was written, once. But the lists show in which order committed transactions wrote,
+ * and that must be one order for all keys.
+ */
+export function isReadUncommitted(history: readonly Operation[]): boolean {
+  const writerOf = (key: string | number, value: unknown) =>
+    history.find((one) =>
+      (one.value as MicroOperation[]).some((step) => step[0] !== 'r' && step[1] === key && step[2] === value),
+    );
+  const reads = history.flatMap((reader) =>
+    (reader.type === 'ok' ? (reader.output as MicroOperation[]) : []).flatMap(
+      ([f, key, found], at, steps) => {
+        if (f !== 'r' || found === null) return [];
+        const own = steps
+          .slice(0, at)
+          .flatMap(([f, to, value]) => (f === 'append' && to === key ? [value] : []));
+        const values = [found].flat();
+        const endsInOwn = own.length > 0 && String(values.slice(-own.length)) === String(own);
+        return [{ key, values: endsInOwn ? values.slice(0, -own.length) : values }];
+      },
+    ),
+  );
+  if (reads.some(({ values }) => new Set(values).size < values.length)) return false;
+  const writers = reads.map(({ key, values }) => values.map((value) => writerOf(key, value)));
+  if (writers.flat().includes(undefined)) return false;
+  const committed = writers.map((list) => list.filter((writer) => writer!.type !== 'fail'));
+  const mustPrecede = (one: Operation, other: Operation) =>
+    committed.some((list) => list.includes(one) && list.indexOf(one) < list.lastIndexOf(other));
+  // Appends that no read has returned come after those that one has.
+  const isUnread = (operation: Operation, key: string | number) =>
+    (operation.value as MicroOperation[]).some(
+      ([f, to, value]) =>
+        f === 'append' &&
+        to === key &&
+        !reads.some((read) => read.key === key && read.values.includes(value)),
+    );
+  const mustFollow = (one: Operation, other: Operation) =>
+    reads.some(({ key }, at) => committed[at]!.includes(other) && isUnread(one, key));
+  const order = (left: readonly Operation[]): boolean =>
+    left.length === 0 ||
+    left.some((first) => {
+      const rest = left.filter((other) => other !== first);
+      return !rest.some((other) => mustPrecede(other, first) || mustFollow(first, other)) && order(rest);
+    });
+  return order(history.filter((one) => one.type === 'ok' || committed.flat().includes(one)));
 }
 
 function choices(history: readonly Operation[]): Operation[][] {

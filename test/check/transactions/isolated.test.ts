@@ -5,6 +5,7 @@ import {
   HistoryError,
   isolated,
   isolationLevelNamed,
+  isolationLevels,
   type Operation,
 } from '../../../sim/check/index.ts';
 import type { IsolationOptions } from '../../../sim/check/transactions/isolated.ts';
@@ -93,12 +94,12 @@ describe('a verdict', () => {
       inference: { transactions: 0 },
     });
   });
-  test('of registers is inconclusive if a level depends on version orders that are not known', () => {
+  test('of registers is passed if some order of the versions fits', () => {
     const history = registers('wx1', 'wx2', 'rx1');
     const at = (level: IsolationOptions['level']) => judgedRegisters(history, { level }).verdict;
     expect(at('read-committed')).toBe('passed');
     expect(at('read-uncommitted')).toBe('inconclusive');
-    expect(at('serializable')).toBe('inconclusive');
+    expect(at('serializable')).toBe('passed');
     expect(judgedRegisters(history, { versionOrders: { x: [1, 2] } })).toMatchObject({
       verdict: 'passed',
       inference: { strength: 'complete', keys: 1, ordered: 1 },
@@ -132,6 +133,54 @@ describe('a verdict', () => {
     expect(judged(lists('ax1 ay1 ?', 'ax2', 'rx12')).inference.transactions).toBe(3);
     // Then its other writes took effect too.
     expect(names(judged(lists('ax1 ay1 ?', 'rx1 ry_', 'ry1')))).toEqual(['G-single']);
+  });
+});
+
+describe('registers whose order of versions is not known', () => {
+  const stale = registers('p0 @0-10 ra_ wa1', 'p0 @20-30 wa2', 'p0 @40-50 ra1');
+
+  test.each(isolationLevels.slice(1))('write 1, write 2, read 1 by one process, at %s', (level) => {
+    const verdict = judgedRegisters(stale, { level });
+    expect(verdict.verdict).toBe(/^str/.test(level) ? 'failed' : 'passed');
+    expect(verdict.levels.possible).toContain('serializable');
+  });
+  test('a stale read is explained by the transactions that had each value', () => {
+    expect(anomalyIn(judgedRegisters(stale))).toMatchObject({
+      name: 'cyclic-versions',
+      transactions: stale,
+      values: [1, 2],
+    });
+  });
+  test('a read of parts of two writes has no schedule, whatever else happened', () => {
+    const torn = registers('wx1 wy1', 'wx2 wy2', 'rx1 ry2', 'wx3', 'rx3 wz1', 'rz1');
+    expect(anomalyIn(judgedRegisters(torn, { level: 'snapshot-isolation' }))).toMatchObject({
+      name: 'no-schedule',
+      transactions: torn.slice(0, 3),
+    });
+  });
+  test('are inconclusive if the search for an order gives up', () => {
+    const history = registers(...[...'123456'].flatMap((value) => [`wx${value}`, `rx${value}`]));
+    const { steps } = judgedRegisters(history);
+    expect(judgedRegisters(history, { budget: { steps } })).toMatchObject({
+      verdict: 'inconclusive',
+      budget: 'steps',
+    });
+  });
+  test.each([
+    ['serial', 'serializable'],
+    ['snapshot', 'strong-snapshot-isolation'],
+  ] as const)('5,000 transactions of a %s store are %s', (isolation, level) => {
+    const shape = {
+      transactions: 5000,
+      processes: 10,
+      keys: 20,
+      length: 4,
+      unknownOneIn: 50,
+      failsOneIn: 50,
+      readsAll: false,
+    };
+    const { history } = recorded(1, { workload: 'rw-register', isolation, ...shape });
+    expect(judgedRegisters(history, { level }).verdict).toBe('passed');
   });
 });
 
@@ -173,8 +222,9 @@ test('checkers pass their options on', () => {
   expect(verdictOf('list-append', skew)).toBe('failed');
   expect(verdictOf('list-append', skew, { level: 'snapshot-isolation' })).toBe('passed');
   const stale = registers('@0-1 wx1', '@2-3 wx2', '@4-5 rx1');
-  expect(verdictOf('rw-register', stale)).toBe('inconclusive');
-  expect(verdictOf('rw-register', stale, { assume: 'linearizable-keys' })).toBe('failed');
+  const level = 'serializable';
+  expect(verdictOf('rw-register', stale, { level })).toBe('passed');
+  expect(verdictOf('rw-register', stale, { level, assume: 'linearizable-keys' })).toBe('failed');
   expect(verdictOf('long-fork', registers('wx1', 'wy1', 'rx1 ry_', 'rx_ ry1'))).toBe('failed');
   const read: Operation = { process: 0, f: 'read', output: { a: -1 }, type: 'ok', call: 0, return: 1 };
   expect(verdictOf('bank', [read], { total: -1 })).toBe('passed');

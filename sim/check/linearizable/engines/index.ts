@@ -4,6 +4,7 @@ import { counterEngine } from './counter.ts';
 import { growOnlySetEngine } from './grow-only-set.ts';
 import { risingIdsEngine, uniqueIdsEngine } from './ids.ts';
 import { lazy } from './lazy.ts';
+import { multiRegisterEngine } from './multi-register.ts';
 import { mutexEngine } from './mutex.ts';
 import { priorityQueueEngine } from './priority-queue.ts';
 import { queueEngine, repeatingQueueEngine } from './queue.ts';
@@ -15,6 +16,7 @@ import { zones } from './zones.ts';
 export const engines: readonly Engine[] = [
   zones,
   lazy,
+  multiRegisterEngine,
   queueEngine,
   repeatingQueueEngine,
   stackEngine,

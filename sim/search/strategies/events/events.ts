@@ -44,14 +44,24 @@ export class AimedFaults {
   /** Starts one more fault now, on this machine if it is one for a random machine. */
   strike(machine: Machine): void {
     const planned = this.#plan(this.#nemesis.draft());
-    this.#nemesis.begin({ ...planned, fault: aimedAt(planned.fault, machine) });
+    this.#nemesis.begin({ ...planned, fault: this.#aimedAt(planned.fault, machine) });
   }
 
   /** The servers that a kill may affect. */
   serversAmong({ targets }: FaultOf<'kill'>): readonly Machine[] {
     if (targets === 'one-client') return [];
     const { serverMachines } = this.#stage.world;
-    return serverMachines.filter(({ id }) => typeof targets === 'string' || targets.includes(id));
+    const { permissions } = this.#nemesis;
+    return serverMachines.filter((machine) =>
+      typeof targets === 'string' ? permissions.mayStrike(machine) : targets.includes(machine.id),
+    );
+  }
+
+  /** Aims a fault for one random machine at this one, if the nemesis may strike it. */
+  #aimedAt(fault: Fault, machine: Machine): Fault {
+    const isFree =
+      'targets' in fault && fault.targets === 'one' && this.#nemesis.permissions.mayStrike(machine);
+    return isFree ? ({ ...fault, targets: [machine.id] } as Fault) : fault;
   }
 
   #plan(draft: FaultDraft): PlannedFault {
@@ -59,7 +69,9 @@ export class AimedFaults {
     const { fault, label } = planned;
     // Heartbeats hide what a late copy of a rare message would do.
     const isRare = fault.kind === 'packet' && this.#stage.world.choices.below(2, `${label} how`) === 1;
-    return isRare ? { ...planned, fault: { ...fault, targets: 'all', rare: true } } : planned;
+    if (!isRare) return planned;
+    const targets = this.#nemesis.permissions.mayStrikeAll ? 'all' : fault.targets;
+    return { ...planned, fault: { ...fault, targets, rare: true } };
   }
 
   #beginAtEvent({ label, kind, fault, lastsUs }: PlannedFault): void {
@@ -81,19 +93,16 @@ export class AimedFaults {
         events: this.kinds,
         random: moment,
         among: this.serversAmong(fault),
-        mayKillAll: nemesis.spec.down === 'none',
+        permissions: nemesis.permissions,
         provoke(other) {
           const forUs = Math.min(timeoutUs, nemesis.untilUs - world.nowUs);
-          if (nemesis.allows(other.kind)) faults.start(other, { label: `${label} ${other.kind}`, forUs });
+          faults.start(other, { label: `${label} ${other.kind}`, forUs });
         },
         begin: beginLater,
       });
-      if (!isAwaited) this.kinds.beforeEffect(random, (point) => begin(aimedAt(fault, point.machine), point));
-    } else this.kinds.afterEvent(random, ({ machine }) => beginLater(aimedAt(fault, machine)));
+      if (!isAwaited)
+        this.kinds.beforeEffect(random, (point) => begin(this.#aimedAt(fault, point.machine), point));
+    } else this.kinds.afterEvent(random, ({ machine }) => beginLater(this.#aimedAt(fault, machine)));
     world.at(world.nowUs + timeoutUs, () => begin(fault));
   }
 }
-
-/** Aims a fault for one random machine at this one. */
-const aimedAt = (fault: Fault, { id }: Machine): Fault =>
-  'targets' in fault && fault.targets === 'one' ? ({ ...fault, targets: [id] } as Fault) : fault;

@@ -3,6 +3,7 @@
  * crash at a random time seldom falls into the few milliseconds in which that matters.
  */
 import type { RandomStream } from '../../../kernel/choices.ts';
+import type { Permissions } from '../../../world/faults/permissions.ts';
 import type { Machine } from '../../../world/machine.ts';
 import type { Fault, FaultOf, Storage } from '../../../world/spec.ts';
 import type { EventKinds } from './event-kinds.ts';
@@ -13,9 +14,8 @@ export interface KillContext {
   readonly random: RandomStream;
   /** The servers that the kill may affect. */
   readonly among: readonly Machine[];
-  /** Whether all of them may be down at once. */
-  readonly mayKillAll: boolean;
-  /** Starts another fault until the kill begins at the latest, if the scenario has faults of its kind. */
+  readonly permissions: Permissions;
+  /** Starts another fault until the kill begins at the latest. */
   readonly provoke: (fault: Fault) => void;
   /** Starts the kill after the current turn, or `afterUs` later. */
   readonly begin: (kill: FaultOf<'kill'>, afterUs?: number) => void;
@@ -26,31 +26,28 @@ const outageUsMax = 20_000;
 
 /** Returns false if the kill should wait for something else. */
 export function awaitMoment(kill: FaultOf<'kill'>, context: KillContext): boolean {
-  const { events, random, among, begin } = context;
+  const { events, random, among, permissions, begin } = context;
   const choice = random.below(8);
   if (among.length === 0 || choice === 7) return false;
   // The restart shows whether the new file has everything that is needed.
   if (choice < 2) {
-    events.atReplacement(among, ({ machine }) => begin(killOf(kill, [machine], 'keep')));
+    events.atReplacement(among, ({ machine }) => begin(killOf(kill, [machine], permissions.storage('keep'))));
     return true;
   }
-  if (kill.storage === 'keep') return false;
+  if (kill.storage === 'keep' || !permissions.allowsStorage('lose-all')) return false;
   const lossOf = (machines: readonly Machine[]) => killOf(kill, machines, 'lose-all');
-  const targets = among.map(({ id }) => id);
+  const mayStrikeAll = permissions.mayStrikeAll || typeof kill.targets !== 'string';
+  const targets = mayStrikeAll ? among.map(({ id }) => id) : kill.targets;
   const delay = { dist: 'exponential', meanUs: 30_000 } as const;
-  context.provoke({ kind: 'disk', targets, shape: 'slow', delay, factor: 1 });
+  if (permissions.allows('disk')) context.provoke({ kind: 'disk', targets, shape: 'slow', delay, factor: 1 });
   if (choice < 4) return events.atSendBeforeSync(random, among, ({ machine }) => begin(lossOf([machine])));
   // Most shortcuts are for requests that arrive again before the disk has the first copy.
-  const duplicate = [1, 1] as const;
-  context.provoke({
-    kind: 'packet',
-    targets,
-    loss: [0, 1],
-    duplicate,
-    delay: { dist: 'constant', valueUs: 0 },
-  });
+  if (permissions.allows('packet', 'duplicate')) {
+    const none = { dist: 'constant', valueUs: 0 } as const;
+    context.provoke({ kind: 'packet', targets, loss: [0, 1], duplicate: [1, 1], delay: none });
+  }
   // What one server has not stored, others may have. If all lose their power, nothing hides the mistake.
-  const isOutage = context.mayKillAll && random.below(2) === 1;
+  const isOutage = mayStrikeAll && permissions.downMax === undefined && random.below(2) === 1;
   const afterUs = isOutage ? random.below(outageUsMax) : 0;
   events.afterEarlyAnswer(among, (machine) => begin(lossOf(isOutage ? among : [machine]), afterUs));
   return true;

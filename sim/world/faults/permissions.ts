@@ -1,0 +1,61 @@
+/**
+ * What the nemesis of a scenario may do. Search strategies choose when faults begin and how long they last; for everything else
+ * they ask here, because a failure under a fault that the scenario rules out is no bug.
+ */
+import type { Machine } from '../machine.ts';
+import type { FaultKind, NemesisSpec, Storage, Targets } from '../spec.ts';
+import type { World } from '../world.ts';
+import { storageChoices } from './kill.ts';
+
+/** Targets that are several servers, whichever they are. */
+const groups: readonly Targets[] = ['minority', 'majority', 'all'];
+const anyServer: readonly Targets[] = ['one', 'ring', ...groups];
+
+export class Permissions {
+  readonly #spec: NemesisSpec;
+  readonly #world: World;
+
+  /** @param spec as the scenario has it: swarm testing omits kinds, but forbids none */
+  constructor(spec: NemesisSpec, world: World) {
+    this.#spec = spec;
+    this.#world = world;
+  }
+
+  /** Whether the scenario has faults of this kind, and does not restrict them to other variants. */
+  allows(kind: FaultKind, variant?: string): boolean {
+    const allowed = this.#spec.faults.find((one) => one.kind === kind);
+    return allowed !== undefined && (variant === undefined || (allowed.variants?.includes(variant) ?? true));
+  }
+
+  /** Whether a kill may do this to a disk. Losing all unsynced data is one of the outcomes of every power loss. */
+  allowsStorage(storage: Storage): boolean {
+    const { storage: allowed = storageChoices } = this.#spec;
+    const isPowerLoss = (own: Storage) => own === 'lose-unsynced' || own === 'torn';
+    return allowed.some((own) => own === storage || (storage === 'lose-all' && isPowerLoss(own)));
+  }
+
+  /** `wanted` if kills may do that to a disk, otherwise the mildest thing that they may do. */
+  storage(wanted: Storage): Storage {
+    return this.allowsStorage(wanted) ? wanted : (this.#spec.storage ?? storageChoices)[0]!;
+  }
+
+  /** Whether a fault may be aimed at this machine, whatever its state is. */
+  mayStrike(machine: Machine): boolean {
+    const { serverMachines, clientMachines } = this.#world;
+    return this.#spec.targets.some((targets) => {
+      if (typeof targets !== 'string') return targets.includes(machine.id);
+      if (targets === 'one-client') return clientMachines.includes(machine);
+      return anyServer.includes(targets) && serverMachines.includes(machine);
+    });
+  }
+
+  /** Whether one fault may affect all servers. */
+  get mayStrikeAll(): boolean {
+    return this.#spec.targets.some((targets) => groups.includes(targets));
+  }
+
+  /** The most servers that may be down at once; undefined if there is no limit. */
+  get downMax(): number | undefined {
+    return this.#spec.down === 'minority' ? Math.floor((this.#world.servers.length - 1) / 2) : undefined;
+  }
+}

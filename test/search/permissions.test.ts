@@ -1,0 +1,157 @@
+/** Whatever the strategy, the nemesis does only what the scenario allows. */
+import fc from 'fast-check';
+import { expect, test } from 'vitest';
+import type { Outcome } from '../../sim/index.ts';
+import { alternativesOf } from '../../sim/search/strategies/fault-free.ts';
+import { strategies } from '../../sim/search/strategies/index.ts';
+import type { ScriptedFault } from '../../sim/world/events.ts';
+import { faultInjectors } from '../../sim/world/faults/injectors.ts';
+import type { Fault, NemesisKind, NemesisSpec, Storage, Targets } from '../../sim/world/spec.ts';
+import { runOf, type Setup } from '../run/fixture.ts';
+
+const servers = ['n1', 'n2', 'n3'];
+const clients = ['c1', 'c2'];
+
+const some = <T>(items: readonly T[], maxLength = items.length) =>
+  fc.subarray([...items], { minLength: 1, maxLength });
+
+const kindNamed = (kind: NemesisKind['kind']): fc.Arbitrary<NemesisKind> => {
+  const { variants } = faultInjectors[kind];
+  const all = fc.constant({ kind, weight: 1 });
+  return variants === undefined
+    ? all
+    : fc.oneof(
+        all,
+        some(variants, 2).map((variants) => ({ kind, weight: 1, variants })),
+      );
+};
+
+/** Strategies add most to kills, so half of the scenarios have them for certain. */
+const kinds = fc
+  .tuple(
+    fc.boolean(),
+    some(['packet', 'partition', 'disk', 'pause', 'hold', 'clock', 'slow', 'restart'] as const, 3),
+  )
+  .chain(([kills, others]) => fc.tuple(...[...(kills ? (['kill'] as const) : []), ...others].map(kindNamed)));
+
+const nemeses: fc.Arbitrary<NemesisSpec> = fc.record({
+  faults: kinds,
+  every: fc.constant({ dist: 'exponential', meanUs: 100_000 } as const),
+  lasts: fc.constant({ dist: 'uniform', minUs: 50_000, maxUs: 300_000 } as const),
+  targets: some<Targets>(['one', 'minority', 'all', 'leader', 'one-client', ['n2'], ['n2', 'n3']], 2),
+  down: fc.constantFrom('minority', 'none'),
+  damage: fc.constantFrom('none', 'recoverable', 'any'),
+  storage: some<Storage>(['keep', 'lose-unsynced', 'lose-all', 'torn'], 2),
+  swarm: fc.boolean(),
+});
+
+/** Overwrites, syncs and renames, and has unsynced data while it answers: everything that strategies wait for. */
+const server: Setup['server'] = async (host) => {
+  const { id, disk, clock } = host;
+  host.expose(() => ({ role: id === 'n3' ? 'leader' : 'follower' }));
+  for (;;) {
+    await disk.write('next', 0, new Uint8Array(8));
+    await disk.sync('next');
+    await disk.write('next', 0, new Uint8Array(4));
+    await clock.sleep(120);
+    await disk.sync('next');
+    await disk.rename('next', 'file');
+  }
+};
+
+const runWith = (nemesis: NemesisSpec, seed: string, options: Setup['options'] = {}) =>
+  runOf({
+    server,
+    isSilent: true,
+    lines: ['nodes: 3'],
+    change: (scenario) => ({ ...scenario, nemesis, recoveryUs: 100_000 }),
+    seed,
+    options: { record: 'full', ...options },
+  });
+
+/** The variants that a fault has, in the words of a nemesis. */
+function variantsOf(fault: Fault): string[] {
+  if (fault.kind === 'hold') return [fault.release];
+  if (fault.kind === 'clock')
+    return ['offsetUs' in fault ? 'offset' : 'driftPpm' in fault ? 'drift' : 'freeze'];
+  if (fault.kind === 'partition') {
+    if (fault.shape !== 'groups') return [fault.shape];
+    return [servers.every((id) => fault.groups.flat().includes(id)) ? 'halves' : 'bridge'];
+  }
+  if (fault.kind !== 'packet') return [];
+  const { loss, duplicate, corrupt, reorder, delay } = fault;
+  const odds = { loss, duplicate, corrupt, reorder: reorder?.odds };
+  return [
+    ...Object.entries(odds).flatMap(([name, ratio]) => ((ratio?.[0] ?? 0) > 0 ? [name] : [])),
+    ...(delay.dist === 'constant' && delay.valueUs === 0 ? [] : ['delay']),
+  ];
+}
+
+/** Whether one of the targets of a nemesis contains all these machines. */
+function isAimedWell(hosts: readonly string[], { targets }: NemesisSpec): boolean {
+  const within = (allowed: readonly string[], most = allowed.length) =>
+    hosts.length <= most && hosts.every((id) => allowed.includes(id));
+  return targets.some((one) => {
+    if (typeof one !== 'string') return within(one);
+    if (one === 'one-client') return within(clients, 1);
+    // While no server says that it leads, `leader` is a random one.
+    return within(servers, one === 'one' || one === 'leader' ? 1 : servers.length);
+  });
+}
+
+const allowsStorage = (storage: Storage, { storage: allowed = [] }: NemesisSpec): boolean =>
+  allowed.includes(storage) || (storage === 'lose-all' && allowed.some((one) => one !== 'keep'));
+
+function problemsOf({ fault }: ScriptedFault, nemesis: NemesisSpec): string[] {
+  const allowed = nemesis.faults.find(({ kind }) => kind === fault.kind);
+  if (allowed === undefined) return ['kind'];
+  const isDamage = fault.kind === 'disk' && ['corrupt', 'misdirect', 'lie'].includes(fault.shape);
+  return Object.entries({
+    variant: variantsOf(fault).some((variant) => allowed.variants?.includes(variant) === false),
+    targets: 'targets' in fault && !isAimedWell(fault.targets as readonly string[], nemesis),
+    storage: fault.kind === 'kill' && !allowsStorage(fault.storage, nemesis),
+    damage: isDamage && nemesis.damage === 'none',
+  }).flatMap(([what, isWrong]) => (isWrong ? [what] : []));
+}
+
+/** The most servers that were killed or paused at once. */
+function mostDown({ record }: Outcome): number {
+  const down = new Set<string>();
+  let most = 0;
+  for (const event of record!.trace) {
+    if (!('host' in event) || !servers.includes(event.host)) continue;
+    if (event.type === 'kill' || event.type === 'pause') down.add(event.host);
+    if (event.type === 'boot' || event.type === 'resume') down.delete(event.host);
+    // The recovery phase has a core instead of a budget.
+    if (event.atUs < 1_999_999) most = Math.max(most, down.size);
+  }
+  return most;
+}
+
+test.each(strategies.map(({ name }) => name))('every fault of the strategy %s is permitted', (name) =>
+  fc.assert(
+    fc.asyncProperty(nemeses, fc.nat(1000), async (nemesis, seed) => {
+      const outcome = await runWith(nemesis, name === 'random' ? `${seed}` : `${seed}+${name}`);
+      const wrong = outcome.record!.faults.flatMap((line) =>
+        problemsOf(line, nemesis).map((problem) => ({ problem, ...line })),
+      );
+      expect({ wrong, violations: outcome.violations }).toEqual({ wrong: [], violations: [] });
+      if (nemesis.down === 'minority') expect(mostDown(outcome)).toBeLessThanOrEqual(1);
+    }),
+    { numRuns: name === 'fault-free' ? 3 : 60 },
+  ),
+);
+
+test('an exploration crashes only the servers that the nemesis may, and as it may', async () => {
+  const nemesis: NemesisSpec = {
+    ...fc.sample(nemeses, 1)[0]!,
+    faults: [{ kind: 'kill', weight: 1 }],
+    targets: [['n2']],
+    storage: ['keep'],
+  };
+  const first = await runWith(nemesis, '1+fault-free', { observe: 'alternatives' });
+  const crashes = alternativesOf(first).filter((seed) => / crashes~0~/.test(seed));
+  const outcomes = await Promise.all(crashes.map((seed) => runWith(nemesis, seed)));
+  const kills = outcomes.flatMap(({ record }) => record!.trace.filter(({ type }) => type === 'kill'));
+  expect(kills).toMatchObject([{ host: 'n2', storage: 'keep' }]);
+});
