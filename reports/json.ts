@@ -140,7 +140,7 @@ function jsonResult(scenario: string, outcome: Outcome, expected: boolean): Json
     expected,
     ...pick(outcome, 'fingerprint', 'events', 'virtualUs'),
     wallMs: Math.round(outcome.wallMs * 1000) / 1000,
-    ...pick(outcome, 'faults', 'drawn', 'damage', 'halts'),
+    ...pick(outcome, 'faults', 'drawn', 'damage', 'halts', 'processes'),
     violations: outcome.violations.map((violation) => pick(violation, 'check', 'message', 'atUs')),
     reasons: outcome.reasons.map(withMessage),
     ...pick(outcome, 'operations', 'exercised', 'availability', 'messages', 'syncs', 'figures', 'exposed'),

@@ -83,6 +83,7 @@ const isAvailable: Check = {
   name: 'available',
   about: 'Enough operations succeed in time, with and without faults.',
   kind: 'history',
+  needsLoad: true,
   options: {
     within: duration(1000, 'An operation that succeeds later is too late.'),
     share: {
@@ -130,6 +131,7 @@ const recoversGoodput: Check = {
   name: 'goodput-recovers',
   about: 'Some time after the faults, as many operations succeed per second as before them.',
   kind: 'eventually',
+  needsLoad: true,
   options: {
     baseline: duration(
       2000,

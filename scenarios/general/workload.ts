@@ -39,6 +39,8 @@ export function createWorkload<Client, const Table extends OptionTable, Name ext
   ...info
 }: Definition<Client, Table, Name>) {
   const start = (shared: WorkloadContext<Client>, host: Host<never>) => {
+    // Also in a script, or its connection would make other random choices than that of the run which it repeats.
+    const own = connectsTwice && { client: shared.connect(host) };
     const context: ClientContext<Client, Table> = {
       ...shared,
       options: shared.options as OptionsOf<Table>,
@@ -55,15 +57,14 @@ export function createWorkload<Client, const Table extends OptionTable, Name ext
       if (handler !== undefined) return handler(question);
       throw new TypeError(`workload "${info.name}" has ${info.operations.join(', ')}, not "${question.f}"`);
     };
-    return { context, perform };
+    return { context: { ...context, ...own }, perform };
   };
   return {
     ...info,
     performer: (shared, host) => start(shared, host).perform,
     program: (shared) => async (host: Host<never>) => {
-      const own = connectsTwice && { client: shared.connect(host) };
       const { context, perform } = start(shared, host);
-      await run(perform, { ...context, ...own });
+      await run(perform, context);
     },
   } satisfies Workload<Client>;
 }

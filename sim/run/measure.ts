@@ -33,6 +33,9 @@ export function measure(
     },
     ...(Object.values(damage).some((total) => total > 0) && { damage }),
     ...(halts > 0 && { halts }),
+    ...(run.scenario.machines && {
+      processes: world.serverMachines.reduce((sum, { boots }) => sum + boots, 0),
+    }),
     messages: { sent, delivered, lost: world.network.wire.vanished, duplicated },
     syncs: world.syncs,
     figures: checks.figures(() => finishedRun(run)),

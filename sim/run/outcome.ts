@@ -39,6 +39,8 @@ export interface Outcome {
   readonly damage?: DamageTotals;
   /** The number of programs that exited because of a disk error. Absent if none. */
   readonly halts?: number;
+  /** How often ordinary programs were started. Absent if there are none. */
+  readonly processes?: number;
   /** The number of packets, including replies. */
   readonly messages: Messages;
   /** How often programs have forced data to disk. */

@@ -127,6 +127,8 @@ interface CheckInfo {
   readonly anyOption?: Option;
   /** Applies to every run, even if the scenario does not list it. */
   readonly everywhere?: boolean;
+  /** It judges rates or proportions, which say nothing about a few operations. Shrinking then removes only faults. */
+  readonly needsLoad?: boolean;
 }
 
 /** An invariant about exposed state that may take options. */

@@ -119,7 +119,7 @@ function mostDown({ record }: Outcome): number {
   const down = new Set<string>();
   let most = 0;
   for (const event of record!.trace) {
-    if (!('host' in event) || !servers.includes(event.host)) continue;
+    if (event.host === undefined || !servers.includes(event.host)) continue;
     if (event.type === 'kill' || event.type === 'pause') down.add(event.host);
     if (event.type === 'boot' || event.type === 'resume') down.delete(event.host);
     // The recovery phase has a core instead of a budget.

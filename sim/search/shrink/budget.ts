@@ -7,13 +7,25 @@ import type { Outcome } from '../../run/outcome.ts';
  */
 export interface ShrinkBudget {
   readonly runs: number;
-  /** Events of the loop. */
+  /** Events of the loop. Those of ordinary programs, and starting them, count as many; see `costOf`. */
   readonly events: number;
   /** Real milliseconds. */
   readonly wallMs: number;
 }
 
 export const shrinkBudgetDefault: ShrinkBudget = { runs: 10_000, events: 10_000_000, wallMs: 120_000 };
+
+/** The most work without a gain, whatever the budget is. A few long runs are too few to tell. */
+const patience = { runs: 2000, events: 2_000_000 };
+const stalledRunsMin = 30;
+
+/** In the time of one event of a protocol: an event in a run with ordinary programs, and starting one of them. */
+const processEventCost = 5;
+const processCost = 3000;
+
+/** The work of a run, in events. */
+export const costOf = ({ events, processes }: Pick<Outcome, 'events' | 'processes'>): number =>
+  processes === undefined ? events : events * processEventCost + processes * processCost;
 
 export class Spending {
   runs = 0;
@@ -24,6 +36,8 @@ export class Spending {
   readonly #isStopped: () => boolean;
   readonly #startMs: number;
   #events = 0;
+  /** What had been spent when the failure last became smaller. */
+  #atGain = { runs: 0, events: 0 };
 
   constructor(budget: ShrinkBudget, nowMs: () => number, isStopped: () => boolean = () => false) {
     this.#budget = budget;
@@ -36,8 +50,20 @@ export class Spending {
     return this.#nowMs() - this.#startMs;
   }
 
-  add({ events }: Outcome): void {
-    this.#events += events;
+  add(outcome: Outcome): void {
+    this.#events += costOf(outcome);
+  }
+
+  /** Notes that the failure has become smaller. */
+  gain(): void {
+    this.#atGain = { runs: this.runs, events: this.#events };
+  }
+
+  /** Whether the search has used this part of its patience since then. */
+  isStalled(part: number): boolean {
+    const runs = this.runs - this.#atGain.runs;
+    const events = this.#events - this.#atGain.events;
+    return runs >= patience.runs * part || (runs >= stalledRunsMin && events >= patience.events * part);
   }
 
   /** Whether this part of the budget is spent, from 0 to 1. */

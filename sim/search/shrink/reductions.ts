@@ -207,5 +207,8 @@ const beginsLater: Reduction = function* (scenario, { violatedUs }) {
 /** Make the run much smaller. */
 export const large: readonly Reduction[] = [endsEarlier, beginsLater, nodes, environment];
 
+/** Leave the load and the capacity of the system as they are. */
+export const ofFaults: readonly Reduction[] = [faults];
+
 /** Make the run easier to understand. */
 export const small: readonly Reduction[] = [clients, environment, faults, times];

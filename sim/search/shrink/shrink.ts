@@ -14,7 +14,7 @@ import type { TimedFault } from '../../world/spec.ts';
 import { parseSeed, settingsOf } from '../seed.ts';
 import { type ShrinkBudget, Spending, shrinkBudgetDefault } from './budget.ts';
 import { minimal } from './minimal.ts';
-import { endsEarlier, large, type Reduction, type ReductionContext, small } from './reductions.ts';
+import { endsEarlier, large, ofFaults, type Reduction, type ReductionContext, small } from './reductions.ts';
 import { toScript } from './script.ts';
 import { witnessScripts } from './witnesses.ts';
 
@@ -96,7 +96,15 @@ export async function shrink(
   options: ShrinkOptions,
 ): Promise<Shrunk | undefined> {
   const check = outcome.violations[0]?.check;
-  return check === undefined ? undefined : new Search(scenario, outcome, check, trial, options).run();
+  if (check === undefined) return undefined;
+  const { workloads, checks } = options.catalogue;
+  const { type, script } = scenario.workload;
+  const search = (scriptsOperations: boolean) =>
+    new Search(scenario, outcome, { check, scriptsOperations }, trial, options).run();
+  const isScriptable = entryOf('workload', workloads, type).performer !== undefined && script === undefined;
+  // A workload may do things between its operations that no script repeats. Its faults can still be shrunk.
+  const withOperations = isScriptable && !checks.get(check)?.needsLoad ? await search(true) : undefined;
+  return withOperations ?? search(false);
 }
 
 /** More seeds are tried if only the operations in evidence are left, since such a run is short. */
@@ -106,10 +114,18 @@ const necessityMax = 40;
 /** The additional part of the budget for finding the random choices that matter. */
 const drawsPart = 0.1;
 
+/** The part of its patience after which the search tries no more other seeds. */
+const otherSeedsPart = 0.4;
+
 class Search {
   readonly #outcome: Outcome;
   readonly #check: string;
   readonly #kind: string;
+  /** Whether the check judges rates, and whether it is one of the recovery phase. */
+  readonly #needsLoad: boolean;
+  readonly #isLiveness: boolean;
+  /** Whether a candidate must pass without its faults, as the original run does. */
+  #needsFaults = false;
   readonly #trial: Trial;
   readonly #options: ShrinkOptions;
   readonly #spending: Spending;
@@ -121,15 +137,24 @@ class Search {
   #seed: string;
   #violation: Violation | undefined;
   #context: ReductionContext;
-  /** The time from the last operation to the end. */
-  readonly #quietUs: number;
+  /** By function: the time from the last operation to the end. */
+  readonly #quietUs: ReadonlyMap<string, number>;
   /** How many other seeds are tried if a candidate does not fail with the current one. */
   #otherSeeds = 0;
   /** The part of the budget that may be spent at present. */
   #part = 1;
 
-  constructor(scenario: Scenario, outcome: Outcome, check: string, trial: Trial, options: ShrinkOptions) {
-    const { protocols, workloads } = options.catalogue;
+  constructor(
+    scenario: Scenario,
+    outcome: Outcome,
+    { check, scriptsOperations }: { readonly check: string; readonly scriptsOperations: boolean },
+    trial: Trial,
+    options: ShrinkOptions,
+  ) {
+    const { protocols, checks } = options.catalogue;
+    const { kind, needsLoad = false } = checks.get(check) ?? {};
+    this.#needsLoad = needsLoad;
+    this.#isLiveness = kind === 'eventually' || kind === 'finally';
     this.#outcome = outcome;
     this.#check = check;
     this.#kind = kindOf(outcome.violations[0]);
@@ -140,10 +165,9 @@ class Search {
       options.nowMs,
       options.isStopped,
     );
-    const { performer } = entryOf('workload', workloads, scenario.workload.type);
     this.#settings = settingsOf(scenario, outcome);
     this.#scripted = (settings) =>
-      asRegression(toScript(scenario, outcome, performer !== undefined, settings), check, options.catalogue);
+      asRegression(toScript(scenario, outcome, scriptsOperations, settings), check, options.catalogue);
     this.#best = this.#scripted(this.#settings);
     this.#quietUs = quietUsOf(this.#best);
     this.#seed = outcome.seed;
@@ -160,6 +184,8 @@ class Search {
     const { base } = parseSeed(this.#seed);
     const plain = base === this.#seed ? undefined : await this.#attempt(this.#best, base);
     if (this.#isSame(plain)) this.#accept(this.#best, base, plain);
+    if (this.#isLiveness || this.#needsLoad)
+      this.#needsFaults = await this.#passesWithoutFaults(this.#best, this.#seed);
     // The original seed comes first, because its run is the one that was seen.
     this.#part = 0.25;
     await minimal(this.#settings, (settings) => this.#breaks(this.#scripted(settings)));
@@ -171,12 +197,12 @@ class Search {
       let size = -1;
       while (size !== complexityOf(this.#best) && !this.#isOver) {
         size = complexityOf(this.#best);
-        for (const reduction of large) await this.#reduce(reduction);
+        for (const reduction of this.#needsLoad ? [] : large) await this.#reduce(reduction);
         await this.#removeEntries();
-        for (const reduction of small) await this.#reduce(reduction);
+        for (const reduction of this.#needsLoad ? ofFaults : small) await this.#reduce(reduction);
       }
     }
-    const isCutShort = this.#isOver;
+    const isCutShort = this.#spending.isSpent(1);
     const necessity = await this.#necessity();
     const outcome = await this.#trial(this.#best, this.#seed, 'full');
     const draws = isCutShort ? undefined : await this.#decisiveDraws(outcome);
@@ -199,8 +225,9 @@ class Search {
 
   /** Removes faults, which makes the run shorter, then whole clients, then single operations. */
   async #removeEntries(): Promise<void> {
-    await this.#reduce(endsEarlier);
+    if (!this.#needsLoad) await this.#reduce(endsEarlier);
     await minimal(this.#best.faults, (faults) => this.#breaks({ ...this.#best, faults }));
+    if (this.#needsLoad) return;
     await this.#reduce(endsEarlier);
     const script = this.#best.workload.script;
     if (script === undefined) return;
@@ -272,20 +299,33 @@ class Search {
 
   /** Whether the scenario violates the same check with some seed. If so, it becomes the best one. */
   async #breaks(scenario: Scenario, otherSeeds = this.#otherSeeds): Promise<boolean> {
-    // Checks of the recovery phase may rely on the time that the system has after the last operation.
-    if (scenario.recoveryUs > 0 && quietUsOf(scenario) < this.#quietUs) return false;
+    // Checks of the recovery phase may rely on the time that the system has after the last operation of a kind, such as a write.
+    const isHurried = [...quietUsOf(scenario)].some(([f, quietUs]) => quietUs < this.#quietUs.get(f)!);
+    if (scenario.recoveryUs > 0 && isHurried) return false;
     const seeds = [this.#seed];
-    for (let other = 1; seeds.length <= otherSeeds; other += 1) {
+    const count = this.#spending.isStalled(otherSeedsPart) ? 0 : otherSeeds;
+    for (let other = 1; seeds.length <= count; other += 1) {
       if (String(other) !== this.#seed) seeds.push(String(other));
     }
     for (const seed of seeds) {
       if (this.#isOver) return false;
       const outcome = await this.#attempt(scenario, seed);
       if (!this.#isSame(outcome)) continue;
+      if (this.#needsFaults && !(await this.#passesWithoutFaults(scenario, seed))) return false;
       this.#accept(scenario, seed, outcome);
       return true;
     }
     return false;
+  }
+
+  /**
+   * The control experiment. A correct system also fails to make progress if it has too few servers, or too little time to start. If
+   * the original failure is caused by faults and a smaller one is not, then the smaller one is another failure.
+   */
+  async #passesWithoutFaults(scenario: Scenario, seed: string): Promise<boolean> {
+    return (
+      scenario.faults.length > 0 && !this.#isSame(await this.#attempt({ ...scenario, faults: [] }, seed))
+    );
   }
 
   #isSame(outcome: Outcome | undefined): outcome is Outcome {
@@ -294,6 +334,7 @@ class Search {
   }
 
   #accept(scenario: Scenario, seed: string, { violations: [violation], virtualUs }: Outcome): void {
+    this.#spending.gain();
     this.#best = scenario;
     this.#seed = seed;
     this.#violation = violation;
@@ -325,7 +366,7 @@ class Search {
   }
 
   get #isOver(): boolean {
-    return this.#spending.isSpent(this.#part);
+    return this.#spending.isSpent(this.#part) || this.#spending.isStalled(1);
   }
 }
 
@@ -354,9 +395,11 @@ function kindOf({ evidence, about }: Pick<Violation, 'evidence' | 'about'> = { a
   return JSON.stringify([isShownBy, evidence?.type === 'error' ? evidence : evidence?.type]);
 }
 
-/** Infinite if there are no scripted operations. */
-const quietUsOf = ({ durationUs, recoveryUs, workload: { script = [] } }: Scenario): number =>
-  durationUs + recoveryUs - script.reduce((last, { atUs }) => Math.max(last, atUs), Number.NEGATIVE_INFINITY);
+/** By function: the time from the last scripted operation to the end. */
+function quietUsOf({ durationUs, recoveryUs, workload: { script = [] } }: Scenario): Map<string, number> {
+  const byTime = script.toSorted((left, right) => left.atUs - right.atUs);
+  return new Map(byTime.map(({ f, atUs }) => [f, durationUs + recoveryUs - atUs]));
+}
 
 /** A number that changes whenever the scenario becomes smaller or simpler. */
 const complexityOf = (scenario: Scenario): number => JSON.stringify(scenario).length;

@@ -75,7 +75,7 @@ export function isReadUncommitted(history: readonly Operation[]): boolean {
         const own = steps
           .slice(0, at)
           .flatMap(([f, to, value]) => (f === 'append' && to === key ? [value] : []));
-        const values = [found].flat();
+        const values: unknown[] = [found].flat();
         const endsInOwn = own.length > 0 && String(values.slice(-own.length)) === String(own);
         return [{ key, values: endsInOwn ? values.slice(0, -own.length) : values }];
       },

@@ -3,6 +3,7 @@
  * transactions, are strictly serializable. Sound, and complete within the budget of that checker.
  */
 import type { History, Operation } from '../../history.ts';
+import type { Model } from '../../models/index.ts';
 import { accessesOf, observedIn } from '../../models/multi-register.ts';
 import { canonical } from '../../plain.ts';
 import { isolated } from '../../transactions/isolated.ts';
@@ -30,17 +31,19 @@ export const multiRegisterEngine: Engine = {
     if (result.verdict === 'inconclusive') return { verdict: 'undecided', reason: result.reason };
     const few = new Set(fewWrong(transactions, (part) => judged(part).verdict === 'failed'));
     const conflict = history.filter((_, at) => few.has(transactions[at]!));
-    const shown = conflict
-      .slice(0, namedMax)
-      .map((one) => `${named(one)} (${calledAt(one)} to ${returnedAt(one)})`);
-    const more = conflict.length > namedMax ? ` and ${conflict.length - namedMax} more` : '';
-    return illegalBecause(
-      'no-order',
-      `no order explains the answers of ${shown.join(', ')}${more}`,
-      conflict,
-    );
+    return illegalBecause('no-order', whyOf(conflict, model), conflict);
   },
 };
+
+function whyOf(conflict: History, model: Model): string {
+  const [only] = conflict;
+  if (conflict.length === 1) return `${named(only!)} ${model.why(model.initial, only!)}`;
+  const shown = conflict
+    .slice(0, namedMax)
+    .map((one) => `${named(one)} (${calledAt(one)} to ${returnedAt(one)})`);
+  const more = conflict.length > namedMax ? ` and ${conflict.length - namedMax} more` : '';
+  return `no order explains the answers of ${shown.join(', ')}${more}`;
+}
 
 /** Operations of one process that touch at their ends are concurrent, so each gets a process of its own. */
 const judged = (transactions: History) =>
