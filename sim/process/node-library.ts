@@ -71,7 +71,8 @@ function findInternals(): Internals {
 export const derive = (real: object, own: object): Untyped =>
   Object.create(real, Object.getOwnPropertyDescriptors(own));
 
-type Factories = Readonly<Record<string, () => unknown>>;
+/** `below` returns what there would be without this part: that of an earlier one, or the real one. */
+type Factories = Readonly<Record<string, (below: () => Untyped) => unknown>>;
 
 /** What one area, such as files, adds to the library of a process. Each function is called once, on first use. */
 export interface LibraryPart {
@@ -123,13 +124,13 @@ export class NodeLibrary {
     this.#scope = scope;
     // Node's own function would load the real modules.
     const defineLazyProperties = this.#defineLazyProperties.bind(this);
-    const util = () => derive(nodeInternals().require('internal/util'), { defineLazyProperties });
-    this.add({ modules: { 'internal/util': util } });
+    this.add({ modules: { 'internal/util': (below) => derive(below(), { defineLazyProperties }) } });
   }
 
   /** Later parts take precedence. */
   add(part: LibraryPart): this {
     this.#parts.unshift(part);
+    for (const id of Object.keys(part.modules ?? {})) this.#modules.delete(id);
     return this;
   }
 
@@ -137,7 +138,7 @@ export class NodeLibrary {
     const id = name.startsWith('node:') ? name.slice('node:'.length) : name;
     const known = this.#modules.get(id);
     if (known !== undefined) return known.exports;
-    const create = this.#parts.find(({ modules }) => modules?.[id] !== undefined)?.modules?.[id];
+    const create = this.#layered('modules', id, () => nodeInternals().require(id));
     if (create === undefined) {
       // A real module is not remembered: a later part may replace it.
       return this.#parts.some(({ copies }) => copies?.test(id))
@@ -151,7 +152,7 @@ export class NodeLibrary {
 
   readonly binding = (name: string): Untyped => {
     if (!this.#bindings.has(name)) {
-      const create = this.#parts.find(({ bindings }) => bindings?.[name] !== undefined)?.bindings?.[name];
+      const create = this.#layered('bindings', name, () => nodeInternals().binding(name));
       if (create === undefined) return nodeInternals().binding(name);
       this.#bindings.set(name, create());
     }
@@ -168,6 +169,13 @@ export class NodeLibrary {
     const given = [module.exports, this.require, module, process, this.binding, this.#primordials];
     compile(id, Object.keys(globals))(...given, ...Object.values(globals));
     return module.exports;
+  }
+
+  /** Undefined if no part has a factory with this name. */
+  #layered(kind: 'modules' | 'bindings', name: string, real: () => unknown): (() => unknown) | undefined {
+    const factories = this.#parts.flatMap((part) => part[kind]?.[name] ?? []);
+    if (factories.length === 0) return undefined;
+    return factories.reduceRight<() => unknown>((below, create) => () => create(below), real);
   }
 
   #defineLazyProperties(target: object, id: string, keys: readonly string[], enumerable = true): void {

@@ -131,6 +131,8 @@ async function runOnce(
     });
   }
 
+  for (const cleanUp of world.cleanUps) cleanUp();
+
   // Verdict.
   const wallMs = pump.nowMs() - startMs;
   const judgement = unsupported ? refused(unsupported) : judge(run, stop, nondeterminismSource);

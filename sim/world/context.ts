@@ -15,7 +15,7 @@ import type { EventOrder } from './event-order.ts';
 import type { HostEventFields, HostEventType } from './events.ts';
 import type { Network } from './network.ts';
 import type { Packet } from './packet.ts';
-import type { Output } from './process-host.ts';
+import type { Output, Run } from './process-host.ts';
 import type { Storage } from './spec.ts';
 
 /**
@@ -41,7 +41,7 @@ export interface DiskSamplers {
 }
 
 /** A world as its machines see it. Machines are given by index unless they have the type `HostId`. */
-export interface WorldContext {
+export interface WorldContext extends Run {
   readonly loop: Loop;
   readonly network: Network;
   readonly choices: Choices;

@@ -26,7 +26,7 @@ import { eventKind, type MachineContext } from './context.ts';
 import { SimulatedDisk } from './host-disk.ts';
 import { type Handler, type Incarnation, neverSettles } from './incarnation.ts';
 import type { Call, MessageKind, MessageKinds, Packet, PacketRole } from './packet.ts';
-import type { OutputStream, ProcessHost } from './process-host.ts';
+import type { OutputStream, ProcessHost, Run } from './process-host.ts';
 import type { Sockets } from './sockets/api.ts';
 
 /** How much of a line the trace contains. */
@@ -57,6 +57,10 @@ class SimulatedHost<W extends Wire> implements Host<W>, Omit<ProcessHost, keyof 
 
   get sockets(): Sockets {
     return this.#incarnation.sockets;
+  }
+
+  get run(): Run {
+    return this.#incarnation.machine.world;
   }
 
   get ended(): Promise<void> {

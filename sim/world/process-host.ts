@@ -2,7 +2,14 @@
 import type { Host } from '../../protocols/host.ts';
 import type { Sockets } from './sockets/api.ts';
 
+/** What the machines of a run share. */
+export interface Run {
+  /** Called when the run is over, to free what the garbage collector cannot. */
+  readonly cleanUps: (() => void)[];
+}
+
 export interface ProcessHost extends Host<never> {
+  readonly run: Run;
   readonly sockets: Sockets;
   /** Resolves when the program ends, in whatever way. */
   readonly ended: Promise<void>;

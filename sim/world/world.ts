@@ -99,6 +99,8 @@ export class World implements WorldContext, NetworkContext, EventHandler {
   readonly choices: Choices;
   readonly fingerprint = new Fingerprint();
   syncs = 0;
+  /** See `Run`. */
+  readonly cleanUps: (() => void)[] = [];
   readonly freezer = new MessageFreezer();
   readonly names: readonly HostId[];
   readonly servers: readonly HostId[];

@@ -39,8 +39,8 @@ describe('an HTTP server', () => {
         (await world.fetch('http://front:8080/call', { method: 'POST', body: url })).text();
       expect(JSON.parse(await call('http://api2:8080/x'))).toMatchObject({ url: '/x' });
       expect(JSON.parse(await call('http://api:8080/y'))).toMatchObject({ url: '/y' });
-      expect(await call('http://api1:9')).toBe('fetch failed: ECONNREFUSED');
-      expect(await call('http://apo1:9')).toBe('fetch failed: ENOTFOUND');
+      expect(await call('http://api1:81')).toBe('fetch failed: ECONNREFUSED');
+      expect(await call('http://apo1:81')).toBe('fetch failed: ENOTFOUND');
     }));
 
   test('that is killed closes its connections, and refuses others', () =>

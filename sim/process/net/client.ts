@@ -4,20 +4,17 @@ import type { Host } from '../../../protocols/host.ts';
 import type { ProcessHost } from '../../world/process-host.ts';
 import { EventLoop } from '../loop/event-loop.ts';
 import { NodeLibrary } from '../node-library.ts';
-import { createNetwork } from './modules.ts';
+import { createFetch } from '../web/client-fetch.ts';
+import { addHttp } from '../web/web.ts';
 
 export function clientOn(host: Host<never>) {
   const library = new NodeLibrary({ process });
   const loop = new EventLoop(host, library);
-  const { modules, fetch } = createNetwork(
-    { host: host as ProcessHost, loop, library },
-    {
-      setTimeout: loop.timers.setTimeout,
-      // Clients trust every certificate: scenarios name no authorities for them.
-      env: () => ({ NODE_TLS_REJECT_UNAUTHORIZED: '0' }),
-      readFile: () => '',
-    },
-  );
+  // Clients trust every certificate: scenarios name no authorities for them.
+  const modules = addHttp({ host: host as ProcessHost, loop, library }, () => ({
+    NODE_TLS_REJECT_UNAUTHORIZED: '0',
+  }));
+  const fetch = createFetch(library);
   return {
     /** Resolves when the whole response has arrived. */
     async fetch(url: string, init?: RequestInit): Promise<Response> {

@@ -1,5 +1,5 @@
 /** The modules `net`, `dgram` and `dns` of a simulated process: Node's own, on the sockets of the world. */
-import { derive, nodeInternals } from '../node-library.ts';
+import { derive } from '../node-library.ts';
 import { createPipeBinding } from './pipe-handle.ts';
 import { createResolverBinding } from './resolver.ts';
 import type { System } from './system.ts';
@@ -16,7 +16,7 @@ export function addSockets(system: System) {
     copies: /^(net|dgram|dns|dns\/promises|internal\/(dgram|dns\/\w+|stream_base_commons))$/,
     modules: {
       cluster: () => ({ isPrimary: true, isWorker: false }),
-      'internal/util': () => derive(nodeInternals().require('internal/util'), { guessHandleType }),
+      'internal/util': (below) => derive(below(), { guessHandleType }),
       'internal/dns/utils': () => {
         const utils = library.evaluate('internal/dns/utils');
         utils.setDefaultResultOrder('verbatim');

@@ -30,9 +30,9 @@ const performanceClasses = `Performance PerformanceEntry PerformanceMark Perform
 export const globals: Entry = {
   simulated: `process global console setTimeout clearTimeout setInterval clearInterval setImmediate clearImmediate performance crypto
     fetch WebSocket navigator Navigator BroadcastChannel MessageChannel MessagePort CompressionStream DecompressionStream
-    structuredClone ${performanceClasses}`,
+    structuredClone FormData Headers Request Response CloseEvent EventSource ${performanceClasses}`,
   pure: `Buffer URL URLSearchParams URLPattern DOMException AbortController AbortSignal Event EventTarget CustomEvent MessageEvent
-    CloseEvent TextEncoder TextDecoder atob btoa queueMicrotask Blob File FormData Headers Request Response Crypto CryptoKey
+    TextEncoder TextDecoder atob btoa queueMicrotask Blob File Crypto CryptoKey
     SubtleCrypto ${webStreams}`,
 };
 

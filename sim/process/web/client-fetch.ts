@@ -1,8 +1,11 @@
 /**
- * `fetch` of a simulated process, over its `http` module: the one of Node cannot be confined to the simulated network.
- * It follows redirects (Fetch standard §4.4) and passes on bodies as they arrive. It has no cache, no cookies and no CORS.
+ * `fetch` for the clients of scenarios and tests, over their `http` module. Node's own, which programs get, would make each run much slower.
+ * It follows redirects (Fetch standard §4.4), decompresses bodies, and passes on others as they arrive. It has no cookies.
  */
 import type http from 'node:http';
+import { brotliDecompressSync, unzipSync } from 'node:zlib';
+import { unguarded } from '../../guards/guards.ts';
+import type { NodeLibrary } from '../node-library.ts';
 
 // Node loads these classes when they are first used, which must not happen during a run.
 const { Response, Headers, FormData, ReadableStream } = globalThis;
@@ -20,10 +23,14 @@ interface Asked {
   readonly body: Buffer | undefined;
 }
 
-/** By scheme: `http:` and `https:`. */
-type Modules = Readonly<Record<string, () => Pick<typeof http, 'request'>>>;
+/** By `content-encoding`. */
+const decoders: Readonly<Record<string, (bytes: Buffer) => Buffer>> = {
+  gzip: unzipSync,
+  deflate: unzipSync,
+  br: brotliDecompressSync,
+};
 
-export function createFetch(modules: Modules): typeof fetch {
+export function createFetch(library: NodeLibrary): typeof fetch {
   return async (input, init = {}) => {
     const given = typeof input === 'object' && 'headers' in input ? input : undefined;
     const url = new URL(given?.url ?? String(input));
@@ -40,7 +47,7 @@ export function createFetch(modules: Modules): typeof fetch {
     }
     let asked: Asked = { url, method: (init.method ?? given?.method ?? 'GET').toUpperCase(), headers, body };
     for (let count = 0; ; count += 1) {
-      const answer = await send(modules, asked, signal ?? undefined);
+      const answer = await send(library, asked, signal ?? undefined);
       const { statusCode: status = 0 } = answer;
       const { location } = answer.headers;
       if (location === undefined || !redirects.includes(status) || redirect === 'manual') {
@@ -65,7 +72,7 @@ function redirected({ url, method, headers, body }: Asked, status: number, locat
 }
 
 function send(
-  modules: Modules,
+  library: NodeLibrary,
   { url, method, headers, body }: Asked,
   signal: AbortSignal | undefined,
 ): Promise<http.IncomingMessage> {
@@ -77,9 +84,9 @@ function send(
     const all = { accept: '*/*', 'user-agent': 'node', ...Object.fromEntries(headers) };
     const length =
       body === undefined && ['GET', 'HEAD'].includes(method) ? {} : { 'content-length': body?.length ?? 0 };
-    const module = modules[url.protocol];
-    if (module === undefined) throw failed(new Error('unknown scheme'));
-    const sent = module().request(url, { method, headers: { ...all, ...length } });
+    if (!/^https?:$/.test(url.protocol)) throw failed(new Error('unknown scheme'));
+    const module: typeof http = library.require(url.protocol.slice(0, -1));
+    const sent = module.request(url, { method, headers: { ...all, ...length } });
     const abort = () => {
       sent.destroy();
       reject(signal?.reason);
@@ -109,14 +116,25 @@ function createResponse(answer: http.IncomingMessage, url: URL, redirected: bool
 }
 
 function createStream(answer: http.IncomingMessage): ReadableStream<Uint8Array> {
+  const decode = decoders[answer.headers['content-encoding'] ?? ''];
+  const encoded: Buffer[] = [];
   return new ReadableStream<Uint8Array>({
     start(controller) {
+      const fail = (cause: unknown) => controller.error(new TypeError('terminated', { cause }));
       answer.on('data', (chunk: Buffer) => {
-        controller.enqueue(new Uint8Array(chunk));
+        if (decode === undefined) controller.enqueue(new Uint8Array(chunk));
+        else encoded.push(chunk);
         if ((controller.desiredSize ?? 1) <= 0) answer.pause();
       });
-      answer.on('end', () => controller.close());
-      answer.on('error', (error) => controller.error(new TypeError('terminated', { cause: error })));
+      answer.on('end', () => {
+        try {
+          if (encoded.length > 0) controller.enqueue(unguarded(() => decode!(Buffer.concat(encoded))));
+          controller.close();
+        } catch (error) {
+          fail(error);
+        }
+      });
+      answer.on('error', fail);
     },
     pull: () => void answer.resume(),
     cancel: () => void answer.destroy(),

@@ -1,0 +1,88 @@
+/** Header fields. They are sent as literals, without the tables and the Huffman code of HPACK (RFC 7541 §6.2.2 and §6.2.3). */
+import { unsupported } from '../../../guards/unsupported.ts';
+
+export interface Field {
+  readonly name: string;
+  readonly value: string;
+  readonly isSensitive: boolean;
+}
+
+/** As Node's JavaScript passes them: name, NUL, value, NUL and a byte of flags for each, and their number. */
+export type PackedFields = readonly [text: string, count: number];
+
+const neverIndexed = 0x10;
+
+export function unpack([text]: PackedFields): Field[] {
+  const fields: Field[] = [];
+  for (let at = 0; at < text.length; ) {
+    const nameEnd = text.indexOf('\0', at);
+    const end = text.indexOf('\0', nameEnd + 1);
+    if (nameEnd === -1 || end === -1) break;
+    const isSensitive = text[end + 1] === '\x01';
+    fields.push({ name: text.slice(at, nameEnd), value: text.slice(nameEnd + 1, end), isSensitive });
+    at = end + 2;
+  }
+  return fields;
+}
+
+export function encodeFields(fields: readonly Field[]): Buffer {
+  const literals = fields.map(
+    ({ name, value, isSensitive }) =>
+      String.fromCharCode(isSensitive ? neverIndexed : 0) + literal(name) + literal(value),
+  );
+  return Buffer.from(literals.join(''), 'latin1');
+}
+
+/** A string after its length, which has a prefix of seven bits (§5.1). */
+function literal(text: string): string {
+  if (text.length < 127) return String.fromCharCode(text.length) + text;
+  const bytes = [127];
+  let rest = text.length - 127;
+  for (; rest >= 128; rest >>= 7) bytes.push((rest & 127) | 128);
+  return String.fromCharCode(...bytes, rest) + text;
+}
+
+export function decodeFields(block: Buffer): Field[] {
+  let at = 0;
+  function next(): string {
+    let length = block[at++] ?? 0;
+    if (length > 127) refuseCompression();
+    for (let shift = 0, byte = length === 127 ? 128 : 0; byte >= 128; shift += 7) {
+      byte = block[at++] ?? 0;
+      length += (byte & 127) * 2 ** shift;
+    }
+    at += length;
+    return block.toString('latin1', at - length, at);
+  }
+  const fields: Field[] = [];
+  while (at < block.length) {
+    const kind = block[at++];
+    if (kind !== 0 && kind !== neverIndexed) refuseCompression();
+    fields.push({ name: next(), value: next(), isSensitive: kind === neverIndexed });
+  }
+  return fields;
+}
+
+const refuseCompression = (): never =>
+  unsupported('compressed HTTP/2 headers (HPACK)', "use Node's module http2 at both ends of the connection");
+
+/** @param overhead what each field counts besides its name and value */
+export const sizeOf = (fields: readonly Field[], overhead: number): number =>
+  fields.reduce((sum, { name, value }) => sum + name.length + value.length + overhead, 0);
+
+export const valueIn = (fields: readonly Field[], wanted: string): string | undefined =>
+  fields.find(({ name }) => name === wanted)?.value;
+
+/** Node drops a field that is not (RFC 9113 §8.2.1). */
+export const isValid = ({ name, value }: Field): boolean =>
+  /^:?[-!#$%&'*+.^_`|~0-9a-z]+$/.test(name) && !/[^\t -~\x80-\xff]|^[ \t]|[ \t]$/.test(value);
+
+/** Whether a request has the fields that it needs (RFC 9113 §8.3.1 and §8.5). */
+export function isWellFormedRequest(fields: readonly Field[]): boolean {
+  const has = (name: string) => Boolean(valueIn(fields, name));
+  if (valueIn(fields, ':method') === 'CONNECT' && !has(':protocol')) return has(':authority');
+  const path = valueIn(fields, ':path') ?? '';
+  const isPath =
+    /^(\/[^ \t]*|\*)$/.test(path) || (path !== '' && !/^https?$/.test(valueIn(fields, ':scheme') ?? ''));
+  return has(':method') && has(':scheme') && isPath && (has(':authority') || has('host'));
+}

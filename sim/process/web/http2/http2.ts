@@ -1,0 +1,30 @@
+/** The module `http2` of a simulated process: Node's own, on a simulated binding. The real one writes from the real event loop. */
+import type { System } from '../../net/system.ts';
+import { derive, type LibraryPart } from '../../node-library.ts';
+import { type Callbacks, callbackNames } from './callbacks.ts';
+import { FilePart, StreamPipe } from './file-pipe.ts';
+import { Http2Session } from './session.ts';
+import { Http2Stream } from './stream.ts';
+
+export function http2Part(system: System): LibraryPart {
+  const callbacks = {} as Callbacks;
+  function setCallbackFunctions(...functions: unknown[]): void {
+    for (const [index, name] of callbackNames.entries()) Reflect.set(callbacks, name, functions[index]);
+  }
+  function FileHandle(fd: number, offset: number, length: number): FilePart {
+    return new FilePart(system.library.require('fs'), fd, offset, length);
+  }
+  return {
+    copies: /^(http2|internal\/http2\/.*)$/,
+    bindings: {
+      http2: (below) =>
+        derive(below(), {
+          Http2Session: Http2Session.bind(undefined, system, callbacks),
+          Http2Stream,
+          setCallbackFunctions,
+        }),
+      fs: (below) => derive(below(), { FileHandle }),
+      stream_pipe: () => ({ StreamPipe }),
+    },
+  };
+}

@@ -1,0 +1,29 @@
+/** Everything with which a simulated thread reaches others. Nothing is created before it is asked for: many start in every run. */
+import { addSockets } from '../net/sockets.ts';
+import type { System } from '../net/system.ts';
+import { addFetch } from './fetch.ts';
+import { httpPart } from './http.ts';
+import { http2Part } from './http2/http2.ts';
+import { observingPart } from './observed.ts';
+import { type Environment, tlsPart } from './tls.ts';
+
+/** Sockets, TLS and HTTP/1.1, which clients have, too. Returns the modules of sockets. */
+export function addHttp(system: System, environment: Environment) {
+  const sockets = addSockets(system);
+  system.library.add(tlsPart(system, environment)).add(httpPart(system));
+  return sockets;
+}
+
+/** Returns the modules and the globals of a program. */
+export function addWeb(system: System, environment: Environment) {
+  const { library } = system;
+  const sockets = addHttp(system, environment);
+  library.add(http2Part(system)).add(observingPart(system));
+  const own = Object.fromEntries(modules.map((name) => [name, () => library.require(name)]));
+  return { modules: { ...sockets, ...own }, globals: addFetch(library) };
+}
+
+const modules = [
+  ...['http', 'https', 'http2', 'tls', '_tls_common', '_tls_wrap'],
+  ...['agent', 'client', 'common', 'incoming', 'outgoing', 'server'].map((part) => `_http_${part}`),
+];
