@@ -1,100 +1,93 @@
-/** The core of a simulated process: its event loop, its copies of Node's modules, `process` and `console`. */
+/** The core of a simulated thread: its event loop, its copies of Node's modules, `process` and `console`. */
 import type { ProcessHost } from '../world/process-host.ts';
+import { cryptoPart } from './crypto/crypto.ts';
+import { fractionOf, sourcesOf } from './crypto/randomness.ts';
+import { adaptIntrinsics } from './intrinsics/intrinsics.ts';
 import { addAsyncHooks } from './loop/async-hooks.ts';
 import { EventLoop } from './loop/event-loop.ts';
 import { type LibraryScope, NodeLibrary, type Untyped } from './node-library.ts';
+import type { Global } from './realm/intrinsics.ts';
+import { globalsOf } from './system/global-variables.ts';
 import { Lifetime } from './system/lifetime.ts';
 import { osPart } from './system/os.ts';
-import { completeProcess, createEmptyProcess, defineLazy } from './system/process-object.ts';
+import { performancePart } from './system/performance.ts';
+import { completeProcess, createEmptyProcess } from './system/process-object.ts';
 import { createStandIns } from './system/stand-ins.ts';
-import { createConsole, createOutput, Input, LineWriter } from './system/stdio.ts';
+import { addStdio, LineWriter } from './system/stdio.ts';
 import { type ProcessOptions, Supervision } from './system/supervision.ts';
+import type { Outputs, Thread } from './system/thread.ts';
+import { zlibPart } from './system/zlib.ts';
+import { adaptAtomics } from './threads/atomics.ts';
+import { createWorkerThreads, Threads, type WorkerStart } from './threads/workers.ts';
 
 /** What a runtime needs from the rest of its process. */
 export interface RuntimeContext extends Pick<LibraryScope, 'globals'> {
+  /** Undefined for the main thread. */
+  readonly worker: WorkerStart | undefined;
   /** What `require` returns for a built-in module. */
   builtin(name: string): unknown;
+  /** Starts another thread of the process. */
+  spawn(worker: WorkerStart): Thread;
 }
 
 export type Runtime = ReturnType<typeof createRuntime>;
 
+const modules = [
+  ...['process', 'console', 'timers', 'timers/promises', 'async_hooks', 'worker_threads'],
+  ...['os', 'path', 'path/posix', 'path/win32', 'crypto', 'zlib', 'stream/web', 'perf_hooks'],
+];
+
 /** @param options its `argv` starts with the path of the program */
 export function createRuntime(host: ProcessHost, options: ProcessOptions, context: RuntimeContext) {
+  const { worker, builtin, spawn } = context;
   const process = createEmptyProcess();
-  const library = new NodeLibrary({
-    process,
-    primordials: { DateNow: () => Math.floor(loop.clock.now()) },
-    globals: context.globals,
-  });
+  const primordials = { DateNow: () => Math.floor(loop.clock.now()) };
+  const library = new NodeLibrary({ process, primordials, globals: context.globals });
   const loop: EventLoop = new EventLoop(host, library);
-  const supervision = new Supervision(host, options, process, loop);
-  const lifetime = new Lifetime(process, loop, supervision);
+  const cleanUps: (() => void)[] = [];
+  const outputs = worker?.outputs ?? outputsOf(host, options, cleanUps);
+  const thread: Thread = { process, loop, outputs, cleanUps };
+  const threads = worker?.threads ?? new Threads();
+  const supervision = worker === undefined ? new Supervision(host, options, thread) : undefined;
+  const lifetime = new Lifetime(process, loop, supervision ?? worker!.ending);
   loop.owner = {
     uncaught: (error) => lifetime.uncaught(error),
     rejected: (reason, promise) => lifetime.rejected(reason, promise),
     handled: (promise) => lifetime.handled(promise),
     idle: (isAgain) => lifetime.idle(isAgain),
     standIn: createStandIns(process, loop),
+    env: () => process.env,
   };
-  host.onUncaught((error, isRejection) => {
-    if (isRejection) lifetime.rejected(error, undefined);
-    else lifetime.uncaught(error);
-    return true;
-  });
 
-  const outputs = {
-    1: new LineWriter(options.onLine ?? ((line) => host.print('stdout', line))),
-    2: new LineWriter((line) => host.print('stderr', line)),
-  };
-  supervision.cleanUps.push(() => {
-    outputs[1].flush();
-    outputs[2].flush();
-  });
-  let input: Input | undefined;
-  const stdin = () => {
-    input ??= new Input();
-    return input;
-  };
-  loop.keepAliveWhile(() => input?.isAwaited === true);
-  defineLazy(process, 'stdin', stdin);
-  defineLazy(process, 'stdout', () => createOutput(1, outputs[1]));
-  defineLazy(process, 'stderr', () => createOutput(2, outputs[2]));
-
-  const console = () => createConsole(process.stdout, process.stderr);
-  library.add({
-    modules: {
-      process: () => process,
-      console,
-      'internal/console/global': () => library.require('console'),
-    },
-  });
-  library.add(osPart(host, process, () => loop.clock.elapsed()));
+  const stdin = addStdio(thread, library, worker?.hasInput ?? true);
   addAsyncHooks(library, loop);
-  const signal = (number: number) => supervision.signal(number);
-  completeProcess(process, { ...options, loop, library, signal, builtin: context.builtin });
+  library
+    .add(osPart(host, process, () => loop.clock.elapsed()))
+    .add(zlibPart(loop))
+    .add(performancePart(loop, host.clock.now() - host.clock.elapsed()))
+    .add(cryptoPart(loop, sourcesOf(host.random, `${host.id} ${host.boot} ${worker?.id ?? 0}`)))
+    .add({
+      modules: {
+        process: () => process,
+        worker_threads: () => createWorkerThreads({ ...thread, threads, spawn }, worker),
+      },
+    });
+  const signal = (number: number) => supervision?.signal(number);
+  completeProcess(process, { ...options, loop, library, signal, builtin });
+  Object.assign(process, worker?.inherited);
 
-  const fromLibrary = (names: readonly string[]) =>
-    Object.fromEntries(names.map((name) => [name, (): Untyped => library.require(name)]));
-  const { setTimeout, clearTimeout, setInterval, clearInterval, setImmediate, clearImmediate } = loop.timers;
   return {
-    process,
-    loop,
+    ...thread,
     library,
-    /** What is written to the file descriptors 1 and 2. */
-    outputs,
-    /** Called right before the process ends by itself. */
-    cleanUps: supervision.cleanUps,
     /** The built-in modules that it simulates. */
-    modules: fromLibrary(modules),
-    /** The global variables that it simulates. */
-    globals: {
-      ...{ setTimeout, clearTimeout, setInterval, clearInterval, setImmediate, clearImmediate },
-      process,
-      console: library.require('console'),
-      AbortSignal: new Proxy(AbortSignal, {
-        get: (target, key) =>
-          key === 'timeout' ? loop.owner.standIn('AbortSignal.timeout') : Reflect.get(target, key),
-      }),
+    modules: Object.fromEntries(modules.map((name) => [name, (): Untyped => library.require(name)])),
+    /** The global variables that it simulates. Most are getters. */
+    globals: globalsOf(library, loop),
+    /** Replaces the members of JavaScript's own objects in a context that would show the real machine. */
+    adapt(global: Global): void {
+      const random = () => fractionOf(host.random);
+      adaptIntrinsics(global, { now: () => loop.clock.now(), random, timeZone: () => process.env.TZ });
+      adaptAtomics(global, loop, threads);
     },
     /** Runs the program as the first callback. `main` returns a promise if the program has a top-level `await`. */
     start: (main: () => unknown) => lifetime.start(main),
@@ -103,7 +96,12 @@ export function createRuntime(host: ProcessHost, options: ProcessOptions, contex
   };
 }
 
-const modules = [
-  ...['process', 'console', 'timers', 'timers/promises', 'async_hooks'],
-  ...['os', 'path', 'path/posix', 'path/win32'],
-];
+function outputsOf(host: ProcessHost, { onLine }: ProcessOptions, cleanUps: (() => void)[]): Outputs {
+  const stdout = new LineWriter(onLine ?? ((line) => host.print('stdout', line)));
+  const stderr = new LineWriter((line) => host.print('stderr', line));
+  cleanUps.push(() => {
+    stdout.flush();
+    stderr.flush();
+  });
+  return { 1: stdout, 2: stderr };
+}

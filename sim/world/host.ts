@@ -67,6 +67,10 @@ class SimulatedHost<W extends Wire> implements Host<W>, Omit<ProcessHost, keyof 
     return this.#incarnation.ended;
   }
 
+  get boot(): number {
+    return this.#incarnation.number;
+  }
+
   get isRunning(): boolean {
     return this.#incarnation.alive;
   }

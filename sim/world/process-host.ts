@@ -13,6 +13,8 @@ export interface ProcessHost extends Host<never> {
   readonly sockets: Sockets;
   /** Resolves when the program ends, in whatever way. */
   readonly ended: Promise<void>;
+  /** Counts the programs that the machine has started, from 1. */
+  readonly boot: number;
   /** False once the program has ended. */
   readonly isRunning: boolean;
   /**

@@ -50,7 +50,7 @@ function createBindings(user: FileUser, host: ProcessHost, project: Pick<Project
   const tree = new FileTree(files, project, caller);
   const descriptors = new Descriptors(tree, disk.immediate, devicesOf(host, user), caller);
   const awaitDisk: AwaitDisk = (operation, then) =>
-    void disk.delay(operation).then(loop.request('FSReqCallback', then));
+    void disk.delay(operation).then(loop.delayed('FSReqCallback', then));
   const requests = new Requests(disk.immediate, awaitDisk);
   const content = contentCalls(tree, descriptors);
   const tools: WatchTools = { loop, awaitDisk, ended: host.ended };

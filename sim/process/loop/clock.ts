@@ -51,6 +51,11 @@ export class ThreadClock {
     this.#busyUntilUs = Math.max(this.#busyUntilUs, this.#machineUs()) + Math.ceil(ms * 1000);
   }
 
+  /** Does nothing if `elapsed` is past that time. */
+  blockUntil(ms: number): void {
+    if (ms > this.peek()) this.#busyUntilUs = Math.ceil(ms * 1000);
+  }
+
   /** Called when the thread returns to its event loop. */
   rest(): void {
     this.#reads = 0;

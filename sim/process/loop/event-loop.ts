@@ -11,12 +11,13 @@ import type { Host, Timer } from '../../../protocols/host.ts';
 import { type RunningThread, setRunning } from '../../guards/running.ts';
 import type { ProcessHost } from '../../world/process-host.ts';
 import { ActiveHandles, Handle } from '../active-handles.ts';
-import { type NodeLibrary, nodeInternals } from '../node-library.ts';
+import { type NodeLibrary, nodeInternals, type Untyped } from '../node-library.ts';
 import { ThreadClock } from './clock.ts';
 import { TimerBinding } from './timers.ts';
 
 /** jest gives each test file a copy of `process`. */
-const runTicks: () => void = runInThisContext('process')._tickCallback;
+const realProcess = runInThisContext('process');
+const runTicks: () => void = realProcess._tickCallback;
 
 /** An iteration takes a microsecond, and one more after each so many in a row: polling for a second takes 23,000. */
 const iterationsPerStep = 256;
@@ -31,6 +32,14 @@ export interface LoopOwner extends RunningThread {
   idle?(isAgain: boolean): void;
 }
 
+/** What `perf_hooks` measures. */
+interface Usage {
+  iterations: number;
+  busyMs: number;
+  /** Each is called when the loop was blocked until now, or its machine was. */
+  readonly onDelay: ((ms: number) => void)[];
+}
+
 type Task = () => void;
 
 /** Unwinds Node's list of timers when the thread has ended. */
@@ -43,8 +52,9 @@ export class EventLoop {
   owner: LoopOwner;
   /** Called before the loop runs callbacks. */
   onEnter: Task | undefined;
-  /** How often the loop was not idle, and for how long. */
-  readonly usage = { iterations: 0, busyMs: 0 };
+  /** Replaces `process.nextTick` during `hurry`. */
+  hurriedTick: typeof process.nextTick | undefined;
+  readonly usage: Usage = { iterations: 0, busyMs: 0, onDelay: [] };
 
   readonly #host: ProcessHost;
   readonly #library: NodeLibrary;
@@ -52,6 +62,10 @@ export class EventLoop {
   readonly #conditions: (() => boolean)[] = [];
   #polled: Task[] = [];
   #closing: Task[] = [];
+  /** Completes the operations that only wait for time to pass. */
+  readonly #delayed = new Set<Task>();
+  readonly #hurriedTicks: Task[] = [];
+  #mayHavePromises = false;
   #isTimerDue = false;
   /** Whether timers are the next phase. They are after the program itself, which is the first callback. */
   #areTimersNext: boolean | undefined;
@@ -147,6 +161,16 @@ export class EventLoop {
     });
   }
 
+  /** The same as `request` for an operation that only waits for time to pass. `hurry` may complete it earlier. */
+  delayed(type: string, task: Task): Task {
+    const request = this.request(type, task);
+    const complete = () => {
+      if (this.#delayed.delete(complete)) request();
+    };
+    this.#delayed.add(complete);
+    return complete;
+  }
+
   /** Runs a task in the phase of close callbacks, in the current async context. */
   closing(task: Task): void {
     const resource = new AsyncResource('CLOSE');
@@ -154,9 +178,15 @@ export class EventLoop {
     this.#wake();
   }
 
-  /** Work for the thread pool. It takes a random time, so tasks can overtake each other; both functions are called at its end. */
+  /** Calls `task` when the thread pool would be done. That takes a random time, so tasks can overtake each other. */
+  pool(type: string, task: Task): void {
+    const us = workUs.min + this.#host.random.below(workUs.max - workUs.min, 'thread pool');
+    this.#host.clock.after(this.aheadMs + us / 1000, this.delayed(type, task));
+  }
+
+  /** The same as `pool` for work that has a result. Both functions are called at its end. */
   work<T>(type: string, compute: () => T, done: (error: unknown, result?: T) => void): void {
-    const complete = this.request(type, () => {
+    this.pool(type, () => {
       let result: T;
       try {
         result = compute();
@@ -165,8 +195,48 @@ export class EventLoop {
       }
       done(null, result);
     });
-    const us = workUs.min + this.#host.random.below(workUs.max - workUs.min, 'thread pool');
-    this.#host.clock.after(this.aheadMs + us / 1000, complete);
+  }
+
+  /**
+   * Runs one iteration in the middle of a callback of another thread, which waits for this one. Promise reactions do not run.
+   * @param waiting the clock of that thread; afterwards, both show the same time
+   * @returns false if there is nothing to do before `untilMs`
+   */
+  hurry(waiting: ThreadClock, untilMs: number): boolean {
+    if (!this.isRunning || this.#isEntered) return false;
+    if (!this.#hasCallbacks()) {
+      const [complete] = this.#delayed;
+      if (complete !== undefined) complete();
+      else if (this.#timers.dueMs < untilMs) this.clock.blockUntil(this.#timers.dueMs);
+      else return false;
+    }
+    this.clock.blockUntil(waiting.peek());
+    this.#isTimerDue ||= this.#timers.dueMs <= this.clock.peek();
+    const { nextTick } = realProcess;
+    this.hurriedTick = (callback, ...args) =>
+      this.#hurriedTicks.push(AsyncResource.bind(() => callback(...args)));
+    realProcess.nextTick = this.hurriedTick;
+    try {
+      this.#enter(() => this.#allPhases());
+    } finally {
+      realProcess.nextTick = nextTick;
+      this.hurriedTick = undefined;
+    }
+    this.#mayHavePromises = true;
+    waiting.blockUntil(this.clock.peek());
+    return true;
+  }
+
+  /** Runs the promise reactions that `hurry` has left, with those of all other threads. Returns false if there can be none. */
+  hurryPromises(): boolean {
+    if (!this.#mayHavePromises || this.#isEntered) return false;
+    this.#mayHavePromises = false;
+    this.#enter(() => this.#drain());
+    return true;
+  }
+
+  #hasCallbacks(): boolean {
+    return this.#polled.length + this.#closing.length + this.#timers.referencedImmediates > 0;
   }
 
   #wake(): void {
@@ -184,6 +254,7 @@ export class EventLoop {
 
   /** Called after each event of the machine. */
   #afterEvent(): void {
+    this.#mayHavePromises = false;
     if (this.#wakeUp !== undefined) {
       this.#wakeUp.cancel();
       this.#wakeUp = undefined;
@@ -214,17 +285,18 @@ export class EventLoop {
 
   #iterate(): void {
     this.#nextIteration = undefined;
-    if (this.aheadMs > 0) return;
-    this.#enter(() => {
-      if (this.#isTimerDue && this.#areTimersNext) this.#timersPhase();
-      this.#pollPhase();
-      if (this.#timers.immediates > 0) this.#untilDone(() => this.#timers.runImmediates());
-      const closing = this.#closing;
-      this.#closing = [];
-      for (const task of closing) task();
-      this.#areTimersNext = true;
-      if (this.#isTimerDue) this.#timersPhase();
-    });
+    if (this.aheadMs === 0) this.#enter(() => this.#allPhases());
+  }
+
+  #allPhases(): void {
+    if (this.#isTimerDue && this.#areTimersNext) this.#timersPhase();
+    this.#pollPhase();
+    if (this.#timers.immediates > 0) this.#untilDone(() => this.#timers.runImmediates());
+    const closing = this.#closing;
+    this.#closing = [];
+    for (const task of closing) task();
+    this.#areTimersNext = true;
+    if (this.#isTimerDue) this.#timersPhase();
   }
 
   #pollPhase(): void {
@@ -237,6 +309,7 @@ export class EventLoop {
   #timersPhase(): void {
     this.#isTimerDue = false;
     this.#areTimersNext = false;
+    this.#noteDelay(this.clock.peek() - this.#timers.dueMs);
     this.#untilDone(() => this.#timers.runTimers());
   }
 
@@ -250,8 +323,13 @@ export class EventLoop {
     } finally {
       this.#isEntered = false;
       this.clock.rest();
+      this.#noteDelay(this.aheadMs);
       setRunning(before);
     }
+  }
+
+  #noteDelay(ms: number): void {
+    if (ms > 0) for (const listener of this.usage.onDelay) listener(ms);
   }
 
   #call(resource: AsyncResource, task: Task): void {
@@ -273,12 +351,14 @@ export class EventLoop {
   }
 
   #drain(): void {
-    while (!this.#attempt(runTicks));
+    if (this.hurriedTick === undefined) while (!this.#attempt(runTicks));
+    else while (this.#hurriedTicks.length > 0) this.#attempt(this.#hurriedTicks.shift()!);
   }
 
   /** Returns false after an error. Node has not left the async context of the callback then. */
   #attempt(callbacks: Task): boolean {
-    const hooks = asyncHooks();
+    const { hooks, frames } = asyncContexts();
+    const outerFrame = frames?.current();
     const outerId = hooks.executionAsyncId();
     try {
       callbacks();
@@ -288,6 +368,7 @@ export class EventLoop {
       while (hooks.hasAsyncIdStack() && hooks.executionAsyncId() !== outerId) {
         hooks.emitAfter(hooks.executionAsyncId());
       }
+      frames?.set(outerFrame);
       return false;
     }
   }
@@ -297,11 +378,17 @@ export class EventLoop {
   }
 }
 
-let hooks:
-  | { executionAsyncId(): number; hasAsyncIdStack(): boolean; emitAfter(id: number): void }
-  | undefined;
+let contexts: { readonly hooks: Untyped; readonly frames: Untyped } | undefined;
 
-function asyncHooks() {
-  hooks ??= nodeInternals().require('internal/async_hooks');
-  return hooks!;
+/** Where Node keeps the async context: on a stack of resources, and in later versions also in a frame. */
+function asyncContexts() {
+  if (contexts === undefined) {
+    const { require, binding } = nodeInternals();
+    const hasFrames = binding('builtins').builtinIds.includes('internal/async_context_frame');
+    contexts = {
+      hooks: require('internal/async_hooks'),
+      frames: hasFrames ? require('internal/async_context_frame') : undefined,
+    };
+  }
+  return contexts;
 }

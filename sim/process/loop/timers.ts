@@ -27,6 +27,8 @@ export class TimerBinding {
   readonly #library: NodeLibrary;
   readonly #loop: Loop;
   #alarm: Timer | undefined;
+  /** When the alarm is set for, by the clock of the thread. */
+  dueMs = Number.POSITIVE_INFINITY;
   #callbacks: Callbacks | undefined;
 
   constructor(machine: Clock, library: NodeLibrary, loop: Loop) {
@@ -59,6 +61,7 @@ export class TimerBinding {
 
   /** If a callback throws, another call goes on with the next one. */
   runTimers(): void {
+    this.dueMs = Number.POSITIVE_INFINITY;
     const dueMs = Math.abs(this.#process().processTimers(this.#nowMs()));
     if (dueMs > 0) this.#schedule(Math.max(1, dueMs - this.#nowMs()));
   }
@@ -79,6 +82,7 @@ export class TimerBinding {
 
   #schedule(ms: number): void {
     this.#alarm?.cancel();
+    this.dueMs = this.#loop.clock.peek() + ms;
     this.#alarm = this.#machine.after(ms + this.#loop.clock.aheadMs, this.#loop.alarm);
   }
 }

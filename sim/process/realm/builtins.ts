@@ -67,7 +67,8 @@ function planFor(name: string, entry: Entry, real: object, sample: object): Step
       ours !== undefined &&
       (ours.get ? ours.get !== theirs.get : originalOf(ours.value) !== originalOf(theirs.value));
     const isListed = pure.has(key) || simulated.has(key);
-    if (isOwn && isListed) return [];
+    // What is null in the main thread need not be in a worker.
+    if ((isOwn || ours?.value === null) && isListed) return [];
     // Reading some members prints a warning.
     const value = theirs.get && isListed ? undefined : quietly(() => Reflect.get(real, key));
     const isPure = pure.has(key) || isData(key, value);

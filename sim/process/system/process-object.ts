@@ -3,15 +3,16 @@ import { EventEmitter } from 'node:events';
 import { constants } from 'node:os';
 import { posix } from 'node:path';
 import { parseEnv } from 'node:util';
+import { insteadDefault, unsupported } from '../../guards/unsupported.ts';
 import type { EventLoop } from '../loop/event-loop.ts';
-import { type NodeLibrary, nodeInternals, type Untyped } from '../node-library.ts';
+import { derive, type NodeLibrary, nodeInternals, type Untyped } from '../node-library.ts';
 import { createEnvironment, type Environment } from './environment.ts';
 import { bootMs, createCredentials, memoryBytes } from './os.ts';
 import { createReport } from './report.ts';
 
 // Captured at load, because guards replace them during a run.
 const realProcess = process;
-const { nextTick } = process;
+const { nextTick, binding: realBinding } = process as Untyped;
 
 /** Real measurements would differ from run to run. */
 const memory = {
@@ -61,6 +62,10 @@ export function completeProcess(process: Untyped, parts: ProcessParts): void {
   library.add({
     copies:
       /^internal\/(process\/(per_thread|warning|finalization)|bootstrap\/switches\/does_own_process_state)$/,
+    modules: {
+      'internal/util': () =>
+        derive(nodeInternals().require('internal/util'), { deprecate: deprecating(process) }),
+    },
     bindings: {
       process_methods: () => createMethods(process, parts),
       credentials: () => createCredentials(process),
@@ -81,6 +86,8 @@ export function completeProcess(process: Untyped, parts: ProcessParts): void {
     _getActiveHandles: () => [],
     _getActiveRequests: () => [],
     _kill: methods._kill,
+    ...refusals,
+    binding: publicBinding,
     openStdin: () => process.stdin.resume(),
     setSourceMapsEnabled(isEnabled: boolean) {
       nodeInternals().require('internal/validators').validateBoolean(isEnabled, 'val');
@@ -94,6 +101,10 @@ export function completeProcess(process: Untyped, parts: ProcessParts): void {
   // It adds `abort`, `umask`, `cwd`, `chdir`, `setuid` and the like.
   library.require('internal/bootstrap/switches/does_own_process_state');
   process.on('warning', onWarning);
+  if (perThread.assert !== undefined && 'assert' in realProcess) {
+    const text = 'process.assert() is deprecated. Please use the `assert` module instead.';
+    process.assert = library.require('internal/util').deprecate(perThread.assert, text, 'DEP0100');
+  }
   defineLazy(process, 'report', () => createReport(process, library));
   defineLazy(process, 'features', () => ({ ...realProcess.features }));
   defineLazy(process, 'allowedNodeEnvironmentFlags', () => realProcess.allowedNodeEnvironmentFlags);
@@ -102,6 +113,23 @@ export function completeProcess(process: Untyped, parts: ProcessParts): void {
       library.require('internal/process/finalization').createFinalization(),
     );
   }
+}
+
+const refusals = Object.fromEntries(
+  ['dlopen', '_linkedBinding', '_tickCallback', '_fatalException', '_debugProcess'].map((name) => [
+    name,
+    () => unsupported(`process.${name}`, insteadDefault),
+  ]),
+);
+
+/** `process.binding` is deprecated, but old packages still read constants from it. */
+function publicBinding(name: string): object {
+  const real = nodeInternals().binding;
+  if (['constants', 'natives', 'uv', 'util'].includes(name))
+    return { ...Reflect.apply(realBinding, realProcess, [name]) };
+  if (name === 'buffer')
+    return { kMaxLength: real(name).kMaxLength, kStringMaxLength: real(name).kStringMaxLength };
+  return unsupported(`process.binding('${name}')`, 'use the public module instead');
 }
 
 const facts = ({ argv, env }: ProcessParts) => ({
@@ -125,6 +153,28 @@ const facts = ({ argv, env }: ProcessParts) => ({
   sourceMapsEnabled: false,
 });
 
+/** Node warns of each deprecation once. For a run to repeat, that must mean once in each thread. */
+function deprecating(process: Untyped) {
+  const warned = new Set<unknown>();
+  return (deprecated: Untyped, text: string, code?: string) => {
+    const warn = () => {
+      if (warned.has(code ?? deprecated) || process.noDeprecation) return;
+      warned.add(code ?? deprecated);
+      process.emitWarning(text, 'DeprecationWarning', code);
+    };
+    return new Proxy(deprecated, {
+      apply(...args) {
+        warn();
+        return Reflect.apply(...args);
+      },
+      construct(...args) {
+        warn();
+        return Reflect.construct(...args);
+      },
+    });
+  };
+}
+
 /** All threads share Node's queue of next-ticks, which is empty between two callbacks. */
 function createNextTick(process: Untyped, loop: EventLoop) {
   const call = (callback: (...args: unknown[]) => void, args: unknown[]) => {
@@ -137,7 +187,7 @@ function createNextTick(process: Untyped, loop: EventLoop) {
   return (callback: () => void, ...args: unknown[]): void => {
     // Node throws the error.
     if (typeof callback !== 'function') nextTick(callback);
-    if (!process._exiting) nextTick(call, callback, args);
+    if (!process._exiting) (loop.hurriedTick ?? nextTick)(call, callback, args);
   };
 }
 
@@ -173,8 +223,7 @@ function createMethods(process: Untyped, { loop, signal, builtin }: ProcessParts
       return 0;
     },
     abort: () => process.reallyExit(128 + constants.signals.SIGABRT),
-    // The guards refuse it.
-    execve: () => realProcess.abort(),
+    execve: () => unsupported('process.execve', 'run the other program as a machine of its own'),
     cwd: () => directory,
     chdir(path: string) {
       const wanted = posix.resolve(directory, path);

@@ -1,5 +1,5 @@
 /** What Node's shared modules get instead of a guarded function while a simulated thread runs: `console.time` calls `process.hrtime`. */
-import type { RunningThread } from '../../guards/running.ts';
+import { type RunningThread, running } from '../../guards/running.ts';
 import type { EventLoop } from '../loop/event-loop.ts';
 import { nodeInternals, type Untyped } from '../node-library.ts';
 
@@ -32,7 +32,25 @@ const forwarders: Readonly<Record<string, Forwarder>> = {
   },
 };
 
-export const createStandIns =
-  (process: Untyped, loop: EventLoop): RunningThread['standIn'] =>
-  (name) =>
-    forwarders[name]?.(process, loop);
+export function createStandIns(process: Untyped, loop: EventLoop): RunningThread['standIn'] {
+  divertImmediates();
+  return (name) => forwarders[name]?.(process, loop);
+}
+
+let isDiverting = false;
+
+/** `Blob` has kept the real `setImmediate`, which no guard notices. Its immediates go to the thread that is running. */
+function divertImmediates(): void {
+  if (isDiverting) return;
+  isDiverting = true;
+  const { immediateQueue, immediateInfoFields } = nodeInternals().require('internal/timers');
+  const { immediateInfo } = nodeInternals().binding('timers');
+  const { append } = immediateQueue;
+  immediateQueue.append = (immediate: Untyped) => {
+    const own: Untyped = running()?.standIn('setImmediate');
+    if (own === undefined) return append.call(immediateQueue, immediate);
+    immediate.unref();
+    immediateInfo[immediateInfoFields.kCount] -= 1;
+    own(immediate._onImmediate, ...(immediate._argv ?? []));
+  };
+}

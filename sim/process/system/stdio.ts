@@ -2,6 +2,9 @@
 import { Console } from 'node:console';
 import { Readable, Writable } from 'node:stream';
 import { StringDecoder } from 'node:string_decoder';
+import type { NodeLibrary } from '../node-library.ts';
+import { defineLazy } from './process-object.ts';
+import type { Outputs, Thread } from './thread.ts';
 
 /** How much a process may print to one stream. All of it is kept in memory. */
 const outputBytesMax = 64 * 2 ** 20;
@@ -36,7 +39,7 @@ export class LineWriter {
 }
 
 /** As in Node, it cannot be closed. */
-export function createOutput(fd: number, writer: LineWriter): Writable {
+function createOutput(fd: number, writer: Outputs[1]): Writable {
   const stream = new Writable({
     decodeStrings: false,
     write(chunk: string | Uint8Array, encoding, done) {
@@ -53,7 +56,7 @@ export function createOutput(fd: number, writer: LineWriter): Writable {
 }
 
 /** A pipe that stays open. */
-export class Input extends Readable {
+class Input extends Readable {
   readonly fd = 0;
   #isReferenced = true;
 
@@ -76,7 +79,7 @@ export class Input extends Readable {
   }
 }
 
-export function createConsole(stdout: Writable, stderr: Writable): Console {
+function createConsole(stdout: Writable, stderr: Writable): Console {
   // They only have an effect in a debugger.
   const none = () => {};
   return Object.assign(new Console({ stdout, stderr, ignoreErrors: false, colorMode: false }), {
@@ -86,4 +89,36 @@ export function createConsole(stdout: Writable, stderr: Writable): Console {
     timeStamp: none,
     createTask: () => ({ run: (task: () => unknown) => task() }),
   });
+}
+
+/**
+ * Gives a thread its streams and its console, which are created on first use. Returns a function that returns its input.
+ * @param hasInput otherwise, its input ends at once
+ */
+export function addStdio(
+  { process, loop, outputs }: Thread,
+  library: NodeLibrary,
+  hasInput: boolean,
+): () => Readable {
+  let input: Input | undefined;
+  const stdin = () => {
+    if (input === undefined) {
+      input = new Input();
+      if (!hasInput) input.push(null);
+    }
+    return input;
+  };
+  loop.keepAliveWhile(() => input?.isAwaited === true);
+  defineLazy(process, 'stdin', stdin);
+  defineLazy(process, 'stdout', () => createOutput(1, outputs[1]));
+  defineLazy(process, 'stderr', () => createOutput(2, outputs[2]));
+  library.add({
+    // They have timers.
+    copies: /^(readline|readline\/promises|internal\/readline\/(interface|emitKeypressEvents|promises))$/,
+    modules: {
+      console: () => createConsole(process.stdout, process.stderr),
+      'internal/console/global': () => library.require('console'),
+    },
+  });
+  return stdin;
 }

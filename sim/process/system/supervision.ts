@@ -4,6 +4,7 @@ import { hideOwnFrames } from '../../guards/nondeterminism.ts';
 import type { ProcessHost } from '../../world/process-host.ts';
 import type { EventLoop } from '../loop/event-loop.ts';
 import type { Ending } from './lifetime.ts';
+import type { Thread } from './thread.ts';
 
 /** What a process gets from outside, and what happens when it ends. */
 export interface ProcessOptions {
@@ -26,15 +27,21 @@ export class Supervision implements Ending {
   readonly #options: ProcessOptions;
   readonly #process: NodeJS.EventEmitter;
   readonly #loop: EventLoop;
-  /** Called right before the process ends by itself. */
-  readonly cleanUps: (() => void)[] = [];
+  readonly #cleanUps: Thread['cleanUps'];
   #isStopping = false;
 
-  constructor(host: ProcessHost, options: ProcessOptions, process: NodeJS.EventEmitter, loop: EventLoop) {
+  constructor(host: ProcessHost, options: ProcessOptions, { process, loop, cleanUps }: Thread) {
     this.#host = host;
     this.#options = options;
     this.#process = process;
     this.#loop = loop;
+    this.#cleanUps = cleanUps;
+    // Promises of the host can fail outside the loop.
+    host.onUncaught((error, isRejection) => {
+      if (isRejection) loop.owner.rejected(error, undefined);
+      else loop.owner.uncaught(error);
+      return true;
+    });
     // An orderly stop waits until the process ends, or kills it when its time is up.
     host.onStop(() => {
       this.#isStopping = true;
@@ -79,7 +86,7 @@ export class Supervision implements Ending {
   }
 
   #exit(status: number, error?: Error): void {
-    for (const task of this.cleanUps) task();
+    for (const task of this.#cleanUps) task();
     this.#host.exit(status, this.#isStopping ? undefined : this.#options.restartMs, error);
   }
 }

@@ -34,6 +34,7 @@ process.umask(0o027);
 console.log(process.umask(), Object.keys(process.memoryUsage()), Object.keys(process.cpuUsage()));
 console.log(process.features.tls, typeof process.report.getReport().header.glibcVersionRuntime);
 console.log(os.type(), Object.keys(os.cpus()[0].times), os.networkInterfaces().lo[0], os.tmpdir());
+console.log(process.binding('buffer').kStringMaxLength, process.binding('uv').UV_ENOENT);
 process.on('warning', ({ name }) => console.log(name));
 const emitter = new (require('node:events'))().setMaxListeners(1);
 emitter.on('x', codeOf).on('x', codeOf);

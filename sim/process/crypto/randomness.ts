@@ -1,0 +1,57 @@
+/** The random numbers of a simulated thread, which follow from the seed of the run. */
+import { type Cipher, createCipheriv, createHash } from 'node:crypto';
+import type { Random } from '../../../protocols/host.ts';
+import { bitLength, integerOf } from './integers.ts';
+
+const word = (random: Random): number => random.below(2 ** 32, 'process');
+
+/** As `Math.random`: 53 random bits. */
+export const fractionOf = (random: Random): number =>
+  ((word(random) >>> 5) * 2 ** 26 + (word(random) >>> 6)) / 2 ** 53;
+
+/** An endless sequence of bytes that depends on nothing but a text: the key stream of AES. */
+export class ByteStream {
+  readonly #cipher: Cipher;
+
+  constructor(seed: string) {
+    this.#cipher = createCipheriv(
+      'aes-256-ctr',
+      createHash('sha256').update(seed).digest(),
+      Buffer.alloc(16),
+    );
+  }
+
+  bytes(length: number): Buffer {
+    return this.#cipher.update(Buffer.alloc(length));
+  }
+
+  /** An integer below `2 ** bits`. */
+  bits(bits: number): bigint {
+    return BigInt.asUintN(bits, integerOf(this.bytes(Math.ceil(bits / 8))));
+  }
+
+  /** An integer from 1 to `limit - 1`. */
+  scalar(limit: bigint): bigint {
+    return (this.bits(bitLength(limit) + 64) % (limit - 1n)) + 1n;
+  }
+}
+
+/** Where a thread gets its random bytes from. */
+export interface Sources {
+  stream(): ByteStream;
+  /** A text that no other call returns in the same run, and that is the same in other runs. */
+  unique(): string;
+}
+
+/** @param name is unique in the run, so that two threads differ even when shrinking has simplified all choices */
+export function sourcesOf(random: Random, name: string): Sources {
+  let stream: ByteStream | undefined;
+  let count = 0;
+  return {
+    stream() {
+      stream ??= new ByteStream([name, word(random), word(random)].join());
+      return stream;
+    },
+    unique: () => `${name} ${++count}`,
+  };
+}

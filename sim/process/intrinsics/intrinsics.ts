@@ -1,0 +1,64 @@
+/** The objects of JavaScript that would show real time, the real machine or the state of the memory. */
+import type { Global } from '../realm/intrinsics.ts';
+import { adaptDate, adaptSharedDates } from './date.ts';
+import { adaptIntl } from './locale.ts';
+import { timeZoneOf } from './time-zone.ts';
+
+/** What they show instead. */
+interface Surroundings {
+  now(): number;
+  random(): number;
+  /** The value of the environment variable `TZ`. */
+  timeZone(): string | undefined;
+}
+
+/** Changes those of a new context. */
+export function adaptIntrinsics(global: Global, { now, random, timeZone }: Surroundings): void {
+  const zoneOf = () => {
+    const zone = timeZoneOf(timeZone());
+    if (!zone.isReal) adaptSharedDates();
+    return zone;
+  };
+  zoneOf();
+  adaptDate(global, now, zoneOf);
+  adaptIntl(global, now, zoneOf);
+  global.Math.random = random;
+  Object.assign(global, { WeakRef: StrongRef, FinalizationRegistry: IdleRegistry });
+  compileAtOnce(Reflect.get(global, 'WebAssembly'));
+}
+
+/** When memory is collected cannot be repeated, so here it never is. */
+class StrongRef {
+  readonly #target: object;
+  constructor(target: object) {
+    this.#target = target;
+  }
+  deref(): object {
+    return this.#target;
+  }
+}
+
+class IdleRegistry {
+  register(): void {}
+  unregister(): boolean {
+    return false;
+  }
+}
+
+/** Neither the web's types nor Node's are available here. */
+interface Assembly {
+  readonly Module: new (bytes: Uint8Array) => object;
+  readonly Instance: new (module: object, imports?: object) => object;
+}
+
+/** In the background, compiling would finish at an unpredictable time. */
+function compileAtOnce(real: Assembly): void {
+  Object.assign(real, {
+    compile: async (bytes: Uint8Array) => new real.Module(bytes),
+    instantiate: async (source: Uint8Array | object, imports?: object) => {
+      if (source instanceof real.Module) return new real.Instance(source, imports);
+      const module = new real.Module(source as Uint8Array);
+      return { module, instance: new real.Instance(module, imports) };
+    },
+  });
+}

@@ -1,0 +1,14 @@
+/** What the main thread of a process and its workers have in common. */
+import type { EventLoop } from '../loop/event-loop.ts';
+import type { Untyped } from '../node-library.ts';
+
+/** What takes the bytes of the file descriptors 1 and 2. */
+export type Outputs = Readonly<Record<1 | 2, { write(chunk: string | Uint8Array): void }>>;
+
+export interface Thread {
+  readonly process: Untyped;
+  readonly loop: EventLoop;
+  readonly outputs: Outputs;
+  /** Called right before it ends, unless its machine is killed. */
+  readonly cleanUps: (() => void)[];
+}

@@ -1,0 +1,211 @@
+/** The module `worker_threads`. A worker is one more realm and event loop on the machine of its process, and dies with it. */
+import { EventEmitter } from 'node:events';
+import { posix } from 'node:path';
+import { Readable, Writable } from 'node:stream';
+import { fileURLToPath } from 'node:url';
+import { SHARE_ENV } from 'node:worker_threads';
+import { unsupported } from '../../guards/unsupported.ts';
+import type { Handle } from '../active-handles.ts';
+import type { EventLoop } from '../loop/event-loop.ts';
+import { nodeInternals, type Untyped } from '../node-library.ts';
+import { createEnvironment, type Environment } from '../system/environment.ts';
+import type { Ending } from '../system/lifetime.ts';
+import type { Outputs, Thread } from '../system/thread.ts';
+import type { Waiting } from './atomics.ts';
+import { closePortsOf, createChannels, createPort, End, endOf, type Parcel, pack, unpack } from './ports.ts';
+
+/** What the threads of a process share. */
+export class Threads implements Waiting {
+  readonly waiters: Waiting['waiters'] = new Set();
+  readonly workers = new Set<EventLoop>();
+  readonly broadcasts = new Map<End, string>();
+  lastId = 0;
+}
+
+/** What a new worker gets from the thread that starts it. */
+export interface WorkerStart {
+  readonly threads: Threads;
+  readonly id: number;
+  readonly name: string;
+  /** An absolute path. */
+  readonly path: string;
+  /** Its code, unless that is in the file. */
+  readonly text: string | undefined;
+  readonly argv: readonly string[];
+  /** Replaces members of its `process`. */
+  readonly inherited: object;
+  readonly outputs: Outputs;
+  readonly hasInput: boolean;
+  readonly ending: Ending;
+  readonly parentEnd: End;
+  /** `workerData`, and the data of `setEnvironmentData`. */
+  readonly parcel: Parcel;
+}
+
+interface Options {
+  readonly eval?: boolean;
+  readonly name?: string;
+  readonly argv?: readonly unknown[];
+  readonly env?: Environment | typeof SHARE_ENV;
+  readonly workerData?: unknown;
+  readonly transferList?: readonly unknown[];
+  readonly stdin?: boolean;
+  readonly stdout?: boolean;
+  readonly stderr?: boolean;
+}
+
+/** The thread that starts workers. */
+interface Parent extends Thread {
+  readonly threads: Threads;
+  readonly environmentData: Map<unknown, unknown>;
+  spawn(start: WorkerStart): Thread;
+}
+
+/** @param own how this thread was started; undefined for the main thread */
+export function createWorkerThreads(
+  thread: Omit<Parent, 'environmentData'>,
+  own: WorkerStart | undefined,
+): object {
+  const { loop, threads } = thread;
+  const [workerData, environmentData] = (own ? unpack(own.parcel, loop).data : [null, new Map()]) as [
+    unknown,
+    Map<unknown, unknown>,
+  ];
+  const parent = { ...thread, environmentData };
+  return {
+    ...createChannels(loop, threads.broadcasts),
+    Worker: class Worker extends SimulatedWorker {
+      constructor(file: unknown, options: Options = {}) {
+        super(parent, file, options);
+      }
+    },
+    isMainThread: own === undefined,
+    threadId: own?.id ?? 0,
+    threadName: own?.name ?? '',
+    parentPort: own === undefined ? null : createPort(own.parentEnd, loop),
+    workerData,
+    resourceLimits: {},
+    getEnvironmentData: (key: unknown) => environmentData.get(key),
+    setEnvironmentData(key: unknown, value: unknown) {
+      if (value === undefined) environmentData.delete(key);
+      else environmentData.set(key, value);
+    },
+  };
+}
+
+class SimulatedWorker extends EventEmitter {
+  threadId: number;
+  readonly resourceLimits = {};
+  readonly stdin: Writable | null;
+  readonly stdout = new Readable({ read() {} });
+  readonly stderr = new Readable({ read() {} });
+  readonly #parent: Parent;
+  readonly #port: Untyped;
+  readonly #handle: Handle;
+  readonly #thread: Thread;
+  /** Tells the parent that the worker has ended. */
+  readonly #report: (status: number, errors: readonly unknown[]) => void;
+
+  constructor(parent: Parent, file: unknown, options: Options) {
+    super();
+    const { process, loop, threads } = parent;
+    const [ownEnd, parentEnd] = End.pair();
+    const source = sourceOf(file, options, process.cwd());
+    const parcel = pack([options.workerData, parent.environmentData], options.transferList);
+    const { kill, cwd, env } = process;
+    this.threadId = ++threads.lastId;
+    this.#parent = parent;
+    this.#port = createPort(ownEnd, loop).on('message', (data: unknown) => this.emit('message', data));
+    this.#port.unref();
+    this.#handle = loop.handle('MessagePort');
+    this.#handle.setActive(true);
+    this.#report = loop.bind('WORKER', (status, errors) => this.#exited(status, errors));
+    loop.poll(() => this.emit('online'));
+    this.#thread = parent.spawn({
+      ...{ threads, parentEnd, parcel, ...source },
+      id: this.threadId,
+      name: options.name ?? '',
+      hasInput: options.stdin === true,
+      argv: (options.argv ?? []).map(String),
+      inherited: { kill, cwd, env: options.env === SHARE_ENV ? env : createEnvironment(options.env ?? env) },
+      outputs: {
+        1: options.stdout ? this.#outputTo(this.stdout) : parent.outputs[1],
+        2: options.stderr ? this.#outputTo(this.stderr) : parent.outputs[2],
+      },
+      ending: { exited: (status) => this.#end(status), crashed: (_, error) => this.#end(1, [error]) },
+    });
+    this.stdin = options.stdin ? inputOf(this.#thread) : null;
+    threads.workers.add(this.#thread.loop);
+    parent.cleanUps.push(() => this.#end(1));
+  }
+
+  postMessage(data: unknown, transferList?: unknown): void {
+    this.#port.postMessage(data, transferList);
+  }
+
+  terminate(): Promise<number | undefined> {
+    if (this.threadId < 0) return Promise.resolve(undefined);
+    this.ref();
+    this.#end(1);
+    return new Promise((resolve) => this.once('exit', resolve));
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    await this.terminate();
+  }
+
+  ref(): void {
+    this.#handle.ref();
+  }
+
+  unref(): void {
+    this.#handle.unref();
+  }
+
+  #outputTo(stream: Readable): Outputs[1] {
+    const push = this.#parent.loop.bind('WORKER', (chunk: Buffer) => stream.push(chunk));
+    return { write: (chunk) => push(Buffer.from(chunk)) };
+  }
+
+  #end(status: number, errors: readonly unknown[] = []): void {
+    const { loop, cleanUps } = this.#thread;
+    if (!this.#parent.threads.workers.delete(loop)) return;
+    for (const task of cleanUps) task();
+    loop.stop();
+    this.#report(status, errors);
+    closePortsOf(loop);
+  }
+
+  #exited(status: number, errors: readonly unknown[]): void {
+    this.threadId = -1;
+    this.#handle.setActive(false);
+    endOf(this.#port)?.close();
+    this.stdout.push(null);
+    this.stderr.push(null);
+    try {
+      for (const error of errors) this.emit('error', error);
+    } finally {
+      this.#parent.loop.closing(() => this.emit('exit', status));
+    }
+  }
+}
+
+function inputOf({ loop, process }: Thread): Writable {
+  const push = (chunk: Buffer | null, done: () => void) => {
+    loop.poll(() => process.stdin.push(chunk));
+    done();
+  };
+  return new Writable({ write: (chunk, _, done) => push(chunk, done), final: (done) => push(null, done) });
+}
+
+function sourceOf(file: Untyped, options: Options, directory: string): Pick<WorkerStart, 'path' | 'text'> {
+  const { codes } = nodeInternals().require('internal/errors');
+  if (options.eval && typeof file === 'string')
+    return { path: posix.join(directory, '[worker eval]'), text: file };
+  if (file?.protocol === 'data:')
+    unsupported('a worker with a data: URL', 'put its code into a file, or use eval: true');
+  if (file?.protocol !== undefined) return { path: fileURLToPath(file), text: undefined };
+  if (typeof file !== 'string') throw new codes.ERR_INVALID_ARG_TYPE('filename', ['string', 'URL'], file);
+  if (!/^\.{0,2}\//.test(file)) throw new codes.ERR_WORKER_PATH(file);
+  return { path: posix.resolve(directory, file), text: undefined };
+}

@@ -1,0 +1,42 @@
+/** Packages that need the thread pool, worker threads or measurements of the process. */
+import { describe, expect, test } from 'vitest';
+import { assertBody } from '../../sim/main.ts';
+import { hasPackages, inPackages, withoutPackages } from './installed.ts';
+
+describe.skipIf(!hasPackages)(`published packages (${withoutPackages})`, () => {
+  const logs = (...args: string[]) => ({ run: inPackages('runtime/logs.js'), args });
+
+  test('pino loses no line of a transport, however the process ends', () => {
+    const machines = { idle: logs('pretty'), exits: logs('pretty', 'later'), file: logs('file', 'later') };
+    return assertBody('pino', { machines, seeds: 1 }, async (world) => {
+      await world.sleep('30s');
+      const pretty = { stdout: ['INFO: started', 'WARN: stopping'], stderr: [], exitStatus: 0 };
+      expect(world.machine('idle')).toEqual(pretty);
+      expect(world.machine('exits')).toEqual(pretty);
+      expect(world.machine('file').stdout.map((line) => JSON.parse(line).msg)).toEqual([
+        'started',
+        'stopping',
+      ]);
+    });
+  });
+
+  test('jose, compression and prom-client work in virtual time, and repeat with their seed', async () => {
+    const tokens: string[] = [];
+    const options = { machines: { api: inPackages('runtime/tokens.js') }, seeds: ['1'] };
+    for (const _ of ['first', 'again']) {
+      await assertBody('tokens', options, async (world) => {
+        const get = (path: string, encoding = 'identity') =>
+          world.fetch(`http://api:8080/${path}`, { headers: { 'accept-encoding': encoding } });
+        await world.sleep('1s');
+        const token = await (await get('token/ada')).text();
+        tokens.push(token);
+        expect(await (await get(`user/${token}`)).text()).toBe('ada');
+        await world.sleep('11s');
+        expect(await (await get(`user/${token}`)).text()).toBe('ERR_JWT_EXPIRED');
+        expect((await get('metrics', 'gzip')).headers.get('content-encoding')).toBe('gzip');
+        expect(await (await get('metrics')).text()).toMatch(/^nodejs_eventloop_lag_p50_seconds 0\.01/m);
+      });
+    }
+    expect(tokens[1]).toBe(tokens[0]);
+  });
+});

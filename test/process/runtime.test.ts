@@ -1,0 +1,74 @@
+/** What a comparison with real Node cannot show: that a process depends on its seed, and on nothing else. */
+import { executionAsyncId } from 'node:async_hooks';
+import { execFile } from 'node:child_process';
+import { fileURLToPath } from 'node:url';
+import { promisify } from 'node:util';
+import { expect, test } from 'vitest';
+import { assertBody, type BodyOptions } from '../../sim/main.ts';
+import { checkBody } from '../../sim/testing/body.ts';
+
+const program = (name: string) => fileURLToPath(new URL(`fixtures/runtime/${name}.mjs`, import.meta.url));
+
+async function printed(machines: BodyOptions['machines'], seed = '1'): Promise<string[][]> {
+  let lines: string[][] = [];
+  await assertBody('output', { machines, seeds: [seed] }, async (world) => {
+    await world.sleep('1500ms');
+    lines = world.nodes.map((id) => world.machine(id).stdout);
+  });
+  return lines;
+}
+
+test('random bytes, keys, signatures and paddings follow from the seed', async () => {
+  const machines = { keys: { run: program('secrets'), count: 2, restart: '1s' } };
+  const [first, again, other] = [
+    await printed(machines),
+    await printed(machines),
+    await printed(machines, '2'),
+  ];
+  expect(again).toEqual(first);
+  expect(new Set(first.flat()).size).toBe(2 * 2 * 18);
+  // Only the RSA keys of the two machines and their two starts are shared.
+  expect(other.flat().filter((line) => first.flat().includes(line))).toHaveLength(4);
+});
+
+test('the time zone and the locale of the real machine do not show', async () => {
+  const main = new URL('../../dist/main.js', import.meta.url);
+  const script = `const { assertBody } = await import('${main}');
+    await assertBody('zone', { machines: { m: process.argv[1] }, seeds: 1 }, async (world) => {
+      await world.sleep('1s');
+      console.log(world.machine('m').stdout.join('\\n'));
+    });`;
+  const env = { TZ: 'Asia/Tokyo', LC_ALL: 'sv_SE.UTF-8' };
+  const args = ['--input-type=module', '--eval', script, program('surroundings')];
+  const { stdout } = await promisify(execFile)(process.execPath, args, { env });
+  expect(stdout.trim().split('\n')).toEqual([
+    'Thu Jan 01 1970 00:00:00 GMT+0000 (Coordinated Universal Time) 2026-01-01T00:00:00.000Z 0',
+    "1/1/1970 1,234.5 [ 'ä', 'z' ]",
+  ]);
+});
+
+test('async hooks see only their own process, and end with the run', async () => {
+  expect(await printed({ hooks: { run: program('hooks'), count: 2 } })).toEqual([['2'], ['2']]);
+  // Promises have ids only while a hook is enabled.
+  await new Promise((resolve) => setTimeout(resolve));
+  const id = executionAsyncId();
+  await null;
+  expect(executionAsyncId()).toBe(id);
+});
+
+test('a process that waits for the clock answers nothing meanwhile', () =>
+  assertBody('blocked', { machines: { api: program('blocks') }, seeds: 1 }, async (world) => {
+    await world.sleep('1s');
+    await world.fetch('http://api:8080/block');
+    await world.fetch('http://api:8080/');
+    expect(world.now).toBeGreaterThan(3000);
+  }));
+
+test.each([
+  ['key', 'generating Oakley keys'],
+  ['wait', expect.stringContaining('Atomics.wait')],
+])('what cannot be repeated or suspended is refused by name: %s', async (kind, capability) => {
+  const machines = { m: { run: program('refused'), args: [kind] } };
+  const { outcomes } = await checkBody('refused', { machines, seeds: 1 }, (world) => world.sleep('1s'));
+  expect(outcomes[0]?.unsupported).toMatchObject({ capability });
+});
