@@ -33,10 +33,10 @@ describe.skipIf(!hasPackages)(`published packages (${withoutPackages})`, () => {
         expect(await (await get(`user/${token}`)).text()).toBe('ada');
         await world.sleep('11s');
         expect(await (await get(`user/${token}`)).text()).toBe('ERR_JWT_EXPIRED');
-        expect((await get('metrics', 'gzip')).headers.get('content-encoding')).toBe('gzip');
         expect(await (await get('metrics')).text()).toMatch(/^nodejs_eventloop_lag_p50_seconds 0\.01/m);
+        expect((await get('metrics', 'gzip')).headers.get('content-encoding')).toBe('gzip');
       });
     }
-    expect(tokens[1]).toBe(tokens[0]);
+    expect(new Set(tokens).size).toBe(1);
   });
 });

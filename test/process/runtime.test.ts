@@ -34,10 +34,12 @@ test('random bytes, keys, signatures and paddings follow from the seed', async (
 test('the time zone and the locale of the real machine do not show', async () => {
   const main = new URL('../../dist/main.js', import.meta.url);
   const script = `const { assertBody } = await import('${main}');
+    let lines;
     await assertBody('zone', { machines: { m: process.argv[1] }, seeds: 1 }, async (world) => {
       await world.sleep('1s');
-      console.log(world.machine('m').stdout.join('\\n'));
-    });`;
+      lines = world.machine('m').stdout;
+    });
+    console.log(lines.join('\\n'));`;
   const env = { TZ: 'Asia/Tokyo', LC_ALL: 'sv_SE.UTF-8' };
   const args = ['--input-type=module', '--eval', script, program('surroundings')];
   const { stdout } = await promisify(execFile)(process.execPath, args, { env });

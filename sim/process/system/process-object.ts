@@ -63,8 +63,7 @@ export function completeProcess(process: Untyped, parts: ProcessParts): void {
     copies:
       /^internal\/(process\/(per_thread|warning|finalization)|bootstrap\/switches\/does_own_process_state)$/,
     modules: {
-      'internal/util': () =>
-        derive(nodeInternals().require('internal/util'), { deprecate: deprecating(process) }),
+      'internal/util': (below) => derive(below(), { deprecate: deprecating(process) }),
     },
     bindings: {
       process_methods: () => createMethods(process, parts),
