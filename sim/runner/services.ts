@@ -1,0 +1,147 @@
+/** The services among the entries of `machines`, as roles. Loading one runs its `init`. */
+import { resolve } from 'node:path';
+import type { Protocol, Role } from '../../protocols/protocol.ts';
+import { type Catalogue, type Outcome, readScenario } from '../index.ts';
+import { ModuleError, near } from '../loader/module-error.ts';
+import type { LoadedModule } from '../loader/modules.ts';
+import type { Driver } from '../run/test-body/driver.ts';
+import { type Machines, machinesProtocol, type ProgramSpec } from '../scenario/scenario.ts';
+import type { InitProgram, ServiceSpec } from '../scenario/services.ts';
+import { type Instance, ServiceError } from '../services/engine.ts';
+import { buildImage, type Migration, readSteps, type Script, sharedImage } from '../services/init.ts';
+import { kinds } from '../services/kinds.ts';
+import { type ServicePlan, serviceProgram } from '../services/machine.ts';
+import type { Output } from '../world/process-host.ts';
+import { runGuarded } from './guarded.ts';
+import { sha256 } from './program.ts';
+
+type Sources = Pick<LoadedModule, 'file' | 'url' | 'hash' | 'modules'>;
+
+export interface ServiceContext {
+  readonly machines: Machines;
+  /** The absolute path from which files are named. */
+  readonly folder: string;
+  readonly catalogue: Catalogue;
+  loadProgram(name: string, spec: ProgramSpec): Promise<{ readonly role: Role; readonly module: Sources }>;
+}
+
+/** The machine of a migration program. */
+const migrator = 'skerry-init';
+const migrationTimeMax = '10m';
+const linesShown = 5;
+
+/** @throws ModuleError the server is missing, or `init` has failed */
+export async function loadService(
+  name: string,
+  own: ServiceSpec,
+  context: ServiceContext,
+): Promise<{ readonly role: Role; readonly module: Sources }> {
+  const primaryName = own.replicaOf ?? name;
+  const primary = context.machines[primaryName] as ServiceSpec;
+  const spec = { ...primary, ...own, settings: { ...primary.settings, ...own.settings } };
+  const { installed, ...kind } = kinds[spec.service];
+  try {
+    const engine = installed();
+    const steps = await loadSteps(primaryName, primary, context);
+    const hash = sha256(JSON.stringify([engine.title, primary, steps.map((step) => step.hash)]));
+    const tasks = steps.map(({ task }) => task);
+    const image = await sharedImage(hash, () => buildImage(engine, kind.dialect, primary, tasks));
+    const role = roleOf(name, { ...kind, spec, instantiate: () => engine.instantiate(image, spec) });
+    return { role, module: { file: context.folder, url: '', hash, modules: [] } };
+  } catch (error) {
+    if (!(error instanceof ServiceError)) throw error;
+    const { message, hint } = error;
+    throw new ModuleError([{ file: `service ${name}`, code: 'unsupported', message, ...(hint && { hint }) }]);
+  }
+}
+
+const roleOf = (name: string, plan: ServicePlan): Role => ({
+  prefix: name,
+  isNamed: true,
+  count: 1,
+  program: () => serviceProgram(plan),
+});
+
+async function loadSteps(name: string, spec: ServiceSpec, context: ServiceContext) {
+  const { dialect } = kinds[spec.service];
+  const steps: { readonly task: Script | Migration; readonly hash: string }[] = [];
+  for (const step of readSteps(spec, dialect, context.folder)) {
+    if ('text' in step) {
+      steps.push({ task: step, hash: sha256(step.text) });
+      continue;
+    }
+    const env = { ...dialect.environment(name, spec), ...step.env };
+    const { role, module } = await context.loadProgram(migrator, { ...step, env, count: 1, disk: 'own' });
+    const seed = String(steps.length + 1);
+    const task = (instance: Instance) => migrate({ name, spec, step, role, seed }, instance, context);
+    // The files that it reads are not known, so another project must not get its image.
+    steps.push({ task, hash: sha256(module.hash + near(context.folder)) });
+  }
+  return steps;
+}
+
+interface MigrationRun {
+  readonly name: string;
+  readonly spec: ServiceSpec;
+  readonly step: InitProgram;
+  readonly role: Role;
+  readonly seed: string;
+}
+
+/** Runs the program in a small simulation without faults. So its result is the same each time, and it can reach no real database. */
+async function migrate(run: MigrationRun, instance: Instance, context: ServiceContext): Promise<void> {
+  const { name, spec, step, role, seed } = run;
+  const { dialect } = kinds[spec.service];
+  const service = roleOf(name, { spec, dialect, instantiate: () => borrowed(instance) });
+  const protocol: Protocol = {
+    name: machinesProtocol,
+    about: 'A migration.',
+    options: {},
+    roles: { [name]: service, [migrator]: role },
+    clients: {},
+  };
+  const catalogue = { ...context.catalogue, protocols: new Map([[machinesProtocol, protocol]]) };
+  const machines = { [name]: { service: spec.service }, [migrator]: step.run };
+  const written = { schema: 1, name: 'init', machines, duration: migrationTimeMax, workload: { type: 'none', clients: 1 } };
+  const parsed = readScenario(written, { file: 'init', catalogue });
+  if (!parsed.ok) throw new ModuleError(parsed.problems);
+  let output: Output | undefined;
+  const driver = () => untilExit(name, (own) => (output = own));
+  const outcome = await runGuarded(parsed.scenario, seed, catalogue, () => ({ driver: driver(), record: 'full' }));
+  const reason = failureOf(outcome);
+  if (reason === undefined) return;
+  const lines = (output?.stderr.length ? output.stderr : (output?.stdout ?? [])).slice(0, linesShown);
+  const message = `"init" has failed: ${reason}${lines.map((line) => `\n    ${line}`).join('')}`;
+  throw new ModuleError([{ file: near(resolve(context.folder, step.run)), code: 'invalid-file', message }]);
+}
+
+/** The end of the run does not release it. */
+const borrowed = (instance: Instance): Instance => ({ ...instance, release() {} });
+
+/** Waits for the migration to exit, shuts the service down, and ends the run. */
+function untilExit(service: string, onOutput: (output: Output) => unknown): Driver {
+  let hasExited = false;
+  return {
+    start(host, { world, end }) {
+      const machine = world.machine(migrator);
+      onOutput(machine.output);
+      const check = () => {
+        hasExited = machine.boots > 0 && !machine.up;
+        if (hasExited) void world.machine(service).stop().then(() => end());
+        else host.clock.after(100, check);
+      };
+      check();
+    },
+    clientBooted() {},
+    unfinished: () =>
+      hasExited ? undefined : `it did not exit within ${migrationTimeMax} of virtual time; it must close its connections`,
+  };
+}
+
+function failureOf({ verdict, violations, reasons, unsupported, record }: Outcome): string | undefined {
+  if (unsupported !== undefined) return `it needs ${unsupported.capability}, which is not simulated; ${unsupported.instead}`;
+  const [reason] = reasons;
+  if (verdict !== 'passed') return violations[0]?.message ?? (reason && 'text' in reason ? reason.text : JSON.stringify(reason));
+  const exit = record?.trace.find((event) => event.type === 'halt');
+  return exit?.type === 'halt' && exit.code !== 0 ? `it exited with status ${exit.code}` : undefined;
+}

@@ -1,0 +1,119 @@
+/** Joins the connections of a server to the sockets of its machine. */
+import type { ServiceSpec } from '../scenario/services.ts';
+import type { ProcessHost } from '../world/process-host.ts';
+import type { Endpoint, StreamSocket } from '../world/sockets/api.ts';
+import type { World } from '../world/world.ts';
+import type { Decoder, Dialect } from './dialect.ts';
+import { type Connection, type Peer, type Server, ServiceError } from './engine.ts';
+import { type FindLine, Origins } from './origin.ts';
+
+export interface Wiring {
+  readonly host: ProcessHost;
+  readonly world: World;
+  readonly server: Server;
+  readonly spec: ServiceSpec;
+  readonly dialect: Dialect;
+  readonly findLine: FindLine | undefined;
+  /** Every call of the server happens in such a task. Afterwards its next deadline is scheduled; a `ServiceError` ends the run. */
+  drive(task: () => void): void;
+}
+
+/** One request in so many is slow, by up to this factor. That widens the windows for races. */
+const slow = { oneIn: 20, factor: 25 };
+
+/** @param number of the connection, for the trace */
+export function acceptClient(wiring: Wiring, socket: StreamSocket, number: number): void {
+  const { host, server, world, dialect, spec } = wiring;
+  const client = host.sockets.nameOf(socket.remote.address) ?? socket.remote.address;
+  const origins = world.isTraced ? new Origins(socket) : undefined;
+  const decoder = origins && decoderOf(wiring, client, number);
+  const peer = peerOf(socket);
+  let connection: Connection | undefined;
+  wiring.drive(() => {
+    connection = server.accept(socket.remote, {
+      ...peer,
+      received(bytes) {
+        decoder?.fromServer(bytes);
+        decoder?.settled();
+        peer.received(bytes);
+      },
+    });
+    if (connection === undefined) socket.reset();
+  });
+  const inOrder = createQueue(wiring, client);
+  socket.setKeepAlive(...dialect.keepAlive(spec));
+  socket.handler = {
+    received: (bytes) =>
+      inOrder(() => {
+        for (const [part, where] of origins?.split(bytes) ?? []) decoder?.fromClient(part, where);
+        namingRequest(bytes, client, () => connection?.write(bytes));
+        if (world.machine(host.id).up) decoder?.settled();
+      }),
+    ended: () => inOrder(() => connection?.end()),
+    failed: () => inOrder(() => connection?.reset()),
+  };
+}
+
+/** A connection that the server opens, such as that of a replica to its primary. */
+export function dial({ host, drive }: Wiring, to: Endpoint, connection: Connection): Peer {
+  let socket: StreamSocket;
+  try {
+    socket = host.sockets.connect(to);
+  } catch {
+    // There is no route to that address.
+    connection.reset();
+    return { received() {}, closed() {} };
+  }
+  socket.handler = {
+    received: (bytes) => drive(() => connection.write(bytes)),
+    ended: () => drive(() => connection.end()),
+    failed: () => drive(() => connection.reset()),
+  };
+  return peerOf(socket);
+}
+
+const peerOf = (socket: StreamSocket): Peer => ({
+  received(bytes) {
+    if (!socket.isBroken) socket.write(bytes);
+  },
+  closed: () => socket.close(),
+});
+
+/** The server computes in no time, so each input waits for a service time instead. */
+function createQueue({ host, dialect, drive }: Wiring, client: string): (task: () => void) => void {
+  const tasks: (() => void)[] = [];
+  const draw = (limit: number) => host.random.below(limit, `service time for ${client}`);
+  const serveLater = () => {
+    const spanUs = dialect.serviceUs * (draw(slow.oneIn) === slow.oneIn - 1 ? slow.factor : 1);
+    host.clock.after((dialect.serviceUs / 2 + draw(spanUs)) / 1000, () => {
+      for (const task of tasks.splice(0)) drive(task);
+    });
+  };
+  return (task) => {
+    if (tasks.push(task) === 1) serveLater();
+  };
+}
+
+function decoderOf({ host, world, dialect, findLine }: Wiring, client: string, connection: number): Decoder {
+  return dialect.decoder((statement) => {
+    const where = findLine?.(client, statement) ?? statement.where;
+    world.trace('statement', world.indexOf(host.id), () => ({
+      client,
+      connection,
+      ...statement,
+      ...(where !== undefined && { where }),
+    }));
+  });
+}
+
+/** Adds to an error what the server was asked. The bytes are not decoded, because the run may not be recorded. */
+function namingRequest(bytes: Uint8Array, client: string, task: () => void): void {
+  try {
+    task();
+  } catch (error) {
+    if (!(error instanceof ServiceError)) throw error;
+    const words = Buffer.from(bytes).toString('latin1').replace(/^[*$]\d+\r/gm, '').match(/[ -~]{3,}/g) ?? [];
+    const request = words.join(' ').replace(/\s+/g, ' ').slice(0, 200);
+    throw new ServiceError(`after ${client} sent "${request}", ${error.message}`, error.hint);
+  }
+}

@@ -1,0 +1,92 @@
+/** What differs between the kinds of service, whichever engine runs them: their wire protocols and their scripts. */
+import type { ServiceSpec } from '../scenario/services.ts';
+import type { StatementFacts } from '../world/events.ts';
+
+export interface Dialect {
+  readonly port: number;
+  /** How long a typical request takes the server. */
+  readonly serviceUs: number;
+  /** The idle time and the interval of its TCP keepalive probes, in milliseconds, and their number. */
+  keepAlive(spec: ServiceSpec): readonly [number | undefined, number, number];
+  /** Settings for the server that runs `init`. */
+  readonly preparationSettings: Readonly<Record<string, string>>;
+  /** The endings of the files that `init` takes from a folder. */
+  readonly scriptEnding: string;
+  /** Variables that tell a migration program where the service is. */
+  environment(name: string, spec: ServiceSpec): Record<string, string>;
+  /** Statements that create the user and the database of a service. A session without either runs them. */
+  setUp(spec: ServiceSpec): string[];
+  /** @throws ScriptError */
+  split(script: string): ScriptStatement[];
+  /** Begins a session. The client sends nothing until it gets a request. */
+  client(spec: ServiceSpec, send: (bytes: Uint8Array) => void): Client;
+  /** Follows a connection from its first byte on. */
+  decoder(report: (statement: Statement) => void): Decoder;
+  /** Everything that the service stores, as plain data that is equal for equal contents. */
+  contents(query: (text: string, parameters?: readonly unknown[]) => unknown): Record<string, unknown>;
+}
+
+export interface Request {
+  readonly text: string;
+  readonly parameters?: readonly unknown[];
+  /** The rows for `COPY … FROM stdin`. */
+  readonly input?: string;
+}
+
+export interface ScriptStatement extends Request {
+  /** From 1. */
+  readonly line: number;
+}
+
+export class ScriptError extends Error {
+  readonly line: number;
+  constructor(message: string, line: number) {
+    super(message);
+    this.line = line;
+  }
+}
+
+/** The server has refused a request. `code` is an SQLSTATE, such as `40001`, or the first word of an error of Redis. */
+export class QueryError extends Error {
+  override readonly name = 'QueryError';
+  readonly code: string;
+  constructor(code: string, message: string) {
+    super(message);
+    this.code = code;
+  }
+}
+
+/** Gets a result, or a `QueryError`. */
+export type Done = (result: unknown) => void;
+
+/** A minimal client. Requests are answered in order. */
+export interface Client {
+  request(request: Request, done: Done): void;
+  received(bytes: Buffer): void;
+  /** Fails the requests that are left. */
+  closed(): void;
+}
+
+export type Statement = Omit<StatementFacts, 'client' | 'connection'>;
+
+export interface Decoder {
+  /** @param where the line of the program that has sent them */
+  fromClient(bytes: Uint8Array, where: string | undefined): void;
+  fromServer(bytes: Uint8Array): void;
+  /** The server has done what it can for now, so a statement without a result is waiting. */
+  settled(): void;
+}
+
+const textLengthMax = 1000;
+const valueLengthMax = 80;
+const cut = (text: string, lengthMax: number) => (text.length > lengthMax ? `${text.slice(0, lengthMax)}…` : text);
+
+/** A statement on one line. */
+export const shownText = (text: string): string => cut(text.trim().replace(/\s+/g, ' '), textLengthMax);
+
+/** A parameter or a value: as text, or in hexadecimal. */
+export function shownValue(bytes: Buffer): string {
+  const text = bytes.toString('utf8', 0, 4 * valueLengthMax);
+  const isBinary = /[^\P{Cc}\t\n\r]|\ufffd(?!$)/u.test(text);
+  return cut(isBinary ? `\\x${bytes.toString('hex', 0, valueLengthMax)}` : text.replace(/\s+/g, ' '), valueLengthMax);
+}

@@ -1,0 +1,94 @@
+/** What runs a service. The rest of this folder knows servers only through these interfaces. */
+import type { ServiceSpec } from '../scenario/services.ts';
+import type { Endpoint } from '../world/sockets/api.ts';
+
+export interface Engine {
+  /** The server and its version: `Postgres 15.14`. */
+  readonly title: string;
+  /** The files of a server that has never run. */
+  emptyImage(): Image;
+  /** Gives a service its own copy of an image. */
+  instantiate(image: Image, spec: ServiceSpec): Instance;
+}
+
+/** Files by relative path; null is a folder, and comes before what it contains. */
+export type Image = ReadonlyMap<string, Uint8Array | null>;
+
+/** The data of one service in one run. It outlives the servers that use it, one at a time. */
+export interface Instance {
+  /** The server does nothing until `advance` is called. */
+  start(environment: Environment): Server;
+  /**
+   * Drops writes that were not synced. No server may be running.
+   * @param below draws an integer from 0 up to the limit, exclusive
+   * @returns how many writes were lost
+   */
+  losePower(below: (limit: number) => number, monotonicUs: number): number;
+  /** Goes back to the image. No server may be running. */
+  wipe(): void;
+  /** The files as they are now. No server may be running. */
+  snapshot(): Image;
+  /** Kills the server, if one is running. The instance cannot be used afterwards. */
+  release(): void;
+}
+
+/** All that a server knows of the world. */
+export interface Environment {
+  /** Determines the server's random bytes. */
+  readonly seed: number;
+  /** IPv4 addresses, by name. */
+  readonly addresses: Readonly<Record<string, string>>;
+  /** How much real time the server may compute without a break. */
+  readonly turnMsMax: number;
+  monotonicUs(): number;
+  wallUs(): number;
+  /** Picks one of several processes that can run. */
+  choose(count: number): number;
+  /** The server opens a connection. */
+  dial(to: Endpoint, connection: Connection): Peer;
+  /** The server has ended after `shutDown`. */
+  stopped(): void;
+}
+
+/**
+ * A server as a synchronous function of bytes and time. Each method, including those of its connections, lets it run until it can only
+ * wait, then calls the peers, and may throw a `ServiceError`. Peers may call the server again.
+ */
+export interface Server {
+  /** When it wants `advance` to be called, by the monotonic clock; Infinity for never. */
+  readonly deadlineUs: number;
+  /** Does what is due by now. */
+  advance(): void;
+  /** Undefined if the server does not listen. */
+  accept(from: Endpoint, peer: Peer): Connection | undefined;
+  /** Begins a graceful shutdown. */
+  shutDown(): void;
+  /** Like `kill -9` of all its processes. No peer is called afterwards. */
+  kill(): void;
+}
+
+/** The server's side of a connection. Its methods do nothing once the server has closed it. */
+export interface Connection {
+  write(bytes: Uint8Array): void;
+  /** The peer sends nothing more. */
+  end(): void;
+  /** The peer is gone. */
+  reset(): void;
+}
+
+/** The other side of a connection. */
+export interface Peer {
+  received(bytes: Buffer): void;
+  closed(): void;
+}
+
+/** A service cannot be simulated any further. The message is meant for the user. */
+export class ServiceError extends Error {
+  override readonly name = 'ServiceError';
+  /** What helps. */
+  readonly hint: string | undefined;
+  constructor(message: string, hint?: string) {
+    super(message);
+    this.hint = hint;
+  }
+}

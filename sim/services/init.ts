@@ -1,0 +1,142 @@
+/** Runs the `init` of a service. The result is an image, from which every run starts. */
+import { existsSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
+import { extname, join, resolve } from 'node:path';
+import { deserialize, serialize } from 'node:v8';
+import { ModuleError, near } from '../loader/module-error.ts';
+import type { InitProgram, ServiceSpec } from '../scenario/services.ts';
+import { type Dialect, QueryError, ScriptError } from './dialect.ts';
+import { type Engine, type Image, type Instance, ServiceError } from './engine.ts';
+import { writeAtomically } from './real/cache.ts';
+import { foldersOfProcess, temporaryFolder, writingFiles } from './real/temporary.ts';
+import { Standalone } from './standalone.ts';
+
+export interface Script {
+  /** Absolute. */
+  readonly file: string;
+  readonly text: string;
+}
+
+/** Runs a migration program against a server on these data, and shuts the server down. */
+export type Migration = (instance: Instance) => Promise<void>;
+
+const programEnding = /^\.[cm]?[jt]s$/;
+/** Migration tools keep the way back beside the way forward. */
+const undoScript = /(^|[/._-])(down|undo)\.\w+$/;
+
+/** By key. The images of the last few scenarios stay in memory. */
+const images = new Map<string, Image>();
+const imagesMax = 4;
+
+/**
+ * The scripts and programs of `init`, in order.
+ * @throws ModuleError a file is missing
+ */
+export function readSteps({ init }: ServiceSpec, dialect: Dialect, from: string): (Script | InitProgram)[] {
+  return init.flatMap((step): (Script | InitProgram)[] => {
+    if (typeof step !== 'string') return [step];
+    if (programEnding.test(extname(step))) return [{ run: step, args: [], env: {} }];
+    return filesAt(resolve(from, step), dialect.scriptEnding).map((file) => ({ file, text: readFileSync(file, 'utf8') }));
+  });
+}
+
+function filesAt(path: string, ending: string): string[] {
+  const missing = (message: string) => new ModuleError([{ file: near(path), code: 'not-found', message }]);
+  if (!existsSync(path)) throw missing('there is no such file or folder for "init"');
+  if (!statSync(path).isDirectory()) return [path];
+  const names = readdirSync(path, { recursive: true, encoding: 'utf8' })
+    .filter((name) => name.endsWith(ending) && !undoScript.test(name))
+    .sort((a, b) => a.localeCompare(b, 'en', { numeric: true }));
+  if (names.length === 0) throw missing(`this folder has no ${ending} file for "init"`);
+  return names.map((name) => join(path, name));
+}
+
+/**
+ * Builds an image unless a thread of this process has done so. The main thread loads a scenario before its workers do.
+ * @param key changes with everything from which the image follows
+ */
+export async function sharedImage(key: string, build: () => Promise<Image>): Promise<Image> {
+  const name = `image-${key}`;
+  const image = images.get(key) ?? readImage(name) ?? writeImage(name, await build());
+  images.delete(key);
+  images.set(key, image);
+  if (images.size > imagesMax) images.delete(images.keys().next().value!);
+  return image;
+}
+
+function readImage(name: string): Image | undefined {
+  for (const folder of foldersOfProcess()) {
+    try {
+      return deserialize(readFileSync(join(folder, name))) as Image;
+    } catch {
+      // That thread has not built it, or has ended.
+    }
+  }
+  return undefined;
+}
+
+function writeImage(name: string, image: Image): Image {
+  const write = (path: string) => writeFileSync(path, serialize(image), { mode: 0o600 });
+  writingFiles(() => writeAtomically(join(temporaryFolder(), name), write));
+  return image;
+}
+
+/**
+ * @throws ModuleError a statement or a migration has failed
+ * @throws ServiceError the server does not start, for example because of a setting
+ */
+export async function buildImage(
+  engine: Engine,
+  dialect: Dialect,
+  spec: ServiceSpec,
+  steps: readonly (Script | Migration)[],
+): Promise<Image> {
+  const settings = { ...spec.settings, ...dialect.preparationSettings };
+  const instance = engine.instantiate(engine.emptyImage(), { ...spec, settings });
+  // Each start has other random bytes, so that keys which steps generate do not collide.
+  let starts = 0;
+  const start = () => new Standalone(instance, dialect, ++starts);
+  try {
+    let server: Standalone | undefined = start();
+    const { user: _, database: __, ...anonymous } = spec;
+    const session = server.connect(anonymous);
+    for (const text of dialect.setUp(spec)) runScript(server, session, dialect, { file: spec.service, text });
+    for (const step of steps) {
+      if (typeof step === 'function') {
+        server?.shutDown();
+        server = undefined;
+        await step(instance);
+      } else {
+        server ??= start();
+        const own = server.connect(spec);
+        runScript(server, own, dialect, step);
+        own.close();
+      }
+    }
+    server?.shutDown();
+    return instance.snapshot();
+  } finally {
+    instance.release();
+  }
+}
+
+function runScript(server: Standalone, session: ReturnType<Standalone['connect']>, dialect: Dialect, script: Script): void {
+  let line = 1;
+  try {
+    for (const statement of dialect.split(script.text)) {
+      line = statement.line;
+      server.run(session, statement);
+    }
+  } catch (error) {
+    if (!(error instanceof QueryError || error instanceof ScriptError || error instanceof ServiceError)) throw error;
+    throw new ModuleError([
+      {
+        file: near(script.file),
+        line: error instanceof ScriptError ? error.line : line,
+        column: 1,
+        code: 'invalid-file',
+        message: `"init" has failed: ${error.message}`,
+        ...(error instanceof ServiceError && error.hint !== undefined && { hint: error.hint }),
+      },
+    ]);
+  }
+}

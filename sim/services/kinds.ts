@@ -1,0 +1,29 @@
+/** The kinds of service. */
+import type { ServiceSpec } from '../scenario/services.ts';
+import type { Dialect } from './dialect.ts';
+import type { Engine } from './engine.ts';
+import type { ServicePlan } from './machine.ts';
+import { postgres } from './postgres/dialect.ts';
+import { installedPostgres } from './postgres/engine.ts';
+import { redis } from './redis/dialect.ts';
+import { installedRedis } from './redis/engine.ts';
+import { Member } from './redis/replication.ts';
+
+interface Kind extends Pick<ServicePlan, 'supervise'> {
+  readonly dialect: Dialect;
+  /** @throws ServiceError the server is missing, or cannot be simulated on this computer */
+  readonly installed: () => Engine;
+}
+
+function once(find: () => Engine): () => Engine {
+  let engine: Engine | undefined;
+  return () => {
+    engine ??= find();
+    return engine;
+  };
+}
+
+export const kinds: Readonly<Record<ServiceSpec['service'], Kind>> = {
+  postgres: { dialect: postgres, installed: once(installedPostgres) },
+  redis: { dialect: redis, installed: once(installedRedis), supervise: (life) => new Member(life).start() },
+};

@@ -1,0 +1,227 @@
+/** A server as the program of a simulated machine: its clocks, sockets, disk and faults are those of the machine. */
+import type { Host, Timer } from '../../protocols/host.ts';
+import type { ServiceSpec } from '../scenario/services.ts';
+import type { Machine } from '../world/machine.ts';
+import type { ProcessHost } from '../world/process-host.ts';
+import type { Service, ServiceProgram } from '../world/service.ts';
+import { addressOf } from '../world/sockets/addresses.ts';
+import type { Storage } from '../world/spec.ts';
+import type { World } from '../world/world.ts';
+import { acceptClient, dial, type Wiring } from './connections.ts';
+import { type Dialect, QueryError } from './dialect.ts';
+import { type Environment, type Instance, type Server, ServiceError } from './engine.ts';
+import type { FindLine } from './origin.ts';
+import { Session } from './session.ts';
+
+/** Everything that is the same in all runs. */
+export interface ServicePlan {
+  /** Of a replica, with what it has from its primary. */
+  readonly spec: ServiceSpec;
+  readonly dialect: Dialect;
+  instantiate(): Instance;
+  readonly findLine?: FindLine;
+  /** Called after each boot, when the server has started. */
+  readonly supervise?: (life: Life) => void;
+}
+
+/** A server from its start to its end. */
+export interface Life extends Wiring {
+  /** Runs a command at once, in a session that is kept for that. */
+  command(text: string): unknown;
+}
+
+const turnMsMax = 15_000;
+/** Servers take a monotonic time of 0 for "never". */
+const uptimeUs = 1_000_000_000;
+
+/** The program for one machine in one run. */
+export function serviceProgram(plan: ServicePlan): ServiceProgram {
+  let service!: ServiceMachine;
+  return Object.assign((host: Host<never>) => service.boot(host as ProcessHost), {
+    attach(machine: Machine, world: World) {
+      service = new ServiceMachine(plan, machine, world);
+      return service;
+    },
+  });
+}
+
+class ServiceMachine implements Service {
+  failure: string | undefined;
+  readonly #plan: ServicePlan;
+  readonly #machine: Machine;
+  readonly #world: World;
+  #instance: Instance | undefined;
+  #running: { readonly host: ProcessHost; readonly server: Server } | undefined;
+  #alarm: { readonly timer: Timer; readonly atUs: number } | undefined;
+  /** How many calls of the server are under way. */
+  #depth = 0;
+  #connections = 0;
+  /** For `query`; and the one for `queryNow`. */
+  #idle: Session[] = [];
+  #immediate: Session | undefined;
+  /** They reject the queries that are under way. */
+  readonly #aborts = new Set<(error: Error) => void>();
+
+  constructor(plan: ServicePlan, machine: Machine, world: World) {
+    this.#plan = plan;
+    this.#machine = machine;
+    this.#world = world;
+  }
+
+  get isAvailable(): boolean {
+    return this.#running !== undefined && !this.#machine.paused && this.#depth === 0;
+  }
+
+  boot(host: ProcessHost): void {
+    const { spec, dialect, findLine, supervise } = this.#plan;
+    let stopped = () => {};
+    this.#drive(() => {
+      this.#instance ??= this.#plan.instantiate();
+      const environment = this.#environment(
+        host,
+        (to, connection) => dial(life, to, connection),
+        () => stopped(),
+      );
+      const server = this.#instance.start(environment);
+      const life: Life = {
+        host,
+        server,
+        spec,
+        dialect,
+        findLine,
+        world: this.#world,
+        drive: (task) => this.#drive(task),
+        command: (text) => this.#session(server).requestNow({ text }),
+      };
+      this.#running = { host, server };
+      host.sockets.listen({ address: '0.0.0.0', port: Number(spec.settings.port ?? dialect.port) }, (socket) => {
+        this.#connections += 1;
+        acceptClient(life, socket, this.#connections);
+      });
+      host.onStop(
+        () =>
+          new Promise((resolve) => {
+            stopped = resolve;
+            // In a turn of the machine, which may be paused.
+            host.clock.after(0, () => this.#drive(() => server.shutDown()));
+          }),
+      );
+      server.advance();
+      if (this.#machine.up) supervise?.(life);
+    });
+  }
+
+  query(text: string, parameters: readonly unknown[] = []): Promise<unknown> {
+    if (this.#running === undefined) return Promise.reject(this.#unavailable());
+    const { host, server } = this.#running;
+    return new Promise((resolve, reject) => {
+      this.#aborts.add(reject);
+      const send = () => {
+        this.#idle = this.#idle.filter(({ isClosed }) => !isClosed);
+        const session = this.#idle.pop() ?? new Session(server, this.#plan.dialect, this.#plan.spec);
+        session.request({ text, parameters }, (result) => {
+          this.#aborts.delete(reject);
+          this.#idle.push(session);
+          if (result instanceof QueryError) reject(result);
+          else resolve(result);
+        });
+      };
+      host.clock.after(0, () => this.#drive(send));
+    });
+  }
+
+  queryNow(text: string, parameters: readonly unknown[] = []): unknown {
+    if (!this.isAvailable) throw this.#unavailable();
+    const { server } = this.#running!;
+    const results: unknown[] = [];
+    this.#drive(() => results.push(this.#session(server).requestNow({ text, parameters })));
+    if (results.length === 0) throw this.#unavailable();
+    return results[0];
+  }
+
+  contents(): Record<string, unknown> {
+    return this.#plan.dialect.contents((text, parameters) => this.queryNow(text, parameters));
+  }
+
+  ended(): void {
+    this.#running?.server.kill();
+    this.#running = undefined;
+    this.#alarm = undefined;
+    this.#idle = [];
+    this.#immediate = undefined;
+    for (const abort of this.#aborts) abort(this.#unavailable());
+    this.#aborts.clear();
+  }
+
+  losePower(storage: Exclude<Storage, 'keep'>): number {
+    const below = (limit: number) => this.#world.choices.below(limit, `${this.#machine.id} unsynced writes`);
+    let lost = 0;
+    this.#drive(() => {
+      if (storage === 'wipe') this.#instance?.wipe();
+      else lost = this.#instance?.losePower(below, this.#monotonicUs()) ?? 0;
+    });
+    return lost;
+  }
+
+  release(): void {
+    this.#running = undefined;
+    this.#instance?.release();
+    this.#instance = undefined;
+  }
+
+  #environment(host: ProcessHost, dial: Environment['dial'], stopped: () => void): Environment {
+    return {
+      seed: host.random.below(2 ** 30, 'server seed'),
+      addresses: Object.fromEntries(this.#world.names.map((name, index) => [name, addressOf(index)])),
+      turnMsMax,
+      monotonicUs: () => this.#monotonicUs(),
+      wallUs: () => Math.round(this.#machine.clock.wallMs(this.#world.nowUs) * 1000),
+      choose: (count) => host.random.below(count, 'server process'),
+      dial,
+      stopped,
+    };
+  }
+
+  #monotonicUs(): number {
+    return uptimeUs + this.#machine.clock.elapsedUs(this.#world.nowUs);
+  }
+
+  #session(server: Server): Session {
+    if (this.#immediate?.isClosed !== false) this.#immediate = new Session(server, this.#plan.dialect, this.#plan.spec);
+    return this.#immediate;
+  }
+
+  #unavailable(): QueryError {
+    return new QueryError('UNAVAILABLE', `${this.#machine.id} is ${this.#machine.paused ? 'paused' : 'down'}`);
+  }
+
+  /** See `Wiring.drive`. */
+  #drive(task: () => void): void {
+    if (this.failure !== undefined) return;
+    this.#depth += 1;
+    try {
+      task();
+    } catch (error) {
+      if (!(error instanceof ServiceError)) throw error;
+      this.failure = error.hint === undefined ? error.message : `${error.message}; ${error.hint}`;
+      this.#world.loop.stop();
+    } finally {
+      this.#depth -= 1;
+      this.#setAlarm();
+    }
+  }
+
+  /** An alarm that is too early does no harm, so it is moved only forward. */
+  #setAlarm(): void {
+    if (this.#running === undefined) return;
+    const { host, server } = this.#running;
+    const atUs = server.deadlineUs;
+    if (atUs >= (this.#alarm?.atUs ?? Number.POSITIVE_INFINITY)) return;
+    this.#alarm?.timer.cancel();
+    const timer = host.clock.after(Math.max(1, atUs - this.#monotonicUs()) / 1000, () => {
+      this.#alarm = undefined;
+      this.#drive(() => server.advance());
+    });
+    this.#alarm = { timer, atUs };
+  }
+}

@@ -1,0 +1,116 @@
+/** The installed Postgres. */
+import { spawnSync } from 'node:child_process';
+import { existsSync, readdirSync, readFileSync, realpathSync, writeFileSync } from 'node:fs';
+import { constants } from 'node:os';
+import { dirname, join } from 'node:path';
+import { deserialize, serialize } from 'node:v8';
+import { gunzipSync, gzipSync } from 'node:zlib';
+import type { ServiceSpec } from '../../scenario/services.ts';
+import { type Engine, type Image, ServiceError } from '../engine.ts';
+import { cachedFile, digest } from '../real/cache.ts';
+import { findProgram, realInstance, versionText } from '../real/instance.ts';
+import { libraryPath, withLibrary } from '../real/library.ts';
+import { diskFull, serverAccount, writingFiles } from '../real/temporary.ts';
+import { Workspace } from '../real/workspace.ts';
+
+const majorMin = 15;
+const install = 'install it: apt-get install postgresql; or put the folder of its programs into PATH';
+const initdbArgs = ['-U', 'postgres', '-A', 'trust', '-E', 'UTF8', '--locale=C', '--wal-segsize=1', '--no-sync'];
+
+/** What a scenario may change. The rest is as `initdb` leaves it. */
+const defaults = {
+  shared_buffers: '8MB',
+  autovacuum: 'off',
+  max_logical_replication_workers: '0',
+  max_files_per_process: '200',
+  timezone: 'UTC',
+  log_line_prefix: '',
+  // A replica that has fallen behind can catch up, and tries to do so soon.
+  wal_keep_size: '256MB',
+  wal_retrieve_retry_interval: '500ms',
+};
+
+/** What the simulation depends on. */
+const required = (major: number): Record<string, string> => ({
+  listen_addresses: '0.0.0.0',
+  unix_socket_directories: '',
+  // Other kinds of shared memory would outlive a kill.
+  shared_memory_type: 'mmap',
+  dynamic_shared_memory_type: 'mmap',
+  huge_pages: 'off',
+  wal_sync_method: 'fdatasync',
+  recovery_init_sync_method: 'syncfs',
+  // A process that dies is reported, rather than hidden by a recovery.
+  restart_after_crash: 'off',
+  logging_collector: 'off',
+  jit: 'off',
+  ...(major >= 18 && { io_method: 'sync' }),
+});
+
+/** @throws ServiceError it is not installed, or cannot be simulated here */
+export function installedPostgres(): Engine {
+  const library = libraryPath();
+  const found = findProgram(['postgres'], versionedFolders());
+  if (found === undefined) throw new ServiceError('Postgres is not installed', install);
+  const command = realpathSync(found);
+  const text = versionText(command);
+  const version = /\d+(\.\d+)?/.exec(text)?.[0] ?? '0';
+  const major = Number.parseInt(version, 10);
+  if (major < majorMin) throw new ServiceError(`${command} is Postgres ${version}; ${majorMin} or later is needed`, install);
+  return {
+    title: `Postgres ${version}`,
+    emptyImage() {
+      const file = cachedFile(`postgres-${digest(command, text, library, ...initdbArgs)}`, (path) => {
+        const image = initdb(join(dirname(command), 'initdb'));
+        writingFiles(() => writeFileSync(path, gzipSync(serialize(image), { level: 1 })));
+      });
+      return deserialize(gunzipSync(readFileSync(file))) as Image;
+    },
+    instantiate(image, spec) {
+      const settings = { ...defaults, ...replicaSettings(spec), ...spec.settings, ...required(major) };
+      const args = ['-D', '.', ...Object.entries(settings).flatMap(([name, value]) => ['-c', `${name}=${value}`])];
+      // SIGINT is the fast shutdown, which service managers ask for.
+      const launch = { command, args, stopSignal: constants.signals.SIGINT };
+      const files = { 'pg_hba.conf': accessRules(spec), ...(spec.replicaOf !== undefined && { 'standby.signal': '' }) };
+      return realInstance(image, launch, files);
+    },
+  };
+}
+
+/** Where Debian and Red Hat put the versions, newest first. */
+function versionedFolders(): string[] {
+  const inside = (parent: string, pattern: RegExp) =>
+    (existsSync(parent) ? readdirSync(parent) : [])
+      .filter((name) => pattern.test(name))
+      .sort((a, b) => b.localeCompare(a, 'en', { numeric: true }))
+      .map((name) => join(parent, name, 'bin'));
+  return [...inside('/usr/lib/postgresql', /^\d+$/), ...inside('/usr', /^pgsql-\d+$/)];
+}
+
+/** With the library, so that the result does not depend on the time. */
+function initdb(command: string): Image {
+  const workspace = Workspace.take(new Map());
+  try {
+    const { error, status, stderr } = withLibrary({ env: {}, stdio: ['ignore', 'ignore', 'pipe'] }, (options) =>
+      spawnSync(command, ['-D', '.', ...initdbArgs], { ...options, ...serverAccount(), cwd: workspace.data }),
+    );
+    if (status === 0) return workspace.snapshot();
+    if (String(stderr).includes('No space left')) throw diskFull();
+    throw new ServiceError(`${command} has failed: ${error?.message ?? String(stderr).trim()}`);
+  } finally {
+    workspace.release();
+  }
+}
+
+/** Direct queries come from the loopback address. */
+function accessRules({ password }: ServiceSpec): string {
+  const method = password === undefined ? 'trust' : 'scram-sha-256';
+  return `host all all 127.0.0.1/32 trust\nhost all all all ${method}\nhost replication all all ${method}\n`;
+}
+
+function replicaSettings({ replicaOf, user = 'postgres', password, settings }: ServiceSpec): Record<string, string> {
+  if (replicaOf === undefined) return {};
+  const parameters = { host: replicaOf, port: settings.port ?? '5432', user, password: password ?? '' };
+  const quoted = Object.entries(parameters).map(([name, value]) => `${name}='${value.replace(/['\\]/g, '\\$&')}'`);
+  return { primary_conninfo: `${quoted.join(' ')} sslmode=disable gssencmode=disable passfile=/dev/null/none` };
+}

@@ -1,0 +1,119 @@
+/** The pair of FIFOs to one process of a server. `preload.c` has the same layouts and numbers. */
+import { closeSync, constants, openSync, readSync, writeSync } from 'node:fs';
+
+export const reportKind = {
+  parked: 0,
+  forked: 1,
+  signalled: 2,
+  listening: 3,
+  connecting: 4,
+  sent: 5,
+  closed: 6,
+  congested: 7,
+  writing: 8,
+  synced: 9,
+  diskFull: 10,
+} as const;
+
+export const turnKind = { run: 0, signal: 1, reap: 2, accept: 3, receive: 4, end: 5, reset: 6, quit: 7 } as const;
+
+/** The most bytes that a turn can deliver. */
+export const chunkBytes = 1 << 15;
+
+/** What a process tells the controller. The meaning of the numbers depends on the kind. */
+export interface Report {
+  readonly kind: number;
+  readonly a: bigint;
+  readonly b: number;
+  readonly c: number;
+  readonly bytes: Buffer;
+}
+
+/** Why a process runs. */
+export interface Turn {
+  readonly kind: number;
+  readonly a?: number;
+  readonly b?: number;
+  readonly bytes?: Uint8Array;
+}
+
+const reportBytes = 32;
+const turnBytes = 40;
+const scratch = Buffer.alloc(1 << 16);
+
+export class Channel {
+  readonly #turns: number;
+  readonly #reports: number;
+  #unread: Buffer = Buffer.alloc(0);
+
+  /** @param path without the endings of the two FIFOs */
+  constructor(path: string) {
+    this.#turns = openAtOnce(`${path}.turns`, constants.O_WRONLY);
+    this.#reports = openAtOnce(`${path}.reports`, constants.O_RDONLY);
+  }
+
+  /** Does nothing if the process has ended. */
+  give({ kind, a = 0, b = 0, bytes }: Turn, monotonicUs: number, wallUs: number): void {
+    const size = bytes?.length ?? 0;
+    scratch.writeInt32LE(kind, 0);
+    scratch.writeInt32LE(size, 4);
+    for (const [index, value] of [monotonicUs, wallUs, a, b].entries()) {
+      scratch.writeBigInt64LE(BigInt(value), 8 + 8 * index);
+    }
+    if (bytes !== undefined) scratch.set(bytes, turnBytes);
+    try {
+      for (let done = 0; done < turnBytes + size; ) {
+        done += retrying(() => writeSync(this.#turns, scratch, done, turnBytes + size - done));
+      }
+    } catch (error) {
+      if ((error as NodeJS.ErrnoException).code !== 'EPIPE') throw error;
+    }
+  }
+
+  /** Blocks until there is a report. Undefined when the process has ended. */
+  next(): Report | undefined {
+    const header = this.#take(reportBytes);
+    const bytes = header && this.#take(header.readInt32LE(4));
+    if (header === undefined || bytes === undefined) return undefined;
+    const [b, c] = [Number(header.readBigInt64LE(16)), Number(header.readBigInt64LE(24))];
+    return { kind: header.readInt32LE(0), a: header.readBigInt64LE(8), b, c, bytes };
+  }
+
+  close(): void {
+    closeSync(this.#turns);
+    closeSync(this.#reports);
+  }
+
+  #take(size: number): Buffer | undefined {
+    const parts = [this.#unread];
+    for (let missing = size - this.#unread.length; missing > 0; ) {
+      const count = retrying(() => readSync(this.#reports, scratch));
+      if (count === 0) return undefined;
+      parts.push(Buffer.from(scratch.subarray(0, count)));
+      missing -= count;
+    }
+    const all = parts.length === 1 ? this.#unread : Buffer.concat(parts);
+    this.#unread = all.subarray(size);
+    return all.subarray(0, size);
+  }
+}
+
+/** Opening one end of a FIFO blocks until the other is open, unless this process holds both for that moment. */
+export function openAtOnce(path: string, flags: number): number {
+  const both = openSync(path, constants.O_RDWR);
+  try {
+    return openSync(path, flags);
+  } finally {
+    closeSync(both);
+  }
+}
+
+function retrying(call: () => number): number {
+  for (;;) {
+    try {
+      return call();
+    } catch (error) {
+      if ((error as NodeJS.ErrnoException).code !== 'EINTR') throw error;
+    }
+  }
+}

@@ -1,0 +1,64 @@
+/** What the engines of installed servers have in common. */
+import { spawnSync } from 'node:child_process';
+import { accessSync, constants } from 'node:fs';
+import { delimiter, resolve } from 'node:path';
+import { unguarded } from '../../guards/guards.ts';
+import { type Image, type Instance, ServiceError } from '../engine.ts';
+import { type Launch, RealServer } from './server.ts';
+import { serverAccount } from './temporary.ts';
+import { UnsyncedWrites } from './unsynced.ts';
+import { Workspace } from './workspace.ts';
+
+/** @param files what the server needs besides the image, by relative path: its configuration */
+export function realInstance(image: Image, launch: Launch, files: Readonly<Record<string, string>>): Instance {
+  const workspace = unguarded(() => Workspace.take(image));
+  const unsynced = new UnsyncedWrites();
+  let server: RealServer | undefined;
+  return {
+    start: (environment) =>
+      unguarded(() => {
+        for (const [name, content] of Object.entries(files)) workspace.write(name, content);
+        server = new RealServer(launch, workspace, unsynced, environment);
+        return server;
+      }),
+    losePower: (below, nowUs) => unguarded(() => unsynced.lose(workspace, below, nowUs)),
+    wipe() {
+      unsynced.sync(0n);
+      unguarded(() => workspace.restore(image));
+    },
+    snapshot: () => workspace.snapshot(),
+    release() {
+      server?.kill();
+      workspace.release();
+    },
+  };
+}
+
+/** The first of the programs that is in a folder of PATH, or else in one of the other folders. */
+export function findProgram(names: readonly string[], others: readonly string[] = []): string | undefined {
+  const folders = [...(process.env.PATH ?? '').split(delimiter).filter(Boolean), ...others];
+  return folders.flatMap((folder) => names.map((name) => resolve(folder, name))).find(isExecutable);
+}
+
+/**
+ * What a program prints for `--version`.
+ * @throws ServiceError it cannot be run with the account of the servers
+ */
+export function versionText(program: string): string {
+  const account = serverAccount();
+  const { error, status, stdout, stderr } = spawnSync(program, ['--version'], { ...account, cwd: '/', encoding: 'utf8' });
+  if (status === 0) return stdout;
+  throw new ServiceError(
+    `${program} cannot be run: ${error?.message ?? stderr.trim()}`,
+    account.uid === undefined ? undefined : 'under root, servers run as nobody, who must be able to read their files',
+  );
+}
+
+function isExecutable(path: string): boolean {
+  try {
+    accessSync(path, constants.X_OK);
+    return true;
+  } catch {
+    return false;
+  }
+}

@@ -1,0 +1,67 @@
+/** Compiles `preload.c`, and starts programs with it. */
+import { spawnSync } from 'node:child_process';
+import { chmodSync, closeSync, openSync, readFileSync } from 'node:fs';
+import { fileURLToPath } from 'node:url';
+import { packageRoot } from '../../installation.ts';
+import { ServiceError } from '../engine.ts';
+import { cachedFile, digest } from './cache.ts';
+
+const source = fileURLToPath(new URL('sim/services/real/preload.c', packageRoot));
+/** Fortified headers would define some of the same functions. */
+const flags = ['-O2', '-shared', '-fPIC', '-U_FORTIFY_SOURCE'];
+const libraries = ['-ldl', '-lpthread', '-lrt'];
+const libraryFd = 5;
+
+let compiled: string | undefined;
+
+interface ProgramOptions {
+  readonly env: Readonly<Record<string, string>>;
+  readonly stdio: ('ignore' | 'pipe' | number)[];
+}
+
+/**
+ * The path of the compiled library.
+ * @throws ServiceError this is not Linux with glibc, or there is no compiler
+ */
+export function libraryPath(): string {
+  compiled ??= cachedFile(`preload-${digest(readFileSync(source), process.arch, glibcVersion())}.so`, compile);
+  return compiled;
+}
+
+/** Calls `start` with options of `spawn` that preload the library, and that leave out the environment of this process. */
+export function withLibrary<T>({ env, stdio }: ProgramOptions, start: (options: ProgramOptions) => T): T {
+  // As a descriptor, because the account of the server may not be able to enter the cache.
+  const library = openSync(libraryPath(), 'r');
+  try {
+    return start({
+      env: { ...env, LD_PRELOAD: `/proc/self/fd/${libraryFd}`, TZ: 'UTC', LC_ALL: 'C' },
+      stdio: [...Array.from({ length: libraryFd }, (_, fd) => stdio[fd] ?? 'ignore'), library],
+    });
+  } finally {
+    closeSync(library);
+  }
+}
+
+function glibcVersion(): string {
+  const version =
+    process.platform === 'linux' && spawnSync('getconf', ['GNU_LIBC_VERSION'], { encoding: 'utf8' }).stdout;
+  if (version) return version;
+  throw new ServiceError(
+    'real servers can be simulated only on Linux with glibc',
+    'use a container: docker run -it -v "$PWD":/work -w /work node:22 bash',
+  );
+}
+
+function compile(output: string): void {
+  const compiler = process.env.CC || 'cc';
+  const { error, status, stderr } = spawnSync(compiler, [...flags, '-o', output, source, ...libraries], {
+    encoding: 'utf8',
+  });
+  const hint = 'install one, with the headers of the C library: apt-get install gcc libc6-dev';
+  if (error !== undefined) throw new ServiceError(`a C compiler is needed once, and ${compiler} was not found`, hint);
+  if (status !== 0) {
+    const reason = stderr.split('\n').find((line) => line.includes('error')) ?? stderr.trim();
+    throw new ServiceError(`a C compiler is needed once, and ${compiler} has failed: ${reason}`, hint);
+  }
+  chmodSync(output, 0o755);
+}

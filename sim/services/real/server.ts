@@ -1,0 +1,313 @@
+/**
+ * The controller of a real server that runs with `preload.c`. It knows no wire protocol.
+ *
+ * Invariants
+ * 1. Between calls, every process is parked and none can make progress. Nothing is polled, and no real time is waited.
+ * 2. A process runs only if something has happened to it: its deadline, a signal, input, or the end of a child.
+ * 3. Peers are called only when all processes are parked, so they may call the server again or kill it.
+ */
+import { spawn } from 'node:child_process';
+import { closeSync, constants, openSync, readFileSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { unguarded } from '../../guards/guards.ts';
+import type { Endpoint } from '../../world/sockets/api.ts';
+import { type Connection, type Environment, type Peer, type Server, ServiceError } from '../engine.ts';
+import { Channel, chunkBytes, openAtOnce, type Report, reportKind, type Turn, turnKind } from './channel.ts';
+import { withLibrary } from './library.ts';
+import { diskFull, firstPid, serverAccount } from './temporary.ts';
+import type { UnsyncedWrites } from './unsynced.ts';
+import type { Workspace } from './workspace.ts';
+
+/** How to run a server. Its working directory is the folder of its data. */
+export interface Launch {
+  readonly command: string;
+  readonly args: readonly string[];
+  /** The number of the signal that shuts it down gracefully. */
+  readonly stopSignal: number;
+  /** Replaces what a reply shows of the real machine. */
+  readonly censor?: (reply: Buffer) => Buffer;
+}
+
+interface Process {
+  readonly pid: number;
+  readonly parent: Process | undefined;
+  readonly channel: Channel;
+  deadlineUs: number;
+  /** The turns that it is owed. */
+  readonly turns: Turn[];
+}
+
+interface Link {
+  readonly id: number;
+  peer: Peer | undefined;
+  /** The processes that have its socket open, oldest first. The oldest gets the input. */
+  holders: Process[];
+  /** What the socket has not taken yet. */
+  readonly input: Turn[];
+  isCongested: boolean;
+  /** What the peer has not received yet. */
+  readonly output: Buffer[];
+}
+
+const logLinesShown = 6;
+
+export class RealServer implements Server {
+  readonly #launch: Launch;
+  readonly #workspace: Workspace;
+  readonly #unsynced: UnsyncedWrites;
+  readonly #environment: Environment;
+  readonly #processes = new Map<number, Process>();
+  readonly #links = new Map<number, Link>();
+  /** Calls of peers that wait for the server to come to rest. */
+  #outbox: (() => void)[] = [];
+  #accepted = 0;
+  #isListening = false;
+  #isStopping = false;
+
+  constructor(launch: Launch, workspace: Workspace, unsynced: UnsyncedWrites, environment: Environment) {
+    this.#launch = launch;
+    this.#workspace = workspace;
+    this.#unsynced = unsynced;
+    this.#environment = environment;
+    const first = this.#addProcess(firstPid, undefined);
+    this.#spawn();
+    // It parks once before its `main`.
+    this.#listenTo(first);
+  }
+
+  get deadlineUs(): number {
+    let earliest = Number.POSITIVE_INFINITY;
+    for (const { deadlineUs } of this.#processes.values()) earliest = Math.min(earliest, deadlineUs);
+    return earliest;
+  }
+
+  advance(): void {
+    this.#settle();
+  }
+
+  accept(from: Endpoint, peer: Peer): Connection | undefined {
+    const first = this.#processes.get(firstPid);
+    if (first === undefined || !this.#isListening) return undefined;
+    this.#accepted += 1;
+    const link = this.#addLink(this.#accepted, first);
+    link.peer = peer;
+    first.turns.push({ kind: turnKind.accept, a: link.id, b: addressToNumber(from.address) * 65536 + from.port });
+    this.#settle();
+    return this.#connectionOf(link);
+  }
+
+  shutDown(): void {
+    this.#isStopping = true;
+    this.#processes.get(firstPid)?.turns.push({ kind: turnKind.signal, a: this.#launch.stopSignal });
+    this.#settle();
+  }
+
+  kill(): void {
+    this.#outbox = [];
+    this.#links.clear();
+    unguarded(() => {
+      // The others die with the first, even if it does not get to kill them.
+      this.#processes.get(firstPid)?.channel.give({ kind: turnKind.quit }, 0, 0);
+      for (const { channel } of this.#processes.values()) {
+        while (channel.next() !== undefined);
+        channel.close();
+      }
+    });
+    this.#processes.clear();
+  }
+
+  #spawn(): void {
+    const { folder, data, log } = this.#workspace;
+    const { seed, addresses, turnMsMax } = this.#environment;
+    const turns = openAtOnce(join(folder, `${firstPid}.turns`), constants.O_RDONLY);
+    const reports = openAtOnce(join(folder, `${firstPid}.reports`), constants.O_WRONLY);
+    const output = openSync(log, 'w');
+    const env = {
+      ...Object.fromEntries(Object.entries(addresses).map(([name, address]) => [`host_${name}`, address])),
+      SKERRY_SEED: String(seed),
+      SKERRY_TURN_MS_MAX: String(turnMsMax),
+    };
+    try {
+      const child = withLibrary({ env, stdio: ['ignore', output, output, turns, reports] }, (options) =>
+        // Detached, so that Ctrl-C in a terminal does not reach it.
+        spawn(this.#launch.command, this.#launch.args, { ...options, ...serverAccount(), cwd: data, detached: true }),
+      );
+      // If it cannot start, its FIFO is closed, which is reported.
+      child.on('error', () => {}).unref();
+    } finally {
+      for (const fd of [turns, reports, output]) closeSync(fd);
+    }
+  }
+
+  #addProcess(pid: number, parent: Process | undefined): Process {
+    const path = join(this.#workspace.folder, String(pid));
+    const process = { pid, parent, channel: new Channel(path), deadlineUs: 0, turns: [] };
+    this.#processes.set(pid, process);
+    if (parent !== undefined) for (const ending of ['turns', 'reports']) rmSync(`${path}.${ending}`);
+    for (const { holders } of this.#links.values()) {
+      if (holders.some((holder) => holder === parent)) holders.push(process);
+    }
+    return process;
+  }
+
+  #addLink(id: number, holder: Process): Link {
+    const link = { id, peer: undefined, holders: [holder], input: [], isCongested: false, output: [] };
+    this.#links.set(id, link);
+    return link;
+  }
+
+  #connectionOf(link: Link): Connection {
+    const give = (turns: readonly Turn[]) => {
+      link.input.push(...turns);
+      this.#settle();
+    };
+    return {
+      write: (bytes) =>
+        give(
+          Array.from({ length: Math.ceil(bytes.length / chunkBytes) }, (_, index) => ({
+            kind: turnKind.receive,
+            a: link.id,
+            bytes: bytes.subarray(index * chunkBytes, (index + 1) * chunkBytes),
+          })),
+        ),
+      end: () => give([{ kind: turnKind.end, a: link.id }]),
+      reset: () => give([{ kind: turnKind.reset, a: link.id }]),
+    };
+  }
+
+  /** Runs processes until none can make progress, then calls the peers. */
+  #settle(): void {
+    unguarded(() => {
+      const startMs = performance.now();
+      while (this.#step()) {
+        if (performance.now() - startMs > 2 * this.#environment.turnMsMax) this.#fail(this.#endless());
+      }
+    });
+    while (this.#outbox.length > 0) this.#outbox.shift()!();
+  }
+
+  /** Returns false if no process can run. */
+  #step(): boolean {
+    const nowUs = this.#environment.monotonicUs();
+    const runnable: Process[] = [];
+    for (const process of this.#processes.values()) {
+      if (process.turns.length > 0 || process.deadlineUs <= nowUs) runnable.push(process);
+    }
+    if (runnable.length > 0) {
+      const process = runnable[runnable.length === 1 ? 0 : this.#environment.choose(runnable.length)]!;
+      this.#run(process, process.turns.shift() ?? { kind: turnKind.run });
+      return true;
+    }
+    for (const link of this.#links.values()) {
+      if (link.input.length === 0 || link.isCongested) continue;
+      this.#run(link.holders[0]!, link.input.shift()!);
+      return true;
+    }
+    return false;
+  }
+
+  #run(process: Process, turn: Turn): void {
+    process.channel.give(turn, this.#environment.monotonicUs(), this.#environment.wallUs());
+    // It may read what has filled its sockets.
+    for (const link of this.#links.values()) if (link.holders[0] === process) link.isCongested = false;
+    this.#listenTo(process, turn);
+  }
+
+  /** Handles the reports of a process until it parks or ends. */
+  #listenTo(process: Process, turn?: Turn): void {
+    const startMs = performance.now();
+    let isDiskFull = false;
+    let report = process.channel.next();
+    for (; report !== undefined && report.kind !== reportKind.parked; report = process.channel.next()) {
+      if (report.kind === reportKind.diskFull) isDiskFull = true;
+      else this.#handle(report, process, turn);
+    }
+    if (isDiskFull) this.#fail(diskFull());
+    if (report !== undefined) {
+      process.deadlineUs = report.a > Number.MAX_SAFE_INTEGER ? Number.POSITIVE_INFINITY : Number(report.a);
+      return;
+    }
+    // The watchdog in the process has killed it.
+    if (performance.now() - startMs >= 0.9 * this.#environment.turnMsMax) this.#fail(this.#endless());
+    this.#ended(process);
+  }
+
+  #handle({ kind, a, b, c, bytes }: Report, process: Process, turn: Turn | undefined): void {
+    const id = Number(a);
+    const link = this.#links.get(id);
+    if (kind === reportKind.sent) this.#sent(link!, bytes);
+    else if (kind === reportKind.writing) this.#unsynced.add(a, b, c, bytes, this.#environment.monotonicUs());
+    else if (kind === reportKind.synced) this.#unsynced.sync(a);
+    else if (kind === reportKind.signalled) this.#signalled(id);
+    else if (kind === reportKind.forked) this.#addProcess(id, process);
+    else if (kind === reportKind.closed) this.#closed(link!, process);
+    else if (kind === reportKind.connecting) this.#dial(this.#addLink(id, process), b, c);
+    else if (kind === reportKind.listening) this.#isListening = process.pid === firstPid ? id === 1 : this.#isListening;
+    else if (kind === reportKind.congested) {
+      link!.input.unshift({ ...turn!, bytes: turn!.bytes!.subarray(b) });
+      // If it has taken something, it may have made room since.
+      link!.isCongested = b === 0;
+    }
+  }
+
+  #sent(link: Link, bytes: Buffer): void {
+    if (link.output.push(bytes) > 1) return;
+    this.#outbox.push(() => {
+      const all = Buffer.concat(link.output.splice(0));
+      link.peer?.received(this.#launch.censor?.(all) ?? all);
+    });
+  }
+
+  #signalled(pid: number): void {
+    const target = this.#processes.get(pid);
+    if (target?.turns.length === 0) target.turns.push({ kind: turnKind.signal });
+  }
+
+  #dial(link: Link, address: number, port: number): void {
+    this.#outbox.push(() => {
+      link.peer = this.#environment.dial({ address: numberToAddress(address), port }, this.#connectionOf(link));
+    });
+  }
+
+  #closed(link: Link, process: Process): void {
+    link.holders = link.holders.filter((holder) => holder !== process);
+    if (link.holders.length > 0) return;
+    this.#links.delete(link.id);
+    this.#outbox.push(() => link.peer?.closed());
+  }
+
+  #ended(process: Process): void {
+    process.channel.close();
+    this.#processes.delete(process.pid);
+    for (const link of [...this.#links.values()]) this.#closed(link, process);
+    if (process.parent !== undefined) {
+      if (this.#processes.has(process.parent.pid)) this.#run(process.parent, { kind: turnKind.reap, a: process.pid });
+    } else if (this.#isStopping) {
+      this.#outbox.push(() => this.#environment.stopped());
+    } else {
+      const lines = readFileSync(this.#workspace.log, 'utf8').trimEnd().split('\n').slice(-logLinesShown);
+      const log = lines.map((line) => `\n    ${line}`).join('');
+      this.#fail(new ServiceError(`the server has ended by itself. The end of its log:${log}`));
+    }
+  }
+
+  #endless(): ServiceError {
+    return new ServiceError(
+      `the server has computed for ${this.#environment.turnMsMax / 1000} s of real time without a break`,
+      'a query or script must end by itself: while it computes, no virtual time passes and no timeout fires',
+    );
+  }
+
+  #fail(error: ServiceError): never {
+    this.kill();
+    throw error;
+  }
+}
+
+const addressToNumber = (address: string): number =>
+  address
+    .replace('::ffff:', '')
+    .split('.')
+    .reduce((number, part) => number * 256 + (Number(part) || 0), 0);
+
+const numberToAddress = (number: number): string => [24, 16, 8, 0].map((shift) => (number >>> shift) & 255).join('.');

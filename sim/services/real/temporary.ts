@@ -1,0 +1,82 @@
+/** The folder in which the servers of this thread keep their files. It is removed when the thread ends, in whatever way. */
+import { execFileSync, spawn } from 'node:child_process';
+import { chmodSync, mkdtempSync, readdirSync, readFileSync, statfsSync, statSync } from 'node:fs';
+import type { Socket } from 'node:net';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { ServiceError } from '../engine.ts';
+
+/** The process id that the first process of every server sees. */
+export const firstPid = 100;
+
+const memoryFolder = '/dev/shm';
+/** Containers often have only 64 MB there. */
+const memoryBytesMin = 2 ** 30;
+
+/** Its standard input ends with this thread. The second attempt is for a server that was still writing. */
+const janitorScript = 'cat > /dev/null; rm -rf "$0" || { sleep 1; rm -rf "$0"; }';
+
+let folder: string | undefined;
+let account: { readonly uid?: number; readonly gid?: number } | undefined;
+
+export function temporaryFolder(): string {
+  if (folder !== undefined) return folder;
+  const own = mkdtempSync(join(parentFolder(), prefix()));
+  const janitor = spawn('/bin/sh', ['-c', janitorScript, own], { detached: true, stdio: ['pipe', 'ignore', 'ignore'] });
+  janitor.unref();
+  (janitor.stdin as Socket).unref();
+  // The account of the servers must be able to pass through it.
+  chmodSync(own, 0o711);
+  folder = own;
+  return own;
+}
+
+/** The temporary folders of all threads of this process. */
+export function foldersOfProcess(): string[] {
+  const [parent, own] = [parentFolder(), prefix()];
+  return readdirSync(parent)
+    .filter((name) => name.startsWith(own))
+    .map((name) => join(parent, name))
+    .filter((path) => statSync(path, { throwIfNoEntry: false })?.uid === process.getuid!());
+}
+
+/** Options of `spawn`. Postgres refuses to run as root, and no server should. */
+export function serverAccount(): { readonly uid?: number; readonly gid?: number } {
+  const idOf = (option: string) => Number(execFileSync('id', [option, 'nobody'], { encoding: 'utf8' }));
+  account ??= process.getuid!() === 0 ? { uid: idOf('-u'), gid: idOf('-g') } : {};
+  return account;
+}
+
+export const diskFull = (): ServiceError =>
+  new ServiceError(
+    `the temporary folder ${parentFolder()} is full`,
+    'make room there, or set TMPDIR to another folder',
+  );
+
+/** Runs a task that writes temporary files. */
+export function writingFiles<T>(task: () => T): T {
+  try {
+    return task();
+  } catch (error) {
+    const { code, message } = error as NodeJS.ErrnoException;
+    if (code === 'ENOSPC' || code === 'EDQUOT') throw diskFull();
+    if (code === undefined) throw error;
+    throw new ServiceError(`its files cannot be written: ${message}`, 'set TMPDIR to another folder');
+  }
+}
+
+function parentFolder(): string {
+  if (process.env.TMPDIR !== undefined) return tmpdir();
+  try {
+    const { blocks, bsize } = statfsSync(memoryFolder);
+    return blocks * bsize >= memoryBytesMin ? memoryFolder : tmpdir();
+  } catch {
+    return tmpdir();
+  }
+}
+
+/** Process ids are used again, but not with the same start time. */
+function prefix(): string {
+  const startTime = readFileSync('/proc/self/stat', 'utf8').split(') ').at(-1)!.split(' ')[19];
+  return `skerry-services-${process.pid}-${startTime}-`;
+}

@@ -1,0 +1,76 @@
+/** The installed Redis or Valkey. */
+import { constants } from 'node:os';
+import type { ServiceSpec } from '../../scenario/services.ts';
+import { type Engine, ServiceError } from '../engine.ts';
+import { findProgram, realInstance, versionText } from '../real/instance.ts';
+import { libraryPath } from '../real/library.ts';
+
+const majorMin = 7;
+const install = 'install it: apt-get install redis-server; or put the folder of redis-server or valkey-server into PATH';
+const configurationFile = 'redis.conf';
+
+/** What the simulation depends on. All other settings have the defaults of Redis. */
+const required = {
+  bind: '0.0.0.0',
+  'protected-mode': 'no',
+  dir: '.',
+  daemonize: 'no',
+  logfile: '',
+  'io-threads': '1',
+  'jemalloc-bg-thread': 'no',
+  // Otherwise a child process would block on a pipe to its parent.
+  'repl-diskless-sync': 'no',
+};
+
+/** @throws ServiceError it is not installed, or cannot be simulated here */
+export function installedRedis(): Engine {
+  libraryPath();
+  const command = findProgram(['redis-server', 'valkey-server']);
+  if (command === undefined) throw new ServiceError('neither Redis nor Valkey is installed', install);
+  const [, name = 'Redis', version = '0'] = /^(\w+) .*?v=([\d.]+)/.exec(versionText(command)) ?? [];
+  if (Number.parseInt(version, 10) < majorMin) {
+    throw new ServiceError(`${command} is ${name} ${version}; ${majorMin} or later is needed`, install);
+  }
+  const launch = { command, args: [configurationFile], stopSignal: constants.signals.SIGTERM, censor };
+  return {
+    title: `${name} ${version}`,
+    emptyImage: () => new Map(),
+    instantiate: (image, spec) => realInstance(image, launch, { [configurationFile]: configuration(spec) }),
+  };
+}
+
+function configuration({ settings, user, password }: ServiceSpec): string {
+  const secret = password === undefined ? undefined : JSON.stringify(password);
+  const rule = password === undefined ? 'nopass' : JSON.stringify(`>${password}`);
+  const all = {
+    ...(secret !== undefined && { requirepass: secret, masterauth: secret }),
+    ...(user !== undefined && user !== 'default' && { user: `${user} on ${rule} ~* &* +@all` }),
+    ...settings,
+    ...required,
+  };
+  return Object.entries(all)
+    .map(([name, value]) => `${name} ${value === '' ? '""' : value}\n`)
+    .join('');
+}
+
+/** The start of a reply to INFO, in RESP2 or RESP3. */
+const infoReply = /([$=])(\d+)\r\n(?=(?:txt:)?# [A-Z]\w+\r\n)/g;
+/** Fields of INFO that depend on the real machine, its paths or its allocator, or on the length of such fields. */
+const realField =
+  /^(os|executable|config_file|total_system_memory\w*|used_memory\w*|allocator_\w+|rss_\w+|mem_(?!allocator)\w+|\w+_cow_(?:size|peak)|total_net_\w+|instantaneous_\w+_kbps|client_recent_max_\w+):.*/gm;
+
+/** Clients send INFO whenever they connect. */
+function censor(reply: Buffer): Buffer {
+  if (!reply.includes('# ')) return reply;
+  const text = reply.toString('latin1');
+  let result = '';
+  let done = 0;
+  for (const { 0: header, 1: type, 2: size, index } of text.matchAll(infoReply)) {
+    const end = index + header.length + Number(size);
+    if (index < done || end > text.length) continue;
+    const info = text.slice(index + header.length, end).replace(realField, '$1:0');
+    result += `${text.slice(done, index)}${type}${info.length}\r\n${info}`;
+    done = end;
+  }
+  return Buffer.from(result + text.slice(done), 'latin1');
+}

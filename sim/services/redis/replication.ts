@@ -1,0 +1,102 @@
+/**
+ * Replicas of Redis, and a failover as managed services have it. Each replica pings the primary over the network. One that gets no
+ * answer for long enough is promoted, whatever it has missed, and the name of the service leads to it from then on. Another member
+ * follows the new primary when it reaches it or restarts, and then drops its clients.
+ */
+import { addressOf } from '../../world/sockets/addresses.ts';
+import type { StreamSocket } from '../../world/sockets/api.ts';
+import { QueryError } from '../dialect.ts';
+import type { Life } from '../machine.ts';
+import { encodeCommand } from './wire.ts';
+
+/** A failover follows this many pings in a row without an answer. */
+const pingsMissedMax = 4;
+
+export class Member {
+  readonly #life: Life;
+  /** That of the first primary. */
+  readonly #name: string;
+  /** Whom the server takes for the primary. */
+  #leader: string;
+  #probe: { readonly socket: StreamSocket; readonly to: string } | undefined;
+  #missed = 0;
+
+  constructor(life: Life) {
+    this.#life = life;
+    this.#name = life.spec.replicaOf ?? life.host.id;
+    this.#leader = life.host.id;
+  }
+
+  start(): void {
+    const { failoverAfterUs } = this.#life.spec;
+    if (this.#primary !== this.#leader) this.#follow();
+    if (failoverAfterUs !== undefined) this.#watch(failoverAfterUs / 1000 / pingsMissedMax);
+  }
+
+  get #primary(): string {
+    return this.#life.world.network.aliases.get(this.#name) ?? this.#name;
+  }
+
+  #endpointOf(id: string) {
+    const { world, spec, dialect } = this.#life;
+    return { address: addressOf(world.indexOf(id)), port: Number(spec.settings.port ?? dialect.port) };
+  }
+
+  #watch(intervalMs: number): void {
+    const { host, drive } = this.#life;
+    host.clock.after(intervalMs, () => {
+      this.#watch(intervalMs);
+      if (this.#primary === host.id) return;
+      if (this.#missed >= pingsMissedMax && this.#leader === this.#primary) drive(() => this.#takeOver());
+      else this.#ping();
+    });
+  }
+
+  #ping(): void {
+    const { host, spec, drive } = this.#life;
+    const to = this.#primary;
+    // After a miss, a new connection does not have to wait for retransmissions.
+    if (this.#probe?.to !== to || this.#probe.socket.isBroken || this.#missed > 1) {
+      this.#probe?.socket.reset();
+      this.#probe = { socket: host.sockets.connect(this.#endpointOf(to)), to };
+    }
+    const { socket } = this.#probe;
+    socket.handler = {
+      received: () => {
+        this.#missed = 0;
+        if (to === this.#primary && to !== this.#leader) drive(() => this.#follow());
+      },
+      ended: () => socket.close(),
+      failed() {},
+    };
+    this.#missed += 1;
+    socket.write(encodeCommand(spec.password === undefined ? ['PING'] : ['AUTH', spec.password]));
+  }
+
+  #takeOver(): void {
+    const { host, world } = this.#life;
+    const from = this.#leader;
+    this.#leader = host.id;
+    this.#missed = 0;
+    this.#command('REPLICAOF NO ONE');
+    world.network.aliases.set(this.#name, host.id);
+    host.log('took over as primary', { from });
+  }
+
+  #follow(): void {
+    this.#leader = this.#primary;
+    const { address, port } = this.#endpointOf(this.#leader);
+    this.#command(`REPLICAOF ${address} ${port}`);
+    for (const type of ['normal', 'pubsub']) this.#command(`CLIENT KILL TYPE ${type}`);
+  }
+
+  /** The machine can be killed in the middle of a command. */
+  #command(text: string): void {
+    const { world, host } = this.#life;
+    try {
+      this.#life.command(text);
+    } catch (error) {
+      if (!(error instanceof QueryError) || world.machine(host.id).up) throw error;
+    }
+  }
+}

@@ -1,0 +1,51 @@
+/** A direct connection to a server, which bypasses the network. */
+import type { ServiceSpec } from '../scenario/services.ts';
+import { type Client, type Dialect, type Done, QueryError, type Request } from './dialect.ts';
+import type { Connection, Server } from './engine.ts';
+
+const loopback = { address: '127.0.0.1', port: 1 };
+
+export class Session {
+  readonly #client: Client;
+  readonly #connection: Connection | undefined;
+  isClosed = false;
+
+  constructor(server: Server, dialect: Dialect, spec: ServiceSpec) {
+    this.#client = dialect.client(spec, (bytes) => this.#connection?.write(bytes));
+    this.#connection = server.accept(loopback, {
+      received: (bytes) => this.#client.received(bytes),
+      closed: () => this.abandon(),
+    });
+    if (this.#connection === undefined) this.abandon();
+  }
+
+  /** `done` is called before this returns, unless the request has to wait. */
+  request(request: Request, done: Done): void {
+    this.#client.request(request, done);
+  }
+
+  /**
+   * @throws QueryError the request has failed, or has to wait; then the session is closed
+   */
+  requestNow(request: Request): unknown {
+    const results: unknown[] = [];
+    this.request(request, (result) => results.push(result));
+    if (results.length === 0) {
+      this.close();
+      throw new QueryError('WAIT', 'the query has to wait');
+    }
+    if (results[0] instanceof QueryError) throw results[0];
+    return results[0];
+  }
+
+  close(): void {
+    if (!this.isClosed) this.#connection?.reset();
+    this.abandon();
+  }
+
+  /** Fails the requests that are left, because the server has closed the connection or is gone. */
+  abandon(): void {
+    this.isClosed = true;
+    this.#client.closed();
+  }
+}

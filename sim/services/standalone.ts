@@ -1,0 +1,78 @@
+/** A server outside a world, with a clock of its own and no network. It prepares images. */
+import type { ServiceSpec } from '../scenario/services.ts';
+import { type Dialect, QueryError, type Request } from './dialect.ts';
+import { type Instance, type Server, ServiceError } from './engine.ts';
+import { Session } from './session.ts';
+
+/** The start of a run, less a second. */
+const startWallUs = Date.UTC(2026, 0, 1) * 1000 - 1_000_000;
+const waitUsMax = 600_000_000;
+/** Migrations may load a lot of data. */
+const turnMsMax = 60_000;
+
+export class Standalone {
+  readonly server: Server;
+  readonly #dialect: Dialect;
+  #nowUs = 0;
+  #hasStopped = false;
+
+  /** @param choose see `Environment` */
+  constructor(instance: Instance, dialect: Dialect, seed: number, choose: (count: number) => number = () => 0) {
+    this.#dialect = dialect;
+    this.server = instance.start({
+      seed,
+      addresses: {},
+      turnMsMax,
+      monotonicUs: () => 1_000_000 + this.#nowUs,
+      wallUs: () => startWallUs + this.#nowUs,
+      choose,
+      dial(_, connection) {
+        connection.reset();
+        return { received() {}, closed() {} };
+      },
+      stopped: () => {
+        this.#hasStopped = true;
+      },
+    });
+    this.server.advance();
+  }
+
+  connect(spec: ServiceSpec): Session {
+    return new Session(this.server, this.#dialect, spec);
+  }
+
+  /**
+   * Lets time pass until there is a result.
+   * @throws QueryError
+   */
+  run(session: Session, request: Request): unknown {
+    const results: unknown[] = [];
+    session.request(request, (result) => results.push(result));
+    this.#until(() => results.length > 0, 'a result');
+    if (results[0] instanceof QueryError) throw results[0];
+    return results[0];
+  }
+
+  sleep(us: number): void {
+    const untilUs = this.#nowUs + us;
+    while (this.#nowUs < untilUs) this.#advance(untilUs);
+  }
+
+  shutDown(): void {
+    this.server.shutDown();
+    this.#until(() => this.#hasStopped, 'its shutdown');
+  }
+
+  #until(isDone: () => boolean, what: string): void {
+    const untilUs = this.#nowUs + waitUsMax;
+    while (!isDone()) {
+      if (this.#nowUs >= untilUs) throw new ServiceError(`the server has waited ten virtual minutes for ${what}`);
+      this.#advance(untilUs);
+    }
+  }
+
+  #advance(untilUs: number): void {
+    this.#nowUs = Math.min(untilUs, this.server.deadlineUs - 1_000_000);
+    this.server.advance();
+  }
+}
