@@ -61,7 +61,9 @@ export function settingLines({ settings = [] }: Pick<Finding, 'settings'>, style
 export function drawnCounterexample(finding: Finding, shown: Violation | undefined, style: Style): string[] {
   const { counterexample } = finding;
   if (counterexample === undefined) return [];
-  const diagram = buildDiagram(finding);
+  // Statements are too long for the lanes of a diagram.
+  const hasStatements = counterexample.steps.some((step) => step.type === 'event' && step.event.type === 'statement');
+  const diagram = hasStatements ? undefined : buildDiagram(finding);
   const drawn = diagram === undefined ? [] : diagramLines(diagram, style);
   if (drawn.length === 0) return counterexampleLines(counterexample, shown, style);
   return [

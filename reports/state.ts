@@ -1,4 +1,5 @@
 /** The state of all machines at a time of a run, and what they had logged. */
+import { statementText } from './words/statements.ts';
 import type { MachineState, Outcome, TraceEvent } from '../sim/index.ts';
 import { grouped, moment } from './numbers.ts';
 import { withoutLineBreaks } from './printable.ts';
@@ -145,6 +146,8 @@ export function lifeText(event: TraceEvent): string | undefined {
   switch (event.type) {
     case 'log':
       return event.name + fieldsText(event.fields);
+    case 'statement':
+      return `from ${event.client} (connection ${event.connection}): ${statementText(event)}`;
     case 'boot':
       return `started (incarnation ${event.incarnation})`;
     case 'kill':

@@ -142,6 +142,13 @@ const layers: readonly Layer[] = [
     isPortable: false,
   },
   {
+    name: 'sim/services',
+    at: ['sim/services/'],
+    mayImport: ['sim/guards', 'sim/loader', 'sim/installation', 'sim/world', 'node:'],
+    mayImportTypes: ['sim/scenario', 'protocols/host.ts'],
+    isPortable: false,
+  },
+  {
     name: 'sim/runner',
     at: ['sim/runner/'],
     mayImport: ['*'],

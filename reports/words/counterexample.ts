@@ -2,6 +2,7 @@
 import type { CounterexampleStep, Operation, PacketEventType, TraceEventOf } from '../../sim/index.ts';
 import { counted, span } from '../numbers.ts';
 import { faultBegan, faultEnded, listed } from './faults.ts';
+import { sessionText, statementText } from './statements.ts';
 import { valueText } from './values.ts';
 
 /** @param isOverlapping of an operation: see `operationText` */
@@ -33,6 +34,8 @@ function eventText(event: Extract<CounterexampleStep, { type: 'event' }>['event'
       return `${event.host} ${exitText(event)}${back === undefined ? '' : `, and ${back}`}`;
     case 'boot':
       return `${event.host} restarted`;
+    case 'statement':
+      return `${sessionText(event)}: ${statementText(event)}`;
     case 'log':
       return `${event.host}: ${logText(event)}`;
   }

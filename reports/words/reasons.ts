@@ -8,6 +8,8 @@ export function reasonText(reason: RunReason | SweepReason): string {
       return `${reason.host} used ${reason.what}, which the simulator does not control`;
     case 'unsupported':
       return `${reason.host} needs ${reason.capability}, which skerry does not simulate`;
+    case 'service':
+      return `${reason.host}: ${reason.text}`;
     case 'limit': {
       const { limit, value, atUs } = reason;
       const what = {

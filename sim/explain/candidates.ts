@@ -9,7 +9,7 @@ import type { Scene } from './scene.ts';
 export type CounterexampleStep = { readonly atUs: number } & (
   | {
       readonly type: 'event';
-      readonly event: TraceEventOf<CounterexampleEventType>;
+      readonly event: TraceEventOf<CounterexampleEventType | 'statement'>;
       /** Of a kill or exit: the next start of the program, if there was one before the violation. */
       readonly boot?: TraceEventOf<'boot'>;
     }

@@ -3,6 +3,7 @@ import { addTo } from '../check/collections.ts';
 import type { Outcome } from '../run/outcome.ts';
 import { type Candidate, type CounterexampleStep, candidatesIn, score } from './candidates.ts';
 import { type CounterexampleOptions, Scene } from './scene.ts';
+import { statementsAround } from './statements.ts';
 
 /** How a violation came about, as data: the few steps of a run that explain it. */
 export interface Counterexample {
@@ -10,7 +11,7 @@ export interface Counterexample {
   readonly check: string;
   /** What the check guarantees: its `about` in the catalogue. */
   readonly guarantee?: string;
-  /** At most twelve, in the order of time. The last one is the violation. */
+  /** At most twelve, and sixteen statements of services, in the order of time. The last one is the violation. */
   readonly steps: readonly CounterexampleStep[];
 }
 
@@ -33,7 +34,8 @@ export function buildCounterexample(
   const [violation] = violations;
   if (violation === undefined || record === undefined) return undefined;
   const scene = new Scene(violation, record, virtualUs, options);
-  const chosen = choose(candidatesIn(scene), stepsMax - 1).sort(
+  const events = choose(candidatesIn(scene), stepsMax - 1);
+  const chosen = [...events, ...statementsAround(events, scene)].sort(
     (left, right) => left.step.atUs - right.step.atUs || left.seq - right.seq,
   );
   const { guarantee } = options;

@@ -18,6 +18,8 @@ export type RunReason =
   | { readonly type: 'nondeterminism'; readonly host: string; readonly what: string }
   /** The program needs something that is not simulated. `Outcome.unsupported` has the details. */
   | { readonly type: 'unsupported'; readonly host: string; readonly capability: string }
+  /** A real server could not go on: it has died, a query does not end, or its temporary folder is full. */
+  | { readonly type: 'service'; readonly host: string; readonly text: string }
   | {
       readonly type: 'limit';
       readonly limit: 'events' | 'virtualUs' | 'wallMs';
@@ -43,3 +45,7 @@ export type RunReason =
   | { readonly type: 'no-operations' }
   /** A fault of the scenario had no effect. */
   | { readonly type: 'idle-fault'; readonly fault: IdleFault };
+
+/** Whether a real server has ended the run. Further seeds would most likely end in the same way. */
+export const hasLostService = (reasons: readonly RunReason[]): boolean =>
+  reasons.some(({ type }) => type === 'service');

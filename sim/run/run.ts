@@ -2,7 +2,7 @@
 import type { Pump } from '../kernel/loop.ts';
 import type { Catalogue } from '../scenario/catalogue.ts';
 import type { Scenario } from '../scenario/index.ts';
-import { type BuildOptions, buildRun } from './build.ts';
+import { type BuildOptions, buildRun, type Run } from './build.ts';
 import type { Conductor } from './client-program.ts';
 import { Extension } from './extension.ts';
 import { measure } from './measure.ts';
@@ -67,19 +67,32 @@ export async function runScenario(
 
 const noStrategy: Strategy = { name: 'none', about: 'No faults.', appliesTo: () => false, install() {} };
 
+interface Played {
+  readonly outcome: Outcome;
+  readonly finalState: Observed | undefined;
+}
+
 async function runOnce(
   scenario: Scenario,
   seed: Seed,
   catalogue: Catalogue,
   pump: Pump,
   options: RunControls & RunHooks & BuildOptions,
-): Promise<{ readonly outcome: Outcome; readonly finalState: Observed | undefined }> {
-  const { driver, probe, untilUs } = options;
+): Promise<Played> {
   const startMs = pump.nowMs();
 
   // Build: machines with their programs, and everything that watches them.
   const run = buildRun(scenario, seed, catalogue, options);
-  const { world, recovery, nemesis } = run;
+  try {
+    return await play(run, pump, options, startMs);
+  } finally {
+    run.world.release();
+  }
+}
+
+async function play(run: Run, pump: Pump, options: RunControls & RunHooks, startMs: number): Promise<Played> {
+  const { driver, probe, untilUs } = options;
+  const { seed, world, recovery, nemesis } = run;
   const { durationUs, recoveryUs } = run.scenario;
   const checkedPump = run.assertions.watching(pump);
   const observed = options.observer?.(run);

@@ -1,5 +1,6 @@
 /** Turns seeds into jobs, and collects their outcomes. */
 
+import { hasLostService } from '../run/reason.ts';
 import { availableParallelism } from 'node:os';
 import {
   type Difference,
@@ -83,8 +84,8 @@ function* inRounds(seeds: readonly string[]): Generator<readonly string[]> {
 }
 
 /** Whether `bail` stops at this outcome. */
-export const endsSweep = ({ verdict, nondeterminismSource, unsupported }: Outcome): boolean =>
-  verdict === 'failed' || nondeterminismSource !== undefined || unsupported !== undefined;
+export const endsSweep = ({ verdict, nondeterminismSource, unsupported, reasons }: Outcome): boolean =>
+  verdict === 'failed' || hasLostService(reasons) || nondeterminismSource !== undefined || unsupported !== undefined;
 
 /**
  * Runs a scenario with many seeds, and judges them together. It neither examines nor saves failures; `check` does. Without a budget

@@ -41,6 +41,7 @@ export async function loadMachines(
 ): Promise<{ readonly catalogue: Catalogue; readonly module: LoadedModule }> {
   let catalogue = base;
   const sources: Sources[] = [];
+  const services: Sources[] = [];
   const parts: Part[] = [];
   const roles: Record<string, Role> = {};
   for (const [name, spec] of Object.entries(machines)) {
@@ -51,6 +52,12 @@ export async function loadMachines(
       // An unknown name is reported when the scenario is parsed.
       const protocol = catalogue.protocols.get(spec.protocol);
       if (protocol !== undefined) parts.push(createPart(name, spec, protocol));
+    } else if ('service' in spec) {
+      const { loadService } = await import('./services.ts');
+      const loadProgram = (own: string, program: ProgramSpec) => loadRole(own, program, folder);
+      const { role, module } = await loadService(name, spec, { machines, folder, catalogue, loadProgram });
+      roles[name] = role;
+      services.push(module);
     } else {
       const { role, module } = await loadRole(name, spec, folder);
       roles[name] = role;
@@ -70,7 +77,7 @@ export async function loadMachines(
     parts.length === 0
       ? catalogue.checks
       : new Map([...catalogue.checks].map(([name, check]) => [name, perPart(check, parts)]));
-  return { catalogue: { ...catalogue, protocols, checks }, module: asOneModule(sources, folder) };
+  return { catalogue: { ...catalogue, protocols, checks }, module: asOneModule([...sources, ...services], folder) };
 }
 
 /** Invalid options and counts are reported when the scenario is parsed. */

@@ -1,8 +1,9 @@
-/** The section `machines`: ordinary Node programs and protocols, each on machines of its own. */
+/** The section `machines`: ordinary Node programs, protocols and services, each on machines of its own. */
 import { z } from 'zod';
 import { isModulePath, splitModulePath } from './catalogue.ts';
 import { reject, whenValid } from './issues.ts';
 import type { MachineSpec, Machines, ProgramSpec, ProtocolSpec } from './scenario.ts';
+import { checkReplicas, initWithPaths, service, writeService } from './services.ts';
 import { formatDuration } from './units.ts';
 import { map, optionValue, positiveDuration, text, whole } from './values.ts';
 
@@ -65,6 +66,7 @@ export const machines = z
         .pipe(program),
       program,
       protocol,
+      service,
     ]),
   )
   .transform(
@@ -84,11 +86,12 @@ export const machines = z
           'use lowercase letters, digits and -, and end with a letter; c, operator and test are reserved';
         return reject(context, { code: 'invalid-value', expected: ['name'], message, hint }, [wrong]);
       }
+      checkReplicas(entries, context);
       return entries;
     }),
   )
   .describe(
-    'Ordinary Node programs and protocols, in place of a single protocol. Each runs on machines that the others reach by name: `{ api: ./api.ts, locks: { protocol: locks/raft } }`.',
+    'Ordinary Node programs, protocols and services, in place of a single protocol. Each runs on machines that the others reach by name: `{ api: ./api.ts, db: { service: postgres }, locks: { protocol: locks/raft } }`.',
   );
 
 export const writeMachines = (own: Machines): z.input<typeof machines> =>
@@ -96,6 +99,7 @@ export const writeMachines = (own: Machines): z.input<typeof machines> =>
 
 function writeEntry(spec: MachineSpec): z.input<typeof machines>[string] {
   if ('protocol' in spec) return spec;
+  if ('service' in spec) return writeService(spec);
   const { args, env, restartUs, ...rest } = spec;
   return {
     ...rest,
@@ -107,8 +111,9 @@ function writeEntry(spec: MachineSpec): z.input<typeof machines>[string] {
 
 /** The entry with another path for each file that it names. */
 export function withPaths<Entry extends object>(entry: Entry, change: (path: string) => string): Entry {
-  const { run, protocol: name } = entry as Readonly<Record<string, unknown>>;
+  const { run, init, protocol: name } = entry as Readonly<Record<string, unknown>>;
   if (typeof run === 'string') return { ...entry, run: change(run) };
+  if (init !== undefined) return { ...entry, init: initWithPaths(init, change) };
   if (typeof name !== 'string' || !isModulePath(name)) return entry;
   const { path } = splitModulePath(name);
   return { ...entry, protocol: change(path) + name.slice(path.length) };

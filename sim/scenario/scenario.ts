@@ -1,4 +1,5 @@
 /** A scenario as plain data, with all defaults filled in. `schema.ts` describes how files write it. */
+import type { ServiceSpec } from './services.ts';
 import type { HostId, Ratio } from '../../protocols/host.ts';
 import type { OptionValues } from '../../protocols/options.ts';
 import type {
@@ -62,7 +63,7 @@ export interface Scenario {
 }
 
 /** An entry of `machines`. */
-export type MachineSpec = ProgramSpec | ProtocolSpec;
+export type MachineSpec = ProgramSpec | ProtocolSpec | ServiceSpec;
 
 /** The servers of a protocol. */
 export interface ProtocolSpec {

@@ -1,5 +1,6 @@
 /** Combines the runs of a scenario into one verdict. */
 
+import { hasLostService } from '../run/reason.ts';
 import type { Outcome } from '../run/outcome.ts';
 import type { Scenario } from '../scenario/index.ts';
 import type { FaultKind } from '../world/spec.ts';
@@ -44,7 +45,7 @@ export function judgeSweep(
 }
 
 function abortedReasons(outcomes: readonly Outcome[]): SweepReason[] {
-  const aborted = outcomes.filter(({ isAborted, verdict }) => isAborted && verdict === 'inconclusive');
+  const aborted = outcomes.filter(({ isAborted, verdict, reasons }) => (isAborted || hasLostService(reasons)) && verdict === 'inconclusive');
   if (aborted.length === 0) return [];
   const { seed, reasons } = aborted[0]!;
   return [

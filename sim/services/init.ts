@@ -39,13 +39,16 @@ export function readSteps({ init }: ServiceSpec, dialect: Dialect, from: string)
   });
 }
 
+/** So that `2_b.sql` comes before `10_a.sql`. */
+const padded = (name: string): string => name.replace(/\d+/g, (digits) => digits.padStart(20, '0'));
+
 function filesAt(path: string, ending: string): string[] {
   const missing = (message: string) => new ModuleError([{ file: near(path), code: 'not-found', message }]);
   if (!existsSync(path)) throw missing('there is no such file or folder for "init"');
   if (!statSync(path).isDirectory()) return [path];
   const names = readdirSync(path, { recursive: true, encoding: 'utf8' })
     .filter((name) => name.endsWith(ending) && !undoScript.test(name))
-    .sort((a, b) => a.localeCompare(b, 'en', { numeric: true }));
+    .sort((a, b) => (padded(a) < padded(b) ? -1 : 1));
   if (names.length === 0) throw missing(`this folder has no ${ending} file for "init"`);
   return names.map((name) => join(path, name));
 }

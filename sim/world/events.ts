@@ -33,6 +33,23 @@ export interface PacketFacts extends Partial<SocketFacts> {
   readonly dueUs?: number;
 }
 
+/** An SQL statement or a Redis command, as the server saw it. */
+export interface StatementFacts {
+  /** The machine that has sent it. */
+  readonly client: HostId;
+  /** Numbers the connections of the service from 1. */
+  readonly connection: number;
+  /** `wait`: it has to wait, for example for a lock. It appears again when it is done. */
+  readonly stage: 'wait' | 'done';
+  readonly text: string;
+  readonly parameters?: readonly string[];
+  /** In short: `UPDATE 1`, `(id: 1, n: 5)`, `ERROR 40P01: deadlock detected`. */
+  readonly result?: string;
+  readonly isError?: true;
+  /** The line of the program that has sent it, if it is known: `api.ts:12`. */
+  readonly where?: string;
+}
+
 /** What happened on one machine, by type. */
 interface HostEvents {
   /** The program started. `incarnation` counts from 1. */
@@ -51,6 +68,8 @@ interface HostEvents {
   readonly resume: { readonly events: number };
   /** The program called `host.log(name, fields)`. The name starts with the names of its mounts. */
   readonly log: { readonly name: string; readonly fields: Readonly<Record<string, unknown>> };
+  /** The machine is a service, and has run a statement. */
+  readonly statement: StatementFacts;
   readonly timer: object;
   readonly timeout: object;
   /** The program learnt what had happened at one of its sockets. */

@@ -23,6 +23,7 @@ import { handleMessage, replyFailure, startProgram } from './host.ts';
 import { Incarnation } from './incarnation.ts';
 import type { Packet } from './packet.ts';
 import type { Output } from './process-host.ts';
+import type { Service } from './service.ts';
 import type { Storage } from './spec.ts';
 
 /** How long a supervisor waits before it restarts a program that ended because of a disk error. */
@@ -44,6 +45,8 @@ export class Machine implements MachineContext {
   readonly diskFaults: DiskFaultHooks[] = [];
   readonly lookupFaults: (() => boolean)[] = [];
   incarnation: Incarnation | undefined;
+  /** If its program is a database server. */
+  service: Service | undefined;
   paused = false;
   /** How often it was booted, was killed, and ended because of a disk error. */
   boots = 0;
@@ -302,6 +305,7 @@ export class Machine implements MachineContext {
   }
 
   #losePower(storage: Exclude<Storage, 'keep'>): number {
+    if (this.service !== undefined) return this.service.losePower(storage);
     const { choices, ledger } = this.world;
     const draw = (limit: number, label: string) => choices.below(limit, `${this.id} ${label}`);
     return this.files.losePower(draw, storage, (loss) => ledger.lost(this.id, loss));
@@ -315,6 +319,7 @@ export class Machine implements MachineContext {
     incarnation.alive = false;
     this.world.aboutToEnd(this.index);
     incarnation.end();
+    this.service?.ended();
     this.incarnation = undefined;
     this.paused = false;
     this.#busyUntilUs = 0;

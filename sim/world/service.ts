@@ -4,7 +4,7 @@ import type { Machine } from './machine.ts';
 import type { Storage } from './spec.ts';
 import type { World } from './world.ts';
 
-/** The machine of such a program boots before all others. */
+/** The machine of such a program boots at time 0. */
 export type ServiceProgram = AnyProgram & {
   /** Called once, when the world is built. */
   attach(machine: Machine, world: World): Service;

@@ -28,6 +28,7 @@ import { Machine } from './machine.ts';
 import type { Membership } from './membership.ts';
 import { Network } from './network.ts';
 import type { Packet, Waiter } from './packet.ts';
+import type { ServiceProgram } from './service.ts';
 import type { BuggifySpec, ClockSpec, DiskSpec, NetworkSpec } from './spec.ts';
 import { TimeService } from './time-service.ts';
 import type { NetworkContext } from './wire.ts';
@@ -180,7 +181,10 @@ export class World implements WorldContext, NetworkContext, EventHandler {
     this.clientMachines = inRole('client');
     for (const machine of this.machines) {
       this.#setClock(machine, spec.clocks);
-      machine.schedule(choices.below(bootUsMax, `${machine.id} boot`), eventKind.boot, undefined);
+      machine.service = (machines[machine.index]!.program as Partial<ServiceProgram>).attach?.(machine, this);
+      // A service is ready at once, before anything can reach it.
+      const bootUs = machine.service === undefined ? choices.below(bootUsMax, `${machine.id} boot`) : 0;
+      machine.schedule(bootUs, eventKind.boot, undefined);
     }
   }
 
@@ -218,6 +222,16 @@ export class World implements WorldContext, NetworkContext, EventHandler {
   /** Runs until `loop.stop` is called, a limit is reached, or nothing is left to happen. */
   run(pump: Pump): Promise<Stop> {
     return this.loop.run(pump);
+  }
+
+  /** Ends the servers of services. The world cannot run afterwards. */
+  release(): void {
+    for (const { service } of this.machines) service?.release();
+  }
+
+  /** Whether someone looks at the trace. It must not change the run. */
+  get isTraced(): boolean {
+    return this.#observer.trace !== undefined;
   }
 
   /** Virtual time since the start of the run. */

@@ -197,6 +197,12 @@ class SimulatedTestWorld implements TestWorld {
     return connectionOn(stream, (task) => this.#runOn(id, `its connection to ${machine}`, task));
   }
 
+  query<Result>(id: HostId, text: string, parameters?: readonly unknown[]): Promise<Result> {
+    const { service } = this.#context.world.machine(id);
+    if (service === undefined) throw new TypeError(`${id} is not a service, so it cannot be queried`);
+    return this.#inOwnTurn(service.query(text, parameters) as Promise<Result>, `a query on ${id}`);
+  }
+
   sleep(time: VirtualTime): Promise<void> {
     const us = microseconds(time);
     return this.#wait(alarm(this.#incarnation, us), `the end of a sleep of ${formatDuration(us)}`);
@@ -345,6 +351,11 @@ class SimulatedTestWorld implements TestWorld {
       void alarm(incarnation, 0).then(begin).catch(reject);
       void incarnation.ended.then(() => reject(new TimedOut(`${id} was killed`)));
     });
+    return this.#inOwnTurn(done, what);
+  }
+
+  /** Settles like the promise, but in a turn of the body's machine. */
+  #inOwnTurn<T>(done: Promise<T>, what: string): Promise<T> {
     const inOwnTurn = () => alarm(this.#incarnation, 0);
     return this.#wait(
       done.then(

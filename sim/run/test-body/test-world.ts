@@ -80,6 +80,15 @@ export interface TestWorld {
   /** Opens a connection from a client machine (default `c1`) to a port of a machine. */
   connect(port: number, machine: HostId, id?: HostId): Promise<TestConnection>;
 
+  /**
+   * Runs SQL on a Postgres service, past the network, and resolves with the rows: `world.query('db', 'select n from stock where id = $1', [7])`.
+   * On Redis it runs a command, of which the parameters are further words: `world.query<string>('cache', 'GET', [key])`.
+   * Queries that follow each other share a session, so they can form a transaction.
+   * @throws Error the server has refused it, or is down; `code` is the SQLSTATE, the first word of Redis' error, or `UNAVAILABLE`
+   * @throws TypeError the machine is not a service
+   */
+  query<Result = Record<string, unknown>[]>(service: HostId, text: string, parameters?: readonly unknown[]): Promise<Result>;
+
   sleep(time: VirtualTime): Promise<void>;
   /**
    * Waits until a condition is true. It is evaluated after every turn of every machine.

@@ -82,9 +82,10 @@ function versionedFolders(): string[] {
   const inside = (parent: string, pattern: RegExp) =>
     (existsSync(parent) ? readdirSync(parent) : [])
       .filter((name) => pattern.test(name))
-      .sort((a, b) => b.localeCompare(a, 'en', { numeric: true }))
+      .sort()
+      .reverse()
       .map((name) => join(parent, name, 'bin'));
-  return [...inside('/usr/lib/postgresql', /^\d+$/), ...inside('/usr', /^pgsql-\d+$/)];
+  return [...inside('/usr/lib/postgresql', /^\d\d$/), ...inside('/usr', /^pgsql-\d\d$/)];
 }
 
 /** With the library, so that the result does not depend on the time. */
