@@ -97,7 +97,7 @@ export async function buildImage(
   const instance = engine.instantiate(engine.emptyImage(), { ...spec, settings });
   // Each start has other random bytes, so that keys which steps generate do not collide.
   let starts = 0;
-  const start = () => new Standalone(instance, dialect, ++starts);
+  const start = () => new Standalone(instance, dialect, { seed: ++starts });
   try {
     let server: Standalone | undefined = start();
     const { user: _, database: __, ...anonymous } = spec;

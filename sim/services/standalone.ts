@@ -1,7 +1,7 @@
 /** A server outside a world, with a clock of its own and no network. It prepares images. */
 import type { ServiceSpec } from '../scenario/services.ts';
 import { type Dialect, QueryError, type Request } from './dialect.ts';
-import { type Instance, type Server, ServiceError } from './engine.ts';
+import { type Environment, type Instance, type Server, ServiceError } from './engine.ts';
 import { Session } from './session.ts';
 
 /** The start of a run, less a second. */
@@ -16,16 +16,16 @@ export class Standalone {
   #nowUs = 0;
   #hasStopped = false;
 
-  /** @param choose see `Environment` */
-  constructor(instance: Instance, dialect: Dialect, seed: number, choose: (count: number) => number = () => 0) {
+  constructor(instance: Instance, dialect: Dialect, options: Partial<Pick<Environment, 'seed' | 'choose' | 'turnMsMax'>> = {}) {
     this.#dialect = dialect;
     this.server = instance.start({
-      seed,
+      seed: 1,
       addresses: {},
       turnMsMax,
       monotonicUs: () => 1_000_000 + this.#nowUs,
       wallUs: () => startWallUs + this.#nowUs,
-      choose,
+      choose: () => 0,
+      ...options,
       dial(_, connection) {
         connection.reset();
         return { received() {}, closed() {} };
