@@ -54,8 +54,9 @@ export async function loadMachines(
       if (protocol !== undefined) parts.push(createPart(name, spec, protocol));
     } else if ('service' in spec) {
       const { loadService } = await import('./services.ts');
+      const files = () => asOneModule(sources, folder).modules.map((path) => join(folder, path));
       const loadProgram = (own: string, program: ProgramSpec) => loadRole(own, program, folder);
-      const { role, module } = await loadService(name, spec, { machines, folder, catalogue, loadProgram });
+      const { role, module } = await loadService(name, spec, { machines, folder, catalogue, files, loadProgram });
       roles[name] = role;
       services.push(module);
     } else {

@@ -11,6 +11,7 @@ import { type Instance, ServiceError } from '../services/engine.ts';
 import { buildImage, type Migration, readSteps, type Script, sharedImage } from '../services/init.ts';
 import { kinds } from '../services/kinds.ts';
 import { type ServicePlan, serviceProgram } from '../services/machine.ts';
+import { createLineFinder } from '../services/origin.ts';
 import type { Output } from '../world/process-host.ts';
 import { runGuarded } from './guarded.ts';
 import { sha256 } from './program.ts';
@@ -22,6 +23,8 @@ export interface ServiceContext {
   /** The absolute path from which files are named. */
   readonly folder: string;
   readonly catalogue: Catalogue;
+  /** The absolute paths of the sources of all programs. It is not called before they are loaded. */
+  files(): readonly string[];
   loadProgram(name: string, spec: ProgramSpec): Promise<{ readonly role: Role; readonly module: Sources }>;
 }
 
@@ -46,7 +49,8 @@ export async function loadService(
     const hash = sha256(JSON.stringify([engine.title, primary, steps.map((step) => step.hash)]));
     const tasks = steps.map(({ task }) => task);
     const image = await sharedImage(hash, () => buildImage(engine, kind.dialect, primary, tasks));
-    const role = roleOf(name, { ...kind, spec, instantiate: () => engine.instantiate(image, spec) });
+    const findLine = createLineFinder(context.files, spec.service);
+    const role = roleOf(name, { ...kind, spec, findLine, instantiate: () => engine.instantiate(image, spec) });
     return { role, module: { file: context.folder, url: '', hash, modules: [] } };
   } catch (error) {
     if (!(error instanceof ServiceError)) throw error;

@@ -96,7 +96,7 @@ function createQueue({ host, dialect, drive }: Wiring, client: string): (task: (
 
 function decoderOf({ host, world, dialect, findLine }: Wiring, client: string, connection: number): Decoder {
   return dialect.decoder((statement) => {
-    const where = findLine?.(client, statement) ?? statement.where;
+    const where = findLine?.(statement);
     world.trace('statement', world.indexOf(host.id), () => ({
       client,
       connection,

@@ -154,7 +154,7 @@ class ServiceMachine implements Service {
   }
 
   losePower(storage: Exclude<Storage, 'keep'>): number {
-    const below = (limit: number) => this.#world.choices.below(limit, `${this.#machine.id} unsynced writes`);
+    const below = (limit: number) => storage === 'lose-all' ? 0 : this.#world.choices.below(limit, `${this.#machine.id} unsynced writes`);
     let lost = 0;
     this.#drive(() => {
       if (storage === 'wipe') this.#instance?.wipe();

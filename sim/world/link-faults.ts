@@ -24,6 +24,7 @@ export interface PacketFault {
     readonly reorder: Ratio;
     readonly reorderBy: Sampler;
     readonly corrupt: Ratio;
+    readonly reset: Ratio;
   };
   /** See `FaultOf<'packet'>`. */
   readonly isRare: boolean;

@@ -26,6 +26,8 @@ export class Network {
   readonly wire: Wire;
   readonly path: NetworkPath;
   readonly counters: NetworkCounters;
+  /** Names that lookups resolve to another machine than their own, as after the failover of a service. */
+  readonly aliases = new Map<string, string>();
   readonly #context: NetworkContext;
   /** By full name. */
   readonly #kinds = new Map<string, MessageKind>();
@@ -53,6 +55,7 @@ export class Network {
   socketsFor(machine: number, owner: Owner, lookupFails: () => boolean): Sockets {
     const context: PortsContext = {
       path: this.#segments,
+      aliases: this.aliases,
       kind: this.#kind('udp/data'),
       transmit: (packet) => this.#transmitAlone(packet),
       portsOn: (other) => this.#ports.get(other),

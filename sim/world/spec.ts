@@ -219,6 +219,8 @@ export type Fault =
       readonly reorder?: LinkSpec['reorder'];
       /** Default: 0. */
       readonly corrupt?: Ratio;
+      /** The odds that a packet of a TCP connection finds it reset. Default: 0. */
+      readonly reset?: Ratio;
       /**
        * Affects rare messages most: everything above happens to the first packet of each kind on a link, and less and less
        * often to later ones. Copies have a delay of their own. Default: false.

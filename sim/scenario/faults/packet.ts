@@ -23,6 +23,7 @@ export const packet = notation({
     delay: distribution.prefault('0s').describe('Added to the latency of the link.'),
     reorder: reorder.optional(),
     corrupt: odds.optional().describe('Probability that a bit of a packet flips.'),
+    reset: odds.optional().describe('Probability that a packet of a TCP connection is lost, and the connection is reset.'),
     rare: z.boolean().optional().describe('Whether rare messages are affected most.'),
     message: z
       .string()
@@ -36,25 +37,26 @@ export const packet = notation({
   })
     .transform(
       whenValid((value, context): FaultOf<'packet'> => {
-        const { loss, duplicate, delay, reorder, corrupt } = value;
+        const { loss, duplicate, delay, reorder, corrupt, reset } = value;
         if (value.from !== undefined && value.once !== true) {
           return reject(context, { code: 'conflict', message: 'from requires once: true' }, ['from']);
         }
-        const chances = [loss, duplicate, reorder?.odds, corrupt];
+        const chances = [loss, duplicate, reorder?.odds, corrupt, reset];
         const isIdle = chances.every((odds) => odds === undefined || odds[0] === 0);
         if (!isIdle || delay.dist !== 'constant' || delay.valueUs > 0) return { kind: 'packet', ...value };
-        const hint = 'add loss, duplicate, delay, reorder or corrupt';
+        const hint = 'add loss, duplicate, delay, reorder, corrupt or reset';
         return reject(context, { code: 'no-effect', message: 'this packet fault has no effect', hint });
       }),
     )
     .describe('Makes all links from and to the targets unreliable.'),
-  write: ({ targets, loss, duplicate, delay, reorder, corrupt, rare, message, once, from }) => ({
+  write: ({ targets, loss, duplicate, delay, reorder, corrupt, reset, rare, message, once, from }) => ({
     targets: writeTargets(targets),
     loss: formatOdds(loss),
     duplicate: formatOdds(duplicate),
     delay: writeDistribution(delay),
     ...(reorder && { reorder: writeReorder(reorder) }),
     ...(corrupt && { corrupt: formatOdds(corrupt) }),
+    ...(reset && { reset: formatOdds(reset) }),
     ...(rare && { rare }),
     ...(message !== undefined && { message }),
     ...(once && { once }),

@@ -1,4 +1,4 @@
-/** Makes links lose, duplicate, delay, reorder and corrupt packets. */
+/** Makes links lose, duplicate, delay, reorder and corrupt packets, and reset connections. */
 import type { Ratio } from '../../../protocols/host.ts';
 import { createSampler } from '../distribution.ts';
 import type { Interception, PacketFault } from '../link-faults.ts';
@@ -14,6 +14,8 @@ const oddsChoices: readonly Ratio[] = [
   [3, 10],
   [6, 10],
 ];
+/** Lower, because a transaction must get as far as its commit. */
+const resetOddsChoices: readonly Ratio[] = [[1, 50], [1, 10], [3, 10]];
 const delayUsChoices = [2_000, 20_000, 100_000, 300_000];
 const reorderUsChoices = [20_000, 200_000];
 const noDelay = { dist: 'constant', valueUs: 0 } as const;
@@ -32,6 +34,7 @@ export const packet: FaultInjector<'packet'> = {
         reorder: fault.reorder?.odds ?? never,
         reorderBy: createSampler(fault.reorder?.by ?? noDelay),
         corrupt: fault.corrupt ?? never,
+        reset: fault.reset ?? never,
       },
       isRare: fault.rare ?? false,
       message: fault.message,
@@ -60,10 +63,11 @@ export const packet: FaultInjector<'packet'> = {
         },
       }),
       ...(has('corrupt') && { corrupt: random.pick(oddsChoices) }),
+      ...(has('reset') && { reset: random.pick(resetOddsChoices) }),
     };
   },
 
-  variants: ['loss', 'duplicate', 'delay', 'reorder', 'corrupt'],
+  variants: ['loss', 'duplicate', 'delay', 'reorder', 'corrupt', 'reset'],
 };
 
 /** Waits for the next packet that fits. */

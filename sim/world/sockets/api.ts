@@ -102,6 +102,8 @@ export interface StreamSocket {
   /** For Unix sockets, the address is the path and the port is 0. */
   readonly local: Endpoint;
   readonly remote: Endpoint;
+  /** For traces: is called during each write of the other end, with the number of bytes that it has written before. */
+  onPeerWrite: ((offset: number) => void) | undefined;
   /** Whether `write` would throw. */
   readonly isBroken: boolean;
   /** How many bytes fit into the send buffer. */

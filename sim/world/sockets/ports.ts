@@ -38,6 +38,8 @@ const connectRetries = 6;
 
 /** What the ports of one machine know of the others. */
 export interface PortsContext extends DatagramRoutes {
+  /** See `Network.aliases`. */
+  readonly aliases: ReadonlyMap<string, string>;
   /** Undefined if no program on the machine has ever used a socket. */
   portsOn(machine: number): Ports | undefined;
 }
@@ -72,7 +74,7 @@ export class Ports implements Sockets {
   }
 
   addressesOf(name: string): string[] {
-    return addressesOf(name, this.#context.path.context.names);
+    return addressesOf(this.#context.aliases.get(name.toLowerCase()) ?? name, this.#context.path.context.names);
   }
 
   nameOf(address: string): string | undefined {

@@ -131,10 +131,15 @@ export class SegmentPath {
   }
 
   /** Whether a packet finds its connection reset; see `NetworkSpec.reset`. */
-  resets({ from, to }: Packet): boolean {
-    if (this.#resetOdds[0] === 0 || from === to) return false;
+  resets(packet: Packet): boolean {
+    const { from, to } = packet;
+    const { path } = this.wire;
+    if (from === to || (this.#resetOdds[0] === 0 && path.packetFaults.length === 0)) return false;
     const { choices, names } = this.context;
-    return choices.chance(this.#resetOdds, `${names[from]}>${names[to]} connection reset`);
+    const hits = (odds: Ratio) => odds[0] > 0 && choices.chance(odds, `${names[from]}>${names[to]} connection reset`);
+    const fault = [...path.packetFaultsFor(packet)].find(({ link }) => hits(link.reset));
+    if (fault !== undefined) fault.affected += 1;
+    return fault !== undefined || hits(this.#resetOdds);
   }
 
   /** See `Network.retransmitsAtUs`. */

@@ -48,6 +48,7 @@ export interface SocketPlan {
 
 export class TcpSocket extends Tcp implements StreamSocket {
   handler = noHandler;
+  onPeerWrite: StreamSocket['onPeerWrite'] = undefined;
   readonly local: Endpoint;
   readonly remote: Endpoint;
   readonly #plan: SocketPlan;
@@ -106,6 +107,7 @@ export class TcpSocket extends Tcp implements StreamSocket {
     if (this.isBroken) throw new SocketError(this.#error ?? 'EPIPE');
     if (bytes.length > 0) {
       context.fingerprint.add(hashOf(bytes));
+      this.peer?.onPeerWrite?.(this.#sentBytes + this.#unsent.length);
       this.#unsent.add(new Uint8Array(bytes));
       if (this.#written === context.event) this.#fillLastSegment();
       this.#written = context.event;
