@@ -62,7 +62,9 @@ export function drawnCounterexample(finding: Finding, shown: Violation | undefin
   const { counterexample } = finding;
   if (counterexample === undefined) return [];
   // Statements are too long for the lanes of a diagram.
-  const hasStatements = counterexample.steps.some((step) => step.type === 'event' && step.event.type === 'statement');
+  const hasStatements = counterexample.steps.some(
+    (step) => step.type === 'event' && step.event.type === 'statement',
+  );
   const diagram = hasStatements ? undefined : buildDiagram(finding);
   const drawn = diagram === undefined ? [] : diagramLines(diagram, style);
   if (drawn.length === 0) return counterexampleLines(counterexample, shown, style);

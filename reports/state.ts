@@ -1,10 +1,11 @@
 /** The state of all machines at a time of a run, and what they had logged. */
-import { statementText } from './words/statements.ts';
+
 import type { MachineState, Outcome, TraceEvent } from '../sim/index.ts';
 import { grouped, moment } from './numbers.ts';
 import { withoutLineBreaks } from './printable.ts';
 import { type Style, wrapped } from './style.ts';
 import { exitText, killText } from './words/counterexample.ts';
+import { statementText } from './words/statements.ts';
 
 /** Longer values are cut. */
 const valueMax = 120;

@@ -177,7 +177,16 @@ function partitionBegan(fault: FaultOf<'partition'>, hosts: readonly string[]): 
 }
 
 /** `began to lose 20% of their packets and to delay packets by about 5 ms`. */
-function packetText({ loss, duplicate, delay, reorder, corrupt, reset, rare, message }: FaultOf<'packet'>): string {
+function packetText({
+  loss,
+  duplicate,
+  delay,
+  reorder,
+  corrupt,
+  reset,
+  rare,
+  message,
+}: FaultOf<'packet'>): string {
   const isSome = (odds: Ratio | undefined): odds is Ratio => odds !== undefined && odds[0] > 0;
   const percent = ([hits, outOf]: Ratio) => `${Math.round((hits * 1000) / outOf) / 10}%`;
   const delayUs = typicalUs(delay);

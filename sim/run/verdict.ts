@@ -32,7 +32,8 @@ export function judge(run: Run, stop: Stop, nondeterminism: NondeterminismSource
     return passedUnless([{ type: 'nondeterminism', host: nondeterminism.host, what: nondeterminism.what }]);
   }
   for (const { id, service } of world.machines) {
-    if (service?.failure !== undefined) return passedUnless([{ type: 'service', host: id, text: service.failure }]);
+    if (service?.failure !== undefined)
+      return passedUnless([{ type: 'service', host: id, text: service.failure }]);
   }
   if (checks.violations.length > 0) return failed(checks.violations);
   if (stop.reason === 'limit') {

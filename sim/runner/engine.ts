@@ -1,6 +1,5 @@
 /** Turns seeds into jobs, and collects their outcomes. */
 
-import { hasLostService } from '../run/reason.ts';
 import { availableParallelism } from 'node:os';
 import {
   type Difference,
@@ -13,6 +12,7 @@ import {
   type Shrunk,
   type Sweep,
 } from '../index.ts';
+import { hasLostService } from '../run/reason.ts';
 import { Branches } from '../search/branching.ts';
 import { combinedCoverage } from '../search/coverage.ts';
 import { seedsToFailure } from '../search/seeds.ts';
@@ -85,7 +85,10 @@ function* inRounds(seeds: readonly string[]): Generator<readonly string[]> {
 
 /** Whether `bail` stops at this outcome. */
 export const endsSweep = ({ verdict, nondeterminismSource, unsupported, reasons }: Outcome): boolean =>
-  verdict === 'failed' || hasLostService(reasons) || nondeterminismSource !== undefined || unsupported !== undefined;
+  verdict === 'failed' ||
+  hasLostService(reasons) ||
+  nondeterminismSource !== undefined ||
+  unsupported !== undefined;
 
 /**
  * Runs a scenario with many seeds, and judges them together. It neither examines nor saves failures; `check` does. Without a budget

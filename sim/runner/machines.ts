@@ -56,7 +56,13 @@ export async function loadMachines(
       const { loadService } = await import('./services.ts');
       const files = () => asOneModule(sources, folder).modules.map((path) => join(folder, path));
       const loadProgram = (own: string, program: ProgramSpec) => loadRole(own, program, folder);
-      const { role, module } = await loadService(name, spec, { machines, folder, catalogue, files, loadProgram });
+      const { role, module } = await loadService(name, spec, {
+        machines,
+        folder,
+        catalogue,
+        files,
+        loadProgram,
+      });
       roles[name] = role;
       services.push(module);
     } else {
@@ -78,7 +84,10 @@ export async function loadMachines(
     parts.length === 0
       ? catalogue.checks
       : new Map([...catalogue.checks].map(([name, check]) => [name, perPart(check, parts)]));
-  return { catalogue: { ...catalogue, protocols, checks }, module: asOneModule([...sources, ...services], folder) };
+  return {
+    catalogue: { ...catalogue, protocols, checks },
+    module: asOneModule([...sources, ...services], folder),
+  };
 }
 
 /** Invalid options and counts are reported when the scenario is parsed. */

@@ -50,7 +50,12 @@ export async function loadService(
     const tasks = steps.map(({ task }) => task);
     const image = await sharedImage(hash, () => buildImage(engine, kind.dialect, primary, tasks));
     const findLine = createLineFinder(context.files, spec.service);
-    const role = roleOf(name, { ...kind, spec, findLine, instantiate: () => engine.instantiate(image, spec) });
+    const role = roleOf(name, {
+      ...kind,
+      spec,
+      findLine,
+      instantiate: () => engine.instantiate(image, spec),
+    });
     return { role, module: { file: context.folder, url: '', hash, modules: [] } };
   } catch (error) {
     if (!(error instanceof ServiceError)) throw error;
@@ -106,12 +111,21 @@ async function migrate(run: MigrationRun, instance: Instance, context: ServiceCo
   };
   const catalogue = { ...context.catalogue, protocols: new Map([[machinesProtocol, protocol]]) };
   const machines = { [name]: { service: spec.service }, [migrator]: step.run };
-  const written = { schema: 1, name: 'init', machines, duration: migrationTimeMax, workload: { type: 'none', clients: 1 } };
+  const written = {
+    schema: 1,
+    name: 'init',
+    machines,
+    duration: migrationTimeMax,
+    workload: { type: 'none', clients: 1 },
+  };
   const parsed = readScenario(written, { file: 'init', catalogue });
   if (!parsed.ok) throw new ModuleError(parsed.problems);
   let output: Output | undefined;
   const driver = () => untilExit(name, (own) => (output = own));
-  const outcome = await runGuarded(parsed.scenario, seed, catalogue, () => ({ driver: driver(), record: 'full' }));
+  const outcome = await runGuarded(parsed.scenario, seed, catalogue, () => ({
+    driver: driver(),
+    record: 'full',
+  }));
   const reason = failureOf(outcome);
   if (reason === undefined) return;
   const lines = (output?.stderr.length ? output.stderr : (output?.stdout ?? [])).slice(0, linesShown);
@@ -131,21 +145,29 @@ function untilExit(service: string, onOutput: (output: Output) => unknown): Driv
       onOutput(machine.output);
       const check = () => {
         hasExited = machine.boots > 0 && !machine.up;
-        if (hasExited) void world.machine(service).stop().then(() => end());
+        if (hasExited)
+          void world
+            .machine(service)
+            .stop()
+            .then(() => end());
         else host.clock.after(100, check);
       };
       check();
     },
     clientBooted() {},
     unfinished: () =>
-      hasExited ? undefined : `it did not exit within ${migrationTimeMax} of virtual time; it must close its connections`,
+      hasExited
+        ? undefined
+        : `it did not exit within ${migrationTimeMax} of virtual time; it must close its connections`,
   };
 }
 
 function failureOf({ verdict, violations, reasons, unsupported, record }: Outcome): string | undefined {
-  if (unsupported !== undefined) return `it needs ${unsupported.capability}, which is not simulated; ${unsupported.instead}`;
+  if (unsupported !== undefined)
+    return `it needs ${unsupported.capability}, which is not simulated; ${unsupported.instead}`;
   const [reason] = reasons;
-  if (verdict !== 'passed') return violations[0]?.message ?? (reason && 'text' in reason ? reason.text : JSON.stringify(reason));
+  if (verdict !== 'passed')
+    return violations[0]?.message ?? (reason && 'text' in reason ? reason.text : JSON.stringify(reason));
   const exit = record?.trace.find((event) => event.type === 'halt');
   return exit?.type === 'halt' && exit.code !== 0 ? `it exited with status ${exit.code}` : undefined;
 }

@@ -1,5 +1,5 @@
 /** A scenario as plain data, with all defaults filled in. `schema.ts` describes how files write it. */
-import type { ServiceSpec } from './services.ts';
+
 import type { HostId, Ratio } from '../../protocols/host.ts';
 import type { OptionValues } from '../../protocols/options.ts';
 import type {
@@ -14,6 +14,7 @@ import type {
 } from '../world/spec.ts';
 import type { OwnModelSettings } from './own-model.ts';
 import type { RequestSettings } from './requests.ts';
+import type { ServiceSpec } from './services.ts';
 
 export interface Scenario {
   readonly schema: 1;

@@ -65,13 +65,19 @@ export const service = map({
     .describe(
       'What prepares its data, once for all seeds: a file of SQL or of Redis commands, a folder of such files, a migration program, or a list of these.',
     ),
-  user: text(63).optional().describe('A user with all rights. Default: `postgres`, or the default user of Redis.'),
+  user: text(63)
+    .optional()
+    .describe('A user with all rights. Default: `postgres`, or the default user of Redis.'),
   password: z.string().min(1).optional().describe('The password of that user. Default: none is asked for.'),
-  database: text(63).optional().describe('Of Postgres: the database in which `init` runs. Default: `postgres`.'),
+  database: text(63)
+    .optional()
+    .describe('Of Postgres: the database in which `init` runs. Default: `postgres`.'),
   settings: z
     .record(z.string().regex(/^[\w.-]+$/), scalar)
     .prefault({})
-    .describe('Settings of the server, by its own names: `{ synchronous_commit: off }`, `{ appendonly: yes }`.'),
+    .describe(
+      'Settings of the server, by its own names: `{ synchronous_commit: off }`, `{ appendonly: yes }`.',
+    ),
   replicaOf: text(100)
     .optional()
     .describe('The service that it follows asynchronously. It has the data, users and settings of that one.'),
@@ -88,7 +94,9 @@ export const service = map({
     }
     return {
       service: name,
-      init: [init].flat().map((own) => (typeof own === 'string' ? own : { ...own, env: asTexts(own.env, String) })),
+      init: [init]
+        .flat()
+        .map((own) => (typeof own === 'string' ? own : { ...own, env: asTexts(own.env, String) })),
       ...Object.fromEntries(Object.entries(names).filter(([, value]) => value !== undefined)),
       // Both servers understand yes and no.
       settings: asTexts(settings, (value) => (value ? 'yes' : 'no')),
@@ -99,35 +107,58 @@ export const service = map({
 
 const asTexts = (values: Record<string, z.output<typeof scalar>>, ofBoolean: (value: boolean) => string) =>
   Object.fromEntries(
-    Object.entries(values).map(([key, value]) => [key, typeof value === 'boolean' ? ofBoolean(value) : String(value)]),
+    Object.entries(values).map(([key, value]) => [
+      key,
+      typeof value === 'boolean' ? ofBoolean(value) : String(value),
+    ]),
   );
 
 /** Reports what is wrong between the services of a scenario. */
 export function checkReplicas(entries: Readonly<Record<string, object>>, context: Context): void {
-  const services = new Map(Object.entries(entries).filter((entry): entry is [string, ServiceSpec] => 'service' in entry[1]));
+  const services = new Map(
+    Object.entries(entries).filter((entry): entry is [string, ServiceSpec] => 'service' in entry[1]),
+  );
   for (const [name, spec] of services) {
     const conflict = (key: string, message: string, hint: string) =>
       reject(context, { code: 'conflict', message, hint }, [name, key]);
     const { replicaOf, failoverAfterUs } = spec;
     if (replicaOf === undefined) {
-      if (failoverAfterUs === undefined || [...services.values()].some((other) => other.replicaOf === name)) continue;
-      conflict('failoverAfter', `${name} has no replica`, `add standby: { service: redis, replicaOf: ${name} }`);
+      if (failoverAfterUs === undefined || [...services.values()].some((other) => other.replicaOf === name))
+        continue;
+      conflict(
+        'failoverAfter',
+        `${name} has no replica`,
+        `add standby: { service: redis, replicaOf: ${name} }`,
+      );
       continue;
     }
     const primary = services.get(replicaOf);
     if (primary?.service !== spec.service || primary.replicaOf !== undefined) {
-      conflict('replicaOf', `"${replicaOf}" is not a primary with service: ${spec.service}`, 'name such an entry of machines');
+      conflict(
+        'replicaOf',
+        `"${replicaOf}" is not a primary with service: ${spec.service}`,
+        'name such an entry of machines',
+      );
     }
     const { user, password, database, init } = spec;
-    for (const [key, value] of Object.entries({ user, password, database, init: init[0], failoverAfter: failoverAfterUs })) {
-      if (value !== undefined) conflict(key, `a replica has no "${key}" of its own`, `move it to ${replicaOf}`);
+    for (const [key, value] of Object.entries({
+      user,
+      password,
+      database,
+      init: init[0],
+      failoverAfter: failoverAfterUs,
+    })) {
+      if (value !== undefined)
+        conflict(key, `a replica has no "${key}" of its own`, `move it to ${replicaOf}`);
     }
   }
 }
 
 export const writeService = ({ init, failoverAfterUs, ...rest }: ServiceSpec): z.input<typeof service> => ({
   ...rest,
-  ...(init.length > 0 && { init: init.map((own) => (typeof own === 'string' ? own : { ...own, args: [...own.args] })) }),
+  ...(init.length > 0 && {
+    init: init.map((own) => (typeof own === 'string' ? own : { ...own, args: [...own.args] })),
+  }),
   ...(failoverAfterUs !== undefined && { failoverAfter: formatDuration(failoverAfterUs) }),
 });
 

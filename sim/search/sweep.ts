@@ -1,7 +1,7 @@
 /** Combines the runs of a scenario into one verdict. */
 
-import { hasLostService } from '../run/reason.ts';
 import type { Outcome } from '../run/outcome.ts';
+import { hasLostService } from '../run/reason.ts';
 import type { Scenario } from '../scenario/index.ts';
 import type { FaultKind } from '../world/spec.ts';
 import { combinedAvailability, median, metricsOf } from './statistics.ts';
@@ -45,7 +45,9 @@ export function judgeSweep(
 }
 
 function abortedReasons(outcomes: readonly Outcome[]): SweepReason[] {
-  const aborted = outcomes.filter(({ isAborted, verdict, reasons }) => (isAborted || hasLostService(reasons)) && verdict === 'inconclusive');
+  const aborted = outcomes.filter(
+    ({ isAborted, verdict, reasons }) => (isAborted || hasLostService(reasons)) && verdict === 'inconclusive',
+  );
   if (aborted.length === 0) return [];
   const { seed, reasons } = aborted[0]!;
   return [

@@ -112,7 +112,11 @@ function namingRequest(bytes: Uint8Array, client: string, task: () => void): voi
     task();
   } catch (error) {
     if (!(error instanceof ServiceError)) throw error;
-    const words = Buffer.from(bytes).toString('latin1').replace(/^[*$]\d+\r/gm, '').match(/[ -~]{3,}/g) ?? [];
+    const words =
+      Buffer.from(bytes)
+        .toString('latin1')
+        .replace(/^[*$]\d+\r/gm, '')
+        .match(/[ -~]{3,}/g) ?? [];
     const request = words.join(' ').replace(/\s+/g, ' ').slice(0, 200);
     throw new ServiceError(`after ${client} sent "${request}", ${error.message}`, error.hint);
   }

@@ -79,7 +79,8 @@ export interface Decoder {
 
 const textLengthMax = 1000;
 const valueLengthMax = 80;
-const cut = (text: string, lengthMax: number) => (text.length > lengthMax ? `${text.slice(0, lengthMax)}…` : text);
+const cut = (text: string, lengthMax: number) =>
+  text.length > lengthMax ? `${text.slice(0, lengthMax)}…` : text;
 
 /** A statement on one line. */
 export const shownText = (text: string): string => cut(text.trim().replace(/\s+/g, ' '), textLengthMax);
@@ -88,5 +89,8 @@ export const shownText = (text: string): string => cut(text.trim().replace(/\s+/
 export function shownValue(bytes: Buffer): string {
   const text = bytes.toString('utf8', 0, 4 * valueLengthMax);
   const isBinary = /[^\P{Cc}\t\n\r]|\ufffd(?!$)/u.test(text);
-  return cut(isBinary ? `\\x${bytes.toString('hex', 0, valueLengthMax)}` : text.replace(/\s+/g, ' '), valueLengthMax);
+  return cut(
+    isBinary ? `\\x${bytes.toString('hex', 0, valueLengthMax)}` : text.replace(/\s+/g, ' '),
+    valueLengthMax,
+  );
 }

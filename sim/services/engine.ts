@@ -5,6 +5,8 @@ import type { Endpoint } from '../world/sockets/api.ts';
 export interface Engine {
   /** The server and its version: `Postgres 15.14`. */
   readonly title: string;
+  /** The path of the server's program, if it is an installed one. */
+  readonly command?: string;
   /** The files of a server that has never run. */
   emptyImage(): Image;
   /** Gives a service its own copy of an image. */

@@ -35,7 +35,10 @@ export function readSteps({ init }: ServiceSpec, dialect: Dialect, from: string)
   return init.flatMap((step): (Script | InitProgram)[] => {
     if (typeof step !== 'string') return [step];
     if (programEnding.test(extname(step))) return [{ run: step, args: [], env: {} }];
-    return filesAt(resolve(from, step), dialect.scriptEnding).map((file) => ({ file, text: readFileSync(file, 'utf8') }));
+    return filesAt(resolve(from, step), dialect.scriptEnding).map((file) => ({
+      file,
+      text: readFileSync(file, 'utf8'),
+    }));
   });
 }
 
@@ -122,7 +125,12 @@ export async function buildImage(
   }
 }
 
-function runScript(server: Standalone, session: ReturnType<Standalone['connect']>, dialect: Dialect, script: Script): void {
+function runScript(
+  server: Standalone,
+  session: ReturnType<Standalone['connect']>,
+  dialect: Dialect,
+  script: Script,
+): void {
   let line = 1;
   try {
     for (const statement of dialect.split(script.text)) {
@@ -130,7 +138,8 @@ function runScript(server: Standalone, session: ReturnType<Standalone['connect']
       server.run(session, statement);
     }
   } catch (error) {
-    if (!(error instanceof QueryError || error instanceof ScriptError || error instanceof ServiceError)) throw error;
+    if (!(error instanceof QueryError || error instanceof ScriptError || error instanceof ServiceError))
+      throw error;
     throw new ModuleError([
       {
         file: near(script.file),

@@ -94,10 +94,13 @@ class ServiceMachine implements Service {
         command: (text) => this.#session(server).requestNow({ text }),
       };
       this.#running = { host, server };
-      host.sockets.listen({ address: '0.0.0.0', port: Number(spec.settings.port ?? dialect.port) }, (socket) => {
-        this.#connections += 1;
-        acceptClient(life, socket, this.#connections);
-      });
+      host.sockets.listen(
+        { address: '0.0.0.0', port: Number(spec.settings.port ?? dialect.port) },
+        (socket) => {
+          this.#connections += 1;
+          acceptClient(life, socket, this.#connections);
+        },
+      );
       host.onStop(
         () =>
           new Promise((resolve) => {
@@ -154,7 +157,8 @@ class ServiceMachine implements Service {
   }
 
   losePower(storage: Exclude<Storage, 'keep'>): number {
-    const below = (limit: number) => storage === 'lose-all' ? 0 : this.#world.choices.below(limit, `${this.#machine.id} unsynced writes`);
+    const below = (limit: number) =>
+      storage === 'lose-all' ? 0 : this.#world.choices.below(limit, `${this.#machine.id} unsynced writes`);
     let lost = 0;
     this.#drive(() => {
       if (storage === 'wipe') this.#instance?.wipe();
@@ -187,12 +191,16 @@ class ServiceMachine implements Service {
   }
 
   #session(server: Server): Session {
-    if (this.#immediate?.isClosed !== false) this.#immediate = new Session(server, this.#plan.dialect, this.#plan.spec);
+    if (this.#immediate?.isClosed !== false)
+      this.#immediate = new Session(server, this.#plan.dialect, this.#plan.spec);
     return this.#immediate;
   }
 
   #unavailable(): QueryError {
-    return new QueryError('UNAVAILABLE', `${this.#machine.id} is ${this.#machine.paused ? 'paused' : 'down'}`);
+    return new QueryError(
+      'UNAVAILABLE',
+      `${this.#machine.id} is ${this.#machine.paused ? 'paused' : 'down'}`,
+    );
   }
 
   /** See `Wiring.drive`. */

@@ -1,9 +1,9 @@
 /** Finds the line of a program that has sent a statement. Only recorded runs do this. */
 import { existsSync, readFileSync } from 'node:fs';
-import { near } from '../loader/module-error.ts';
-import type { ServiceSpec } from '../scenario/services.ts';
 import { unguarded } from '../guards/guards.ts';
 import { framesOf, stackHere, whereIn } from '../guards/nondeterminism.ts';
+import { near } from '../loader/module-error.ts';
+import type { ServiceSpec } from '../scenario/services.ts';
 import type { StreamSocket } from '../world/sockets/api.ts';
 import type { Statement } from './dialect.ts';
 
@@ -23,19 +23,27 @@ export function createLineFinder(files: () => readonly string[], service: Servic
       .filter((file) => !file.includes('node_modules/') && existsSync(file))
       .map((file) => ({ file: near(file), text: readFileSync(file, 'utf8') }));
     const lines = sources.flatMap(({ file, text }) =>
-      Array.from(text.matchAll(new RegExp(pattern, 'gi')), ({ index }) => `${file}:${text.slice(0, index).split('\n').length}`),
+      Array.from(
+        text.matchAll(new RegExp(pattern, 'gi')),
+        ({ index }) => `${file}:${text.slice(0, index).split('\n').length}`,
+      ),
     );
     return lines.length === 1 ? lines[0] : undefined;
   };
   return ({ text, where }) => {
     if (service === 'redis' && where !== undefined) return where;
     const pattern = service === 'redis' ? callPattern(text) : literalPattern(text);
-    if (!known.has(pattern)) known.set(pattern, unguarded(() => onlyLineOf(pattern)));
+    if (!known.has(pattern))
+      known.set(
+        pattern,
+        unguarded(() => onlyLineOf(pattern)),
+      );
     return known.get(pattern) ?? where;
   };
 }
 
-const escaped = (text: string): string => text.replace(/[^\w\s]/g, (sign) => `\\u${sign.charCodeAt(0).toString(16).padStart(4, '0')}`);
+const escaped = (text: string): string =>
+  text.replace(/[^\w\s]/g, (sign) => `\\u${sign.charCodeAt(0).toString(16).padStart(4, '0')}`);
 
 /** A string with this SQL, in which parameters may be `?` or `${…}`. */
 function literalPattern(sql: string): string {
@@ -65,8 +73,12 @@ export class Origins {
   /** The next bytes of the stream, cut where their origin changes. */
   *split(bytes: Uint8Array): Generator<readonly [Uint8Array, string | undefined]> {
     for (let done = 0; done < bytes.length; ) {
-      while (this.#writes[0] !== undefined && this.#writes[0].offset <= this.#offset) this.#where = this.#writes.shift()!.where;
-      const size = Math.min(bytes.length - done, (this.#writes[0]?.offset ?? Number.POSITIVE_INFINITY) - this.#offset);
+      while (this.#writes[0] !== undefined && this.#writes[0].offset <= this.#offset)
+        this.#where = this.#writes.shift()!.where;
+      const size = Math.min(
+        bytes.length - done,
+        (this.#writes[0]?.offset ?? Number.POSITIVE_INFINITY) - this.#offset,
+      );
       yield [bytes.subarray(done, done + size), this.#where];
       done += size;
       this.#offset += size;

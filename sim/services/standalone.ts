@@ -16,7 +16,11 @@ export class Standalone {
   #nowUs = 0;
   #hasStopped = false;
 
-  constructor(instance: Instance, dialect: Dialect, options: Partial<Pick<Environment, 'seed' | 'choose' | 'turnMsMax'>> = {}) {
+  constructor(
+    instance: Instance,
+    dialect: Dialect,
+    options: Partial<Pick<Environment, 'seed' | 'choose' | 'turnMsMax'>> = {},
+  ) {
     this.#dialect = dialect;
     this.server = instance.start({
       seed: 1,
@@ -66,7 +70,8 @@ export class Standalone {
   #until(isDone: () => boolean, what: string): void {
     const untilUs = this.#nowUs + waitUsMax;
     while (!isDone()) {
-      if (this.#nowUs >= untilUs) throw new ServiceError(`the server has waited ten virtual minutes for ${what}`);
+      if (this.#nowUs >= untilUs)
+        throw new ServiceError(`the server has waited ten virtual minutes for ${what}`);
       this.#advance(untilUs);
     }
   }

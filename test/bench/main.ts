@@ -6,6 +6,7 @@
  * `npm run bench -- histories` writes histories of up to `OPERATIONS_MAX` operations to `.skerry/histories`, for other checkers.
  * `npm run bench -- processors` runs a sweep of `SEEDS` seeds with 1, 2, 4 … processors.
  * `npm run bench -- processes` measures ordinary Node programs on simulated machines.
+ * `npm run bench -- services` measures what a fresh Postgres or Redis costs a seed.
  * `npm run bench -- start` measures only how long the program takes to start.
  * `npm run bench -- gossip` counts rounds and messages instead of time.
  */
@@ -21,6 +22,7 @@ import { placement } from './placement.ts';
 import { processes } from './processes.ts';
 import { processors } from './processors.ts';
 import { raft } from './raft.ts';
+import { services } from './services.ts';
 import { startLines } from './start.ts';
 import { flatness, table } from './table.ts';
 import { timers } from './timers.ts';
@@ -37,6 +39,8 @@ if (words.includes('check')) {
   await processors(Number(process.env.SEEDS ?? 500));
 } else if (words.includes('processes')) {
   await processes(Number(process.env.RUNS ?? 400));
+} else if (words.includes('services')) {
+  await services(Number(process.env.RUNS ?? 30));
 } else if (words.includes('gossip')) await spreading(Number(process.env.SEEDS ?? 9));
 else if (words.includes('start')) console.log(startLines(9).join('\n'));
 else await others();

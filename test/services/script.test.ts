@@ -18,7 +18,7 @@ test.for([
 });
 
 test('the output of pg_dump has statements with lines, and rows for COPY', () => {
-  const dump = '\\restrict abc\n-- a comment\nCOPY t (a) FROM stdin;\n1;\nit\'s\n\\.\n\nselect 1;\n';
+  const dump = "\\restrict abc\n-- a comment\nCOPY t (a) FROM stdin;\n1;\nit's\n\\.\n\nselect 1;\n";
   expect(splitSql(dump)).toEqual([
     { text: 'COPY t (a) FROM stdin', line: 3, input: "1;\nit's\n" },
     { text: 'select 1', line: 8 },

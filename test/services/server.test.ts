@@ -27,7 +27,17 @@ const statements = (below: Below) => [
 const commands = (below: Below) => [
   `sadd s a${below(500)} b${below(500)}`,
   `set k${below(9)} v px ${1 + below(500)}`,
-  ...['spop s', 'smembers s', 'randomkey', 'scan 0', 'time', 'info everything', 'blpop l 0.05', 'rpush l x', 'xadd x * a b'],
+  ...[
+    'spop s',
+    'smembers s',
+    'randomkey',
+    'scan 0',
+    'time',
+    'info everything',
+    'blpop l 0.05',
+    'rpush l x',
+    'xadd x * a b',
+  ],
   ...['flushall async', 'bgsave', 'bgrewriteaof', 'client list', 'eval "return tostring(math.random())" 0'],
 ];
 
@@ -35,7 +45,10 @@ const commands = (below: Below) => [
 function fingerprint(name: 'postgres' | 'redis', seed: number): string {
   const choices = new Choices(String(seed));
   const below: Below = (limit) => choices.below(limit, 'test');
-  const { start, spec, instance, release } = freshService(name, name === 'redis' ? { appendonly: 'yes' } : {});
+  const { start, spec, instance, release } = freshService(
+    name,
+    name === 'redis' ? { appendonly: 'yes' } : {},
+  );
   const hash = createHash('sha256');
   for (const life of [0, 1]) {
     const server = start({ seed: seed + life, choose: below });
@@ -59,12 +72,15 @@ function fingerprint(name: 'postgres' | 'redis', seed: number): string {
 }
 
 describe.skipIf(!hasServers)(`a real server (${withoutServers})`, () => {
-  test.for(['postgres', 'redis'] as const)('%s gives the same results for the same seed, and others for others', (name) => {
-    const seeds = Array.from({ length: Number(process.env.SEEDS ?? 4) }, (_, index) => index + 1);
-    const first = seeds.map((seed) => fingerprint(name, seed));
-    expect(seeds.map((seed) => fingerprint(name, seed))).toEqual(first);
-    expect(new Set(first).size).toBe(seeds.length);
-  });
+  test.for(['postgres', 'redis'] as const)(
+    '%s gives the same results for the same seed, and others for others',
+    (name) => {
+      const seeds = Array.from({ length: Number(process.env.SEEDS ?? 4) }, (_, index) => index + 1);
+      const first = seeds.map((seed) => fingerprint(name, seed));
+      expect(seeds.map((seed) => fingerprint(name, seed))).toEqual(first);
+      expect(new Set(first).size).toBe(seeds.length);
+    },
+  );
 
   test('detects a deadlock after one virtual second', () => {
     const { start, spec } = freshService('postgres');
@@ -88,15 +104,23 @@ describe.skipIf(!hasServers)(`a real server (${withoutServers})`, () => {
     const session = server.connect(spec);
     session.request({ text: 'blpop nothing 1' }, () => {});
     server.run(session, { text: 'set large', parameters: [value] });
-    expect(dialect.contents((text, parameters = []) => server.run(session, { text, parameters }))).toEqual({ large: value });
+    expect(dialect.contents((text, parameters = []) => server.run(session, { text, parameters }))).toEqual({
+      large: value,
+    });
   });
 
   test('runs a parallel query', () => {
-    const { start, spec } = freshService('postgres', { parallel_setup_cost: '0', parallel_tuple_cost: '0', min_parallel_table_scan_size: '0' });
+    const { start, spec } = freshService('postgres', {
+      parallel_setup_cost: '0',
+      parallel_tuple_cost: '0',
+      min_parallel_table_scan_size: '0',
+    });
     const server = start();
     const session = server.connect(spec);
     server.run(session, { text: 'create table t as select generate_series(1, 20000) n; analyze t' });
-    expect(JSON.stringify(server.run(session, { text: 'explain analyze select sum(n) from t' }))).toContain('Workers Launched: 2');
+    expect(JSON.stringify(server.run(session, { text: 'explain analyze select sum(n) from t' }))).toContain(
+      'Workers Launched: 2',
+    );
   });
 
   test.for([

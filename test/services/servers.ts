@@ -41,6 +41,7 @@ export function freshService(service: Name, settings: ServiceSpec['settings'] = 
     dialect,
     instance,
     release,
-    start: (options?: ConstructorParameters<typeof Standalone>[2]) => new Standalone(instance, dialect, options),
+    start: (options?: ConstructorParameters<typeof Standalone>[2]) =>
+      new Standalone(instance, dialect, options),
   };
 }

@@ -87,7 +87,11 @@ export interface TestWorld {
    * @throws Error the server has refused it, or is down; `code` is the SQLSTATE, the first word of Redis' error, or `UNAVAILABLE`
    * @throws TypeError the machine is not a service
    */
-  query<Result = Record<string, unknown>[]>(service: HostId, text: string, parameters?: readonly unknown[]): Promise<Result>;
+  query<Result = Record<string, unknown>[]>(
+    service: HostId,
+    text: string,
+    parameters?: readonly unknown[],
+  ): Promise<Result>;
 
   sleep(time: VirtualTime): Promise<void>;
   /**

@@ -23,7 +23,9 @@ export const packet = notation({
     delay: distribution.prefault('0s').describe('Added to the latency of the link.'),
     reorder: reorder.optional(),
     corrupt: odds.optional().describe('Probability that a bit of a packet flips.'),
-    reset: odds.optional().describe('Probability that a packet of a TCP connection is lost, and the connection is reset.'),
+    reset: odds
+      .optional()
+      .describe('Probability that a packet of a TCP connection is lost, and the connection is reset.'),
     rare: z.boolean().optional().describe('Whether rare messages are affected most.'),
     message: z
       .string()

@@ -51,7 +51,10 @@ export class PostgresClient implements Client {
 
   closed(): void {
     this.#state = 'closed';
-    const error = this.#result instanceof QueryError ? this.#result : new QueryError('08006', 'the connection was closed');
+    const error =
+      this.#result instanceof QueryError
+        ? this.#result
+        : new QueryError('08006', 'the connection was closed');
     for (const { done } of this.#queue.splice(0)) done(error);
   }
 
@@ -103,7 +106,12 @@ function encode({ text, parameters = [] }: Request): Buffer {
 
 function encodeValue(value: unknown): Buffer {
   if (value === null || value === undefined) return integer(-1, 4);
-  const json = typeof value === 'object' ? (value instanceof Date ? value.toISOString() : JSON.stringify(value)) : undefined;
+  const json =
+    typeof value === 'object'
+      ? value instanceof Date
+        ? value.toISOString()
+        : JSON.stringify(value)
+      : undefined;
   const bytes = Buffer.from(json ?? String(value));
   return Buffer.concat([integer(bytes.length, 4), bytes]);
 }

@@ -39,7 +39,11 @@ export class PostgresDecoder implements Decoder {
 
   fromClient(bytes: Uint8Array, where: string | undefined): void {
     this.#requests.add(bytes);
-    for (let next = this.#requests.next(this.#hasStarted); next; next = this.#requests.next(this.#hasStarted)) {
+    for (
+      let next = this.#requests.next(this.#hasStarted);
+      next;
+      next = this.#requests.next(this.#hasStarted)
+    ) {
       if (this.#hasStarted) this.#request(next.type, next.fields, where === undefined ? {} : { where });
       else if (next.fields.integer(2) === protocolVersion >> 16) this.#hasStarted = true;
       else this.#refusalsOwed += 1;
@@ -49,7 +53,8 @@ export class PostgresDecoder implements Decoder {
   fromServer(bytes: Uint8Array): void {
     this.#replies.add(bytes);
     while (this.#refusalsOwed > 0 && this.#replies.skipByte()) this.#refusalsOwed -= 1;
-    for (let next = this.#replies.next(); next; next = this.#replies.next()) this.#reply(next.type, next.fields);
+    for (let next = this.#replies.next(); next; next = this.#replies.next())
+      this.#reply(next.type, next.fields);
   }
 
   settled(): void {
@@ -94,7 +99,11 @@ export class PostgresDecoder implements Decoder {
     const [first] = this.#pending;
     const { text } = first === undefined || first.type === 'sync' ? this.#latest : first.sent;
     if (type === '1' && first?.type === 'parse') this.#pending.shift();
-    else if (type === 'T') this.#columns.set(text, fields.columns().map(({ name }) => name));
+    else if (type === 'T')
+      this.#columns.set(
+        text,
+        fields.columns().map(({ name }) => name),
+      );
     else if (type === 'D') this.#rows.push(this.#rows.length < rowsShown ? this.#rowOf(fields, text) : '');
     else if (type === 'E') this.#failed(fields.error());
     else if (type === 'C' || type === 's' || type === 'I') {
@@ -136,7 +145,8 @@ const shown = (value: Buffer | null): string => (value === null ? 'null' : shown
 
 /** @param tag such as `UPDATE 1` */
 function resultOf(tag: string, rows: readonly string[]): string {
-  const listed = rows.slice(0, rowsShown).join(' ') + (rows.length > rowsShown ? ` … ${rows.length} rows` : '');
+  const listed =
+    rows.slice(0, rowsShown).join(' ') + (rows.length > rowsShown ? ` … ${rows.length} rows` : '');
   if (tag.startsWith('SELECT')) return listed || (tag === 'SELECT 0' ? 'no rows' : tag);
   return `${tag.replace(/^INSERT 0/, 'INSERT')} ${listed}`.trim();
 }

@@ -49,7 +49,9 @@ export const postgres: Dialect = {
 
   contents(query) {
     const rowsOf = (table: string) =>
-      (query(`select to_jsonb(t.*) as row from only ${table} t order by 1`) as { row: object }[]).map(({ row }) => row);
+      (query(`select to_jsonb(t.*) as row from only ${table} t order by 1`) as { row: object }[]).map(
+        ({ row }) => row,
+      );
     return Object.fromEntries((query(tables) as { name: string }[]).map(({ name }) => [name, rowsOf(name)]));
   },
 };

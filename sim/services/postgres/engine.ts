@@ -15,7 +15,17 @@ import { Workspace } from '../real/workspace.ts';
 
 const majorMin = 15;
 const install = 'install it: apt-get install postgresql; or put the folder of its programs into PATH';
-const initdbArgs = ['-U', 'postgres', '-A', 'trust', '-E', 'UTF8', '--locale=C', '--wal-segsize=1', '--no-sync'];
+const initdbArgs = [
+  '-U',
+  'postgres',
+  '-A',
+  'trust',
+  '-E',
+  'UTF8',
+  '--locale=C',
+  '--wal-segsize=1',
+  '--no-sync',
+];
 
 /** What a scenario may change. The rest is as `initdb` leaves it. */
 const defaults = {
@@ -56,9 +66,11 @@ export function installedPostgres(): Engine {
   const text = versionText(command);
   const version = /\d+(\.\d+)?/.exec(text)?.[0] ?? '0';
   const major = Number.parseInt(version, 10);
-  if (major < majorMin) throw new ServiceError(`${command} is Postgres ${version}; ${majorMin} or later is needed`, install);
+  if (major < majorMin)
+    throw new ServiceError(`${command} is Postgres ${version}; ${majorMin} or later is needed`, install);
   return {
     title: `Postgres ${version}`,
+    command,
     emptyImage() {
       const file = cachedFile(`postgres-${digest(command, text, library, ...initdbArgs)}`, (path) => {
         const image = initdb(join(dirname(command), 'initdb'));
@@ -68,10 +80,17 @@ export function installedPostgres(): Engine {
     },
     instantiate(image, spec) {
       const settings = { ...defaults, ...replicaSettings(spec), ...spec.settings, ...required(major) };
-      const args = ['-D', '.', ...Object.entries(settings).flatMap(([name, value]) => ['-c', `${name}=${value}`])];
+      const args = [
+        '-D',
+        '.',
+        ...Object.entries(settings).flatMap(([name, value]) => ['-c', `${name}=${value}`]),
+      ];
       // SIGINT is the fast shutdown, which service managers ask for.
       const launch = { command, args, stopSignal: constants.signals.SIGINT };
-      const files = { 'pg_hba.conf': accessRules(spec), ...(spec.replicaOf !== undefined && { 'standby.signal': '' }) };
+      const files = {
+        'pg_hba.conf': accessRules(spec),
+        ...(spec.replicaOf !== undefined && { 'standby.signal': '' }),
+      };
       return realInstance(image, launch, files);
     },
   };
@@ -92,8 +111,14 @@ function versionedFolders(): string[] {
 function initdb(command: string): Image {
   const workspace = Workspace.take(new Map());
   try {
-    const { error, status, stderr } = withLibrary({ env: {}, stdio: ['ignore', 'ignore', 'pipe'] }, (options) =>
-      spawnSync(command, ['-D', '.', ...initdbArgs], { ...options, ...serverAccount(), cwd: workspace.data }),
+    const { error, status, stderr } = withLibrary(
+      { env: {}, stdio: ['ignore', 'ignore', 'pipe'] },
+      (options) =>
+        spawnSync(command, ['-D', '.', ...initdbArgs], {
+          ...options,
+          ...serverAccount(),
+          cwd: workspace.data,
+        }),
     );
     if (status === 0) return workspace.snapshot();
     if (String(stderr).includes('No space left')) throw diskFull();
@@ -109,9 +134,18 @@ function accessRules({ password }: ServiceSpec): string {
   return `host all all 127.0.0.1/32 trust\nhost all all all ${method}\nhost replication all all ${method}\n`;
 }
 
-function replicaSettings({ replicaOf, user = 'postgres', password, settings }: ServiceSpec): Record<string, string> {
+function replicaSettings({
+  replicaOf,
+  user = 'postgres',
+  password,
+  settings,
+}: ServiceSpec): Record<string, string> {
   if (replicaOf === undefined) return {};
   const parameters = { host: replicaOf, port: settings.port ?? '5432', user, password: password ?? '' };
-  const quoted = Object.entries(parameters).map(([name, value]) => `${name}='${value.replace(/['\\]/g, '\\$&')}'`);
-  return { primary_conninfo: `${quoted.join(' ')} sslmode=disable gssencmode=disable passfile=/dev/null/none` };
+  const quoted = Object.entries(parameters).map(
+    ([name, value]) => `${name}='${value.replace(/['\\]/g, '\\$&')}'`,
+  );
+  return {
+    primary_conninfo: `${quoted.join(' ')} sslmode=disable gssencmode=disable passfile=/dev/null/none`,
+  };
 }

@@ -41,12 +41,16 @@ export function splitSql(script: string): ScriptStatement[] {
     depth += depthChange(word, script.slice(start, start + 60));
     if (word !== ';' || depth > 0) continue;
     const statement = { text: script.slice(start, found.index), line: lineAt(start) };
-    const rows = copyFromInput.test(statement.text) && /^.*\r?\n([\s\S]*?)(?:^\\\.\r?$|(?![\s\S]))/m.exec(script.slice(found.index));
+    const rows =
+      copyFromInput.test(statement.text) &&
+      /^.*\r?\n([\s\S]*?)(?:^\\\.\r?$|(?![\s\S]))/m.exec(script.slice(found.index));
     if (rows) tokens.lastIndex = found.index + rows[0].length;
     statements.push(rows ? { ...statement, input: rows[1]! } : statement);
     [start, depth] = [undefined, 0];
   }
-  return start === undefined ? statements : [...statements, { text: script.slice(start), line: lineAt(start) }];
+  return start === undefined
+    ? statements
+    : [...statements, { text: script.slice(start), line: lineAt(start) }];
 }
 
 /** @param opening the start of the statement */

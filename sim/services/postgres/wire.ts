@@ -21,7 +21,9 @@ export class Fields {
 
   text(): string {
     const end = this.#bytes.indexOf(0, this.#at);
-    return this.take(end < 0 ? 0 : end + 1 - this.#at).toString('utf8').slice(0, -1);
+    return this.take(end < 0 ? 0 : end + 1 - this.#at)
+      .toString('utf8')
+      .slice(0, -1);
   }
 
   /** A count, followed by that many elements. */
@@ -52,7 +54,11 @@ export class Fields {
   error(): { readonly severity: string; readonly code: string; readonly message: string } {
     const fields = new Map<string, string>();
     for (let field = this.text(); field !== ''; field = this.text()) fields.set(field[0]!, field.slice(1));
-    return { severity: fields.get('V') ?? 'ERROR', code: fields.get('C') ?? '', message: fields.get('M') ?? '' };
+    return {
+      severity: fields.get('V') ?? 'ERROR',
+      code: fields.get('C') ?? '',
+      message: fields.get('M') ?? '',
+    };
   }
 }
 
@@ -91,7 +97,9 @@ export function integer(value: number, size: 2 | 4): Buffer {
 
 /** @param fields texts get a terminating zero */
 export function message(type: string, ...fields: readonly (string | Buffer)[]): Buffer {
-  const body = Buffer.concat(fields.map((field) => (typeof field === 'string' ? Buffer.from(`${field}\0`) : field)));
+  const body = Buffer.concat(
+    fields.map((field) => (typeof field === 'string' ? Buffer.from(`${field}\0`) : field)),
+  );
   return Buffer.concat([Buffer.from(type), integer(body.length + 4, 4), body]);
 }
 

@@ -15,7 +15,16 @@ export const reportKind = {
   diskFull: 10,
 } as const;
 
-export const turnKind = { run: 0, signal: 1, reap: 2, accept: 3, receive: 4, end: 5, reset: 6, quit: 7 } as const;
+export const turnKind = {
+  run: 0,
+  signal: 1,
+  reap: 2,
+  accept: 3,
+  receive: 4,
+  end: 5,
+  reset: 6,
+  quit: 7,
+} as const;
 
 /** The most bytes that a turn can deliver. */
 export const chunkBytes = 1 << 15;

@@ -10,7 +10,11 @@ import { UnsyncedWrites } from './unsynced.ts';
 import { Workspace } from './workspace.ts';
 
 /** @param files what the server needs besides the image, by relative path: its configuration */
-export function realInstance(image: Image, launch: Launch, files: Readonly<Record<string, string>>): Instance {
+export function realInstance(
+  image: Image,
+  launch: Launch,
+  files: Readonly<Record<string, string>>,
+): Instance {
   const workspace = unguarded(() => Workspace.take(image));
   const unsynced = new UnsyncedWrites();
   let server: RealServer | undefined;
@@ -46,11 +50,17 @@ export function findProgram(names: readonly string[], others: readonly string[] 
  */
 export function versionText(program: string): string {
   const account = serverAccount();
-  const { error, status, stdout, stderr } = spawnSync(program, ['--version'], { ...account, cwd: '/', encoding: 'utf8' });
+  const { error, status, stdout, stderr } = spawnSync(program, ['--version'], {
+    ...account,
+    cwd: '/',
+    encoding: 'utf8',
+  });
   if (status === 0) return stdout;
   throw new ServiceError(
     `${program} cannot be run: ${error?.message ?? stderr.trim()}`,
-    account.uid === undefined ? undefined : 'under root, servers run as nobody, who must be able to read their files',
+    account.uid === undefined
+      ? undefined
+      : 'under root, servers run as nobody, who must be able to read their files',
   );
 }
 

@@ -24,7 +24,10 @@ interface ProgramOptions {
  * @throws ServiceError this is not Linux with glibc, or there is no compiler
  */
 export function libraryPath(): string {
-  compiled ??= cachedFile(`preload-${digest(readFileSync(source), process.arch, glibcVersion())}.so`, compile);
+  compiled ??= cachedFile(
+    `preload-${digest(readFileSync(source), process.arch, glibcVersion())}.so`,
+    compile,
+  );
   return compiled;
 }
 
@@ -58,7 +61,8 @@ function compile(output: string): void {
     encoding: 'utf8',
   });
   const hint = 'install one, with the headers of the C library: apt-get install gcc libc6-dev';
-  if (error !== undefined) throw new ServiceError(`a C compiler is needed once, and ${compiler} was not found`, hint);
+  if (error !== undefined)
+    throw new ServiceError(`a C compiler is needed once, and ${compiler} was not found`, hint);
   if (status !== 0) {
     const reason = stderr.split('\n').find((line) => line.includes('error')) ?? stderr.trim();
     throw new ServiceError(`a C compiler is needed once, and ${compiler} has failed: ${reason}`, hint);

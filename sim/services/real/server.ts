@@ -91,7 +91,11 @@ export class RealServer implements Server {
     this.#accepted += 1;
     const link = this.#addLink(this.#accepted, first);
     link.peer = peer;
-    first.turns.push({ kind: turnKind.accept, a: link.id, b: addressToNumber(from.address) * 65536 + from.port });
+    first.turns.push({
+      kind: turnKind.accept,
+      a: link.id,
+      b: addressToNumber(from.address) * 65536 + from.port,
+    });
     this.#settle();
     return this.#connectionOf(link);
   }
@@ -130,7 +134,12 @@ export class RealServer implements Server {
     try {
       const child = withLibrary({ env, stdio: ['ignore', output, output, turns, reports] }, (options) =>
         // Detached, so that Ctrl-C in a terminal does not reach it.
-        spawn(this.#launch.command, this.#launch.args, { ...options, ...serverAccount(), cwd: data, detached: true }),
+        spawn(this.#launch.command, this.#launch.args, {
+          ...options,
+          ...serverAccount(),
+          cwd: data,
+          detached: true,
+        }),
       );
       // If it cannot start, its FIFO is closed, which is reported.
       child.on('error', () => {}).unref();
@@ -242,7 +251,8 @@ export class RealServer implements Server {
     else if (kind === reportKind.forked) this.#addProcess(id, process);
     else if (kind === reportKind.closed) this.#closed(link!, process);
     else if (kind === reportKind.connecting) this.#dial(this.#addLink(id, process), b, c);
-    else if (kind === reportKind.listening) this.#isListening = process.pid === firstPid ? id === 1 : this.#isListening;
+    else if (kind === reportKind.listening)
+      this.#isListening = process.pid === firstPid ? id === 1 : this.#isListening;
     else if (kind === reportKind.congested) {
       link!.input.unshift({ ...turn!, bytes: turn!.bytes!.subarray(b) });
       // If it has taken something, it may have made room since.
@@ -265,7 +275,10 @@ export class RealServer implements Server {
 
   #dial(link: Link, address: number, port: number): void {
     this.#outbox.push(() => {
-      link.peer = this.#environment.dial({ address: numberToAddress(address), port }, this.#connectionOf(link));
+      link.peer = this.#environment.dial(
+        { address: numberToAddress(address), port },
+        this.#connectionOf(link),
+      );
     });
   }
 
@@ -281,7 +294,8 @@ export class RealServer implements Server {
     this.#processes.delete(process.pid);
     for (const link of [...this.#links.values()]) this.#closed(link, process);
     if (process.parent !== undefined) {
-      if (this.#processes.has(process.parent.pid)) this.#run(process.parent, { kind: turnKind.reap, a: process.pid });
+      if (this.#processes.has(process.parent.pid))
+        this.#run(process.parent, { kind: turnKind.reap, a: process.pid });
     } else if (this.#isStopping) {
       this.#outbox.push(() => this.#environment.stopped());
     } else {
@@ -310,4 +324,5 @@ const addressToNumber = (address: string): number =>
     .split('.')
     .reduce((number, part) => number * 256 + (Number(part) || 0), 0);
 
-const numberToAddress = (number: number): string => [24, 16, 8, 0].map((shift) => (number >>> shift) & 255).join('.');
+const numberToAddress = (number: number): string =>
+  [24, 16, 8, 0].map((shift) => (number >>> shift) & 255).join('.');

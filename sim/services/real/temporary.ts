@@ -22,7 +22,10 @@ let account: { readonly uid?: number; readonly gid?: number } | undefined;
 export function temporaryFolder(): string {
   if (folder !== undefined) return folder;
   const own = mkdtempSync(join(parentFolder(), prefix()));
-  const janitor = spawn('/bin/sh', ['-c', janitorScript, own], { detached: true, stdio: ['pipe', 'ignore', 'ignore'] });
+  const janitor = spawn('/bin/sh', ['-c', janitorScript, own], {
+    detached: true,
+    stdio: ['pipe', 'ignore', 'ignore'],
+  });
   janitor.unref();
   (janitor.stdin as Socket).unref();
   // The account of the servers must be able to pass through it.

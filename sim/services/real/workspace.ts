@@ -60,7 +60,9 @@ export class Workspace {
     for (const [name, isFolder] of this.entries()) {
       const path = `${this.data}/${name}`;
       const wanted = image.get(name);
-      const isIntact = isFolder ? wanted === null : wanted === this.#image.get(name) && this.#isUntouched(name);
+      const isIntact = isFolder
+        ? wanted === null
+        : wanted === this.#image.get(name) && this.#isUntouched(name);
       if (isIntact) intact.add(name);
       else rmSync(path, { recursive: true, force: true });
     }
@@ -77,7 +79,9 @@ export class Workspace {
 
   snapshot(): Image {
     const entries = [...this.entries()].sort(([a], [b]) => (a < b ? -1 : 1));
-    return new Map(entries.map(([name, isFolder]) => [name, isFolder ? null : readFileSync(`${this.data}/${name}`)]));
+    return new Map(
+      entries.map(([name, isFolder]) => [name, isFolder ? null : readFileSync(`${this.data}/${name}`)]),
+    );
   }
 
   /** The relative paths of the data, and whether each is a folder. The caller may remove each. */

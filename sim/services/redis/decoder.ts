@@ -49,7 +49,12 @@ export class RedisDecoder implements Decoder {
       const command = this.#pending.shift();
       const isError = value instanceof QueryError;
       if (command === undefined || (routine.test(command.name) && !isError)) continue;
-      this.#report({ stage: 'done', ...command.sent, result: shownText(shown(value)), ...(isError && { isError }) });
+      this.#report({
+        stage: 'done',
+        ...command.sent,
+        result: shownText(shown(value)),
+        ...(isError && { isError }),
+      });
     }
   }
 

@@ -35,7 +35,8 @@ export const redis: Dialect = {
   scriptEnding: '.redis',
 
   environment(name, { user = '', password, settings }) {
-    const login = password === undefined ? '' : `${encodeURIComponent(user)}:${encodeURIComponent(password)}@`;
+    const login =
+      password === undefined ? '' : `${encodeURIComponent(user)}:${encodeURIComponent(password)}@`;
     return { REDIS_URL: `redis://${login}${name}:${settings.port ?? port}` };
   },
 
@@ -52,6 +53,8 @@ export const redis: Dialect = {
 
   contents: (query) =>
     Object.fromEntries(
-      (query('KEYS *') as string[]).sort().map((key) => [key, readers[query('TYPE', [key]) as string]?.(query, key)]),
+      (query('KEYS *') as string[])
+        .sort()
+        .map((key) => [key, readers[query('TYPE', [key]) as string]?.(query, key)]),
     ),
 };

@@ -6,7 +6,8 @@ import { findProgram, realInstance, versionText } from '../real/instance.ts';
 import { libraryPath } from '../real/library.ts';
 
 const majorMin = 7;
-const install = 'install it: apt-get install redis-server; or put the folder of redis-server or valkey-server into PATH';
+const install =
+  'install it: apt-get install redis-server; or put the folder of redis-server or valkey-server into PATH';
 const configurationFile = 'redis.conf';
 
 /** What the simulation depends on. All other settings have the defaults of Redis. */
@@ -34,6 +35,7 @@ export function installedRedis(): Engine {
   const launch = { command, args: [configurationFile], stopSignal: constants.signals.SIGTERM, censor };
   return {
     title: `${name} ${version}`,
+    command,
     emptyImage: () => new Map(),
     instantiate: (image, spec) => realInstance(image, launch, { [configurationFile]: configuration(spec) }),
   };

@@ -38,7 +38,8 @@ export class Parser {
     if ('+,('.includes(type)) return Buffer.from(rest);
     if (':#'.includes(type)) return type === ':' ? Number(rest) : Number(rest === 't');
     if (type === '-') return new QueryError(rest.split(' ')[0]!, rest);
-    if ('$=!'.includes(type)) return this.#bulk(Math.max(0, Number(rest) || 0))?.subarray(type === '=' ? 4 : 0);
+    if ('$=!'.includes(type))
+      return this.#bulk(Math.max(0, Number(rest) || 0))?.subarray(type === '=' ? 4 : 0);
     if ('*~>%'.includes(type)) return this.#list(Number(rest) * (type === '%' ? 2 : 1));
     return wordsOf(line).map((word) => Buffer.from(word));
   }
@@ -66,7 +67,8 @@ const escapes: Readonly<Record<string, string>> = { n: '\n', r: '\r', t: '\t' };
 export const wordsOf = (line: string): string[] =>
   Array.from(
     line.matchAll(/"((?:[^"\\]|\\.)*)"|'([^']*)'|\S+/g),
-    ([word, double, single]) => double?.replace(/\\(.)/g, (_, letter) => escapes[letter] ?? letter) ?? single ?? word,
+    ([word, double, single]) =>
+      double?.replace(/\\(.)/g, (_, letter) => escapes[letter] ?? letter) ?? single ?? word,
   );
 
 export const encodeCommand = (words: readonly unknown[]): Buffer =>

@@ -15,7 +15,11 @@ const oddsChoices: readonly Ratio[] = [
   [6, 10],
 ];
 /** Lower, because a transaction must get as far as its commit. */
-const resetOddsChoices: readonly Ratio[] = [[1, 50], [1, 10], [3, 10]];
+const resetOddsChoices: readonly Ratio[] = [
+  [1, 50],
+  [1, 10],
+  [3, 10],
+];
 const delayUsChoices = [2_000, 20_000, 100_000, 300_000];
 const reorderUsChoices = [20_000, 200_000];
 const noDelay = { dist: 'constant', valueUs: 0 } as const;

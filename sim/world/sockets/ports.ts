@@ -74,7 +74,10 @@ export class Ports implements Sockets {
   }
 
   addressesOf(name: string): string[] {
-    return addressesOf(this.#context.aliases.get(name.toLowerCase()) ?? name, this.#context.path.context.names);
+    return addressesOf(
+      this.#context.aliases.get(name.toLowerCase()) ?? name,
+      this.#context.path.context.names,
+    );
   }
 
   nameOf(address: string): string | undefined {

@@ -136,7 +136,8 @@ export class SegmentPath {
     const { path } = this.wire;
     if (from === to || (this.#resetOdds[0] === 0 && path.packetFaults.length === 0)) return false;
     const { choices, names } = this.context;
-    const hits = (odds: Ratio) => odds[0] > 0 && choices.chance(odds, `${names[from]}>${names[to]} connection reset`);
+    const hits = (odds: Ratio) =>
+      odds[0] > 0 && choices.chance(odds, `${names[from]}>${names[to]} connection reset`);
     const fault = [...path.packetFaultsFor(packet)].find(({ link }) => hits(link.reset));
     if (fault !== undefined) fault.affected += 1;
     return fault !== undefined || hits(this.#resetOdds);

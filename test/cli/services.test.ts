@@ -1,0 +1,121 @@
+/** What real servers leave behind, and what the program says when they cannot run. */
+import { execFileSync, spawn } from 'node:child_process';
+import { once } from 'node:events';
+import {
+  chmodSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  readlinkSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { describe, expect, onTestFinished, test } from 'vitest';
+import { hasServers, withoutServers } from '../services/servers.ts';
+import { main } from './skerry.ts';
+
+const scenario = `schema: 1
+name: idle servers
+machines: { db: { service: postgres }, cache: { service: redis } }
+workload: { type: none, clients: 1 }
+atLeast: { operations: 0 }
+duration: 2s
+recovery: 1s
+`;
+
+const isRoot = process.getuid?.() === 0;
+
+/** A project, and a temporary folder of its own. */
+function project() {
+  const folder = mkdtempSync(join(tmpdir(), 'skerry-servers-'));
+  onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
+  const temporary = join(folder, 'tmp');
+  mkdirSync(temporary);
+  for (const path of [folder, temporary]) chmodSync(path, 0o777);
+  writeFileSync(join(folder, 'idle.yaml'), scenario);
+  const start = (seeds: number, env: object = {}, { wrapper = [] as string[], account = {} } = {}) => {
+    const [command, ...args] = [
+      ...wrapper,
+      process.execPath,
+      main,
+      'run',
+      'idle.yaml',
+      '--seeds',
+      `${seeds}`,
+      '--jobs',
+      '2',
+    ];
+    const child = spawn(command!, args, {
+      cwd: folder,
+      env: { ...process.env, TMPDIR: temporary, ...env },
+      detached: true,
+      ...account,
+    });
+    let output = '';
+    for (const stream of [child.stdout, child.stderr]) stream.on('data', (chunk) => (output += chunk));
+    return { pid: child.pid!, ended: once(child, 'close').then(([status]) => ({ status, output })) };
+  };
+  const folders = () => readdirSync(temporary).filter((name) => name.startsWith('skerry-services'));
+  return { folder, temporary, start, servers: () => processesIn(temporary), folders };
+}
+
+/** The processes whose working directory is in a folder. */
+function processesIn(folder: string): string[] {
+  return readdirSync('/proc').filter((pid) => {
+    try {
+      return readlinkSync(`/proc/${pid}/cwd`).startsWith(folder);
+    } catch {
+      return false;
+    }
+  });
+}
+
+const segments = () => readFileSync('/proc/sysvipc/shm', 'utf8');
+
+describe.skipIf(!hasServers)(`real servers (${withoutServers})`, () => {
+  test.for(['SIGINT', 'SIGKILL'] as const)(
+    'leave no process, file or shared memory after %s',
+    async (signal) => {
+      const { start, servers, folders } = project();
+      const before = segments();
+      const { pid, ended } = start(100_000);
+      await expect.poll(() => servers().length, { timeout: 100_000, interval: 20 }).toBeGreaterThan(4);
+      // To the whole group, as a terminal sends it.
+      process.kill(-pid, signal);
+      await ended;
+      await expect.poll(() => [...servers(), ...folders()]).toEqual([]);
+      expect(segments()).toBe(before);
+    },
+  );
+
+  test('run for an ordinary user without a home', async () => {
+    const { start, folders } = project();
+    const idOf = (option: string) => Number(execFileSync('id', [option, 'nobody']));
+    const account = isRoot ? { uid: idOf('-u'), gid: idOf('-g') } : {};
+    expect(await start(2, { HOME: '/dev/null', XDG_CACHE_HOME: '' }, { account }).ended).toMatchObject({
+      status: 0,
+    });
+    await expect.poll(folders).toEqual([]);
+  });
+
+  test('without a compiler, say how to get one', async () => {
+    const { start, folder } = project();
+    const { status, output } = await start(1, { CC: 'no-such-compiler', XDG_CACHE_HOME: folder }).ended;
+    expect(output).toMatch(/no-such-compiler.*apt-get install gcc/s);
+    expect(status).toBe(2);
+  });
+
+  test('that are missing, say how to get them', async () => {
+    const { start, folder } = project();
+    for (const name of ['getconf', 'id', 'mkfifo', 'cat', 'rm'])
+      symlinkSync(`/usr/bin/${name}`, join(folder, name));
+    writeFileSync(join(folder, 'idle.yaml'), scenario.replace('db: { service: postgres }, ', ''));
+    const { status, output } = await start(1, { PATH: folder }).ended;
+    expect(output).toContain('apt-get install redis-server');
+    expect(status).toBe(2);
+  });
+});

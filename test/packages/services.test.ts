@@ -1,0 +1,150 @@
+/** Programs that use real Postgres and Redis through pg and ioredis. */
+import { describe, expect, test } from 'vitest';
+import { assertBody, type BodyOptions, check, type TestWorld } from '../../sim/main.ts';
+import { hasServers, withoutServers } from '../services/servers.ts';
+import { hasPackages, inPackages, withoutPackages } from './installed.ts';
+
+const file = (name: string) => inPackages(`transfers/${name}`);
+const db = { service: 'postgres', init: file('schema.sql') } as const;
+const depositor = (url = 'postgres://postgres@db/postgres') => ({
+  run: file('deposit.js'),
+  env: { DATABASE_URL: url },
+});
+
+const inWorld = (machines: BodyOptions['machines'], body: (world: TestWorld) => Promise<void>) =>
+  assertBody('services', { machines, seeds: ['1'], shrink: false }, body);
+
+const depositsIn = async (world: TestWorld) =>
+  Number(
+    (await world.query('db', 'select balance - 100 as deposits from account where id = 1'))[0]!.deposits,
+  );
+const acknowledgedIn = (world: TestWorld) =>
+  world.machine('app').stdout.filter((line) => line === 'acknowledged').length;
+
+describe.skipIf(!hasPackages || !hasServers)(
+  `programs with services (${withoutPackages}; ${withoutServers})`,
+  () => {
+    // SEEDS=300 is the thorough version.
+    test('repeat exactly under crashes, with one worker and with two', { timeout: 3_600_000 }, async () => {
+      const fingerprintsWith = async (jobs: number) => {
+        const { outcomes } = await check(file('locked.yaml'), {
+          seeds: Number(process.env.SEEDS ?? 8),
+          jobs,
+          twice: false,
+        });
+        return outcomes.map(({ seed, verdict, fingerprint }) => ({ seed, verdict, fingerprint }));
+      };
+      const first = await fingerprintsWith(1);
+      expect(first.filter(({ verdict }) => verdict !== 'passed')).toEqual([]);
+      expect(await fingerprintsWith(2)).toEqual(first);
+    });
+
+    test('have counterexamples with statements, their results and their lines', async () => {
+      const { failure } = await check(file('unlocked.yaml'), {
+        jobs: 0,
+        bail: true,
+        shrink: false,
+        set: ['expect={ verdict: passed }'],
+      });
+      const statements = failure?.counterexample?.steps.flatMap((step) =>
+        step.type === 'event' ? [step.event] : [],
+      );
+      const has = (facts: object) => expect(statements).toContainEqual(expect.objectContaining(facts));
+      const line = expect.stringMatching(/bank\.js:\d+$/);
+      has({ text: 'commit', result: 'COMMIT', where: line });
+      has({ parameters: [expect.any(String), expect.any(String)], result: 'UPDATE 1', where: line });
+      has({ host: 'cache', text: 'INCR transfers', where: line });
+      has({ result: expect.stringMatching(/^\(total: \d+\)$/), where: line });
+    });
+
+    test('find the data of a migration program, which is the same in every seed', async () => {
+      const machines = {
+        db: { ...db, init: file('migrate.js'), user: 'app', password: 'p@ss word', database: 'bank' },
+      };
+      const seen = new Set<string>();
+      await assertBody('a migration', { machines, seeds: 3 }, async (world) => {
+        seen.add(
+          JSON.stringify(
+            await world.query('db', 'select migration.*, balance from migration, account limit 1'),
+          ),
+        );
+      });
+      expect([...seen]).toEqual([expect.stringContaining('"by":"app","balance":100')]);
+    });
+
+    test('do not start if the migration program fails', async () => {
+      const init = { run: file('migrate.js'), args: ['locked.yaml'] };
+      await expect(inWorld({ db: { ...db, init } }, async () => {})).rejects.toThrow(
+        /migrate\.js.*syntax error/s,
+      );
+    });
+
+    test('need the password, and reach the server with their first attempt', () => {
+      const [app, intruder] = ['secret', 'guess'].map((password) =>
+        depositor(`postgres://app:${password}@db/postgres`),
+      );
+      return inWorld(
+        { db: { ...db, user: 'app', password: 'secret' }, app: app!, intruder: intruder! },
+        async (world) => {
+          await world.sleep('200ms');
+          expect([world.machine('app').stdout[0], world.machine('intruder').stdout[0]]).toEqual([
+            'acknowledged',
+            '28P01',
+          ]);
+        },
+      );
+    });
+
+    test.for([
+      ['a connection is reset', { packet: { targets: ['db'], reset: '15%' }, for: '4s' }],
+      [
+        'the server dies before it replies',
+        {
+          kill: { targets: ['db'], storage: 'keep', afterEffects: [0], interrupts: 'db' },
+          restartAfter: '1s',
+        },
+      ],
+    ] as const)('can miss the acknowledgement of a commit: %s', ([, fault]) =>
+      inWorld({ db, app: depositor() }, async (world) => {
+        const afterNextDeposit = async () => {
+          const before = acknowledgedIn(world);
+          await world.until(() => acknowledgedIn(world) > before);
+        };
+        await afterNextDeposit();
+        world.fault(structuredClone(fault) as never);
+        await world.sleep('5s');
+        await afterNextDeposit();
+        expect(await depositsIn(world)).toBeGreaterThan(acknowledgedIn(world));
+      }),
+    );
+
+    test.for([{ pause: { targets: ['db'] } }, { slow: { targets: ['db'], cost: '2s' } }])(
+      'wait for a server under %j',
+      (fault) =>
+        inWorld({ db, app: depositor() }, async (world) => {
+          await world.sleep('300ms');
+          const injected = world.fault(fault);
+          await world.sleep('100ms');
+          const before = acknowledgedIn(world);
+          await world.sleep('1s');
+          expect(acknowledgedIn(world)).toBe(before);
+          injected.heal();
+          await world.until(() => acknowledgedIn(world) > before);
+        }),
+    );
+
+    test('reach the new primary by the old name after a failover', () => {
+      const cache = { service: 'redis', user: 'app', password: 'secret', failoverAfter: '1s' } as const;
+      const app = { run: file('counter.js'), env: { REDIS_URL: 'redis://app:secret@cache' } };
+      return inWorld({ cache, standby: { service: 'redis', replicaOf: 'cache' }, app }, async (world) => {
+        const count = () => Number(world.machine('app').stdout.at(-1));
+        await world.sleep('2s');
+        world.kill('cache', { storage: 'keep' });
+        await world.sleep('100ms');
+        const before = count();
+        await world.until(() => count() > before);
+        expect(await world.query('standby', 'GET count')).toBe(String(count()));
+      });
+    });
+  },
+);
