@@ -106,7 +106,7 @@ describe.skipIf(!hasServers)(`real servers (${withoutServers})`, () => {
     const { start, folder } = project();
     const { status, output } = await start(1, { CC: 'no-such-compiler', XDG_CACHE_HOME: folder }).ended;
     expect(output).toMatch(/no-such-compiler.*apt-get install gcc/s);
-    expect(status).toBe(2);
+    expect(status).toBe(64);
   });
 
   test('that are missing, say how to get them', async () => {
@@ -116,6 +116,6 @@ describe.skipIf(!hasServers)(`real servers (${withoutServers})`, () => {
     writeFileSync(join(folder, 'idle.yaml'), scenario.replace('db: { service: postgres }, ', ''));
     const { status, output } = await start(1, { PATH: folder }).ended;
     expect(output).toContain('apt-get install redis-server');
-    expect(status).toBe(2);
+    expect(status).toBe(64);
   });
 });

@@ -17,6 +17,8 @@ import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
 import { freePorts } from '../contract/node.ts';
 import { docstringExamples } from '../docstrings.ts';
+import { hasPackages, inPackages } from '../packages/installed.ts';
+import { hasServers } from '../services/servers.ts';
 import { commandsOf, fencesOf, fits, shape, writeFences } from './fences.ts';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
@@ -50,6 +52,7 @@ function workshop(): string {
   symlinkSync(root, join(modules, 'skerry'), 'dir');
   for (const name of ['fast-check', 'vitest', '@types'])
     symlinkSync(join(root, 'node_modules', name), join(modules, name), 'dir');
+  if (hasPackages) symlinkSync(inPackages('node_modules/pg'), join(modules, 'pg'), 'dir');
   writeFileSync(join(folder, 'package.json'), '{ "type": "module" }');
   return folder;
 }
@@ -109,7 +112,8 @@ describe.each(pages)('%s', (page) => {
 
   for (const { line, output, after } of commandsOf(fences)) {
     if (notHere.test(line)) continue;
-    test(line, { timeout: 300_000 }, () => {
+    const skip = page.endsWith('databases.md') && !(hasPackages && hasServers);
+    test(line, { timeout: 300_000, skip }, () => {
       write(after);
       const { stdout, stderr, status } = run(line, folder);
       const printed = stdout.trim();
