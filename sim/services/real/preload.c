@@ -263,6 +263,11 @@ int pthread_cond_wait(pthread_cond_t *condition, pthread_mutex_t *mutex) {
   return pthread_mutex_lock(mutex);
 }
 
+/* Background threads have no deadlines. */
+int pthread_cond_timedwait(pthread_cond_t *condition, pthread_mutex_t *mutex, const struct timespec *deadline) {
+  return pthread_cond_wait(condition, mutex);
+}
+
 int pthread_cond_broadcast(pthread_cond_t *condition) {
   for (int index = 0; index < thread_count; index++) {
     if (threads[index].awaited == condition) threads[index].awaited = NULL;

@@ -63,6 +63,9 @@ export class RealServer implements Server {
   #accepted = 0;
   #isListening = false;
   #isStopping = false;
+  /** Until it first listens, sleeps take no time: its monotonic clock runs ahead instead. Valkey sleeps then. */
+  #isStarting = true;
+  #aheadUs = 0;
 
   constructor(launch: Launch, workspace: Workspace, unsynced: UnsyncedWrites, environment: Environment) {
     this.#launch = launch;
@@ -78,7 +81,7 @@ export class RealServer implements Server {
   get deadlineUs(): number {
     let earliest = Number.POSITIVE_INFINITY;
     for (const { deadlineUs } of this.#processes.values()) earliest = Math.min(earliest, deadlineUs);
-    return earliest;
+    return earliest - this.#aheadUs;
   }
 
   advance(): void {
@@ -195,9 +198,15 @@ export class RealServer implements Server {
     while (this.#outbox.length > 0) this.#outbox.shift()!();
   }
 
+  #monotonicUs(): number {
+    return this.#environment.monotonicUs() + this.#aheadUs;
+  }
+
   /** Returns false if no process can run. */
   #step(): boolean {
-    const nowUs = this.#environment.monotonicUs();
+    const sleepUs = this.#isStarting ? this.deadlineUs - this.#environment.monotonicUs() : 0;
+    if (sleepUs > 0 && Number.isFinite(sleepUs)) this.#aheadUs += sleepUs;
+    const nowUs = this.#monotonicUs();
     const runnable: Process[] = [];
     for (const process of this.#processes.values()) {
       if (process.turns.length > 0 || process.deadlineUs <= nowUs) runnable.push(process);
@@ -216,7 +225,7 @@ export class RealServer implements Server {
   }
 
   #run(process: Process, turn: Turn): void {
-    process.channel.give(turn, this.#environment.monotonicUs(), this.#environment.wallUs());
+    process.channel.give(turn, this.#monotonicUs(), this.#environment.wallUs());
     // It may read what has filled its sockets.
     for (const link of this.#links.values()) if (link.holders[0] === process) link.isCongested = false;
     this.#listenTo(process, turn);
@@ -244,19 +253,37 @@ export class RealServer implements Server {
   #handle({ kind, a, b, c, bytes }: Report, process: Process, turn: Turn | undefined): void {
     const id = Number(a);
     const link = this.#links.get(id);
-    if (kind === reportKind.sent) this.#sent(link!, bytes);
-    else if (kind === reportKind.writing) this.#unsynced.add(a, b, c, bytes, this.#environment.monotonicUs());
-    else if (kind === reportKind.synced) this.#unsynced.sync(a);
-    else if (kind === reportKind.signalled) this.#signalled(id);
-    else if (kind === reportKind.forked) this.#addProcess(id, process);
-    else if (kind === reportKind.closed) this.#closed(link!, process);
-    else if (kind === reportKind.connecting) this.#dial(this.#addLink(id, process), b, c);
-    else if (kind === reportKind.listening)
-      this.#isListening = process.pid === firstPid ? id === 1 : this.#isListening;
-    else if (kind === reportKind.congested) {
-      link!.input.unshift({ ...turn!, bytes: turn!.bytes!.subarray(b) });
-      // If it has taken something, it may have made room since.
-      link!.isCongested = b === 0;
+    switch (kind) {
+      case reportKind.sent:
+        this.#sent(link!, bytes);
+        break;
+      case reportKind.writing:
+        this.#unsynced.add(a, b, c, bytes, this.#environment.monotonicUs());
+        break;
+      case reportKind.synced:
+        this.#unsynced.sync(a);
+        break;
+      case reportKind.signalled:
+        this.#signalled(id);
+        break;
+      case reportKind.forked:
+        this.#addProcess(id, process);
+        break;
+      case reportKind.closed:
+        this.#closed(link!, process);
+        break;
+      case reportKind.connecting:
+        this.#dial(this.#addLink(id, process), b, c);
+        break;
+      case reportKind.listening:
+        // Children close their copies of the socket.
+        if (process.pid === firstPid) this.#isListening = id === 1;
+        this.#isStarting = false;
+        break;
+      case reportKind.congested:
+        link!.input.unshift({ ...turn!, bytes: turn!.bytes!.subarray(b) });
+        // If it has taken something, it may have made room since.
+        link!.isCongested = b === 0;
     }
   }
 
