@@ -162,13 +162,24 @@ function untilExit(service: string, onOutput: (output: Output) => unknown): Driv
   };
 }
 
-function failureOf({ verdict, violations, reasons, unsupported, nondeterminismSource, record }: Outcome): string | undefined {
+function failureOf({
+  verdict,
+  violations,
+  reasons,
+  unsupported,
+  nondeterminismSource,
+  record,
+}: Outcome): string | undefined {
   if (unsupported !== undefined)
     return `it needs ${unsupported.capability}, which is not simulated; ${unsupported.instead}`;
-  if (nondeterminismSource !== undefined) return `it used ${nondeterminismSource.what}, which the simulator does not control`;
+  if (nondeterminismSource !== undefined)
+    return `it used ${nondeterminismSource.what}, which the simulator does not control`;
   const [reason] = reasons;
   if (verdict !== 'passed')
-    return violations[0]?.message ?? (reason && 'text' in reason ? reason.text : 'it has exceeded the limits of a run');
+    return (
+      violations[0]?.message ??
+      (reason && 'text' in reason ? reason.text : 'it has exceeded the limits of a run')
+    );
   const exit = record?.trace.find((event) => event.type === 'halt');
   return exit?.type === 'halt' && exit.code !== 0 ? `it exited with status ${exit.code}` : undefined;
 }
