@@ -16,7 +16,7 @@ import type { Output } from '../world/process-host.ts';
 import { runGuarded } from './guarded.ts';
 import { sha256 } from './program.ts';
 
-type Sources = Pick<LoadedModule, 'file' | 'url' | 'hash' | 'modules'>;
+type Sources = Pick<LoadedModule, 'file' | 'sources' | 'hash' | 'modules'>;
 
 export interface ServiceContext {
   readonly machines: Machines;
@@ -56,7 +56,7 @@ export async function loadService(
       findLine,
       instantiate: () => engine.instantiate(image, spec),
     });
-    return { role, module: { file: context.folder, url: '', hash, modules: [] } };
+    return { role, module: { file: context.folder, sources: () => [], hash, modules: [] } };
   } catch (error) {
     if (!(error instanceof ServiceError)) throw error;
     const { message, hint } = error;

@@ -34,8 +34,11 @@ const unsupported: readonly (readonly [RegExp, string, string])[] = [
   [/^sqlite/i, 'SQLite', 'it is native code inside the program, which uses the real disk'],
 ];
 
+const names = ['postgres', 'redis'] as const;
+
 const kind = z
   .string()
+  .meta({ enum: names })
   .transform(
     whenValid((name, context) => {
       const [, title, reason] = unsupported.find(([pattern]) => pattern.test(name)) ?? [];
@@ -44,7 +47,7 @@ const kind = z
       return reject(context, { code: 'unsupported', message: `${title} is not supported: ${reason}`, hint });
     }),
   )
-  .pipe(nameOf('service', ['postgres', 'redis']));
+  .pipe(nameOf('service', names));
 
 const scalar = z.union([z.string(), z.number(), z.boolean()]);
 
@@ -87,9 +90,9 @@ export const service = map({
       'Of Redis: a replica that has had no answer for this long becomes the primary, and the name of this service then leads to it.',
     ),
 }).transform(
-  whenValid(({ service: name, init = [], settings, failoverAfter, ...names }, context): ServiceSpec => {
+  whenValid(({ service: name, init = [], settings, failoverAfter, ...texts }, context): ServiceSpec => {
     const [key, owner] = name === 'redis' ? ['database', 'Postgres'] : ['failoverAfter', 'Redis'];
-    if ((name === 'redis' ? names.database : failoverAfter) !== undefined) {
+    if ((name === 'redis' ? texts.database : failoverAfter) !== undefined) {
       return reject(context, { code: 'unsupported', message: `"${key}" is only for ${owner}` }, [key]);
     }
     return {
@@ -97,7 +100,7 @@ export const service = map({
       init: [init]
         .flat()
         .map((own) => (typeof own === 'string' ? own : { ...own, env: asTexts(own.env, String) })),
-      ...Object.fromEntries(Object.entries(names).filter(([, value]) => value !== undefined)),
+      ...Object.fromEntries(Object.entries(texts).filter(([, value]) => value !== undefined)),
       // Both servers understand yes and no.
       settings: asTexts(settings, (value) => (value ? 'yes' : 'no')),
       ...(failoverAfter !== undefined && { failoverAfterUs: failoverAfter }),

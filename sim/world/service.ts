@@ -1,14 +1,5 @@
 /** A machine whose program is a database server that lives outside the simulator. `sim/services` implements it. */
-import type { AnyProgram } from '../../protocols/host.ts';
-import type { Machine } from './machine.ts';
 import type { Storage } from './spec.ts';
-import type { World } from './world.ts';
-
-/** The machine of such a program boots at time 0. */
-export type ServiceProgram = AnyProgram & {
-  /** Called once, when the world is built. */
-  attach(machine: Machine, world: World): Service;
-};
 
 /**
  * Queries go straight to the server, past the network. They are part of the run: they can change what the server does later, so they

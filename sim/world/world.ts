@@ -28,7 +28,7 @@ import { Machine } from './machine.ts';
 import type { Membership } from './membership.ts';
 import { Network } from './network.ts';
 import type { Packet, Waiter } from './packet.ts';
-import type { ServiceProgram } from './service.ts';
+import type { Service } from './service.ts';
 import type { BuggifySpec, ClockSpec, DiskSpec, NetworkSpec } from './spec.ts';
 import { TimeService } from './time-service.ts';
 import type { NetworkContext } from './wire.ts';
@@ -54,6 +54,12 @@ export interface WorldMachine {
   /** All such machines use one disk together. */
   readonly sharesDisk?: boolean;
 }
+
+/** The program of a service. Its machine boots at time 0. */
+export type ServiceProgram = AnyProgram & {
+  /** Called once, when the world is built. */
+  attach(machine: Machine, world: World): Service;
+};
 
 /** Callbacks of the code that runs a world. */
 export interface WorldObserver {

@@ -40,9 +40,10 @@ export function splitSql(script: string): ScriptStatement[] {
     start ??= found.index;
     depth += depthChange(word, script.slice(start, start + 60));
     if (word !== ';' || depth > 0) continue;
-    const statement = { text: script.slice(start, found.index), line: lineAt(start) };
+    const sql = script.slice(start, found.index);
+    const statement = { text: sql, line: lineAt(start) };
     const rows =
-      copyFromInput.test(statement.text) &&
+      copyFromInput.test(sql) &&
       /^.*\r?\n([\s\S]*?)(?:^\\\.\r?$|(?![\s\S]))/m.exec(script.slice(found.index));
     if (rows) tokens.lastIndex = found.index + rows[0].length;
     statements.push(rows ? { ...statement, input: rows[1]! } : statement);
