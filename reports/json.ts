@@ -144,7 +144,7 @@ function jsonResult(scenario: string, outcome: Outcome, expected: boolean): Json
     violations: outcome.violations.map((violation) => pick(violation, 'check', 'message', 'atUs')),
     reasons: outcome.reasons.map(withMessage),
     ...pick(outcome, 'operations', 'exercised', 'availability', 'messages', 'syncs', 'figures', 'exposed'),
-    ...pick(outcome, 'nondeterminismSource', 'unsupported', 'sometimes', 'isAborted'),
+    ...pick(outcome, 'nondeterminismSource', 'unsupported', 'troubled', 'sometimes', 'isAborted'),
   };
 }
 

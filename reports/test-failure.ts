@@ -6,6 +6,7 @@ import { printableLines } from './printable.ts';
 import type { ReportedFinding } from './result.ts';
 import { shrunkLine } from './shrunk.ts';
 import { plainStyle } from './style.ts';
+import { troubledLines } from './troubled.ts';
 import { reasonText } from './words/reasons.ts';
 import { unsupportedText } from './words/unsupported.ts';
 
@@ -54,7 +55,7 @@ export function testFailureText(failure: TestFailure): string {
     if (counterexample !== undefined)
       lines.push(...counterexampleLines(counterexample, violations[0], plainStyle));
     if (shrunk !== undefined && isSmaller(shrunk)) lines.push(shrunkLine(shrunk));
-    lines.push(...reasons.map((reason) => `  ${reasonText(reason)}`));
+    lines.push(...reasons.map((reason) => `  ${reasonText(reason)}`), ...troubledLines(outcome, plainStyle));
   }
   const files = Object.entries({ 'failure file': file, page }).flatMap(([what, path]) =>
     path === undefined ? [] : [{ what, command: path }],

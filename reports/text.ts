@@ -17,6 +17,7 @@ import {
 } from './result.ts';
 import { necessityLines, shrunkLine } from './shrunk.ts';
 import { indented, type Reporter, type Style, spoken, wrapped } from './style.ts';
+import { troubledLines } from './troubled.ts';
 import { gapText, isLong } from './words/availability.ts';
 import { causeLines, differenceText } from './words/difference.ts';
 import { reasonText } from './words/reasons.ts';
@@ -98,6 +99,7 @@ function failed(result: Result, style: Style): string {
       ...violationsOf(finding).map((violation) => indented(violationText(violation), style, palette.bad)),
       ...finding.outcome.reasons.map((reason) => indented(reasonText(reason), style, palette.doubt)),
       ...counterexample(finding, style),
+      ...troubledLines(finding.outcome, style),
       replayLine(result, style),
       ...next('replay', finding.replay, style),
       ...next('page', finding.page, style),
@@ -112,6 +114,10 @@ function inconclusive(result: Result, style: Style): string {
   return lines(
     `${doubt('?')} ${summary(result, style)}`,
     ...result.sweep.reasons.map((reason) => indented(`inconclusive: ${reasonText(reason)}`, style, doubt)),
+    ...troubledLines(
+      result.sweep.outcomes.find(({ troubled }) => troubled),
+      style,
+    ),
     cutShort(result, style),
     ...result.findings.flatMap(({ replay }) => next('replay', replay, style)),
     ...advice(result, style),

@@ -62,10 +62,8 @@ function runNode(host: Host<MaelstromWire>, start: StartNode, topology: string):
     try {
       receive(parseEnvelope(line));
     } catch (error) {
-      // In a turn of its own, because `console.log` ignores errors of its stream.
-      host.clock.after(0, () => {
-        throw error;
-      });
+      // Not thrown, because the program could catch it; and not later, because the program may end first.
+      void Promise.reject(error);
     }
   });
   const ask = (body: Body) => input(JSON.stringify({ src: setup, dest: host.id, body }));

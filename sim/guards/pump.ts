@@ -57,7 +57,7 @@ export async function makePump(options: PumpOptions = {}): Promise<Pump> {
     macrotask: (task) => void setImmediate(task),
     nowMs,
     enter(onUnhandled) {
-      slice = openSlice(onUnhandled);
+      slice = openSlice(onUnhandled, heartbeat);
       heartbeat.toggleSlice();
       guards?.on();
     },
@@ -79,6 +79,7 @@ export async function makePump(options: PumpOptions = {}): Promise<Pump> {
 
 interface Slice {
   readonly onUnhandled: OnUnhandled;
+  readonly heartbeat: Heartbeat | undefined;
 }
 
 /** Open slices, the newest last: at most one, unless asynchronous runs overlap. */
@@ -89,9 +90,15 @@ let giveBack = () => {};
 /** When the memory of this thread was measured last. */
 let measuredMs = Number.NEGATIVE_INFINITY;
 
-function openSlice(onUnhandled: OnUnhandled): Slice {
+/** Tells the watchdog that the current event is no endless loop just because it takes seconds. */
+export function expectSlowEvent(): void {
+  const heartbeat = slices.at(-1)?.heartbeat;
+  if (heartbeat !== undefined) heartbeat.isSlow = true;
+}
+
+function openSlice(onUnhandled: OnUnhandled, heartbeat?: Heartbeat): Slice {
   if (slices.length === 0) giveBack = takeOver();
-  const slice = { onUnhandled };
+  const slice = { onUnhandled, heartbeat };
   slices.push(slice);
   return slice;
 }

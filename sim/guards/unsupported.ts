@@ -26,7 +26,13 @@ export function onRefusal(next: typeof listener): void {
  * @param instead the way round, as an instruction: `run the other program as a machine of its own`
  */
 export function unsupported(capability: string, instead: string): never {
-  listener?.(refusalHere(capability, instead));
+  return refuse(refusalHere(capability, instead));
+}
+
+/** The same for a use that lies in the past. */
+export function refuse(refusal: Refusal): never {
+  listener?.(refusal);
+  const { capability, instead } = refusal;
   const error = new Error(`${capability} is not supported in a simulated process: ${instead}`);
   throw Object.assign(error, { code: 'ERR_SKERRY_UNSUPPORTED' });
 }

@@ -1,4 +1,4 @@
-const slots = { event: 0, machine: 1, slice: 2, arrayBufferBytes: 3, job: 4 } as const;
+const slots = { event: 0, machine: 1, slice: 2, arrayBufferBytes: 3, job: 4, isSlow: 5 } as const;
 
 /**
  * Where a simulation is at the moment. In shared memory, a watchdog in another thread can read it while the simulation is stuck in
@@ -17,6 +17,16 @@ export class Heartbeat {
   beat(event: number, machine: number): void {
     this.#values[slots.event] = event;
     this.#values[slots.machine] = machine;
+    this.#values[slots.isSlow] = 0;
+  }
+
+  /** Whether the current event is known to need much processor time, because it loads modules or hashes a password. */
+  get isSlow(): boolean {
+    return this.#values[slots.isSlow] === 1;
+  }
+
+  set isSlow(isSlow: boolean) {
+    this.#values[slots.isSlow] = Number(isSlow);
   }
 
   /** Called at the start and at the end of each slice of events. */

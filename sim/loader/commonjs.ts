@@ -5,6 +5,7 @@
 import { isBuiltin } from 'node:module';
 import { dirname, extname, isAbsolute, join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { expectSlowEvent } from '../guards/pump.ts';
 import { type Environment, missError } from './environment.ts';
 import { foldersFrom, isInPackage, isPath } from './resolver.ts';
 import type { Source } from './sources.ts';
@@ -76,6 +77,7 @@ export function createCommonJs(environment: Environment, esModules: EsModules) {
     }
 
     load(path: string): void {
+      expectSlowEvent();
       this.filename = path;
       (Module._extensions[extname(path)] ?? Module._extensions['.js']!)(this, path);
       this.loaded = true;

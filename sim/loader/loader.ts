@@ -1,6 +1,7 @@
 /** The modules of one process, or of one incarnation of a protocol. Loaders share compiled code, and no variables. */
 import { dirname, isAbsolute } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
+import { expectSlowEvent } from '../guards/pump.ts';
 import { type CommonJs, createCommonJs } from './commonjs.ts';
 import { type Environment, missError } from './environment.ts';
 import { type Connections, EsModule, ForeignModule, type Importable } from './es-module.ts';
@@ -38,6 +39,7 @@ export class Loader {
   ): { exports(): Record<string, unknown>; readonly pending: Promise<unknown> | undefined } {
     const { sources, pathOf } = this.#environment;
     const { Module } = this.commonJs;
+    expectSlowEvent();
     const source = text === undefined ? sources.get(file) : sources.fromText(file, text);
     this.#main = file;
     if (source.interface !== undefined) {
@@ -103,6 +105,7 @@ export class Loader {
   #esModule(source: Source, query = ''): EsModule {
     const known = this.#esModules.get(source.file + query);
     if (known !== undefined) return known;
+    expectSlowEvent();
     const { graph, scope, evaluate, loading } = this.#environment;
     const linked = graph.link(source, scope.names);
     const create = (connections: Connections) => {

@@ -61,6 +61,8 @@ export interface Outcome {
   readonly nondeterminismSource?: NondeterminismSource;
   /** What a program needed and skerry does not simulate. The run ended there, and is inconclusive. */
   readonly unsupported?: Unsupported;
+  /** The programs that died, or that served nobody. Absent if there are none. */
+  readonly troubled?: readonly TroubledProgram[];
   /** What `RunSettings.observe` asked for, as plain data. A search reads it to choose further seeds. */
   readonly observed?: unknown;
   /**
@@ -217,4 +219,17 @@ export interface Unsupported {
   readonly atUs: number;
   /** The place in the program or package, if it is known: `server.js:12:7`. */
   readonly where?: string;
+}
+
+/** A program that may be the reason why a run has not passed, and what it has to say. */
+export interface TroubledProgram {
+  readonly host: string;
+  /** With which it last ended by itself. Absent if it never did. */
+  readonly exitStatus?: number;
+  /** Where it has listened at some time: `port 8080`, `port 8080 of 127.0.0.1`. */
+  readonly listened: readonly string[];
+  /** The last lines of its standard output. */
+  readonly stdout: readonly string[];
+  /** The last lines of its standard error. */
+  readonly stderr: readonly string[];
 }

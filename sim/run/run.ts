@@ -17,6 +17,7 @@ import {
 } from './self/own-model.ts';
 import { calmScenario, conductTrial } from './self/serial-run.ts';
 import type { Observer, Seed, Strategy } from './strategy.ts';
+import { troubledIn } from './troubled.ts';
 import { judge, refused } from './verdict.ts';
 
 /** How far a run goes, and what its outcome contains. */
@@ -154,6 +155,7 @@ async function play(run: Run, pump: Pump, options: RunControls & RunHooks, start
     ...judgement,
     wallMs,
     ...measure(run, options.operation),
+    ...troubledIn(run),
     ...(unsupported ? { unsupported } : nondeterminismSource && { nondeterminismSource }),
     ...(observed && { observed: observed() }),
     ...(run.recording && { record: run.recording.finish(world, run.faults, run.recorder.history()) }),

@@ -7,6 +7,7 @@ import {
   type Catalogue,
   type Problem,
   type ProblemDetails,
+  type Protocol,
   parseDraft,
   programsOf,
   type Scenario,
@@ -51,6 +52,8 @@ export interface Loaded {
   readonly original?: Loaded;
   /** Its catalogue or its driver has functions that exist only in this thread, so neither a worker nor a command can run it. */
   readonly isInMemory?: true;
+  /** Its protocol, if that is a value whose variables outside its programs all machines share. */
+  readonly sharesVariables?: Protocol;
   /** Creates the driver that takes the place of the workload in one run: the body of a test. */
   readonly createDriver?: () => Driver;
 }

@@ -22,6 +22,7 @@ import { withBases } from '../runner/drafts.ts';
 import { createLoaded, type Loaded, loadScenario } from '../runner/load.ts';
 import type { ScenarioExtension } from '../scenario/index.ts';
 import { readValue } from '../scenario/source.ts';
+import { withOwnVariables } from './imported-protocol.ts';
 
 /** One operation of a client, as a scenario file writes it. */
 export interface ScriptLine {
@@ -117,7 +118,13 @@ export async function loadInput(given: string | ScenarioValue, options: InputOpt
   const checks = [...new Set([...(options.checks ?? []), ...values])];
   const isOwn = typeof protocol === 'object' || workloads.length + checks.length + models.length > 0;
   const draft = await withBases(readValue(value, name), '.');
-  const resolved = await resolveWith(name, programsOf(draft), protocol, { workloads, checks, models });
+  const isolated = typeof protocol === 'object' ? await withOwnVariables(protocol) : undefined;
+  const sharing = typeof protocol === 'object' && isolated === undefined && { sharesVariables: protocol };
+  const resolved = await resolveWith(name, programsOf(draft), isolated ?? protocol, {
+    workloads,
+    checks,
+    models,
+  });
   const parsed = parseDraft(draft, { catalogue: resolved.catalogue, set });
   if (!parsed.ok) {
     if (!isOwn) throw new ScenarioError(parsed.problems);
@@ -127,7 +134,12 @@ export async function loadInput(given: string | ScenarioValue, options: InputOpt
   }
   const loaded = await createLoaded(name, resolve('scenario'), parsed.scenario, resolved);
   return {
-    loaded: { ...loaded, locate: (issue) => draft.source.locate(issue), ...(isOwn && { isInMemory: true }) },
+    loaded: {
+      ...loaded,
+      locate: (issue) => draft.source.locate(issue),
+      ...(isOwn && { isInMemory: true }),
+      ...sharing,
+    },
   };
 }
 

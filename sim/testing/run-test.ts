@@ -29,6 +29,7 @@ import { type Plan, runScenarios } from '../runner/scenarios.ts';
 import { shellWord } from '../runner/shell.ts';
 import { withWorkerPool } from '../runner/worker-pool.ts';
 import { identifyTest, showTrace, type TestLocation, testCommand } from './commands.ts';
+import { warnOfSharedVariables } from './imported-protocol.ts';
 import { type Input, ScenarioError } from './input.ts';
 import { type SeedOptions, seedInFocus, seedsFor, seedsText } from './seeds.ts';
 
@@ -128,6 +129,9 @@ export async function runTest(
     nondeterministic,
     checks: scenario.checks.map((check) => check.name),
   };
+  const hasCrashed = sweep.outcomes.some(({ faults }) => (faults.kill ?? 0) + (faults.restart ?? 0) > 0);
+  if (common.ok && hasCrashed && loaded.sharesVariables !== undefined)
+    warnOfSharedVariables(loaded.sharesVariables);
   if (common.ok) return { ...common, text: '', commands: [] };
 
   const range = isFixed || seeds.length < 2 ? undefined : seedsText(seeds, options, scenario);

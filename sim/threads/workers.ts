@@ -28,7 +28,7 @@ export interface Batch<Job, Result> {
   readonly workers: number;
   /**
    * A worker hangs if it spends this much processor time on one event, in milliseconds. Default: five seconds. Outside of
-   * events, where checks run, it has twelve times as much.
+   * events, where checks run, and in events that load modules or use the thread pool, it has twelve times as much.
    */
   readonly watchdogMs?: number | undefined;
   /** Called as results come in, in any order. */
@@ -316,7 +316,7 @@ class Run<Job, Result> {
     const residentBytes = process.memoryUsage.rss();
     const busy = [...this.#members].filter(({ jobs }) => jobs.length > 0);
     for (const member of busy) {
-      const { event, slice, isInSlice, arrayBufferBytes, job } = member.heartbeat;
+      const { event, slice, isInSlice, isSlow, arrayBufferBytes, job } = member.heartbeat;
       if (!member.jobs.includes(job)) continue;
       const { seen } = member;
       if (arrayBufferBytes > (this.#threads.memoryMb ?? Number.POSITIVE_INFINITY) * 2 ** 20) {
@@ -333,7 +333,7 @@ class Run<Job, Result> {
         if (isGrowing && seen.stack === undefined) member.seen = { ...seen, ...whereIs(member) };
         // Real time would blame a machine that is slow or was suspended. Workers that are busy share the processors equally.
         const spentMs = (processorMs - seen.processorMs) / busy.length;
-        const limitMs = watchdogMs * this.#timeoutPart * (isInSlice ? 1 : outsideFactor);
+        const limitMs = watchdogMs * this.#timeoutPart * (isInSlice && !isSlow ? 1 : outsideFactor);
         if (spentMs < limitMs) continue;
         this.#timeoutPart = Math.max(timeoutPartMin, this.#timeoutPart / 2);
         this.#replace(member, job, 'hang', {

@@ -87,6 +87,7 @@ export interface MachineContext {
   readonly clock: MachineClock;
   readonly files: StoredFiles;
   readonly output: Output;
+  readonly listened: Set<string>;
   /** The disk faults in force. */
   readonly diskFaults: readonly DiskFaultHooks[];
   /** The DNS faults in force. Each decides whether a lookup fails. */

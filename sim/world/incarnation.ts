@@ -71,6 +71,11 @@ export class Incarnation {
     return this.#sockets;
   }
 
+  listens(address: string, port: number): void {
+    const isEverywhere = address === '::' || address === '0.0.0.0';
+    this.machine.listened.add(isEverywhere ? `port ${port}` : `port ${port} of ${address}`);
+  }
+
   /** Runs the handler of one of its sockets. */
   run(handler: () => void): void {
     const { world, index } = this.machine;

@@ -42,6 +42,8 @@ export class Machine implements MachineContext {
   readonly clock = new MachineClock();
   readonly files: StoredFiles;
   readonly output: Output = { stdout: [], stderr: [] };
+  /** Where its programs have listened since the start of the run: `port 8080 of 127.0.0.1`. */
+  readonly listened = new Set<string>();
   readonly diskFaults: DiskFaultHooks[] = [];
   readonly lookupFaults: (() => boolean)[] = [];
   incarnation: Incarnation | undefined;

@@ -1,13 +1,15 @@
 /**
  * `npm run bench -- processes`: what ordinary Node programs cost on simulated machines, compared with programs of a `Host`.
  */
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { join, resolve } from 'node:path';
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import type { Host } from '../../protocols/host.ts';
 import { loadProgram } from '../../sim/process/process.ts';
+import { runGuarded } from '../../sim/runner/guarded.ts';
+import { loadScenario } from '../../sim/runner/load.ts';
 import type { ProcessHost } from '../../sim/world/process-host.ts';
 import { runFor } from './worlds.ts';
 
@@ -49,14 +51,35 @@ export async function processes(runs: number): Promise<void> {
     const before = await repeat(50);
     const grown = (await repeat(runs)) - before;
     print(`${runs} runs with five processes`, `${(grown / 1000).toFixed(0)} KB left`);
+    if (existsSync('scenarios/packages/node_modules')) await express(runs);
   } finally {
     rmSync(folder, { recursive: true });
   }
 }
 
+/** A whole seed of a service with two instances. */
+async function express(runs: number): Promise<void> {
+  const loading = await loadScenario(resolve('scenarios/packages/express/counters.yaml'));
+  if (!loading.ok) throw new Error(loading.problems[0]!.message);
+  const { scenario, catalogue } = loading.loaded;
+  const repeat = async (count: number) => {
+    for (let seed = 1; seed <= count; seed++) await runGuarded(scenario, String(seed), catalogue);
+  };
+  await repeat(20);
+  const [before, start] = [heapBytes(), process.cpuUsage()];
+  await repeat(runs);
+  const { user, system } = process.cpuUsage(start);
+  const left = `${((heapBytes() - before) / 1000).toFixed(0)} KB left`;
+  print(
+    'a seed of two Express servers',
+    `${((user + system) / 1000 / runs).toFixed(1)} ms CPU`,
+    `${left} by ${runs}`,
+  );
+}
+
 /** Time and memory. */
 async function startOf(start: Awaited<ReturnType<typeof loadProgram>>['start']): Promise<[string, string]> {
-  const count = 1000;
+  const count = 100;
   let figures: [string, string] = ['', ''];
   await runFor(
     10_000,

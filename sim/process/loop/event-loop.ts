@@ -8,6 +8,7 @@
 import { AsyncResource } from 'node:async_hooks';
 import { runInThisContext } from 'node:vm';
 import type { Host, Timer } from '../../../protocols/host.ts';
+import { expectSlowEvent } from '../../guards/pump.ts';
 import { type RunningThread, setRunning } from '../../guards/running.ts';
 import type { ProcessHost } from '../../world/process-host.ts';
 import { ActiveHandles, Handle } from '../active-handles.ts';
@@ -188,6 +189,7 @@ export class EventLoop {
   work<T>(type: string, compute: () => T, done: (error: unknown, result?: T) => void): void {
     this.pool(type, () => {
       let result: T;
+      expectSlowEvent();
       try {
         result = compute();
       } catch (error) {

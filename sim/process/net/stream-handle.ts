@@ -162,9 +162,10 @@ export abstract class StreamHandle extends LoopHandle {
     return status;
   }
 
+  /** Node removes `oncomplete` when it gives up one address for the next. */
   protected whenConnected(type: string, request: Request): (status: Status) => void {
     return this.system.loop.request(type, (status: Status) =>
-      request.oncomplete(status, this, request, status === 0, status === 0),
+      request.oncomplete?.(status, this, request, status === 0, status === 0),
     );
   }
 

@@ -6,7 +6,7 @@ import { createRequire } from 'node:module';
 import { basename, dirname, join } from 'node:path';
 import { unguarded } from '../../guards/guards.ts';
 import { framesOf, isOwnFrame, stackHere } from '../../guards/nondeterminism.ts';
-import { packageOf, unsupported } from '../../guards/unsupported.ts';
+import { packageOf, type Refusal, refusalHere, refuse } from '../../guards/unsupported.ts';
 import { isInPackage } from '../../loader/resolver.ts';
 import type { EventLoop } from '../loop/event-loop.ts';
 import type { Untyped } from '../node-library.ts';
@@ -65,7 +65,7 @@ export class Addons {
   /** How many modules of packages are being loaded, one inside the other. */
   #depth = 0;
   /** The addon that the package which is being loaded did not get. */
-  #missing: string | undefined;
+  #missing: Refusal | undefined;
 
   constructor(project: Project, loop: EventLoop) {
     this.#project = project;
@@ -78,8 +78,9 @@ export class Addons {
     const known = computing[name];
     if (known !== undefined) return known(file, this.#loop);
     if (!optional.test(name) && !this.#project.isOptional(name)) {
-      if (this.#depth === 0) refuse(name);
-      this.#missing ??= name;
+      const refusal = refusalHere(`the native addon ${name}`, insteadOf(name));
+      if (this.#depth === 0) refuse(refusal);
+      this.#missing ??= refusal;
     }
     const error = new Error(`Cannot find module '${this.#project.pathOf(file)}'`);
     throw Object.assign(error, { code: 'MODULE_NOT_FOUND' });
@@ -113,5 +114,3 @@ export class Addons {
     };
   }
 }
-
-const refuse = (name: string): never => unsupported(`the native addon ${name}`, insteadOf(name));

@@ -5,6 +5,7 @@
  */
 import { types } from 'node:util';
 import { runInThisContext } from 'node:vm';
+import { nodeInternals, type Untyped } from '../node-library.ts';
 
 export type Global = typeof globalThis;
 
@@ -88,6 +89,7 @@ export class Intrinsics {
 
   /** @param global that of a new context */
   constructor(global: Global) {
+    if (!names.has(mainGlobal.Object.prototype)) disguiseNodeErrors();
     for (const one of [mainGlobal, globalThis, global]) join(one);
     this.#prototypes = new Map(classes.map((name) => [name, classIn(global, name).prototype]));
     this.#constructors = disguised.map(({ name }) => classIn(global, name));
@@ -157,3 +159,13 @@ const disguised = ['Object', 'Error', 'TypeError', 'RangeError'].map((name) => {
   const original: unknown = classIn(mainGlobal, name);
   return { name, original, prototype: classIn(mainGlobal, name).prototype as { constructor: unknown } };
 });
+
+/** The classes of Node's errors name their base class as their `constructor`. From now on, they name its disguise. */
+function disguiseNodeErrors(): void {
+  const { codes } = nodeInternals().require('internal/errors');
+  for (const { prototype } of Object.values<Untyped>(codes).flatMap((one) => [one, ...Object.values(one)])) {
+    if (Object.getOwnPropertyDescriptor(prototype ?? {}, 'constructor')?.get === undefined) continue;
+    const base = prototype.constructor.prototype;
+    Reflect.defineProperty(prototype, 'constructor', { get: () => base.constructor });
+  }
+}

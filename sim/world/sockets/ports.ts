@@ -100,6 +100,7 @@ export class Ports implements Sockets {
     checkFree(bound, this.#openListeners);
     const listener = new TcpListener(this.#context.path, this.#stack, this.#owner, bound, accept);
     this.#listeners.push(listener);
+    if (!('path' in at)) this.#owner.listens?.(bound.local.address, bound.local.port);
     return this.#unlessDead(listener);
   }
 

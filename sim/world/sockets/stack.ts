@@ -9,6 +9,8 @@ export interface Owner {
   effect(kind: unknown): boolean;
   /** Runs one of its handlers. */
   run(handler: () => void): void;
+  /** It has begun to listen on a TCP port. */
+  listens?(address: string, port: number): void;
 }
 
 export class NetworkStack {

@@ -1,0 +1,30 @@
+/** Programs that died or served nobody, with their own output. */
+import type { Outcome, TroubledProgram } from '../sim/index.ts';
+import { printable } from './printable.ts';
+import { indented, type Style } from './style.ts';
+
+const programsMax = 3;
+
+/** Copies of one program usually say the same, so of those that fared alike only the first is shown. */
+export function troubledLines(outcome: Outcome | undefined, style: Style): string[] {
+  const told = new Map<string, string[]>();
+  for (const program of outcome?.troubled ?? []) {
+    const { host, stdout, stderr } = program;
+    const output = [...stdout, ...stderr].map((line) => style.palette.faint(`    │ ${printable(line)}`));
+    const key = `${host.replace(/\d+$/, '')} ${fateOf(program)}`;
+    const text = `${host} ${fateOf(program)}${output.length === 0 ? ', and printed nothing' : '. Its output ends with:'}`;
+    // The violation says the rest.
+    const isTold =
+      ['no-uncaught-error', 'assertions'].includes(outcome!.violations[0]?.check ?? '') &&
+      (output.length === 0 || program.exitStatus === undefined);
+    if (!told.has(key) && !isTold) told.set(key, [indented(text, style), ...output]);
+  }
+  return [...told.values()].slice(0, programsMax).flat();
+}
+
+function fateOf({ exitStatus, listened }: TroubledProgram): string {
+  if (exitStatus === undefined) {
+    return listened.length === 0 ? 'never listened on a port' : `listened on ${listened.join(' and ')}`;
+  }
+  return `exited with status ${exitStatus}${listened.length === 0 ? ' before it listened on a port' : ''}`;
+}

@@ -1,0 +1,29 @@
+/** Finds the programs whose own output may explain a run. */
+import type { Run } from './build.ts';
+import type { Outcome, TroubledProgram } from './outcome.ts';
+
+const linesMax = 12;
+const lineLengthMax = 300;
+
+const endOf = (lines: readonly string[]): string[] =>
+  lines
+    .slice(-linesMax)
+    .map((line) => (line.length > lineLengthMax ? `${line.slice(0, lineLengthMax)}…` : line));
+
+/** The status after SIGTERM, which is how faults stop a program in an orderly way. */
+const terminated = 143;
+
+/** Those that have exited with an error, and all of them if no client was ever served. */
+export function troubledIn({ world, recorder, scenario }: Run): Pick<Outcome, 'troubled'> {
+  const isUnserved = recorder.ok === 0 && recorder.history().length > 0;
+  const isProgram = (id: string) =>
+    [id, id.replace(/\d+$/, '')].some((name) => 'run' in (scenario.machines?.[name] ?? {}));
+  const troubled = world.serverMachines.flatMap(({ id, output, listened }): TroubledProgram[] => {
+    const { exitStatus, stdout, stderr } = output;
+    const hasDied = exitStatus !== undefined && exitStatus !== 0 && exitStatus !== terminated;
+    if (!hasDied && !(isUnserved && isProgram(id))) return [];
+    const ending = exitStatus !== undefined && { exitStatus };
+    return [{ host: id, ...ending, listened: [...listened], stdout: endOf(stdout), stderr: endOf(stderr) }];
+  });
+  return troubled.length === 0 ? {} : { troubled };
+}

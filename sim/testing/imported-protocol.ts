@@ -1,0 +1,67 @@
+/**
+ * A protocol that a test has imported shares the variables of its module among all machines and seeds, and they survive every crash.
+ * So its module is loaded again for each incarnation, as if the test had named it.
+ */
+import { fileURLToPath } from 'node:url';
+import type { Protocol } from '../index.ts';
+import { packageRoot } from '../installation.ts';
+import { loadModule } from '../loader/modules.ts';
+import { originOf } from '../loader/origin.ts';
+import { Sources } from '../loader/sources.ts';
+import { names } from '../loader/syntax.ts';
+import { loadCatalogue } from '../runner/catalogue.ts';
+import { perIncarnation } from '../runner/incarnations.ts';
+import { validateModule } from '../scenario/validation.ts';
+
+const ofSkerry = ['dist/', 'protocols/', 'scenarios/'].map((folder) =>
+  fileURLToPath(new URL(folder, packageRoot)),
+);
+const known = new WeakMap<Protocol, Promise<Protocol | undefined>>();
+
+/** The same protocol without shared variables; undefined if no module can be found that exports it. */
+export function withOwnVariables(protocol: Protocol): Promise<Protocol | undefined> {
+  // A module that only the test runner can load counts as not found.
+  if (!known.has(protocol))
+    known.set(
+      protocol,
+      reloaded(protocol).catch(() => undefined),
+    );
+  return known.get(protocol)!;
+}
+
+async function reloaded(protocol: Protocol): Promise<Protocol | undefined> {
+  // It is reported later, as it is.
+  if (validateModule({ protocols: [protocol] }) !== undefined) return protocol;
+  const { catalogue } = await loadCatalogue({});
+  if (catalogue.protocols.get(protocol.name) === protocol) return protocol;
+  const witnesses = [
+    ...Object.values(protocol.roles).map(({ program }) => program),
+    ...Object.values(protocol.clients),
+  ];
+  const origin = witnesses.map((witness) => witness && originOf(protocol, witness)).find(Boolean);
+  if (origin === undefined) return undefined;
+  const { file, variable } = origin;
+  // They keep nothing in modules.
+  if (ofSkerry.some((folder) => file.startsWith(folder))) return protocol;
+  // Loading a test would run it again.
+  if (/\.(test|spec)\.\w+$/.test(file) || file === process.argv[1]) return undefined;
+  // Test runners rename the variable of a default export.
+  const local = /^__.*default/.test(variable) ? names.default : variable;
+  const [name] = new Sources().get(file).interface?.exports.find(([, one]) => one === local) ?? [];
+  if (name === undefined) return undefined;
+  const { instance } = await loadModule(file);
+  const own = { exports: { protocol }, instance: () => ({ protocol: instance!()[name] }) };
+  return perIncarnation(own).protocol as Protocol;
+}
+
+const warned = new WeakSet<Protocol>();
+
+/** For a protocol that has passed although machines were killed, and whose variables are shared. */
+export function warnOfSharedVariables(protocol: Protocol): void {
+  if (warned.has(protocol)) return;
+  warned.add(protocol);
+  console.warn(
+    `skerry: the protocol "${protocol.name}" was passed as a value, so variables outside its programs have survived every crash. ` +
+      "To test without them, export it from a module of its own, and name that: protocol: './my-protocol.ts'",
+  );
+}

@@ -1,0 +1,76 @@
+/** Walks through everything that this version of Node offers. CI runs it on every supported version. */
+import { execFileSync } from 'node:child_process';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { originalOf } from '../../sim/guards/guards.ts';
+import { nodeInternals } from '../../sim/process/node-library.ts';
+import { type Entry, globals, handMade, modules, namesIn } from '../../sim/process/realm/allow-list.ts';
+import { isRefusal } from '../../sim/process/realm/builtins.ts';
+import { printedBy, projectOf } from './projects.ts';
+
+/** In another process, because loading some modules changes others. Numbers, strings, symbols and `constants` are left out. */
+const survey = `const { builtinModules, isBuiltin } = require('module');
+  const own = new Set(require('vm').runInNewContext('Object.getOwnPropertyNames(globalThis)'));
+  const found = { globalThis: Object.getOwnPropertyNames(globalThis).filter((name) => !own.has(name)) };
+  const ofFunctions = ['length', 'name', 'prototype', 'arguments', 'caller'];
+  const names = [...builtinModules, 'sea', 'sqlite', 'test', 'test/reporters'].map((name) => name.replace('node:', ''));
+  for (const name of names.filter((name) => isBuiltin('node:' + name))) {
+    const module = require('node:' + name);
+    found[name] = Object.getOwnPropertyNames(module).filter((key) =>
+      key !== 'constants' && !(typeof module === 'function' && ofFunctions.includes(key)) && Object(module[key]) === module[key]);
+  }
+  process.stdout.write(JSON.stringify(found));`;
+
+function offered(): Record<string, string[]> {
+  const file = join(projectOf({ 'survey.cjs': survey }), 'survey.cjs');
+  return JSON.parse(execFileSync(process.execPath, ['--no-warnings', file], { encoding: 'utf8', env: {} }));
+}
+
+const entryOf = (name: string): Entry | undefined => (name === 'globalThis' ? globals : modules[name]);
+
+test('every module, member and global variable is simulated, pure or refused', () => {
+  const unlisted = Object.entries(offered()).flatMap(([name, members]) => {
+    if (handMade.includes(name)) return [];
+    const entry = entryOf(name);
+    if (entry === undefined) return [name];
+    const listed = [entry.simulated, entry.pure, entry.refused].flatMap((list) => namesIn(list));
+    return members.filter((key) => !listed.includes(key)).map((key) => `${name}.${key}`);
+  });
+  expect(unlisted).toEqual([]);
+});
+
+test('a process gets what the list says, and of Node’s own functions only the pure ones', async () => {
+  const all = offered();
+  const mismatches: string[] = [];
+  const found: [name: string, key: string, value: unknown][] = [];
+  const compare = (name: string, key: string, value: unknown) => {
+    const entry = entryOf(name) ?? {};
+    const real = name === 'globalThis' ? globalThis : entry.isAvoided ? {} : nodeInternals().require(name);
+    const isNodes = typeof value === 'function' && originalOf(value) === originalOf(real[key]);
+    const is = isRefusal(value)
+      ? 'refused'
+      : value === undefined
+        ? 'missing'
+        : isNodes
+          ? 'pure'
+          : 'simulated';
+    const should =
+      (['pure', 'refused'] as const).find((kind) => namesIn(entry[kind]).includes(key)) ?? 'simulated';
+    const may = { pure: ['pure', 'simulated'], simulated: ['simulated', 'refused'], refused: ['refused'] }[
+      should
+    ];
+    const isFine = handMade.includes(name) ? is !== 'pure' || key === 'Console' : may.includes(is);
+    if (!isFine) mismatches.push(`${name}.${key} is ${is}`);
+  };
+  // Once a process has run, all realms share this function, and the program can reach the test through it.
+  await printedBy(join(projectOf({ 'main.cjs': '' }), 'main.cjs'));
+  Reflect.set(Error[Symbol.hasInstance], 'found', found);
+  const main = `for (const [name, members] of Object.entries(${JSON.stringify(all)})) {
+      const module = name === 'globalThis' ? globalThis : require('node:' + name);
+      for (const key of members) Error[Symbol.hasInstance].found.push([name, key, module[key]]);
+    }
+    console.log('walked');`;
+  expect(await printedBy(join(projectOf({ 'main.cjs': main }), 'main.cjs'))).toEqual(['walked']);
+  for (const member of found) compare(...member);
+  expect(mismatches).toEqual([]);
+});

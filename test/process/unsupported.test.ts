@@ -1,0 +1,102 @@
+/** What skerry cannot simulate is a result of its own, and programs that fail to start explain themselves. */
+import { existsSync } from 'node:fs';
+import { isBuiltin } from 'node:module';
+import { join } from 'node:path';
+import { describe, expect, test } from 'vitest';
+import { check, type ScenarioValue } from '../../sim/main.ts';
+import { printedBy, projectOf, simulated } from './projects.ts';
+
+const outcomeOf = (files: Readonly<Record<string, string | object>>) =>
+  simulated(join(projectOf(files), 'main.js'));
+
+test('a refusal names the capability, the package and the way round, even if it is caught', async () => {
+  const { outcome, text } = await outcomeOf({
+    'main.js': 'const run = require("@tools/runner"); setTimeout(() => { try { run(); } catch {} }, 10);',
+    'node_modules/@tools/runner/index.js':
+      'const { spawn } = require("child_process");\nmodule.exports = () => spawn("ls");',
+  });
+  expect(outcome).toMatchObject({
+    verdict: 'inconclusive',
+    violations: [],
+    unsupported: { capability: 'child_process.spawn', package: '@tools/runner', host: 'app' },
+  });
+  expect(outcome.nondeterminismSource).toBeUndefined();
+  for (const part of ['index.js:2', '@tools/runner', outcome.unsupported!.instead])
+    expect(text).toContain(part);
+});
+
+test('looking at what is refused, or extending it, is no use of it', async () => {
+  const main = `import * as all from 'node:child_process';
+    import { promisify } from 'node:util';
+    import { Session } from 'node:inspector';
+    class Mine extends Session {}
+    console.log(typeof promisify(all.exec), typeof Mine);`;
+  expect(await printedBy(join(projectOf({ 'main.mjs': main }), 'main.mjs'))).toEqual(['function function']);
+});
+
+test.runIf(isBuiltin('node:sqlite'))('node:sqlite does not reach the real disk', async () => {
+  const database = join(projectOf({}), 'notes.db');
+  const { outcome } = await outcomeOf({
+    'main.js': `new (require('node:sqlite').DatabaseSync)(${JSON.stringify(database)});`,
+  });
+  expect(outcome.unsupported?.capability).toBe('sqlite.DatabaseSync');
+  expect(existsSync(database)).toBe(false);
+});
+
+describe('a native addon', () => {
+  const native = {
+    'node_modules/native/build/Release/native.node': '',
+    'node_modules/native/package.json': {},
+  };
+  const load = 'require("./build/Release/native.node")';
+
+  test('looks absent to a package that can do without it', async () => {
+    const { printed, outcome } = await outcomeOf({
+      ...native,
+      'main.js': 'console.log(require("fast"));',
+      'node_modules/fast/index.js':
+        'try { module.exports = require("native"); } catch { module.exports = "slow"; }',
+      'node_modules/native/index.js': `module.exports = ${load};`,
+    });
+    expect([outcome.verdict, printed]).toEqual(['passed', [['slow']]]);
+  });
+
+  test.each([
+    ['while it is loaded', `module.exports = ${load};`],
+    ['when it is first used', `module.exports = () => ${load};`],
+    ['through the package bindings', 'module.exports = () => require("bindings")("native.node");'],
+  ])('is unsupported if a package needs it %s', async (_, index) => {
+    const { outcome } = await outcomeOf({
+      ...native,
+      'main.js': '(async () => require("native")())().catch(() => process.exit(1));',
+      'node_modules/native/index.js': index,
+      'node_modules/bindings/package.json': { main: 'bindings.js' },
+      'node_modules/bindings/bindings.js': '',
+    });
+    expect(outcome.unsupported).toMatchObject({ capability: 'the native addon native', package: 'native' });
+  });
+});
+
+test.each([
+  [
+    'dies',
+    'console.error("DATABASE_URL is not set"); process.exit(2);',
+    { exitStatus: 2, stderr: ['DATABASE_URL is not set'] },
+  ],
+  [
+    'never listens',
+    'console.log("waiting for MongoDB"); setInterval(() => {}, 1000);',
+    { listened: [], stdout: ['waiting for MongoDB'] },
+  ],
+  [
+    'listens elsewhere',
+    'require("http").createServer().listen(3000, () => console.log("up"));',
+    { listened: ['port 3000'], stdout: ['up'] },
+  ],
+])('a program that %s is reported with its own output', async (_, main, facts) => {
+  const machines = { api: join(projectOf({ 'main.js': main }), 'main.js') };
+  const scenario = { machines, workload: { requests: { home: 'GET http://api:8080/' } }, duration: '2s' };
+  const { outcomes, text } = await check(scenario as unknown as ScenarioValue, { seeds: 1, shrink: false });
+  expect(outcomes[0]?.troubled).toMatchObject([{ host: 'api', ...facts }]);
+  expect(text).toContain('stdout' in facts ? facts.stdout[0] : facts.stderr[0]);
+});
