@@ -67,13 +67,13 @@ async function bundlePage() {
     minify: true,
     write: false,
     outdir: 'dist',
-    entryPoints: ['main.tsx', 'start.ts', 'page.css'].map((name) => `reports/page/${name}`),
+    entryPoints: ['main.tsx', 'start.ts', 'style.css'].map((name) => `reports/page/${name}`),
     format: 'esm',
     target: 'es2022',
     jsx: 'automatic',
     jsxImportSource: 'preact',
   });
-  const [program, start, style] = ['main.js', 'start.js', 'page.css'].map((name) =>
+  const [program, start, style] = ['main.js', 'start.js', 'style.css'].map((name) =>
     outputFiles.find(({ path }) => path.endsWith(name)).text.trim(),
   );
   const hash = (text) => `'sha256-${createHash('sha256').update(text).digest('base64')}'`;

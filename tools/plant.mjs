@@ -25,7 +25,8 @@ export const plantedBugs = parse(readFileSync('tools/planted-bugs.yaml', 'utf8')
 export const scenarioFiles = readdirSync('scenarios', { withFileTypes: true })
   .filter(
     (entry) =>
-      entry.isDirectory() && !['demo', 'faults', 'lessons', 'programs', 'regressions'].includes(entry.name),
+      entry.isDirectory() &&
+      !['demo', 'faults', 'lessons', 'presets', 'programs', 'regressions'].includes(entry.name),
   )
   .flatMap(({ name }) => readdirSync(`scenarios/${name}`).map((file) => `scenarios/${name}/${file}`))
   .filter((file) => file.endsWith('.yaml'))

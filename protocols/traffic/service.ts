@@ -1,6 +1,6 @@
 /** A service with limited capacity, and clients that use every policy of this folder. */
 import { clientKind } from '../clients.ts';
-import type { Host, HostId } from '../host.ts';
+import type { Host, HostId, Sketch } from '../host.ts';
 import type { Protocol } from '../protocol.ts';
 import { nullable, number, object } from '../shape.ts';
 import { Admission, Deadline } from './admission.ts';
@@ -45,6 +45,7 @@ interface ServerView {
   readonly rejected: number;
   /** How many requests it has worked on. */
   readonly done: number;
+  readonly sketch?: () => Sketch;
 }
 
 const limitName = 'work';
@@ -57,7 +58,10 @@ function server(options: TrafficOptions) {
     if (options.sharedLimit) keepLimits(host.mount('limits'), { [limitName]: createRateLimit(options) });
     const admission = new Admission(workers, waitingMax);
     let done = 0;
-    host.expose((): ServerView => ({ ...admission.view, done }));
+    const sketch = () => ({
+      data: { 'jobs done': done, ...(admission.view.waiting > 0 && { waiting: admission.view.waiting }) },
+    });
+    host.expose((): ServerView => ({ ...admission.view, done, sketch }));
     host.accept({ work: object({ leftMs: nullable(number) }) });
     host.on('work', async ({ leftMs }) => {
       const deadline = new Deadline(host.clock, leftMs ?? Number.POSITIVE_INFINITY);

@@ -1,5 +1,4 @@
 /** The first screen: the guarantee, what happened instead, the counterexample, and how to repeat it. */
-import type { ComponentChildren } from 'preact';
 import { violationText } from '../counterexample.ts';
 import { spoken } from '../style.ts';
 import { faultName } from '../words/faults.ts';
@@ -12,24 +11,18 @@ import { CommandLine, capitalized, Named } from './text.tsx';
 
 export function CounterexampleView({
   run,
-  intro,
   onOpen,
   onTry,
-  children,
 }: {
   readonly run: PageRun;
-  /** Replaces the verdict. */
-  readonly intro?: ComponentChildren;
   readonly onOpen: (seq: number) => void;
   /** Runs the scenario without one of its faults. Absent if the page cannot simulate. */
   readonly onTry: ((fault: number) => void) | undefined;
-  /** What explains the run, instead of the description of its scenario. */
-  readonly children?: ComponentChildren;
 }) {
   const hosts = run.run?.hosts.map(({ host }) => host) ?? [];
   return (
     <>
-      {intro ?? <Verdict {...{ run, hosts }} />}
+      <Verdict {...{ run, hosts }} />
       <section aria-label="The run">
         <h2>{run.verdict === 'failed' ? 'Counterexample' : 'What happened'}</h2>
         <p class="faint">
@@ -42,29 +35,27 @@ export function CounterexampleView({
             {run.settings.map(({ path, value }) => `${path} ${value}`).join(', ')}.
           </p>
         )}
-        {intro !== undefined && run.counterexample?.guarantee !== undefined && (
-          <p class="prose">The guarantee: {run.counterexample.guarantee}</p>
-        )}
         <Board run={run} onOpen={onOpen} />
       </section>
       <Needs run={run} onTry={onTry} />
-      {children}
-      {children === undefined && (run.run?.scenario.about ?? '') !== '' && (
+      {(run.run?.scenario.about ?? '') !== '' && (
         <section aria-label="The scenario">
           <h2>The scenario</h2>
           <p class="prose">{run.run?.scenario.about}</p>
         </section>
       )}
       {run.pointOfNoReturn !== undefined && <PointOfNoReturnView moment={run.pointOfNoReturn} />}
-      <section aria-label="Repeat it">
-        <h2>Run it again</h2>
-        <CommandLine text={run.replay} />
-      </section>
+      {run.replay !== '' && (
+        <section aria-label="Repeat it">
+          <h2>Run it again</h2>
+          <CommandLine text={run.replay} />
+        </section>
+      )}
     </>
   );
 }
 
-export function Verdict({ run, hosts }: { readonly run: PageRun; readonly hosts: readonly string[] }) {
+function Verdict({ run, hosts }: { readonly run: PageRun; readonly hosts: readonly string[] }) {
   // The counterexample belongs to the smallest run, whose violation has other times and values.
   const last = run.counterexample?.steps.at(-1);
   const violation = last?.type === 'violation' ? last.violation : run.violations[0];

@@ -1,9 +1,12 @@
 /** What a page contains, as JSON. The page turns it into words and pictures with the same code as all other reports. */
-import type { Lesson } from '../../scenarios/lessons/course.ts';
-import type { OptionTable, Outcome, RunReason, Scenario, SweepReason, Violation } from '../../sim/index.ts';
+
+import type { Outcome, RunReason, SweepReason, Violation } from '../../sim/index.ts';
 import type { CheckReport } from '../check.ts';
 import type { JsonFinding, JsonSweep } from '../json.ts';
 import type { Status } from '../result.ts';
+import type { Action } from './cluster/actions.ts';
+import type { PageSetup } from './cluster/setup.ts';
+import type { CourseEntry, Lesson } from './lesson/lesson.ts';
 
 export interface PageData {
   readonly version: string;
@@ -12,35 +15,27 @@ export interface PageData {
   readonly sweeps?: readonly PageSweep[];
   /** A history that was recorded elsewhere. */
   readonly history?: PageHistory;
-  /** A lesson about the first run. The second one is the run with the change. */
-  readonly lesson?: PageLesson;
+  /** A run to play with. If the page cannot simulate it, the first of `runs` is its recording. */
+  readonly playground?: PageSetup;
+  readonly lesson?: Lesson;
   /** All lessons of a site. Without `lesson`, the page lists them. */
-  readonly course?: readonly Lesson[];
+  readonly course?: readonly CourseEntry[];
   /** Why the page cannot simulate. Absent if it can. */
   readonly obstacle?: string;
 }
 
-export interface PageLesson extends Lesson {
-  /** Its position in the course, from 1. */
-  readonly number: number;
-}
-
 /** A run with everything that happened in it. */
-export interface PageRun extends JsonFinding {
+export interface PageRun
+  extends JsonFinding,
+    Partial<Pick<PageSetup, 'system' | 'operations' | 'guarantees'>> {
   readonly verdict: 'passed' | 'failed' | 'inconclusive';
   readonly reasons: readonly (RunReason | SweepReason)[];
   /** How well the clients of the recorded run were served. */
   readonly availability?: Outcome['availability'];
-  /** What the protocol is, in a sentence. */
-  readonly system?: string;
   /** The scenario of the smallest run, as a file writes it. */
   readonly file?: string;
-  /** Where the scenario and its program come from; see `sim/runner/failure-file.ts`. */
-  readonly source?: { readonly file: string; readonly program: string; readonly modules: readonly string[] };
   /** The number of all events, if the record has only those around faults and the violation. */
   readonly events?: number;
-  /** Of the protocol. */
-  readonly options?: OptionTable;
 }
 
 /** One scenario with many seeds. */
@@ -75,13 +70,8 @@ export interface PageHistory
 }
 
 /** What the page asks its simulator, and the answer. */
-export interface SimulationRequest {
-  readonly id: number;
-  readonly name: string;
-  readonly scenario: Scenario;
-  readonly seed: string;
+export interface SimulationRequest extends Pick<PageSetup, 'name' | 'scenario' | 'seed'> {
+  readonly actions: readonly Action[];
 }
 
-export type SimulationReply =
-  | { readonly id: number; readonly run: PageRun; readonly wallMs: number }
-  | { readonly id: number; readonly error: string };
+export type SimulationReply = { readonly run: PageRun } | { readonly error: string };

@@ -3,7 +3,8 @@ import type { FileState, TraceEvent } from '../../sim/index.ts';
 import { traceEventText } from '../words/events.ts';
 import { Contents } from './contents.tsx';
 import type { HostState, RunModel } from './model.ts';
-import { Named, seconds, short } from './text.tsx';
+import { short } from './short.ts';
+import { Named, seconds } from './text.tsx';
 
 const effectsMax = 6;
 const linesMax = 12;

@@ -1,13 +1,17 @@
-/** The page of a report: reads its data, and shows the view that the address names. */
+/** The page of a report, a playground or a lesson: reads its data, and shows the view that the address names. */
 import { type ComponentChildren, render } from 'preact';
 import { useEffect, useMemo, useState } from 'preact/hooks';
-import { ChangeView, type Draft, draftOf } from './change.tsx';
+import { type Action, readActions, writeActions } from './cluster/actions.ts';
+import { useBranch } from './cluster/branch.ts';
+import { Playground } from './cluster/playground.tsx';
+import type { PageSetup } from './cluster/setup.ts';
 import { CounterexampleView } from './counterexample.tsx';
 import type { PageData, PageRun } from './data.ts';
 import { embedded } from './embedded.ts';
 import { EventsView } from './events.tsx';
 import { HistoryView } from './history.tsx';
-import { AnswerView, ChangeNote, CourseView, courseTitle, LessonView, QuestionView } from './lesson.tsx';
+import { CourseView, courseTitle } from './lesson/course.tsx';
+import { LessonView } from './lesson/view.tsx';
 import { OperationsView } from './operations.tsx';
 import { type Route, readRoute, type View, writeRoute } from './route.ts';
 import { Simulation } from './simulation.ts';
@@ -16,12 +20,20 @@ import { TimeView } from './time.tsx';
 
 const titles: Readonly<Record<View, string>> = {
   counterexample: 'What happened',
+  cluster: 'Cluster',
   events: 'Every event',
   operations: 'Operations',
   time: 'Over time',
-  change: 'What if?',
   scenario: 'Scenario',
 };
+
+interface PageProps {
+  readonly data: PageData;
+  readonly route: Route;
+  readonly go: (to: Partial<Route>) => void;
+  readonly simulation: Simulation;
+  readonly actions: readonly Action[];
+}
 
 function App({ data }: { readonly data: PageData }) {
   const [route, setRoute] = useState(() => readRoute(location.hash));
@@ -30,31 +42,35 @@ function App({ data }: { readonly data: PageData }) {
     addEventListener('hashchange', follow);
     return () => removeEventListener('hashchange', follow);
   }, []);
-  const isOverview = data.sweeps !== undefined && route.run === 0;
+  const go = useMemo(
+    () => (to: Partial<Route>) => {
+      const current = readRoute(location.hash);
+      const next = { ...current, ...to };
+      // Steps from event to event would fill the history of the browser.
+      history[current.view === next.view ? 'replaceState' : 'pushState'](null, '', writeRoute(next));
+      setRoute(next);
+    },
+    [],
+  );
+  const simulation = useMemo(() => new Simulation(), []);
+  const actions = useMemo(() => readActions(route.actions ?? ''), [route.actions]);
+  const { lesson, course, playground, sweeps } = data;
+  if (actions === undefined) {
+    return (
+      <Frame data={data} where="Damaged link">
+        <h1>This link is damaged</h1>
+        <p>
+          Perhaps its end was cut off. <a href={writeRoute({ run: 0 })}>Start from the beginning</a>.
+        </p>
+      </Frame>
+    );
+  }
+  const props = { data, route, go, simulation, actions };
   // Without an overview, the first run comes first.
   const number = Math.max(1, Math.min(route.run, data.runs.length));
   const run = data.runs[number - 1];
-  const go = useMemo(
-    () => (to: Partial<Route>) => {
-      const next = { ...readRoute(location.hash), run: number, ...to };
-      // Steps from event to event would fill the history of the browser.
-      const isStep = readRoute(location.hash).view === next.view;
-      history[isStep ? 'replaceState' : 'pushState'](null, '', writeRoute(next));
-      setRoute(next);
-    },
-    [number],
-  );
-  const { lesson, course } = data;
-  const title = run === undefined ? course && courseTitle : `${run.scenario}, seed ${run.seed}`;
-  useEffect(() => {
-    document.title = lesson?.question ?? title ?? document.title;
-  }, [lesson, title]);
-  const simulation = useMemo(() => new Simulation(), []);
-  const [drafts, setDrafts] = useState<ReadonlyMap<PageRun, Draft>>(new Map());
-  // A changed run takes the place of the recorded one in the views of its details.
-  const [changed, setChanged] = useState<PageRun>();
-  const original = useMemo(() => run && draftOf(run), [run]);
-  const draft = (run && drafts.get(run)) ?? original;
+  if (lesson !== undefined) return <LessonPage {...props} />;
+  if (playground !== undefined) return <RunPage {...props} number={1} setup={playground} recorded={run} />;
   if (data.history !== undefined) {
     return (
       <Frame data={data} where={data.history.file}>
@@ -62,117 +78,137 @@ function App({ data }: { readonly data: PageData }) {
       </Frame>
     );
   }
-  if (lesson !== undefined && route.run === 0) {
+  if (course !== undefined) {
     return (
-      <Frame data={data} where={`Lesson ${lesson.number}`}>
-        <QuestionView lesson={lesson} />
-      </Frame>
-    );
-  }
-  if (course !== undefined && run === undefined) {
-    return (
-      <Frame data={data} where="Lessons">
+      <Frame data={data} where="Lessons" title={courseTitle}>
         <CourseView course={course} />
       </Frame>
     );
   }
-  if (isOverview || run === undefined) {
+  if ((sweeps !== undefined && route.run === 0) || run === undefined) {
     return (
       <Frame data={data} where="Overview">
-        <SweepView sweeps={data.sweeps ?? []} />
+        <SweepView sweeps={sweeps ?? []} />
       </Frame>
     );
   }
-  const shown = viewsOf(run);
-  const view = shown.includes(route.view) ? route.view : 'counterexample';
-  const detailed = changed ?? run;
-  const tryWithout = (fault: number) => {
-    if (original !== undefined)
-      setDrafts(new Map(drafts).set(run, { ...original, without: new Set([fault]) }));
-    go({ view: 'change', event: undefined });
-  };
-  const showChanged = (other: PageRun, event?: number) => {
-    setChanged(other.run?.fingerprint === run.run?.fingerprint ? undefined : other);
-    go({ view: 'events', event });
-  };
+  return <FailurePage key={number} {...props} {...{ number, run }} />;
+}
+
+function LessonPage({ data, route, go, simulation, actions }: PageProps) {
+  const { lesson, course } = data;
+  const place = course?.findIndex(({ name }) => name === lesson!.name) ?? -1;
   return (
     <Frame
       data={data}
-      where={run.scenario}
-      seed={run.seed}
-      view={view}
-      links={shown.map((name) => (
-        <a
-          key={name}
-          href={writeRoute({ run: number, view: name })}
-          aria-current={name === view ? 'page' : undefined}
-        >
-          {titles[name]}
-        </a>
-      ))}
+      where={place < 0 ? 'Lesson' : `Lesson ${place + 1} of ${course!.length}`}
+      title={lesson!.title}
+      view="cluster"
+      links={course && <a href="index.html">All lessons</a>}
     >
-      {changed !== undefined && ['events', 'operations', 'time'].includes(view) && (
-        <p class="notice">
-          This is the run that you changed.{' '}
-          <button type="button" class="plain" onClick={() => setChanged(undefined)}>
-            Back to the recorded one
-          </button>
-        </p>
-      )}
-      {view === 'counterexample' && (
-        <CounterexampleView
-          run={run}
-          intro={lesson && number === 1 && <AnswerView lesson={lesson} />}
-          onOpen={(event) => go({ view: 'events', event })}
-          onTry={data.obstacle === undefined ? tryWithout : undefined}
-        >
-          {lesson && (number === 1 ? <LessonView {...{ lesson, data }} /> : <ChangeNote lesson={lesson} />)}
-        </CounterexampleView>
-      )}
-      {view === 'events' && (
-        <EventsView run={detailed} event={route.event} onSelect={(event) => go({ view: 'events', event })} />
-      )}
-      {view === 'operations' && <OperationsView run={detailed} />}
-      {view === 'time' && <TimeView run={detailed} />}
-      {view === 'change' && data.obstacle !== undefined && (
-        <>
-          <h1>What if?</h1>
-          <p class="about">This page cannot simulate the run again: {data.obstacle}.</p>
-        </>
-      )}
-      {view === 'change' && data.obstacle === undefined && draft !== undefined && (
-        <ChangeView
-          {...{ run, draft, simulation }}
-          version={data.version}
-          onDraft={(next) => setDrafts(new Map(drafts).set(run, next))}
-          onShow={showChanged}
-        />
-      )}
-      {view === 'scenario' && <ScenarioView run={run} />}
+      <LessonView
+        {...{ course, simulation, actions }}
+        lesson={lesson!}
+        part={route.run}
+        atUs={route.event}
+        onPart={(run) => go({ run, event: undefined })}
+        onChange={(own, event) => go({ actions: writeActions(own), event })}
+      />
     </Frame>
   );
 }
 
-/** The parts that all pages have. */
-function Frame({
-  data,
-  where,
-  seed,
-  view,
-  links,
-  children,
-}: {
+function FailurePage({ run, ...props }: PageProps & { readonly number: number; readonly run: PageRun }) {
+  const setup = useMemo(() => {
+    const { scenario: name, system = '', operations = [], guarantees = {} } = run;
+    return (
+      run.run && { name, scenario: run.run.scenario, seed: run.run.seed, system, operations, guarantees }
+    );
+  }, [run]);
+  if (setup !== undefined) return <RunPage {...props} setup={setup} recorded={run} />;
+  return (
+    <Frame data={props.data} where={run.scenario} seed={run.seed} view="counterexample">
+      <CounterexampleView run={run} onOpen={() => {}} onTry={undefined} />
+    </Frame>
+  );
+}
+
+interface RunPageProps extends PageProps {
+  readonly number: number;
+  readonly setup: PageSetup;
+  readonly recorded: PageRun | undefined;
+}
+
+/** All views of one run. A run that was changed by hand takes the place of the recorded one. */
+function RunPage({ data, route, go, simulation, actions, number, setup, recorded }: RunPageProps) {
+  const branch = useBranch(simulation, setup, actions, recorded);
+  const { run } = branch;
+  const views = Object.keys(titles) as View[];
+  const shown = data.playground ? [...new Set<View>(['cluster', ...views])] : views;
+  const view = run === undefined ? 'cluster' : (route.view ?? shown[0]!);
+  const change = (own: readonly Action[], event: number | undefined) =>
+    go({ run: number, view: 'cluster', actions: writeActions(own), event });
+  const open = (event: number) => go({ run: number, view: 'events', event });
+  const tryWithout = (place: number) => {
+    const { label = `fault ${place + 1}`, atUs = 0 } = setup.scenario.faults[place] ?? {};
+    change([{ type: 'skip', label, atUs }], atUs);
+  };
+  const links = shown.map((name) => (
+    <a
+      key={name}
+      href={writeRoute({ run: number, view: name, actions: route.actions })}
+      aria-current={name === view ? 'page' : undefined}
+    >
+      {titles[name]}
+    </a>
+  ));
+  const seed = recorded?.seed ?? setup.seed;
+  return (
+    <Frame {...{ data, view, links, seed }} where={setup.name} title={`${setup.name}, seed ${seed}`}>
+      {actions.length > 0 && view !== 'cluster' && (
+        <p class="notice">
+          This is the run that you changed.{' '}
+          <a href={writeRoute({ run: number, view })}>Back to the original one</a>
+        </p>
+      )}
+      {view === 'cluster' && (
+        <Playground {...{ branch, actions }} obstacle={data.obstacle} atUs={route.event} onChange={change} />
+      )}
+      {run && view === 'counterexample' && (
+        <CounterexampleView
+          run={run}
+          onOpen={open}
+          onTry={data.obstacle === undefined ? tryWithout : undefined}
+        />
+      )}
+      {run && view === 'events' && <EventsView run={run} event={route.event} onSelect={open} />}
+      {run && view === 'operations' && <OperationsView run={run} />}
+      {run && view === 'time' && <TimeView run={run} />}
+      {run && view === 'scenario' && <ScenarioView run={run} />}
+    </Frame>
+  );
+}
+
+interface FrameProps {
   readonly data: PageData;
   readonly where: string;
+  /** Of the document. */
+  readonly title?: string;
   readonly seed?: string;
   readonly view?: View;
   readonly links?: ComponentChildren;
   readonly children: ComponentChildren;
-}) {
+}
+
+/** The parts that all pages have. */
+function Frame({ data, where, title, seed, view, links, children }: FrameProps) {
+  useEffect(() => {
+    document.title = title ?? 'skerry';
+  }, [title]);
   return (
     <>
       <header class="top">
-        <a class="brand" href={writeRoute({ run: 0, view: 'counterexample' })}>
+        <a class="brand" href={writeRoute({ run: 0 })}>
           skerry
         </a>
         <span class="where">
@@ -180,28 +216,20 @@ function Frame({
         </span>
         {links !== undefined && <nav aria-label="Views">{links}</nav>}
       </header>
-      <main class={view}>{children}</main>
+      <main class={view === 'cluster' ? 'wide' : view}>{children}</main>
       <footer>Made by skerry {data.version}. This page works offline and sends nothing.</footer>
     </>
   );
 }
 
-function viewsOf({ run, file }: PageRun): View[] {
-  return [
-    'counterexample',
-    ...(run === undefined ? [] : (['events', 'operations', 'time', 'change'] as const)),
-    ...(file === undefined ? [] : (['scenario'] as const)),
-  ];
-}
-
-function ScenarioView({ run: { file, run } }: { readonly run: PageRun }) {
+function ScenarioView({ run: { file, run, shrunk } }: { readonly run: PageRun }) {
   return (
     <>
       <h1>{run?.scenario.name ?? 'Scenario'}</h1>
       <p class="about">{run?.scenario.about}</p>
       <p class="faint">
-        This is the smallest scenario that shows the failure. Save it as a file, and run it with seed{' '}
-        {run?.seed}.
+        {shrunk !== undefined && 'This is the smallest scenario that shows the failure. '}
+        Save it as a file, and run it with seed {run?.seed}.
       </p>
       <pre>{file}</pre>
     </>

@@ -2,7 +2,8 @@
 import { useState } from 'preact/hooks';
 import type { Operation, Violation } from '../../sim/index.ts';
 import type { PageRun } from './data.ts';
-import { Named, seconds, short } from './text.tsx';
+import { short } from './short.ts';
+import { Named, seconds } from './text.tsx';
 import { useWidth } from './width.ts';
 
 /** The heights of a row, and of the bar at its bottom. On narrow screens, the name of an operation is above its bar. */

@@ -1,25 +1,28 @@
-/** The address of what is shown, after the `#`: run, view and event. */
-const views = ['counterexample', 'events', 'operations', 'time', 'change', 'scenario'] as const;
+/** The address of what is shown, after the `#`: run, view, event, and what was done by hand. */
+const views = ['counterexample', 'cluster', 'events', 'operations', 'time', 'scenario'] as const;
 export type View = (typeof views)[number];
 
 export interface Route {
-  /** The number of the run, from 1; 0 is the overview of a sweep. */
+  /** The number of the run, from 1; 0 is the overview of a sweep. In a lesson: its part. */
   readonly run: number;
-  readonly view: View;
-  /** An event of the trace. */
-  readonly event?: number;
+  /** Undefined: the first view of the page. */
+  readonly view?: View | undefined;
+  /** An event of the trace. In the cluster view: a time, in microseconds. */
+  readonly event?: number | undefined;
+  /** See `writeActions`. */
+  readonly actions?: string | undefined;
 }
 
 /** Anything unknown leads to the first page. */
 export function readRoute(hash: string): Route {
-  const [run = '', view = '', event = ''] = hash.replace(/^#/, '').split('/');
-  const known = views.find((name) => name === view) ?? 'counterexample';
+  const [run = '', view = '', event = '', actions = ''] = hash.replace(/^#/, '').split('/');
   return {
     run: /^\d{1,6}$/.test(run) ? Number(run) : 0,
-    view: known,
-    ...(/^\d{1,9}$/.test(event) && { event: Number(event) }),
+    view: views.find((name) => name === view),
+    ...(/^\d{1,15}$/.test(event) && { event: Number(event) }),
+    actions,
   };
 }
 
-export const writeRoute = ({ run, view, event }: Route): string =>
-  `#${run}/${view}${event === undefined ? '' : `/${event}`}`;
+export const writeRoute = ({ run, view, event, actions }: Route): string =>
+  `#${[run, view, event, actions].join('/').replace(/\/+$/, '')}`;

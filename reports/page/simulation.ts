@@ -1,61 +1,57 @@
 /** Runs simulations in a worker, from the code that is embedded in the page. */
-import type { Scenario } from '../../sim/index.ts';
+import type { Action } from './cluster/actions.ts';
+import type { PageSetup } from './cluster/setup.ts';
 import type { PageRun, SimulationReply, SimulationRequest } from './data.ts';
 import { embedded } from './embedded.ts';
 
 /** A run that takes longer has probably an endless loop. */
-const longestMs = 60_000;
+const longestMs = 120_000;
+/** Undoing an action, or going back in a lesson, needs no simulation. */
+const keptMax = 4;
 
-export interface Simulated {
-  readonly run: PageRun;
-  readonly wallMs: number;
-}
-
-/** Runs one simulation at a time; a new request replaces the one before. */
+/** Runs one simulation after the other. */
 export class Simulation {
   #code: Promise<string> | undefined;
   #worker: Worker | undefined;
-  #id = 0;
-  #isBusy = false;
+  #last: Promise<unknown> = Promise.resolve();
+  /** The latest runs, by their requests. */
+  readonly #kept = new Map<string, Promise<PageRun>>();
 
   /** @throws Error the program threw, or did not end */
-  async run(name: string, scenario: Scenario, seed: string): Promise<Simulated> {
-    this.#id += 1;
-    const request: SimulationRequest = { id: this.#id, name, scenario, seed };
+  run({ name, scenario, seed }: PageSetup, actions: readonly Action[]): Promise<PageRun> {
+    const request: SimulationRequest = { name, scenario, seed, actions };
+    const key = JSON.stringify(request);
+    const run = this.#kept.get(key) ?? this.#last.then(() => this.#ask(request));
+    this.#last = Promise.allSettled([this.#last, run]).then(() => {});
+    this.#kept.delete(key);
+    this.#kept.set(key, run);
+    for (const old of [...this.#kept.keys()].slice(0, -keptMax)) this.#kept.delete(old);
+    return run;
+  }
+
+  async #ask(request: SimulationRequest): Promise<PageRun> {
     this.#code ??= embedded('simulator').then(async (response) => {
       const code = new Blob([await response.arrayBuffer()], { type: 'text/javascript' });
       return URL.createObjectURL(code);
     });
-    const code = await this.#code;
-    if (this.#isBusy) this.#stop();
-    const worker = this.#worker ?? new Worker(code);
-    this.#worker = worker;
-    this.#isBusy = true;
+    this.#worker ??= new Worker(await this.#code);
+    const worker = this.#worker;
     return new Promise((resolve, reject) => {
       const fail = (message: string) => {
-        this.#stop();
+        clearTimeout(timer);
+        worker.terminate();
+        this.#worker = undefined;
         reject(new Error(message));
       };
       const timer = setTimeout(() => fail('the run did not end: is there an endless loop?'), longestMs);
-      worker.onerror = (event) => {
-        clearTimeout(timer);
-        fail(event.message);
-      };
+      worker.onerror = (event) => fail(event.message);
       worker.onmessage = ({ data }: MessageEvent<string>) => {
         const reply: SimulationReply = JSON.parse(data);
-        if (reply.id !== request.id) return;
         clearTimeout(timer);
-        this.#isBusy = false;
         if ('error' in reply) reject(new Error(reply.error));
-        else resolve(reply);
+        else resolve(reply.run);
       };
       worker.postMessage(request);
     });
-  }
-
-  #stop(): void {
-    this.#worker?.terminate();
-    this.#worker = undefined;
-    this.#isBusy = false;
   }
 }

@@ -27,29 +27,29 @@ export function Named({ text, names }: { readonly text: string; readonly names: 
 export const capitalized = (text: string): string =>
   /^[a-z]+\d|^\S+:/.test(text) ? text : `${text[0]?.toUpperCase() ?? ''}${text.slice(1)}`;
 
-export function CommandLine({ text }: { readonly text: string }) {
+/** Copies texts to the clipboard, and tells for a moment that it has. */
+export function useCopy(): [isCopied: boolean, copy: (text: string) => void] {
   const [isCopied, setCopied] = useState(false);
-  const copy = async () => {
+  const copy = async (text: string) => {
     // Browsers may forbid it; the text can still be selected.
-    const isDone = await navigator.clipboard.writeText(text).then(
+    const isDone = await navigator.clipboard?.writeText(text).then(
       () => true,
       () => false,
     );
-    setCopied(isDone);
+    setCopied(isDone === true);
     if (isDone) setTimeout(() => setCopied(false), 1500);
   };
+  return [isCopied, (text) => void copy(text)];
+}
+
+export function CommandLine({ text }: { readonly text: string }) {
+  const [isCopied, copy] = useCopy();
   return (
     <div class="command">
       <code>{text}</code>
-      <button type="button" onClick={() => void copy()}>
+      <button type="button" onClick={() => copy(text)}>
         {isCopied ? 'Copied' : 'Copy'}
       </button>
     </div>
   );
-}
-
-/** A JSON value in one line, cut if it is long. */
-export function short(value: unknown, most = 160): string {
-  const text = typeof value === 'string' ? value : (JSON.stringify(value) ?? 'nothing');
-  return text.length <= most ? text : `${text.slice(0, most)}…`;
 }

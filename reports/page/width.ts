@@ -17,3 +17,24 @@ export function useWidth<T extends Element>(before: number): [ref: RefObject<T>,
   }, []);
   return [ref, width];
 }
+
+/** The size of an element and of its font, in pixels. */
+export function useSize<T extends Element>(): [
+  ref: RefObject<T>,
+  size: { width: number; height: number; em: number },
+] {
+  const ref = useRef<T>(null);
+  const [size, setSize] = useState({ width: 800, height: 450, em: 16 });
+  useLayoutEffect(() => {
+    const element = ref.current!;
+    const measure = () => {
+      const em = Number.parseFloat(getComputedStyle(element).fontSize);
+      setSize({ width: element.clientWidth, height: element.clientHeight, em });
+    };
+    const observer = new ResizeObserver(measure);
+    observer.observe(element);
+    measure();
+    return () => observer.disconnect();
+  }, []);
+  return [ref, size];
+}

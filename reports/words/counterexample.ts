@@ -118,7 +118,7 @@ export function operationText(operation: Operation, isOverlapping = true): strin
 }
 
 /** `put "a" 25`. */
-export const questionText = ({ f, key, value }: Operation): string =>
+export const questionText = ({ f, key, value }: Pick<Operation, 'f' | 'key' | 'value'>): string =>
   [
     f,
     ...(key === undefined ? [] : [JSON.stringify(key)]),

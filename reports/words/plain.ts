@@ -4,6 +4,9 @@ import { operationText, questionText } from './counterexample.ts';
 import { listed } from './faults.ts';
 import { valueText } from './values.ts';
 
+/** What was asked, with the answer if there is one. */
+type Request = Pick<Operation, 'f' | 'key' | 'value' | 'output'>;
+
 interface Verb {
   /** `write 9 to "a"`. */
   readonly does: string;
@@ -17,11 +20,11 @@ interface Verb {
  * The functions of the built-in workloads, and of models that clients of ordinary programs use. Others are shown as they are, even if
  * they have the same name.
  */
-function verbOf(operation: Operation): Verb | undefined {
+function verbOf(operation: Request): Verb | undefined {
   return operation.key === undefined ? verbWithoutKey(operation) : verbOfKey(operation, operation.key);
 }
 
-function verbOfKey({ f, value, output }: Operation, key: string): Verb | undefined {
+function verbOfKey({ f, value, output }: Request, key: string): Verb | undefined {
   const place = JSON.stringify(key);
   switch (f) {
     case 'get':
@@ -51,7 +54,7 @@ function verbOfKey({ f, value, output }: Operation, key: string): Verb | undefin
   }
 }
 
-function verbWithoutKey({ f, value, output }: Operation): Verb | undefined {
+function verbWithoutKey({ f, value, output }: Request): Verb | undefined {
   const parts: readonly unknown[] = Array.isArray(value) ? value : [];
   const [first, second, third] = parts;
   if (f === 'transfer' && parts.length === 3) {
@@ -91,17 +94,8 @@ const formatList = (names: unknown): string =>
   Array.isArray(names) && names.length > 0 ? listed(names.map(String)) : 'nothing';
 
 /** What a client asked for, without its name: `write 9 to "a"`. */
-export const plainRequest = (operation: Operation): string =>
+export const plainRequest = (operation: Request): string =>
   verbOf(operation)?.does ?? questionText(operation);
-
-/** What it was answered: `done`, `null`, `token 4`. */
-export function plainAnswer({ f, type, output }: Operation): string {
-  if (type === 'info') return 'no answer';
-  if (type === 'fail') return 'refused';
-  // The names of owners mean nothing to a reader.
-  if (f === 'acquire') return typeof output === 'number' ? `token ${output}` : 'done';
-  return output === undefined ? 'done' : valueText(output);
-}
 
 /** `c1 wrote 9 to "a"`, `c1 tried to write 9 to "a", but got no answer`. */
 export function plainOperation(operation: Operation): string {

@@ -1,6 +1,7 @@
 /** Every server takes the first one whose heartbeats it receives for the primary, so there may be several. */
 import type { Value } from '../../protocols/clients.ts';
 import { type Host, type HostId, Refused, type Sketch } from '../../protocols/host.ts';
+import { flag } from '../../protocols/options.ts';
 import type { Protocol } from '../../protocols/protocol.ts';
 import { anyServerClient, apply, type StoreWire } from './store-client.ts';
 
@@ -54,9 +55,12 @@ export const heartbeatPrimary: Protocol = {
   about: 'A primary with replicas, which replace it after 300 ms without a heartbeat.',
   guarantee:
     'Linearizable as long as servers without heartbeats are dead, and all servers receive the same heartbeats.',
-  options: {},
+  options: {
+    nearest: flag(false, 'Clients ask their nearest server first: c1 asks n1, c2 asks n2, and so on.'),
+  },
   roles: { node: { prefix: 'n', count: 3, program: () => server } },
   clients: {
-    kv: (host, servers) => anyServerClient(host, servers, 500),
+    kv: (host, servers, { nearest }: { readonly nearest?: boolean }) =>
+      anyServerClient(host, servers, 500, nearest ? Number(host.id.slice(1)) - 1 : undefined),
   },
 };

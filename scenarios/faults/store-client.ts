@@ -29,14 +29,18 @@ export function storeClient(operate: (operation: StoreOperation) => Promise<Stor
   };
 }
 
-/** Calls one server after another until one accepts. A call that timed out may have succeeded, and is not repeated. */
+/**
+ * Calls one server after another until one accepts. A call that timed out may have succeeded, and is not repeated.
+ * @param nearest the place of the server to begin with. Default: a random one each time
+ */
 export function anyServerClient(
   host: Host<StoreWire>,
   servers: readonly HostId[],
   timeoutMs: number,
+  nearest?: number,
 ): KvClient {
   return storeClient(async (operation) => {
-    const first = host.random.below(servers.length, 'first server');
+    const first = nearest ?? host.random.below(servers.length, 'first server');
     for (let tried = 0; tried < servers.length; tried += 1) {
       const server = servers[(first + tried) % servers.length]!;
       try {

@@ -38,9 +38,9 @@ export const commands: CommandTable = {
     about: 'Combine the reports of a sharded sweep',
     load: async () => (await import('./merge.ts')).merge,
   },
-  lesson: {
-    about: 'Learn distributed systems in one hour',
-    load: async () => (await import('./lesson.ts')).lesson,
+  play: {
+    about: 'Watch a cluster and break it by hand, or take a lesson',
+    load: async () => (await import('./play.ts')).play,
   },
   maelstrom: {
     about: 'Test programs that were written for Maelstrom',

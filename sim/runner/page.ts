@@ -10,10 +10,11 @@ import {
   type Result,
   statusOf,
 } from '../../reports/index.ts';
-import type { PageData, PageHistory, PageLesson, PageRun, PageSweep } from '../../reports/page/data.ts';
+import type { PageSetup } from '../../reports/page/cluster/setup.ts';
+import type { PageData, PageHistory, PageRun, PageSweep } from '../../reports/page/data.ts';
 import { excerptOf } from '../../reports/page/excerpt.ts';
+import type { CourseEntry, Lesson } from '../../reports/page/lesson/lesson.ts';
 import { catalogue as builtIn } from '../../scenarios/catalogue.ts';
-import type { Lesson } from '../../scenarios/lessons/course.ts';
 import { formatScenario, type Sweep, splitModulePath } from '../index.ts';
 import { version } from '../installation.ts';
 import type { Loaded } from './load.ts';
@@ -73,29 +74,58 @@ function paceOf({ outcomes }: Sweep): PageSweep['pace'] {
   };
 }
 
-/** A run, ready to be shown. */
-export interface LoadedFinding {
-  readonly loaded: Loaded;
-  readonly finding: ReportedFinding;
+/**
+ * The text of a page on which a run can be watched and changed.
+ * @param record runs it; only called if the page cannot do so itself
+ */
+export async function playgroundPage(
+  loaded: Loaded,
+  seed: string,
+  record: () => Promise<ReportedFinding>,
+): Promise<string> {
+  const simulator = await simulatorOf([loaded]);
+  const runs = 'obstacle' in simulator ? [pageRun(loaded, await record())] : [];
+  return pageText(dataWith(simulator, { runs, playground: { ...setupOf(loaded), seed } }), simulator);
 }
 
 /**
- * The text of a page with a lesson.
- * @param runs the run of the lesson, and the one with the change
+ * The text of a page with a lesson, or why its scenarios do not run in a browser.
  * @param course all lessons, if the page belongs to a site
  */
 export async function lessonPage(
-  lesson: PageLesson,
-  runs: readonly LoadedFinding[],
-  course?: readonly Lesson[],
-): Promise<string> {
-  const simulator = await simulatorOf(runs.map(({ loaded }) => loaded));
-  const shown = runs.map(({ loaded, finding }) => pageRun(loaded, finding));
-  return pageText(dataWith(simulator, { runs: shown, lesson, ...(course && { course }) }), simulator);
+  lesson: Lesson,
+  scenarios: readonly Loaded[],
+  course?: readonly CourseEntry[],
+): Promise<string | { readonly obstacle: string }> {
+  const simulator = await simulatorOf(scenarios);
+  if ('obstacle' in simulator) return simulator;
+  return pageText(dataWith(simulator, { runs: [], lesson, ...(course && { course }) }), simulator);
+}
+
+/** With the first seed that the scenario pins. */
+export function setupOf({
+  name,
+  scenario,
+  catalogue,
+}: Pick<Loaded, 'name' | 'scenario' | 'catalogue'>): PageSetup {
+  const workload = catalogue.workloads.get(scenario.workload.type);
+  const checks = scenario.checks.flatMap((check) => catalogue.checks.get(check.name) ?? []);
+  return {
+    name,
+    scenario,
+    seed: scenario.seeds[0] ?? '1',
+    system: catalogue.protocols.get(scenario.protocol)?.about ?? '',
+    operations: (workload?.performer && workload.operations) ?? [],
+    guarantees: Object.fromEntries(
+      checks
+        .filter(({ kind, everywhere }) => kind !== 'sometimes' && !everywhere)
+        .map((check) => [check.name, check.about]),
+    ),
+  };
 }
 
 /** The text of a page that lists the lessons of a site. */
-export const coursePage = (course: readonly Lesson[]): string =>
+export const coursePage = (course: readonly CourseEntry[]): string =>
   pageText({ version: version(), runs: [], course }, { obstacle: 'it shows no run' });
 
 /** The text of a page about a recorded history. */
@@ -132,10 +162,10 @@ async function simulatorOf(loaded: readonly Loaded[]): Promise<PageSimulator> {
   return bundleSimulator(names, new Map(modules));
 }
 
-function pageRun({ name, file, catalogue, programHash, modules }: Loaded, finding: ReportedFinding): PageRun {
+function pageRun({ name, catalogue }: Loaded, finding: ReportedFinding): PageRun {
   const { verdict, reasons } = finding.outcome;
   const scenario = finding.run?.scenario;
-  const protocol = scenario && catalogue.protocols.get(scenario.protocol);
+  const setup = scenario && setupOf({ name, scenario, catalogue });
   const availability = finding.run?.outcome.availability;
   const { run, ...facts } = jsonFinding(name, finding);
   const excerpt = run && excerptOf(run.trace, finding.counterexample?.steps.map(({ atUs }) => atUs) ?? []);
@@ -146,12 +176,12 @@ function pageRun({ name, file, catalogue, programHash, modules }: Loaded, findin
     ...(excerpt !== undefined && { events: run!.trace.length }),
     verdict,
     reasons,
-    source: { file, program: programHash, modules },
     ...(availability !== undefined && { availability }),
-    ...(scenario !== undefined && {
-      file: formatScenario(scenario, catalogue),
-      system: protocol?.about ?? '',
-      options: protocol?.options ?? {},
+    ...(setup !== undefined && {
+      file: formatScenario(setup.scenario, catalogue),
+      system: setup.system,
+      operations: setup.operations,
+      guarantees: setup.guarantees,
     }),
   };
 }

@@ -35,7 +35,7 @@ test('replay writes one for a run without a failure, too', async () => {
 test('replay and check write theirs where they are told', async () => {
   const replayed = await skerry(
     'replay',
-    'lessons/redlock-pause',
+    'presets/redlock-pause',
     '--seed',
     '1',
     '--no-shrink',
@@ -55,4 +55,19 @@ test('replay and check write theirs where they are told', async () => {
   const { code, error } = await skerry('check', 'h.jsonl', '--model', 'kv', '--html', 'none/b.html');
   expect(code).toBe(64);
   expect(error).toContain('none/b.html');
+});
+
+test('play writes a page for a protocol, a scenario, and a lesson that passes its rehearsal', async () => {
+  write('own.yaml', scenario(fixture('sound')));
+  const lesson = readFileSync(new URL('../../scenarios/lessons/02-retries.md', import.meta.url), 'utf8');
+  write('mine.yaml', 'extends: lessons/02-retries');
+  write('mine.md', lesson);
+  for (const target of ['raft', 'own.yaml', 'mine.md']) {
+    const { code, out } = await skerry('play', target);
+    expect({ target, code, isPage: isPage(out.trim()) }).toEqual({ target, code: 0, isPage: true });
+  }
+  write('mine.md', lesson.replace('event: lost', 'event: kill'));
+  const { code, error } = await skerry('play', 'mine.md');
+  expect(code).toBe(64);
+  expect(error).toContain('A request is lost');
 });

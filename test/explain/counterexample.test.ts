@@ -35,7 +35,7 @@ test('a counterexample leaves out what cannot have influenced the violation', as
 test.each<[string, RegExp, RegExp, string?]>([
   ['zoo/hlc-forgets-counter', /^event$/, /^message received$/],
   [
-    'lessons/deleted-while-away',
+    'presets/deleted-while-away',
     /entry deleted|deletion received|tombstone dropped/,
     /value received/,
     'zoo/gossip-resurrects',
@@ -204,7 +204,7 @@ describe('a stall', () => {
 });
 
 test('a stale read after a failover is explained by the crash, the election and the read itself', async () => {
-  const loaded = await loadedNamed('lessons/asynchronous-failover');
+  const loaded = await loadedNamed('presets/asynchronous-failover');
   const outcome = await failingRun(loaded);
   const { steps } = buildCounterexample(outcome)!;
   expect(steps.some((step) => step.type === 'event' && step.event.type === 'kill')).toBe(true);

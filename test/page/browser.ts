@@ -3,8 +3,9 @@ import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
+import axe from 'axe-core';
 import { type Browser, chromium, type Page } from 'playwright-core';
-import { afterAll, beforeAll } from 'vitest';
+import { afterAll, afterEach, beforeAll } from 'vitest';
 
 const places = [
   '/usr/bin/chromium',
@@ -22,6 +23,9 @@ export interface OpenOptions {
   readonly width?: number;
   readonly height?: number;
   readonly isDark?: boolean;
+  readonly hasTouch?: boolean;
+  /** The reader prefers reduced motion. */
+  readonly isStill?: boolean;
 }
 
 export interface Opened {
@@ -36,6 +40,10 @@ export function pages() {
   let browser: Browser;
   beforeAll(async () => {
     browser = await chromium.launch({ executablePath: browserPath!, args: ['--no-sandbox'] });
+  });
+  // A page that is left playing would keep a processor busy.
+  afterEach(async () => {
+    for (const context of browser.contexts()) await context.close();
   });
   afterAll(async () => {
     await browser.close();
@@ -52,11 +60,20 @@ export function pages() {
     },
     async open(
       address: string,
-      { at = '', width = 1280, height = 800, isDark = false }: OpenOptions = {},
+      {
+        at = '',
+        width = 1280,
+        height = 800,
+        isDark = false,
+        hasTouch = false,
+        isStill = false,
+      }: OpenOptions = {},
     ): Promise<Opened> {
       const page = await browser.newPage({
         viewport: { width, height },
         colorScheme: isDark ? 'dark' : 'light',
+        reducedMotion: isStill ? 'reduce' : 'no-preference',
+        hasTouch,
       });
       const complaints: string[] = [];
       page.on('console', (message) => complaints.push(message.text()));
@@ -71,4 +88,17 @@ export function pages() {
       return { page, complaints };
     },
   };
+}
+
+/** The fingerprint of the run in the cluster view, once it is simulated. */
+export const fingerprintOn = (page: Page): Promise<string | null> =>
+  page.locator('[data-fingerprint]').getAttribute('data-fingerprint');
+
+/** What axe finds. */
+export async function accessibilityProblems(page: Page): Promise<unknown> {
+  // The policy of the page allows no other scripts, so it comes through the debugger.
+  await page.evaluate(axe.source);
+  return page.evaluate(
+    'axe.run().then(({ violations }) => violations.map(({ id, nodes }) => id + ": " + nodes[0].html))',
+  );
 }

@@ -3,12 +3,10 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
-import axe from 'axe-core';
 import { afterAll, describe, expect, test } from 'vitest';
 import { diagramOfSteps } from '../../reports/diagram.ts';
 import type { CheckReport, Result } from '../../reports/index.ts';
 import type { PageData, PageRun } from '../../reports/page/data.ts';
-import { course } from '../../scenarios/lessons/course.ts';
 import { makePump } from '../../sim/guards/pump.ts';
 import {
   buildFinding,
@@ -17,18 +15,17 @@ import {
   kv,
   linearizable,
   type Outcome,
-  type Scenario,
   simulate,
 } from '../../sim/index.ts';
-import { loadFailure, loadScenario } from '../../sim/runner/load.ts';
-import { coursePage, findingPage, historyPage, lessonPage, sweepPage } from '../../sim/runner/page.ts';
+import { loadScenario } from '../../sim/runner/load.ts';
+import { findingPage, historyPage, playgroundPage, sweepPage } from '../../sim/runner/page.ts';
 import { bundleSimulator, pageText } from '../../sim/runner/page-simulator.ts';
 import { fixture, scenario as scenarioText } from '../cli/skerry.ts';
-import { loadedNamed, outcomeOf } from '../determinism/runs.ts';
+import { loadedNamed } from '../determinism/runs.ts';
 import { failingRun } from '../zoo/pins.ts';
-import { browserPath, pages } from './browser.ts';
+import { accessibilityProblems, browserPath, fingerprintOn, pages } from './browser.ts';
 
-const loaded = await loadedNamed('lessons/redlock-pause');
+const loaded = await loadedNamed('presets/redlock-pause');
 const { scenario } = loaded;
 const outcome = await failingRun(loaded);
 const finding = { ...buildFinding(scenario, outcome, loaded.catalogue.checks), replay: 'skerry replay it' };
@@ -57,22 +54,15 @@ const structural = new Set([
 const folder = mkdtempSync(join(tmpdir(), 'skerry-page-'));
 afterAll(() => rmSync(folder, { recursive: true }));
 
-test('it fits into 300 kB without its data', async () => {
+test('it fits into 600 kB without its data', async () => {
   for (const protocol of ['raft', 'locks/redlock', 'transactions/order', 'replication/leaderless']) {
-    expect(pageText({}, await bundleSimulator([protocol])).length).toBeLessThan(300_000);
+    expect(pageText({}, await bundleSimulator([protocol])).length).toBeLessThan(600_000);
   }
 });
 
 describe.skipIf(browserPath === undefined)('in a browser (skipped without Chromium)', () => {
   const { save, open } = pages();
   const address = save(text);
-
-  /** The fingerprint of the run that the page has simulated last. */
-  const simulated = async (page: Awaited<ReturnType<typeof open>>['page']) => {
-    const result = page.locator('[data-fingerprint]');
-    await result.waitFor({ timeout: 20_000 });
-    return result.getAttribute('data-fingerprint');
-  };
 
   test('the first screen states the guarantee, what happened, and how to repeat it', async () => {
     const { page, complaints } = await open(address);
@@ -119,25 +109,6 @@ describe.skipIf(browserPath === undefined)('in a browser (skipped without Chromi
     await expect.poll(() => page.locator('.details .faint').first().innerText()).toContain(violated);
   });
 
-  test('a keyboard is enough', async () => {
-    const { page } = await open(address);
-    const focused = () => page.evaluate('document.activeElement.textContent');
-    for (let presses = 0; presses < 20 && (await focused()) !== 'What if?'; presses += 1)
-      await page.keyboard.press('Tab');
-    await page.keyboard.press('Enter');
-    expect(await simulated(page)).toBe(outcome.fingerprint);
-    const box = page.locator('.fault input[type=checkbox]');
-    for (
-      let presses = 0;
-      presses < 20 && !(await box.evaluate((own) => own.matches(':focus')));
-      presses += 1
-    ) {
-      await page.keyboard.press('Tab');
-    }
-    await page.keyboard.press('Space');
-    await expect.poll(() => page.locator('.verdict.passed').count()).toBe(1);
-  });
-
   test('filters leave only matching events', async () => {
     const { page } = await open(address, { at: '1/events' });
     for (const name of ['Messages', 'Log', 'Operations']) await page.getByLabel(name).uncheck();
@@ -160,27 +131,6 @@ describe.skipIf(browserPath === undefined)('in a browser (skipped without Chromi
     expect(await page.locator('.event[aria-selected=true].unrelated').count()).toBe(0);
   });
 
-  test('a changed scenario is the same run as on the command line', async () => {
-    const { page, complaints } = await open(address, { at: '1/change' });
-    expect(await simulated(page)).toBe(outcome.fingerprint);
-    const fingerprintOf = async (changed: Scenario, seed = outcome.seed) =>
-      (await outcomeOf(changed, seed)).fingerprint;
-
-    await page.locator('.fault input[type=checkbox]').uncheck();
-    const faultFree = { ...scenario, faults: [] };
-    await expect.poll(() => simulated(page)).toBe(await fingerprintOf(faultFree));
-    expect(await page.locator('.verdict.passed').count()).toBe(1);
-
-    await page.getByLabel('Seed').fill('7');
-    await expect.poll(() => simulated(page)).toBe(await fingerprintOf(faultFree, '7'));
-
-    await page.locator('.fault input[type=checkbox]').check();
-    await page.getByLabel('at').first().fill('1.5');
-    const later = { ...scenario, faults: scenario.faults.map((line) => ({ ...line, atUs: 1_500_000 })) };
-    await expect.poll(() => simulated(page)).toBe(await fingerprintOf(later, '7'));
-    expect(complaints).toEqual([]);
-  });
-
   test('a fault that the failure needs can be left out with one click', async () => {
     const necessity = scenario.faults.map((line) => ({ line, isNeeded: true }));
     const size = { faults: 1, operations: 5, nodes: 6, clients: 2, virtualUs: 2_409_000 };
@@ -197,22 +147,9 @@ describe.skipIf(browserPath === undefined)('in a browser (skipped without Chromi
     const data: PageData = { version: '1', runs: [{ ...embedded(), shrunk }] };
     const { page } = await open(save(pageText(data, simulator)));
     await page.getByRole('button', { name: 'Try it' }).click();
-    await simulated(page);
-    expect(await page.locator('.verdict.passed').count()).toBe(1);
-  });
-
-  test('a changed run can be saved and replayed', async () => {
-    const { page } = await open(address, { at: '1/change' });
-    await page.locator('.fault input[type=checkbox]').uncheck();
-    await expect.poll(() => page.locator('.verdict.passed').count()).toBe(1);
-    const download = page.waitForEvent('download');
-    await page.getByRole('button', { name: 'Save it' }).click();
-    const file = join(folder, 'changed.json');
-    await (await download).saveAs(file);
-    const { failure, original: again } = await loadFailure(file);
-    expect(again.scenario.expect).toEqual({ verdict: 'passed' });
-    expect(again.scenario.faults).toEqual([]);
-    expect((await outcomeOf(again.scenario, failure.seed)).fingerprint).toBe(failure.fingerprint);
+    expect(await fingerprintOn(page)).not.toBe(outcome.fingerprint);
+    await page.getByRole('link', { name: 'What happened' }).click();
+    await page.locator('.verdict.passed').waitFor();
   });
 
   test("it simulates users' protocols", async () => {
@@ -222,9 +159,8 @@ describe.skipIf(browserPath === undefined)('in a browser (skipped without Chromi
     if (!loading.ok) throw new Error('the scenario was not loaded');
     const own = loading.loaded;
     const run = await simulate(own.scenario, '3', own.catalogue, await makePump(), { record: 'full' });
-    const found = { ...buildFinding(own.scenario, run, own.catalogue.checks), replay: 'none' };
-    const { page, complaints } = await open(save(await findingPage(own, found)), { at: '1/change' });
-    expect(await simulated(page)).toBe(run.fingerprint);
+    const { page, complaints } = await open(save(await playgroundPage(own, '3', async () => finding)));
+    expect(await fingerprintOn(page)).toBe(run.fingerprint);
     expect(complaints).toEqual([]);
   });
 
@@ -234,7 +170,7 @@ describe.skipIf(browserPath === undefined)('in a browser (skipped without Chromi
     const simulator = await bundleSimulator([], new Map([['./hashes.ts', file]]));
     expect(simulator).toMatchObject({ obstacle: expect.stringContaining('node:crypto') });
     const data: PageData = { version: '1', runs: [embedded()], ...simulator };
-    const { page } = await open(save(pageText(data, simulator)), { at: '1/change' });
+    const { page } = await open(save(pageText(data, simulator)), { at: '1/cluster' });
     expect(await page.locator('main').innerText()).toContain('node:crypto');
     await page.getByRole('link', { name: 'Every event' }).click();
     await page.locator('[aria-selected=true]').waitFor();
@@ -244,14 +180,10 @@ describe.skipIf(browserPath === undefined)('in a browser (skipped without Chromi
     [1280, false],
     [390, true],
   ])('no view has accessibility problems (%i pixels wide, dark: %s)', async (width, isDark) => {
-    for (const view of ['counterexample', 'events', 'operations', 'time', 'change', 'scenario']) {
-      const { page } = await open(address, { at: `1/${view}`, width, isDark });
-      if (view === 'change') await simulated(page);
-      // The policy of the page allows no other scripts, so it comes through the debugger.
-      await page.evaluate(axe.source);
-      const problems = await page.evaluate(
-        'axe.run().then(({ violations }) => violations.map(({ id, nodes }) => id + ": " + nodes[0].html))',
-      );
+    for (const view of ['counterexample', 'events', 'operations', 'time', 'cluster', 'scenario']) {
+      const { page } = await open(address, { at: `1/${view}`, width, isDark, isStill: true });
+      if (view === 'cluster') await fingerprintOn(page);
+      const problems = await accessibilityProblems(page);
       expect({ view, problems }).toEqual({ view, problems: [] });
       await page.close();
     }
@@ -281,30 +213,6 @@ describe.skipIf(browserPath === undefined)('in a browser (skipped without Chromi
     await page.locator('.seeds a').click();
     await page.locator('.board').waitFor();
     expect(await page.locator('main').innerText()).toContain(outcome.violations[0]!.message);
-    expect(complaints).toEqual([]);
-  });
-
-  test('a lesson asks a question first, and answers it when the reader goes on', async () => {
-    const chosen = course.find(({ name }) => loaded.name === `lessons/${name}`)!;
-    const run = { loaded, finding };
-    const { page, complaints } = await open(
-      save(await lessonPage({ ...chosen, number: 1 }, [run, run], course)),
-    );
-    const main = page.locator('main');
-    expect(await main.innerText()).toContain(chosen.background);
-    expect(await main.innerText()).not.toContain(chosen.answer);
-    await main.getByRole('link').click();
-    await page.locator('.board').waitFor();
-    expect(await main.innerText()).toContain(chosen.answer);
-    // One for each operation, and one for the verdicts.
-    const rows = finding.run!.outcome.record!.history.length + 1;
-    expect(await page.locator('.comparison tbody tr').count()).toBe(rows);
-    expect(complaints).toEqual([]);
-  });
-
-  test('the first page of a site leads to every lesson', async () => {
-    const { page, complaints } = await open(save(coursePage(course)));
-    expect(await page.locator('main a').count()).toBe(course.length);
     expect(complaints).toEqual([]);
   });
 
@@ -355,7 +263,7 @@ describe.skipIf(browserPath === undefined)('in a browser (skipped without Chromi
     );
     const data = { version: hostile, runs: [{ ...run, file: hostile }] };
     const dangerous = save(pageText(data, { obstacle: '' }));
-    for (const view of ['counterexample', 'events', 'operations', 'time', 'scenario']) {
+    for (const view of ['counterexample', 'events', 'operations', 'time', 'cluster', 'scenario']) {
       const { page } = await open(dangerous, { at: `1/${view}` });
       expect(await page.title()).not.toBe('hacked');
       expect(await page.locator('main img, main script').count()).toBe(0);

@@ -16,7 +16,7 @@ const { boot, dial } = useSockets();
 /** Correct protocols; known-bad ones have the same messages. */
 const protocols = [...catalogue.protocols.values()].filter(({ name }) =>
   isLong
-    ? !/^(zoo|faults|lessons)\//.test(name)
+    ? !/^(zoo|faults|lessons|presets)\//.test(name)
     : /^(raft|locks\/raft|gossip\/map|replication\/leaderless)$/.test(name),
 );
 

@@ -15,7 +15,7 @@ import { failingRun } from '../zoo/pins.ts';
 const trial: Trial = (own, seed, record, replay) =>
   outcomeOf(own, seed, { record, ...(replay && { replay }) });
 
-// `replay lessons/redlock-pause 400 runs`: the first seed that fails. `60 columns ascii` may follow.
+// `replay presets/redlock-pause 400 runs`: the first seed that fails. `60 columns ascii` may follow.
 transcript('reports/counterexamples', async (script) => {
   const [, name = '', runs = '', columns] =
     /^replay (\S+) (\d+) runs(?: (\d+) columns ascii)?$/.exec(script.join(' ')) ?? [];

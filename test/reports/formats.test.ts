@@ -17,7 +17,7 @@ const text = (name: string, own = report): string => {
 };
 
 beforeAll(async () => {
-  const loaded = await loadedNamed('lessons/asynchronous-failover');
+  const loaded = await loadedNamed('presets/asynchronous-failover');
   const { scenario } = loaded;
   const outcome = await failingRun(loaded);
   const expected = { ...scenario, expect: { verdict: 'passed' } } as const;

@@ -4,7 +4,15 @@ import { loadedNamed } from '../determinism/runs.ts';
 import { failingRun, pinnedRun } from './pins.ts';
 import { loadedIn } from './zoo.ts';
 
-const folders = ['demo', 'lessons', 'programs', 'programs/proper-lockfile', 'programs/yjs', 'regressions'];
+const folders = [
+  'demo',
+  'lessons',
+  'presets',
+  'programs',
+  'programs/proper-lockfile',
+  'programs/yjs',
+  'regressions',
+];
 const failing = (await Promise.all(folders.map(loadedIn)))
   .flat()
   .filter(({ scenario }) => scenario.expect.verdict === 'failed');

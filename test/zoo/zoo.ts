@@ -29,7 +29,7 @@ const namesIn = (folder: string): string[] =>
 
 export const knownBad: readonly Loaded[] = await loadedIn('zoo');
 /** The folders of protocol families have scenarios that correct protocols pass. */
-const others = ['demo', 'faults', 'lessons', 'packages', 'programs', 'regressions', 'zoo'];
+const others = ['demo', 'faults', 'lessons', 'presets', 'packages', 'programs', 'regressions', 'zoo'];
 const correctFolders = readdirSync(`${root}scenarios`, { withFileTypes: true })
   .filter((entry) => entry.isDirectory() && !others.includes(entry.name))
   .map(({ name }) => name);

@@ -235,7 +235,7 @@ describe('a write among 128 hosts', () => {
 });
 
 test('a thousand copies converge within seconds', async () => {
-  const { scenario } = await loadedNamed('lessons/thousand-copies');
+  const { scenario } = await loadedNamed('presets/thousand-copies');
   const { verdict, reasons, operations } = await outcomeOf(scenario, '1');
   expect({ verdict, reasons }).toEqual({ verdict: 'passed', reasons: [] });
   expect(operations.ok).toBe(scenario.workload.script?.length);
@@ -243,13 +243,13 @@ test('a thousand copies converge within seconds', async () => {
 
 describe('a host that was down for longer than the lifetime of a tombstone', () => {
   test('learns of the deletion after its restart', async () => {
-    const { scenario } = await loadedNamed('lessons/deleted-while-away');
+    const { scenario } = await loadedNamed('presets/deleted-while-away');
     const { verdict, violations } = await outcomeOf(scenario, '1');
     expect({ verdict, violations }).toEqual({ verdict: 'passed', violations: [] });
   });
 
   test('brings the entry back if tombstones are dropped because of their age alone', async () => {
-    const loaded = await loadedNamed('lessons/deleted-while-away');
+    const loaded = await loadedNamed('presets/deleted-while-away');
     const { violations } = await failingRun({
       ...loaded,
       scenario: { ...loaded.scenario, protocol: 'zoo/gossip-resurrects' },

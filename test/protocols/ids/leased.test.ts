@@ -63,14 +63,14 @@ test('a worker counts its lease from its request, and subtracts the possible dri
 
 describe('a worker that is paused for longer than its lease', () => {
   test('has lost its number, and the next holder has used other times', async () => {
-    const { scenario } = await loadedNamed('lessons/number-outlived');
+    const { scenario } = await loadedNamed('presets/number-outlived');
     const { verdict, violations, sometimes } = await outcomeOf(scenario, '1');
     expect({ verdict, violations }).toEqual({ verdict: 'passed', violations: [] });
     expect(sometimes).toEqual({ 'worker-number-passed-on': true });
   });
 
   test('generates duplicate ids if the number comes without a floor', async () => {
-    const loaded = await loadedNamed('lessons/number-outlived');
+    const loaded = await loadedNamed('presets/number-outlived');
     const scenario = { ...loaded.scenario, protocol: 'zoo/ids-number-without-past' };
     const { violations } = await failingRun({ ...loaded, scenario });
     expect(new Set(violations.map(({ check }) => check))).toEqual(new Set(['unique-ids']));

@@ -29,7 +29,7 @@ test('BHG §7.5 the first participant that works decides, unless the coordinator
 });
 
 test('where two-phase commit blocks, three-phase commit does not', async () => {
-  const { scenario } = await loadedNamed('lessons/commit-blocked');
+  const { scenario } = await loadedNamed('presets/commit-blocked');
   const verdictOf = async (protocol: string) => (await outcomeOf({ ...scenario, protocol }, '1')).verdict;
   expect(await verdictOf('transactions/two-phase-commit')).toBe('failed');
   expect(await verdictOf('transactions/three-phase-commit')).toBe('passed');

@@ -91,7 +91,7 @@ test('the message is sent last, because it cannot be undone', () => {
 });
 
 test('an order that cannot be undone is parked; after an operator has mended it, it can be placed once', async () => {
-  const loaded = await loadedNamed('lessons/order-undone');
+  const loaded = await loadedNamed('presets/order-undone');
   const { verdict, record, sometimes } = await recorded(loaded, '1');
   expect({ verdict, sometimes }).toEqual({ verdict: 'passed', sometimes: { 'order-parked': true } });
   const ends = record!.history.map(({ f, type, output }) => [f, type, f === 'mend' ? output : null]);

@@ -2,10 +2,10 @@
 import { expect, test } from 'vitest';
 import { loadedNamed, logged, recorded } from '../determinism/runs.ts';
 
-const loaded = await loadedNamed('lessons/stale-set');
+const loaded = await loadedNamed('presets/stale-set');
 const seeds = ['1', '2', '3'];
-const told = async (lesson: typeof loaded, seed: string) => {
-  const outcome = await recorded(lesson, seed);
+const told = async (preset: typeof loaded, seed: string) => {
+  const outcome = await recorded(preset, seed);
   const { violations, record } = outcome;
   return {
     broken: violations.map(({ check }) => check),

@@ -2,10 +2,10 @@
 import { expect, test } from 'vitest';
 import { loadedNamed, recorded } from '../determinism/runs.ts';
 
-const loaded = await loadedNamed('lessons/outdated-ring');
+const loaded = await loadedNamed('presets/outdated-ring');
 const seeds = ['1', '2', '3'];
-const told = async (lesson: typeof loaded, seed: string) => {
-  const { violations, record } = await recorded(lesson, seed);
+const told = async (preset: typeof loaded, seed: string) => {
+  const { violations, record } = await recorded(preset, seed);
   const reads = record!.history.filter(({ f }) => f === 'get').map(({ output }) => output);
   return { broken: violations.map(({ check }) => check), reads };
 };

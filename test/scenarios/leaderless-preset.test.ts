@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { loadedNamed, outcomeOf } from '../determinism/runs.ts';
 import { failingSeed } from '../zoo/pins.ts';
 
-const loaded = await loadedNamed('lessons/leaderless-quorums');
+const loaded = await loadedNamed('presets/leaderless-quorums');
 const { scenario } = loaded;
 /** With this seed, the second reader asks a server that is far from the first. */
 const seed = await failingSeed(loaded);

@@ -7,7 +7,7 @@ import { loadedNamed, outcomeOf, recorded } from '../determinism/runs.ts';
 import { failingRun } from '../zoo/pins.ts';
 
 // With some seeds, the holder writes before it is paused, or notices in time that its lock has expired.
-const paused = await loadedNamed('lessons/redlock-pause');
+const paused = await loadedNamed('presets/redlock-pause');
 const { scenario } = paused;
 const seeds = ['1', '2', '3'];
 
@@ -33,7 +33,7 @@ test('with one node and fencing tokens, the late write is refused', async () => 
   expect(Math.max(...refused)).toBe(1);
 });
 
-const failover = await loadedNamed('lessons/failover-forgets-lock');
+const failover = await loadedNamed('presets/failover-forgets-lock');
 
 test('with asynchronous replication, a failover forgets the lock, and its token is issued again', async () => {
   const outcome = await failingRun(failover);
@@ -58,6 +58,6 @@ test.each([
   ['zoo/lock-counted-from-answer', 'failed'],
   ['locks/single-node', 'passed'],
 ])('of a lock whose grant is slow, %s: %s', async (protocol, verdict) => {
-  const { scenario } = await loadedNamed('lessons/lease-counted-late');
+  const { scenario } = await loadedNamed('presets/lease-counted-late');
   for (const seed of seeds) expect((await outcomeOf({ ...scenario, protocol }, seed)).verdict).toBe(verdict);
 });

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { loadedNamed, logged, recorded } from '../determinism/runs.ts';
 import { failingSeed } from '../zoo/pins.ts';
 
-const loaded = await loadedNamed('lessons/asynchronous-failover');
+const loaded = await loadedNamed('presets/asynchronous-failover');
 const seeds = ['1', '2', '3'];
 
 /** What happened to the write that the isolated primary received, and to later reads. */

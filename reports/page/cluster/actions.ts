@@ -1,0 +1,231 @@
+/**
+ * What can be done to a run by hand. Every action becomes an entry of the scenario's script, which takes effect no earlier than the
+ * action. Running that scenario again therefore repeats the past, and changes only the future.
+ */
+import type { Fault, Scenario, ScriptedOperation, TimedFault } from '../../../sim/index.ts';
+import { span } from '../../numbers.ts';
+import { listed } from '../../words/faults.ts';
+import { plainRequest } from '../../words/plain.ts';
+
+/** Names a message by its link, its kind, and the time at which it would arrive. */
+export interface MessageDeed {
+  readonly type: 'drop' | 'delay' | 'duplicate';
+  readonly from: string;
+  readonly to: string;
+  readonly message: string;
+  readonly dueUs: number;
+  /** How much later it arrives, or its copy. */
+  readonly byUs: number;
+}
+
+export type Deed =
+  | { readonly type: 'kill' | 'pause' | 'isolate'; readonly host: string }
+  | { readonly type: 'cut'; readonly host: string; readonly others: readonly string[] }
+  | { readonly type: 'skew'; readonly host: string; readonly byUs: number }
+  | MessageDeed
+  | ({ readonly type: 'request' } & Omit<ScriptedOperation, 'atUs'>)
+  /** Ends a fault, by its label. `restart` and `resume` end it for one machine only. */
+  | { readonly type: 'restart' | 'resume'; readonly label: string; readonly host: string }
+  | { readonly type: 'repair'; readonly label: string }
+  /** Leaves out a fault of the scenario. */
+  | { readonly type: 'skip'; readonly label: string };
+
+export type Action = Deed & { readonly atUs: number };
+
+const faultTools = ['kill', 'pause', 'isolate', 'cut', 'skew', 'drop', 'delay', 'duplicate'] as const;
+export const tools = [...faultTools, 'request'] as const;
+export type Tool = (typeof tools)[number];
+
+/** How a run can be changed. */
+export interface Editing {
+  readonly tools: readonly Tool[];
+  readonly actions: readonly Action[];
+  /** @param atUs the time that a link to the new run shows */
+  onChange(actions: readonly Action[], atUs: number): void;
+}
+
+/** What the viewer may do now. */
+export interface Hands {
+  readonly tools: readonly Tool[];
+  /** The functions that clients can be asked to perform. */
+  readonly operations: readonly string[];
+  act(deed: Deed): void;
+}
+
+export const isFault = ({ type }: Deed): boolean => faultTools.some((tool) => tool === type);
+
+export const isAboutMessage = <T extends Deed>(deed: T): deed is T & MessageDeed =>
+  deed.type === 'drop' || deed.type === 'delay' || deed.type === 'duplicate';
+
+/** Adds an action right after a time. What was done later belongs to another branch, and is dropped. */
+export function branched(actions: readonly Action[], nowUs: number, deed: Deed): Action[] {
+  return [...actions.filter(({ atUs }) => atUs <= nowUs), { ...deed, atUs: Math.floor(nowUs) + 1 }];
+}
+
+/**
+ * @param scenario its faults have fixed times
+ * @throws Error there is a request, but the clients follow no script
+ */
+export function withActions(scenario: Scenario, actions: readonly Action[]): Scenario {
+  // Labels keep the random choices of a fault the same when its place changes.
+  let faults = scenario.faults.map((line, index): TimedFault => ({ label: `fault ${index + 1}`, ...line }));
+  let { script } = scenario.workload;
+  for (const [index, action] of actions.entries()) {
+    switch (action.type) {
+      case 'request':
+        script = withRequest(script, action);
+        break;
+      case 'skip':
+        faults = faults.filter(({ label }) => label !== action.label);
+        break;
+      case 'restart':
+      case 'resume':
+      case 'repair':
+        faults = faults.flatMap((line) => (line.label === action.label ? ended(line, action) : [line]));
+        break;
+      default: {
+        const atUs = isAboutMessage(action) ? Math.max(action.atUs, action.dueUs) : action.atUs;
+        faults = [...faults, { atUs, label: `by hand ${index + 1}`, fault: faultOf(action) }];
+      }
+    }
+  }
+  return { ...scenario, faults, workload: { ...scenario.workload, ...(script && { script }) } };
+}
+
+function withRequest(script: readonly ScriptedOperation[] | undefined, action: Action & { type: 'request' }) {
+  if (script === undefined) throw new Error('the clients of this workload cannot be given requests');
+  const { type: _, ...operation } = action;
+  // A client works through its operations in the order of the script.
+  const next = script.findIndex(({ client, atUs }) => client === action.client && atUs > action.atUs);
+  return script.toSpliced(next < 0 ? script.length : next, 0, operation);
+}
+
+/** The fault with an end. If that is for one of several machines, each of them gets a fault of its own. */
+function ended(line: TimedFault, action: Action): TimedFault[] {
+  const { fault } = line;
+  const forUs = action.atUs - (line.atUs ?? 0);
+  const isSplit =
+    'host' in action && (fault.kind === 'pause' || (fault.kind === 'kill' && !fault.afterEffects));
+  const end = (own: TimedFault): TimedFault => {
+    if (own.fault.kind !== 'kill') return { ...own, forUs };
+    const { restartAfterUs: _, ...kill } = own.fault;
+    return { ...own, forUs, fault: kill };
+  };
+  if (!isSplit || typeof fault.targets === 'string' || fault.targets.length === 1) return [end(line)];
+  return fault.targets.map((host) => {
+    const own = { ...line, label: `${line.label} ${host}`, fault: { ...fault, targets: [host] } };
+    return host === action.host ? end(own) : own;
+  });
+}
+
+function faultOf(
+  deed: Extract<Deed, { type: 'kill' | 'pause' | 'isolate' | 'cut' | 'skew' }> | MessageDeed,
+): Fault {
+  switch (deed.type) {
+    case 'kill':
+      return { kind: 'kill', targets: [deed.host], storage: 'lose-unsynced' };
+    case 'pause':
+      return { kind: 'pause', targets: [deed.host] };
+    case 'isolate':
+      return { kind: 'partition', shape: 'isolate', targets: [deed.host] };
+    case 'cut':
+      return { kind: 'partition', shape: 'groups', groups: [[deed.host], deed.others] };
+    case 'skew':
+      return { kind: 'clock', targets: [deed.host], offsetUs: deed.byUs };
+    default: {
+      const { type, from, to, message, byUs } = deed;
+      return {
+        ...{ kind: 'packet', targets: [to], from, message, once: true },
+        loss: [type === 'drop' ? 1 : 0, 1],
+        duplicate: [type === 'duplicate' ? 1 : 0, 1],
+        delay: { dist: 'constant', valueUs: byUs },
+      };
+    }
+  }
+}
+
+export function deedText(deed: Deed): string {
+  switch (deed.type) {
+    case 'kill':
+      return `Crash ${deed.host}`;
+    case 'pause':
+      return `Pause ${deed.host}`;
+    case 'isolate':
+      return `Cut ${deed.host} off from the other servers`;
+    case 'cut':
+      return `Cut ${deed.host} off from ${listed(deed.others)}`;
+    case 'skew':
+      return `Set the clock of ${deed.host} ${deed.byUs < 0 ? 'back' : 'ahead'} by ${span(Math.abs(deed.byUs))}`;
+    case 'drop':
+      return `Drop ${deed.message} from ${deed.from} to ${deed.to}`;
+    case 'delay':
+      return `Delay ${deed.message} from ${deed.from} to ${deed.to} by ${span(deed.byUs)}`;
+    case 'duplicate':
+      return `Duplicate ${deed.message} from ${deed.from} to ${deed.to}`;
+    case 'request':
+      return `Let ${deed.client} ${plainRequest(deed)}`;
+    case 'restart':
+      return `Restart ${deed.host}`;
+    case 'resume':
+      return `Resume ${deed.host}`;
+    case 'repair':
+      return 'Repair a fault';
+    case 'skip':
+      return 'Leave out a fault of the scenario';
+  }
+}
+
+/** The fields that each type of action must have: `s` text, `n` a whole number, `l` a list of texts. */
+const onHost = { host: 's' };
+const onMessage = { from: 's', to: 's', message: 's', dueUs: 'n', byUs: 'n' };
+const fields: Readonly<Record<Action['type'], Readonly<Record<string, string>>>> = {
+  ...{
+    kill: onHost,
+    pause: onHost,
+    isolate: onHost,
+    drop: onMessage,
+    delay: onMessage,
+    duplicate: onMessage,
+  },
+  cut: { host: 's', others: 'l' },
+  skew: { host: 's', byUs: 'n' },
+  request: { client: 's', f: 's' },
+  restart: { label: 's', host: 's' },
+  resume: { label: 's', host: 's' },
+  repair: { label: 's' },
+  skip: { label: 's' },
+};
+
+function isAction(value: unknown): value is Action {
+  const own = (value ?? {}) as Readonly<Record<string, unknown>>;
+  if (typeof own.type !== 'string' || !Object.hasOwn(fields, own.type)) return false;
+  return Object.entries({ atUs: 'n', ...fields[own.type as Action['type']] }).every(([name, kind]) => {
+    const part = own[name];
+    if (kind === 'l') return Array.isArray(part) && part.every((item) => typeof item === 'string');
+    return kind === 'n' ? Number.isSafeInteger(part) : typeof part === 'string';
+  });
+}
+
+/** Actions as a part of an address. */
+export function writeActions(actions: readonly Action[]): string {
+  if (actions.length === 0) return '';
+  const bytes = new TextEncoder().encode(JSON.stringify(actions));
+  return btoa(String.fromCharCode(...bytes))
+    .replaceAll('/', '_')
+    .replaceAll('+', '-')
+    .replaceAll('=', '');
+}
+
+/** Undefined if the text is damaged, for example because a link was cut off. */
+export function readActions(text: string): Action[] | undefined {
+  if (text === '') return [];
+  try {
+    const bytes = Uint8Array.from(atob(text.replaceAll('_', '/').replaceAll('-', '+')), (own) =>
+      own.charCodeAt(0),
+    );
+    const actions: unknown = JSON.parse(new TextDecoder().decode(bytes));
+    return Array.isArray(actions) && actions.every(isAction) ? actions : undefined;
+  } catch {
+    return undefined;
+  }
+}

@@ -1,0 +1,125 @@
+/** The cluster view: a stage, a timeline and panels, and the means to interfere. */
+import type { ComponentChildren } from 'preact';
+import { useEffect, useMemo, useState } from 'preact/hooks';
+import type { Operation } from '../../../sim/index.ts';
+import { branched, type Deed, type Editing, type Hands } from './actions.ts';
+import type { Branch } from './branch.ts';
+import { ByHand } from './by-hand.tsx';
+import { Checks } from './checks.tsx';
+import { Choices, Inspector } from './inspector.tsx';
+import { isCrowd } from './layout.ts';
+import { Panels, Story } from './panels.tsx';
+import { Playback } from './playback.ts';
+import { type Player, prefersStillness } from './player.ts';
+import { RequestForm } from './request.tsx';
+import { type Scene, type Selection, sceneAt } from './scene.ts';
+import { Stage } from './stage.tsx';
+import { Timeline } from './timeline.tsx';
+
+interface ClusterProps {
+  readonly branch: Branch;
+  readonly playback: Playback | undefined;
+  readonly player: Player;
+  /** Undefined if the run can only be watched. */
+  readonly editing: Editing | undefined;
+  readonly isLesson?: boolean;
+  readonly spotlight?: string | undefined;
+  /** What introduces the run. */
+  readonly children: ComponentChildren;
+}
+
+export const usePlayback = ({ run, actions }: Branch): Playback | undefined =>
+  useMemo(() => run?.run && new Playback(run.run, actions), [run]);
+
+export function Cluster({
+  branch,
+  playback,
+  player,
+  editing,
+  isLesson = false,
+  spotlight,
+  children,
+}: ClusterProps) {
+  const [selection, setSelection] = useState<Selection>();
+  useEffect(() => setSelection(undefined), [branch.setup]);
+  const scene = useMemo(() => playback && sceneAt(playback, player.nowUs), [playback, player.nowUs]);
+  const onSelect = (chosen: Selection | undefined, isByKeyboard = false) => {
+    // A message would be gone before anything could be done to it.
+    if (chosen?.type === 'message') player.seek(player.nowUs);
+    setSelection(chosen);
+    if (isByKeyboard) requestAnimationFrame(() => document.querySelector<HTMLElement>('.inspector')?.focus());
+  };
+  const hasPanels = playback?.hasPanels === true && !isCrowd(playback.servers);
+  const hands = scene && editing && handsOf(scene, branch, editing, player);
+  return (
+    <div
+      class={hasPanels ? 'cluster with-panels' : 'cluster'}
+      aria-busy={branch.isBusy}
+      data-fingerprint={branch.isBusy ? undefined : playback?.run.fingerprint}
+    >
+      <div class="lead">{children}</div>
+      <div class="theatre card">
+        {scene === undefined ? (
+          <div class="stage" />
+        ) : (
+          <Stage {...{ scene, selection, onSelect, spotlight }} />
+        )}
+        {branch.isBusy && <p class="busy">Simulating…</p>}
+        {scene && <Choices {...{ scene, onSelect }} isPlaying={player.isPlaying} />}
+        {playback && (
+          <Timeline {...{ playback, player }} actions={editing?.actions ?? []} hidesFuture={isLesson} />
+        )}
+      </div>
+      {scene && hasPanels && <Panels scene={scene} />}
+      <div class="side">
+        {branch.error !== undefined && (
+          <p class="card error" role="alert">
+            The run could not be simulated: {branch.error}
+          </p>
+        )}
+        {scene && selection && <Inspector {...{ scene, selection, hands, onSelect }} />}
+        {scene && editing && (
+          <ByHand {...{ branch, editing, player }}>
+            {hands === undefined && (
+              <p class="faint">The time for faults is over. Go back to change something.</p>
+            )}
+            {hands && !selection && (
+              <p class="faint">Select a machine, a link or a message to interfere with it.</p>
+            )}
+            {hands && !(selection?.type === 'machine' && scene.playback.clients.includes(selection.host)) && (
+              <RequestForm
+                {...{ scene, hands }}
+                clients={scene.playback.clients.filter((host) => host !== 'operator')}
+              />
+            )}
+          </ByHand>
+        )}
+        {scene && <Checks scene={scene} setup={branch.setup} />}
+        {scene && <Story scene={scene} onSeek={player.seek} />}
+      </div>
+    </div>
+  );
+}
+
+/** Undefined when it is too late: faults occur only in the safety phase. */
+function handsOf(
+  { nowUs, playback }: Scene,
+  { setup }: Branch,
+  editing: Editing,
+  player: Player,
+): Hands | undefined {
+  if (nowUs + 1 >= Math.min(setup.scenario.durationUs, playback.endUs)) return undefined;
+  return {
+    tools: editing.tools,
+    operations: setup.operations,
+    act(deed: Deed) {
+      const actions = branched(editing.actions, nowUs, deed);
+      const { atUs } = actions.at(-1)!;
+      player.shift(atUs);
+      editing.onChange(actions, atUs);
+      if (deed.type !== 'request' || player.isPlaying || prefersStillness()) return;
+      const isAsked = ({ client, callUs = 0 }: Operation) => client === deed.client && callUs >= atUs;
+      player.play(({ run }) => run.history.find(isAsked)?.returnUs);
+    },
+  };
+}

@@ -1,0 +1,181 @@
+/** The messages of a recorded run, as they travel. */
+import { addTo, countWhile } from '../../../sim/check/collections.ts';
+import type { LossReason, TraceEvent, TraceEventOf } from '../../../sim/index.ts';
+import { short } from '../short.ts';
+import { TraceIndex } from '../trace.ts';
+import { type Action, isAboutMessage } from './actions.ts';
+
+type Arrival = TraceEventOf<'deliver' | 'lost'>;
+
+export interface Flight extends Pick<Arrival, 'from' | 'to' | 'message' | 'role' | 'body'> {
+  readonly sentUs: number;
+  /** When it would arrive if nothing stopped it. */
+  readonly dueUs: number;
+  /** When it arrives, or is lost. */
+  readonly endUs: number;
+  readonly loss: LossReason | undefined;
+  /** It stands still from then on, until it has to move again to arrive at `endUs`. */
+  readonly stopUs: number;
+  /** When it becomes visible: a copy that is made by hand appears on the way. */
+  readonly shownUs: number;
+  /** A heartbeat or the like, which says the same as many others. */
+  isRoutine: boolean;
+}
+
+/** What the run says about machines and links at a time. */
+export interface Surroundings {
+  isDown(host: string, atUs: number): boolean;
+  isCut(from: string, to: string, atUs: number): boolean;
+  /** Whether it is a client that waits for the result of an operation. */
+  isAsking(host: string, atUs: number): boolean;
+}
+
+/** Messages of one form are routine if a link carries this many of them. */
+const routineMin = 6;
+/** Where a message waits for its machine, as a part of the way. */
+const door = 0.8;
+
+export class Flights {
+  /** In the order of sending. */
+  readonly all: readonly Flight[];
+  /** How long a typical message takes. */
+  readonly latencyUs: number;
+  readonly #quick: readonly Flight[];
+  readonly #slow: readonly Flight[];
+
+  constructor(trace: readonly TraceEvent[], actions: readonly Action[], around: Surroundings) {
+    const index = new TraceIndex(trace);
+    const arrivals = trace.filter(
+      (event): event is Arrival =>
+        (event.type === 'deliver' || event.type === 'lost') && event.from !== event.to,
+    );
+    const sentUsOf = (event: Arrival) => event.sentUs ?? event.atUs - index.underWayUs(event);
+    const times = arrivals
+      .map((event) => (event.dueUs ?? event.atUs) - sentUsOf(event))
+      .filter((us) => us > 0);
+    this.latencyUs = times.sort((left, right) => left - right)[Math.floor(times.length / 2)] ?? 10_000;
+    this.all = arrivals
+      .map((event) => flightOf(event, sentUsOf(event), this.latencyUs, actions, around))
+      .sort((left, right) => left.sentUs - right.sentUs);
+    markRoutine(this.all, around);
+    const isSlow = ({ sentUs, endUs }: Flight) => endUs - sentUs > 7 * this.latencyUs;
+    this.#quick = this.all.filter((flight) => !isSlow(flight));
+    this.#slow = this.all.filter(isSlow);
+  }
+
+  /** Those under way, and those that were lost a moment ago. */
+  at(atUs: number): Flight[] {
+    const sentBy = (us: number) => countWhile(this.#quick, ({ sentUs }) => sentUs <= us);
+    const recent = this.#quick.slice(sentBy(atUs - 8 * this.latencyUs), sentBy(atUs));
+    return [...this.#slow, ...recent].filter(
+      ({ shownUs, endUs, loss }) => shownUs <= atUs && atUs < endUs + (loss ? this.latencyUs : 0),
+    );
+  }
+}
+
+/** How far a message has come, from 0 to 1. */
+export function progressOf({ sentUs, dueUs, endUs, stopUs, loss }: Flight, atUs: number): number {
+  const waitUs = loss === undefined ? Math.max(0, endUs - dueUs) : Number.POSITIVE_INFINITY;
+  const movedUs = atUs <= stopUs ? atUs : Math.max(stopUs, atUs - waitUs);
+  return Math.min(1, (movedUs - sentUs) / Math.max(1, dueUs - sentUs));
+}
+
+/** When a message is best seen: halfway, unless it is lost before. */
+export const middleOf = ({ sentUs, dueUs, endUs }: Flight): number =>
+  Math.min(endUs, Math.floor((sentUs + dueUs) / 2));
+
+function flightOf(
+  event: Arrival,
+  sentUs: number,
+  latencyUs: number,
+  actions: readonly Action[],
+  around: Surroundings,
+): Flight {
+  const { from, to, message, role, atUs } = event;
+  const dueUs = atUs === sentUs ? sentUs + latencyUs : Math.min(atUs, event.dueUs ?? atUs);
+  const partUs = (part: number) => Math.floor(sentUs + part * (dueUs - sentUs));
+  const byHand = actions.find(
+    (action) => isAboutMessage(action) && action.dueUs === dueUs && action.from === from && action.to === to,
+  );
+  const isRefused = event.type === 'deliver' && around.isDown(to, atUs);
+  const loss = event.type === 'lost' ? event.why : isRefused ? 'killed' : undefined;
+  const isLostHalfway = loss === 'cut' ? around.isCut(from, to, partUs(0.5)) : loss !== 'killed';
+  const stopUs = byHand?.atUs ?? partUs(loss !== undefined && isLostHalfway ? 0.5 : door);
+  const isCopy = byHand?.type === 'duplicate' && atUs > dueUs;
+  return {
+    ...{ from, to, message, role, sentUs, dueUs, stopUs, loss },
+    // Sockets carry bytes instead of values.
+    body: event.body ?? (event as { readonly content?: string }).content,
+    endUs: loss === undefined || atUs > partUs(1) ? atUs : stopUs,
+    shownUs: isCopy ? stopUs : sentUs,
+    isRoutine: false,
+  };
+}
+
+/** Requests are routine if they look like many others, and serve no client. Replies are what their requests are. */
+function markRoutine(flights: readonly Flight[], { isAsking }: Surroundings): void {
+  const isReply = ({ role }: Flight) => role !== 'send' && role !== 'call';
+  const byForm = new Map<string, Flight[]>();
+  for (const flight of flights) {
+    if (isReply(flight) || isAsking(flight.from, flight.sentUs) || valueIn(flight.body) !== undefined)
+      continue;
+    if (flight.message.startsWith('tcp/')) continue;
+    addTo(byForm, `${flight.message} ${JSON.stringify(flight.body)?.replace(/[\d.]+/g, '')}`, flight);
+  }
+  for (const similar of byForm.values()) {
+    const senders = new Set(similar.map(({ from }) => from)).size;
+    const links = new Set(similar.map(({ from, to }) => `${from} ${to}`)).size;
+    // In a crowd, hardly any link is used twice.
+    const isRoutine = similar.length >= routineMin * (senders > 20 ? senders : links);
+    for (const flight of similar) flight.isRoutine = isRoutine;
+  }
+  const unanswered = new Map<string, number>();
+  for (const flight of flights) {
+    const { from, to, message } = flight;
+    if (!isReply(flight)) {
+      if (!flight.isRoutine && !flight.loss) unanswered.set(`${to} ${from} ${message} answer`, flight.endUs);
+      continue;
+    }
+    const name = `${from} ${to} ${message}`;
+    const isAwaited = (unanswered.get(name) ?? Number.POSITIVE_INFINITY) <= flight.sentUs;
+    if (isAwaited) unanswered.delete(name);
+    flight.isRoutine = !isAwaited && !isAsking(to, flight.sentUs) && valueIn(flight.body) === undefined;
+  }
+}
+
+/** A few words for a message, which fit next to it. */
+export function captionOf({ message, role, body }: Flight): string {
+  if (role === 'refusal') return 'refused';
+  if (role === 'reset') return 'reset';
+  const name = message.slice(message.lastIndexOf('/') + 1);
+  if (typeof body === 'string' && role === 'send') {
+    const line = /^[ -~]{4,}/.exec(body)?.[0].replace(/ ?HTTP\/1\.\d ?/, '');
+    return line === undefined ? name : short(line, 24);
+  }
+  const value = valueIn(body);
+  if (role !== 'reply') return value === undefined ? name : `${name} ${value}`;
+  const { granted, vote, success, token, time } = (body ?? {}) as Readonly<Record<string, unknown>>;
+  if (typeof token === 'number') return `token ${token}`;
+  if (typeof time === 'number' && value === undefined) return `time ${timeText(time)}`;
+  const consent = granted ?? vote ?? success;
+  if (typeof consent === 'boolean') return consent ? 'yes' : 'no';
+  return typeof consent === 'string' ? consent : (value ?? 'reply');
+}
+
+/** Wall clocks count microseconds since 1970; logical clocks stay far below that. */
+const timeText = (time: number): string =>
+  time > 1e14 && time < 1e16 ? new Date(time / 1000).toISOString().slice(11, 22) : String(time);
+
+/** The first field called `value`, with its key: `x=1`. */
+function valueIn(body: unknown, outerKey?: unknown): string | undefined {
+  if (typeof body !== 'object' || body === null) return undefined;
+  const { key = outerKey, value } = body as Readonly<Record<string, unknown>>;
+  if (value !== undefined && value !== null && typeof value !== 'object') {
+    return key === undefined ? short(value, 10) : `${short(key, 8)}=${short(value, 10)}`;
+  }
+  for (const part of Object.values(body)) {
+    const found = valueIn(part, key);
+    if (found !== undefined) return found;
+  }
+  return undefined;
+}

@@ -1,0 +1,16 @@
+import { useEffect } from 'preact/hooks';
+
+/** Keys that work everywhere, except where they already mean something. */
+export function useKeys(handlers: Readonly<Record<string, () => void>>): void {
+  useEffect(() => {
+    const listen = (event: KeyboardEvent) => {
+      const own = `select, input:not([type=range])${event.key === ' ' ? ', button, summary' : ''}`;
+      if (event.altKey || event.ctrlKey || event.metaKey || (event.target as Element).closest(own)) return;
+      if (!Object.hasOwn(handlers, event.key)) return;
+      event.preventDefault();
+      handlers[event.key]!();
+    };
+    addEventListener('keydown', listen);
+    return () => removeEventListener('keydown', listen);
+  });
+}

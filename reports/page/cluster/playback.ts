@@ -1,0 +1,290 @@
+/** A recorded run that can be looked at at any time. The cluster view is a function of this, and of a time. */
+import { countWhile } from '../../../sim/check/collections.ts';
+import type { FaultFacts, Operation, TraceEvent, Violation } from '../../../sim/index.ts';
+import type { PageRun } from '../data.ts';
+import type { Action } from './actions.ts';
+import { Flights, middleOf } from './flights.ts';
+import { type Drawn, type Look, lookOf, type State } from './look.ts';
+import { Track } from './track.ts';
+
+type Recorded = NonNullable<PageRun['run']>;
+
+/** A machine at one time. */
+export interface MachineNow {
+  readonly host: string;
+  readonly isServer: boolean;
+  readonly status: 'up' | 'down' | 'paused';
+  /** Of a machine that is down: how it looked last. */
+  readonly look: Look;
+  readonly state: State | undefined;
+  /** Of a client: its latest operation, and whether that has ended. */
+  readonly operation: { readonly operation: Operation; readonly hasEnded: boolean } | undefined;
+  readonly timer: Timer | undefined;
+  readonly faults: readonly FaultFacts[];
+}
+
+export interface Timer {
+  readonly dueUs: number;
+  readonly ofUs: number;
+  /** `own`: the one that the sketch names. `next`: any timer, the next one to fire. */
+  readonly kind: 'own' | 'lease' | 'next';
+}
+
+interface Lasting extends FaultFacts {
+  readonly fromUs: number;
+  untilUs: number;
+}
+
+class MachineTracks {
+  readonly status = new Track<MachineNow['status']>();
+  readonly shown = new Track<{ readonly look: Look; readonly state: State | undefined }>();
+  readonly timer = new Track<Timer | undefined>();
+  readonly operation = new Track<Operation>();
+  /** The receiver of its latest request. */
+  readonly asked = new Track<string>();
+  /** When its timers fired. */
+  readonly firedUs: number[] = [];
+}
+
+/** Programs read their disks before they expose anything. */
+const settlingUs = 8_000;
+const blank = lookOf({}, {});
+/** Too frequent to be told. */
+const quiet: readonly TraceEvent['type'][] = [
+  'deliver',
+  'lost',
+  'held',
+  'duplicated',
+  'timer',
+  'timeout',
+  'disk',
+];
+
+export class Playback {
+  readonly run: Recorded;
+  readonly servers: readonly string[];
+  readonly clients: readonly string[];
+  readonly endUs: number;
+  /** When the last of the machines that start with the run has started. */
+  readonly startUs: number;
+  readonly flights: Flights;
+  readonly faults: readonly Lasting[];
+  /** What is worth telling, in order. */
+  readonly story: readonly TraceEvent[];
+  /** With the times from which they are evident, in order. */
+  readonly violations: readonly (Violation & { readonly atUs: number })[];
+  /** The times at which stepping stops. */
+  readonly stopsUs: readonly number[];
+  /** Numbers the values that machines store, in the order of their appearance. */
+  readonly values = new Map<string, number>();
+  /** Whether a machine ever has a log, a lock, a transaction or a ring. */
+  hasPanels = false;
+  readonly #tracks: ReadonlyMap<string, MachineTracks>;
+  readonly #isServer: ReadonlySet<string>;
+  /** For partitions that do not say what they cut: the links on which they dropped something. */
+  readonly #seenCut = new Set<string>();
+
+  /** @param actions those that have led to the run */
+  constructor(run: Recorded, actions: readonly Action[] = []) {
+    const { trace, hosts, outcome } = run;
+    this.run = run;
+    this.servers = hosts.filter(({ isServer }) => isServer).map(({ host }) => host);
+    this.clients = hosts.filter(({ isServer }) => !isServer).map(({ host }) => host);
+    this.#isServer = new Set(this.servers);
+    this.#tracks = new Map(hosts.map(({ host }) => [host, new MachineTracks()]));
+    this.endUs = Math.max(outcome.virtualUs, trace.at(-1)?.atUs ?? 0);
+    const bootedUs = trace.findLast((event) => event.type === 'boot' && event.incarnation === 1)?.atUs ?? 0;
+    this.startUs = Math.min(this.endUs, bootedUs + settlingUs);
+    this.faults = this.#followTrace();
+    this.#followStates();
+    for (const operation of run.history) {
+      this.#tracks.get(operation.client ?? '')?.operation.set(operation.callUs ?? 0, operation);
+    }
+    this.flights = new Flights(trace, actions, {
+      isDown: (host, atUs) => this.#tracks.get(host)?.status.at(atUs) === 'down',
+      isCut: (from, to, atUs) => this.cutBy(from, to, atUs) !== undefined,
+      isAsking: (host, atUs) => this.#operationAt(host, atUs)?.hasEnded === false,
+    });
+    for (const { from, to, sentUs, isRoutine } of this.flights.all) {
+      if (!isRoutine && !this.#isServer.has(from)) this.#tracks.get(from)?.asked.set(sentUs, to);
+    }
+    this.story = trace.filter(isTold);
+    this.violations = outcome.violations
+      .map((violation) => ({ ...violation, atUs: Math.min(this.endUs, evidentUs(violation) ?? this.endUs) }))
+      .sort((left, right) => left.atUs - right.atUs);
+    this.stopsUs = this.#stops();
+  }
+
+  machineAt(host: string, atUs: number): MachineNow {
+    const tracks = this.#tracks.get(host) ?? new MachineTracks();
+    const status = tracks.status.at(atUs) ?? 'down';
+    const { look = blank, state = undefined } = tracks.shown.at(atUs) ?? {};
+    const isServer = this.#isServer.has(host);
+    const hasOwnTimer =
+      tracks.timer.last !== undefined || tracks.timer.at(atUs) !== undefined || look.log !== undefined;
+    const timer =
+      tracks.timer.at(atUs) ??
+      (isServer && !hasOwnTimer && !look.isLeader ? nextTimer(tracks, atUs) : undefined);
+    return {
+      ...{ host, isServer, status, look, state },
+      operation: this.#operationAt(host, atUs),
+      timer: status === 'down' ? undefined : timer,
+      faults: this.faultsAt(atUs).filter(({ hosts }) => hosts.includes(host)),
+    };
+  }
+
+  /** The machine to which a client has sent its latest request. */
+  lastAsked(client: string, atUs: number): string | undefined {
+    return this.#tracks.get(client)?.asked.at(atUs);
+  }
+
+  /** The faults in force. */
+  faultsAt(atUs: number): Lasting[] {
+    return this.faults.filter(({ fromUs, untilUs }) => fromUs <= atUs && atUs < untilUs);
+  }
+
+  /** The partition that stops messages in this direction. */
+  cutBy(from: string, to: string, atUs: number): FaultFacts | undefined {
+    return this.faultsAt(atUs).find(({ fault, hosts, label }) => {
+      if (fault.kind !== 'partition') return false;
+      switch (fault.shape) {
+        case 'groups': {
+          const [own, other] = [from, to].map((host) =>
+            fault.groups.findIndex((group) => group.includes(host)),
+          );
+          return own !== other && own !== -1 && other !== -1;
+        }
+        case 'one-way':
+          return fault.from.includes(from) && fault.to.includes(to);
+        case 'isolate':
+          return (
+            [from, to].some((host) => hosts.includes(host)) &&
+            [from, to].every((host) => hosts.includes(host) || this.#isServer.has(host))
+          );
+        default:
+          return this.#seenCut.has(`${label} ${from} ${to}`);
+      }
+    });
+  }
+
+  /** The stop after or before a time. */
+  stopFrom(atUs: number, direction: 1 | -1): number {
+    const before = countWhile(this.stopsUs, (own) => (direction === 1 ? own <= atUs : own < atUs));
+    return direction === 1 ? (this.stopsUs[before] ?? this.endUs) : (this.stopsUs[before - 1] ?? 0);
+  }
+
+  #operationAt(host: string, atUs: number): MachineNow['operation'] {
+    const operation = this.#tracks.get(host)?.operation.at(atUs);
+    return operation && { operation, hasEnded: (operation.returnUs ?? Number.POSITIVE_INFINITY) <= atUs };
+  }
+
+  #followTrace(): Lasting[] {
+    const faults: Lasting[] = [];
+    const open = () => faults.filter(({ untilUs }) => untilUs === Number.POSITIVE_INFINITY);
+    for (const event of this.run.trace) {
+      const { type, atUs } = event;
+      const tracks = this.#tracks.get(event.host ?? '');
+      if (type === 'boot' || type === 'resume') tracks?.status.set(atUs, 'up');
+      else if (type === 'kill' || type === 'halt') tracks?.status.set(atUs, 'down');
+      else if (type === 'pause') tracks?.status.set(atUs, 'paused');
+      else if (type === 'timer' || type === 'timeout') tracks?.firedUs.push(atUs);
+      else if (type === 'fault' && isLasting(event)) {
+        const { label, fault, hosts } = event;
+        const forUs = fault.kind === 'kill' ? fault.restartAfterUs : undefined;
+        faults.push({
+          label,
+          fault,
+          hosts,
+          fromUs: atUs,
+          untilUs: atUs + (forUs ?? Number.POSITIVE_INFINITY),
+        });
+      } else if (type === 'heal' || type === 'recovery') {
+        const isEnded = ({ label, hosts }: Lasting) =>
+          type === 'heal' ? label === event.label : hosts.every((host) => event.core.includes(host));
+        for (const fault of open().filter(isEnded)) fault.untilUs = atUs;
+      } else if (type === 'lost' && event.why === 'cut') {
+        for (const { label } of open()) this.#seenCut.add(`${label} ${event.from} ${event.to}`);
+      }
+    }
+    return faults;
+  }
+
+  #followStates(): void {
+    const changes = [...this.run.states, ...(this.run.sketches ?? [])].sort(
+      (left, right) => left.atUs - right.atUs,
+    );
+    const drawings = new Map<string, Drawn>();
+    for (const change of changes) {
+      const { host, atUs } = change;
+      const tracks = this.#tracks.get(host);
+      if (tracks === undefined) continue;
+      const before = tracks.shown.last;
+      let state = before?.state;
+      if ('fields' in change) state = change.fields === null ? undefined : { ...state, ...change.fields };
+      else {
+        const { timer, data, log, ring } = change;
+        if (timer !== undefined)
+          tracks.timer.set(atUs, timer === null ? undefined : { ...timer, kind: 'own' });
+        if (!(data || log || ring)) continue;
+        drawings.set(host, { ...drawings.get(host), ...change });
+      }
+      const look = state === undefined ? (before?.look ?? blank) : lookOf(state, drawings.get(host) ?? {});
+      tracks.shown.set(atUs, { look, state });
+      this.hasPanels ||= Boolean(look.log ?? look.ring ?? look.locks[0] ?? look.transactions[0]);
+      followLease(tracks, atUs, look, before?.look);
+      for (const value of look.values) if (!this.values.has(value)) this.values.set(value, this.values.size);
+    }
+  }
+
+  #stops(): number[] {
+    const middles = this.flights.all.map(middleOf).sort((left, right) => left - right);
+    const stopsUs: number[] = [];
+    // Messages that travel together need only one stop.
+    for (const atUs of middles) {
+      if (atUs - (stopsUs.at(-1) ?? Number.NEGATIVE_INFINITY) > this.flights.latencyUs / 4)
+        stopsUs.push(atUs);
+    }
+    const told = [...this.story, ...this.violations].map(({ atUs }) => atUs);
+    return [...new Set([...stopsUs, ...told])].sort((left, right) => left - right);
+  }
+}
+
+const isLasting = ({ fault }: FaultFacts): boolean =>
+  fault.kind !== 'members' && !(fault.kind === 'packet' && fault.once === true);
+
+function isTold(event: TraceEvent): boolean {
+  if (event.type === 'boot') return event.incarnation > 1;
+  // The machines tell these themselves.
+  if (event.type === 'fault' || event.type === 'heal') {
+    const { kind } = event.fault;
+    return kind !== 'kill' && kind !== 'pause' && (event.type === 'fault' || isLasting(event));
+  }
+  return !quiet.includes(event.type);
+}
+
+function evidentUs({ atUs, about: { operations = [] } }: Violation): number | undefined {
+  const endsUs = operations.flatMap(({ returnUs }) => returnUs ?? []);
+  return atUs ?? (endsUs.length > 0 ? Math.max(...endsUs) : undefined);
+}
+
+/** The lease of a machine's first lock is its timer. */
+function followLease(
+  { timer }: MachineTracks,
+  atUs: number,
+  { locks: [lock] }: Look,
+  before: Look | undefined,
+): void {
+  if (lock?.renewal === before?.locks[0]?.renewal || timer.last?.kind === 'own') return;
+  if (lock?.leftMs === undefined) {
+    timer.set(atUs, undefined);
+    return;
+  }
+  const leftUs = lock.leftMs * 1000;
+  timer.set(atUs, { kind: 'lease', dueUs: atUs + leftUs, ofUs: Math.max(leftUs, timer.last?.ofUs ?? 0) });
+}
+
+function nextTimer({ firedUs }: MachineTracks, atUs: number): Timer | undefined {
+  const fired = countWhile(firedUs, (own) => own <= atUs);
+  const dueUs = firedUs[fired];
+  return dueUs === undefined ? undefined : { kind: 'next', dueUs, ofUs: dueUs - (firedUs[fired - 1] ?? 0) };
+}

@@ -1,0 +1,86 @@
+/** The one clock that all panels follow. */
+import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
+import { Pace } from './pace.ts';
+import type { Playback } from './playback.ts';
+
+export interface Player {
+  readonly nowUs: number;
+  readonly isPlaying: boolean;
+  /** A multiple of the usual pace. */
+  readonly speed: number;
+  setSpeed(speed: number): void;
+  /** Goes to a time, and stops there. */
+  seek(atUs: number): void;
+  /** Goes to a time, and goes on playing if it was. */
+  shift(atUs: number): void;
+  /** @param until where to stop, in the run as it is by then. Default: at its end */
+  play(until?: (playback: Playback) => number | undefined): void;
+  /** Plays a part of the run, faster if it would take long. With reduced motion, it goes to the end at once. */
+  playPart(fromUs: number, toUs: number): void;
+}
+
+interface Motion {
+  /** Only of a part that must not take long. */
+  readonly fromUs?: number;
+  readonly until: ((playback: Playback) => number | undefined) | undefined;
+}
+
+/** The most real time that `playPart` takes at the usual speed. */
+const partMsMax = 7_000;
+/** With reduced motion, pictures follow each other at this interval, and nothing glides. */
+const stillMs = 900;
+/** After a longer frame, time does not try to catch up. */
+const frameMsMax = 100;
+
+export const prefersStillness = (): boolean => matchMedia('(prefers-reduced-motion: reduce)').matches;
+
+/** @param playback undefined while the run is being simulated; time then stands still */
+export function usePlayer(playback: Playback | undefined, startUs = 0): Player {
+  const [nowUs, setNowUs] = useState(startUs);
+  const [motion, setMotion] = useState<Motion>();
+  const [speed, setSpeed] = useState(1);
+  const exactUs = useRef(startUs);
+  const pace = useMemo(() => playback && new Pace(playback), [playback]);
+  const shift = (atUs: number) => {
+    exactUs.current = atUs;
+    setNowUs(Math.floor(atUs));
+  };
+  useEffect(() => {
+    if (motion === undefined || playback === undefined || pace === undefined) return;
+    const toUs = Math.min(motion.until?.(playback) ?? playback.endUs, playback.endUs);
+    const haste = motion.fromUs === undefined ? 1 : Math.max(1, pace.realMs(motion.fromUs, toUs) / partMsMax);
+    const isStill = prefersStillness();
+    let lastMs = performance.now();
+    let frame = requestAnimationFrame(function advance() {
+      const passedMs = performance.now() - lastMs;
+      if (!isStill || passedMs * speed >= stillMs) {
+        lastMs += passedMs;
+        const nextUs = isStill
+          ? playback.stopFrom(exactUs.current, 1)
+          : pace.after(exactUs.current, Math.min(passedMs, frameMsMax) * speed * haste);
+        shift(Math.min(toUs, nextUs));
+      }
+      if (exactUs.current >= toUs) setMotion(undefined);
+      else frame = requestAnimationFrame(advance);
+    });
+    return () => cancelAnimationFrame(frame);
+  }, [motion, playback, pace, speed]);
+  const seek = (atUs: number) => {
+    setMotion(undefined);
+    shift(atUs);
+  };
+  return {
+    ...{ speed, setSpeed, seek, shift },
+    nowUs: Math.min(nowUs, playback?.endUs ?? nowUs),
+    isPlaying: motion !== undefined,
+    play(until) {
+      if (playback !== undefined && exactUs.current >= playback.endUs) shift(playback.startUs);
+      setMotion({ until });
+    },
+    playPart(fromUs, toUs) {
+      if (prefersStillness()) return seek(toUs);
+      shift(fromUs);
+      setMotion({ fromUs, until: () => toUs });
+    },
+  };
+}

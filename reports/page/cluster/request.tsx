@@ -1,0 +1,100 @@
+/** The form with which a client is asked to send a request. */
+import { useState } from 'preact/hooks';
+import type { Hands } from './actions.ts';
+import type { Scene } from './scene.ts';
+import { verbOf } from './words.ts';
+
+interface RequestFormProps {
+  readonly scene: Scene;
+  readonly hands: Hands;
+  readonly clients: readonly string[];
+}
+
+/** Functions that are known to take no value, and values that suit others. */
+const keyOnly = ['get', 'delete', 'acquire', 'release', 'renew', 'invalidate'];
+const samples: Readonly<Record<string, unknown>> = { cas: [1, 2] };
+
+export function RequestForm({ scene, hands, clients }: RequestFormProps) {
+  const [typed, setTyped] = useState<{ client?: string; f?: string; key?: string; value?: string }>({});
+  const { operations } = hands;
+  if (!hands.tools.includes('request') || operations.length === 0 || clients.length === 0) return null;
+  const { client = clients[0]!, f = operations.find((own) => own === 'put') ?? operations[0]! } = typed;
+  const suggested = suggestionFor(f, scene);
+  const { key = suggested.key, value = suggested.value } = typed;
+  const send = (event: Event) => {
+    event.preventDefault();
+    hands.act({ type: 'request', client, f, ...(key && { key }), ...(value && { value: parsed(value) }) });
+    setTyped({ client, f, ...(typed.key && { key: typed.key }) });
+  };
+  return (
+    <form class="offers request" onSubmit={send}>
+      {clients.length > 1 && (
+        <select
+          aria-label="Client"
+          value={client}
+          onChange={({ currentTarget }) => setTyped({ ...typed, client: currentTarget.value })}
+        >
+          {clients.map((own) => (
+            <option key={own}>{own}</option>
+          ))}
+        </select>
+      )}
+      <select
+        aria-label="Operation"
+        value={f}
+        onChange={({ currentTarget }) => setTyped({ client, f: currentTarget.value })}
+      >
+        {operations.map((own) => (
+          <option key={own} value={own}>
+            {verbOf(own)}
+          </option>
+        ))}
+      </select>
+      {key !== undefined && (
+        <input
+          aria-label="Key"
+          value={key}
+          onInput={({ currentTarget }) => setTyped({ ...typed, key: currentTarget.value })}
+        />
+      )}
+      {value !== undefined && (
+        <input
+          aria-label="Value"
+          class={value.length > 4 ? 'wide' : ''}
+          value={value}
+          onInput={({ currentTarget }) => setTyped({ ...typed, value: currentTarget.value })}
+        />
+      )}
+      <button type="submit" class="primary">
+        Send
+      </button>
+    </form>
+  );
+}
+
+/** Arguments like those that the run has, with a number that was not written yet. Undefined: the function takes none. */
+function suggestionFor(
+  f: string,
+  { playback: { run } }: Scene,
+): { key: string | undefined; value: string | undefined } {
+  const known = [...run.history, ...(run.scenario.workload.script ?? [])];
+  const example = known.find((operation) => operation.f === f);
+  const key = example === undefined ? (known.find((own) => own.key !== undefined)?.key ?? 'x') : example.key;
+  if (example === undefined ? keyOnly.includes(f) : example.value === undefined)
+    return { key, value: undefined };
+  const sample = example?.value ?? (Object.hasOwn(samples, f) ? samples[f] : 0);
+  const highest = known.reduce(
+    (most, { value }) => (typeof value === 'number' ? Math.max(most, value) : most),
+    0,
+  );
+  return { key, value: JSON.stringify(typeof sample === 'number' ? highest + 1 : sample) };
+}
+
+/** JSON, or else the text itself. */
+function parsed(text: string): unknown {
+  try {
+    return JSON.parse(text);
+  } catch {
+    return text;
+  }
+}

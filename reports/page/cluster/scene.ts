@@ -1,0 +1,94 @@
+/** Everything that is on the stage at one time, and what lies under a pointer. */
+import { type Flight, progressOf } from './flights.ts';
+import { between, distance, distanceToLine, isCrowd, type Layout, type Point } from './layout.ts';
+import type { MachineNow, Playback } from './playback.ts';
+
+export type Link = readonly [one: string, other: string];
+
+export type Selection =
+  | { readonly type: 'machine'; readonly host: string }
+  | { readonly type: 'link'; readonly link: Link }
+  | { readonly type: 'message'; readonly flight: Flight };
+
+export interface Scene {
+  readonly playback: Playback;
+  readonly nowUs: number;
+  /** Servers first. */
+  readonly machines: readonly MachineNow[];
+  readonly flights: readonly Flight[];
+}
+
+export const sceneAt = (playback: Playback, nowUs: number): Scene => ({
+  playback,
+  nowUs,
+  machines: [...playback.servers, ...playback.clients].map((host) => playback.machineAt(host, nowUs)),
+  flights: playback.flights.at(nowUs),
+});
+
+/** The links that are drawn: all between a few servers, and those of a client that it has used lately. None in a crowd. */
+export function linksOf({ playback, nowUs, machines, flights }: Scene): Link[] {
+  const { servers, clients } = playback;
+  if (isCrowd(servers)) return [];
+  const used = new Set(flights.flatMap(({ from, to }) => [`${from} ${to}`, `${to} ${from}`]));
+  // A partition into sides is drawn as such, and needs no line for each client.
+  const isCutAlone = (server: string, client: string) =>
+    (playback.cutBy(server, client, nowUs)?.hosts.length ?? machines.length) <= 2;
+  return servers.flatMap((one, index): Link[] => [
+    ...servers.slice(index + 1).map((other): Link => [one, other]),
+    ...clients.flatMap((client): Link[] =>
+      used.has(`${one} ${client}`) || playback.lastAsked(client, nowUs) === one || isCutAlone(one, client)
+        ? [[one, client]]
+        : [],
+    ),
+  ]);
+}
+
+/** The sides of the latest partition that has any, unless it merely cuts one link. */
+export function sidesOf({ playback, nowUs }: Scene): readonly (readonly string[])[] {
+  const all = playback.faultsAt(nowUs).flatMap(({ fault, hosts }) => {
+    if (fault.kind !== 'partition') return [];
+    if (fault.shape === 'groups') return hosts.length > 2 ? [fault.groups] : [];
+    return fault.shape === 'isolate' ? [hosts.map((host) => [host])] : [];
+  });
+  return all.at(-1) ?? [];
+}
+
+/** The partition that cuts a link in either direction. */
+export const cutOf = ({ playback, nowUs }: Scene, [one, other]: Link) =>
+  playback.cutBy(one, other, nowUs) ?? playback.cutBy(other, one, nowUs);
+
+/** Messages keep to the right, so that those in opposite directions pass each other. */
+export function pointOf(flight: Flight, nowUs: number, { places, em }: Layout): Point | undefined {
+  const [from, to] = [places.get(flight.from), places.get(flight.to)];
+  const aside = from?.caption && to?.caption ? 0.4 * em : 0;
+  return from && to && between(from, to, progressOf(flight, nowUs), aside);
+}
+
+/** A message, a dot of a crowd, or a link. Other machines are elements, and get their own events. */
+export function selectionAt(point: Point, scene: Scene, layout: Layout): Selection | undefined {
+  const { places, em } = layout;
+  const nearest = <T>(items: readonly T[], reach: number, distanceOf: (item: T) => number): T | undefined => {
+    const near = items.map((item) => ({ item, away: distanceOf(item) })).filter(({ away }) => away <= reach);
+    return near.sort((left, right) => left.away - right.away)[0]?.item;
+  };
+  const dots = [...places].filter(([, { caption }]) => caption === undefined);
+  const dot = nearest(dots, em, ([, place]) => distance(point, place));
+  if (dot !== undefined) return { type: 'machine', host: dot[0] };
+  const flight = nearest(scene.flights, 1.5 * em, (own) => {
+    const at = pointOf(own, scene.nowUs, layout);
+    return at === undefined ? Number.POSITIVE_INFINITY : distance(point, at);
+  });
+  if (flight !== undefined) return { type: 'message', flight };
+  const link = nearest(linksOf(scene), 0.7 * em, ([one, other]) =>
+    distanceToLine(point, places.get(one)!, places.get(other)!),
+  );
+  return link && { type: 'link', link };
+}
+
+/** The same message in another run with the same past. */
+export const isSameFlight = (left: Flight, right: Flight): boolean =>
+  left.from === right.from &&
+  left.to === right.to &&
+  left.message === right.message &&
+  left.sentUs === right.sentUs &&
+  left.shownUs === right.shownUs;

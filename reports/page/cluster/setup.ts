@@ -1,0 +1,14 @@
+/** What a page needs to simulate a run, and to offer what can be done to it. */
+import type { Scenario } from '../../../sim/index.ts';
+
+export interface PageSetup {
+  readonly name: string;
+  readonly scenario: Scenario;
+  readonly seed: string;
+  /** What the protocol is, in a sentence. */
+  readonly system: string;
+  /** The functions that clients can be asked to perform. */
+  readonly operations: readonly string[];
+  /** What the checks guarantee, by their names. Coverage points guarantee nothing. */
+  readonly guarantees: Readonly<Record<string, string>>;
+}

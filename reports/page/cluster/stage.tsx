@@ -1,0 +1,183 @@
+/** The picture of the cluster. Machines are buttons; links and messages are painted behind and in front of them. */
+import { useLayoutEffect, useMemo, useRef } from 'preact/hooks';
+import type { FaultFacts } from '../../../sim/index.ts';
+import { span } from '../../numbers.ts';
+import { useSize } from '../width.ts';
+import { isCrowd, layOut, type Place } from './layout.ts';
+import { hues, Painter } from './paint.ts';
+import type { MachineNow } from './playback.ts';
+import { type Scene, type Selection, selectionAt } from './scene.ts';
+import { lockText, operationText } from './words.ts';
+
+const linesMax = 3;
+
+export interface StageProps {
+  readonly scene: Scene;
+  readonly selection: Selection | undefined;
+  readonly onSelect: (selection: Selection | undefined, isByKeyboard?: boolean) => void;
+  /** The machine that the narration is about. */
+  readonly spotlight?: string | undefined;
+}
+
+export function Stage({ scene, selection, onSelect, spotlight }: StageProps) {
+  const [ref, size] = useSize<HTMLDivElement>();
+  const { servers, clients } = scene.playback;
+  const layout = useMemo(() => layOut(servers, clients, size), [servers, clients, size]);
+  const [behind, inFront] = [useRef<HTMLCanvasElement>(null), useRef<HTMLCanvasElement>(null)];
+  useLayoutEffect(() => {
+    new Painter(behind.current!, layout, scene).links(selection);
+    new Painter(inFront.current!, layout, scene).traffic(selection);
+  });
+  const under = ({ offsetX: x, offsetY: y }: MouseEvent) => selectionAt({ x, y }, scene, layout);
+  return (
+    <div class="stage" ref={ref}>
+      {/* The inspector offers the same to a keyboard. */}
+      <canvas
+        ref={behind}
+        onClick={(event) => onSelect(under(event))}
+        onMouseMove={(event) => event.currentTarget.classList.toggle('pointing', under(event) !== undefined)}
+      />
+      {scene.machines.map((machine) => {
+        const { host } = machine;
+        const place = layout.places.get(host)!;
+        return (
+          place.caption !== undefined && (
+            <Machine
+              key={host}
+              {...{ machine, place, scene }}
+              isChosen={selection?.type === 'machine' && selection.host === host}
+              isLit={spotlight === host}
+              onChoose={(isByKeyboard) => onSelect({ type: 'machine', host }, isByKeyboard)}
+            />
+          )
+        );
+      })}
+      <canvas ref={inFront} class="traffic" />
+      {isCrowd(servers) && <Census scene={scene} />}
+    </div>
+  );
+}
+
+interface MachineProps {
+  readonly machine: MachineNow;
+  readonly place: Place;
+  readonly scene: Scene;
+  readonly isChosen: boolean;
+  readonly isLit: boolean;
+  readonly onChoose: (isByKeyboard: boolean) => void;
+}
+
+function Machine({ machine, place, scene, isChosen, isLit, onChoose }: MachineProps) {
+  const { host, isServer, status, look, timer } = machine;
+  const left = timer && Math.max(0, Math.min(1, (timer.dueUs - scene.nowUs) / timer.ofUs));
+  const role = status === 'down' ? '' : look.isLeader ? 'leads' : look.role === 'candidate' ? 'stands' : '';
+  const classes = [
+    'machine',
+    isServer ? 'is-server' : 'is-client',
+    `is-${status}`,
+    role,
+    place.caption,
+    isLit && 'lit',
+  ];
+  return (
+    <div
+      class={classes.filter(Boolean).join(' ')}
+      style={{ left: `${place.x}px`, top: `${place.y}px`, '--radius': `${place.radius}px` }}
+      data-host={host}
+    >
+      {left !== undefined && (
+        <svg class={`timer ${timer!.kind}`} viewBox="-50 -50 100 100" aria-hidden="true">
+          <circle r="46" />
+          <circle r="46" class="left" pathLength="1" stroke-dasharray={`${left} 1`} />
+        </svg>
+      )}
+      <button
+        type="button"
+        class={host.length > 4 ? 'long' : ''}
+        aria-pressed={isChosen}
+        onClick={({ detail }) => onChoose(detail === 0)}
+      >
+        {host}
+      </button>
+      <Caption {...{ machine, scene }} />
+    </div>
+  );
+}
+
+function Caption({ machine, scene }: Pick<MachineProps, 'machine' | 'scene'>) {
+  const { status, look, operation, faults } = machine;
+  if (status === 'down') {
+    return (
+      <p class="caption">{scene.nowUs >= scene.playback.startUs && <span class="chip bad">down</span>}</p>
+    );
+  }
+  const title = [look.role, look.term].filter(Boolean).join(' · ');
+  const stage = look.transactions.at(-1);
+  const chips = [
+    ...(status === 'paused' ? [{ text: 'paused', tone: 'open' }] : []),
+    ...faults.flatMap(troubleText).map((text) => ({ text, tone: 'open' })),
+    ...(operation ? [operationText(operation)] : []),
+    ...look.locks.map((lock) => ({ text: lockText(lock), tone: 'hue-3' })),
+    ...(stage && machine.isServer ? [stage] : []),
+    ...look.values.map((text) => ({ text, tone: `hue-${scene.playback.values.get(text)! % hues}` })),
+    ...look.facts.map((text) => ({ text, tone: 'plainly' })),
+  ];
+  const shown = chips.slice(0, linesMax);
+  return (
+    <p class="caption">
+      {title !== '' && <span class="title">{title}</span>}
+      {shown.map(({ text, tone }) => (
+        <span key={text} class={`chip ${tone}`}>
+          {text}
+        </span>
+      ))}
+      {chips.length > shown.length && <span class="chip plainly">+{chips.length - shown.length}</span>}
+    </p>
+  );
+}
+
+/** Faults that the picture does not show otherwise. */
+function troubleText({ fault }: FaultFacts): string[] {
+  switch (fault.kind) {
+    case 'clock':
+      if (!('offsetUs' in fault)) return ['wrong clock'];
+      return [`clock ${span(Math.abs(fault.offsetUs))} ${fault.offsetUs < 0 ? 'behind' : 'ahead'}`];
+    case 'disk':
+      return [fault.shape === 'slow' ? 'slow disk' : 'faulty disk'];
+    case 'packet':
+    case 'bandwidth':
+      return ['bad links'];
+    case 'hold':
+      return ['messages held'];
+    case 'slow':
+      return ['slow'];
+    case 'byzantine':
+      return ['lies'];
+    case 'dns':
+      return ['no DNS'];
+    default:
+      return [];
+  }
+}
+
+/** How many servers of a crowd store what. */
+function Census({ scene: { machines, playback } }: { readonly scene: Scene }) {
+  const servers = machines.filter(({ isServer }) => isServer);
+  const groups = Map.groupBy(servers, ({ status, look }) =>
+    status === 'up' ? (look.values[0] ?? 'no value') : status,
+  );
+  const order = (text: string) => playback.values.get(text) ?? -1;
+  return (
+    <ul class="census">
+      {[...groups]
+        .sort(([left], [right]) => order(right) - order(left))
+        .slice(0, hues)
+        .map(([text, { length }]) => (
+          <li key={text}>
+            <b>{length}</b>{' '}
+            <span class={`chip ${order(text) < 0 ? 'plainly' : `hue-${order(text) % hues}`}`}>{text}</span>
+          </li>
+        ))}
+    </ul>
+  );
+}

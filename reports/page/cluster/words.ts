@@ -1,0 +1,50 @@
+/** Short texts for the stage and its panels. */
+import type { TraceEvent } from '../../../sim/index.ts';
+import { traceEventText } from '../../words/events.ts';
+import { plainOperation, plainRequest } from '../../words/plain.ts';
+import { short } from '../short.ts';
+import type { Lock } from './look.ts';
+import type { MachineNow, Playback } from './playback.ts';
+
+const verbs: Readonly<Record<string, string>> = {
+  get: 'read',
+  put: 'write',
+  acquire: 'lock',
+  release: 'unlock',
+};
+
+/** What a function of a workload is called on buttons and chips. */
+export const verbOf = (f: string): string => (Object.hasOwn(verbs, f) ? verbs[f]! : f);
+
+/** `write x = 1 …`, `read x → 1`. */
+export function operationText({ operation, hasEnded }: NonNullable<MachineNow['operation']>) {
+  const { f, key, value, type, output } = operation;
+  const argument =
+    value === undefined || Array.isArray(value) ? '' : ` ${key === undefined ? '' : '= '}${short(value, 10)}`;
+  const what = `${verbOf(f)}${key === undefined ? '' : ` ${short(key, 12)}`}${argument}`;
+  if (!hasEnded) return { text: `${what} …`, tone: 'asking' };
+  if (type !== 'ok') return { text: `${what}: ${type === 'fail' ? 'failed' : 'no answer'}`, tone: 'bad' };
+  const isPlain = output === undefined || f === 'acquire';
+  return { text: isPlain ? `${what} ✓` : `${what} → ${short(output ?? 'nothing', 12)}`, tone: 'good' };
+}
+
+export function lockText({ key, holder, token }: Lock): string {
+  const what = holder === undefined ? `holds ${key}` : `${key}: ${holder}`;
+  return token === undefined ? what : `${what} · token ${token}`;
+}
+
+/** An event as a sentence without a full stop. */
+export function storyText(event: TraceEvent, { run: { history } }: Playback): string {
+  const { host, atUs } = event;
+  if (event.type === 'operation') {
+    if (event.stage === 'invoke') return `${host} asks to ${plainRequest(event)}`;
+    const operation = history.find(({ client, returnUs }) => client === host && returnUs === atUs);
+    if (operation !== undefined) return plainOperation(operation);
+  }
+  if (event.type === 'kill') return `${host} crashed`;
+  if (event.type === 'boot') return `${host} restarted`;
+  if (event.type === 'resume') return `${host} resumed`;
+  if (event.type === 'recovery') return 'the time for faults is over';
+  if (host === undefined) return traceEventText(event);
+  return `${host}${event.type === 'pause' ? '' : ':'} ${traceEventText(event)}`;
+}

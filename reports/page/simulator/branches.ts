@@ -1,0 +1,70 @@
+/** Runs a scenario together with what was done by hand. */
+import { buildFinding } from '../../../sim/explain/finding.ts';
+import type { Outcome } from '../../../sim/run/outcome.ts';
+import type { Catalogue } from '../../../sim/scenario/catalogue.ts';
+import type { Scenario } from '../../../sim/scenario/scenario.ts';
+import { formatScenario } from '../../../sim/scenario/write.ts';
+import { toScript } from '../../../sim/search/shrink/script.ts';
+import { jsonFinding } from '../../json.ts';
+import { withActions } from '../cluster/actions.ts';
+import type { PageRun, SimulationRequest } from '../data.ts';
+
+/** Runs a scenario, and records everything. */
+type Simulate = (scenario: Scenario, seed: string) => Promise<Outcome>;
+
+export class Branches {
+  readonly #catalogue: Catalogue;
+  readonly #simulate: Simulate;
+  /** By scenario and seed. */
+  readonly #scripts = new Map<string, Scenario>();
+
+  constructor(catalogue: Catalogue, simulate: Simulate) {
+    this.#catalogue = catalogue;
+    this.#simulate = simulate;
+  }
+
+  /** The run, with the text of a scenario file that repeats it. */
+  async run({ name, scenario: given, seed, actions }: SimulationRequest): Promise<PageRun> {
+    const changed = actions.length === 0 ? given : withActions(await this.#script(given, seed), actions);
+    const scenario: Scenario = { ...changed, seeds: [seed], expect: { verdict: 'passed' } };
+    const outcome = await this.#simulate(scenario, seed);
+    const finding = { ...buildFinding(scenario, outcome, this.#catalogue.checks), replay: '' };
+    const { verdict, reasons, availability } = outcome;
+    const { run, ...facts } = jsonFinding(name, finding);
+    return {
+      ...{ ...facts, verdict, reasons, availability },
+      ...(run && { run: { ...run, choices: {} } }),
+      file: formatScenario(scenario, this.#catalogue),
+    };
+  }
+
+  /**
+   * The same run with all faults and operations at fixed times, so that faults can be ended and operations added. If a script
+   * would be another run, as little as possible is left to chance.
+   */
+  async #script(scenario: Scenario, seed: string): Promise<Scenario> {
+    const { faults, nemesis, workload } = scenario;
+    const canScript = this.#catalogue.workloads.get(workload.type)?.performer !== undefined;
+    const isFixed = nemesis === undefined && faults.every(({ when, every }) => !when && !every);
+    if (isFixed && (workload.script !== undefined || !canScript)) return scenario;
+    const key = JSON.stringify([scenario, seed]);
+    if (!this.#scripts.has(key)) this.#scripts.set(key, await this.#sameAsScript(scenario, seed, canScript));
+    return this.#scripts.get(key)!;
+  }
+
+  async #sameAsScript(scenario: Scenario, seed: string, canScript: boolean): Promise<Scenario> {
+    const original = await this.#simulate(scenario, seed);
+    for (const includesOperations of new Set([canScript, false])) {
+      const script = toScript(scenario, original, includesOperations);
+      if (storyOf(await this.#simulate(script, seed)) === storyOf(original)) return script;
+    }
+    return scenario;
+  }
+}
+
+/** What a viewer can tell of a run. */
+const storyOf = ({ record }: Outcome): string =>
+  record!.trace
+    .filter(({ type }) => ['deliver', 'log', 'operation', 'kill', 'boot'].includes(type))
+    .map(({ atUs, type, host }) => `${atUs} ${type} ${host}`)
+    .join();

@@ -1,0 +1,20 @@
+schema: 1
+name: Raft elects and replicates
+about: Five servers elect a leader, which replicates a write and crashes. The next leader has the write.
+protocol: raft
+nodes: 5
+options: { electionTimeout: 400ms, heartbeatInterval: 120ms, preVote: false }
+duration: 5s
+recovery: 100ms
+core: all
+network: { latency: { dist: uniform, min: 13ms, max: 17ms } }
+disk: { write: 0ms, sync: 1ms }
+workload:
+  type: kv
+  clients: 1
+  script:
+    - { client: c1, at: 1400ms, f: put, key: x, value: 1 }
+    - { client: c1, at: 3400ms, f: get, key: x }
+faults:
+  - { at: 1900ms, kill: { targets: leader } }
+checks: [election-safety, linearizable]

@@ -1,0 +1,202 @@
+/** `skerry play`: writes pages on which a cluster can be watched and broken by hand, with or without a lesson. */
+import { spawn } from 'node:child_process';
+import { existsSync } from 'node:fs';
+import { mkdir, readdir, stat } from 'node:fs/promises';
+import { basename, join } from 'node:path';
+import { wrapped } from '../../reports/index.ts';
+import type { CourseEntry } from '../../reports/page/lesson/lesson.ts';
+import { catalogue } from '../../scenarios/catalogue.ts';
+import { buildFinding } from '../index.ts';
+import { writeWhole } from '../loader/whole-file.ts';
+import { findFailingSeed, runFully } from '../runner/engine.ts';
+import { LessonError, type LoadedLesson, loadLesson } from '../runner/lessons/lesson-file.ts';
+import { rehearse } from '../runner/lessons/rehearsal.ts';
+import { expectsFailure, type Loaded } from '../runner/load.ts';
+import { coursePage, lessonPage, playgroundPage } from '../runner/page.ts';
+import { sandboxOf } from '../runner/sandbox.ts';
+import { builtInFolder } from '../runner/scenario-files.ts';
+import { withWorkerPool } from '../runner/worker-pool.ts';
+import { quoted, shellWord } from './arguments.ts';
+import type { Command, ParsedArgs, Session } from './command.ts';
+import { type ExitCode, exitCodes } from './exit.ts';
+import { checkSeed } from './seed.ts';
+import { oneScenario, scenarioNames, setOption } from './targets.ts';
+import type { Terminal } from './terminal.ts';
+import { badScenarios, fileTrouble, UsageError } from './usage-error.ts';
+
+const builtInLessons = join(builtInFolder, 'lessons');
+const folderDefault = join('.skerry', 'play');
+
+export const play: Command = {
+  name: 'play',
+  takes: '[protocol | scenario | failure.json | lesson | folder of lessons]',
+  operands: async () => ['lessons', ...catalogue.protocols.keys(), ...(await scenarioNames())],
+  options: {
+    seed: {
+      value: 'S',
+      about: 'The seed of the run. Default: the first one that the scenario pins, or 1',
+      example: '17',
+    },
+    set: setOption,
+    site: {
+      value: 'DIR',
+      about: `Write the pages to this folder, and open none. Default: ${folderDefault}`,
+      example: 'public',
+    },
+  },
+  examples: [
+    ['skerry play', 'what there is to play'],
+    ['skerry play raft', 'a cluster of a built-in protocol'],
+    ['skerry play my.yaml', 'your own scenario'],
+    ['skerry play 1', 'the first lesson of the course'],
+    ['skerry play lessons --site public', 'the course, as a site for your students'],
+    ['skerry play my-lesson.md', 'your own lesson'],
+  ],
+  details: `Writes a page, prints its path, and in a terminal opens it in a browser. Pages need no server and no network. Runs of \
+ordinary programs can be watched, but not changed.`,
+  run: playCommand,
+};
+
+async function playCommand(given: ParsedArgs, { terminal }: Session): Promise<ExitCode> {
+  given.atMost(1);
+  const [target] = given.positional;
+  if (target === undefined) {
+    await printOffers(terminal);
+    return exitCodes.ok;
+  }
+  const folder = given.text('site') ?? folderDefault;
+  const path = (await writeLessons(target, given, folder)) ?? (await writePlayground(target, given, folder));
+  terminal.print(path);
+  const isOpen = terminal.isLive && !given.flag('site') && (await isOpened(path));
+  if (!isOpen) terminal.say('Open this page in a browser.');
+  return exitCodes.ok;
+}
+
+async function printOffers({ palette, print, printText, columns }: Terminal): Promise<void> {
+  const course = (await Promise.all((await lessonsIn(builtInLessons)).map(loadLesson))).map(entryOf);
+  print(`${palette.strong('Lessons')}: ${palette.command('skerry play 1')}`);
+  for (const [index, { title, question }] of course.entries()) {
+    printText(`${String(index + 1).padStart(4)}  ${wrapped(`${title}. ${question}`, 6, 6, columns)}`);
+  }
+  const presets = (await scenarioNames())
+    .filter((name) => name.startsWith('presets/'))
+    .map((name) => basename(name));
+  print('');
+  print(`${palette.strong('Presets')}: ${palette.command('skerry play presets/retry-storm')}`);
+  printText(`  ${wrapped(presets.join(', '), 2, 2, columns)}`);
+  print('');
+  print(`${palette.strong('Any protocol or scenario')}: ${palette.command('skerry play raft')}`);
+}
+
+async function writePlayground(target: string, given: ParsedArgs, folder: string): Promise<string> {
+  const set = given.list('set');
+  const loaded = await scenarioOf(target, set);
+  const sought = async () => (expectsFailure(loaded) ? findFailingSeed(loaded) : undefined);
+  const seed = checkSeed(given.text('seed')) ?? (await sought()) ?? loaded.scenario.seeds[0] ?? '1';
+  const record = async () => {
+    const words = [target, '--seed', seed, ...set.flatMap((value) => ['--set', value])].map(shellWord);
+    const finding = buildFinding(loaded.scenario, await runFully(loaded, seed), loaded.catalogue.checks);
+    return { ...finding, replay: `skerry replay ${words.join(' ')}` };
+  };
+  return write(folder, loaded.name.replace(/\W+/g, '-'), await playgroundPage(loaded, seed, record));
+}
+
+async function scenarioOf(target: string, set: readonly string[]): Promise<Loaded> {
+  // Most protocols are called like the folder of their scenarios.
+  const isFile = (await stat(target).catch(() => undefined))?.isFile() === true;
+  if (isFile || !catalogue.protocols.has(target)) return oneScenario(target, set, 'played');
+  const loading = await sandboxOf(target, set);
+  if (!loading.ok) throw badScenarios(loading.problems);
+  return loading.loaded;
+}
+
+/** The Markdown files of a folder that have a scenario next to them, in the order of their names. */
+async function lessonsIn(folder: string): Promise<string[]> {
+  const names = await readdir(folder).catch((): string[] => []);
+  const lessons = names.filter((name) => name.endsWith('.md') && names.includes(name.replace(/md$/, 'yaml')));
+  return lessons.sort().map((name) => join(folder, name));
+}
+
+/** The lessons that belong together, and which of them was named. */
+async function lessonsNamed(target: string): Promise<{ files: string[]; place?: number; isBuiltIn?: true }> {
+  if (target.endsWith('.md')) return { files: [target], place: 0 };
+  if (existsSync(target)) return { files: await lessonsIn(target) };
+  const files = await lessonsIn(builtInLessons);
+  if (target === 'lessons') return { files, isBuiltIn: true };
+  if (!/^\d+$/.test(target)) return { files: [] };
+  if (files[Number(target) - 1] !== undefined) return { files, place: Number(target) - 1, isBuiltIn: true };
+  throw new UsageError(
+    `there is no lesson ${quoted(target)}`,
+    `There are lessons 1 to ${files.length}. skerry play lists them.`,
+  );
+}
+
+/** Returns the path of the page to begin with; undefined if the target is not a lesson. */
+async function writeLessons(target: string, given: ParsedArgs, folder: string): Promise<string | undefined> {
+  const { files, place, isBuiltIn } = await lessonsNamed(target);
+  if (files.length === 0) return undefined;
+  const needless = ['seed', 'set'].find((name) => given.flag(name));
+  if (needless !== undefined)
+    throw new UsageError(`--${needless} does not apply to lessons`, 'Change their scenarios instead.');
+  const lessons: LoadedLesson[] = [];
+  for (const file of files) lessons.push(await checkedLesson(file, isBuiltIn === true));
+  const course = files.length > 1 ? lessons.map(entryOf) : undefined;
+  const paths: string[] = [];
+  for (const [index, { lesson, scenarios }] of lessons.entries()) {
+    const page = await lessonPage(lesson, scenarios, course);
+    if (typeof page !== 'string')
+      throw new UsageError(`${files[index]} cannot run in a browser: ${page.obstacle}`);
+    paths.push(await write(folder, lesson.name, page));
+  }
+  const index = course && (await write(folder, 'index', coursePage(course)));
+  return place === undefined ? (index ?? paths[0]) : paths[place];
+}
+
+/** @param isTested our own lessons are rehearsed by the tests */
+async function checkedLesson(file: string, isTested: boolean): Promise<LoadedLesson> {
+  const loaded = await loadLesson(file).catch((error: unknown) => {
+    throw error instanceof LessonError ? badScenarios(error.problems) : error;
+  });
+  const mistakes = isTested
+    ? []
+    : await withWorkerPool(undefined, (pool) =>
+        rehearse(loaded, (own, seed) => runFully(own, seed, { pool })),
+      );
+  if (mistakes.length === 0) return loaded;
+  const hint = `skerry play ${shellWord(loaded.scenarios[0]!.file)} shows the run, with every event`;
+  throw badScenarios(mistakes.map((message) => ({ file, code: 'invalid-file', message, hint })));
+}
+
+const entryOf = ({ lesson: { name, title, prediction } }: LoadedLesson): CourseEntry => ({
+  name,
+  title,
+  question: prediction.question,
+});
+
+async function write(folder: string, name: string, text: string): Promise<string> {
+  const path = join(folder, `${name}.html`);
+  try {
+    await mkdir(folder, { recursive: true });
+    await writeWhole(path, text);
+  } catch (error) {
+    throw new UsageError(`the page could not be written to ${path}: ${fileTrouble(error)}`);
+  }
+  return path;
+}
+
+/** Whether a program was started that opens the file. */
+function isOpened(path: string): Promise<boolean> {
+  const starters: Partial<Record<NodeJS.Platform, readonly [string, ...string[]]>> = {
+    darwin: ['open'],
+    win32: ['explorer'],
+  };
+  const [program, ...words] = starters[process.platform] ?? ['xdg-open'];
+  const child = spawn(program, [...words, path], { stdio: 'ignore', detached: true });
+  return new Promise((resolve) => {
+    child.once('error', () => resolve(false));
+    child.once('spawn', () => {
+      child.unref();
+      resolve(true);
+    });
+  });
+}

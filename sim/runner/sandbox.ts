@@ -1,0 +1,29 @@
+/** The scenario with which a protocol is played: no faults, few operations, and messages that are slow enough to be seen. */
+import { catalogue } from '../../scenarios/catalogue.ts';
+import { readScenario } from '../index.ts';
+import { type Loading, loadFromValue } from './load.ts';
+
+/** @param set replaces values, as `--set` does */
+export async function sandboxOf(protocol: string, set: readonly string[]): Promise<Loading> {
+  const read = (workload: object) => {
+    const network = { latency: { dist: 'uniform', min: '8ms', max: '14ms' } };
+    const value = {
+      schema: 1,
+      name: protocol,
+      protocol,
+      duration: '15s',
+      recovery: '3s',
+      core: 'all',
+      network,
+      workload,
+    };
+    return readScenario(value, { file: protocol, catalogue, set });
+  };
+  const random = read({ clients: 2, keys: 2, rate: 2 });
+  // Whoever plays a store makes the requests. One write shows how it goes.
+  const isStore = random.ok && random.scenario.workload.type === 'kv';
+  const parsed = isStore
+    ? read({ clients: 2, script: [{ client: 'c1', at: '600ms', f: 'put', key: 'x', value: 1 }] })
+    : random;
+  return parsed.ok ? { ok: true, loaded: await loadFromValue(protocol, protocol, parsed.scenario) } : parsed;
+}

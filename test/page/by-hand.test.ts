@@ -1,0 +1,200 @@
+/** Actions by hand, and what the cluster view makes of a run. Needs no browser. */
+import { describe, expect, test } from 'vitest';
+import {
+  type Action,
+  branched,
+  type Deed,
+  readActions,
+  writeActions,
+} from '../../reports/page/cluster/actions.ts';
+import { middleOf, progressOf } from '../../reports/page/cluster/flights.ts';
+import { lookOf } from '../../reports/page/cluster/look.ts';
+import { Pace } from '../../reports/page/cluster/pace.ts';
+import { Playback } from '../../reports/page/cluster/playback.ts';
+import { Branches } from '../../reports/page/simulator/branches.ts';
+import { catalogue } from '../../scenarios/catalogue.ts';
+import { parseScenario, type Scenario } from '../../sim/index.ts';
+import { sandboxOf } from '../../sim/runner/sandbox.ts';
+import { loadedNamed, outcomeOf, recorded } from '../determinism/runs.ts';
+
+const branches = new Branches(catalogue, (scenario, seed) => recorded({ scenario }, seed));
+
+function parsed(text: string): Scenario {
+  const result = parseScenario(text, { file: 'test.yaml', catalogue });
+  if (!result.ok) throw new Error(JSON.stringify(result.problems));
+  return result.scenario;
+}
+
+async function played(scenario: Scenario, actions: readonly Action[] = []) {
+  const { run, file } = await branches.run({ name: 'test', scenario, seed: '1', actions });
+  return { playback: new Playback(run!, actions), file: file! };
+}
+
+/** What machines have seen and done. */
+const story = ({ run }: Playback, untilUs = Number.POSITIVE_INFINITY) =>
+  run.trace
+    .filter(
+      ({ type, atUs }) =>
+        atUs <= untilUs && ['deliver', 'log', 'operation', 'kill', 'boot', 'pause'].includes(type),
+    )
+    .map(({ seq: _, event: __, cause: ___, ...facts }) => JSON.stringify(facts));
+
+const raft = (rest: string) =>
+  parsed(`{ schema: 1, name: test, protocol: raft, nodes: 3, duration: 2s, recovery: 300ms, core: all, checks: [linearizable],
+    network: { latency: { dist: uniform, min: 5ms, max: 15ms } }, ${rest} }`);
+const scripted = 'workload: { clients: 2, script: [{ client: c1, at: 1500ms, f: put, key: x, value: 1 }] }';
+const nowUs = 1_000_000;
+
+describe.each([
+  ['a script', raft(scripted)],
+  [
+    'random faults and operations',
+    raft(
+      'workload: { clients: 2, rate: 10 }, nemesis: { every: 400ms, lasts: 200ms, faults: [clock, packet] }',
+    ),
+  ],
+])('in a run with %s', async (_, scenario) => {
+  const { playback: original } = await played(scenario);
+  const flight = original.flights.all.find(({ sentUs, loss }) => sentUs > nowUs && !loss)!;
+  const message = {
+    from: flight.from,
+    to: flight.to,
+    message: flight.message,
+    dueUs: flight.dueUs,
+    byUs: 3_000,
+  };
+  const deeds: Deed[] = [
+    { type: 'kill', host: 'n1' },
+    { type: 'pause', host: 'n1' },
+    { type: 'isolate', host: 'n1' },
+    { type: 'cut', host: 'n1', others: ['n2', 'n3'] },
+    { type: 'drop', ...message },
+    { type: 'delay', ...message },
+    { type: 'duplicate', ...message },
+    { type: 'request', client: 'c1', f: 'put', key: 'y', value: 77 },
+  ];
+
+  test.each(deeds)(
+    '$type changes the future but not the past, and its file is the same run',
+    async (deed) => {
+      const atUs = middleOf(flight);
+      const { playback, file } = await played(scenario, branched([], atUs, deed));
+      expect(story(playback, atUs)).toEqual(story(original, atUs));
+      expect(story(playback)).not.toEqual(story(original));
+      const saved = parsed(file);
+      expect((await outcomeOf(saved, saved.seeds[0]!)).fingerprint).toBe(playback.run.fingerprint);
+    },
+  );
+});
+
+test('one of several machines that the scenario has killed can be restarted early', async () => {
+  const scenario = raft(
+    `${scripted}, faults: [{ at: 500ms, kill: { targets: [n1, n2] }, restartAfter: 1s }]`,
+  );
+  const { playback: before } = await played(scenario);
+  const { label } = before.machineAt('n2', nowUs).faults[0]!;
+  const { playback } = await played(scenario, branched([], nowUs, { type: 'restart', host: 'n2', label }));
+  expect(story(playback, nowUs)).toEqual(story(before, nowUs));
+  const statuses = (atUs: number) => ['n1', 'n2'].map((host) => playback.machineAt(host, atUs).status);
+  expect([nowUs, nowUs + 1, 1_500_000].map(statuses)).toEqual([
+    ['down', 'down'],
+    ['down', 'up'],
+    ['up', 'up'],
+  ]);
+});
+
+test('a cut lasts until it is repaired', async () => {
+  const cut = branched([], nowUs, { type: 'cut', host: 'n1', others: ['n2'] });
+  const { label } = (await played(raft(scripted), cut)).playback.cutBy('n2', 'n1', nowUs + 1)!;
+  const { playback } = await played(raft(scripted), branched(cut, 1_200_000, { type: 'repair', label }));
+  const isCut = (atUs: number) => playback.cutBy('n1', 'n2', atUs) !== undefined;
+  expect([nowUs, 1_100_000, 1_200_001].map(isCut)).toEqual([false, true, false]);
+  expect(playback.cutBy('n1', 'n3', 1_100_000)).toBeUndefined();
+});
+
+test('a delayed message stands still where it was caught, and arrives late', async () => {
+  const { playback: before } = await played(raft(scripted));
+  const { from, to, message, dueUs, sentUs } = before.flights.all.find((own) => own.sentUs > nowUs)!;
+  const caughtUs = Math.floor((sentUs + dueUs) / 2);
+  const actions = branched([], caughtUs, { type: 'delay', from, to, message, dueUs, byUs: 100_000 });
+  const { playback } = await played(raft(scripted), actions);
+  const flight = playback.flights.at(dueUs + 50_000).find((own) => own.sentUs === sentUs && own.to === to)!;
+  expect(progressOf(flight, dueUs + 50_000)).toBeCloseTo(0.5);
+  expect(flight.endUs).toBe(dueUs + 100_000);
+});
+
+test('acting in the past drops what was done later', () => {
+  const [first, second, other] = ['n1', 'n2', 'n3'].map((host): Deed => ({ type: 'kill', host }));
+  const actions = branched(branched(branched([], 100, first!), 300, second!), 200, other!);
+  expect(actions).toEqual([
+    { ...first, atUs: 101 },
+    { ...other, atUs: 201 },
+  ]);
+});
+
+test('links carry any action, and damaged ones are noticed', () => {
+  const actions = branched([], 5, {
+    type: 'request',
+    client: 'c1',
+    f: 'put',
+    key: 'ключ/?#',
+    value: [1, null],
+  });
+  const text = writeActions(actions);
+  expect(text).toMatch(/^[\w-]+$/);
+  expect(readActions(text)).toEqual(actions);
+  for (const damaged of [text.slice(0, -5), '%%', btoa('[{"type":"kill","atUs":1}]'), btoa('[null]')]) {
+    expect(readActions(damaged)).toBeUndefined();
+  }
+});
+
+test('heartbeats are routine, and time passes more slowly for other messages', async () => {
+  const { playback } = await played(raft(scripted));
+  const within = (fromUs: number, toUs: number) =>
+    playback.flights.all.filter(({ sentUs }) => fromUs < sentUs && sentUs < toUs);
+  expect(within(1_200_000, 1_490_000).filter(({ isRoutine }) => !isRoutine)).toEqual([]);
+  expect(
+    within(0, 2_000_000).filter(({ body, isRoutine }) => isRoutine && JSON.stringify(body).includes('put')),
+  ).toEqual([]);
+  const pace = new Pace(playback);
+  expect(pace.realMs(1_500_000, 1_550_000)).toBeGreaterThan(1.5 * pace.realMs(1_400_000, 1_450_000));
+  expect(pace.after(1_400_000, pace.realMs(1_400_000, 1_550_000))).toBeCloseTo(1_550_000);
+});
+
+test.each([
+  ['redlock-pause', 'locks'],
+  ['commit-blocked', 'transactions'],
+  ['order-undone', 'transactions'],
+  ['outdated-ring', 'ring'],
+  ['asynchronous-failover', 'log'],
+  ['stale-set', 'values'],
+] as const)('the machines of %s show their %s', async (name, part) => {
+  const { playback } = await played((await loadedNamed(`presets/${name}`)).scenario);
+  const shown = playback.stopsUs.flatMap((atUs) =>
+    playback.servers.flatMap((host) => playback.machineAt(host, atUs).look[part] ?? []),
+  );
+  expect(shown.length).toBeGreaterThan(0);
+});
+
+test('a protocol without a sketch shows its role, and what is short or has a usual name', () => {
+  expect(
+    lookOf({ role: 'leader', term: 3, promised: 7, peers: ['n1'], secret: 'x'.repeat(99) }, {}),
+  ).toMatchObject({
+    isLeader: true,
+    term: 'term 3',
+    facts: ['promised: 7', 'peers: ["n1"]'],
+  });
+  expect(lookOf({ data: { x: 1 }, log: [{ term: 2, value: 'a' }], commitIndex: 0 }, {})).toMatchObject({
+    values: ['x = 1'],
+    log: { first: 1, committed: 0, entries: [{ term: 2, text: 'a' }] },
+  });
+});
+
+test('every built-in protocol has a scenario to play with', async () => {
+  const problems = [];
+  for (const name of catalogue.protocols.keys()) {
+    const loading = await sandboxOf(name, []);
+    if (!loading.ok) problems.push(...loading.problems);
+  }
+  expect(problems).toEqual([]);
+});

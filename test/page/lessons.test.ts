@@ -1,0 +1,69 @@
+/** The course: every step shows what it tells, and every challenge can be solved. Needs no browser. */
+import { copyFileSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, describe, expect, test } from 'vitest';
+import { type LoadedLesson, loadLesson } from '../../sim/runner/lessons/lesson-file.ts';
+import { rehearse } from '../../sim/runner/lessons/rehearsal.ts';
+import { recorded, root } from '../determinism/runs.ts';
+
+const folder = `${root}scenarios/lessons`;
+const names = readdirSync(folder).filter((name) => name.endsWith('.md'));
+
+const withSeed = ({ lesson, scenarios }: LoadedLesson, seed: string): LoadedLesson => ({
+  lesson: { ...lesson, setups: lesson.setups.map((setup) => ({ ...setup, seed })) },
+  scenarios,
+});
+
+test.each(names)('%s shows its subject and can be solved, whatever the seed', async (name) => {
+  const loaded = await loadLesson(`${folder}/${name}`);
+  // A thousand machines take seconds.
+  const seeds = name.includes('gossip') ? ['1'] : ['1', '2', '3'];
+  for (const seed of seeds) {
+    expect({ seed, mistakes: await rehearse(withSeed(loaded, seed), recorded) }).toEqual({
+      seed,
+      mistakes: [],
+    });
+  }
+});
+
+describe('a lesson of your own', () => {
+  const own = mkdtempSync(join(tmpdir(), 'skerry-lesson-'));
+  afterAll(() => rmSync(own, { recursive: true }));
+  copyFileSync(`${folder}/02-retries.yaml`, join(own, 'own.yaml'));
+  const changed = (old: string | RegExp, replacement: string) => {
+    writeFileSync(
+      join(own, 'own.md'),
+      readFileSync(`${folder}/02-retries.md`, 'utf8').replace(old, replacement),
+    );
+    return loadLesson(join(own, 'own.md'));
+  };
+
+  test.each([
+    ['- [x]', '- [ ]', 'no right answer'],
+    ['until: { event: lost }', 'untl: { event: lost }', 'A request is lost'],
+    ['until: { event: lost }', 'until: { event: lost', 'not YAML'],
+    ['faults: 2', 'faults: many', 'at faults'],
+    [/## When all.*/s, '', 'too few sections'],
+  ])('is rejected with its line if %s becomes %s', async (old, replacement, message) => {
+    await expect(changed(old, replacement)).rejects.toMatchObject({
+      problems: [{ line: expect.any(Number), message: expect.stringContaining(message) }],
+    });
+  });
+
+  test.each([
+    ['until: { event: lost }', 'until: { event: kill }', 'A request is lost'],
+    ['count: 3', 'count: 1', 'solves itself'],
+    ['count: 3', 'count: 4', 'misses the goal'],
+    ['faults: 2', 'faults: 1', 'more faults'],
+  ])('fails its rehearsal if %s becomes %s', async (old, replacement, mistake) => {
+    expect(await rehearse(await changed(old, replacement), recorded)).toEqual([
+      expect.stringContaining(mistake),
+    ]);
+  });
+
+  test('cannot contain markup', async () => {
+    const { lesson } = await changed('A client,', '<img src=x onerror=alert(1)> <script>1</script>');
+    expect(lesson.intro).not.toMatch(/<img|<script/);
+  });
+});
