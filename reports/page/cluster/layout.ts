@@ -37,8 +37,8 @@ export function layOut(
   const radius = em * (isNarrow || servers.length > 7 ? 1.4 : 1.9);
   const margin = isCrowd(servers) ? em : radius + 3.8 * em;
   const top = isNarrow && clients.length > 0 ? 6.5 * em : 0;
-  const side = isNarrow ? (isCrowd(servers) ? em : 3.2 * em) : clients.length > 0 ? 15 * em - shift : 6 * em;
   const shift = !isNarrow && clients.length === 1 ? 4 * em : 0;
+  const side = isNarrow ? (isCrowd(servers) ? em : 3.2 * em) : clients.length > 0 ? 15 * em - shift : 6 * em;
   const centre = { x: width / 2 + shift, y: (height + top) / 2 };
   const ry = (height - top) / 2 - margin;
   const rx = Math.min(width / 2 - side, (servers.length <= 3 ? 1 : 1.4) * ry);

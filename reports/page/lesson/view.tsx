@@ -154,7 +154,6 @@ function Progress({
 function Prose({ html, names = {} }: { readonly html: Html; readonly names?: Moment['names'] }) {
   const escaped = Object.entries(names).map(([name, host]) => [name, host.replace(/[<>&"]/g, '')]);
   const __html = withNames(html, Object.fromEntries(escaped));
-  // biome-ignore lint/security/noDangerouslySetInnerHtml: see above
   return <div class="told" dangerouslySetInnerHTML={{ __html }} />;
 }
 
