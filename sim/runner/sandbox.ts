@@ -5,7 +5,7 @@ import { type Loading, loadFromValue } from './load.ts';
 
 /** @param set replaces values, as `--set` does */
 export async function sandboxOf(protocol: string, set: readonly string[]): Promise<Loading> {
-  const read = (workload: object) => {
+  const read = (more: object) => {
     const network = { latency: { dist: 'uniform', min: '8ms', max: '14ms' } };
     const value = {
       schema: 1,
@@ -15,15 +15,17 @@ export async function sandboxOf(protocol: string, set: readonly string[]): Promi
       recovery: '3s',
       core: 'all',
       network,
-      workload,
+      ...more,
     };
     return readScenario(value, { file: protocol, catalogue, set });
   };
-  const random = read({ clients: 2, keys: 2, rate: 2 });
+  const usual = read({ workload: { clients: 2, keys: 2, rate: 2 } });
   // Whoever plays a store makes the requests. One write shows how it goes.
-  const isStore = random.ok && random.scenario.workload.type === 'kv';
-  const parsed = isStore
-    ? read({ clients: 2, script: [{ client: 'c1', at: '600ms', f: 'put', key: 'x', value: 1 }] })
-    : random;
+  const store = {
+    workload: { clients: 2, script: [{ client: 'c1', at: '600ms', f: 'put', key: 'x', value: 1 }] },
+  };
+  // With five servers, a majority is more than "all but one".
+  const size = protocol === 'raft' && { nodes: 5 };
+  const parsed = usual.ok && usual.scenario.workload.type === 'kv' ? read({ ...store, ...size }) : usual;
   return parsed.ok ? { ok: true, loaded: await loadFromValue(protocol, protocol, parsed.scenario) } : parsed;
 }

@@ -33,8 +33,8 @@ const pages = [
     .sort(),
 ];
 
-/** Commands that need a clean clone, a browser or jest. `.ci/run` runs those that the README begins with, `test/package.test.ts` jest. */
-const notHere = /^npm (ci|install|test)\b| --open$|\bnpx jest\b/;
+/** Commands that need a clean clone or jest. `.ci/run` runs those that the README begins with, `test/package.test.ts` jest. */
+const notHere = /^npm (ci|install|test)\b|\bnpx jest\b/;
 
 /** Replaces the ports in the pages, which may be in use. */
 const ports = await freePorts(3);

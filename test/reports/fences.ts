@@ -18,8 +18,8 @@ interface Command {
 }
 
 export const fencesOf = (text: string): Fence[] =>
-  [...text.matchAll(/^```(\w*)(?: file=(\S+))?\n([\s\S]*?)^```$/gm)].map(
-    ([, language = '', file, body = '']) => ({ language, file, body }),
+  [...text.matchAll(/^(`{3,})(\w*)(?: file=(\S+))?\n([\s\S]*?)^\1$/gm)].map(
+    ([, , language = '', file, body = '']) => ({ language, file, body }),
   );
 
 export const commandsOf = (fences: readonly Fence[]): Command[] =>
