@@ -42,7 +42,7 @@ export function EventDetails({
       <button type="button" class="plain" aria-pressed={isPinned} onClick={onPin}>
         {isPinned ? 'Show all events equally' : 'Highlight what influenced it, and what it influenced'}
       </button>
-      {'body' in event && <Contents body={event.body} />}
+      {'role' in event && <Contents body={event.content ?? event.body} />}
       <dl class="links">
         {cause !== undefined && (
           <div>

@@ -75,9 +75,7 @@ async function playCommand(given: ParsedArgs, { terminal }: Session): Promise<Ex
 async function printOffers({ palette, print, printText, columns }: Terminal): Promise<void> {
   const course = (await Promise.all((await lessonsIn(builtInLessons)).map(loadLesson))).map(entryOf);
   print(`${palette.strong('Lessons')}: ${palette.command('skerry play 1')}`);
-  for (const [index, { title, question }] of course.entries()) {
-    printText(`${String(index + 1).padStart(4)}  ${wrapped(`${title}. ${question}`, 6, 6, columns)}`);
-  }
+  for (const [index, { title }] of course.entries()) print(`${String(index + 1).padStart(4)}  ${title}`);
   const presets = (await scenarioNames())
     .filter((name) => name.startsWith('presets/'))
     .map((name) => basename(name));

@@ -18,6 +18,8 @@ export interface Flight extends Pick<Arrival, 'from' | 'to' | 'message' | 'role'
   readonly stopUs: number;
   /** When it becomes visible: a copy that is made by hand appears on the way. */
   readonly shownUs: number;
+  /** It travels between the sockets of ordinary programs, and its body is text. */
+  readonly isBytes: boolean;
   /** A heartbeat or the like, which says the same as many others. */
   isRoutine: boolean;
 }
@@ -104,8 +106,8 @@ function flightOf(
   const isCopy = byHand?.type === 'duplicate' && atUs > dueUs;
   return {
     ...{ from, to, message, role, sentUs, dueUs, stopUs, loss },
-    // Sockets carry bytes instead of values.
-    body: event.body ?? (event as { readonly content?: string }).content,
+    body: event.content ?? event.body,
+    isBytes: event.ports !== undefined,
     endUs: loss === undefined || atUs > partUs(1) ? atUs : stopUs,
     shownUs: isCopy ? stopUs : sentUs,
     isRoutine: false,
@@ -119,7 +121,7 @@ function markRoutine(flights: readonly Flight[], { isAsking }: Surroundings): vo
   for (const flight of flights) {
     if (isReply(flight) || isAsking(flight.from, flight.sentUs) || valueIn(flight.body) !== undefined)
       continue;
-    if (flight.message.startsWith('tcp/')) continue;
+    if (flight.isBytes) continue;
     addTo(byForm, `${flight.message} ${JSON.stringify(flight.body)?.replace(/[\d.]+/g, '')}`, flight);
   }
   for (const similar of byForm.values()) {
@@ -144,11 +146,11 @@ function markRoutine(flights: readonly Flight[], { isAsking }: Surroundings): vo
 }
 
 /** A few words for a message, which fit next to it. */
-export function captionOf({ message, role, body }: Flight): string {
+export function captionOf({ message, role, body, isBytes }: Flight): string {
   if (role === 'refusal') return 'refused';
   if (role === 'reset') return 'reset';
   const name = message.slice(message.lastIndexOf('/') + 1);
-  if (typeof body === 'string' && role === 'send') {
+  if (isBytes && typeof body === 'string') {
     const line = /^[ -~]{4,}/.exec(body)?.[0].replace(/ ?HTTP\/1\.\d ?/, '');
     return line === undefined ? name : short(line, 24);
   }
