@@ -3,7 +3,7 @@ import type { RefObject } from 'preact';
 import { useLayoutEffect, useRef, useState } from 'preact/hooks';
 
 /** The width of an element in pixels; `before` until it is known. */
-export function useWidth<T extends Element>(before: number): [ref: RefObject<T>, width: number] {
+export function useWidth<T extends Element>(before: number): [ref: RefObject<T | null>, width: number] {
   const ref = useRef<T>(null);
   const [width, setWidth] = useState(before);
   useLayoutEffect(() => {
@@ -20,7 +20,7 @@ export function useWidth<T extends Element>(before: number): [ref: RefObject<T>,
 
 /** The size of an element and of its font, in pixels. */
 export function useSize<T extends Element>(): [
-  ref: RefObject<T>,
+  ref: RefObject<T | null>,
   size: { width: number; height: number; em: number },
 ] {
   const ref = useRef<T>(null);

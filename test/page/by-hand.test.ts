@@ -171,7 +171,7 @@ test.each([
 ] as const)('the machines of %s show their %s', async (name, part) => {
   const { playback } = await played((await loadedNamed(`presets/${name}`)).scenario);
   const shown = playback.stopsUs.flatMap((atUs) =>
-    playback.servers.flatMap((host) => playback.machineAt(host, atUs).look[part] ?? []),
+    playback.servers.flatMap((host): unknown => playback.machineAt(host, atUs).look[part] ?? []),
   );
   expect(shown.length).toBeGreaterThan(0);
 });

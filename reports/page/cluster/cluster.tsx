@@ -119,7 +119,7 @@ function handsOf(
       editing.onChange(actions, atUs);
       if (deed.type !== 'request' || player.isPlaying || prefersStillness()) return;
       const isAsked = ({ client, callUs = 0 }: Operation) => client === deed.client && callUs >= atUs;
-      player.play(({ run }) => run.history.find(isAsked)?.returnUs);
+      player.play(({ run }) => run.history.find(isAsked)?.returnUs ?? undefined);
     },
   };
 }

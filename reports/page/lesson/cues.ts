@@ -51,7 +51,7 @@ function candidatesOf(cue: Cue, { run, flights, violations }: Playback): Omit<Mo
     return run.history.flatMap((operation) => {
       const { f, type, client, returnUs } = operation;
       const isWanted = f === cue.operation && type === (cue.result ?? type) && fits(operation);
-      return isWanted && returnUs !== undefined ? [{ atUs: returnUs, host: client }] : [];
+      return isWanted && typeof returnUs === 'number' ? [{ atUs: returnUs, host: client }] : [];
     });
   }
   if (cue.violation === undefined) return undefined;
