@@ -130,8 +130,8 @@ export const learnerClients = clientKind<LearnersClient>('learners');
 /** Reaches ordinary programs that run on machines. */
 export interface ProgramClient {
   /**
-   * Sends a request like the global function, and resolves when the whole response has arrived. Rejects with a `TypeError`
-   * if there is none.
+   * Sends a request like the global function, and resolves when the whole response has arrived, or the head of a
+   * `text/event-stream`. Rejects with a `TypeError` if there is none.
    */
   fetch(url: string, init?: RequestInit): Promise<Response>;
   /** Opens a connection. Rejects like Node's sockets do: with an error whose `code` is `ECONNREFUSED`, for example. */

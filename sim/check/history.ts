@@ -37,6 +37,11 @@ export interface Operation {
   readonly type: 'ok' | 'fail' | 'info';
   /** The status of the response, if the operation is an HTTP request. Below 400, only with `model: self`. */
   readonly status?: number;
+  /**
+   * Why an HTTP request did not succeed, if its status does not say it: its connection was refused or broke, or its client has used up
+   * a quota and must wait for long.
+   */
+  readonly obstacle?: 'connection' | 'quota';
   readonly call: number;
   /**
    * The position of the answer. Of an `info`, where the client gave up or was killed; `null` if it was still waiting
@@ -66,8 +71,9 @@ export interface HistoryEvent {
   readonly value?: unknown;
   /** Of an `ok`: `false` if a cas found another value. */
   readonly ok?: boolean;
-  /** See `Operation.status`. */
+  /** See `Operation`. */
   readonly status?: number;
+  readonly obstacle?: Operation['obstacle'];
   /** The position, in any unit. Without times, the order of the events counts; either all events have one or none. */
   readonly time?: number;
   readonly atUs?: number;
@@ -164,6 +170,7 @@ function complete(draft: Draft, event: HistoryEvent, type: Operation['type'], po
   const output = event.ok ?? event.value;
   if (type === 'ok' && output !== undefined) draft.output = output;
   if (event.status !== undefined) draft.status = event.status;
+  if (event.obstacle !== undefined) draft.obstacle = event.obstacle;
   draft.type = type;
   draft.return = position;
   if (event.atUs !== undefined) draft.returnUs = event.atUs;

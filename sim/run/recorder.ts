@@ -55,6 +55,7 @@ export class Recorder {
       if (reply.value !== undefined) event.value = reply.value;
       if (reply.ok !== undefined) event.ok = reply.ok;
       if (typeof reply.status === 'number') event.status = reply.status;
+      if (reply.obstacle !== undefined) event.obstacle = reply.obstacle;
       this.#events.push(event);
       this.#onEvent?.(host.id, event);
     };
@@ -78,12 +79,12 @@ export class Recorder {
         } catch (error) {
           if (isAbandoned) return neverSettles();
           this.#abandon.delete(host.id);
-          const { status } = (error ?? {}) as Reply;
+          const { status, obstacle } = (error ?? {}) as Reply;
           if (isRefused(error)) {
-            record('fail', question, { status });
+            record('fail', question, { status, obstacle });
             return undefined;
           }
-          record('info', question, { status });
+          record('info', question, { status, obstacle });
           // The operation may still take effect, so the client continues with a new process id.
           process = this.#nextProcess();
           return undefined;

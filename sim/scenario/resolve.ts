@@ -67,7 +67,7 @@ class Resolver {
     const nodes = protocol && this.#nodes(protocol, this.#sections.nodes, ['nodes']);
     const options = protocol && this.#options(this.#sections.options, protocol.options, ['options']);
     const workload = this.#workload(protocol, isMap(written.workload) ? written.workload : {});
-    const checks = this.#checks(workload)?.map((check) => this.#withDefaults(check, workload?.info));
+    const checks = this.#checks(workload);
     this.#checkModel(checks, workload?.info);
     this.#checkExpectation(checks, 'checks' in written);
     this.#checkRegression();
@@ -282,7 +282,7 @@ class Resolver {
     const written = this.#sections.checks;
     const info = workload?.info;
     if (written === undefined) {
-      const specs = info?.checks.flatMap((name) => this.#check({ name, options: {} }, 0));
+      const specs = info?.checks.flatMap((name) => this.#check({ name, options: {} }, 0, info.checkOptions));
       return specs?.filter(
         ({ name, options }) => this.#excess(this.#catalogue.checks.get(name)!, options) === undefined,
       );
@@ -292,14 +292,7 @@ class Resolver {
       const message = `check "${name}" is listed twice`;
       this.#reject(['checks', index], { code: 'duplicate', name, message });
     }
-    return written.flatMap((check, index) => this.#check(check, index, info));
-  }
-
-  /** A check for which the scenario has no options gets those of the workload. */
-  #withDefaults({ name, options }: CheckSpec, workload: Workload | undefined): CheckSpec {
-    const written = this.#sections.checks?.find((check) => check.name === name)?.options ?? {};
-    const defaults = Object.keys(written).length === 0 ? workload?.checkOptions?.[name] : undefined;
-    return { name, options: { ...options, ...defaults } };
+    return written.flatMap((check, index) => this.#check(check, index, info?.checkOptions, info));
   }
 
   /** A model that no check reads would promise what nothing tests. */
@@ -322,9 +315,11 @@ class Resolver {
     });
   }
 
+  /** @param implied the options that checks without any get from the workload */
   #check(
     check: { readonly name: string; readonly options: Record<string, unknown> },
     index: number,
+    implied: Workload['checkOptions'],
     workload?: Workload,
   ): CheckSpec[] {
     const { checks } = this.#catalogue;
@@ -337,7 +332,8 @@ class Resolver {
     const path = ['checks', index, check.name];
     const { options: table = {}, anyOption } = found;
     const others = anyOption ? Object.keys(check.options).map((name) => [name, anyOption] as const) : [];
-    const options = this.#options(check.options, { ...Object.fromEntries(others), ...table }, path) ?? {};
+    const own = this.#options(check.options, { ...Object.fromEntries(others), ...table }, path);
+    const options = { ...own, ...(Object.keys(check.options).length === 0 && implied?.[check.name]) };
     if (workload !== undefined) this.#checkFit(found, workload, path);
     if (workload !== undefined) this.#checkBound(found, options, path);
     return [{ name: check.name, options }];
@@ -359,11 +355,13 @@ class Resolver {
   }
 
   /** The phase in which a check is judged, if its bound cannot pass in it, so that it cannot be violated. */
-  #excess({ kind }: Check, { within }: OptionValues): { phase: string; phaseUs: number } | undefined {
+  #excess({ kind }: Check, { within, grace = 0 }: OptionValues): { phase: string; phaseUs: number } | undefined {
     const { duration, recovery, regression } = this.#sections;
     // A shrunk failure may have lost its recovery phase.
     if (typeof within !== 'number' || regression !== undefined || kind === 'history') return undefined;
     if (duration === undefined || recovery === undefined) return undefined;
+    // The run is extended as far as necessary, but a script would have no operations left by then.
+    if (Number(grace) > 0 && this.#sections.workload?.script === undefined) return undefined;
     const isLate = kind === 'eventually' || kind === 'finally';
     const [phaseUs, phase] = isLate ? [recovery, 'recovery phase'] : [duration + recovery, 'run'];
     return phaseUs === 0 || within * 1000 < phaseUs ? undefined : { phase, phaseUs };

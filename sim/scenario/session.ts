@@ -18,6 +18,8 @@ export interface Reply {
   readonly ok?: boolean;
   /** Of an HTTP request: the status of the response. From 400 on, the operation does not count as a success. */
   readonly status?: number;
+  /** See `Operation.obstacle`. */
+  readonly obstacle?: 'connection' | 'quota';
 }
 
 /**
@@ -33,7 +35,7 @@ export interface Reply {
 export interface Session {
   /**
    * Performs an operation and records it: `ok` with the reply, `fail` if it was refused, `info` (outcome unknown) for any
-   * other error. The `status` of an error is recorded like that of a reply. Never rejects. Resolves with undefined unless the operation was ok, and not at all if the client is killed.
+   * other error. The `status` and `obstacle` of an error are recorded like those of a reply. Never rejects. Resolves with undefined unless the operation was ok, and not at all if the client is killed.
    */
   operate(question: Question, run: () => Promise<Reply>): Promise<Reply | undefined>;
 }

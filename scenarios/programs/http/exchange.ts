@@ -1,6 +1,6 @@
 /** Sends one HTTP request as a client would: with cookies, redirects, a time-out and retries. */
 import type { ProgramClient } from '../../../protocols/clients.ts';
-import { type Host, isRefused, Refused } from '../../../protocols/host.ts';
+import { type Host, isRefused, isTimedOut, Refused, TimedOut } from '../../../protocols/host.ts';
 import type { CookieJar } from './cookies.ts';
 
 export interface Outgoing {
@@ -60,7 +60,10 @@ export async function sendWithRetries(
       isUnknown = true;
     } catch (error) {
       isUnknown ||= !isRefused(error);
-      if (isLast) throw isUnknown ? new Error((error as Error).message, { cause: error }) : error;
+      if (isLast) {
+        const last = isUnknown ? new Error((error as Error).message, { cause: error }) : (error as Error);
+        throw isTimedOut(error) ? last : Object.assign(last, { obstacle: 'connection' });
+      }
     }
     if (!isImpatient) await clock.sleep(backoffMs * (attempt + 1));
   }
@@ -79,7 +82,7 @@ export function send(sender: Sender, request: Outgoing, patienceMs?: number): Pr
   return new Promise((resolve, reject) => {
     const timer = clock.after(patienceMs ?? sender.timeoutMs, () => {
       isLate = true;
-      reject(new Error('no response in time'));
+      reject(new TimedOut('no response in time'));
       if (patienceMs !== undefined || random.below(4, 'hangs up') === 3) controller.abort();
     });
     follow(sender, request, controller.signal, () => isLate)
@@ -112,7 +115,7 @@ async function follow(
           ? new Refused(code)
           : error;
       });
-    const [{ status }, text] = [response, await response.text()];
+    const [{ status }, text] = [response, await textOf(response, sender)];
     for (const header of isLate() ? [] : response.headers.getSetCookie()) {
       if (jar.store(header, url, host.clock.now())) changesCookies = true;
     }
@@ -124,6 +127,16 @@ async function follow(
     }
     url = new URL(location, url);
   }
+}
+
+/** A stream of events has no end. Its text is what comes first, if that comes soon. */
+async function textOf(response: Response, { host, timeoutMs }: Sender): Promise<string> {
+  const isEndless = response.headers.get('content-type')?.startsWith('text/event-stream');
+  if (!isEndless || response.body === null) return response.text();
+  const reader = response.body.getReader();
+  const first = await Promise.race([reader.read(), host.clock.sleep(timeoutMs / 2)]);
+  await reader.cancel();
+  return new TextDecoder().decode(first?.value);
 }
 
 /** Text as JSON, if it is that. */

@@ -15,7 +15,14 @@ export function wholeReply({ status, headers, body }: Received, expected: number
   if (status >= 500) throw failure(new Error(`status ${status}`), status);
   const location = status >= 300 && status < 400 ? headers.get('location') : null;
   const value = location === null ? body : { location };
-  return { status, ...(value !== null && { value }) };
+  return { status, ...obstacleOf(status, headers), ...(value !== null && { value }) };
+}
+
+/** A service that is only busy asks for less patience. */
+const quotaSecondsMin = 5;
+
+function obstacleOf(status: number, headers: Headers): Pick<Reply, 'obstacle'> {
+  return status === 429 && Number(headers.get('retry-after')) >= quotaSecondsMin ? { obstacle: 'quota' } : {};
 }
 
 /** What `modelReply` must know about a request. */
@@ -33,7 +40,7 @@ interface Asked {
  * had no effect; after others, that is unknown.
  */
 export function modelReply(
-  { status, body }: Received,
+  { status, headers, body }: Received,
   { value, resultAt, expected, wasRepeated }: Asked,
 ): Reply {
   if (status < 400 || status === expected) {
@@ -43,7 +50,7 @@ export function modelReply(
   if (value === undefined && status === 404) return { value: null, status };
   if (status >= 500 || wasRepeated) throw failure(new Error(`status ${status}`), status);
   if (Array.isArray(value) && (status === 409 || status === 412)) return { ok: false, status };
-  throw failure(new Refused(`status ${status}`), status);
+  throw Object.assign(failure(new Refused(`status ${status}`), status), obstacleOf(status, headers));
 }
 
 /**

@@ -22,7 +22,7 @@ const foundMin = 10;
 
 /**
  * Judges the requests that were sent from `dueUs` on, for each kind and key by itself. It is a violation if
- * - a tenth of them get a server error, or most find the service unavailable;
+ * - a tenth of them get a server error or lose their connection, or most find the service unavailable;
  * - none succeeds although some did before, and they get no answer, or a client error that came only with the faults.
  *
  * A request that never worked is no violation, since the mistake may be in the scenario: a sweep is inconclusive then. Nor is one
@@ -85,10 +85,12 @@ function violationOf(failures: History, due: History, isOneKey: boolean, times: 
 function howMany(failures: History, due: History, isOneKey: boolean, { dueUs }: ServingTimes): string {
   const { f, key } = failures[0]!;
   const requests = counted(due.length, `${f} request`) + (isOneKey ? ` for key ${JSON.stringify(key)}` : '');
-  const ways = new Set(
-    failures.map(({ status, type }) =>
-      status === undefined ? (type === 'fail' ? 'refused' : 'no answer') : `status ${status}`,
-    ),
-  );
+  const ways = new Set(failures.map(wayOf));
   return `${failures.length} of ${requests} since ${showUs(dueUs)} failed (${[...ways].join(', ')})`;
+}
+
+function wayOf({ status, type, obstacle }: Operation): string {
+  if (status !== undefined) return `status ${status}`;
+  if (obstacle === 'connection') return type === 'fail' ? 'connection refused' : 'connection broken';
+  return type === 'fail' ? 'refused' : 'no answer';
 }

@@ -20,6 +20,8 @@ export function clientOn(host: Host<never>) {
     async fetch(url: string, init?: RequestInit): Promise<Response> {
       const response = await fetch(url, init);
       const { status, statusText, headers } = response;
+      // A stream of events has no end.
+      if (headers.get('content-type')?.startsWith('text/event-stream')) return response;
       const body = await response.arrayBuffer();
       return new Response(body.byteLength === 0 ? null : body, { status, statusText, headers });
     },
