@@ -3,7 +3,11 @@ import { duration } from '../../protocols/options.ts';
 import {
   available,
   type During,
+  failed,
   goodputRecovers,
+  type History,
+  shownByOperations,
+  type Verdict,
   inconclusive,
   linearizable,
   type Model,
@@ -29,10 +33,8 @@ const isLinearizable: Check = {
     if (!isScripted && answered.length > 0 && answered.every((operation) => model.isOverwrite(operation))) {
       return inconclusive('every operation that succeeded was a write, so no answer could be wrong');
     }
-    return linearizable(
-      history.map((operation) => withEmptyAnswer(operation, model)),
-      model,
-    );
+    const operations = history.map((operation) => withEmptyAnswer(operation, model));
+    return malformedAnswer(history, operations, model) ?? linearizable(operations, model);
   },
 };
 
@@ -41,6 +43,22 @@ function withEmptyAnswer(operation: Operation, model: Model): Operation {
   const isEmpty = operation.type === 'ok' && (operation.output ?? null) === null;
   if (!isEmpty || model.problem?.(operation) === undefined) return operation;
   return { ...operation, output: model.initial };
+}
+
+/**
+ * An answer that the model does not understand is wrong if it understands others of the same kind. If it understands none, the mistake is
+ * more likely in the scenario.
+ */
+function malformedAnswer(history: History, operations: History, model: Model): Verdict | undefined {
+  const isUnderstood = (operation: Operation) => model.problem?.(operation) === undefined;
+  const isAnswer = ({ type, output = null }: Operation) => type === 'ok' && output !== null;
+  const understood = new Set(history.filter((one) => isAnswer(one) && isUnderstood(one)).map(({ f }) => f));
+  const wrong = operations.find(
+    (one) => understood.has(one.f) && !isUnderstood(one) && isUnderstood({ ...one, type: 'info' }),
+  );
+  if (wrong === undefined) return undefined;
+  const message = `${wrong.client}'s ${wrong.f} got an answer that is wrong in any state: ${model.problem?.(wrong)}`;
+  return failed({ check: 'linearizable', message, ...shownByOperations([wrong]) });
 }
 
 /** In an extended run, only the requests of this last part are judged. */

@@ -216,13 +216,13 @@ const limits = map({
 });
 
 const atLeast = map({
-  operations: whole(0, 1_000_000_000).prefault(1).describe('Successful operations.'),
+  operations: whole(0, 1_000_000_000).prefault(1).describe('Successful operations. With 0, a sweep need not show that each kind of operation succeeds, or that anything happens at all.'),
   overlapping: odds
     .prefault('0%')
     .describe('The proportion of operations that overlap another one on the same key.'),
   faults: whole(0, 1_000_000).prefault(0).describe('Faults that had an effect.'),
 }).describe(
-  'What must happen in a typical run (the median over all seeds). Otherwise the verdict is inconclusive.',
+  'What must happen in a typical run (the median over all seeds; with fewer than 20, any one of them). Otherwise the verdict is inconclusive.',
 );
 
 const hostCount = whole(1, 1_000);

@@ -12,9 +12,10 @@ import { unproven } from './unproven.ts';
 const rareSeedsMin = 20;
 
 /**
- * A sweep has failed if any run has. Otherwise it is inconclusive if a run was aborted, if more than a tenth of the
- * runs are inconclusive, if they do not show that the system works (see `unproven`), if the median run did less than the scenario requires, or if a coverage point was never true or a
- * kind of fault never had an effect in as many seeds as a default run has. Otherwise it has passed.
+ * A sweep has failed if any run has. Otherwise it is inconclusive if a run was aborted, if more than a tenth of the runs are
+ * inconclusive, if together they do not show that the system works (see `unproven`), or if the median run did less than the scenario
+ * requires. With fewer seeds than a default run has, one run that did enough will do. With that many, it is also inconclusive if a
+ * coverage point was never true or a kind of fault never had an effect. Otherwise it has passed.
  * @param isPart whether other machines run the rest of the seeds: what all of them together must show is then not required
  */
 export function judgeSweep(
@@ -66,7 +67,10 @@ function inconclusiveReasons(
   const inconclusive = outcomes.filter((outcome) => outcome.verdict === 'inconclusive');
   const notShown = unproven(scenario, outcomes);
   const refused = inconclusive.find(({ unsupported }) => unsupported !== undefined);
-  if (refused !== undefined || inconclusive.length * 10 > seeds) {
+  const isFew = seeds < rareSeedsMin;
+  // A few runs do not show how often one is uneventful. It is enough that one of them is not.
+  const isUnlucky = isFew && inconclusive.length < seeds && inconclusive.every(isUneventful);
+  if (refused !== undefined || (inconclusive.length * 10 > seeds && !isUnlucky)) {
     const { seed, reasons } = refused ?? inconclusive[0]!;
     return [
       { type: 'inconclusive-seeds', inconclusive: inconclusive.length, seeds, first: { seed, reasons } },
@@ -86,16 +90,18 @@ function inconclusiveReasons(
   return [
     ...notShown,
     ...(['operations', 'overlapping', 'faults'] as const)
-      .filter((of) => medians[of] < required[of])
+      .filter((of) => medians[of] < required[of] && !(isFew && outcomes.some((one) => mediansOf([one])[of] >= required[of])))
       .map((of): SweepReason => ({ type: 'too-few', of, median: medians[of], required: required[of] })),
-    ...(seeds < rareSeedsMin ? [] : neverTrue).map(
+    ...(isFew ? [] : neverTrue).map(
       (check): SweepReason => ({ type: 'never-true', check, seeds }),
     ),
-    ...(seeds < rareSeedsMin ? [] : idleKinds(scenario, outcomes)).map(
+    ...(isFew ? [] : idleKinds(scenario, outcomes)).map(
       (kind): SweepReason => ({ type: 'idle-nemesis', kind, seeds }),
     ),
   ];
 }
+
+const isUneventful = ({ reasons }: Outcome): boolean => reasons.every(({ type }) => type === 'idle-fault' || type === 'no-operations');
 
 /**
  * The kinds of faults that the nemesis never got to use. A wrong clock may have no effect, because many programs read none.

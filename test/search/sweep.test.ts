@@ -107,6 +107,31 @@ describe('a sweep is inconclusive', () => {
     expect(swept).toMatchObject({ verdict: 'inconclusive', reasons: [{ type: 'too-few', ...reason }] });
   });
 
+  test('but not if one of a few runs has done enough', () => {
+    const demanding = expecting({ verdict: 'passed' }, { faults: 4 });
+    const busy = outcome(99, { faults: { kill: 4 } });
+    expect(judgeSweep(demanding, [...held(3), unknown(4), busy]).verdict).toBe('passed');
+    expect(judgeSweep(demanding, [...held(19), busy]).verdict).toBe('inconclusive');
+    const gaveUp = outcome(4, { verdict: 'inconclusive', reasons: [{ type: 'check', check: 'x', text: '', budget: 'steps' }] });
+    expect(judgeSweep(demanding, [gaveUp, busy]).verdict).toBe('inconclusive');
+  });
+
+  test('if a kind of operation succeeded in no run, or in none after the faults, unless the scenario is exempt', () => {
+    const withPuts = (seed: number, succeeded: number, succeededAfterFaults: number) =>
+      outcome(seed, { exercised: { kinds: { put: { ended: 9, afterFaults: 3, succeeded, succeededAfterFaults } } } });
+    const [never, early, always] = [withPuts(1, 0, 0), withPuts(2, 5, 0), withPuts(3, 5, 1)];
+    const reason = { type: 'never-succeeded', f: 'put' };
+    expect(judgeSweep(scenario, [never]).reasons).toEqual([{ ...reason, attempts: 9, isAfterFaults: false }]);
+    expect(judgeSweep(scenario, [never, early]).reasons).toEqual([{ ...reason, attempts: 6, isAfterFaults: true }]);
+    expect(judgeSweep(scenario, [never, early, always]).verdict).toBe('passed');
+    const exempt = [
+      { ...scenario, regression: 'progress' },
+      { ...scenario, workload: { ...scenario.workload, script: [] } },
+      expecting({ verdict: 'passed' }, { operations: 0 }),
+    ];
+    expect(exempt.map((one) => judgeSweep(one, [never]).verdict)).toEqual(['passed', 'passed', 'passed']);
+  });
+
   test('but not if the median is exactly what the scenario requires', () => {
     const atLeast = { operations: 10, overlapping: [40, 100], faults: 3 } as const;
     const swept = judgeSweep(expecting({ verdict: 'passed' }, atLeast), held(3));

@@ -36,6 +36,12 @@ describe('after a restart', () => {
     });
   });
 
+  test('an answer that does not fit the model is wrong, if earlier ones did', async () => {
+    const workload = { clients: 2, rate: 4, model: 'counter', requests: { read: `GET ${api}/` } };
+    const { failure } = await sweep('confused', undefined, { workload });
+    expect(failure?.outcome.violations).toMatchObject([{ check: 'linearizable' }]);
+  });
+
   test('a service gets the time that it needs, unless the scenario names a bound', async () => {
     const { verdict, outcomes } = await sweep('warms up');
     expect([verdict, outcomes[0]!.virtualUs]).toEqual(['passed', 40_000_000]);
