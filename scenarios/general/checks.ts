@@ -6,8 +6,6 @@ import {
   failed,
   goodputRecovers,
   type History,
-  shownByOperations,
-  type Verdict,
   inconclusive,
   linearizable,
   type Model,
@@ -16,6 +14,8 @@ import {
   progress,
   serialEquivalenceCheck,
   serving,
+  shownByOperations,
+  type Verdict,
 } from '../../sim/check/index.ts';
 import type { Check } from '../../sim/index.ts';
 import { grace } from './grace.ts';

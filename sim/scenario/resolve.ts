@@ -355,7 +355,10 @@ class Resolver {
   }
 
   /** The phase in which a check is judged, if its bound cannot pass in it, so that it cannot be violated. */
-  #excess({ kind }: Check, { within, grace = 0 }: OptionValues): { phase: string; phaseUs: number } | undefined {
+  #excess(
+    { kind }: Check,
+    { within, grace = 0 }: OptionValues,
+  ): { phase: string; phaseUs: number } | undefined {
     const { duration, recovery, regression } = this.#sections;
     // A shrunk failure may have lost its recovery phase.
     if (typeof within !== 'number' || regression !== undefined || kind === 'history') return undefined;

@@ -216,7 +216,11 @@ const limits = map({
 });
 
 const atLeast = map({
-  operations: whole(0, 1_000_000_000).prefault(1).describe('Successful operations. With 0, a sweep need not show that each kind of operation succeeds, or that anything happens at all.'),
+  operations: whole(0, 1_000_000_000)
+    .prefault(1)
+    .describe(
+      'Successful operations. With 0, a sweep need not show that each kind of operation succeeds, or that anything happens at all.',
+    ),
   overlapping: odds
     .prefault('0%')
     .describe('The proportion of operations that overlap another one on the same key.'),

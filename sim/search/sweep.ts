@@ -90,18 +90,21 @@ function inconclusiveReasons(
   return [
     ...notShown,
     ...(['operations', 'overlapping', 'faults'] as const)
-      .filter((of) => medians[of] < required[of] && !(isFew && outcomes.some((one) => mediansOf([one])[of] >= required[of])))
+      .filter(
+        (of) =>
+          medians[of] < required[of] &&
+          !(isFew && outcomes.some((one) => mediansOf([one])[of] >= required[of])),
+      )
       .map((of): SweepReason => ({ type: 'too-few', of, median: medians[of], required: required[of] })),
-    ...(isFew ? [] : neverTrue).map(
-      (check): SweepReason => ({ type: 'never-true', check, seeds }),
-    ),
+    ...(isFew ? [] : neverTrue).map((check): SweepReason => ({ type: 'never-true', check, seeds })),
     ...(isFew ? [] : idleKinds(scenario, outcomes)).map(
       (kind): SweepReason => ({ type: 'idle-nemesis', kind, seeds }),
     ),
   ];
 }
 
-const isUneventful = ({ reasons }: Outcome): boolean => reasons.every(({ type }) => type === 'idle-fault' || type === 'no-operations');
+const isUneventful = ({ reasons }: Outcome): boolean =>
+  reasons.every(({ type }) => type === 'idle-fault' || type === 'no-operations');
 
 /**
  * The kinds of faults that the nemesis never got to use. A wrong clock may have no effect, because many programs read none.

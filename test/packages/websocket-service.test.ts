@@ -3,4 +3,5 @@ import { testService } from '../verdicts/services.ts';
 import { hasPackages, inPackages, withoutPackages } from './installed.ts';
 
 describe.skipIf(!hasPackages)(`a service that asks over a WebSocket (${withoutPackages})`, () =>
-  testService(inPackages('quotes'), { machines: { quotes: 'quotes', api: 'websocket' }, by: 'progress' }));
+  testService(inPackages('quotes'), { machines: { quotes: 'quotes', api: 'websocket' }, by: 'progress' }),
+);

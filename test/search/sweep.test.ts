@@ -112,17 +112,24 @@ describe('a sweep is inconclusive', () => {
     const busy = outcome(99, { faults: { kill: 4 } });
     expect(judgeSweep(demanding, [...held(3), unknown(4), busy]).verdict).toBe('passed');
     expect(judgeSweep(demanding, [...held(19), busy]).verdict).toBe('inconclusive');
-    const gaveUp = outcome(4, { verdict: 'inconclusive', reasons: [{ type: 'check', check: 'x', text: '', budget: 'steps' }] });
+    const gaveUp = outcome(4, {
+      verdict: 'inconclusive',
+      reasons: [{ type: 'check', check: 'x', text: '', budget: 'steps' }],
+    });
     expect(judgeSweep(demanding, [gaveUp, busy]).verdict).toBe('inconclusive');
   });
 
   test('if a kind of operation succeeded in no run, or in none after the faults, unless the scenario is exempt', () => {
     const withPuts = (seed: number, succeeded: number, succeededAfterFaults: number) =>
-      outcome(seed, { exercised: { kinds: { put: { ended: 9, afterFaults: 3, succeeded, succeededAfterFaults } } } });
+      outcome(seed, {
+        exercised: { kinds: { put: { ended: 9, afterFaults: 3, succeeded, succeededAfterFaults } } },
+      });
     const [never, early, always] = [withPuts(1, 0, 0), withPuts(2, 5, 0), withPuts(3, 5, 1)];
     const reason = { type: 'never-succeeded', f: 'put' };
     expect(judgeSweep(scenario, [never]).reasons).toEqual([{ ...reason, attempts: 9, isAfterFaults: false }]);
-    expect(judgeSweep(scenario, [never, early]).reasons).toEqual([{ ...reason, attempts: 6, isAfterFaults: true }]);
+    expect(judgeSweep(scenario, [never, early]).reasons).toEqual([
+      { ...reason, attempts: 6, isAfterFaults: true },
+    ]);
     expect(judgeSweep(scenario, [never, early, always]).verdict).toBe('passed');
     const exempt = [
       { ...scenario, regression: 'progress' },

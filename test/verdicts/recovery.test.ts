@@ -21,20 +21,26 @@ function sweep(MOOD: string, requests: object = { read: `GET ${api}/` }, more: o
 const failedByProgress = { verdict: 'failed', outcomes: [{ violations: [{ check: 'progress' }] }] };
 
 describe('after a restart', () => {
-  test.each(['always busy', 'not found', 'hangs up', 'fails often'])('a service fails in the mood "%s"', async (mood) => {
-    expect(await sweep(mood)).toMatchObject(failedByProgress);
-  });
+  test.each(['always busy', 'not found', 'hangs up', 'fails often'])(
+    'a service fails in the mood "%s"',
+    async (mood) => {
+      expect(await sweep(mood)).toMatchObject(failedByProgress);
+    },
+  );
 
   test('also if the recovery phase is shorter than the bound of the check', async () => {
     expect(await sweep('always busy', undefined, { recovery: '1s' })).toMatchObject(failedByProgress);
   });
 
-  test.each(['sold out', 'out of quota'])('a service that is %s is not blamed, but has shown nothing', async (mood) => {
-    expect(await sweep(mood)).toMatchObject({
-      verdict: 'inconclusive',
-      reasons: [{ type: 'never-succeeded', f: 'read', isAfterFaults: true }],
-    });
-  });
+  test.each(['sold out', 'out of quota'])(
+    'a service that is %s is not blamed, but has shown nothing',
+    async (mood) => {
+      expect(await sweep(mood)).toMatchObject({
+        verdict: 'inconclusive',
+        reasons: [{ type: 'never-succeeded', f: 'read', isAfterFaults: true }],
+      });
+    },
+  );
 
   test('an answer that does not fit the model is wrong, if earlier ones did', async () => {
     const workload = { clients: 2, rate: 4, model: 'counter', requests: { read: `GET ${api}/` } };
@@ -59,7 +65,10 @@ describe('a workload', () => {
 
   test('that writes must read something back, unless the scenario requires nothing', async () => {
     const blind = { write, health: `GET ${api}/health` };
-    expect(await sweep('', blind)).toMatchObject({ verdict: 'inconclusive', reasons: [{ type: 'never-read' }] });
+    expect(await sweep('', blind)).toMatchObject({
+      verdict: 'inconclusive',
+      reasons: [{ type: 'never-read' }],
+    });
     expect((await sweep('', blind, { atLeast: { operations: 0 } })).verdict).toBe('passed');
     expect((await sweep('', { write, read: `GET ${api}/` })).verdict).toBe('passed');
   });

@@ -21,12 +21,18 @@ const services: Readonly<Record<string, Service>> = {
   },
   'file uploads': {
     machines: { api: 'upload' },
-    workload: { model: 'kv', keys: 2, requests: { put: `PUT ${api}/{key} {value}`, get: `GET ${api}/{key}` } },
+    workload: {
+      model: 'kv',
+      keys: 2,
+      requests: { put: `PUT ${api}/{key} {value}`, get: `GET ${api}/{key}` },
+    },
     by: 'linearizable',
   },
   'a worker with a queue': {
     machines: { queue: 'queue', worker: 'worker' },
-    workload: { requests: { submit: 'POST http://queue:8080/jobs/{value}', done: 'GET http://queue:8080/done' } },
+    workload: {
+      requests: { submit: 'POST http://queue:8080/jobs/{value}', done: 'GET http://queue:8080/done' },
+    },
     by: 'progress',
   },
   'a cache': {

@@ -11,12 +11,16 @@ export interface Service {
   readonly by: string;
 }
 
-const seeds = process.env.SKERRY_LONG === '1' ? Math.ceil(200 / Number(process.env.SKERRY_LONG_SHARE ?? 1)) : 2;
+const seeds =
+  process.env.SKERRY_LONG === '1' ? Math.ceil(200 / Number(process.env.SKERRY_LONG_SHARE ?? 1)) : 2;
 
 /** @param folder contains the programs */
 export function testService(folder: string, { machines, workload, by }: Service): void {
   const sweep = (env: Readonly<Record<string, string>>, count: number) => {
-    const programs = Object.entries(machines).map(([name, file]) => [name, { run: `${folder}/${file}.mjs`, env }]);
+    const programs = Object.entries(machines).map(([name, file]) => [
+      name,
+      { run: `${folder}/${file}.mjs`, env },
+    ]);
     const scenario = {
       machines: Object.fromEntries(programs),
       workload: { clients: 2, rate: 4, requests: { read: 'GET http://api:8080/' }, ...workload },
