@@ -256,7 +256,7 @@ export abstract class StreamHandle extends LoopHandle {
     for (let rest = bytes; ; ) {
       const fitting = rest.subarray(0, socket.roomBytes);
       rest = rest.subarray(fitting.length);
-      if (!socket.write(fitting) || rest.length === 0) return rest;
+      if (!socket.write(fitting, this.system.loop.aheadMs) || rest.length === 0) return rest;
     }
   }
 

@@ -56,11 +56,11 @@ class UdpHandle extends LoopHandle {
   }
 
   /** Returns one more than the number of bytes if it has sent them. A connected socket is given no port and address. */
-  send(_: Request, chunks: Uint8Array[], _count: number, port: unknown, address: unknown): Status {
+  send(_: Request, chunks: ArrayBufferView[], _count: number, port: unknown, address: unknown): Status {
     return this.#send(4, chunks, port, address);
   }
 
-  send6(_: Request, chunks: Uint8Array[], _count: number, port: unknown, address: unknown): Status {
+  send6(_: Request, chunks: ArrayBufferView[], _count: number, port: unknown, address: unknown): Status {
     return this.#send(6, chunks, port, address);
   }
 
@@ -208,11 +208,11 @@ class UdpHandle extends LoopHandle {
     return status === 0 ? attempt(() => this.#socket!.connect({ address: address!, port })) : status;
   }
 
-  #send(family: Family, chunks: Uint8Array[], port: unknown, given: unknown): Status {
+  #send(family: Family, chunks: ArrayBufferView[], port: unknown, given: unknown): Status {
     const address = typeof given === 'string' ? canonical(given, family) : undefined;
     const to = address === undefined ? this.#socket?.peer : { address, port: Number(port) };
     if (to === undefined) return statusOf(typeof given === 'string' ? 'EINVAL' : 'EDESTADDRREQ');
-    const bytes = Buffer.concat(chunks);
+    const bytes = Buffer.concat(chunks.map(({ buffer, byteOffset, byteLength }) => new Uint8Array(buffer, byteOffset, byteLength)));
     return this.#autoBind(family) || attempt(() => this.#socket!.send(bytes, to)) || bytes.length + 1;
   }
 

@@ -54,10 +54,12 @@ export function osPart(host: Host<never>, process: Process, elapsedMs: () => num
 }
 
 /** Seven values for each address: interface, address, mask, family, MAC address, whether it is internal, and scope. */
-function interfacesOf(host: Host<never>): unknown[] {
-  const loopback = ['lo', '127.0.0.1', '255.0.0.0', 'IPv4', '00:00:00:00:00:00', true, -1];
-  const address = (host as { sockets?: { address: string } }).sockets?.address;
-  if (address === undefined) return loopback;
+function interfacesOf({ sockets: { address } }: ProcessHost): unknown[] {
+  const none = '00:00:00:00:00:00';
+  const loopback = [
+    ...['lo', '127.0.0.1', '255.0.0.0', 'IPv4', none, true, -1],
+    ...['lo', '::1', 'ffff:ffff:ffff:ffff:ffff:ffff:ffff:ffff', 'IPv6', none, true, 0],
+  ];
   const mac = [2, 0x42, ...address.split('.').map(Number)].map((byte) => byte.toString(16).padStart(2, '0'));
   return [...loopback, 'eth0', address, '255.255.0.0', 'IPv4', mac.join(':'), false, -1];
 }

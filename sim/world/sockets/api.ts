@@ -111,9 +111,10 @@ export interface StreamSocket {
   /**
    * Copies all the bytes into the send buffer, also before the connection is open. Returns false if the buffer is now full; `drained`
    * follows when it has room again.
+   * @param afterMs how long the program has been computing in this turn; the bytes do not arrive before then
    * @throws SocketError EPIPE, ECONNRESET, ETIMEDOUT
    */
-  write(bytes: Uint8Array): boolean;
+  write(bytes: Uint8Array, afterMs?: number): boolean;
   /** Sends FIN after the data. The socket can still receive. */
   end(): void;
   /** Like `end`, but resets the connection if data is unread or arrives later. The handler is no longer called. */

@@ -101,7 +101,7 @@ export class TcpSocket extends Tcp implements StreamSocket {
     return Math.max(0, this.#sendBufferBytes - this.#unsent.length - this.unacknowledged.bytes);
   }
 
-  write(bytes: Uint8Array): boolean {
+  write(bytes: Uint8Array, afterMs = 0): boolean {
     const { context } = this.path;
     if (!this.#plan.owner.effect(this.path.kind('data'))) return false;
     if (this.isBroken) throw new SocketError(this.#error ?? 'EPIPE');
@@ -109,7 +109,8 @@ export class TcpSocket extends Tcp implements StreamSocket {
       context.fingerprint.add(hashOf(bytes));
       this.peer?.onPeerWrite?.(this.#sentBytes + this.#unsent.length);
       this.#unsent.add(new Uint8Array(bytes));
-      if (this.#written === context.event) this.#fillLastSegment();
+      if (afterMs > 0) this.earliestUs = context.nowUs + Math.round(afterMs * 1000);
+      else if (this.#written === context.event) this.#fillLastSegment();
       this.#written = context.event;
       this.flush();
     }

@@ -54,6 +54,8 @@ export abstract class Tcp implements Sender, Waiter {
   protected readonly unacknowledged = new Unacknowledged();
   /** The `windowEnd` of the other end, as far as this one knows. */
   protected peerWindowEnd = 0;
+  /** Nothing that it sends from now on arrives before this time. */
+  protected earliestUs = 0;
 
   readonly #epoch: number;
   readonly #timer: Alarm;
@@ -252,7 +254,8 @@ export abstract class Tcp implements Sender, Waiter {
   #transmit(segment: Segment): void {
     segment.sentUs = this.path.context.nowUs;
     segment.acknowledges = this.#received;
-    this.#lastArrivalUs = Math.max(this.#lastArrivalUs, this.path.transmit(segment.packet, segment.cause));
+    const arrivalUs = this.path.transmit(segment.packet, segment.cause, this.earliestUs);
+    this.#lastArrivalUs = Math.max(this.#lastArrivalUs, arrivalUs);
   }
 
   #retransmit(segment: Segment): void {

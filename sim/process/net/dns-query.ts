@@ -1,0 +1,61 @@
+/** A question to DNS servers that are programs on simulated machines. */
+import type { Timer } from '../../../protocols/host.ts';
+import type { ProcessHost } from '../../world/process-host.ts';
+import type { DatagramSocket, Endpoint } from '../../world/sockets/api.ts';
+import { type DnsAnswer, decodeAnswer, encodeQuestion, type RecordType } from './dns-message.ts';
+import { attempt } from './system.ts';
+
+export interface QuerySettings {
+  readonly servers: readonly Endpoint[];
+  /** Of the first round through the servers. It doubles with each further one, up to `timeoutMsMax`. */
+  readonly timeoutMs: number;
+  readonly timeoutMsMax: number;
+  readonly rounds: number;
+}
+
+/** Asks one server after the other over UDP, as c-ares does. Returns a function that gives up without calling `done`. */
+export function askServers(
+  host: ProcessHost,
+  { servers, timeoutMs, timeoutMsMax, rounds }: QuerySettings,
+  [name, type]: readonly [string, RecordType],
+  done: (answer: DnsAnswer) => void,
+): () => void {
+  const id = host.random.below(65_536, 'DNS question');
+  const question = encodeQuestion(id, name, type);
+  let socket: DatagramSocket | undefined;
+  let timer: Timer | undefined;
+  const stop = () => {
+    socket?.close();
+    timer?.cancel();
+  };
+  const finish = (answer: DnsAnswer) => {
+    stop();
+    done(answer);
+  };
+  const ask = (count: number, failure: string): void => {
+    if (question === undefined || count >= rounds * servers.length) {
+      finish(question === undefined ? 'EBADNAME' : failure);
+      return;
+    }
+    stop();
+    const server = servers[count % servers.length]!;
+    const own = host.sockets.bindDatagrams({ address: '::', port: 0 });
+    socket = own;
+    own.handler = {
+      received(bytes) {
+        const answer = decodeAnswer(id, Buffer.from(bytes));
+        if (answer !== undefined) finish(answer);
+      },
+      refused: () => ask(count + 1, 'ECONNREFUSED'),
+    };
+    const waitMs = Math.min(timeoutMs << Math.min(Math.floor(count / servers.length), 8), timeoutMsMax);
+    timer = host.clock.after(waitMs, () => ask(count + 1, 'ETIMEOUT'));
+    const status = attempt(() => {
+      own.connect(server);
+      own.send(question, server);
+    });
+    if (status !== 0) ask(count + 1, 'ECONNREFUSED');
+  };
+  ask(0, 'ENOSERVER');
+  return stop;
+}
