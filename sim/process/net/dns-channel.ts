@@ -53,7 +53,9 @@ export class Channel {
 
   /** Only checks its arguments: a machine has one address. */
   setLocalAddress(first: string, second?: string): void {
-    const families = [first, second].map((address) => ([4, 6] as const).find((family) => canonical(address ?? '', family)));
+    const families = [first, second].map((address) =>
+      ([4, 6] as const).find((family) => canonical(address ?? '', family)),
+    );
     const wrong = (text: string) => Object.assign(new TypeError(text), { code: 'ERR_INVALID_ARG_VALUE' });
     if (!families[0]) throw wrong('Invalid first argument.');
     if (second !== undefined && !families[1]) throw wrong('Invalid second argument.');
@@ -86,7 +88,9 @@ export class Channel {
   /** @param outside what a server outside the world answers */
   #ask(request: Request, question: readonly [string, RecordType], outside: () => DnsAnswer): Status {
     const { host, loop } = this.#system;
-    const complete = loop.request('QUERYWRAP', (answer: DnsAnswer) => request.oncomplete(...resultsOf(answer, question[1])));
+    const complete = loop.request('QUERYWRAP', (answer: DnsAnswer) =>
+      request.oncomplete(...resultsOf(answer, question[1])),
+    );
     const done = (answer: DnsAnswer) => {
       if (this.#pending.delete(cancel)) complete(answer);
     };
@@ -105,9 +109,13 @@ export class Channel {
 }
 
 for (const type of Object.keys(recordTypes) as RecordType[]) {
-  Reflect.set(Channel.prototype, `query${type[0]}${type.slice(1).toLowerCase()}`, function (this: Channel, request: Request, name: string) {
-    return this.query(request, name, type);
-  });
+  Reflect.set(
+    Channel.prototype,
+    `query${type[0]}${type.slice(1).toLowerCase()}`,
+    function (this: Channel, request: Request, name: string) {
+      return this.query(request, name, type);
+    },
+  );
 }
 
 /** The arguments of `oncomplete`: an error, the records of this type without what Node leaves out, and their times to live. */
@@ -117,7 +125,9 @@ function resultsOf(answer: DnsAnswer, type: RecordType): unknown[] {
   const records = types.flatMap((one) => answer.filter((record) => record.type === one));
   if (records.length === 0) return ['ENODATA'];
   if (type === 'ANY') return [0, records];
-  const values = records.map(({ type: _, ...fields }: DnsRecord) => fields.address ?? fields.value ?? fields.entries ?? fields);
+  const values = records.map(
+    ({ type: _, ...fields }: DnsRecord) => fields.address ?? fields.value ?? fields.entries ?? fields,
+  );
   return [0, type === 'SOA' ? values[0] : values, records.map((record) => record.ttl)];
 }
 

@@ -103,12 +103,26 @@ class Reader {
 /** Each reads the data of a record, which ends at `end`. */
 const fieldsOf: Record<Exclude<RecordType, 'ANY'>, (data: Reader, end: number, ttl: number) => object> = {
   A: (data, _, ttl) => ({ address: data.bytes(4).join('.'), ttl }),
-  AAAA: (data, _, ttl) => ({ address: canonical(data.bytes(16).toString('hex').replace(/(.{4})(?!$)/g, '$1:'), 6), ttl }),
+  AAAA: (data, _, ttl) => ({
+    address: canonical(
+      data
+        .bytes(16)
+        .toString('hex')
+        .replace(/(.{4})(?!$)/g, '$1:'),
+      6,
+    ),
+    ttl,
+  }),
   CNAME: (data) => ({ value: data.name() }),
   NS: (data) => ({ value: data.name() }),
   PTR: (data) => ({ value: data.name() }),
   MX: (data) => ({ priority: data.number(2), exchange: data.name() }),
-  SRV: (data) => ({ priority: data.number(2), weight: data.number(2), port: data.number(2), name: data.name() }),
+  SRV: (data) => ({
+    priority: data.number(2),
+    weight: data.number(2),
+    port: data.number(2),
+    name: data.name(),
+  }),
   TXT(data, end) {
     const entries: string[] = [];
     while (data.at < end) entries.push(data.text());
@@ -145,7 +159,9 @@ function readRecord(reader: Reader): DnsRecord[] {
   reader.name();
   const [number, , ttl, length] = [2, 2, 4, 2].map((bytes) => reader.number(bytes));
   const end = reader.at + length!;
-  const type = (Object.keys(fieldsOf) as (keyof typeof fieldsOf)[]).find((one) => recordTypes[one] === number);
+  const type = (Object.keys(fieldsOf) as (keyof typeof fieldsOf)[]).find(
+    (one) => recordTypes[one] === number,
+  );
   const records = type === undefined ? [] : [{ ...fieldsOf[type](reader, end, ttl!), type }];
   reader.bytes(end - reader.at);
   return records;

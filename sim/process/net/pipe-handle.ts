@@ -1,5 +1,4 @@
 /** The binding `pipe_wrap`: Unix sockets. Each has an empty file, which stays behind if its process is killed. */
-import { posix } from 'node:path';
 import { unsupported } from '../../guards/unsupported.ts';
 import { nodeInternals } from '../node-library.ts';
 import { StreamHandle } from './stream-handle.ts';
@@ -87,8 +86,7 @@ class PipeHandle extends StreamHandle {
   /** A socket belongs to its file, so another one can take its path once that is deleted. */
   #keyOf(path: string): string {
     if (isAbstract(path)) return path;
-    const fs = this.system.library.require('fs');
-    return `${posix.basename(path)} ${fs.statSync(path).ino}`;
+    return `inode ${this.system.library.require('fs').statSync(path).ino}`;
   }
 
   #withFiles(task: (fs: typeof import('node:fs')) => void): Status {

@@ -212,7 +212,9 @@ class UdpHandle extends LoopHandle {
     const address = typeof given === 'string' ? canonical(given, family) : undefined;
     const to = address === undefined ? this.#socket?.peer : { address, port: Number(port) };
     if (to === undefined) return statusOf(typeof given === 'string' ? 'EINVAL' : 'EDESTADDRREQ');
-    const bytes = Buffer.concat(chunks.map(({ buffer, byteOffset, byteLength }) => new Uint8Array(buffer, byteOffset, byteLength)));
+    const bytes = Buffer.concat(
+      chunks.map(({ buffer, byteOffset, byteLength }) => new Uint8Array(buffer, byteOffset, byteLength)),
+    );
     return this.#autoBind(family) || attempt(() => this.#socket!.send(bytes, to)) || bytes.length + 1;
   }
 

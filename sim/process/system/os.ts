@@ -1,6 +1,6 @@
 /** What a simulated process finds out about its machine. It is the same on every real one: Linux, with one processor. */
 import { constants } from 'node:os';
-import type { Host } from '../../../protocols/host.ts';
+import type { ProcessHost } from '../../world/process-host.ts';
 import type { LibraryPart } from '../node-library.ts';
 
 export const memoryBytes = { total: 4 * 2 ** 30, free: 2 * 2 ** 30 };
@@ -16,7 +16,7 @@ interface Process {
 }
 
 /** The modules `os` and `path`, which reads the working directory of the process. */
-export function osPart(host: Host<never>, process: Process, elapsedMs: () => number): LibraryPart {
+export function osPart(host: ProcessHost, process: Process, elapsedMs: () => number): LibraryPart {
   let priority = 0;
   /** Node's bindings describe an error in their last argument. */
   const isOwn = (pid: number, context: object, syscall: string): boolean => {
