@@ -74,11 +74,11 @@ export const network = map({
   transport: nameOf('transport', ['datagram', 'stream'])
     .optional()
     .describe(
-      '`datagram` (the default): each packet travels by itself. `stream`: connections as in TCP, on which packets arrive in order and exactly once, or late instead of lost, until the connection is reset.',
+      'How the messages of protocols travel. `datagram` (the default): each by itself. `stream`: over TCP, so that they arrive in order and exactly once, or late instead of lost, until the connection ends. Programs choose with their sockets.',
     ),
   reset: odds
     .optional()
-    .describe('For `stream`: probability that a packet finds its connection reset. Default `0%`.'),
+    .describe('Probability that a packet finds its TCP connection reset. Default `0%`.'),
 })
   .transform(whenValid((value): NetworkSpec => value))
   .describe('How all links treat packets. The defaults are those of a local network.');

@@ -101,7 +101,9 @@ export class Channel {
     };
     this.#pending.add(cancel);
     const [first] = this.#settings.servers;
-    if (first === undefined || host.sockets.nameOf(first.address) !== undefined) {
+    // Names of Tor are never sent to a server (RFC 7686).
+    if (/\.onion\.?$/i.test(question[0])) done('ENOTFOUND');
+    else if (first === undefined || host.sockets.nameOf(first.address) !== undefined) {
       stop = askServers(host, this.#settings, question, done);
     } else loop.work('QUERYWRAP', outside, (_, answer) => done(answer!));
     return 0;

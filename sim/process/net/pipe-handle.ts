@@ -21,7 +21,7 @@ class PipeHandle extends StreamHandle {
   }
 
   open(): Status {
-    if (this.#isServer) return statusOf('ENOTSOCK');
+    if (this.#isServer) return statusOf('EINVAL');
     return unsupported(
       'a net.Socket for a standard stream',
       'use process.stdin, process.stdout or process.stderr',

@@ -7,7 +7,7 @@ import { notation, writeTargets } from './notation.ts';
 export const kill = notation({
   kind: 'kill',
   about: 'machines that crash and restart',
-  text: 'The machines lose their memory. `storage` says what happens to their disks. With `keep` only the process crashes, and the disk keeps everything. The others are power failures: with `lose-unsynced` (the default) a random prefix of the unsynced writes to each file survives; with `lose-all` no unsynced write survives; with `torn` each 4 KiB sector of an unsynced write survives or not by itself, and so does each new, renamed or removed name; with `wipe` the disk is empty afterwards, for which a nemesis needs `damage: any`. The machines restart after `restartAfter` or `for`, or at the recovery phase.',
+  text: 'The machines lose their memory. `storage` says what happens to their disks. With `keep` only the process crashes, its connections are closed, and the disk keeps everything. The others are power failures, of which no peer is told: with `lose-unsynced` (the default) a random prefix of the unsynced writes to each file survives; with `lose-all` no unsynced write survives; with `torn` each 4 KiB sector of an unsynced write survives or not by itself, and so does each new, renamed or removed name; with `wipe` the disk is empty afterwards, for which a nemesis needs `damage: any`. The machines restart after `restartAfter` or `for`, or at the recovery phase.',
   examples: [
     '{ at: 2s, kill: { targets: leader, storage: lose-unsynced }, restartAfter: 500ms }',
     '{ at: 2s, kill: { targets: one, storage: keep }, restartAfter: 500ms }',
