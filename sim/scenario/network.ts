@@ -76,9 +76,7 @@ export const network = map({
     .describe(
       'How the messages of protocols travel. `datagram` (the default): each by itself. `stream`: over TCP, so that they arrive in order and exactly once, or late instead of lost, until the connection ends. Programs choose with their sockets.',
     ),
-  reset: odds
-    .optional()
-    .describe('Probability that a packet finds its TCP connection reset. Default `0%`.'),
+  reset: odds.optional().describe('Probability that a packet finds its TCP connection reset. Default `0%`.'),
 })
   .transform(whenValid((value): NetworkSpec => value))
   .describe('How all links treat packets. The defaults are those of a local network.');

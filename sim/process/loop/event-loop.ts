@@ -49,6 +49,8 @@ const ended = Symbol('the thread has ended');
 export class EventLoop {
   readonly clock: ThreadClock;
   readonly activeHandles = new ActiveHandles();
+  /** The handles of its open sockets. */
+  readonly sockets = new Set<{ close(): void }>();
   /** By default, errors are those of the host's program, and the loop never ends. */
   owner: LoopOwner;
   /** Called before the loop runs callbacks. */
@@ -121,6 +123,11 @@ export class EventLoop {
       ...times(this.#timers.referencedTimeouts, 'Timeout'),
       ...times(this.#timers.referencedImmediates, 'Immediate'),
     ];
+  }
+
+  /** Closes its sockets, as Node does when a worker ends, or a process has nothing left to do. */
+  closeSockets(): void {
+    for (const socket of this.sockets) socket.close();
   }
 
   stop(): void {

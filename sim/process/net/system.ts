@@ -61,6 +61,7 @@ export class LoopHandle {
   /** @param type as `async_hooks` shows it; `name` as `process.getActiveResourcesInfo` does */
   constructor(system: System, type: string, name: string) {
     this.system = system;
+    system.loop.sockets.add(this);
     this.#reference = system.loop.handle(name);
     this.poll = system.loop.bind(type, (task: () => void) => {
       if (!this.isClosed) task();
@@ -86,6 +87,7 @@ export class LoopHandle {
   close(closed?: () => void): void {
     if (this.isClosed) return;
     this.isClosed = true;
+    this.system.loop.sockets.delete(this);
     this.setActive(false);
     this.release();
     if (typeof closed === 'function') this.system.loop.closing(closed);

@@ -83,6 +83,7 @@ export class Lifetime {
       process.stderr.write(`Warning: Detected unsettled top-level await at ${process.argv[1]}\n`);
     }
     this.#announceExit();
+    this.#loop.closeSockets();
     this.end(this.#exitCode ?? 0, isUnsettled ? ', because a top-level await never settled' : '');
   }
 

@@ -171,6 +171,7 @@ class SimulatedWorker extends EventEmitter {
     const { loop, cleanUps } = this.#thread;
     if (!this.#parent.threads.workers.delete(loop)) return;
     for (const task of cleanUps) task();
+    loop.closeSockets();
     loop.stop();
     this.#report(status, errors);
     closePortsOf(loop);

@@ -48,7 +48,7 @@ class MessageConnection extends Tcp implements CallConnection {
       this.#dropUnsent();
       return;
     }
-    this.transmit(packetOf(this.path.kind('end'), this.from, this.to, undefined));
+    this.transmit(packetOf(this.path.kinds.end, this.from, this.to, undefined));
     this.orphan();
   }
 
@@ -78,7 +78,7 @@ class MessageConnection extends Tcp implements CallConnection {
   }
 
   protected override isTraced({ kind }: Packet): boolean {
-    return kind === this.path.kind('end');
+    return kind === this.path.kinds.end;
   }
 
   protected receive(packet: Packet): void {

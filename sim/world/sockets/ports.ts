@@ -119,7 +119,7 @@ export class Ports implements Sockets {
         return ports === undefined ? 'refuse' : ports.#answer(index, remote, local);
       },
     });
-    if (this.#owner.effect(path.kind('connect'))) socket.connect(connectRetries);
+    if (this.#owner.effect(path.kinds.connect)) socket.connect(connectRetries);
     return this.#unlessDead(socket);
   }
 

@@ -16,7 +16,8 @@ interface Retransmitter {
 }
 
 /** An ACK is never delivered as a packet, so traces do not show it and faults are not aimed at it. */
-type SegmentType = 'connect' | 'accept' | 'data' | 'end' | 'reset' | 'ack';
+const segmentTypes = ['connect', 'accept', 'data', 'end', 'reset', 'ack'] as const;
+type SegmentType = (typeof segmentTypes)[number];
 
 /** The size of the headers of a packet; see `Bandwidth`. */
 const headerBytes = 64;
@@ -49,20 +50,16 @@ export class SegmentPath {
   readonly context: NetworkContext;
   /** By machine. */
   readonly stacks: readonly NetworkStack[];
+  readonly kinds: Readonly<Record<SegmentType, MessageKind>>;
   readonly retransmitters = new Set<Retransmitter>();
-  readonly #kinds: MessageKinds;
   readonly #resetOdds: Ratio;
 
   constructor(wire: Wire, spec: NetworkSpec, context: NetworkContext, kinds: MessageKinds) {
     this.wire = wire;
     this.context = context;
     this.stacks = context.names.map((_, index) => new NetworkStack(index));
-    this.#kinds = kinds;
+    this.kinds = Object.fromEntries(segmentTypes.map((type) => [type, kinds.of(type)])) as this['kinds'];
     this.#resetOdds = spec.reset ?? [0, 1];
-  }
-
-  kind(type: SegmentType): MessageKind {
-    return this.#kinds.of(type);
   }
 
   /**

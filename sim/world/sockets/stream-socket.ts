@@ -103,7 +103,7 @@ export class TcpSocket extends Tcp implements StreamSocket {
 
   write(bytes: Uint8Array, afterMs = 0): boolean {
     const { context } = this.path;
-    if (!this.#plan.owner.effect(this.path.kind('data'))) return false;
+    if (!this.#plan.owner.effect(this.path.kinds.data)) return false;
     if (this.isBroken) throw new SocketError(this.#error ?? 'EPIPE');
     if (bytes.length > 0) {
       context.fingerprint.add(hashOf(bytes));
@@ -120,7 +120,7 @@ export class TcpSocket extends Tcp implements StreamSocket {
   }
 
   end(): void {
-    if (this.#end !== 'none' || !this.#plan.owner.effect(this.path.kind('end'))) return;
+    if (this.#end !== 'none' || !this.#plan.owner.effect(this.path.kinds.end)) return;
     this.#finish();
   }
 
@@ -232,7 +232,7 @@ export class TcpSocket extends Tcp implements StreamSocket {
     const { path, from, to } = this;
     while (this.maySend && this.#unsent.length > 0 && this.#windowBytes > 0) {
       const count = this.#packetBytes(Math.min(this.#unsent.length, this.#windowBytes));
-      const packet = packetOf(path.kind('data'), from, to, undefined, this.#unsent.take(count), count);
+      const packet = packetOf(path.kinds.data, from, to, undefined, this.#unsent.take(count), count);
       this.#sentBytes += count;
       this.#windowProbes?.stop();
       this.#windowProbes = undefined;
@@ -240,7 +240,7 @@ export class TcpSocket extends Tcp implements StreamSocket {
     }
     if (this.maySend && this.#unsent.length === 0 && this.#end === 'due') {
       this.#end = 'sent';
-      this.send(packetOf(path.kind('end'), from, to, undefined), 0, this.#written);
+      this.send(packetOf(path.kinds.end, from, to, undefined), 0, this.#written);
     }
     const isBlocked = this.#unsent.length > 0 && this.unacknowledged.first === undefined;
     if (isBlocked && !this.isLocal) this.#windowProbes ??= new WindowProbes(this, path.context, this.stack);

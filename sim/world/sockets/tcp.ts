@@ -83,7 +83,7 @@ export abstract class Tcp implements Sender, Waiter {
     this.stack = path.stacks[from]!;
     this.#epoch = this.stack.epoch;
     this.#timer = new Alarm(path.context, this.stack, () => this.#timeOut());
-    this.#ack = packetOf(path.kind('ack'), from, to, undefined);
+    this.#ack = packetOf(path.kinds.ack, from, to, undefined);
   }
 
   /** How many bytes it will take in all, counted from the first. */
@@ -195,7 +195,7 @@ export abstract class Tcp implements Sender, Waiter {
 
   /** Sends a segment that has no sequence number. */
   #signal(type: 'connect' | 'accept', arrive: () => void): void {
-    const packet = packetOf(this.path.kind(type), this.from, this.to, {
+    const packet = packetOf(this.path.kinds[type], this.from, this.to, {
       arrive: (arrived) => {
         if (!this.isLocal) this.path.context.arrived(arrived);
         arrive();
@@ -211,7 +211,7 @@ export abstract class Tcp implements Sender, Waiter {
   /** The other machine sends RST to this end. Nobody notices if it is lost. */
   #resetByPeer(): void {
     const { path, peer } = this;
-    const packet = packetOf(path.kind('reset'), this.to, this.from, {
+    const packet = packetOf(path.kinds.reset, this.to, this.from, {
       arrive: (arrived) => {
         if (!this.isLocal) path.context.arrived(arrived);
         if (!this.isGone) this.#fail(this.state === 'connecting' ? 'refused' : 'reset');
@@ -298,7 +298,7 @@ export abstract class Tcp implements Sender, Waiter {
   arrived(segment: Segment, packet: Packet): void {
     const peer = this.peer!;
     const isUnwanted =
-      peer.isOrphan && segment.sequence >= peer.#received && packet.kind !== this.path.kind('end');
+      peer.isOrphan && segment.sequence >= peer.#received && packet.kind !== this.path.kinds.end;
     if (peer.isGone || isUnwanted) {
       if (!this.isLocal) this.path.wire.sever(packet);
       peer.abort(false);

@@ -173,7 +173,7 @@ export class UdpSocket implements DatagramSocket, Bound, Waiter {
   #refusedBy(machine: number): void {
     const { path } = this.#routes;
     const { index } = this.#stack;
-    const answer = packetOf(path.kind('ack'), machine, index, undefined);
+    const answer = packetOf(path.kinds.ack, machine, index, undefined);
     if (!path.passes(answer)) return;
     path.context.inStackAfter(machine === index ? localUs : path.latencyUs(answer), index, () => {
       if (!this.isOpen) return;
