@@ -107,8 +107,9 @@ function packetText(event: TraceEventOf<PacketEventType>, underWayUs: number): s
  * @param isOverlapping whether something else happened during the operation: then the time of the call matters
  */
 export function operationText(operation: Operation, isOverlapping = true): string {
-  const { client, output, callUs = 0, type } = operation;
-  const answer = output === undefined ? '' : ` → ${valueText(output)}`;
+  const { client, callUs = 0, type } = operation;
+  const said = answerText(operation);
+  const answer = said === '' ? '' : ` → ${said}`;
   const notes = [
     ...(isOverlapping && type !== 'info' ? [`called at ${(callUs / 1_000_000).toFixed(3)} s`] : []),
     ...(type === 'fail' ? ['refused'] : type === 'info' ? ['outcome unknown'] : []),
@@ -117,8 +118,13 @@ export function operationText(operation: Operation, isOverlapping = true): strin
   return `${client ?? 'a client'}: ${questionText(operation)}${answer}${ended}`;
 }
 
+/** `25`, `409 { error: "sold out" }`. Empty if there is nothing to show. */
+export const answerText = ({ status, output }: Pick<Operation, 'status' | 'output'>): string =>
+  [status, output === undefined ? undefined : valueText(output)].filter((part) => part !== undefined).join(' ');
+
 /** `put "a" 25`. */
-export const questionText = ({ f, key, value }: Pick<Operation, 'f' | 'key' | 'value'>): string =>
+export const questionText = ({ title, f, key, value }: Pick<Operation, 'title' | 'f' | 'key' | 'value'>): string =>
+  title ??
   [
     f,
     ...(key === undefined ? [] : [JSON.stringify(key)]),

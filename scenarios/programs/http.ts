@@ -56,8 +56,8 @@ export const createHttpWorkload = (instantiate?: () => WorkloadFunctions): Workl
   },
 
   traitsOf(context, { value }) {
-    const { response: _, ...traits } = context.shared!(createMemory).notes.get((value as Described).label!)!;
-    return traits;
+    const { isRead, isUsed, wasRepeated } = context.shared!(createMemory).notes.get((value as Described).label!)!;
+    return { isRead, isUsed, wasRepeated };
   },
   finalReads: (context, history) =>
     [...listedReads(context), ...repeatedReads(history)].map((read, index) => ({

@@ -77,8 +77,6 @@ export interface SerialEvidence {
 
 export interface SerialRow {
   readonly operation: Operation;
-  /** The operation for people: `POST /bookings {"seat":"1A"}`. */
-  readonly text: string;
   readonly wasRepeated?: true;
   /** Its place in the closest order, from 0, and its answer there. Absent if it is left out, or comes after the wrong answer. */
   readonly place?: number;

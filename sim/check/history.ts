@@ -23,6 +23,8 @@ export interface Operation {
   readonly session?: number | string;
   /** The function, as the model names it: `read`, `put`, `cas` … */
   readonly f: string;
+  /** What people should see in place of function, key and value: `POST /bookings {"seat":"1A"}`. */
+  readonly title?: string;
   /** Histories are judged key by key. */
   readonly key?: string;
   /** The argument: the value to write, `[from, to]` of a cas. Absent for a read. */
@@ -67,6 +69,8 @@ export interface HistoryEvent {
   readonly type: 'invoke' | 'ok' | 'fail' | 'info';
   readonly f: string;
   readonly key?: string;
+  /** See `Operation.title`. */
+  readonly title?: string;
   /** Of an `invoke`, the argument; of the `ok` of a read, the value read. */
   readonly value?: unknown;
   /** Of an `ok`: `false` if a cas found another value. */
@@ -153,10 +157,11 @@ export function historyOf(events: Iterable<HistoryEvent>): Operation[] {
 
 type Draft = { -readonly [Field in keyof Operation]: Operation[Field] };
 
-function draftOf({ process, client, session, f, key, value, atUs }: HistoryEvent, position: number): Draft {
+function draftOf({ process, client, session, f, title, key, value, atUs }: HistoryEvent, position: number): Draft {
   const draft: Draft = { process, f, type: 'info', call: position, return: null };
   if (client !== undefined) draft.client = client;
   if (session !== undefined) draft.session = session;
+  if (title !== undefined) draft.title = title;
   if (key !== undefined) draft.key = key;
   if (value !== undefined) draft.value = value;
   if (atUs !== undefined) {

@@ -42,7 +42,7 @@ export class Recorder {
   session(host: Host<never>): Session {
     let process = this.#nextProcess();
     const session = this.#sessions++;
-    const record = (type: HistoryEvent['type'], { f, key }: Question, reply: Reply = {}): void => {
+    const record = (type: HistoryEvent['type'], { f, key, title }: Question, reply: Reply = {}): void => {
       const event: Writable<HistoryEvent> = {
         process,
         client: host.id,
@@ -51,6 +51,7 @@ export class Recorder {
         f,
         atUs: this.#nowUs(),
       };
+      if (title !== undefined && type === 'invoke') event.title = title;
       if (key !== undefined) event.key = key;
       if (reply.value !== undefined) event.value = reply.value;
       if (reply.ok !== undefined) event.ok = reply.ok;

@@ -21,6 +21,7 @@ import { nothingRequired } from '../scenario/regression.ts';
 import { loadCatalogue, type Resolved } from './catalogue.ts';
 import { readDraft } from './drafts.ts';
 import { type Failure, FailureFileError, OnlyInTestError, readFailure } from './failure-file.ts';
+import { expandOpenApi } from './openapi/expand.ts';
 import { ownProgramHash, sha256 } from './program.ts';
 
 /** A scenario, ready to run. */
@@ -76,6 +77,7 @@ export async function loadScenario(file: string, { set = [] }: LoadOptions = {})
   try {
     if (/\.json$/i.test(file)) return await loadFailureAsScenario(file, set);
     const draft = await readDraft(file);
+    await expandOpenApi(draft, dirname(file));
     const resolved = await loadCatalogue(programsOf(draft, set), { from: dirname(file) });
     const parsed = parseDraft(draft, { catalogue: resolved.catalogue, set });
     if (!parsed.ok) return parsed;

@@ -25,19 +25,19 @@ export function extend(draft: Draft, base: Draft, relocate: (path: string) => st
   for (const key of notInherited) delete inherited[key];
   relocatePrograms(inherited, relocate);
   return {
-    source: draft.source.over(base.source, merge(inherited, structuredClone(changes))),
+    source: draft.source.over(base.source, mergePatch(inherited, structuredClone(changes))),
     problems: [...draft.problems, ...base.problems],
   };
 }
 
-function merge(inherited: Data | undefined, changes: Data): Data {
+export function mergePatch(inherited: Data | undefined, changes: Data): Data {
   // The keys of one distribution make no sense in another.
   if (!isMap(inherited) || !isMap(changes) || Object.hasOwn(changes, 'dist')) return changes;
   for (const [key, value] of Object.entries(changes)) {
     // A null that removes nothing stays, so that a misspelt key is reported.
     if (!Object.hasOwn(inherited, key)) inherited[key] = value;
     else if (value === null) delete inherited[key];
-    else inherited[key] = merge(inherited[key], value);
+    else inherited[key] = mergePatch(inherited[key], value);
   }
   return inherited;
 }
@@ -48,7 +48,9 @@ function relocatePrograms(scenario: DataMap, relocate: (path: string) => string)
     const { path } = splitModulePath(protocol);
     scenario.protocol = relocate(path) + protocol.slice(path.length);
   }
-  if (isMap(workload) && typeof workload.run === 'string') workload.run = relocate(workload.run);
+  for (const key of ['run', 'openapi']) {
+    if (isMap(workload) && typeof workload[key] === 'string') workload[key] = relocate(workload[key]);
+  }
   if (!isMap(machines)) return;
   for (const [name, written] of Object.entries(machines)) {
     const machine = typeof written === 'string' ? { run: written } : written;

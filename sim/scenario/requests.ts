@@ -90,6 +90,9 @@ export const requestKeys = {
     .describe(
       'In place of `requests`: a module whose default export sends them with `fetch`, such as `./shopper.ts`.',
     ),
+  openapi: text(1_000)
+    .optional()
+    .describe('An OpenAPI document from which requests are generated. Entries of `requests` change them by their `operationId`, and `null` removes one. It needs the packages @apidevtools/swagger-parser and fast-check.'),
   target: z
     .url({ protocol: /^https?$/ })
     .optional()
@@ -142,6 +145,8 @@ export interface WrittenFlow extends StepOptions {
 export interface RequestSettings {
   readonly requests?: Readonly<Record<string, string | WrittenStep[] | WrittenFlow>>;
   readonly run?: string;
+  /** Loading a file replaces it by requests. */
+  readonly openapi?: string;
   readonly target?: string;
   readonly headers?: Fields;
   readonly variables?: Readonly<Record<string, unknown[] | { readonly min: number; readonly max: number }>>;

@@ -8,6 +8,8 @@ export interface Question {
   readonly key?: string;
   /** The argument, such as the value to write. */
   readonly value?: unknown;
+  /** What reports show in place of all that: `POST /bookings {"seat":"1A"}`. */
+  readonly title?: string;
   /** It repeats an operation whose answer never arrived, so its client must not learn anything from the answer. */
   readonly isUnanswered?: boolean;
 }

@@ -11,7 +11,7 @@ export const workloadKeys = [
   'keys',
   'script',
   'requests',
-  'run',
+  'run', 'openapi',
   'target',
   'headers',
   'variables',

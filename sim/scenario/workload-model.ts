@@ -92,6 +92,10 @@ function withRequests(
   machines: readonly string[] | undefined,
 ): Adapted {
   const path = ['workload', 'requests'];
+  if (given.openapi !== undefined) {
+    const message = 'openapi can only be written in a scenario file or a test';
+    return { info: workload, issues: [{ path: ['workload', 'openapi'], code: 'unsupported', message }] };
+  }
   const hasRequests = Object.keys(given.requests ?? {}).length > 0;
   if (hasRequests === (given.run !== undefined)) {
     const issue: Issue = hasRequests

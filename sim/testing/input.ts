@@ -16,6 +16,7 @@ import {
   type Workload,
   withModule,
 } from '../index.ts';
+import { expandOpenApi } from '../runner/openapi/expand.ts';
 import { ModuleError } from '../loader/module-error.ts';
 import { loadCatalogue, type Resolved } from '../runner/catalogue.ts';
 import { withBases } from '../runner/drafts.ts';
@@ -118,6 +119,9 @@ export async function loadInput(given: string | ScenarioValue, options: InputOpt
   const checks = [...new Set([...(options.checks ?? []), ...values])];
   const isOwn = typeof protocol === 'object' || workloads.length + checks.length + models.length > 0;
   const draft = await withBases(readValue(value, name), '.');
+  await expandOpenApi(draft, '.').catch((error) => {
+    throw error instanceof ModuleError ? new ScenarioError(error.problems) : error;
+  });
   const isolated = typeof protocol === 'object' ? await withOwnVariables(protocol) : undefined;
   const sharing = typeof protocol === 'object' && isolated === undefined && { sharesVariables: protocol };
   const resolved = await resolveWith(name, programsOf(draft), isolated ?? protocol, {

@@ -5,8 +5,6 @@ import type { Interval } from './orders.ts';
 
 /** What only the workload knows about an operation. */
 export interface OperationTraits {
-  /** The operation for people: `POST /bookings {"seat":"1A"}`. */
-  readonly text: string;
   /** It is not meant to change anything. */
   readonly isRead: boolean;
   /** Later operations use a part of its answer. */

@@ -45,7 +45,6 @@ export function violationOf(
     const place = serial.indexOf(call);
     return {
       operation: call.operation,
-      text: call.text,
       ...(place >= 0 && place <= wrong.at && { place, serial: fit.answers[place]! }),
       ...(call.wasRepeated && { wasRepeated: true }),
     };
@@ -73,6 +72,10 @@ export function violationOf(
 
 const isSuspect = (call: Call, all: readonly Call[]): boolean =>
   call.operation.type === 'info' || call.wasRepeated === true || all.some((other) => overlaps(call, other));
+
+/** `GET /stock`, `get "a"`. */
+export const titleOf = ({ operation: { title, f, key, value } }: Call): string =>
+  title ?? [f, ...[key, value].flatMap((part) => JSON.stringify(part) ?? [])].join(' ');
 
 const nameOf = ({ operation: { client, f } }: Call): string => `${client}'s "${f}"`;
 
@@ -116,7 +119,7 @@ function readText({ call, mismatches }: Wrong, writes: readonly Call[], all: rea
   const unknown = writes.filter(({ operation }) => operation.type === 'info');
   const either =
     unknown.length === 0 ? '' : `, and leaving out ${namesOf(unknown)} does not explain it either`;
-  return `${causeText(writes, all)}${call.text} returned ${got}; one at a time, it returns ${gets}${either}`;
+  return `${causeText(writes, all)}${titleOf(call)} returned ${got}; one at a time, it returns ${gets}${either}`;
 }
 
 function causeText(writes: readonly Call[], all: readonly Call[]): string {
@@ -131,7 +134,7 @@ function causeText(writes: readonly Call[], all: readonly Call[]): string {
 }
 
 /** Why a system cannot be its own model, and what to do about it. */
-export function disagreementText({ text }: Call, mismatch: Mismatch): string {
+export function disagreementText(call: Call, mismatch: Mismatch): string {
   const [one, other] = [sideText(mismatch, 'observed'), sideText(mismatch, 'serial')];
   const field = mismatch.path.slice(mismatch.path.length > 1 ? 1 : 0).join('.');
   const eventual = 'if the system needs time to settle, write consistency: eventual';
@@ -139,7 +142,7 @@ export function disagreementText({ text }: Call, mismatch: Mismatch): string {
     mismatch.kind === 'outcome'
       ? `${eventual}; otherwise leave this operation out`
       : `if that may vary, write ignore: [${/^[\w.]+$/.test(field) ? field : `'${field}'`}] in the workload; ${eventual}`;
-  return `two runs with the same operations, one at a time, disagree: ${text} returned ${one} in one and ${other} in the other (${advice})`;
+  return `two runs with the same operations, one at a time, disagree: ${titleOf(call)} returned ${one} in one and ${other} in the other (${advice})`;
 }
 
 /** `409`, `seats: 3`, `2 entries in charges`. */

@@ -13,7 +13,7 @@ import {
   overlaps,
 } from './calls.ts';
 import { type Answer, Comparison, type FieldPath, type Mismatch, matchesPattern } from './comparison.ts';
-import { disagreementText, type SerialFit, violationOf } from './explain.ts';
+import { disagreementText, type SerialFit, titleOf, violationOf } from './explain.ts';
 import { type Attempt, findOrder, type Order } from './orders.ts';
 import { looksVolatile } from './volatile.ts';
 
@@ -99,7 +99,7 @@ class Judge {
       );
     }
     if (answer.type !== 'ok' && answer.status === undefined) {
-      return inconclusive(`when operations come one at a time, ${call.text} gets no answer`);
+      return inconclusive(`when operations come one at a time, ${titleOf(call)} gets no answer`);
     }
     if (this.#isSerial()) return disagreeing({ call, mismatch: mismatches[0]! });
     return failed(violationOf(this.#run, this.#obligations, closest, search.attempts.length));

@@ -7,7 +7,7 @@ import { toJson } from '../exposed.ts';
 import { InTurn } from './in-turn.ts';
 
 /** The name of the operation that stands for what a machine exposes as `effects`. */
-export const effectsName = 'effects';
+const effectsName = 'effects';
 
 const readsMax = 60;
 /** How long a system may need to answer again after faults. Circuit breakers stay open for up to half a minute. */
@@ -16,15 +16,10 @@ const patienceUs = 60_000_000;
 const isReadName = (f: string): boolean => /^(get|read)$/.test(f);
 
 /** An operation with what its workload knows about it. */
-export function callOf({ workload, context }: Clients, operation: Operation): Call {
-  const { f, key, value } = operation;
-  const words = [key, value].flatMap((part) => (part === undefined ? [] : [JSON.stringify(part)]));
-  const traits = workload.traitsOf?.(context, operation) ?? {
-    text: [f, ...words].join(' '),
-    isRead: isReadName(f),
-  };
-  return { ...traits, operation };
-}
+export const callOf = ({ workload, context }: Clients, operation: Operation): Call => ({
+  ...(workload.traitsOf?.(context, operation) ?? { isRead: isReadName(operation.f) }),
+  operation,
+});
 
 /** @param hadFaults whether reads that fail are repeated */
 export async function readFinalState(
@@ -46,7 +41,7 @@ export async function readFinalState(
   const effects = clients.world.machines.flatMap(({ id }) => effectsOf(clients.world, id) ?? []);
   return [
     ...calls,
-    ...effects.map((operation) => ({ operation, text: `the log of ${operation.client}`, isRead: true })),
+    ...effects.map((operation) => ({ operation, isRead: true })),
   ];
 }
 
@@ -55,7 +50,7 @@ export function effectsOf(world: World, machine: string): Operation | undefined 
   const { effects } = (world.machine(machine).state() ?? {}) as { readonly effects?: unknown };
   if (!Array.isArray(effects)) return undefined;
   const output = JSON.parse(toJson(effects));
-  return { process: 0, client: machine, f: effectsName, type: 'ok', output, call: 0, return: 0 };
+  return { process: 0, client: machine, f: effectsName, title: `the record of calls to ${machine}`, type: 'ok', output, call: 0, return: 0 };
 }
 
 /** Unless the workload knows better: its operations `get` and `read`, for each key. */
