@@ -1,8 +1,9 @@
 /** Violations, and the counterexamples that explain them, in lines. */
-import type { Counterexample, CounterexampleStep, Finding, Violation } from '../sim/index.ts';
+import type { Counterexample, CounterexampleStep, Finding, SerialEvidence, Violation } from '../sim/index.ts';
 import { buildDiagram } from './diagram.ts';
 import { diagramLines } from './diagram-text.ts';
 import { moment } from './numbers.ts';
+import { serialLines } from './serial.ts';
 import { indented, type Style, spoken, wrapped } from './style.ts';
 import { stepText } from './words/counterexample.ts';
 import { plainContradiction } from './words/plain.ts';
@@ -44,10 +45,18 @@ export function counterexampleLines(
   const isKnown = last?.type === 'violation' && last.violation.message === shown?.message;
   const told = isKnown ? steps.slice(0, -1) : steps;
   const width = Math.max(0, ...told.map(({ atUs }) => moment(atUs).length));
-  return told.map((step) => {
+  const evidence = serialEvidenceOf(steps);
+  const lines = told.map((step) => {
     const at = style.palette.faint(moment(step.atUs).padStart(width));
     return `  ${at}  ${wrapped(stepText(step, isOverlapping(step, steps)), width + 4, width + 4, style.columns)}`;
   });
+  return [...lines, ...(evidence === undefined ? [] : serialLines(evidence, style))];
+}
+
+function serialEvidenceOf(steps: Counterexample['steps']): SerialEvidence | undefined {
+  const last = steps.at(-1);
+  const evidence = last?.type === 'violation' ? last.violation.evidence : undefined;
+  return evidence?.type === 'serial' ? evidence : undefined;
 }
 
 /** How the settings of the run differ from those that the scenario file gives. */
@@ -61,11 +70,10 @@ export function settingLines({ settings = [] }: Pick<Finding, 'settings'>, style
 export function drawnCounterexample(finding: Finding, shown: Violation | undefined, style: Style): string[] {
   const { counterexample } = finding;
   if (counterexample === undefined) return [];
-  // Statements are too long for the lanes of a diagram.
-  const hasStatements = counterexample.steps.some(
-    (step) => step.type === 'event' && step.event.type === 'statement',
-  );
-  const diagram = hasStatements ? undefined : buildDiagram(finding);
+  // Statements and requests are too long for the lanes of a diagram.
+  const { steps } = counterexample;
+  const isWordy = steps.some((step) => statementOf(step) !== undefined) || serialEvidenceOf(steps) !== undefined;
+  const diagram = isWordy ? undefined : buildDiagram(finding);
   const drawn = diagram === undefined ? [] : diagramLines(diagram, style);
   if (drawn.length === 0) return counterexampleLines(counterexample, shown, style);
   return [

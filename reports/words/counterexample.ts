@@ -120,7 +120,9 @@ export function operationText(operation: Operation, isOverlapping = true): strin
 
 /** `25`, `409 { error: "sold out" }`. Empty if there is nothing to show. */
 export const answerText = ({ status, output }: Pick<Operation, 'status' | 'output'>): string =>
-  [status, output === undefined ? undefined : valueText(output)].filter((part) => part !== undefined).join(' ');
+  [status, output === undefined ? undefined : valueText(output)]
+    .filter((part) => part !== undefined)
+    .join(' ');
 
 /** `put "a" 25`. */
 export const questionText = ({ title, f, key, value }: Pick<Operation, 'title' | 'f' | 'key' | 'value'>): string =>

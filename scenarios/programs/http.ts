@@ -56,7 +56,9 @@ export const createHttpWorkload = (instantiate?: () => WorkloadFunctions): Workl
   },
 
   traitsOf(context, { value }) {
-    const { isRead, isUsed, wasRepeated } = context.shared!(createMemory).notes.get((value as Described).label!)!;
+    const { isRead, isUsed, wasRepeated } = context.shared!(createMemory).notes.get(
+      (value as Described).label!,
+    )!;
     return { isRead, isUsed, wasRepeated };
   },
   finalReads: (context, history) =>

@@ -157,7 +157,10 @@ export function historyOf(events: Iterable<HistoryEvent>): Operation[] {
 
 type Draft = { -readonly [Field in keyof Operation]: Operation[Field] };
 
-function draftOf({ process, client, session, f, title, key, value, atUs }: HistoryEvent, position: number): Draft {
+function draftOf(
+  { process, client, session, f, title, key, value, atUs }: HistoryEvent,
+  position: number,
+): Draft {
   const draft: Draft = { process, f, type: 'info', call: position, return: null };
   if (client !== undefined) draft.client = client;
   if (session !== undefined) draft.session = session;

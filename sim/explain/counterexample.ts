@@ -2,6 +2,7 @@
 import { addTo } from '../check/collections.ts';
 import type { Outcome } from '../run/outcome.ts';
 import { type Candidate, type CounterexampleStep, candidatesIn, score } from './candidates.ts';
+import { raceSteps } from './race.ts';
 import { type CounterexampleOptions, Scene } from './scene.ts';
 import { statementsAround } from './statements.ts';
 
@@ -35,9 +36,10 @@ export function buildCounterexample(
   if (violation === undefined || record === undefined) return undefined;
   const scene = new Scene(violation, record, virtualUs, options);
   const events = choose(candidatesIn(scene), stepsMax - 1);
-  const chosen = [...events, ...statementsAround(events, scene)].sort(
-    (left, right) => left.step.atUs - right.step.atUs || left.seq - right.seq,
-  );
+  const { evidence } = violation;
+  const chosen = (
+    evidence?.type === 'serial' ? raceSteps(violation, evidence, record.trace, events) : [...events, ...statementsAround(events, scene)]
+  ).sort((left, right) => left.step.atUs - right.step.atUs || left.seq - right.seq);
   const { guarantee } = options;
   return {
     check: violation.check,

@@ -45,6 +45,8 @@ export interface Outcome {
   readonly messages: Messages;
   /** How often programs have forced data to disk. */
   readonly syncs?: number;
+  /** With `model: self`: the number of serial runs that the verdict rests on, including those that were known already. */
+  readonly serialRuns?: number;
   /** What checks have measured, by name. */
   readonly figures?: Readonly<Record<string, number>>;
   /** The numbers that servers exposed at the end, by name: the largest of all servers. */

@@ -92,7 +92,9 @@ export const requestKeys = {
     ),
   openapi: text(1_000)
     .optional()
-    .describe('An OpenAPI document from which requests are generated. Entries of `requests` change them by their `operationId`, and `null` removes one. It needs the packages @apidevtools/swagger-parser and fast-check.'),
+    .describe(
+      'An OpenAPI document from which requests are generated. Entries of `requests` change them by their `operationId`, and `null` removes one. It needs the packages @apidevtools/swagger-parser and fast-check.',
+    ),
   target: z
     .url({ protocol: /^https?$/ })
     .optional()

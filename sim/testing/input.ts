@@ -16,11 +16,11 @@ import {
   type Workload,
   withModule,
 } from '../index.ts';
-import { expandOpenApi } from '../runner/openapi/expand.ts';
 import { ModuleError } from '../loader/module-error.ts';
 import { loadCatalogue, type Resolved } from '../runner/catalogue.ts';
 import { withBases } from '../runner/drafts.ts';
 import { createLoaded, type Loaded, loadScenario } from '../runner/load.ts';
+import { expandOpenApi } from '../runner/openapi/expand.ts';
 import type { ScenarioExtension } from '../scenario/index.ts';
 import { readValue } from '../scenario/source.ts';
 import { withOwnVariables } from './imported-protocol.ts';

@@ -121,7 +121,9 @@ export class User {
     this.memory.noteUse(bindings);
 
     const isWhole = this.#context.isOwnModel || described.request !== undefined;
-    const recorded = isWhole ? { f: question.f, title: note.text, value: { label, ...described, ...bindings } } : question;
+    const recorded = isWhole
+      ? { f: question.f, title: note.text, value: { label, ...described, ...bindings } }
+      : question;
     const { response, error, reply } = await this.#record(
       recorded,
       request,

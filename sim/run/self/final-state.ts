@@ -39,10 +39,7 @@ export async function readFinalState(
     if (operation !== undefined && operation.status !== 429) calls.push(callOf(clients, operation));
   }
   const effects = clients.world.machines.flatMap(({ id }) => effectsOf(clients.world, id) ?? []);
-  return [
-    ...calls,
-    ...effects.map((operation) => ({ operation, isRead: true })),
-  ];
+  return [...calls, ...effects.map((operation) => ({ operation, isRead: true }))];
 }
 
 /** The calls that a stand-in for an outside service has recorded, as the output of an operation. Undefined for other machines. */
@@ -50,7 +47,16 @@ export function effectsOf(world: World, machine: string): Operation | undefined 
   const { effects } = (world.machine(machine).state() ?? {}) as { readonly effects?: unknown };
   if (!Array.isArray(effects)) return undefined;
   const output = JSON.parse(toJson(effects));
-  return { process: 0, client: machine, f: effectsName, title: `the record of calls to ${machine}`, type: 'ok', output, call: 0, return: 0 };
+  return {
+    process: 0,
+    client: machine,
+    f: effectsName,
+    title: `the record of calls to ${machine}`,
+    type: 'ok',
+    output,
+    call: 0,
+    return: 0,
+  };
 }
 
 /** Unless the workload knows better: its operations `get` and `read`, for each key. */

@@ -91,7 +91,7 @@ export async function comparedSerially(
   };
   try {
     const verdict = await serialEquivalence(concurrent, runSerially, ordersMax);
-    const measured = { ...outcome, figures: { ...outcome.figures, 'serial runs': asked.size } };
+    const measured = { ...outcome, serialRuns: asked.size };
     if (verdict.verdict === 'passed') return measured;
     if (verdict.verdict === 'failed') return { ...measured, ...verdict, reasons: [] };
     const { reason: text, budget } = verdict;

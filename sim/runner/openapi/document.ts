@@ -54,14 +54,23 @@ interface WrittenOperation {
   readonly parameters?: readonly Parameter[];
   readonly requestBody?: { readonly content: Content; readonly required?: boolean };
   readonly responses?: Readonly<
-    Record<string, { readonly content?: Content; readonly schema?: Schema; readonly links?: Readonly<Record<string, Link>> }>
+    Record<
+      string,
+      {
+        readonly content?: Content;
+        readonly schema?: Schema;
+        readonly links?: Readonly<Record<string, Link>>;
+      }
+    >
   >;
 }
 
 interface Api {
   readonly servers?: readonly { readonly url: string }[];
   readonly basePath?: string;
-  readonly paths?: Readonly<Record<string, Readonly<Record<string, WrittenOperation>> & Pick<WrittenOperation, 'parameters'>>>;
+  readonly paths?: Readonly<
+    Record<string, Readonly<Record<string, WrittenOperation>> & Pick<WrittenOperation, 'parameters'>>
+  >;
 }
 
 export interface ApiOperation {
@@ -102,14 +111,21 @@ interface Detail {
   readonly instancePath: string;
   readonly keyword: string;
   readonly message: string;
-  readonly params: { readonly missingProperty?: string; readonly additionalProperty?: string; readonly allowedValues?: readonly unknown[] };
+  readonly params: {
+    readonly missingProperty?: string;
+    readonly additionalProperty?: string;
+    readonly allowedValues?: readonly unknown[];
+  };
 }
 
 /** The parser reports every variant of its schema that does not fit. The deepest one is what the author meant. */
 function mistakeOf(error: Error & { readonly details?: readonly Detail[] }, document: Document) {
   const depth = ({ instancePath }: Detail) => instancePath.split('/').length;
   const [detail] = (error.details ?? [])
-    .filter(({ keyword, params }) => !['oneOf', 'anyOf', 'if'].includes(keyword) && params.missingProperty !== '$ref')
+    .filter(
+      ({ keyword, params }) =>
+        !['oneOf', 'anyOf', 'if'].includes(keyword) && params.missingProperty !== '$ref',
+    )
     .sort((one, other) => depth(other) - depth(one));
   if (detail === undefined) {
     const message = error.message.split('\n')[0]!;
@@ -137,7 +153,8 @@ function offsetOf(document: Document, path: readonly string[]): number {
   const keyFor = (step: string) => [step, Number(step)].find((key) => document.hasIn([...reached, key]));
   for (const step of path) {
     const target = document.getIn([...reached, '$ref']);
-    if (keyFor(step) === undefined && typeof target === 'string' && target.startsWith('#')) reached = stepsOf(target);
+    if (keyFor(step) === undefined && typeof target === 'string' && target.startsWith('#'))
+      reached = stepsOf(target);
     const key = keyFor(step);
     if (key === undefined) break;
     reached.push(key);
@@ -152,7 +169,8 @@ function brokenReference(document: Document, complaint: string): number | undefi
   visit(document, (_, node) => {
     if (!isPair(node) || String(node.key) !== '$ref' || !isScalar(node.value)) return undefined;
     const [file = '', pointer = ''] = String(node.value.value).split('#');
-    const isBroken = file === '' ? !document.hasIn(stepsOf(pointer)) : complaint.includes(file.replace(/^[./]+/, ''));
+    const isBroken =
+      file === '' ? !document.hasIn(stepsOf(pointer)) : complaint.includes(file.replace(/^[./]+/, ''));
     offset = isBroken ? node.value.range?.[0] : undefined;
     return isBroken ? visit.BREAK : undefined;
   });
@@ -168,16 +186,30 @@ function operationsOf({ paths = {}, servers, basePath }: Api): ApiOperation[] {
       const { operationId, parameters: own = [], requestBody, responses } = item[verb] ?? {};
       const isOverridden = ({ name }: Parameter) => own.some((other) => other.name === name);
       const parameters = [...(item.parameters ?? []).filter((shared) => !isOverridden(shared)), ...own];
-      const json = schemaIn(requestBody?.content, /json/) ?? parameters.find((one) => one.in === 'body')?.schema;
+      const json =
+        schemaIn(requestBody?.content, /json/) ?? parameters.find((one) => one.in === 'body')?.schema;
       const form = schemaIn(requestBody?.content, /x-www-form-urlencoded/);
-      const body = json ? ({ key: 'json', schema: json } as const) : form && ({ key: 'form', schema: form } as const);
+      const body = json
+        ? ({ key: 'json', schema: json } as const)
+        : form && ({ key: 'form', schema: form } as const);
       if (item[verb] === undefined || (body === undefined && requestBody?.required)) return [];
       const [, response] = Object.entries(responses ?? {}).find(([status]) => status.startsWith('2')) ?? [];
       const result = schemaIn(response?.content, /json|\*/) ?? response?.schema;
       const method = verb.toUpperCase();
       const name = operationId ?? `${method} ${path}`;
       const links = Object.values(response?.links ?? {});
-      return [{ name, method, path, base, parameters, links, ...(body && verb !== 'get' && { body }), ...(result && { result }) }];
+      return [
+        {
+          name,
+          method,
+          path,
+          base,
+          parameters,
+          links,
+          ...(body && verb !== 'get' && { body }),
+          ...(result && { result }),
+        },
+      ];
     }),
   );
 }

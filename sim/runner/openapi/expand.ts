@@ -27,33 +27,48 @@ export async function expandOpenApi({ source }: Draft, folder: string): Promise<
   );
   const path = ['workload', 'openapi'];
   const all = await readOperations(resolve(folder, workload.openapi), parser).catch((error) => {
-    throw error instanceof ModuleError ? error : new ModuleError([source.locate({ path, ...fileProblem(error) })]);
+    throw error instanceof ModuleError
+      ? error
+      : new ModuleError([source.locate({ path, ...fileProblem(error) })]);
   });
   const own = isMap(workload.requests) ? workload.requests : {};
   const before = [workload.setup, workload.login].flatMap((steps) => (Array.isArray(steps) ? steps : []));
-  const hasBase = (operation: ApiOperation) => String(workload.target).replace(/\/$/, '').endsWith(operation.base);
+  const hasBase = (operation: ApiOperation) =>
+    String(workload.target).replace(/\/$/, '').endsWith(operation.base);
   const operations = all
     .map((operation) => (hasBase(operation) ? { ...operation, base: '' } : operation))
-    .filter((operation) => own[operation.name] !== null && (operation.name in own || !isLogin(operation, workload.login)));
+    .filter(
+      (operation) =>
+        own[operation.name] !== null && (operation.name in own || !isLogin(operation, workload.login)),
+    );
   const variables = isMap(workload.variables) ? workload.variables : {};
   const given = new Set([...Object.keys(variables), ...before.flatMap(capturedBy)]);
   const generated = new Generator(operations, given, fc);
 
   const { line, column } = source.locate({ path, code: 'missing', message: '' });
   for (const name of Object.keys(generated.requests)) {
-    if (line && column && !(name in own)) source.setLocation(['workload', 'requests', name], { value: { line, column } });
+    if (line && column && !(name in own))
+      source.setLocation(['workload', 'requests', name], { value: { line, column } });
   }
   // A null that removes nothing stays, so that a misspelt name is reported.
-  const changes = Object.entries(own).filter(([name, value]) => value !== null || !all.some((operation) => operation.name === name));
+  const changes = Object.entries(own).filter(
+    ([name, value]) => value !== null || !all.some((operation) => operation.name === name),
+  );
   workload.requests = mergePatch(generated.requests, Object.fromEntries(changes));
   workload.variables = { ...generated.variables, ...variables };
   delete workload.openapi;
 }
 
-const capturedBy = (step: Data): string[] => (isMap(step) && isMap(step.capture) ? Object.keys(step.capture) : []);
+const capturedBy = (step: Data): string[] =>
+  isMap(step) && isMap(step.capture) ? Object.keys(step.capture) : [];
 
 /** Clients that signed up or logged in again with generated values would lose their sessions. */
 function isLogin({ method, base, path }: ApiOperation, login: Data | undefined): boolean {
-  const lines = (Array.isArray(login) ? login : []).map((step) => String(isMap(step) ? (step as DataMap).request : step));
-  return method !== 'GET' && lines.some((line) => line.startsWith(`${method} `) && line.split(' ')[1]!.endsWith(base + path));
+  const lines = (Array.isArray(login) ? login : []).map((step) =>
+    String(isMap(step) ? (step as DataMap).request : step),
+  );
+  return (
+    method !== 'GET' &&
+    lines.some((line) => line.startsWith(`${method} `) && line.split(' ')[1]!.endsWith(base + path))
+  );
 }

@@ -30,12 +30,16 @@ export class Generator {
     const { method, base, path, parameters, body } = operation;
     const valueOf = (parameter: Parameter) => this.#parameter(operation, parameter);
     const needed = (place: string) => parameters.filter((one) => one.in === place && one.required);
-    const address = path.replace(/\{(.+?)\}/g, (_, name) => valueOf(needed('path').find((one) => one.name === name) ?? { name, in: 'path' }));
+    const address = path.replace(/\{(.+?)\}/g, (_, name) =>
+      valueOf(needed('path').find((one) => one.name === name) ?? { name, in: 'path' }),
+    );
     const query = needed('query').map((one) => `${encodeURIComponent(one.name)}=${valueOf(one)}`);
     const key = parameters.find((one) => one.in === 'header' && /^(x-)?idempotency-key$/i.test(one.name));
     const headers = [
       // The scenario says how to log in.
-      ...needed('header').flatMap((one) => (one === key || /^authorization$/i.test(one.name) ? [] : [[one.name, valueOf(one)]])),
+      ...needed('header').flatMap((one) =>
+        one === key || /^authorization$/i.test(one.name) ? [] : [[one.name, valueOf(one)]],
+      ),
       ...(key === undefined ? [] : [[key.name, '{uuid}']]),
     ];
     return {
@@ -52,7 +56,8 @@ export class Generator {
     const { resource, field } = wantedBy(operation, name);
     const linked = sourcesByLink(operation, name, this.#operations);
     const isReference = parameter.in === 'path' || isIdName(name);
-    const sources = linked.length > 0 || !isReference ? linked : sourcesByName({ resource, field }, this.#operations);
+    const sources =
+      linked.length > 0 || !isReference ? linked : sourcesByName({ resource, field }, this.#operations);
     const variable = isReference ? `${resource}_${field}` : name;
     return this.#captured(variable, sources) ?? this.#pooled(variable, { example, ...flattened(schema) });
   }
@@ -63,12 +68,17 @@ export class Generator {
     const schema = flattened(given);
     const { items, properties, required = [], minItems = 1 } = schema;
     if (items !== undefined) {
-      return Array.from({ length: depth < depthMax ? Math.max(1, minItems) : 0 }, () => this.#value(operation, name, items, depth + 1));
+      return Array.from({ length: depth < depthMax ? Math.max(1, minItems) : 0 }, () =>
+        this.#value(operation, name, items, depth + 1),
+      );
     }
     if (properties !== undefined || schema.type === 'object') {
-      const isSent = ([key, { readOnly }]: [string, Schema]) => !readOnly && (required.includes(key) || (required.length === 0 && key !== 'id'));
+      const isSent = ([key, { readOnly }]: [string, Schema]) =>
+        !readOnly && (required.includes(key) || (required.length === 0 && key !== 'id'));
       const fields = depth < depthMax ? Object.entries(properties ?? {}).filter(isSent) : [];
-      return Object.fromEntries(fields.map(([key, part]) => [key, this.#value(operation, key, part, depth + 1)]));
+      return Object.fromEntries(
+        fields.map(([key, part]) => [key, this.#value(operation, key, part, depth + 1)]),
+      );
     }
     if (!isIdName(name)) return this.#pooled(name, schema);
     const wanted = wantedBy(operation, name);
@@ -80,7 +90,10 @@ export class Generator {
     if (this.#given.has(variable)) return `{${variable}}`;
     if (sources.length === 0) return undefined;
     const isFree = (name: string) =>
-      !(name in this.variables) && sources.every(({ operation, query }) => (this.#captures.get(operation.name)?.[name] ?? query) === query);
+      !(name in this.variables) &&
+      sources.every(
+        ({ operation, query }) => (this.#captures.get(operation.name)?.[name] ?? query) === query,
+      );
     const name = firstName(variable, isFree);
     for (const { operation, query } of sources) {
       this.#captures.set(operation.name, { ...this.#captures.get(operation.name), [name]: query });
@@ -92,7 +105,10 @@ export class Generator {
   #pooled(variable: string, schema: Schema): string {
     const pool = poolOf(variable, schema, this.#fc) as Data[];
     const isCaptured = (name: string) => [...this.#captures.values()].some((capture) => name in capture);
-    const name = firstName(variable, (own) => !isCaptured(own) && JSON.stringify(this.variables[own] ?? pool) === JSON.stringify(pool));
+    const name = firstName(
+      variable,
+      (own) => !isCaptured(own) && JSON.stringify(this.variables[own] ?? pool) === JSON.stringify(pool),
+    );
     this.variables[name] = pool;
     return `{${name}}`;
   }

@@ -11,8 +11,14 @@ export function poolOf(name: string, schema: Schema, fc: typeof FastCheck): unkn
   if (schema.const !== undefined) return [schema.const];
   if (schema.enum !== undefined) return schema.enum.filter((value) => value !== null).slice(0, enumMax);
   const examples = [schema.example, ...(Array.isArray(schema.examples) ? schema.examples : [])];
-  const samples = fc.sample(arbitraryOf(name, schema, fc), { seed: hashText(name), numRuns: 20, unbiased: true });
-  return [...new Set([...examples.filter((value) => value !== undefined && value !== null), ...samples])].slice(0, poolSize);
+  const samples = fc.sample(arbitraryOf(name, schema, fc), {
+    seed: hashText(name),
+    numRuns: 20,
+    unbiased: true,
+  });
+  return [
+    ...new Set([...examples.filter((value) => value !== undefined && value !== null), ...samples]),
+  ].slice(0, poolSize);
 }
 
 function arbitraryOf(name: string, schema: Schema, fc: typeof FastCheck): FastCheck.Arbitrary<unknown> {
@@ -24,24 +30,42 @@ function arbitraryOf(name: string, schema: Schema, fc: typeof FastCheck): FastCh
 /** Small positive numbers if they are allowed: quantities and amounts that a service accepts, and the first ids. */
 function numbers(name: string, schema: Schema, fc: typeof FastCheck): FastCheck.Arbitrary<number> {
   const { minimum, maximum, exclusiveMinimum: above, exclusiveMaximum: below, multipleOf: unit = 1 } = schema;
-  const [low, high] = [typeof above === 'number' ? above : minimum, typeof below === 'number' ? below : maximum];
+  const [low, high] = [
+    typeof above === 'number' ? above : minimum,
+    typeof below === 'number' ? below : maximum,
+  ];
   const isExclusive = (bound: number | boolean | undefined) => bound !== undefined && bound !== false;
-  const least = low === undefined ? -Infinity : isExclusive(above) ? Math.floor(low / unit) + 1 : Math.ceil(low / unit);
-  const most = high === undefined ? Infinity : isExclusive(below) ? Math.ceil(high / unit) - 1 : Math.floor(high / unit);
+  const least =
+    low === undefined ? -Infinity : isExclusive(above) ? Math.floor(low / unit) + 1 : Math.ceil(low / unit);
+  const most =
+    high === undefined ? Infinity : isExclusive(below) ? Math.ceil(high / unit) - 1 : Math.floor(high / unit);
   if (least > most) return fc.constant((low! + high!) / 2);
   const min = Math.max(least, Math.min(1, most));
-  return fc.integer({ min, max: Math.min(most, min + (/id$/i.test(name) ? 1 : 4)) }).map((count) => count * unit);
+  return fc
+    .integer({ min, max: Math.min(most, min + (/id$/i.test(name) ? 1 : 4)) })
+    .map((count) => count * unit);
 }
 
-function texts(name: string, { format, pattern, minLength = 0, maxLength = Infinity }: Schema, fc: typeof FastCheck): FastCheck.Arbitrary<string> {
-  const word = (length: number) => fc.string({ unit: fc.constantFrom(...'abcdefghijklmnopqrstuvwxyz'), minLength: length, maxLength: length });
+function texts(
+  name: string,
+  { format, pattern, minLength = 0, maxLength = Infinity }: Schema,
+  fc: typeof FastCheck,
+): FastCheck.Arbitrary<string> {
+  const word = (length: number) =>
+    fc.string({
+      unit: fc.constantFrom(...'abcdefghijklmnopqrstuvwxyz'),
+      minLength: length,
+      maxLength: length,
+    });
   // Runs begin on 1 January 2026, and services reject reservations for the past.
   const day = fc.integer({ min: 10, max: 28 }).map((number) => `2026-06-${number}`);
   const fits = (length: number) => Math.min(maxLength, Math.max(minLength, length));
   if (pattern !== undefined) {
     try {
       const matching = fc.stringMatching(new RegExp(pattern), { size: 'small' });
-      const fitting = fc.sample(matching, { seed: 1, numRuns: 200 }).filter(({ length }) => length === fits(length));
+      const fitting = fc
+        .sample(matching, { seed: 1, numRuns: 200 })
+        .filter(({ length }) => length === fits(length));
       if (fitting.length > 0) return fc.constantFrom(...fitting);
     } catch {
       // fast-check does not support lookarounds. A value that the service rejects shows as a request that never succeeds.

@@ -22,7 +22,8 @@ const singular = (name: string): string =>
     .replace(/(?<!s)s$/, '');
 
 /** The last fixed segment of a path. */
-const resourceOf = (path: string): string => singular(path.split('/').findLast((part) => /^[^{]/.test(part)) ?? '');
+const resourceOf = (path: string): string =>
+  singular(path.split('/').findLast((part) => /^[^{]/.test(part)) ?? '');
 
 export const isIdName = (name: string): boolean => /[a-z\d](Id|ID|[_-]id)$/.test(name);
 
@@ -31,14 +32,20 @@ const fieldOf = (name: string, resource: string): Field =>
   isIdName(name) ? { resource: singular(name.slice(0, -2)), field: 'id' } : { resource, field: plain(name) };
 
 /** What a parameter, or a field of the body, stands for. */
-export const wantedBy = ({ path }: ApiOperation, name: string): Field => fieldOf(name, resourceOf(path.split(`{${name}}`)[0]!));
+export const wantedBy = ({ path }: ApiOperation, name: string): Field =>
+  fieldOf(name, resourceOf(path.split(`{${name}}`)[0]!));
 
 /** Keys that only wrap the result. */
 const isWrapper = (name: string): boolean => /^(data|items|results?|records|content|value)$/.test(name);
 
 const depthMax = 4;
 
-function fieldsIn(given: Schema, query: string, resource: string, depth = 0): (Field & { readonly query: string })[] {
+function fieldsIn(
+  given: Schema,
+  query: string,
+  resource: string,
+  depth = 0,
+): (Field & { readonly query: string })[] {
   const { items, properties = {} } = flattened(given);
   if (depth >= depthMax) return [];
   if (items !== undefined) return fieldsIn(items, `${query}[*]`, resource, depth + 1);
@@ -54,27 +61,38 @@ function fieldsIn(given: Schema, query: string, resource: string, depth = 0): (F
 /** The operations that create such a value. If there are none, those that list the existing ones. */
 export function sourcesByName(wanted: Field, operations: readonly ApiOperation[]): Source[] {
   const isWanted = ({ resource, field }: Field) => resource === wanted.resource && field === wanted.field;
-  const needsIt = (operation: ApiOperation) => operation.parameters.some((one) => one.in === 'path' && isWanted(wantedBy(operation, one.name)));
+  const needsIt = (operation: ApiOperation) =>
+    operation.parameters.some((one) => one.in === 'path' && isWanted(wantedBy(operation, one.name)));
   const found = operations
     .filter((operation) => operation.result !== undefined && !needsIt(operation))
     .flatMap((operation) => {
       const own = resourceOf(operation.path);
       const query = fieldsIn(operation.result!, '$', own).find(isWanted)?.query;
       // An order repeats the id of its pet, but does not create one.
-      const isEcho = Object.keys(flattened(operation.body?.schema ?? {}).properties ?? {}).some((name) => isIdName(name) && isWanted(fieldOf(name, own)));
+      const isEcho = Object.keys(flattened(operation.body?.schema ?? {}).properties ?? {}).some(
+        (name) => isIdName(name) && isWanted(fieldOf(name, own)),
+      );
       return query === undefined || isEcho ? [] : [{ operation, query, isOwn: own === wanted.resource }];
     });
-  const of = (method: string, isOwn: boolean) => found.filter((one) => one.operation.method === method && one.isOwn === isOwn);
+  const of = (method: string, isOwn: boolean) =>
+    found.filter((one) => one.operation.method === method && one.isOwn === isOwn);
   return [of('POST', true), of('GET', true), of('POST', false)].find((some) => some.length > 0) ?? [];
 }
 
 /** The responses that link to a parameter of an operation. */
-export function sourcesByLink(target: ApiOperation, parameter: string, operations: readonly ApiOperation[]): Source[] {
+export function sourcesByLink(
+  target: ApiOperation,
+  parameter: string,
+  operations: readonly ApiOperation[],
+): Source[] {
   const reference = ['paths', target.path, target.method.toLowerCase()].join(' ');
   return operations.flatMap((operation) =>
     operation.links.flatMap(({ operationId, operationRef = '', parameters = {} }) => {
       if (operationId !== target.name && stepsOf(operationRef).join(' ') !== reference) return [];
-      const [, expression] = Object.entries(parameters).find(([name]) => name.replace(/^(path|query|header)\./, '') === parameter) ?? [];
+      const [, expression] =
+        Object.entries(parameters).find(
+          ([name]) => name.replace(/^(path|query|header)\./, '') === parameter,
+        ) ?? [];
       const [, pointer, header] = /^\$response\.(?:body#(.*)|header\.(.+))$/.exec(String(expression)) ?? [];
       if (header !== undefined) return [{ operation, query: `header ${header}` }];
       return pointer === undefined ? [] : [{ operation, query: ['$', ...stepsOf(pointer)].join('.') }];

@@ -24,8 +24,12 @@ const processEventCost = 5;
 const processCost = 3000;
 
 /** The work of a run, in events. */
-export const costOf = ({ events, processes }: Pick<Outcome, 'events' | 'processes'>): number =>
-  processes === undefined ? events : events * processEventCost + processes * processCost;
+export const costOf = ({
+  events,
+  processes,
+  serialRuns = 0,
+}: Pick<Outcome, 'events' | 'processes' | 'serialRuns'>): number =>
+  (1 + serialRuns) * (processes === undefined ? events : events * processEventCost + processes * processCost);
 
 export class Spending {
   runs = 0;

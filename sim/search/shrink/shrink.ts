@@ -192,7 +192,7 @@ class Search {
     await this.#removeEntries();
     this.#part = 1;
     // A failure needs several coincidences. In a shorter run, another seed may provide them.
-    for (const otherSeeds of [6, 12]) {
+    for (const otherSeeds of this.#isCostly ? [2] : [6, 12]) {
       this.#otherSeeds = otherSeeds;
       let size = -1;
       while (size !== complexityOf(this.#best) && !this.#isOver) {
@@ -205,7 +205,7 @@ class Search {
     const isCutShort = this.#spending.isSpent(1);
     const necessity = await this.#necessity();
     const outcome = await this.#trial(this.#best, this.#seed, 'full');
-    const draws = isCutShort ? undefined : await this.#decisiveDraws(outcome);
+    const draws = isCutShort || this.#isCostly ? undefined : await this.#decisiveDraws(outcome);
     const { runs, wallMs, ranOutOfTime } = this.#spending;
     return {
       scenario: { ...this.#best, seeds: [this.#seed] },
@@ -236,7 +236,10 @@ class Search {
       workload: { ...this.#best.workload, script: operations },
     });
     for (const witnesses of witnessScripts(script, this.#violation)) {
-      if (await this.#breaks(withScript(witnesses), this.#otherSeeds > 0 ? witnessSeeds : 0)) break;
+      if (
+        await this.#breaks(withScript(witnesses), this.#otherSeeds > 0 && !this.#isCostly ? witnessSeeds : 0)
+      )
+        break;
     }
     const left = () => this.#best.workload.script ?? [];
     const clients = [...new Set(left().map(({ client }) => client))];
@@ -363,6 +366,11 @@ class Search {
       // A reduction may produce an invalid scenario, for instance with too few servers for the protocol.
       return undefined;
     }
+  }
+
+  /** Whether every attempt needs further runs for its verdict. Such failures are small from the start. */
+  get #isCostly(): boolean {
+    return this.#outcome.serialRuns !== undefined;
   }
 
   get #isOver(): boolean {
