@@ -81,12 +81,12 @@ const nameOf = ({ operation: { client, f } }: Call): string => `${client}'s "${f
 
 /** `c1's and c2's "book"`. */
 function namesOf(calls: readonly Call[]): string {
-  const [{ f }] = calls.map(({ operation }) => operation) as [Call['operation']];
-  if (calls.length > 3) return `${calls.length} operations`;
-  const isOneKind = calls.every(({ operation }) => operation.f === f);
-  const names = isOneKind ? calls.map(({ operation }) => `${operation.client}'s`) : calls.map(nameOf);
-  const all = names.length === 1 ? names[0] : `${names.slice(0, -1).join(', ')} and ${names.at(-1)}`;
-  return isOneKind ? `${all} "${f}"` : all!;
+  const kinds = new Set(calls.map(({ operation }) => operation.f));
+  const clients = new Set(calls.map(({ operation }) => `${operation.client}'s`));
+  const kind = kinds.size === 1 ? ` "${[...kinds][0]}"` : '';
+  if (calls.length > 3 || clients.size < calls.length) return `${calls.length}${kind} operations`;
+  const names = kind === '' ? calls.map(nameOf) : [...clients];
+  return `${names.length === 1 ? '' : `${names.slice(0, -1).join(', ')} and `}${names.at(-1)}${kind}`;
 }
 
 /** `c1's and c2's "book" both got 201; one at a time, the second gets 409`. */
@@ -117,8 +117,7 @@ function readText({ call, mismatches }: Wrong, writes: readonly Call[], all: rea
   const mismatch = mismatches[0]!;
   const [got, gets] = [sideText(mismatch, 'observed'), sideText(mismatch, 'serial')];
   const unknown = writes.filter(({ operation }) => operation.type === 'info');
-  const either =
-    unknown.length === 0 ? '' : `, and leaving out ${namesOf(unknown)} does not explain it either`;
+  const either = unknown.length === 0 ? '' : `; no outcome of ${namesOf(unknown)} explains that`;
   return `${causeText(writes, all)}${titleOf(call)} returned ${got}; one at a time, it returns ${gets}${either}`;
 }
 
@@ -129,7 +128,8 @@ function causeText(writes: readonly Call[], all: readonly Call[]): string {
   );
   const repeated = writes.filter(({ wasRepeated }) => wasRepeated);
   if (repeated.length > 0) return `after ${namesOf(repeated)} had to be sent again, `;
-  if (together.length > 1) return `after ${namesOf(together)} ran at the same time, `;
+  const isOneRound = together.some((hub) => together.every((call) => call === hub || overlaps(hub, call)));
+  if (together.length > 1) return `after ${namesOf(together)}${isOneRound ? ' ran' : ', some of which ran'} at the same time, `;
   return writes.length === 0 ? '' : `after ${namesOf(writes)}, `;
 }
 

@@ -220,13 +220,9 @@ const schemaIn = (content: Content | undefined, type: RegExp): Schema | undefine
 /** A schema as one alternative: all parts of `allOf`, and the first of `oneOf` or `anyOf` that is not null. */
 export function flattened({ allOf = [], oneOf, anyOf, ...own }: Schema): Schema {
   const chosen = (oneOf ?? anyOf ?? []).filter(({ type }) => type !== 'null').slice(0, 1);
-  return [...allOf, ...chosen].map(flattened).reduce(
-    (all, part) => ({
-      ...part,
-      ...all,
-      ...((all.properties ?? part.properties) && { properties: { ...part.properties, ...all.properties } }),
-      required: [...(all.required ?? []), ...(part.required ?? [])],
-    }),
-    own,
-  );
+  const parts = [...[...allOf, ...chosen].map(flattened), own];
+  const properties = parts.flatMap((part) => part.properties ?? []);
+  return Object.assign({}, ...parts, properties.length > 0 && { properties: Object.assign({}, ...properties) }, {
+    required: parts.flatMap(({ required }) => (Array.isArray(required) ? required : [])),
+  });
 }

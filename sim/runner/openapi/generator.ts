@@ -28,17 +28,17 @@ export class Generator {
 
   #request(operation: ApiOperation): DataMap {
     const { method, base, path, parameters, body } = operation;
-    const valueOf = (parameter: Parameter) => this.#parameter(operation, parameter);
+    const variableFor = (parameter: Parameter) => this.#parameter(operation, parameter);
     const needed = (place: string) => parameters.filter((one) => one.in === place && one.required);
     const address = path.replace(/\{(.+?)\}/g, (_, name) =>
-      valueOf(needed('path').find((one) => one.name === name) ?? { name, in: 'path' }),
+      variableFor(needed('path').find((one) => one.name === name) ?? { name, in: 'path' }),
     );
-    const query = needed('query').map((one) => `${encodeURIComponent(one.name)}=${valueOf(one)}`);
+    const query = needed('query').map((one) => `${encodeURIComponent(one.name)}=${variableFor(one)}`);
     const key = parameters.find((one) => one.in === 'header' && /^(x-)?idempotency-key$/i.test(one.name));
     const headers = [
       // The scenario says how to log in.
       ...needed('header').flatMap((one) =>
-        one === key || /^authorization$/i.test(one.name) ? [] : [[one.name, valueOf(one)]],
+        one === key || /^authorization$/i.test(one.name) ? [] : [[one.name, variableFor(one)]],
       ),
       ...(key === undefined ? [] : [[key.name, '{uuid}']]),
     ];

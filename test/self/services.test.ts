@@ -1,0 +1,121 @@
+/** Services that are their own model, from the scenario to the verdict. */
+import { fileURLToPath } from 'node:url';
+import { describe, expect, test } from 'vitest';
+import type { SerialEvidence } from '../../sim/index.ts';
+import { check, type ScenarioError, type ScenarioValue } from '../../sim/main.ts';
+
+const path = (name: string) => fileURLToPath(new URL(name, import.meta.url));
+const [shop, visitor, generated] = ['shop', 'visitor', 'generated'].map((name) => path(`fixtures/${name}.yaml`)) as [string, string, string];
+
+const withBugs = (base: string, bugs: string, workload: object = {}) =>
+  ({ extends: base, machines: { shop: { env: { BUGS: bugs } } }, workload }) as ScenarioValue;
+
+const verdictOf = async (scenario: ScenarioValue, seeds: number) => (await check(scenario, { seeds, shrink: false })).verdict;
+
+/** The violation of the first seed that fails. */
+async function found(scenario: ScenarioValue, shrink = false) {
+  const { finding } = await check(scenario, { seeds: 100, bail: true, shrink });
+  const [violation] = finding!.run!.outcome.violations;
+  expect(violation!.check).toBe('serial-equivalence');
+  return violation!.evidence as SerialEvidence;
+}
+
+describe.each(['double-charge', 'lost-update', 'webhook-order'])('%s', (name) => {
+  const scenario = (twin: string) => ({ extends: path(`../../scenarios/programs/${name}/${twin}.yaml`) });
+
+  test('is found with the default checks', async () => {
+    expect((await found(scenario('bug'))).rows).not.toEqual([]);
+  });
+
+  test('is not found in the fixed twin', async () => {
+    expect(await verdictOf(scenario('fixed'), 5)).toBe('passed');
+  });
+});
+
+describe('a service with logins, sequences that skip, tokens and reads of two statements', () => {
+  test('passes, also if it counts its reads', async () => {
+    expect(await verdictOf(withBugs(shop, ''), 8)).toBe('passed');
+    expect(await verdictOf(withBugs(shop, 'views'), 5)).toBe('passed');
+  });
+
+  test('without its lock, sells the last seat twice, and shrinking keeps the requests that collide', async () => {
+    const setup = [{ request: 'POST /shows', json: { seats: 1 }, capture: { show: '$.id' } }];
+    const { rows, wrongPlace } = await found(withBugs(shop, 'unlocked', { setup, rounds: 2, requests: { cancel: null } }), true);
+    expect(rows.map(({ operation }) => `${operation.f} ${operation.status}`)).toEqual(['book 201', 'book 201']);
+    expect(rows.find(({ place }) => place === wrongPlace)!.serial).toMatchObject({ status: 409 });
+  });
+
+  test('must not let a retry with the same idempotency key take effect twice', async () => {
+    const retrying = { requests: { book: { retries: 2 } } };
+    expect(await verdictOf(withBugs(shop, '', retrying), 8)).toBe('passed');
+    const { rows } = await found(withBugs(shop, 'no-idempotency', retrying));
+    expect(rows.some(({ wasRepeated }) => wasRepeated)).toBe(true);
+  });
+
+  test('loses acknowledged writes in a crash if it keeps them in memory', async () => {
+    const scenario = {
+      machines: { posts: path('../process/fixtures/machines/posts.cjs') },
+      workload: { model: 'self', target: 'http://posts:8080', requests: { add: 'POST /posts title={value}', all: 'GET /posts' } },
+      faults: [{ at: '9s', kill: { targets: ['posts'] } }],
+    };
+    expect((await found(scenario as unknown as ScenarioValue)).finalRead).toBeDefined();
+  });
+
+  test('is inconclusive if serial runs disagree, until that field is ignored', async () => {
+    const { verdict, outcomes } = await check(withBugs(shop, 'luck'), { seeds: 1 });
+    expect(verdict).toBe('inconclusive');
+    expect(outcomes[0]!.reasons).toMatchObject([{ check: 'serial-equivalence', text: expect.stringContaining('ignore: [luck]') }]);
+    expect(await verdictOf(withBugs(shop, 'luck', { ignore: ['luck'] }), 5)).toBe('passed');
+  });
+});
+
+describe.each([
+  ['a function', visitor],
+  ['an OpenAPI document', generated],
+])('the requests of %s', (_, base) => {
+  test('pass if the service is correct, and find its race otherwise', async () => {
+    expect(await verdictOf(withBugs(base, ''), 8)).toBe('passed');
+    expect((await found(withBugs(base, 'unlocked'))).rows).not.toEqual([]);
+  });
+});
+
+describe('a protocol that is its own model', () => {
+  const scenario = (protocol: string): ScenarioValue => ({ protocol, duration: '3s', recovery: '2s', workload: { type: 'kv', model: 'self' } });
+
+  test('passes if it is linearizable, also with faults', async () => {
+    expect(await verdictOf({ ...scenario('raft'), nemesis: { every: '1s', lasts: '500ms' } }, 5)).toBe('passed');
+  });
+
+  test('fails if it loses updates', async () => {
+    const counter = { protocol: path('fixtures/counter.ts'), workload: { type: 'increments', model: 'self' } };
+    expect((await found(counter)).rows.length).toBeGreaterThan(1);
+  });
+});
+
+describe('a mistake that only a response shows is reported before any seed runs', () => {
+  const problemOf = (assignment: string) =>
+    check(shop, { seeds: 1, jobs: 0, set: [assignment] }).then(
+      () => undefined,
+      ({ problems }: ScenarioError) => problems[0],
+    );
+
+  test('a login that fails, with its line', async () => {
+    expect(await problemOf('workload.login[0].form.password=wrong')).toMatchObject({
+      file: shop,
+      line: 14,
+      message: expect.stringContaining('401'),
+    });
+  });
+
+  test('a capture that matches nothing', async () => {
+    expect(await problemOf('workload.requests.book.request=GET /bookings')).toMatchObject({
+      file: shop,
+      line: 21,
+      message: expect.stringContaining('$.id'),
+    });
+  });
+
+  test('a port at which nothing listens', async () => {
+    expect(await problemOf('workload.target=http://shop:80')).toMatchObject({ file: '--set workload.target' });
+  });
+});
