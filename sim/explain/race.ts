@@ -46,15 +46,13 @@ export function raceSteps(
         return { step: { type: 'operation', atUs, operation }, seq: Number.MAX_SAFE_INTEGER, score: 0 };
       },
     ),
-    ...[...logs.filter(isDuring), ...logs.filter((event) => !isDuring(event))]
-      .slice(0, logsMax)
-      .map(
-        (event): Candidate => ({
-          step: { type: 'event', atUs: event.atUs, event },
-          seq: event.seq,
-          score: 0,
-        }),
-      ),
+    ...[...logs.filter(isDuring), ...logs.filter((event) => !isDuring(event))].slice(0, logsMax).map(
+      (event): Candidate => ({
+        step: { type: 'event', atUs: event.atUs, event },
+        seq: event.seq,
+        score: 0,
+      }),
+    ),
   ];
 }
 

@@ -1,6 +1,7 @@
 /** Decides whether a run has passed. */
 import type { Violation } from '../check/index.ts';
 import type { Stop } from '../kernel/loop.ts';
+import { ownModel } from '../scenario/own-model.ts';
 import { finishedRun, type Run } from './build.ts';
 import type { NondeterminismSource, Outcome, Unsupported } from './outcome.ts';
 import type { RunReason } from './reason.ts';
@@ -67,6 +68,8 @@ function vacuity({ scenario, catalogue, seed, driver, recorder, script }: Run): 
     (atLeast.operations === 0 && (workload.script !== undefined || machines !== undefined)) ||
     // Whether a workload without operations shows anything is decided for the sweep.
     catalogue.workloads.get(workload.type)?.operations?.length === 0 ||
+    // Its few operations may all meet a fault. The final state shows what they did.
+    (workload.model === ownModel && recorder.history().length > 0) ||
     driver !== undefined ||
     seed.changes.size > 0;
   if (recorder.ok === 0 && !mayFail) return [{ type: 'no-operations' }];

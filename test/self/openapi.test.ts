@@ -5,8 +5,8 @@ import { join } from 'node:path';
 import { Ajv } from 'ajv';
 import * as fc from 'fast-check';
 import { afterAll, describe, expect, test } from 'vitest';
-import { poolOf } from '../../sim/runner/openapi/pools.ts';
 import { loadScenario } from '../../sim/runner/load.ts';
+import { poolOf } from '../../sim/runner/openapi/pools.ts';
 
 const fixture = (name: string) => readFileSync(new URL(`fixtures/${name}`, import.meta.url), 'utf8');
 const folder = mkdtempSync(join(tmpdir(), 'skerry-openapi-'));
@@ -14,7 +14,8 @@ afterAll(() => rmSync(folder, { recursive: true }));
 
 /** Loads generated.yaml with a change to it or to its document. */
 function load(from = '', to = '') {
-  for (const name of ['shop.js', 'generated.yaml', 'openapi.yaml']) writeFileSync(join(folder, name), fixture(name).replace(from, to));
+  for (const name of ['shop.js', 'generated.yaml', 'openapi.yaml'])
+    writeFileSync(join(folder, name), fixture(name).replace(from, to));
   return loadScenario(join(folder, 'generated.yaml'));
 }
 
@@ -36,7 +37,11 @@ test('requests follow ids by their names and by links, and leave out the login',
 
 test('null removes a request', async () => {
   const loading = await load('book: { weight: 4 }', 'cancel: null');
-  expect(loading.ok && Object.keys(loading.loaded.scenario.workload.requests!)).toEqual(['createShow', 'book', 'list']);
+  expect(loading.ok && Object.keys(loading.loaded.scenario.workload.requests!)).toEqual([
+    'createShow',
+    'book',
+    'list',
+  ]);
 });
 
 describe('a mistake is reported with its file and line', () => {

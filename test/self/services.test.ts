@@ -5,17 +5,20 @@ import type { SerialEvidence } from '../../sim/index.ts';
 import { check, type ScenarioError, type ScenarioValue } from '../../sim/main.ts';
 
 const path = (name: string) => fileURLToPath(new URL(name, import.meta.url));
-const [shop, visitor, generated] = ['shop', 'visitor', 'generated'].map((name) => path(`fixtures/${name}.yaml`)) as [string, string, string];
+const [shop, visitor, generated] = ['shop', 'visitor', 'generated'].map((name) =>
+  path(`fixtures/${name}.yaml`),
+) as [string, string, string];
 
 const withBugs = (base: string, bugs: string, workload: object = {}) =>
   ({ extends: base, machines: { shop: { env: { BUGS: bugs } } }, workload }) as ScenarioValue;
 
-const verdictOf = async (scenario: ScenarioValue, seeds: number) => (await check(scenario, { seeds, shrink: false })).verdict;
+const verdictOf = async (scenario: ScenarioValue, seeds: number) =>
+  (await check(scenario, { seeds, shrink: false })).verdict;
 
 /** The violation of the first seed that fails. */
 async function found(scenario: ScenarioValue, shrink = false) {
-  const { finding } = await check(scenario, { seeds: 100, bail: true, shrink });
-  const [violation] = finding!.run!.outcome.violations;
+  const { failure } = await check(scenario, { seeds: 100, bail: true, shrink });
+  const [violation] = failure!.run!.outcome.violations;
   expect(violation!.check).toBe('serial-equivalence');
   return violation!.evidence as SerialEvidence;
 }
@@ -40,8 +43,14 @@ describe('a service with logins, sequences that skip, tokens and reads of two st
 
   test('without its lock, sells the last seat twice, and shrinking keeps the requests that collide', async () => {
     const setup = [{ request: 'POST /shows', json: { seats: 1 }, capture: { show: '$.id' } }];
-    const { rows, wrongPlace } = await found(withBugs(shop, 'unlocked', { setup, rounds: 2, requests: { cancel: null } }), true);
-    expect(rows.map(({ operation }) => `${operation.f} ${operation.status}`)).toEqual(['book 201', 'book 201']);
+    const { rows, wrongPlace } = await found(
+      withBugs(shop, 'unlocked', { setup, rounds: 2, requests: { cancel: null } }),
+      true,
+    );
+    expect(rows.map(({ operation }) => `${operation.f} ${operation.status}`)).toEqual([
+      'book 201',
+      'book 201',
+    ]);
     expect(rows.find(({ place }) => place === wrongPlace)!.serial).toMatchObject({ status: 409 });
   });
 
@@ -55,7 +64,11 @@ describe('a service with logins, sequences that skip, tokens and reads of two st
   test('loses acknowledged writes in a crash if it keeps them in memory', async () => {
     const scenario = {
       machines: { posts: path('../process/fixtures/machines/posts.cjs') },
-      workload: { model: 'self', target: 'http://posts:8080', requests: { add: 'POST /posts title={value}', all: 'GET /posts' } },
+      workload: {
+        model: 'self',
+        target: 'http://posts:8080',
+        requests: { add: 'POST /posts title={value}', all: 'GET /posts' },
+      },
       faults: [{ at: '9s', kill: { targets: ['posts'] } }],
     };
     expect((await found(scenario as unknown as ScenarioValue)).finalRead).toBeDefined();
@@ -64,7 +77,9 @@ describe('a service with logins, sequences that skip, tokens and reads of two st
   test('is inconclusive if serial runs disagree, until that field is ignored', async () => {
     const { verdict, outcomes } = await check(withBugs(shop, 'luck'), { seeds: 1 });
     expect(verdict).toBe('inconclusive');
-    expect(outcomes[0]!.reasons).toMatchObject([{ check: 'serial-equivalence', text: expect.stringContaining('ignore: [luck]') }]);
+    expect(outcomes[0]!.reasons).toMatchObject([
+      { check: 'serial-equivalence', text: expect.stringContaining('ignore: [luck]') },
+    ]);
     expect(await verdictOf(withBugs(shop, 'luck', { ignore: ['luck'] }), 5)).toBe('passed');
   });
 });
@@ -80,14 +95,24 @@ describe.each([
 });
 
 describe('a protocol that is its own model', () => {
-  const scenario = (protocol: string): ScenarioValue => ({ protocol, duration: '3s', recovery: '2s', workload: { type: 'kv', model: 'self' } });
+  const scenario = (protocol: string): ScenarioValue => ({
+    protocol,
+    duration: '3s',
+    recovery: '2s',
+    workload: { type: 'kv', model: 'self' },
+  });
 
   test('passes if it is linearizable, also with faults', async () => {
-    expect(await verdictOf({ ...scenario('raft'), nemesis: { every: '1s', lasts: '500ms' } }, 5)).toBe('passed');
+    expect(await verdictOf({ ...scenario('raft'), nemesis: { every: '1s', lasts: '500ms' } }, 5)).toBe(
+      'passed',
+    );
   });
 
   test('fails if it loses updates', async () => {
-    const counter = { protocol: path('fixtures/counter.ts'), workload: { type: 'increments', model: 'self' } };
+    const counter = {
+      protocol: path('fixtures/counter.ts'),
+      workload: { type: 'increments', model: 'self' },
+    };
     expect((await found(counter)).rows.length).toBeGreaterThan(1);
   });
 });
@@ -116,6 +141,8 @@ describe('a mistake that only a response shows is reported before any seed runs'
   });
 
   test('a port at which nothing listens', async () => {
-    expect(await problemOf('workload.target=http://shop:80')).toMatchObject({ file: '--set workload.target' });
+    expect(await problemOf('workload.target=http://shop:80')).toMatchObject({
+      file: '--set workload.target',
+    });
   });
 });

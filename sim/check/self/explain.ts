@@ -129,7 +129,8 @@ function causeText(writes: readonly Call[], all: readonly Call[]): string {
   const repeated = writes.filter(({ wasRepeated }) => wasRepeated);
   if (repeated.length > 0) return `after ${namesOf(repeated)} had to be sent again, `;
   const isOneRound = together.some((hub) => together.every((call) => call === hub || overlaps(hub, call)));
-  if (together.length > 1) return `after ${namesOf(together)}${isOneRound ? ' ran' : ', some of which ran'} at the same time, `;
+  if (together.length > 1)
+    return `after ${namesOf(together)}${isOneRound ? ' ran' : ', some of which ran'} at the same time, `;
   return writes.length === 0 ? '' : `after ${namesOf(writes)}, `;
 }
 

@@ -222,7 +222,12 @@ export function flattened({ allOf = [], oneOf, anyOf, ...own }: Schema): Schema 
   const chosen = (oneOf ?? anyOf ?? []).filter(({ type }) => type !== 'null').slice(0, 1);
   const parts = [...[...allOf, ...chosen].map(flattened), own];
   const properties = parts.flatMap((part) => part.properties ?? []);
-  return Object.assign({}, ...parts, properties.length > 0 && { properties: Object.assign({}, ...properties) }, {
-    required: parts.flatMap(({ required }) => (Array.isArray(required) ? required : [])),
-  });
+  return Object.assign(
+    {},
+    ...parts,
+    properties.length > 0 && { properties: Object.assign({}, ...properties) },
+    {
+      required: parts.flatMap(({ required }) => (Array.isArray(required) ? required : [])),
+    },
+  );
 }

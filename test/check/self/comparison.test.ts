@@ -8,8 +8,15 @@ const [u1, u2, u3] = [1, 2, 3].map((digit) => `${digit}0000000-0000-4000-8000-00
 type Pairs = readonly (readonly [observed: unknown, serial: unknown])[];
 
 function isSame(pairs: Pairs, isOrdered = false): boolean {
-  const comparison = new Comparison({ isIgnored: () => false, isOrdered, given: new Set(['2026-03-01T10:00:00Z']) });
-  return pairs.every(([one, other]) => comparison.answers('f', { type: 'ok', output: one }, { type: 'ok', output: other }).length === 0);
+  const comparison = new Comparison({
+    isIgnored: () => false,
+    isOrdered,
+    given: new Set(['2026-03-01T10:00:00Z']),
+  });
+  return pairs.every(
+    ([one, other]) =>
+      comparison.answers('f', { type: 'ok', output: one }, { type: 'ok', output: other }).length === 0,
+  );
 }
 
 // biome-ignore format: a table
@@ -42,12 +49,28 @@ test.each<[string, Pairs]>([
 });
 
 test('the order of lists counts on request', () => {
-  expect(isSame([[['a', 'b'], ['b', 'a']]], true)).toBe(false);
+  expect(
+    isSame(
+      [
+        [
+          ['a', 'b'],
+          ['b', 'a'],
+        ],
+      ],
+      true,
+    ),
+  ).toBe(false);
 });
 
 test('a pattern matches the end of a path', () => {
-  const matching = ['rank', 'items.*.rank', '$.items[*].rank', 'list.items.rank', 'items', 'ank', 'other.rank'].filter((pattern) =>
-    matchesPattern(['list', 'items', '*', 'rank'], pattern),
-  );
+  const matching = [
+    'rank',
+    'items.*.rank',
+    '$.items[*].rank',
+    'list.items.rank',
+    'items',
+    'ank',
+    'other.rank',
+  ].filter((pattern) => matchesPattern(['list', 'items', '*', 'rank'], pattern));
   expect(matching).toEqual(['rank', 'items.*.rank', '$.items[*].rank', 'list.items.rank']);
 });

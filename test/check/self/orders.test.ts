@@ -38,7 +38,9 @@ const isLegal = (all: readonly Step[], order: Order): boolean =>
 
 const arrangements = (items: Order): Order[] => [
   [],
-  ...items.flatMap((first) => arrangements(items.filter((one) => one !== first)).map((rest) => [first, ...rest])),
+  ...items.flatMap((first) =>
+    arrangements(items.filter((one) => one !== first)).map((rest) => [first, ...rest]),
+  ),
 ];
 
 test('an order is found if and only if one exists, and no attempt is illegal or already refuted', async () => {
@@ -52,7 +54,9 @@ test('an order is found if and only if one exists, and no attempt is illegal or 
       return { wrongAt: at, distance: order.length - (at ?? 0) };
     };
     const { result } = await findOrder(all, attempt, 1000);
-    const exists = arrangements([...all.keys()]).some((order) => isLegal(all, order) && wrongAt(all, order, final) === undefined);
+    const exists = arrangements([...all.keys()]).some(
+      (order) => isLegal(all, order) && wrongAt(all, order, final) === undefined,
+    );
     expect(result).toBe(exists ? 'found' : 'refuted');
     results.add(result);
   });

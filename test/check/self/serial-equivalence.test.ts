@@ -1,6 +1,12 @@
 /** Histories of a box office with two seats, which is its own model. */
 import { expect, test } from 'vitest';
-import { type Call, type ConcurrentRun, type RunSerially, type SerialAnswer, serialEquivalence } from '../../../sim/check/index.ts';
+import {
+  type Call,
+  type ConcurrentRun,
+  type RunSerially,
+  type SerialAnswer,
+  serialEquivalence,
+} from '../../../sim/check/index.ts';
 
 /** `book 1-4 201`: function, call and return, status (`?` for none), and the output of a read. `again` marks a retry. */
 function callOf(text: string, process: number): Call {
@@ -8,8 +14,15 @@ function callOf(text: string, process: number): Call {
   const [call = 0, end = 0] = span.split('-').map(Number);
   const type = status === '?' || Number(status) >= 500 ? 'info' : 'ok';
   const times = { call, return: end, callUs: call, returnUs: end };
-  const answer = { ...(status !== '?' && { status: Number(status) }), ...(f === 'count' && { output: Number(output) }) };
-  return { operation: { process, client: `c${process}`, f, type, ...times, ...answer }, isRead: f === 'count', wasRepeated: output === 'again' };
+  const answer = {
+    ...(status !== '?' && { status: Number(status) }),
+    ...(f === 'count' && { output: Number(output) }),
+  };
+  return {
+    operation: { process, client: `c${process}`, f, type, ...times, ...answer },
+    isRead: f === 'count',
+    wasRepeated: output === 'again',
+  };
 }
 
 const boxOffice: RunSerially = async (calls) => {
@@ -24,9 +37,23 @@ const boxOffice: RunSerially = async (calls) => {
 
 const fault = { faults: [{ fromUs: 0, toUs: 9 }] };
 
-async function verdictOf(history: string, sold: number, changes: Partial<ConcurrentRun> = {}, system = boxOffice) {
+async function verdictOf(
+  history: string,
+  sold: number,
+  changes: Partial<ConcurrentRun> = {},
+  system = boxOffice,
+) {
   const [calls, finalReads] = [history.split(', ').map(callOf), [callOf(`count 99-99 200 ${sold}`, 9)]];
-  const run = { calls, finalReads, faults: [], consistency: 'relaxed', ignore: [], isAdverse: false, endUs: 99, ...changes } as const;
+  const run = {
+    calls,
+    finalReads,
+    faults: [],
+    consistency: 'relaxed',
+    ignore: [],
+    isAdverse: false,
+    endUs: 99,
+    ...changes,
+  } as const;
   return (await serialEquivalence(run, system, 50)).verdict;
 }
 
@@ -43,7 +70,12 @@ test.each<Case>([
   ['a retry that is answered as a duplicate', 'book 1-2 200 again', 1],
   ['a retry that is refused as a duplicate', 'book 1-2 409 again', 1],
   ['a read that sees a part of a write', 'book 1-4 201, count 2-3 200 7', 1],
-  ['a stale read of an eventually consistent system', 'book 1-2 201, count 3-4 200 0', 1, { consistency: 'eventual' }],
+  [
+    'a stale read of an eventually consistent system',
+    'book 1-2 201, count 3-4 200 0',
+    1,
+    { consistency: 'eventual' },
+  ],
 ])('accepts %s', async (_, history, sold, changes) => {
   expect(await verdictOf(history, sold, changes)).toBe('passed');
 });
@@ -57,8 +89,18 @@ test.each<Case>([
   ['a refusal that took effect', 'book 1-4 201, book 2-3 409', 2],
   ['a retry that took effect twice', 'book 1-2 201 again', 2],
   ['a stale read', 'book 1-4 201, book 2-3 201, count 5-6 200 1', 2],
-  ['a read that sees a part of a write, if reads are strict', 'book 1-4 201, count 2-3 200 7', 1, { consistency: 'strict' }],
-  ['a wrong final state of an eventually consistent system', 'book 1-4 201, book 2-3 201', 1, { consistency: 'eventual' }],
+  [
+    'a read that sees a part of a write, if reads are strict',
+    'book 1-4 201, count 2-3 200 7',
+    1,
+    { consistency: 'strict' },
+  ],
+  [
+    'a wrong final state of an eventually consistent system',
+    'book 1-4 201, book 2-3 201',
+    1,
+    { consistency: 'eventual' },
+  ],
 ])('rejects %s', async (_, history, sold, changes) => {
   expect(await verdictOf(history, sold, changes)).toBe('failed');
 });
@@ -69,7 +111,9 @@ test('a run that was serial itself shows no race', async () => {
 
 test('a system that needs time to settle is inconclusive', async () => {
   const lagging: RunSerially = async (calls, variant) =>
-    (await boxOffice(calls, variant)).map((answer) => (variant === 'hurried' && answer.status === 200 ? { ...answer, output: 0 } : answer));
+    (await boxOffice(calls, variant)).map((answer) =>
+      variant === 'hurried' && answer.status === 200 ? { ...answer, output: 0 } : answer,
+    );
   expect(await verdictOf('book 1-4 201, book 2-3 201', 1, {}, lagging)).toBe('inconclusive');
 });
 
