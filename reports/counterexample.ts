@@ -4,6 +4,7 @@ import { buildDiagram } from './diagram.ts';
 import { diagramLines } from './diagram-text.ts';
 import { moment } from './numbers.ts';
 import { serialLines } from './serial.ts';
+import { sessionColumns, statementOf } from './sessions.ts';
 import { indented, type Style, spoken, wrapped } from './style.ts';
 import { stepText } from './words/counterexample.ts';
 import { plainContradiction } from './words/plain.ts';
@@ -46,9 +47,19 @@ export function counterexampleLines(
   const told = isKnown ? steps.slice(0, -1) : steps;
   const width = Math.max(0, ...told.map(({ atUs }) => moment(atUs).length));
   const evidence = serialEvidenceOf(steps);
-  const lines = told.map((step) => {
-    const at = style.palette.faint(moment(step.atUs).padStart(width));
-    return `  ${at}  ${wrapped(stepText(step, isOverlapping(step, steps)), width + 4, width + 4, style.columns)}`;
+  const columns = sessionColumns(told, width + 4, style);
+  const margin = ' '.repeat(width + 4);
+  const lines = told.flatMap((step, index) => {
+    const at = `  ${style.palette.faint(moment(step.atUs).padStart(width))}  `;
+    const statement = statementOf(step);
+    if (columns === undefined || statement === undefined) {
+      return at + wrapped(stepText(step, isOverlapping(step, steps)), width + 4, width + 4, style.columns);
+    }
+    const isFirst = told.findIndex(statementOf) === index;
+    return [
+      ...(isFirst ? [margin + style.palette.strong(columns.heading)] : []),
+      ...columns.linesOf(statement).map((line, number) => (number === 0 ? at : margin) + line),
+    ];
   });
   return [...lines, ...(evidence === undefined ? [] : serialLines(evidence, style))];
 }
@@ -72,7 +83,8 @@ export function drawnCounterexample(finding: Finding, shown: Violation | undefin
   if (counterexample === undefined) return [];
   // Statements and requests are too long for the lanes of a diagram.
   const { steps } = counterexample;
-  const isWordy = steps.some((step) => statementOf(step) !== undefined) || serialEvidenceOf(steps) !== undefined;
+  const isWordy =
+    steps.some((step) => statementOf(step) !== undefined) || serialEvidenceOf(steps) !== undefined;
   const diagram = isWordy ? undefined : buildDiagram(finding);
   const drawn = diagram === undefined ? [] : diagramLines(diagram, style);
   if (drawn.length === 0) return counterexampleLines(counterexample, shown, style);

@@ -38,7 +38,9 @@ export function buildCounterexample(
   const events = choose(candidatesIn(scene), stepsMax - 1);
   const { evidence } = violation;
   const chosen = (
-    evidence?.type === 'serial' ? raceSteps(violation, evidence, record.trace, events) : [...events, ...statementsAround(events, scene)]
+    evidence?.type === 'serial'
+      ? raceSteps(violation, evidence, record.trace, events)
+      : [...events, ...statementsAround(events, scene)]
   ).sort((left, right) => left.step.atUs - right.step.atUs || left.seq - right.seq);
   const { guarantee } = options;
   return {

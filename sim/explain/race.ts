@@ -1,68 +1,78 @@
-/** The steps that explain a violation of `serial-equivalence`: all its operations, and what the servers did during the suspects. */
+/** The steps that explain a violation of `serial-equivalence`: its operations, and what the servers did during the suspects. */
 import type { Operation, SerialEvidence, Violation } from '../check/index.ts';
-import type { TraceEvent } from '../world/events.ts';
+import type { TraceEvent, TraceEventOf } from '../world/events.ts';
 import type { Candidate } from './candidates.ts';
+import { withoutRepetitions } from './statements.ts';
 
 const operationsMax = 12;
-const logsMax = 12;
+const statementsMax = 24;
+/** Statements say more than the lines that programs print. */
+const logsMax = { withStatements: 3, alone: 12 };
 
-/** @param others the steps that were chosen as for any violation. Their faults stay. */
+/** @param usual the steps that were chosen as for any violation. Their faults stay. */
 export function raceSteps(
-  { about, atUs: endedUs = 0 }: Violation,
+  { about: { operations: suspects = [] }, atUs: endUs = 0 }: Violation,
   { rows, finalRead }: SerialEvidence,
   trace: readonly TraceEvent[],
-  others: readonly Candidate[],
+  usual: readonly Candidate[],
 ): Candidate[] {
   const all = rows.map(({ operation }) => operation);
-  const suspects = about.operations ?? [];
   const isSuspect = ({ call }: Operation) => suspects.some((one) => one.call === call);
   const operations = [...all.filter(isSuspect), ...all.filter((one) => !isSuspect(one)).reverse()].slice(
     0,
     operationsMax,
   );
+
+  // Neither the set-up nor the reads of the final state are part of the race.
   const fromUs = Math.min(...operations.map(({ callUs = 0 }) => callUs));
+  const wrongUs = finalRead === undefined ? Math.max(...all.map(({ returnUs }) => returnUs ?? 0)) : endUs;
+  const recoveryUs = trace.find(({ type }) => type === 'recovery')?.atUs ?? endUs;
+  const inside = trace.filter(({ atUs }) => atUs >= fromUs && atUs <= wrongUs);
   const isDuring = ({ atUs }: TraceEvent) =>
     suspects.some(
-      ({ callUs = 0, returnUs, type }) => callUs <= atUs && (type === 'info' || atUs <= returnUs!),
+      ({ callUs = 0, returnUs, type }) =>
+        callUs <= atUs && atUs <= (type === 'info' ? recoveryUs : returnUs!),
     );
-  const endUs = trace.find(({ type }) => type === 'recovery')?.atUs ?? Number.POSITIVE_INFINITY;
-  const logs = trace.filter(
-    (event): event is Extract<TraceEvent, { type: 'log' }> =>
-      event.type === 'log' &&
-      event.atUs >= fromUs &&
-      !isOperation(event.fields, all) &&
-      !(event.atUs > endUs && event.fields.method === 'GET'),
+  const statements = withoutRepetitions(
+    inside.filter((event) => event.type === 'statement').filter(isDuring),
   );
+  const logs = inside
+    .filter((event) => event.type === 'log')
+    .filter(
+      ({ fields, atUs }) => !isOperation(fields, all) && (atUs <= recoveryUs || fields.method !== 'GET'),
+    );
+  const mostLogs = logsMax[statements.length > 0 ? 'withStatements' : 'alone'];
+
   return [
-    ...others.filter(
-      ({ step }) =>
-        step.type !== 'operation' &&
-        step.type !== 'recovery' &&
-        !(step.type === 'event' && step.event.type === 'log'),
+    ...usual.filter(
+      ({ step }) => step.type === 'packet' || (step.type === 'event' && step.event.type !== 'log'),
     ),
+    ...statements.slice(-statementsMax).map(eventStep),
+    ...[...logs.filter(isDuring), ...logs.filter((event) => !isDuring(event))]
+      .slice(0, mostLogs)
+      .map(eventStep),
     ...[...operations, ...(finalRead === undefined ? [] : [finalRead.operation])].map(
-      (operation): Candidate => {
-        const atUs = operation.returnUs ?? operation.callUs ?? endedUs;
-        return { step: { type: 'operation', atUs, operation }, seq: Number.MAX_SAFE_INTEGER, score: 0 };
-      },
-    ),
-    ...[...logs.filter(isDuring), ...logs.filter((event) => !isDuring(event))].slice(0, logsMax).map(
-      (event): Candidate => ({
-        step: { type: 'event', atUs: event.atUs, event },
-        seq: event.seq,
+      (operation): Candidate => ({
+        step: { type: 'operation', atUs: operation.returnUs ?? operation.callUs ?? endUs, operation },
+        seq: trace.length,
         score: 0,
       }),
     ),
   ];
 }
 
+const eventStep = (event: TraceEventOf<'log' | 'statement'>): Candidate => ({
+  step: { type: 'event', atUs: event.atUs, event },
+  seq: event.seq,
+  score: 0,
+});
+
 /** Whether a server has logged a request that is shown as an operation anyway. */
 const isOperation = (
   { method, url }: Readonly<Record<string, unknown>>,
   operations: readonly Operation[],
 ): boolean =>
-  typeof url === 'string' &&
   operations.some(({ title = '' }) => {
     const [own, address = ''] = title.split(' ');
-    return own === method && address.startsWith('/') === (address === url) && address.endsWith(url);
+    return own === method && address.slice(address.indexOf('/')) === url;
   });

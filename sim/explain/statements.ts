@@ -33,7 +33,7 @@ const isFault = ({ step }: Candidate): boolean =>
   step.type === 'event' && (step.event.type === 'fault' || step.event.type === 'kill');
 
 /** Of a connection that polls, only the last time that it got the same answer. */
-function withoutRepetitions(events: readonly StatementEvent[]): StatementEvent[] {
+export function withoutRepetitions(events: readonly StatementEvent[]): StatementEvent[] {
   const following = new Map<string, string>();
   const isRepeated = ({ host, connection, stage, text, parameters, result, isError }: StatementEvent) => {
     const [key, own] = [`${host} ${connection} ${stage}`, JSON.stringify([text, parameters, result])];

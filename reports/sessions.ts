@@ -1,0 +1,60 @@
+/** The statements of a counterexample side by side, with a column for each connection. */
+import type { CounterexampleStep, TraceEventOf } from '../sim/index.ts';
+import type { Style } from './style.ts';
+import { sessionText, statementText } from './words/statements.ts';
+
+type Statement = TraceEventOf<'statement'>;
+
+/** The width for files and pipes. */
+const columnsDefault = 120;
+/** In narrower columns, statements cannot be read. */
+const widthMin = 30;
+
+export const statementOf = (step: CounterexampleStep): Statement | undefined =>
+  step.type === 'event' && step.event.type === 'statement' ? step.event : undefined;
+
+export interface SessionColumns {
+  readonly heading: string;
+  linesOf(statement: Statement): string[];
+}
+
+/**
+ * Undefined if there is only one connection, or no room for all of them.
+ * @param used the columns to the left of them
+ */
+export function sessionColumns(
+  steps: readonly CounterexampleStep[],
+  used: number,
+  style: Style,
+): SessionColumns | undefined {
+  const { palette, columns = columnsDefault, isAscii } = style;
+  const sessions = [...new Set(steps.flatMap((step) => statementOf(step) ?? []).map(sessionText))];
+  const width = Math.floor((columns - used + 3) / sessions.length) - 3;
+  if (sessions.length < 2 || width < widthMin) return undefined;
+  const rule = palette.faint(isAscii ? '|' : '│');
+  const row = (cellOf: (session: string) => string) =>
+    sessions
+      .map((session) => cellOf(session).padEnd(width))
+      .join(` ${rule} `)
+      .trimEnd();
+  return {
+    heading: row((session) => session),
+    linesOf: (statement) =>
+      folded(statementText(statement), width).map((line) =>
+        row((session) => (session === sessionText(statement) ? line : '')),
+      ),
+  };
+}
+
+/** Breaks between words if it can, and indents all lines but the first. */
+function folded(text: string, width: number): string[] {
+  const lines: string[] = [];
+  let rest = text.replace(/\s+/g, ' ');
+  while (rest.length > width) {
+    const space = rest.lastIndexOf(' ', width);
+    const end = space > 2 ? space : width;
+    lines.push(rest.slice(0, end));
+    rest = `  ${rest.slice(end).trimStart()}`;
+  }
+  return [...lines, rest];
+}
