@@ -7,6 +7,8 @@ import { find } from './queries.ts';
 import { fill } from './templates.ts';
 import { isSuccess, type User } from './user.ts';
 
+/** A machine that has not booted yet would ignore a connection, which is then tried again only after a second. */
+const bootMs = 10;
 /** Programs may take this long to start. */
 const startMs = 60_000;
 /** A service that has just started may still wait for its database. */
@@ -21,6 +23,7 @@ export async function awaitPrograms(user: User): Promise<SetUpFailure | undefine
     const origin = /^https?:\/\/[\w.:-]+(?=$|[/?])/.exec(url)?.[0];
     if (origin !== undefined && !places.has(origin)) places.set(origin, path);
   }
+  await user.host.clock.sleep(bootMs);
   for (const [origin, path] of places) {
     if (await listens(user.sender(), origin, startMs)) continue;
     return {
@@ -40,15 +43,19 @@ export async function sendUnrecorded(
   label: string,
 ): Promise<Received> {
   const sender = { ...user.sender(identity), timeoutMs: startMs };
+  let serverError: Received | undefined;
   for (let attempt = 1; ; attempt += 1) {
     const isLast = attempt === warmUp.attempts;
-    const response = await send(sender, request).catch((error) => {
+    const received = await send(sender, request).catch((error) => {
       if (isLast || !isRefused(error)) throw error;
     });
-    if (response !== undefined && (isLast || response.status < 502 || response.status > 504)) {
+    if (received !== undefined && (isLast || received.status < 500)) {
+      // An attempt that failed halfway can be the reason for a refusal.
+      const response = received.status >= 400 ? (serverError ?? received) : received;
       user.memory.notes.set(label, { text: `${request.method} ${request.url}`, isRead: false, response });
       return response;
     }
+    serverError ??= received ?? undefined;
     await user.host.clock.sleep(warmUp.pauseMs);
   }
 }

@@ -1,6 +1,14 @@
 /** Compares the answers of one run with those of another, up to a renaming of ids. */
 import type { Operation } from '../history.ts';
-import { isEpochTime, isIdName, isUuid, withoutVolatileParts } from './volatile.ts';
+import {
+  areAdjacentDates,
+  datesIn,
+  isEpochTime,
+  isIdName,
+  isUuid,
+  withoutDates,
+  withoutVolatileParts,
+} from './volatile.ts';
 
 /** How an operation ended. */
 export type Answer = Pick<Operation, 'type' | 'status' | 'output'>;
@@ -69,6 +77,7 @@ const isGeneratedKey = (key: string): boolean => /^\d+$/.test(key) || withoutVol
 /** Takes the answers of two runs in the order of one of them, and remembers which ids correspond. */
 export class Comparison {
   readonly #rules: ComparisonRules;
+  readonly #givenDates: ReadonlySet<string>;
   /** UUIDs have one renaming. Other ids have one for each field, because tables use the same numbers. */
   readonly #renamings = new Map<string, Renaming>();
   /** All ids that correspond, as `observed serial`. They also occur in links and messages. */
@@ -76,6 +85,7 @@ export class Comparison {
 
   constructor(rules: ComparisonRules) {
     this.#rules = rules;
+    this.#givenDates = new Set([...rules.given].flatMap(datesIn));
   }
 
   /** @param f the name of the operation */
@@ -150,7 +160,14 @@ export class Comparison {
   }
 
   #isSameText(observed: string, serial: string, { pairs }: Place): boolean {
-    const [parts, others] = [observed, serial].map((text) => withoutVolatileParts(text).split(/(\d+)/));
+    const [dates, otherDates] = [datesIn(observed), datesIn(serial)];
+    const isSameDay = (one: string, other = '') =>
+      one === other ||
+      (areAdjacentDates(one, other) && !this.#givenDates.has(one) && !this.#givenDates.has(other));
+    if (!dates.every((one, index) => isSameDay(one, otherDates[index]))) return false;
+    const [parts, others] = [observed, serial].map((text) =>
+      withoutDates(withoutVolatileParts(text)).split(/(\d+)/),
+    );
     const isRenamed = (one: string, other: string) =>
       [`${one} ${other}`, `${Number(one)} ${Number(other)}`].some(
         (pair) => this.#pairs.has(pair) || pairs.includes(pair),

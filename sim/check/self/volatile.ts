@@ -37,6 +37,19 @@ export const withoutVolatileParts = (text: string): string =>
     .replace(/[\w+=.$-]{12,}/g, (word) => (hasRandomPart(word) ? '*' : word))
     .replace(/\d{10,16}/g, (digits) => (isEpochTime(Number(digits)) ? '*' : digits));
 
+const date = /\d{4}-\d\d-\d\d/g;
+const dayMs = 86_400_000;
+
+export const datesIn = (text: string): string[] => text.match(date) ?? [];
+
+/** Runs begin at midnight, so a clock that is slightly behind shows the day before. */
+export const areAdjacentDates = (one: string, other: string): boolean =>
+  Math.abs(new Date(one).getTime() - new Date(other).getTime()) <= dayMs;
+
+/** The text with `*` in place of dates, also those of HTTP and of `Date.prototype.toString`. */
+export const withoutDates = (text: string): string =>
+  text.replace(date, '*').replace(/[A-Z][a-z]{2},? (\d\d [A-Z][a-z]{2}|[A-Z][a-z]{2} \d\d) \d{4}/g, '*');
+
 /** Whether two values that one field had in two serial runs look like ids, timestamps or tokens. */
 export function looksVolatile(name: string, one: unknown, other: unknown): boolean {
   if (typeof one !== typeof other || (typeof one !== 'string' && typeof one !== 'number')) return false;

@@ -210,5 +210,8 @@ export const large: readonly Reduction[] = [endsEarlier, beginsLater, nodes, env
 /** Leave the load and the capacity of the system as they are. */
 export const ofFaults: readonly Reduction[] = [faults];
 
+/** Those that are worth their runs if the failure is small from the start, and each run is expensive. */
+export const cheap: readonly Reduction[] = [nodes, clients, faults];
+
 /** Make the run easier to understand. */
 export const small: readonly Reduction[] = [clients, environment, faults, times];

@@ -14,7 +14,15 @@ import type { TimedFault } from '../../world/spec.ts';
 import { parseSeed, settingsOf } from '../seed.ts';
 import { type ShrinkBudget, Spending, shrinkBudgetDefault } from './budget.ts';
 import { minimal } from './minimal.ts';
-import { endsEarlier, large, ofFaults, type Reduction, type ReductionContext, small } from './reductions.ts';
+import {
+  cheap,
+  endsEarlier,
+  large,
+  ofFaults,
+  type Reduction,
+  type ReductionContext,
+  small,
+} from './reductions.ts';
 import { toScript } from './script.ts';
 import { witnessScripts } from './witnesses.ts';
 
@@ -197,9 +205,10 @@ class Search {
       let size = -1;
       while (size !== complexityOf(this.#best) && !this.#isOver) {
         size = complexityOf(this.#best);
-        for (const reduction of this.#needsLoad ? [] : large) await this.#reduce(reduction);
+        for (const reduction of this.#needsLoad || this.#isCostly ? [] : large) await this.#reduce(reduction);
         await this.#removeEntries();
-        for (const reduction of this.#needsLoad ? ofFaults : small) await this.#reduce(reduction);
+        for (const reduction of this.#needsLoad ? ofFaults : this.#isCostly ? cheap : small)
+          await this.#reduce(reduction);
       }
     }
     const isCutShort = this.#spending.isSpent(1);
@@ -225,10 +234,10 @@ class Search {
 
   /** Removes faults, which makes the run shorter, then whole clients, then single operations. */
   async #removeEntries(): Promise<void> {
-    if (!this.#needsLoad) await this.#reduce(endsEarlier);
+    if (!this.#needsLoad && !this.#isCostly) await this.#reduce(endsEarlier);
     await minimal(this.#best.faults, (faults) => this.#breaks({ ...this.#best, faults }));
     if (this.#needsLoad) return;
-    await this.#reduce(endsEarlier);
+    if (!this.#isCostly) await this.#reduce(endsEarlier);
     const script = this.#best.workload.script;
     if (script === undefined) return;
     const withScript = (operations: readonly ScriptedOperation[]): Scenario => ({
