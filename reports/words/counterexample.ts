@@ -125,7 +125,12 @@ export const answerText = ({ status, output }: Pick<Operation, 'status' | 'outpu
     .join(' ');
 
 /** `put "a" 25`. */
-export const questionText = ({ title, f, key, value }: Pick<Operation, 'title' | 'f' | 'key' | 'value'>): string =>
+export const questionText = ({
+  title,
+  f,
+  key,
+  value,
+}: Pick<Operation, 'title' | 'f' | 'key' | 'value'>): string =>
   title ??
   [
     f,
