@@ -1,4 +1,5 @@
 /** The global variables and built-in modules of a simulated process, as far as they differ from Node's. */
+import type Module from 'node:module';
 import type { ProcessHost } from '../world/process-host.ts';
 import { addFiles } from './files/fs.ts';
 import type { Project } from './project.ts';
@@ -20,7 +21,9 @@ export function createGlobals(
   const spawn = (start: WorkerStart): Thread => {
     const argv = [start.path, ...start.argv];
     const { realm, runtime } = createGlobals(host, project, { argv, env: {} }, start);
-    runtime.start(() => realm.run(project.fileOf(start.path), start.text));
+    const { path, text } = start;
+    const resolved = () => (realm.builtin('module') as typeof Module).createRequire(path).resolve(path);
+    runtime.start(() => realm.run(project.fileOf(text === undefined ? resolved() : path), text));
     return runtime;
   };
   const runtime = createRuntime(host, options, {

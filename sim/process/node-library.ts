@@ -173,8 +173,8 @@ export class NodeLibrary {
 
   /** Undefined if no part has a factory with this name. */
   #layered(kind: 'modules' | 'bindings', name: string, real: () => unknown): (() => unknown) | undefined {
+    if (!this.#parts.some((part) => part[kind]?.[name] !== undefined)) return undefined;
     const factories = this.#parts.flatMap((part) => part[kind]?.[name] ?? []);
-    if (factories.length === 0) return undefined;
     return factories.reduceRight<() => unknown>((below, create) => () => create(below), real);
   }
 

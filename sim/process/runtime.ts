@@ -90,7 +90,7 @@ export function createRuntime(host: ProcessHost, options: ProcessOptions, contex
       adaptAtomics(global, loop, threads);
     },
     /** Runs the program as the first callback. `main` returns a promise if the program has a top-level `await`. */
-    start: (main: () => unknown) => lifetime.start(main),
+    start: (main: () => Promise<unknown> | undefined) => lifetime.start(main),
     /** Writes a line to its standard input. */
     writeLine: (line: string) => loop.poll(() => stdin().push(`${line}\n`)),
   };

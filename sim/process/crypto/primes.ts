@@ -26,7 +26,8 @@ const attemptsMax = 20_000_000;
 /** Undefined if there seems to be none. Without `add`, the two highest bits are set, as the factors of an RSA key need. */
 export function findPrime(stream: ByteStream, shape: PrimeShape): bigint | undefined {
   const { bits, safe = false, add = safe ? 4n : 2n, rem = safe ? 3n : 1n } = shape;
-  const top = shape.add === undefined && bits > 8 ? 3n << BigInt(bits - 2) : 1n << BigInt(bits - 1);
+  const top =
+    shape.add === undefined && (!safe || bits > 8) ? 3n << BigInt(bits - 2) : 1n << BigInt(bits - 1);
   for (let attempts = Math.min(attemptsMax, 100 * bits * bits); attempts > 0; attempts--) {
     const drawn = stream.bits(bits) | top;
     const candidate = drawn - (drawn % add) + rem;

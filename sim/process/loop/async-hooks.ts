@@ -4,7 +4,7 @@
  */
 import { afterSlice, running } from '../../guards/running.ts';
 import { derive, type NodeLibrary, nodeInternals, type Untyped } from '../node-library.ts';
-import type { EventLoop } from './event-loop.ts';
+import { type EventLoop, Scope } from './event-loop.ts';
 
 export function addAsyncHooks(library: NodeLibrary, loop: EventLoop): void {
   const internal = nodeInternals().require('internal/async_hooks');
@@ -24,11 +24,14 @@ export function addAsyncHooks(library: NodeLibrary, loop: EventLoop): void {
     for (const real of enabled.values()) real.enable();
     afterSlice(suspend);
   };
+  const resourceOf = (key: symbol, args: readonly unknown[]): unknown =>
+    key === before_symbol || key === after_symbol ? internal.executionAsyncResource() : args[3];
   const realOf = (hook: Untyped) => {
     const own = (key: symbol) =>
       hook[key] &&
       ((...args: unknown[]) => {
         if ((running() ?? loop.owner) !== loop.owner) return;
+        if (resourceOf(key, args) instanceof Scope) return;
         try {
           hook[key](...args);
         } catch (error) {

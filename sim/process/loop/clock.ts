@@ -15,6 +15,7 @@ export class ThreadClock {
   /** By the monotonic clock of the machine. */
   #busyUntilUs = 0;
   #reads = 0;
+  #lastNs = 0;
 
   constructor(machine: Clock) {
     this.#machine = machine;
@@ -36,11 +37,17 @@ export class ThreadClock {
 
   /** Monotonic time in milliseconds since the process started, as the program reads it. */
   elapsed(): number {
-    this.#read();
-    return this.peek();
+    return this.elapsedNs() / 1e6;
   }
 
-  /** The same as `elapsed`, but never takes time. */
+  /** As on a real machine, no two readings are the same: programs use them as keys, and divide by their difference. */
+  elapsedNs(): number {
+    this.#read();
+    this.#lastNs = Math.max(this.#lastNs + 1, Math.round(this.peek() * 1000) * 1000);
+    return this.#lastNs;
+  }
+
+  /** The same as `elapsed` in whole microseconds, but never takes time. */
   peek(): number {
     const machineMs = this.#machine.elapsed();
     return Math.max(machineMs, this.#busyUntilUs / 1000);

@@ -43,6 +43,13 @@ interface Usage {
 
 type Task = () => void;
 
+/** The async context of a callback for which Node has no resource. Hooks are not told about it. */
+export class Scope extends AsyncResource {
+  constructor() {
+    super('Scope');
+  }
+}
+
 /** Unwinds Node's list of timers when the thread has ended. */
 const ended = Symbol('the thread has ended');
 
@@ -146,17 +153,13 @@ export class EventLoop {
 
   /** Runs a task in the poll phase, in the current async context. It may be called in any event of the world. */
   poll(task: Task): void {
-    this.bind('POLL', task)();
+    this.#queue(new Scope(), task);
   }
 
   /** Returns a function that has `callback` called in the poll phase, in the async context of this moment. */
   bind<A extends unknown[]>(type: string, callback: (...args: A) => void): (...args: A) => void {
     const resource = new AsyncResource(type);
-    return (...args) => {
-      if (!this.isRunning) return;
-      this.#polled.push(() => this.#call(resource, () => callback(...args)));
-      this.#wake();
-    };
+    return (...args) => this.#queue(resource, () => callback(...args));
   }
 
   /** The same as `bind` for an operation that completes once, and keeps the loop alive until then. */
@@ -181,7 +184,7 @@ export class EventLoop {
 
   /** Runs a task in the phase of close callbacks, in the current async context. */
   closing(task: Task): void {
-    const resource = new AsyncResource('CLOSE');
+    const resource = new Scope();
     this.#closing.push(() => this.#call(resource, task));
     this.#wake();
   }
@@ -248,6 +251,12 @@ export class EventLoop {
     return this.#polled.length + this.#closing.length + this.#timers.referencedImmediates > 0;
   }
 
+  #queue(resource: AsyncResource, task: Task): void {
+    if (!this.isRunning) return;
+    this.#polled.push(() => this.#call(resource, task));
+    this.#wake();
+  }
+
   #wake(): void {
     if (!this.#isEntered) this.#wakeUp ??= this.#host.clock.after(0, () => {});
   }
@@ -288,7 +297,7 @@ export class EventLoop {
 
   #endIfIdle(): void {
     for (let isAgain = false; this.isRunning && this.aheadMs === 0 && !this.#isAlive(); isAgain = true) {
-      this.#enter(() => this.#call(new AsyncResource('IDLE'), () => this.owner.idle!(isAgain)));
+      this.#enter(() => this.#call(new Scope(), () => this.owner.idle!(isAgain)));
     }
   }
 

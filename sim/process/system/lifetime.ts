@@ -45,7 +45,7 @@ export class Lifetime {
   }
 
   /** Runs the program as the first callback of the loop. `main` returns a promise if it has a top-level `await`. */
-  start(main: () => unknown): void {
+  start(main: () => Promise<unknown> | undefined): void {
     const loaded = () => {
       this.#isLoaded = true;
     };
@@ -55,7 +55,9 @@ export class Lifetime {
     };
     this.#loop.poll(() => {
       try {
-        Promise.resolve(main()).then(loaded, failed);
+        const pending = main();
+        if (pending === undefined) loaded();
+        else pending.then(loaded, failed);
       } catch (error) {
         failed(error);
       }

@@ -79,7 +79,7 @@ export function completeProcess(process: Untyped, parts: ProcessParts): void {
     ...(perThread.ref !== undefined && { ref: perThread.ref, unref: perThread.unref }),
     hrtime: Object.assign(perThread.hrtime, { bigint: perThread.hrtimeBigInt }),
     uptime: () => loop.clock.elapsed() / 1000,
-    constrainedMemory: () => 0,
+    constrainedMemory: () => memoryBytes.total,
     availableMemory: () => memoryBytes.free,
     getActiveResourcesInfo: () => loop.resources,
     _getActiveHandles: () => [],
@@ -193,18 +193,18 @@ function createNextTick(process: Untyped, loop: EventLoop) {
 /** The binding `process_methods`. */
 function createMethods(process: Untyped, { loop, signal, builtin }: ProcessParts) {
   const hrtimeBuffer = new Uint32Array(4);
-  const hrtimeUs = () => Math.round((bootMs + loop.clock.elapsed()) * 1000);
+  const hrtimeNs = () => bootMs * 1e6 + loop.clock.elapsedNs();
   const cpuUsage = (values: Float64Array) => values.set([Math.round(loop.usage.busyMs * 1000), 0]);
   let directory = '/';
   let umask = 0o022;
   return {
     hrtimeBuffer,
     hrtime() {
-      const us = hrtimeUs();
-      hrtimeBuffer.set([0, Math.floor(us / 1e6), (us % 1e6) * 1000]);
+      const ns = hrtimeNs();
+      hrtimeBuffer.set([0, Math.floor(ns / 1e9), ns % 1e9]);
     },
     hrtimeBigInt() {
-      new BigUint64Array(hrtimeBuffer.buffer)[0] = BigInt(hrtimeUs()) * 1000n;
+      new BigUint64Array(hrtimeBuffer.buffer)[0] = BigInt(hrtimeNs());
     },
     cpuUsage,
     threadCpuUsage: cpuUsage,

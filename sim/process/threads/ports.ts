@@ -126,11 +126,26 @@ export class End {
 /** Undefined if the value is no port, or one that is closed. */
 export const endOf = (port: unknown): End | undefined => ends.get(port as object);
 
+const errors = (): Untyped => nodeInternals().require('internal/errors').codes;
+
+function required(args: readonly unknown[], name: string): unknown {
+  if (args.length === 0) throw new (errors().ERR_MISSING_ARGS)(name);
+  return args[0];
+}
+
 const cloneError = (message: string) => new DOMException(message, 'DataCloneError');
+
+function transferListOf(options: Untyped): Untyped[] {
+  const list = options?.[Symbol.iterator] ? options : (options?.transfer ?? []);
+  if (Object(options ?? list) !== (options ?? list) || Object(list) !== list || !list[Symbol.iterator]) {
+    throw new (errors().ERR_INVALID_ARG_TYPE)('transferList', 'Iterable', list);
+  }
+  return [...list];
+}
 
 /** @param options a list of what is transferred, or `{ transfer }` */
 export function pack(data: unknown, options?: Untyped): Parcel {
-  const list: Untyped[] = [...((options?.[Symbol.iterator] ? options : options?.transfer) ?? [])];
+  const list = transferListOf(options);
   const isPort = (item: unknown) => item instanceof messagePortClass();
   const ports = list.filter(isPort);
   if (new Set(ports).size < ports.length) throw cloneError('Transfer list contains duplicate MessagePort');
@@ -156,26 +171,26 @@ export function createPort(end: End, loop: EventLoop, port: object = {}): Untype
   return end.attach(port, loop);
 }
 
-/** The ports of the message that is being dispatched. */
-let arriving: readonly object[] = [];
+/** Where a message is being dispatched, and the ports that it contains. */
+let arriving: { readonly port: object; readonly ports: readonly object[] } | undefined;
 
 const eventOf = (data: unknown): Event =>
-  Object.defineProperty(new MessageEvent('message', { data }), 'ports', { value: arriving });
+  Object.defineProperty(new MessageEvent('message', { data }), 'ports', { value: arriving?.ports ?? [] });
 
 function dispatch(port: Untyped, data: unknown, ports: readonly object[]): void {
-  arriving = ports;
+  arriving = { port, ports };
   // Listeners of `on` get the data, and those of `addEventListener` an event.
   if (port instanceof messagePortClass()) port.emit('message', data);
   else port.dispatchEvent(eventOf(data));
-  arriving = [];
+  arriving = undefined;
 }
 
-let MessagePort: Untyped;
+let sharedClass: Untyped;
 
 /** All threads share it, so that ports can move between them. */
 export function messagePortClass(): Untyped {
-  MessagePort ??= defineMessagePort();
-  return MessagePort;
+  sharedClass ??= defineMessagePort();
+  return sharedClass;
 }
 
 function defineMessagePort() {
@@ -190,9 +205,9 @@ function defineMessagePort() {
       throw Object.assign(new TypeError('Illegal constructor'), { code: 'ERR_CONSTRUCT_CALL_INVALID' });
     }
 
-    postMessage(data: unknown, options?: unknown): void {
+    postMessage(...args: unknown[]): void {
       const end = endOf(this);
-      const parcel = pack(data, options);
+      const parcel = pack(required(args, 'value'), args[1]);
       if (end?.isClosed === false) end.post(() => parcel);
     }
 
@@ -203,7 +218,8 @@ function defineMessagePort() {
     close(callback?: () => void): void {
       if (typeof callback === 'function') this.once('close', callback);
       endOf(this)?.close();
-      endOf(this)?.detach();
+      // A listener that closes its port still gets the messages that have arrived.
+      if (arriving?.port !== this) endOf(this)?.detach();
     }
 
     ref(): void {
@@ -254,9 +270,9 @@ export function createChannels(loop: EventLoop, broadcasts: Map<End, string>): o
   class BroadcastChannel extends EventTarget {
     readonly name: string;
 
-    constructor(name: unknown) {
+    constructor(...args: unknown[]) {
       super();
-      this.name = `${name}`;
+      this.name = `${required(args, 'name')}`;
       const end = new End();
       broadcasts.set(end, this.name);
       end.peers = () =>
@@ -266,7 +282,8 @@ export function createChannels(loop: EventLoop, broadcasts: Map<End, string>): o
       end.setStarted(true);
     }
 
-    postMessage(data: unknown): void {
+    postMessage(...args: unknown[]): void {
+      const data = required(args, 'message');
       const end = endOf(this);
       if (end === undefined) throw new DOMException('BroadcastChannel is closed.', 'InvalidStateError');
       end.post(() => pack(data));
@@ -292,15 +309,14 @@ export function createChannels(loop: EventLoop, broadcasts: Map<End, string>): o
 
   function receiveMessageOnPort(port: unknown): { message: unknown } | undefined {
     if (!(port instanceof messagePortClass() || port instanceof BroadcastChannel)) {
-      throw new (nodeInternals().require('internal/errors').codes.ERR_INVALID_ARG_TYPE)(
-        'port',
-        'MessagePort',
-        port,
-      );
+      throw new (errors().ERR_INVALID_ARG_TYPE)('port', 'MessagePort', port);
     }
     const taken = endOf(port)?.take();
     return taken && { message: taken.data };
   }
 
-  return { MessageChannel, MessagePort: messagePortClass(), BroadcastChannel, receiveMessageOnPort };
+  const classes = { MessageChannel, MessagePort: messagePortClass(), BroadcastChannel };
+  // The bundler renames classes that are called like a global.
+  for (const [value, named] of Object.entries(classes)) Object.defineProperty(named, 'name', { value });
+  return { ...classes, receiveMessageOnPort };
 }

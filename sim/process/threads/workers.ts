@@ -4,7 +4,7 @@ import { posix } from 'node:path';
 import { Readable, Writable } from 'node:stream';
 import { fileURLToPath } from 'node:url';
 import { SHARE_ENV } from 'node:worker_threads';
-import { unsupported } from '../../guards/unsupported.ts';
+import { insteadDefault, unsupported } from '../../guards/unsupported.ts';
 import type { Handle } from '../active-handles.ts';
 import type { EventLoop } from '../loop/event-loop.ts';
 import { nodeInternals, type Untyped } from '../node-library.ts';
@@ -46,6 +46,7 @@ interface Options {
   readonly eval?: boolean;
   readonly name?: string;
   readonly argv?: readonly unknown[];
+  readonly execArgv?: readonly string[];
   readonly env?: Environment | typeof SHARE_ENV;
   readonly workerData?: unknown;
   readonly transferList?: readonly unknown[];
@@ -96,6 +97,10 @@ export function createWorkerThreads(
 class SimulatedWorker extends EventEmitter {
   threadId: number;
   readonly resourceLimits = {};
+  readonly performance = {
+    eventLoopUtilization: (...earlier: unknown[]) =>
+      this.#thread.process.getBuiltinModule('perf_hooks').performance.eventLoopUtilization(...earlier),
+  };
   readonly stdin: Writable | null;
   readonly stdout = new Readable({ read() {} });
   readonly stderr = new Readable({ read() {} });
@@ -110,6 +115,7 @@ class SimulatedWorker extends EventEmitter {
     super();
     const { process, loop, threads } = parent;
     const [ownEnd, parentEnd] = End.pair();
+    checkOptions(options);
     const source = sourceOf(file, options, process.cwd());
     const parcel = pack([options.workerData, parent.environmentData], options.transferList);
     const { kill, cwd, env } = process;
@@ -127,7 +133,12 @@ class SimulatedWorker extends EventEmitter {
       name: options.name ?? '',
       hasInput: options.stdin === true,
       argv: (options.argv ?? []).map(String),
-      inherited: { kill, cwd, env: options.env === SHARE_ENV ? env : createEnvironment(options.env ?? env) },
+      inherited: {
+        kill,
+        cwd,
+        execArgv: [...(options.execArgv ?? [])],
+        env: options.env === SHARE_ENV ? env : Object.assign(createEnvironment({}), options.env ?? env),
+      },
       outputs: {
         1: options.stdout ? this.#outputTo(this.stdout) : parent.outputs[1],
         2: options.stderr ? this.#outputTo(this.stderr) : parent.outputs[2],
@@ -137,6 +148,7 @@ class SimulatedWorker extends EventEmitter {
     this.stdin = options.stdin ? inputOf(this.#thread) : null;
     threads.workers.add(this.#thread.loop);
     parent.cleanUps.push(() => this.#end(1));
+    process.nextTick(() => process.emit('worker', this));
   }
 
   postMessage(data: unknown, transferList?: unknown): void {
@@ -152,6 +164,10 @@ class SimulatedWorker extends EventEmitter {
 
   async [Symbol.asyncDispose](): Promise<void> {
     await this.terminate();
+  }
+
+  getHeapSnapshot(): never {
+    return unsupported('worker.getHeapSnapshot', insteadDefault);
   }
 
   ref(): void {
@@ -189,6 +205,17 @@ class SimulatedWorker extends EventEmitter {
       this.#parent.loop.closing(() => this.emit('exit', status));
     }
   }
+}
+
+function checkOptions({ argv = [], execArgv = [], env, name = '' }: Options): void {
+  const { validateArray, validateObject, validateString } = nodeInternals().require('internal/validators');
+  validateArray(argv, 'options.argv');
+  validateArray(execArgv, 'options.execArgv');
+  validateString(name, 'options.name');
+  if (env !== SHARE_ENV) validateObject(env ?? {}, 'options.env');
+  const preload = execArgv.find((flag) => /^(-r|--require|--import|--(experimental-)?loader)\b/.test(flag));
+  if (preload !== undefined)
+    unsupported(`a worker with ${preload}`, 'import that module at the top of the worker');
 }
 
 function inputOf({ loop, process }: Thread): Writable {

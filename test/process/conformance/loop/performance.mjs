@@ -20,4 +20,5 @@ console.log(entry.name, entry.duration >= 70, performance.getEntriesByType('mark
 console.log(delay.disable(), delay.max >= 35e6, delay.count > 1, histogram.min >= 70e6);
 console.log(performance.eventLoopUtilization(before).active >= 35);
 console.log(Math.abs(performance.timeOrigin + performance.now() - Date.now()) < 1000);
-console.time('label');
+performance.timerify(() => {}, { histogram })();
+console.log(histogram.count, new Set([process.hrtime.bigint(), process.hrtime.bigint()]).size);

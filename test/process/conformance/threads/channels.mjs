@@ -24,6 +24,7 @@ try {
   console.log(error.name);
 }
 
+console.log([MessagePort, MessageChannel, BroadcastChannel].map(({ name }) => name));
 const [sender, receiver, other] = ['news', 'news', 'other'].map((name) => new BroadcastChannel(name));
 other.unref().onmessage = () => console.log('wrong channel');
 sender.postMessage('extra');

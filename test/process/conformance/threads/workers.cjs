@@ -13,6 +13,8 @@ async function main() {
   const failing = start({ kind: 'fail' }).on('error', (error) => console.log(error.message));
   console.log(await exitOf(failing), await exitOf(new Worker('process.exit(5)', { eval: true })));
 
+  console.log((await once(new Worker(`${__dirname}/missing.js`), 'error'))[0].code);
+
   const cells = new Int32Array(new SharedArrayBuffer(8));
   const doubling = start({ kind: 'double', cells });
   await once(doubling, 'message');
