@@ -33,7 +33,11 @@ const forwarders: Readonly<Record<string, Forwarder>> = {
 };
 
 export function createStandIns(process: Untyped, loop: EventLoop): RunningThread['standIn'] {
-  divertImmediates();
+  if (!isDiverting) {
+    isDiverting = true;
+    divertImmediates();
+    divertTimeStamps();
+  }
   return (name) => forwarders[name]?.(process, loop);
 }
 
@@ -41,8 +45,6 @@ let isDiverting = false;
 
 /** `Blob` has kept the real `setImmediate`, which no guard notices. Its immediates go to the thread that is running. */
 function divertImmediates(): void {
-  if (isDiverting) return;
-  isDiverting = true;
   const { immediateQueue, immediateInfoFields } = nodeInternals().require('internal/timers');
   const { immediateInfo } = nodeInternals().binding('timers');
   const { append } = immediateQueue;
@@ -53,4 +55,18 @@ function divertImmediates(): void {
     immediateInfo[immediateInfoFields.kCount] -= 1;
     own(immediate._onImmediate, ...(immediate._argv ?? []));
   };
+}
+
+/** An `Event` reads the real clock when it is created. In a thread, it shows the time at which it was first asked instead. */
+function divertTimeStamps(): void {
+  const { get: real } = Object.getOwnPropertyDescriptor(Event.prototype, 'timeStamp')!;
+  const stamps = new WeakMap<Event, unknown>();
+  Object.defineProperty(Event.prototype, 'timeStamp', {
+    get(this: Event) {
+      const realStamp = real!.call(this);
+      const now = running()?.standIn('performance.now');
+      if (now !== undefined && !stamps.has(this)) stamps.set(this, now());
+      return stamps.get(this) ?? realStamp;
+    },
+  });
 }

@@ -20,5 +20,9 @@ console.log(entry.name, entry.duration >= 70, performance.getEntriesByType('mark
 console.log(delay.disable(), delay.max >= 35e6, delay.count > 1, histogram.min >= 70e6);
 console.log(performance.eventLoopUtilization(before).active >= 35);
 console.log(Math.abs(performance.timeOrigin + performance.now() - Date.now()) < 1000);
+console.log(
+  Math.abs(new Event('now').timeStamp - performance.now()) < 200,
+  Date.now() - new File([], 'a').lastModified < 200,
+);
 performance.timerify(() => {}, { histogram })();
 console.log(histogram.count, new Set([process.hrtime.bigint(), process.hrtime.bigint()]).size);
