@@ -20,6 +20,7 @@ import { indented, type Reporter, type Style, spoken, wrapped } from './style.ts
 import { troubledLines } from './troubled.ts';
 import { gapText, isLong } from './words/availability.ts';
 import { causeLines, differenceText } from './words/difference.ts';
+import { gradingText } from './words/maelstrom.ts';
 import { reasonText } from './words/reasons.ts';
 import { unsupportedText } from './words/unsupported.ts';
 
@@ -48,7 +49,9 @@ export function resultText(result: Result, style: Style): string {
 function passed(result: Result, style: Style): string {
   return lines(
     `${style.palette.good('✓')} ${summary(result, style)}`,
-    unserved(result, style),
+    result.scenario.protocol.endsWith('#maelstrom')
+      ? indented(gradingText(result.sweep.outcomes), style)
+      : unserved(result, style),
     cutShort(result, style),
   );
 }

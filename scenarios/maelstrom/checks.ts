@@ -1,6 +1,7 @@
 /** Checks of Maelstrom's workloads. */
 import { duration } from '../../protocols/options.ts';
 import {
+  eventLog,
   failed,
   type History,
   HistoryError,
@@ -13,10 +14,12 @@ import {
   passed,
   setFull,
   shownByOperations,
+  stableLatenciesUs,
   type Verdict,
 } from '../../sim/check/index.ts';
 import { same } from '../../sim/check/plain.ts';
 import type { Check, Workload } from '../../sim/index.ts';
+import { hasMessages, quietMs } from './messages.ts';
 
 const of =
   (...names: readonly string[]) =>
@@ -43,13 +46,13 @@ const afterRecovery = (
   about: string,
   workloads: readonly string[],
   judge: (history: History, reads: readonly Operation[]) => Verdict,
-): Check => ({
+): Extract<Check, { judge: unknown }> => ({
   name,
   about,
   fits: of(...workloads),
   kind: 'eventually',
   options: {
-    within: duration(5000, 'How long the nodes may take to agree.'),
+    within: duration(quietMs, 'How long the nodes may take to agree.'),
   },
   judge({ history, recoveryUs }, { within }) {
     if (recoveryUs === undefined) return inconclusive('the run ended before its recovery phase');
@@ -65,12 +68,51 @@ const afterRecovery = (
   },
 });
 
-const elementsKept = afterRecovery(
-  'elements-kept',
-  'Every element that was added reaches all nodes, and none is lost.',
-  ['broadcast', 'g-set'],
-  (history) => setFull(history),
-);
+const elementsKept: Check = {
+  ...afterRecovery(
+    'elements-kept',
+    'Every element that was added reaches all nodes, and none is lost.',
+    ['broadcast', 'g-set'],
+    (history, reads) => {
+      const overall = setFull(history);
+      if (overall.verdict !== 'passed') return overall;
+      // The final reads overlap, so one that has an element would hide another that lacks it.
+      const additions = history.filter(({ f }) => f === 'add');
+      const each = reads.map((read) => setFull([...additions, read]));
+      return each.find(({ verdict }) => verdict === 'failed') ?? overall;
+    },
+  ),
+  figures({ history }): Record<string, number> {
+    const latencies = stableLatenciesUs(history);
+    if (latencies.length === 0) return {};
+    return { stableLatencyUsP50: latencies[latencies.length >> 1]!, stableLatencyUsMax: latencies.at(-1)! };
+  },
+};
+
+/** A poll that returns nothing shows that there is no more only if the node has had this long to find it. */
+const drainedAfterUs = 5_000_000;
+
+const messagesDelivered: Check = {
+  name: 'messages-delivered',
+  about: 'In the end, every message that was acknowledged has been polled.',
+  kind: 'history',
+  fits: of('kafka'),
+  judge({ history }) {
+    const verdict = eventLog(history, { complete: true });
+    if (verdict.verdict !== 'failed') return verdict;
+    // That is for `event-log` to report.
+    if (eventLog(history).verdict === 'failed') return passed;
+    const isDrained = history.some(({ f, key, client, callUs = 0 }) => {
+      if (f !== 'assign' || key !== 'beginning') return false;
+      const last = history.findLast((one) => one.client === client && one.f === 'poll' && one.type === 'ok');
+      return last !== undefined && last.callUs! >= callUs + drainedAfterUs && !hasMessages(last.output);
+    });
+    return isDrained ? verdict : inconclusive('no client has polled all logs to their end');
+  },
+  figures: ({ history }) => ({
+    commits: history.filter(({ f, output }) => f === 'poll' && hasMessages(output)).length,
+  }),
+};
 
 const countersAgree = afterRecovery(
   'counters-agree',
@@ -143,4 +185,10 @@ const transactionsIsolated: Check = {
   },
 };
 
-export const checks: readonly Check[] = [echoed, elementsKept, countersAgree, transactionsIsolated];
+export const checks: readonly Check[] = [
+  echoed,
+  elementsKept,
+  countersAgree,
+  messagesDelivered,
+  transactionsIsolated,
+];

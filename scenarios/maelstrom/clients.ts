@@ -15,8 +15,10 @@ export type Request = (type: string, fields?: Readonly<Record<string, unknown>>)
 
 export const requestClients = clientKind<Request>('maelstrom');
 
-/** Less than the check `progress` allows by default. */
-const timeoutMs = 2000;
+interface ClientOptions {
+  /** In milliseconds. */
+  readonly timeout: number;
+}
 
 /** By then, all nodes run. What is sent to a node before is lost. */
 const startMs = 20;
@@ -30,7 +32,7 @@ class ReplyError extends Refused {
   }
 }
 
-function connect(host: Host<MaelstromWire>, servers: readonly HostId[]): Request {
+function connect(host: Host<MaelstromWire>, servers: readonly HostId[], { timeout }: ClientOptions): Request {
   const nodes = servers.filter((server) => server !== serviceHost.id);
   const node = nodes[(Number(/\d+$/.exec(host.id)?.[0] ?? 1) - 1) % nodes.length]!;
   const waiting = new Map<unknown, (reply: Body) => void>();
@@ -41,7 +43,7 @@ function connect(host: Host<MaelstromWire>, servers: readonly HostId[]): Request
     await started;
     const msg_id = host.random.below(2 ** 31, 'msg_id') + 1;
     const reply = await new Promise<Body>((resolve, reject) => {
-      const timer = host.clock.after(timeoutMs, () => {
+      const timer = host.clock.after(timeout, () => {
         waiting.delete(msg_id);
         reject(new TimedOut(`no answer to ${type}`));
       });
@@ -79,8 +81,8 @@ const valueDiffers = 22;
 export const clients: Protocol['clients'] = {
   [requestClients.name]: connect,
   /** Of the workload `lin-kv`, which has no deletions. */
-  kv(host: Host<MaelstromWire>, servers: readonly HostId[]): KvClient {
-    const request = connect(host, servers);
+  kv(host: Host<MaelstromWire>, servers: readonly HostId[], options: ClientOptions): KvClient {
+    const request = connect(host, servers, options);
     return {
       get: (key) =>
         unless(
@@ -99,8 +101,8 @@ export const clients: Protocol['clients'] = {
     };
   },
   /** Of the workload `unique-ids`. */
-  ids(host: Host<MaelstromWire>, servers: readonly HostId[]): IdClient {
-    const request = connect(host, servers);
+  ids(host: Host<MaelstromWire>, servers: readonly HostId[], options: ClientOptions): IdClient {
+    const request = connect(host, servers, options);
     return { generate: async () => (await request('generate')).id as string };
   },
 };

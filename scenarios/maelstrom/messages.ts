@@ -18,7 +18,19 @@ export type MaelstromWire = {
   message(envelope: Envelope): void;
 };
 
-/** The codes of errors after which the outcome of a request is unknown. After any other, it had no effect. */
-const indefinite: readonly unknown[] = [0, 13];
+/** The codes of errors that say that a request had no effect. After any other, its outcome is unknown. */
+const definite: readonly unknown[] = [1, 10, 11, 12, 14, 20, 21, 22, 30];
 
-export const isDefinite = ({ code }: Body): boolean => !indefinite.includes(code);
+export const isDefinite = ({ code }: Body): boolean => definite.includes(code);
+
+/** After the last request, nodes are left alone for this long. Then clients read for the last time. */
+export const quietMs = 10_000;
+
+/** The answer to a poll of the workload `kafka`, by the name of the log. */
+export type Messages = Readonly<Record<string, readonly (readonly [offset: number, message: unknown])[]>>;
+
+/** @param output that of a poll in a history, if it has succeeded */
+export function hasMessages(output: unknown): boolean {
+  const [[, messages = {}] = []] = (output ?? []) as readonly (readonly [string, Messages])[];
+  return Object.values(messages).some((events) => events?.length > 0);
+}

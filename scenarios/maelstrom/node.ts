@@ -1,6 +1,6 @@
 /** A Maelstrom node as a protocol: an ordinary program that reads and writes messages on its standard streams. */
 import type { Host } from '../../protocols/host.ts';
-import type { OptionTable } from '../../protocols/options.ts';
+import { duration, type OptionTable } from '../../protocols/options.ts';
 import type { Protocol } from '../../protocols/protocol.ts';
 import { clients } from './clients.ts';
 import type { Body, Envelope, MaelstromWire } from './messages.ts';
@@ -21,6 +21,7 @@ const options = {
     about:
       'Sends each node a topology message with the neighbors of all nodes: the broadcast workload needs one.',
   },
+  timeout: duration(5000, 'How long a client waits for a reply.'),
 } as const satisfies OptionTable;
 
 export const maelstromProtocol = (start: StartNode): Protocol => ({

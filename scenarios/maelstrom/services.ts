@@ -27,8 +27,8 @@ interface Version {
   readonly entries: Entries;
 }
 
-/** Reads of `seq-kv` and `lww-kv` return one of this many last versions. */
-const versionsMax = 10;
+/** Requests to `seq-kv` and `lww-kv` may see one of this many last versions. */
+const versionsMax = 32;
 
 export async function services(host: Host<MaelstromWire>): Promise<void> {
   const initial: State = { stores: {}, timestamp: 0 };
@@ -37,16 +37,21 @@ export async function services(host: Host<MaelstromWire>): Promise<void> {
   /** The newest version that each client of a store has seen. */
   const seen = new Map<string, number>();
 
-  /** `lin-kv` is linearizable, `seq-kv` sequentially consistent; `lww-kv` only guarantees that all see the last write finally. */
+  /**
+   * `lin-kv` is linearizable, `seq-kv` sequentially consistent; `lww-kv` only guarantees that all see the last write finally. Any
+   * request that would not change an old version may be answered from it: also a failed cas, or a write of the same value.
+   */
   function versionFor({ src, dest, body }: Envelope): Version {
     const newest = { number: 0, entries: state.latest.stores[dest] ?? {} };
     const versions = recent.get(dest) ?? [newest];
     recent.set(dest, versions);
     const since = dest === 'seq-kv' ? (seen.get(`${src} ${dest}`) ?? 0) : 0;
     const possible = versions.filter(({ number }) => number >= since);
-    const isFresh = dest === 'lin-kv' || body.type !== 'read';
-    const back = isFresh ? 0 : host.random.below(possible.length, 'stale read');
-    return possible.at(-1 - back)!;
+    const back = dest === 'lin-kv' ? 0 : host.random.below(possible.length, 'stale read');
+    const old = possible.at(-1 - back)!;
+    const mayBeOld =
+      dest === 'seq-kv' ? applied(old.entries, body).entries === undefined : body.type === 'read';
+    return mayBeOld ? old : versions.at(-1)!;
   }
 
   function replyTo(envelope: Envelope): Body {
@@ -84,7 +89,7 @@ function applied(entries: Entries, body: Body): { readonly reply: Body; readonly
   const failed = (code: number, text: string) => ({ reply: { type: 'error', code, text } });
   const stored = (value: unknown) => ({
     reply: { type: `${body.type}_ok` },
-    entries: { ...entries, [key]: value },
+    ...(!(isPresent && same(entries[key], value)) && { entries: { ...entries, [key]: value } }),
   });
   switch (body.type) {
     case 'read':

@@ -5,37 +5,52 @@
 import type { Host } from '../../protocols/host.ts';
 import { integer, type OptionTable } from '../../protocols/options.ts';
 import type { Question, Reply, Workload, WorkloadContext } from '../../sim/index.ts';
-import { think, writesUntil } from '../general/workload.ts';
+import { deadline, think } from '../general/workload.ts';
 import { type Request, requestClients } from './clients.ts';
+import { hasMessages, type Messages, quietMs } from './messages.ts';
+
+type Operate = (question: Question) => Promise<Reply | undefined>;
+
+const writesUntil = deadline(
+  0,
+  'After this time clients wait for ten seconds, and then read for the last time. 0: they never stop.',
+);
 
 interface Definition extends Pick<Workload, 'name' | 'about' | 'operations' | 'checks'> {
   readonly options?: OptionTable;
-  /** The next operation of a client. `isQuiet`: it must not write any more. */
-  choose(context: WorkloadContext<Request>, host: Host<never>, isQuiet: boolean, keys: Keys): Question;
+  /** The next operation of a client. */
+  choose(context: WorkloadContext<Request>, host: Host<never>, keys: Keys): Question;
+  /** What each client does in the end, when the nodes have been left alone for ten seconds. */
+  finish?(operate: Operate, host: Host<never>, keys: Keys): Promise<unknown>;
   /** Performs the operations of one client session. */
-  perform(request: Request, context: WorkloadContext<Request>): (question: Question) => Promise<Reply>;
+  perform(request: Request): (question: Question) => Promise<Reply>;
 }
 
-function defined({ choose, perform, options = {}, ...rest }: Definition): Workload<Request> {
+function defined({ choose, finish, perform, options = {}, ...rest }: Definition): Workload<Request> {
   const performer = (context: WorkloadContext<Request>, host: Host<never>) => {
     const session = context.session(host);
-    const run = perform(context.connect(host), context);
+    const run = perform(context.connect(host));
     return (question: Question) => session.operate(question, () => run(question));
   };
   return {
     ...rest,
-    options,
+    options: { ...options, ...(finish && { writesUntil }) },
     needs: requestClients,
     performer,
     program: (context) => {
       const keys = new Keys(context);
       return async (host: Host<never>) => {
         const operate = performer(context, host);
-        const quietMs = Number(context.options.writesUntil ?? 0) || Number.POSITIVE_INFINITY;
+        const untilMs = Number(context.options.writesUntil ?? 0) || Number.POSITIVE_INFINITY;
         for (;;) {
           await think(context, host);
-          await operate(choose(context, host, context.elapsedMs() >= quietMs, keys));
+          if (context.elapsedMs() >= untilMs) break;
+          await operate(choose(context, host, keys));
         }
+        // In steps, because the clock of the client may be fast.
+        const leftMs = () => untilMs + quietMs - context.elapsedMs();
+        while (leftMs() > 0) await host.clock.sleep(leftMs() + 1);
+        await finish?.(operate, host, keys);
       };
     },
   };
@@ -54,6 +69,15 @@ class Keys {
     this.#writesMax = Number(options.writesMax ?? 0) || Number.POSITIVE_INFINITY;
     this.#current = keys.map((_, key) => ({ key, writes: 0 }));
     this.#next = keys.length;
+  }
+
+  get current(): number[] {
+    return this.#current.map(({ key }) => key);
+  }
+
+  /** Includes those that have given up their place. */
+  get all(): number[] {
+    return Array.from({ length: this.#next }, (_, key) => key);
   }
 
   toRead(place: number): number {
@@ -85,14 +109,15 @@ async function answered(
   throw new Error(`the answer to ${type} has no ${field}: ${JSON.stringify(reply)}`);
 }
 
-const reads = (host: Host<never>, isQuiet: boolean): boolean =>
-  isQuiet || host.random.below(2, 'operation') === 0;
+const reads = (host: Host<never>): boolean => host.random.below(2, 'operation') === 0;
+const readOnce = (operate: Operate) => operate({ f: 'read' });
+const writesMax = integer(0, 'After so many writes, another key takes the place of a key. 0: never.');
 
 const echo = defined({
   name: 'echo',
   about: 'messages that the node sends back',
   operations: ['echo'],
-  checks: ['echoed', 'progress'],
+  checks: ['echoed'],
   choose: (context) => ({ f: 'echo', value: `please echo ${context.fresh()}` }),
   perform:
     (request) =>
@@ -109,11 +134,10 @@ const createSetWorkload = (
   defined({
     name,
     about,
-    options: { writesUntil },
+    finish: readOnce,
     operations: ['add', 'read'],
-    checks: ['elements-kept', 'progress'],
-    choose: (context, host, isQuiet) =>
-      reads(host, isQuiet) ? { f: 'read' } : { f: 'add', value: context.fresh() },
+    checks: ['elements-kept'],
+    choose: (context, host) => (reads(host) ? { f: 'read' } : { f: 'add', value: context.fresh() }),
     perform:
       (request) =>
       async ({ f, value }) => {
@@ -145,10 +169,10 @@ const createCounterWorkload = (
   defined({
     name,
     about,
-    options: { writesUntil },
+    finish: readOnce,
     operations: ['add', 'read'],
-    checks: ['counters-agree', 'progress'],
-    choose: (_, host, isQuiet) => (reads(host, isQuiet) ? { f: 'read' } : { f: 'add', value: deltaOf(host) }),
+    checks: ['counters-agree'],
+    choose: (_, host) => (reads(host) ? { f: 'read' } : { f: 'add', value: deltaOf(host) }),
     perform:
       (request) =>
       async ({ f, value }) => {
@@ -164,11 +188,11 @@ const createTransactionWorkload = (name: string, about: string, write: 'append' 
     about,
     options: {
       lengthMax: integer(4, 'The most operations in one transaction.'),
-      writesMax: integer(0, 'After so many writes, another key takes the place of a key. 0: never.'),
+      writesMax,
     },
     operations: ['txn'],
-    checks: ['transactions-isolated', 'progress'],
-    choose: ({ keys: { length }, fresh, options }, { random }, _, keys) => {
+    checks: ['transactions-isolated'],
+    choose: ({ keys: { length }, fresh, options }, { random }, keys) => {
       let lastRead = -1;
       const next = () => {
         const place = random.below(length, 'key');
@@ -188,37 +212,44 @@ const createTransactionWorkload = (name: string, about: string, write: 'append' 
       async ({ value }) => ({ value: await answered(request, 'txn', 'txn', { txn: value }) }),
   });
 
-type Messages = Readonly<Record<string, readonly (readonly [offset: number, message: unknown])[]>>;
+/** Final polls go on for at most this long, also if they return nothing. */
+const finalPollsMs = 10_000;
+const idlePollMs = 1000;
 
-/** The names of the logs. In Maelstrom, they are numbers as text. */
-const logsOf = ({ keys }: WorkloadContext<Request>): string[] => keys.map((_, index) => String(index));
-
+/** The names of logs are numbers as text. An `assign` with the key `beginning` starts over, instead of at the committed offsets. */
 const kafka = defined({
   name: 'kafka',
   about: 'sending messages to logs, polling them, and committing offsets',
+  options: { writesMax },
   operations: ['send', 'assign', 'poll'],
-  checks: ['event-log', 'progress'],
-  choose: (context, { random }) => {
-    const keys = logsOf(context);
+  checks: ['event-log', 'messages-delivered'],
+  choose: ({ fresh, keys: { length } }, { random }, keys) => {
     const kind = random.below(10, 'operation');
-    if (kind === 0) return { f: 'assign', value: keys };
+    if (kind === 0) return { f: 'assign', value: keys.current.map(String) };
     if (kind < 6) return { f: 'poll', value: [['poll']] };
-    return { f: 'send', value: [['send', keys[random.below(keys.length, 'key')], context.fresh()]] };
+    return { f: 'send', value: [['send', String(keys.toWrite(random.below(length, 'key'))), fresh()]] };
   },
-  perform: (request, context) => {
-    const keys = logsOf(context);
+  async finish(operate, { clock }, keys) {
+    await operate({ f: 'assign', key: 'beginning', value: keys.all.map(String) });
+    for (const untilMs = clock.elapsed() + finalPollsMs; clock.elapsed() < untilMs; ) {
+      const reply = await operate({ f: 'poll', value: [['poll']] });
+      if (!hasMessages(reply?.value)) await clock.sleep(idlePollMs);
+    }
+  },
+  perform: (request) => {
     /** The next offset to poll, by key. */
     let offsets: Record<string, number> = {};
-    return async ({ f, value }) => {
+    return async ({ f, key: from, value }) => {
       if (f === 'send') {
         const [[, key, msg]] = value as [[string, string, unknown]];
         const offset = await answered(request, 'send', 'offset', { key, msg });
         return { value: [['send', key, [offset, msg]]] };
       }
       if (f === 'assign') {
-        const committed = (await answered(request, 'list_committed_offsets', 'offsets', {
-          keys,
-        })) as typeof offsets;
+        const keys = value as readonly string[];
+        const committed = (
+          from === 'beginning' ? {} : await answered(request, 'list_committed_offsets', 'offsets', { keys })
+        ) as typeof offsets;
         offsets = Object.fromEntries(keys.map((key) => [key, committed[key] ?? 0]));
         return { value };
       }
@@ -226,10 +257,10 @@ const kafka = defined({
       /** The last offset that was processed, by key. */
       const processed: Record<string, number> = {};
       for (const [key, events] of Object.entries(msgs)) {
-        const last = events.at(-1)?.[0];
+        const last = events?.at(-1)?.[0];
         if (last === undefined) continue;
         processed[key] = last;
-        offsets[key] = last + 1;
+        offsets[key] = Math.max(offsets[key] ?? 0, last + 1);
       }
       if (Object.keys(processed).length > 0) await request('commit_offsets', { offsets: processed });
       return { value: [['poll', msgs]] };

@@ -98,7 +98,7 @@ export { either, exposing, type Selector, select, where, withRole } from './inva
 export { serving } from './invariants/serving.ts';
 export { deletedStaysDeleted, type Entry, tableNeverGoesBack } from './invariants/tables.ts';
 export { eventLog } from './jepsen/event-log.ts';
-export { setFull } from './jepsen/set-full.ts';
+export { setFull, stableLatenciesUs } from './jepsen/set-full.ts';
 export { uniqueIds } from './jepsen/unique-ids.ts';
 export { linearizable } from './linearizable/linearizable.ts';
 export { casRegister, illegal, kv, type Model, modelNamed, models, register } from './models/index.ts';

@@ -26,6 +26,8 @@ export type Context = Pick<RunnerPlan, 'pool' | 'around'>;
 
 /** A failure is announced if its result takes longer than this. */
 const announceAfterMs = 1_000;
+/** The default for child processes, whose runs take real time. A single run may miss what its faults should hit. */
+const realTimeSeeds = 4;
 
 export async function* sweeps(
   scenarios: readonly Loaded[],
@@ -80,7 +82,7 @@ function requestFor(loaded: Loaded, { asked, hasSeeds, named }: Plan): SeedReque
   const isNamed = named.some((path) => [resolve(file), dirname(resolve(file))].includes(resolve(path)));
   if (hasSeeds && (regression === undefined || isNamed)) return asked;
   if (regression !== undefined) return { ...asked, seeds: { kind: 'pinned' } };
-  return isRealTime ? { ...asked, seeds: { kind: 'one', seed: '1' } } : asked;
+  return isRealTime ? { ...asked, seeds: { kind: 'range', from: 1, to: realTimeSeeds } } : asked;
 }
 
 function createListener(terminal: Terminal): Listener {

@@ -3,7 +3,7 @@
  * commands and workers load only what they need.
  */
 import { readFile } from 'node:fs/promises';
-import { extname, resolve } from 'node:path';
+import { resolve } from 'node:path';
 import { ModuleError, near } from '../loader/module-error.ts';
 import type { LoadedModule, Plant } from '../loader/modules.ts';
 import type { LoadedProgram } from '../process/process.ts';
@@ -63,12 +63,11 @@ async function nodeProgram(
   return loadProgram(path, from);
 }
 
-/** Whether Node runs the file: because of its name, or because a script says so in its first line. */
+/** Whether Node runs the file: because a script says so in its first line, or else because of its name. */
 async function isScript(file: string): Promise<boolean> {
-  if (/\.[cm]?[jt]s$/.test(file)) return true;
-  if (extname(file) !== '') return false;
-  const text = await readFile(file, 'utf8').catch(() => '');
-  return /^#!.*\bnode\b/.test(text);
+  const text = await readFile(file, 'latin1').catch(() => '');
+  if (text.startsWith('#!')) return /^#!.*[/ ](node|nodejs|tsx|ts-node)(\s|$)/.test(text.split('\n', 1)[0]!);
+  return /\.[cm]?[jt]s$/.test(file);
 }
 
 /**

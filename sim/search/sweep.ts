@@ -109,12 +109,14 @@ const isUneventful = ({ reasons }: Outcome): boolean =>
 /**
  * The kinds of faults that the nemesis never got to use. A wrong clock may have no effect, because many programs read none.
  */
-function idleKinds({ nemesis, without = [] }: Scenario, outcomes: readonly Outcome[]): FaultKind[] {
+function idleKinds({ nemesis, protocol, without = [] }: Scenario, outcomes: readonly Outcome[]): FaultKind[] {
+  // In Maelstrom's exercises, to need no messages between nodes is the best way to survive partitions.
+  const harmless = protocol.endsWith('#maelstrom') ? ['clock', 'partition'] : ['clock'];
   return (nemesis?.faults ?? [])
     .map(({ kind }) => kind)
     .filter(
       (kind) =>
-        kind !== 'clock' &&
+        !harmless.includes(kind) &&
         !without.includes(kind) &&
         outcomes.every(({ faults }) => (faults[kind] ?? 0) === 0),
     );

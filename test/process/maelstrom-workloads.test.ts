@@ -17,7 +17,7 @@ const alone = fileURLToPath(new URL('fixtures/alone.cjs', import.meta.url));
 async function outcomeOf(workload: string, flags: Readonly<Record<string, string>>, record?: 'full') {
   const [bin, file] = [join(folder, `${workload}.cjs`), join(folder, `${workload}.yaml`)];
   writeFileSync(bin, `require('${alone}')('${workload}');`);
-  const values = Object.entries({ 'time-limit': '3', ...flags }).map(
+  const values = Object.entries({ 'time-limit': '3', rate: '20', ...flags }).map(
     ([name, value]) => [name, [value]] as const,
   );
   writeFileSync(

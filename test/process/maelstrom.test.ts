@@ -6,6 +6,7 @@ import { fileURLToPath } from 'node:url';
 import { afterAll, describe, expect, test } from 'vitest';
 import type { Outcome } from '../../sim/index.ts';
 import { check } from '../../sim/main.ts';
+import { loadCatalogue } from '../../sim/runner/catalogue.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'skerry-maelstrom-'));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -16,7 +17,7 @@ async function outcomesOf(program: string, lines: string, seeds = 5): Promise<Ou
   const path = relative(folder, join(fixtures, program));
   writeFileSync(
     file,
-    `schema: 1\nname: test\nprotocol: ${path}#maelstrom\nduration: 6s\nrecovery: 8s\ncore: all\n${lines}`,
+    `schema: 1\nname: test\nprotocol: ${path}#maelstrom\nduration: 6s\nrecovery: 12s\ncore: all\n${lines}`,
   );
   // In this thread, because starting a worker takes longer than these runs.
   const { outcomes } = await check(file, { seeds: ['1', '2', '3', '4', '5'].slice(0, seeds), jobs: 0 });
@@ -76,7 +77,13 @@ test('a script without a suffix is simulated if Node runs it', async () => {
   writeFileSync(join(folder, 'echo'), `#!/usr/bin/env node\nrequire('${join(fixtures, 'echo.cjs')}');\n`);
   const program = relative(fixtures, join(folder, 'echo'));
   const [outcome] = await outcomesOf(program, 'workload: { type: echo, clients: 1, rate: 5 }', 1);
-  expect(outcome).toMatchObject({ verdict: 'passed', virtualUs: 14_000_000 });
+  expect(outcome).toMatchObject({ verdict: 'passed', virtualUs: 18_000_000 });
+});
+
+test('a script runs as a child process if its first line names another runtime, whatever its suffix', async () => {
+  writeFileSync(join(folder, 'other.js'), '#!/usr/bin/env -S deno run\n', { mode: 0o755 });
+  const { realTime } = await loadCatalogue({ protocol: './other.js#maelstrom' }, { from: folder });
+  expect(realTime).toBeDefined();
 });
 
 test('nodes are numbered from 0, and reach the services in every partition', async () => {

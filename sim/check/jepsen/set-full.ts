@@ -97,6 +97,26 @@ export function setFull(history: History, options: SetFullOptions = {}): SetFull
   return { ...passed, ...counts };
 }
 
+/**
+ * For each element that the last reads return: the virtual microseconds from when it was known until the call of the last read
+ * that missed it, or 0. Sorted. These are Jepsen's *stable latencies*. Reads that returned no list are ignored.
+ */
+export function stableLatenciesUs(history: History): number[] {
+  const elements = new Map<string, Element>();
+  const reads: Read[] = [];
+  for (const [at, operation] of history.entries()) {
+    const { f, output } = operation;
+    if (f === 'add') registerAdd(operation, at, elements);
+    else if (Array.isArray(output))
+      reads.push({ operation, names: new Set(output.map((one) => canonical(one))) });
+  }
+  follow(elements, reads);
+  return [...elements.values()]
+    .filter((element) => ['stable', 'stale'].includes(fateOf(element).fate))
+    .map(({ knownBy, lastAbsent }) => Math.max(0, (lastAbsent?.callUs ?? 0) - (knownBy?.returnUs ?? 0)))
+    .sort((one, other) => one - other);
+}
+
 function registerAdd(operation: Operation, at: number, elements: Map<string, Element>): void {
   const { f, value, type } = operation;
   if (f !== 'add') throw new HistoryError('set-full knows only add and read', { at, f });

@@ -40,7 +40,7 @@ export const maelstromTest: Command = {
       about: 'How long clients write, in virtual time. Default: 20',
       example: '20',
     },
-    rate: { value: 'N', about: 'Requests per second, of all clients together. Default: 20', example: '100' },
+    rate: { value: 'N', about: 'Requests per second, of all clients together. Default: 5', example: '100' },
     concurrency: {
       value: 'N',
       about: 'The number of clients; 2n is two for each node. Default: 1n',
@@ -48,13 +48,13 @@ export const maelstromTest: Command = {
     },
     latency: {
       value: 'MS',
-      about: 'Mean latency between nodes, in milliseconds. Default: 5',
+      about: 'Mean latency between nodes, in milliseconds. Default: 0',
       example: '100',
     },
     'latency-dist': {
       value: 'NAME',
-      about: 'constant, uniform or exponential. Default: exponential',
-      example: 'constant',
+      about: 'constant, uniform or exponential. Default: constant',
+      example: 'exponential',
     },
     nemesis: {
       value: 'KINDS',
@@ -89,7 +89,8 @@ export const maelstromTest: Command = {
     },
     'max-writes-per-key': {
       value: 'N',
-      about: 'For transactions: after so many writes, another key takes the place of a key. Default: never',
+      about:
+        'For transactions and kafka: after so many writes, another key takes the place of a key. Default: 16',
       example: '16',
     },
     'test-count': { value: 'N', about: 'The same as --seeds', example: '10', conflicts: ['seed', 'seeds'] },

@@ -1,35 +1,49 @@
 /** Turns the flags of `maelstrom test` into a scenario. */
 import { dirname, relative } from 'node:path';
 import { catalogue } from '../../../scenarios/catalogue.ts';
+import { serviceHost } from '../../../scenarios/maelstrom/services.ts';
 import { isolationLevels } from '../../check/index.ts';
 import { faultKinds } from '../../scenario/faults/kinds.ts';
+import { numbered } from '../../scenario/hosts.ts';
 import { near, quoted } from '../arguments.ts';
 import type { ParsedArgs } from '../command.ts';
 import { UsageError } from '../usage-error.ts';
 
-/** The workloads by their names in Maelstrom, with what their scenarios say besides. */
-const workloads: Readonly<
-  Record<string, { readonly type?: string; readonly options?: string; readonly topology?: string }>
-> = {
+/** What the scenario of a workload says besides its name. */
+interface Traits {
+  /** Its name in skerry, if that is another. */
+  readonly type?: string;
+  /** Seconds after the time limit: ten quiet ones, and those for the final reads. Default: it ends with the time limit. */
+  readonly recovery?: number;
+  readonly topology?: string;
+  /** Its options that flags set, with their defaults. */
+  readonly flags?: Readonly<Record<string, readonly [option: string, standard: number]>>;
+}
+
+const writesMax = { 'max-writes-per-key': ['writesMax', 16] } as const;
+const transactions: Traits = { flags: { ...writesMax, 'max-txn-length': ['lengthMax', 4] } };
+
+/** By their names in Maelstrom. */
+const workloads: Readonly<Record<string, Traits>> = {
   echo: {},
   'unique-ids': { type: 'ids' },
-  broadcast: { options: 'writesUntil', topology: 'grid' },
-  'g-set': { options: 'writesUntil' },
-  'g-counter': { options: 'writesUntil' },
-  'pn-counter': { options: 'writesUntil' },
-  'lin-kv': { type: 'kv', options: 'deletes' },
-  'txn-list-append': {},
-  'txn-rw-register': {},
-  kafka: {},
+  broadcast: { recovery: 15, topology: 'grid' },
+  'g-set': { recovery: 15 },
+  'g-counter': { recovery: 15 },
+  'pn-counter': { recovery: 15 },
+  'lin-kv': { type: 'kv' },
+  'txn-list-append': transactions,
+  'txn-rw-register': transactions,
+  kafka: { recovery: 20, flags: writesMax },
 };
-/** Options of the workloads with transactions, by their flags. */
-const transactionFlags = { 'max-txn-length': 'lengthMax', 'max-writes-per-key': 'writesMax' };
 
 export const workloadNames = Object.keys(workloads);
 export const topologies = ['grid', 'line', 'total', 'tree2', 'tree3', 'tree4'];
 
 /** Partitions that separate nodes from each other. In Maelstrom, clients always reach their nodes. */
-const partitions = ['isolate', 'one-way', 'ring', 'random'];
+const partitions = ['isolate', 'ring'];
+/** Where Maelstrom adds no latency, a message still passes through two pipes. */
+const pipeLatency = '250us';
 
 export const workloadOf = (given: ParsedArgs): string =>
   nameOf('workload', given.text('workload'), workloadNames);
@@ -44,7 +58,7 @@ export function formatScenario(workload: string, bin: string, file: string, give
   };
   const nodes = number('node-count', given.text('nodes')?.split(',').length ?? 5);
   const seconds = number('time-limit', 20);
-  const { type = workload, options, topology } = workloads[workload]!;
+  const { type = workload, recovery = 0, topology, flags = {} } = workloads[workload]!;
   const concurrency = /^(\d{1,4})(n?)$/.exec(given.text('concurrency') ?? '1n');
   if (concurrency === null)
     throw new UsageError('--concurrency must be a number, or one with an n', 'Write 10 or 2n.');
@@ -53,33 +67,35 @@ export function formatScenario(workload: string, bin: string, file: string, give
   const settings = [
     `type: ${type}`,
     `clients: ${clients}`,
-    `rate: ${number('rate', 20)}`,
+    `rate: ${number('rate', 5)}`,
     ...(given.text('key-count') === undefined ? [] : [`keys: ${number('key-count', 5)}`]),
-    ...(options === 'writesUntil' ? [`writesUntil: ${seconds}s`] : []),
-    ...(options === 'deletes' ? ['deletes: 0'] : []),
-    ...Object.entries(transactionFlags).flatMap(([flag, option]) => {
-      if (given.text(flag) === undefined) return [];
-      if (workload.startsWith('txn-')) return [`${option}: ${number(flag, 0)}`];
-      throw new UsageError(`--${flag} is only for transactions, and ${workload} has none`);
-    }),
+    ...(recovery > 0 ? [`writesUntil: ${seconds}s`] : []),
+    ...(type === 'kv' ? ['deletes: 0'] : []),
+    ...Object.entries(flags).map(([flag, [option, standard]]) => `${option}: ${number(flag, standard)}`),
   ];
+  const unfit = Object.keys(transactions.flags!).find(
+    (flag) => !(flag in flags) && given.text(flag) !== undefined,
+  );
+  if (unfit !== undefined) throw new UsageError(`--${unfit} does not apply to the workload ${workload}`);
+  const latencyMs = number('latency', 0);
+  const timeoutMs = type === 'kv' ? Math.max(1000, 10 * latencyMs) : 5000;
+  const options = [`timeout: ${timeoutMs}ms`];
+  if (topology !== undefined) {
+    options.push(`topology: ${nameOf('topology', given.text('topology') ?? topology, topologies)}`);
+  }
   const lines = [
     'schema: 1',
     `name: ${workload}`,
     `protocol: ${path.startsWith('.') ? path : `./${path}`}#maelstrom`,
     `nodes: { node: ${nodes} }`,
+    `options: { ${options.join(', ')} }`,
     `duration: ${seconds}s`,
-    'recovery: 10s',
+    `recovery: ${recovery}s`,
     'core: all',
-    `network: { latency: ${formatLatency(number('latency', 5), given.text('latency-dist'))} }`,
+    ...formatNetwork(nodes, latencyMs, given.text('latency-dist')),
     `workload: { ${settings.join(', ')} }`,
-    ...checksOf(type, given),
+    `checks: [${checksOf(type, timeoutMs, given).join(', ')}]`,
   ];
-  if (topology !== undefined) {
-    lines.push(
-      `options: { topology: ${nameOf('topology', given.text('topology') ?? topology, topologies)} }`,
-    );
-  }
   const nemesis = given.text('nemesis');
   if (nemesis !== undefined) {
     const kinds = nemesis.split(',').map((kind) => nameOf('nemesis', kind.trim(), faultKinds));
@@ -92,23 +108,25 @@ export function formatScenario(workload: string, bin: string, file: string, give
           ? `    - { kind: partition, variants: [${partitions.join(', ')}] }`
           : `    - ${kind}`,
       ),
-      `  every: { dist: exponential, mean: ${interval}s }`,
-      `  lasts: { dist: exponential, mean: ${interval / 2}s }`,
+      // Every run gets a fault in its first half.
+      `  every: { dist: uniform, min: 0s, max: ${Math.min(2 * interval, seconds / 2)}s }`,
+      `  lasts: { dist: uniform, min: ${interval / 10}s, max: ${interval}s }`,
+      '  targets: [one, minority]',
       ...(nodes < 3 ? ['  budget: { down: none }'] : []),
     );
   }
   return `${lines.join('\n')}\n`;
 }
 
-/** The checks of the workload, if the flags change or add any. */
-function checksOf(type: string, given: ParsedArgs): string[] {
+/** The checks of the workload, as the flags change them. Like Maelstrom, they do not limit how long a recovery takes. */
+function checksOf(type: string, timeoutMs: number, given: ParsedArgs): string[] {
   const level = given.text('consistency-models');
   const availability = given.text('availability');
-  if (level === undefined && availability === undefined) return [];
   const known = level === undefined ? undefined : nameOf('consistency-models', level, isolationLevels);
   const checks = catalogue.workloads
     .get(type)!
-    .checks.map((name) =>
+    .checks.filter((name) => name !== 'progress')
+    .map((name) =>
       name === 'transactions-isolated' && known !== undefined ? `{ ${name}: { level: ${known} } }` : name,
     );
   if (availability !== undefined) {
@@ -119,17 +137,26 @@ function checksOf(type: string, given: ParsedArgs): string[] {
         'Write total, or a number from 0 to 1.',
       );
     }
-    checks.push(`{ available: { share: ${share}, within: 2s } }`);
+    checks.push(`{ available: { share: ${share}, within: ${timeoutMs}ms } }`);
   }
-  return [`checks: [${checks.join(', ')}]`];
+  return checks;
 }
 
-function formatLatency(ms: number, shape = 'exponential'): string {
-  const known = nameOf('latency-dist', shape, ['constant', 'uniform', 'exponential']);
-  if (known === 'constant' || ms === 0) return `${ms}ms`;
-  return known === 'uniform'
-    ? `{ dist: uniform, min: 0ms, max: ${2 * ms}ms }`
-    : `{ dist: exponential, mean: ${ms}ms }`;
+/** As in Maelstrom, `--latency` applies between nodes and to services, but not to clients. */
+function formatNetwork(nodes: number, ms: number, shape = 'constant'): string[] {
+  const latencies: Readonly<Record<string, string>> = {
+    constant: `${ms}ms`,
+    uniform: `{ dist: uniform, min: 0ms, max: ${2 * ms}ms }`,
+    exponential: `{ dist: exponential, mean: ${ms}ms }`,
+  };
+  const latency = latencies[nameOf('latency-dist', shape, Object.keys(latencies))];
+  if (ms === 0) return [`network: { latency: ${pipeLatency} }`];
+  return [
+    'network:',
+    `  latency: ${pipeLatency}`,
+    `  regions: { servers: [${[...numbered('n', nodes, -1), serviceHost.id].join(', ')}] }`,
+    `  between: [{ regions: [servers, servers], latency: ${latency} }]`,
+  ];
 }
 
 function nameOf(option: string, name: string | undefined, known: readonly string[]): string {
