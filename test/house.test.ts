@@ -136,6 +136,8 @@ const layers: readonly Layer[] = [
       'sim/installation',
       'protocols/assert.ts',
       'protocols/host.ts',
+      'protocols/options.ts',
+      'protocols/system.ts',
       'node:',
     ],
     mayImportTypes: ['sim/world'],

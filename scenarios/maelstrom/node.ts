@@ -9,7 +9,7 @@ import { neighborsOf, topologies } from './topology.ts';
 
 /**
  * Starts the program on a machine, as a new process. Returns a function that writes a line to its standard input.
- * @param onLine receives the lines of its standard output
+ * @param onLine receives the lines of its standard output. If it throws, the run fails
  */
 export type StartNode = (host: Host<never>, onLine: (line: string) => void) => (line: string) => void;
 
@@ -59,14 +59,7 @@ function runNode(host: Host<MaelstromWire>, start: StartNode, topology: string):
   const nodes = host.peers;
   /** Messages that arrive before the node is prepared; undefined afterwards. */
   let early: Envelope[] | undefined = [];
-  const input = start(host as unknown as Host<never>, (line) => {
-    try {
-      receive(parseEnvelope(line));
-    } catch (error) {
-      // Not thrown, because the program could catch it; and not later, because the program may end first.
-      void Promise.reject(error);
-    }
-  });
+  const input = start(host as unknown as Host<never>, (line) => receive(parseEnvelope(line)));
   const ask = (body: Body) => input(JSON.stringify({ src: setup, dest: host.id, body }));
   const deliver = (envelope: Envelope) => {
     if (early === undefined) input(JSON.stringify(envelope));

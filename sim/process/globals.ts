@@ -2,6 +2,7 @@
 import type Module from 'node:module';
 import type { ProcessHost } from '../world/process-host.ts';
 import { addFiles } from './files/fs.ts';
+import { createNodeHostModule } from './node-host.ts';
 import type { Project } from './project.ts';
 import { Realm } from './realm/realm.ts';
 import { createRuntime } from './runtime.ts';
@@ -39,6 +40,7 @@ export function createGlobals(
   const modules: Readonly<Record<string, () => unknown>> = {
     ...web.modules,
     ...runtime.modules,
+    'skerry/node': () => createNodeHostModule(host, loop),
     fs,
     'fs/promises': () => (fs() as { promises: object }).promises,
   };

@@ -40,9 +40,17 @@ async function maelstromNode(
 ): Promise<Resolved> {
   const { maelstromProtocol } = await import('../../scenarios/maelstrom/node.ts');
   const { start, module, realTime } = await nodeProgram(path, from);
-  const protocol = maelstromProtocol((host, onLine) =>
-    start(host as ProcessHost, { argv: [], env: {}, onLine }),
-  );
+  const protocol = maelstromProtocol((host, handleLine) => {
+    const onLine = (line: string) => {
+      try {
+        handleLine(line);
+      } catch (error) {
+        // Not thrown, because `console.log` ignores the errors of its stream.
+        (host as ProcessHost).exit(1, undefined, error as Error);
+      }
+    };
+    return start(host as ProcessHost, { argv: [], env: {}, onLine });
+  });
   const protocols = new Map(catalogue.protocols).set(name, protocol);
   return {
     catalogue: { ...catalogue, protocols },

@@ -54,6 +54,18 @@ describe('protocols under machines', () => {
     });
   });
 
+  test('serve ordinary programs through nodeHost, also after a failover', async () => {
+    const machines = { kv: { protocol: 'raft', count: 3 }, api: fixture('gateway.mjs') };
+    await assertBody('gateway', { machines, seeds: 2 }, async (world) => {
+      const leader = await world.leader();
+      await world.sleep('200ms');
+      expect((await world.fetch('http://api:8080/x/7', { method: 'PUT' })).status).toBe(200);
+      world.kill(leader);
+      await world.sleep('2s');
+      expect(await (await world.fetch('http://api:8080/x')).json()).toBe(7);
+    });
+  });
+
   test.each([
     [{ protocol: 'rafd' }, /machines\.kv\.protocol.*"rafd"/],
     [{ protocol: 'raft', options: { electionTimeot: '1s' } }, /machines\.kv\.options\.electionTimeot/],
