@@ -34,8 +34,8 @@ export function createGlobals(
     globals: () => bundledGlobals(realm.global),
   });
   const { process, loop, library } = runtime;
-  const web = addWeb({ host, loop, library }, () => process.env);
   addFiles(runtime, host, project);
+  const web = addWeb({ host, loop, library }, () => process.env);
   const fs = (): object => runtime.library.require('fs');
   const modules: Readonly<Record<string, () => unknown>> = {
     ...web.modules,

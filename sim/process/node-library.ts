@@ -159,14 +159,18 @@ export class NodeLibrary {
     return this.#bindings.get(name);
   };
 
-  /** Makes the copy of a module. For entries of `modules` that change the copy afterwards. */
-  evaluate(id: string): Untyped {
+  /**
+   * Makes the copy of a module. For entries of `modules` that change the copy afterwards.
+   * @param own replaces members of `primordials` for this module only
+   */
+  evaluate(id: string, own?: object): Untyped {
     const { process, primordials = {} } = this.#scope;
     this.#primordials ??= derive(nodeInternals().primordials, primordials);
     const globals = (id.startsWith('internal/deps/') && this.#scope.globals?.()) || {};
     const module = { exports: {} };
     this.#modules.set(id, module);
-    const given = [module.exports, this.require, module, process, this.binding, this.#primordials];
+    const seen = own === undefined ? this.#primordials : derive(this.#primordials!, own);
+    const given = [module.exports, this.require, module, process, this.binding, seen];
     compile(id, Object.keys(globals))(...given, ...Object.values(globals));
     return module.exports;
   }

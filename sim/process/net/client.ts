@@ -4,7 +4,7 @@ import type { Host } from '../../../protocols/host.ts';
 import type { ProcessHost } from '../../world/process-host.ts';
 import { EventLoop } from '../loop/event-loop.ts';
 import { NodeLibrary } from '../node-library.ts';
-import { createFetch } from '../web/client-fetch.ts';
+import { clientFetch } from '../web/client-fetch.ts';
 import { addHttp } from '../web/web.ts';
 
 export function clientOn(host: Host<never>) {
@@ -14,17 +14,8 @@ export function clientOn(host: Host<never>) {
   const modules = addHttp({ host: host as ProcessHost, loop, library }, () => ({
     NODE_TLS_REJECT_UNAUTHORIZED: '0',
   }));
-  const fetch = createFetch(library);
   return {
-    /** Resolves when the whole response has arrived. */
-    async fetch(url: string, init?: RequestInit): Promise<Response> {
-      const response = await fetch(url, init);
-      const { status, statusText, headers } = response;
-      // A stream of events has no end.
-      if (headers.get('content-type')?.startsWith('text/event-stream')) return response;
-      const body = await response.arrayBuffer();
-      return new Response(body.byteLength === 0 ? null : body, { status, statusText, headers });
-    },
+    fetch: (url: string, init?: RequestInit) => clientFetch(library, url, init),
     connect(port: number, machine: string): Promise<Socket> {
       return new Promise((resolve, reject) => {
         const socket = (modules.net() as { connect(port: number, host: string): Socket }).connect(

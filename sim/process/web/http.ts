@@ -1,22 +1,19 @@
 /** The modules `http` and `https` of a simulated process: Node's own, on its sockets and its clock. */
 import type { System } from '../net/system.ts';
-import { derive, type LibraryPart } from '../node-library.ts';
+import type { LibraryPart } from '../node-library.ts';
 import { createParserBinding } from './http-parser.ts';
 
 // Captured at load, because guards replace it during a run.
 const RealDate = Date;
 
-export function httpPart({ host, loop }: System): LibraryPart {
-  let [second, text] = [0, ''];
+export function httpPart({ host, loop, library }: System): LibraryPart {
   /** For the header `Date`. */
-  function utcDate(): string {
-    const now = Math.floor(loop.clock.now() / 1000);
-    if (now !== second) [second, text] = [now, new RealDate(now * 1000).toUTCString()];
-    return text;
+  function MachineDate(): Date {
+    return new RealDate(loop.clock.now());
   }
   return {
     copies: /^(https?|_http_\w+)$/,
-    modules: { 'internal/http': (below) => derive(below(), { utcDate }) },
+    modules: { 'internal/http': () => library.evaluate('internal/http', { Date: MachineDate }) },
     bindings: { http_parser: () => createParserBinding(loop.clock, host) },
   };
 }

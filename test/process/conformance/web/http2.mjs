@@ -14,7 +14,7 @@ const routes = {
   '/reset': (stream) => stream.on('error', () => {}).close(http2.constants.NGHTTP2_REFUSED_STREAM),
   '/push'(stream) {
     stream.pushStream({ ':path': '/pushed' }, (_, pushed) => pushed.respondWithFile('file'));
-    stream.end();
+    stream.respond({}, { endStream: true });
   },
   '/last'(stream) {
     stream.session.close();
