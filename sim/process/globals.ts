@@ -33,9 +33,9 @@ export function createGlobals(
     builtin: (name) => realm.builtin(name),
     globals: () => bundledGlobals(realm.global),
   });
-  const { process, loop, library } = runtime;
+  const { loop, library } = runtime;
   addFiles(runtime, host, project);
-  const web = addWeb({ host, loop, library }, () => process.env);
+  const web = addWeb({ host, loop, library });
   const fs = (): object => runtime.library.require('fs');
   const modules: Readonly<Record<string, () => unknown>> = {
     ...web.modules,

@@ -127,6 +127,11 @@ export class NodeLibrary {
     this.add({ modules: { 'internal/util': (below) => derive(below(), { defineLazyProperties }) } });
   }
 
+  /** What copies see as `process`. */
+  get process(): Untyped {
+    return this.#scope.process;
+  }
+
   /** Later parts take precedence. */
   add(part: LibraryPart): this {
     this.#parts.unshift(part);

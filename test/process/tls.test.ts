@@ -43,6 +43,9 @@ describe('an HTTPS service', () => {
   test('is refused when its certificate expires on the simulated clock', () =>
     simulated({ api: service('old.pem'), front }, async (world) => {
       expect(await call(world, 'front', 'https://api/')).toBe('true api');
+      // A session with the old process could be resumed without a certificate.
+      world.kill('api', { storage: 'keep' });
+      world.restart('api');
       await world.sleep('5m');
       expect(await call(world, 'front', 'https://api/')).toBe('fetch failed: CERT_HAS_EXPIRED');
     }));

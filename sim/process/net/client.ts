@@ -3,17 +3,17 @@ import type { Socket } from 'node:net';
 import type { Host } from '../../../protocols/host.ts';
 import type { ProcessHost } from '../../world/process-host.ts';
 import { EventLoop } from '../loop/event-loop.ts';
-import { NodeLibrary } from '../node-library.ts';
+import { derive, NodeLibrary } from '../node-library.ts';
 import { clientFetch } from '../web/client-fetch.ts';
 import { addHttp } from '../web/web.ts';
 
+/** Clients trust every certificate, without a warning: scenarios name no authorities for them. */
+const trusting = { env: { NODE_TLS_REJECT_UNAUTHORIZED: '0' }, emitWarning() {} };
+
 export function clientOn(host: Host<never>) {
-  const library = new NodeLibrary({ process });
+  const library = new NodeLibrary({ process: derive(process, trusting) });
   const loop = new EventLoop(host, library);
-  // Clients trust every certificate: scenarios name no authorities for them.
-  const modules = addHttp({ host: host as ProcessHost, loop, library }, () => ({
-    NODE_TLS_REJECT_UNAUTHORIZED: '0',
-  }));
+  const modules = addHttp({ host: host as ProcessHost, loop, library });
   return {
     fetch: (url: string, init?: RequestInit) => clientFetch(library, url, init),
     connect(port: number, machine: string): Promise<Socket> {

@@ -30,7 +30,17 @@ export function addFetch(library: NodeLibrary): object {
 /** The globals that undici uses and that differ between processes. */
 const shadowed = [
   ...['setTimeout', 'clearTimeout', 'setInterval', 'clearInterval', 'setImmediate', 'queueMicrotask'],
-  ...['Date', 'Math', 'performance', 'WeakRef', 'FinalizationRegistry', 'AbortSignal', 'Blob', 'File'],
+  ...[
+    'Date',
+    'Math',
+    'JSON',
+    'performance',
+    'WeakRef',
+    'FinalizationRegistry',
+    'AbortSignal',
+    'Blob',
+    'File',
+  ],
 ];
 
 /** What the packages that Node bundles see of the global object of a process. */

@@ -3,22 +3,39 @@ import { EventEmitter } from 'node:events';
 import type http from 'node:http';
 import type { System } from '../net/system.ts';
 import { Unanswered } from '../net/unanswered.ts';
-import type { LibraryPart, Untyped } from '../node-library.ts';
+import type { Untyped } from '../node-library.ts';
 
 interface Served {
   readonly request: http.IncomingMessage;
   readonly response: http.ServerResponse;
 }
 
-export function observingPart({ host, library }: System): LibraryPart {
-  let made: { log: typeof host.log; unanswered: Unanswered } | undefined;
-  const observer = () => {
-    if (made === undefined) {
-      const own = host.mount<Record<string, never>>('http');
-      made = { log: (...args) => own.log(...args), unanswered: new Unanswered(own) };
-    }
-    return made;
-  };
+/** What the log says about a request. */
+export type Answered = {
+  readonly method: string | undefined;
+  readonly url: string | undefined;
+  readonly status: number;
+};
+
+interface Observer {
+  readonly log: (name: 'request', request: Answered) => void;
+  readonly unanswered: Unanswered;
+}
+
+/** The threads of a process share one. */
+const observers = new WeakMap<object, Observer>();
+
+function observerOf(host: System['host']): Observer {
+  if (!observers.has(host)) {
+    const own = host.mount<Record<string, never>>('http');
+    observers.set(host, { log: (...args) => own.log(...args), unanswered: new Unanswered(own) });
+  }
+  return observers.get(host)!;
+}
+
+/** Returns a function that logs a request which Node does not publish. */
+export function observeRequests({ host, library }: System): (request: Answered) => void {
+  const observer = () => observerOf(host);
   const subscribe = (name: string, listener: (message: Untyped) => void) =>
     library.require('diagnostics_channel').subscribe(name, listener);
 
@@ -68,12 +85,12 @@ export function observingPart({ host, library }: System): LibraryPart {
       return exports;
     },
   });
-  return {
-    copies: /^diagnostics_channel$/,
+  library.add({
     modules: {
       ...after('_http_server', observeServers),
       ...after('_http_client', ({ ClientRequest }) => observeClients(ClientRequest)),
       ...after('internal/deps/undici/undici', observeUndici),
     },
-  };
+  });
+  return (request) => observer().log('request', request);
 }

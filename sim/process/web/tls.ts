@@ -4,27 +4,23 @@ import { derive, type LibraryPart, nodeInternals, type Untyped } from '../node-l
 import { judge } from './certificates.ts';
 import { TlsLink } from './tls-link.ts';
 
-/** The variables that Node reads for TLS. */
-export type Environment = () => Readonly<Record<string, string | undefined>>;
-
-export function tlsPart(system: System, environment: Environment): LibraryPart {
-  const getAllowUnauthorized = () => environment().NODE_TLS_REJECT_UNAUTHORIZED === '0';
+export function tlsPart(system: System): LibraryPart {
   return {
     copies: /^(tls|_tls_\w+|internal\/(tls\/.*|js_stream_socket))$/,
     modules: { 'internal/options': (below) => derive(below(), { getAllowUnauthorized }) },
     bindings: {
-      crypto: (below) => derive(below(), createAuthorities(system, environment)),
+      crypto: (below) => derive(below(), createAuthorities(system)),
       tls_wrap: (below) => derive(below(), createWrap(system)),
     },
   };
 }
 
 /** A process trusts none of the public authorities, and nothing that the real machine has added to them. */
-function createAuthorities({ library }: System, environment: Environment): object {
+function createAuthorities({ library }: System): object {
   let extra: string[] | undefined;
   let defaults: string[] | undefined;
   function getExtraCACertificates(): string[] {
-    const [path, fs] = [environment().NODE_EXTRA_CA_CERTS, () => library.require('fs')];
+    const [path, fs] = [library.process.env.NODE_EXTRA_CA_CERTS, () => library.require('fs')];
     extra ??= path !== undefined && fs().existsSync(path) ? [fs().readFileSync(path, 'utf8')] : [];
     return [...extra];
   }

@@ -4,21 +4,21 @@ import type { System } from '../net/system.ts';
 import { addFetch } from './fetch.ts';
 import { httpPart } from './http.ts';
 import { http2Part } from './http2/http2.ts';
-import { observingPart } from './observed.ts';
-import { type Environment, tlsPart } from './tls.ts';
+import { observeRequests } from './observed.ts';
+import { tlsPart } from './tls.ts';
 
 /** Sockets, TLS and HTTP/1.1, which clients have, too. Returns the modules of sockets. */
-export function addHttp(system: System, environment: Environment) {
+export function addHttp(system: System) {
   const sockets = addSockets(system);
-  system.library.add(tlsPart(system, environment)).add(httpPart(system));
+  system.library.add(tlsPart(system)).add(httpPart(system));
   return sockets;
 }
 
 /** Returns the modules and the globals of a program. */
-export function addWeb(system: System, environment: Environment) {
+export function addWeb(system: System) {
   const { library } = system;
-  const sockets = addHttp(system, environment);
-  library.add(http2Part(system)).add(observingPart(system));
+  const sockets = addHttp(system);
+  library.add(http2Part(system, observeRequests(system)));
   const own = Object.fromEntries(modules.map((name) => [name, () => library.require(name)]));
   return { modules: { ...sockets, ...own }, globals: addFetch(library) };
 }

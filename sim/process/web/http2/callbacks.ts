@@ -1,5 +1,7 @@
 /** What Node's JavaScript wants to hear from sessions and streams. `this` is the handle. */
 
+import type { Answered } from '../observed.ts';
+
 export interface Callbacks {
   /** @param code an error of nghttp2, which is negative */
   error(code: number): void;
@@ -19,6 +21,8 @@ export interface Callbacks {
   altSvc(stream: number, origin: string, value: string): void;
   origin(origins: string[]): void;
   trailers(): void;
+  /** Not one of Node's: a server has sent its whole response. */
+  answered(request: Answered): void;
   /** Returns false if the program does not know the stream. */
   streamClosed(code: number, isResetByPeer: boolean): boolean;
 }
@@ -34,5 +38,6 @@ export const libraryError = {
   protocol: -505,
   noStreamId: -509,
   streamClosed: -510,
+  tooManySettings: -537,
   badPreface: -903,
 } as const;

@@ -96,6 +96,12 @@ export class Connection {
     return stream;
   }
 
+  /** The last frame of this end is on its way. */
+  sentAll(stream: Http2Stream): void {
+    if (stream.summary !== undefined) this.callbacks.answered(stream.summary);
+    this.closeIfEnded(stream);
+  }
+
   closeIfEnded(stream: Http2Stream): void {
     const hasEnded = stream.sending === 'ended' && stream.receiving === 'ended';
     if (hasEnded && this.isOpen(stream)) this.close(stream, errorCode.none);

@@ -6,8 +6,8 @@ import { FilePart, StreamPipe } from './file-pipe.ts';
 import { Http2Session } from './session.ts';
 import { Http2Stream } from './stream.ts';
 
-export function http2Part(system: System): LibraryPart {
-  const callbacks = {} as Callbacks;
+export function http2Part(system: System, answered: Callbacks['answered']): LibraryPart {
+  const callbacks = { answered } as Callbacks;
   function setCallbackFunctions(...functions: unknown[]): void {
     for (const [index, name] of callbackNames.entries()) Reflect.set(callbacks, name, functions[index]);
   }

@@ -101,6 +101,8 @@ export class Messages {
       return undefined;
     }
     connection.lastStreamId = id;
+    if (connection.isServer)
+      stream.summary = { method: valueIn(fields, ':method'), url: valueIn(fields, ':path'), status: 0 };
     const isUnknown =
       valueIn(fields, ':protocol') !== undefined && !this.#announced(setting.enableConnectProtocol);
     if (isWellFormedRequest(fields) && !isUnknown) return stream;

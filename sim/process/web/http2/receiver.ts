@@ -111,6 +111,10 @@ export class Receiver {
   #settings(payload: Buffer): void {
     const connection = this.#connection;
     const { remote, owner, callbacks } = connection;
+    if (payload.length / 6 > connection.limits.settingsEntries) {
+      callbacks.error.call(owner, libraryError.tooManySettings);
+      return;
+    }
     if (!this.#hasSettings) remote.set(setting.maxConcurrentStreams, 2 ** 32 - 1);
     this.#hasSettings = true;
     const growth = applied(remote, payload);
@@ -164,7 +168,10 @@ export class Receiver {
     if (isServer || payload.length < 2) return;
     const end = (at: number) => at + 2 + payload.readUInt16BE(at);
     const text = (at: number) => payload.toString('latin1', at + 2, end(at));
-    if (type === frameType.altSvc)
+    // It concerns either an origin or a stream.
+    const isClear = () =>
+      stream === 0 ? text(0) !== '' : text(0) === '' && this.#connection.streams.has(stream);
+    if (type === frameType.altSvc && isClear())
       callbacks.altSvc.call(owner, stream, text(0), payload.toString('latin1', end(0)));
     if (type === frameType.origin) {
       const origins: string[] = [];

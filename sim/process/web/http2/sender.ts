@@ -173,7 +173,7 @@ export class Sender {
         : encodeBlock(frameType.headers, stream.id(), encodeFields(fields), flags),
     );
     stream.sending = next;
-    connection.closeIfEnded(stream);
+    if (next === 'ended') connection.sentAll(stream);
   }
 
   #refuseHeaders(stream: Http2Stream): void {
@@ -200,7 +200,7 @@ export class Sender {
       connection.sendWindowBytes -= payload.length;
     }
     if (isLast) stream.sending = ends ? 'ended' : 'trailers';
-    if (ends) connection.closeIfEnded(stream);
+    if (ends) connection.sentAll(stream);
     else if (isLast) connection.callbacks.trailers.call(stream);
     return payload.length > 0 || isLast;
   }

@@ -78,6 +78,8 @@ export function takeLimits() {
     fields: Math.max(4, option(5, 128)),
     pings: option(6, 10),
     settings: option(7, 10),
+    /** In one frame. */
+    settingsEntries: option(9, 32),
     customSettings: Array.from(
       { length: customCount },
       (_, at): number => settings[customCountAt + 1 + 2 * at],

@@ -1,8 +1,9 @@
 /** The handle of an HTTP/2 stream. Node's JavaScript reads and writes it like that of a socket. */
 import { nodeInternals } from '../../node-library.ts';
+import type { Answered } from '../observed.ts';
 import { emitRead, type Status, streamBinding, uv } from '../transport.ts';
 import type { Connection } from './connection.ts';
-import { type PackedFields, unpack } from './fields.ts';
+import { type PackedFields, unpack, valueIn } from './fields.ts';
 import { encodeFrame, frameType, words } from './frames.ts';
 import { ReceiveWindow, realBinding, setting } from './settings.ts';
 
@@ -41,6 +42,8 @@ export class Http2Stream {
   /** What `content-length` has announced. */
   expectedBytes: number | undefined;
   weight = 16;
+  /** For the log of a server. */
+  summary: Answered | undefined;
 
   readonly #id: number;
   readonly #connection: Connection;
@@ -70,9 +73,11 @@ export class Http2Stream {
     if (options & option.trailers) this.wantsTrailers = true;
   }
 
-  respond(fields: PackedFields, options: number): number {
+  respond(packed: PackedFields, options: number): number {
+    const fields = unpack(packed);
     this.configure(options);
-    this.#connection.sender.headers(this, unpack(fields), this.isWritable ? 'data' : 'ended');
+    this.summary &&= { ...this.summary, status: Number(valueIn(fields, ':status')) };
+    this.#connection.sender.headers(this, fields, this.isWritable ? 'data' : 'ended');
     return 0;
   }
 
