@@ -2,7 +2,8 @@
 import type http from 'node:http';
 import type { Host } from '../../../protocols/host.ts';
 
-type Request = http.ClientRequest;
+/** `res` is its response, once that has begun. */
+type Request = http.ClientRequest & { readonly res?: unknown };
 type Response = http.ServerResponse;
 
 interface Open {
@@ -29,8 +30,8 @@ export class Unanswered {
       request,
       this.#open(request.method, `${request.protocol}//${request.host}${request.path}`),
     );
-    for (const event of ['response', 'upgrade', 'connect', 'error', 'close'])
-      request.once(event, () => this.#sent.delete(request));
+    // Listening to `response` or `error` would change what Node does if the program does not.
+    request.once('close', () => this.#sent.delete(request));
   }
 
   receive(request: http.IncomingMessage, response: Response): void {
@@ -54,7 +55,9 @@ export class Unanswered {
       else unanswered.push(text);
     }
     // A request whose body is still being written is an open stream.
-    const waiting = [...this.#sent].flatMap(([{ writableEnded }, { text }]) => (writableEnded ? [text] : []));
+    const waiting = [...this.#sent].flatMap(([sent, { text }]) =>
+      sent.writableEnded && !sent.res ? [text] : [],
+    );
     return { waiting, unanswered, unfinished };
   }
 

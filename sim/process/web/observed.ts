@@ -88,8 +88,11 @@ export function observeRequests({ host, library }: System): (request: Answered) 
   library.add({
     modules: {
       ...after('_http_server', observeServers),
-      ...after('_http_client', ({ ClientRequest }) => observeClients(ClientRequest)),
-      ...after('internal/deps/undici/undici', observeUndici),
+      ...after('_http_client', ({ ClientRequest }) => {
+        observeClients(ClientRequest);
+        // The bundled undici loads `http`, and so does the package.
+        observeUndici();
+      }),
     },
   });
   return (request) => observer().log('request', request);
