@@ -22,6 +22,13 @@ test('handshakes succeed and fail as on a real machine', async () => {
   });
 });
 
+test('the errors of OpenSSL say nothing about the real process', () =>
+  simulated({ client: program('tls/mistaken.mjs') }, async (world) => {
+    await world.until(() => !world.isUp('client'));
+    const error = expect.stringMatching(/^(write EPROTO )?0{16}:error:.*wrong version number/);
+    expect(world.machine('client').stdout).toEqual([error, error]);
+  }));
+
 describe('an HTTPS service', () => {
   const service = (certificate: string) => ({ run: program('tls/service.mjs'), args: [certificate] });
   const env = { NODE_EXTRA_CA_CERTS: '/test/process/fixtures/machines/tls/ca.pem' };

@@ -42,7 +42,9 @@ export function judge({ peer, found, trusted, nowMs }: Evidence): Error | null |
   if (chain.some(({ valid_to }) => nowMs > parse(valid_to))) return errorOf('CERT_HAS_EXPIRED');
   if (chain.some(({ valid_from }) => nowMs < Math.min(startMs, parse(valid_from))))
     return errorOf('CERT_NOT_YET_VALID');
-  if (chain.length === 0 || !/_(HAS_EXPIRED|NOT_YET_VALID)$/.test(found?.code ?? '')) return found;
+  if (!/_(HAS_EXPIRED|NOT_YET_VALID)$/.test(found?.code ?? '')) return found;
+  // A session that is resumed has no certificates.
+  if (chain.length === 0) return null;
   // OpenSSL reports only the last problem that it finds, so that of the real clock may hide another.
   const certificates = chain.map(({ raw }) => new X509Certificate(raw!));
   const problem = extend([certificates[0]!], certificates, trusted.flatMap(parseCertificates));

@@ -6,9 +6,12 @@ export interface Hello {
   readonly servername: string;
   /** Whether it wants the status of the certificate (RFC 6066 §8). */
   readonly OCSPRequest: boolean;
+  readonly sessionId: Buffer;
+  /** Whether it has a session ticket (RFC 5077 §3.2). */
+  readonly tlsTicket: boolean;
 }
 
-const extension = { serverName: 0, statusRequest: 5 } as const;
+const extension = { serverName: 0, statusRequest: 5, sessionTicket: 35 } as const;
 /** After the headers of the record and the message, the version and the random bytes. */
 const sessionIdAt = 5 + 4 + 2 + 32;
 
@@ -27,5 +30,7 @@ export function readHello(record: Buffer): Hello | undefined {
   return {
     servername: found.get(extension.serverName)?.toString('latin1', 5) ?? '',
     OCSPRequest: found.has(extension.statusRequest),
+    sessionId: record.subarray(sessionIdAt + 1, after(sessionIdAt, 1)),
+    tlsTicket: Boolean(found.get(extension.sessionTicket)?.length),
   };
 }

@@ -8,8 +8,8 @@ import { emitRead, type Status, Transport, uv } from './transport.ts';
 export class TlsLink {
   /** Node's native `TLSWrap`. */
   readonly tls: Untyped;
-  /** Set on a server whose program wants to see a hello before OpenSSL answers it. */
-  asksProgram = false;
+  /** The callbacks of a server that want to see a hello before OpenSSL answers it. Each ends with `release`. */
+  readonly questions = new Set<'onclienthello' | 'oncertcb'>();
   /** The stream below `tls`, which is implemented here. */
   readonly #below: Untyped;
   readonly #transport: Transport;
@@ -62,7 +62,7 @@ export class TlsLink {
     this.#inbox.push(...items);
     while (!this.#isHeld && this.#inbox.length > 0) {
       const first = this.#inbox[0]!;
-      const hello = this.asksProgram && typeof first !== 'number' ? readHello(first) : undefined;
+      const hello = this.questions.size > 0 && typeof first !== 'number' ? readHello(first) : undefined;
       if (typeof first === 'number') this.#end(this.#inbox.shift() as Status);
       else if (hello !== undefined) this.#ask(hello);
       else this.#below.readBuffer(this.#takeRecords());
@@ -78,9 +78,12 @@ export class TlsLink {
 
   /** Later versions of Node would make this call from the real event loop. */
   #ask(hello: Hello): void {
-    this.asksProgram = false;
+    const callback = this.questions.has('onclienthello') ? 'onclienthello' : 'oncertcb';
+    this.questions.delete(callback);
     this.#isHeld = true;
-    this.tls.oncertcb(hello);
+    if (hello.servername !== '')
+      this.tls[nodeInternals().binding('symbols').owner_symbol].servername = hello.servername;
+    this.tls[callback](hello);
   }
 
   #end(status: Status): void {

@@ -7,12 +7,31 @@ import { TlsLink } from './tls-link.ts';
 export function tlsPart(system: System): LibraryPart {
   return {
     copies: /^(tls|_tls_\w+|internal\/(tls\/.*|js_stream_socket))$/,
-    modules: { 'internal/options': (below) => derive(below(), { getAllowUnauthorized }) },
+    modules: {
+      'internal/options': (below) => {
+        // It reads the environment. A copy of the rest would read the command line again.
+        const { getAllowUnauthorized } = system.library.evaluate('internal/options');
+        return derive(below(), { getAllowUnauthorized });
+      },
+      'internal/errors': (below) => repeatableErrors(below()),
+    },
     bindings: {
       crypto: (below) => derive(below(), createAuthorities(system)),
       tls_wrap: (below) => derive(below(), createWrap(system)),
     },
   };
+}
+
+/** The messages of OpenSSL start with the address of the real thread. */
+const withoutThread = (text: string): string => text.replace(/\b[0-9A-F]{16}(?=:error:)/g, '0'.repeat(16));
+
+/** A failed write has such a message as its detail. */
+function repeatableErrors(errors: Untyped): object {
+  const ErrnoException = new Proxy(errors.ErrnoException, {
+    construct: (Real, [status, syscall, detail]) =>
+      new Real(status, syscall, detail && withoutThread(detail)),
+  });
+  return derive(errors, { ErrnoException });
 }
 
 /** A process trusts none of the public authorities, and nothing that the real machine has added to them. */
@@ -66,23 +85,53 @@ function createWrap(system: System): object {
       links.get(this)!.receive(bytes);
     }
 
-    enableCertCb(): void {
-      links.get(this)!.asksProgram = true;
+    set onerror(listener: (error: Error) => void) {
+      const value = (error: Error) => {
+        Object.assign(error, {
+          message: withoutThread(error.message),
+          stack: withoutThread(error.stack ?? ''),
+        });
+        listener.call(this, error);
+      };
+      Object.defineProperty(this, 'onerror', { value, writable: true, configurable: true });
     }
 
-    /** OpenSSL finds the context that the program has chosen when it reads the hello. */
+    enableSessionCallbacks(): void {
+      super.enableSessionCallbacks();
+      if (this.onclienthello !== undefined) links.get(this)!.questions.add('onclienthello');
+    }
+
+    /** The program has looked for a session. Later versions of Node call `clientHelloDone` instead. */
+    endParser(): void {
+      (super.clientHelloDone ?? super.endParser).call(this);
+      links.get(this)!.release();
+    }
+
+    clientHelloDone(): void {
+      this.endParser();
+    }
+
+    enableCertCb(): void {
+      links.get(this)!.questions.add('oncertcb');
+    }
+
+    /** The program has chosen a certificate, or none. */
     certCbDone(): void {
-      const chosen = this.sni_context;
-      if (chosen === undefined || chosen instanceof nodeInternals().binding('crypto').SecureContext) {
-        links.get(this)!.release();
-      } else this.onerror(new TypeError('Invalid SNI context'));
+      [this.chosenContext, this.sni_context] = [this.sni_context, undefined];
+      if (this.chosenContext instanceof nodeInternals().binding('crypto').SecureContext) {
+        this.setKeyCert(this.chosenContext);
+      } else if (this.chosenContext !== undefined) {
+        this.onerror(new TypeError('Invalid SNI context'));
+        return;
+      }
+      links.get(this)!.release();
     }
 
     verifyError(): Error | null | undefined {
       return judge({
         peer: this.getPeerCertificate(true),
         found: super.verifyError(),
-        trusted: (this.sni_context ?? this._secureContext.context)?.trusted ?? [],
+        trusted: (this.chosenContext ?? this._secureContext.context)?.trusted ?? [],
         nowMs: system.loop.clock.now(),
       });
     }
