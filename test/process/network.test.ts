@@ -46,6 +46,7 @@ describe('a program passes', () => {
     ['if packets are lost for a moment', 'loss-outlives-fault/loss', 10],
     ['if it is cut off for a moment', 'loss-outlives-fault/partition', 2],
     ['if packets are lost while it connects', 'loss-while-connecting/loss', 2],
+    ['if it expects a busy server to answer late', 'busy/scenario', 1],
     ['if it discovers its peers over UDP', 'discovery/scenario', 2],
   ])('%s', async (_, name, seeds) => {
     expect(await sweep(`fixtures/network/${name}`, seeds)).toMatchObject({ verdict: 'passed', text: '' });

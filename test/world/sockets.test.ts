@@ -140,6 +140,17 @@ describe('TCP', () => {
     }
   });
 
+  test('changes bytes but not their number if there are no checksums', async () => {
+    const { server } = await connection(
+      ({ at, client }) => {
+        at(200, () => [...'abcdefgh'].map((letter) => client.socket.write(bytesOf(letter))));
+        at(300, () => client.socket.end());
+      },
+      { network: { corrupt: [1, 1], checksums: false } },
+    );
+    expect(textOf(server)).toMatch(/^(?!abcdefgh).{8}ended$/s);
+  });
+
   test.each([cut, losing([1, 1])])('retransmits with back-off until a $kind fault is over', async (fault) => {
     const waits: (number | undefined)[] = [];
     const { server } = await connection((stage) => {

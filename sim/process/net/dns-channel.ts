@@ -3,10 +3,9 @@
  * that is a program on a machine is really asked.
  */
 import type { ProcessHost } from '../../world/process-host.ts';
-import { isIPv6, isLoopback } from '../../world/sockets/addresses.ts';
 import { type DnsAnswer, type DnsRecord, type RecordType, recordTypes } from './dns-message.ts';
 import { askServers, type QuerySettings } from './dns-query.ts';
-import { canonical, type Request, type Status, type System, statusOf } from './system.ts';
+import { canonical, isIPv6, type Request, type Status, type System, statusOf } from './system.ts';
 
 /** How long clients may remember an address, as with Docker's DNS server. */
 const ttl = 600;
@@ -17,7 +16,7 @@ const timeoutsMs = { usual: 2000, min: 250, max: 5000 };
 /** The addresses of a name, starting with a random one if several machines have it. Undefined if a fault makes the lookup fail. */
 export function lookUp(host: ProcessHost, name: string): string[] | undefined {
   const addresses = host.sockets.addressesOf(name);
-  if (addresses.some(isLoopback)) return addresses;
+  if (addresses.includes('127.0.0.1')) return addresses;
   if (host.sockets.lookupFails() || host.buggify('DNS lookup fails')) return undefined;
   const first = addresses.length > 1 ? host.random.below(addresses.length, 'address') : 0;
   return [...addresses.slice(first), ...addresses.slice(0, first)];

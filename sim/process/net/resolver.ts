@@ -1,9 +1,8 @@
 /** The binding `cares_wrap`. The names of machines are the only ones, and they have only IPv4 addresses. */
 import type { ProcessHost } from '../../world/process-host.ts';
-import { isIPv6 } from '../../world/sockets/addresses.ts';
 import { derive, nodeInternals } from '../node-library.ts';
 import { Channel, lookUp } from './dns-channel.ts';
-import { Request, type Status, type System, statusOf } from './system.ts';
+import { isIPv6, Request, type Status, type System, statusOf } from './system.ts';
 
 /** The names that `/etc/services` has for the usual ports. */
 const services: Readonly<Record<number, string>> = {

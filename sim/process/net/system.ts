@@ -1,6 +1,6 @@
 /** What the simulated bindings of sockets have in common. */
 import type { ProcessHost } from '../../world/process-host.ts';
-import { type Endpoint, SocketError } from '../../world/sockets/api.ts';
+import type { Endpoint, SocketError } from '../../world/sockets/api.ts';
 import type { Handle } from '../active-handles.ts';
 import type { EventLoop } from '../loop/event-loop.ts';
 import { type NodeLibrary, nodeInternals } from '../node-library.ts';
@@ -29,10 +29,12 @@ export function attempt(call: () => void): Status {
     call();
     return 0;
   } catch (error) {
-    if (error instanceof SocketError) return statusOf(error.code);
+    if ((error as Error).name === 'SocketError') return statusOf((error as SocketError).code);
     throw error;
   }
 }
+
+export const isIPv6 = (address: string): boolean => address.includes(':');
 
 /** The usual spelling of an address; undefined unless it is one of this family. */
 export function canonical(address: string, family: 4 | 6): string | undefined {
@@ -43,7 +45,7 @@ export function canonical(address: string, family: 4 | 6): string | undefined {
 
 /** Fills in the result of `getsockname` or `getpeername`. */
 export function describeEndpoint(out: object, { address, port }: Endpoint): Status {
-  Object.assign(out, { address, family: address.includes(':') ? 'IPv6' : 'IPv4', port });
+  Object.assign(out, { address, family: isIPv6(address) ? 'IPv6' : 'IPv4', port });
   return 0;
 }
 

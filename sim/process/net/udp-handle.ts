@@ -1,12 +1,12 @@
 /** The binding `udp_wrap`. */
 import { unsupported } from '../../guards/unsupported.ts';
-import { isMulticast } from '../../world/sockets/addresses.ts';
 import type { DatagramSocket, Endpoint } from '../../world/sockets/api.ts';
 import { nodeInternals } from '../node-library.ts';
 import {
   attempt,
   canonical,
   describeEndpoint,
+  isIPv6,
   LoopHandle,
   Request,
   type Status,
@@ -116,7 +116,7 @@ class UdpHandle extends LoopHandle {
   setMulticastInterface(address: string): Status {
     const own = anyFamily(address);
     if (own === undefined) return statusOf('EINVAL');
-    if (own.includes(':')) return this.#withSocket(() => 0);
+    if (isIPv6(own)) return this.#withSocket(() => 0);
     return this.#withSocket(() =>
       attempt(() => this.system.host.sockets.localEndpoint({ address: own, port: 1 })),
     );
@@ -192,7 +192,7 @@ class UdpHandle extends LoopHandle {
     const { UV_UDP_IPV6ONLY, UV_UDP_REUSEPORT = 0 } = binding('udp_wrap').constants;
     const shares = UV_UDP_REUSEPORT | binding('constants').os.UV_UDP_REUSEADDR;
     const options = { ipv6Only: (flags & UV_UDP_IPV6ONLY) !== 0, reusePort: (flags & shares) !== 0 };
-    if (options.ipv6Only && !address.includes(':')) return statusOf('ENOPROTOOPT');
+    if (options.ipv6Only && !isIPv6(address)) return statusOf('ENOPROTOOPT');
     return attempt(() => {
       this.#socket = this.system.host.sockets.bindDatagrams({ address, port: port & 0xffff }, options);
     });
@@ -230,7 +230,7 @@ class UdpHandle extends LoopHandle {
     if (group === undefined || !isMulticast(group) || own === undefined) return statusOf('EINVAL');
     if (attempt(() => this.system.host.sockets.localEndpoint({ address: own, port: 1 })) !== 0)
       return statusOf('ENODEV');
-    const status = this.#autoBind(group.includes(':') ? 6 : 4);
+    const status = this.#autoBind(isIPv6(group) ? 6 : 4);
     if (status !== 0) return status;
     const { groups } = this.#socket!;
     // A socket may join a group once on each interface.
@@ -241,6 +241,10 @@ class UdpHandle extends LoopHandle {
     return 0;
   }
 }
+
+/** 224.0.0.0/4 and ff00::/8. */
+const isMulticast = (address: string): boolean =>
+  isIPv6(address) ? /^ff\w\w:/.test(address) : Number.parseInt(address, 10) >> 4 === 14;
 
 const anyFamily = (address: string): string | undefined => canonical(address, 4) ?? canonical(address, 6);
 

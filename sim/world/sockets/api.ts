@@ -28,6 +28,7 @@ export type SocketErrorCode =
 
 /** A system call has failed with the `errno` of Linux that `code` names. */
 export class SocketError extends Error {
+  override readonly name = 'SocketError';
   readonly code: SocketErrorCode;
 
   constructor(code: SocketErrorCode) {

@@ -211,7 +211,9 @@ export class TcpSocket extends Tcp implements StreamSocket {
   #fillLastSegment(): void {
     const { unacknowledged } = this;
     const { last } = unacknowledged;
-    if (last?.cause !== this.path.context.event || !this.maySend || this.path.wire.path.hasQueues) return;
+    const { context, wire } = this.path;
+    // A packet that waits in a queue, or may have been replaced by a corrupt copy, can no longer grow.
+    if (last?.cause !== context.event || !this.maySend || wire.path.hasQueues || !wire.hasChecksums) return;
     const freeBytes = (segmentBytes - (last.bytes % segmentBytes)) % segmentBytes;
     const count = Math.min(freeBytes, this.#unsent.length, this.#windowBytes);
     if (count === 0 || this.#below(4) === 3) return;
