@@ -23,6 +23,8 @@ const objects = new WeakSet<object>();
 const calm = new Set<Watched>();
 const contested = new Set<Watched>();
 let isInSlice = false;
+/** Whether a process has started since shared objects were last accepted as they were. */
+let hasNewProcess = false;
 
 /** Classes, their static members, and the members of those. */
 const depthMax = 3;
@@ -35,7 +37,8 @@ export function watch(value: unknown, depth = depthMax): void {
   objects.add(object);
   if (!Object.isFrozen(object)) calm.add(new WatchedObject(object));
   watch(Reflect.getPrototypeOf(object), depth);
-  if (typeof object === 'function') watch(object.prototype, 0);
+  // Most functions are no classes, and nothing uses their prototypes.
+  if (typeof object === 'function' && /^[A-Z]/.test(object.name)) watch(object.prototype, 0);
   if (depth === 0) return;
   for (const key of Object.keys(object))
     watch(Object.getOwnPropertyDescriptor(object, key)?.value, depth - 1);
@@ -61,6 +64,10 @@ export function watchSetting<T>(get: () => T, set: (value: T) => void): void {
 export class OwnChanges {
   #redo: (() => void)[] = [];
 
+  constructor() {
+    hasNewProcess = true;
+  }
+
   enter(): void {
     if (!isInSlice) beginSlice();
     for (const redo of this.#redo) redo();
@@ -77,10 +84,11 @@ export class OwnChanges {
 
 function beginSlice(): void {
   isInSlice = true;
-  // Between slices, a test runner may have changed something.
-  for (const watched of [...calm, ...contested]) watched.accept();
+  // Between runs, a test runner may have changed something.
+  if (hasNewProcess) for (const watched of [...calm, ...contested]) watched.accept();
   afterSlice(() => {
     isInSlice = false;
+    hasNewProcess = false;
     const changed = [...calm].filter((watched) => watched.undo() !== undefined);
     for (const watched of changed) {
       calm.delete(watched);
@@ -90,9 +98,14 @@ function beginSlice(): void {
   });
 }
 
+const accessor = Symbol('a getter or setter');
+
 class WatchedObject implements Watched {
   readonly #object: object;
   readonly #usual: Changes = new Map();
+  /** The same, as lists that are quick to compare. */
+  #keys: PropertyKey[] = [];
+  #values: unknown[] = [];
 
   constructor(object: object) {
     this.#object = object;
@@ -100,10 +113,14 @@ class WatchedObject implements Watched {
   }
 
   accept(): void {
-    for (const [key, descriptor] of this.#changes() ?? []) {
+    const changes = this.#changes();
+    if (changes === undefined) return;
+    for (const [key, descriptor] of changes) {
       if (descriptor === undefined) this.#usual.delete(key);
       else this.#usual.set(key, descriptor);
     }
+    this.#keys = [...this.#usual.keys()];
+    this.#values = [...this.#usual.values()].map((one) => ('value' in one! ? one.value : accessor));
   }
 
   undo(): (() => void) | undefined {
@@ -115,7 +132,25 @@ class WatchedObject implements Watched {
     };
   }
 
+  #isUnchanged(): boolean {
+    const [object, keys, values] = [this.#object as Record<PropertyKey, unknown>, this.#keys, this.#values];
+    if (Reflect.ownKeys(object).length !== keys.length) return false;
+    try {
+      for (let at = 0; at < keys.length; at++) {
+        const key = keys[at]!;
+        if (values[at] !== accessor) {
+          if (object[key] !== values[at]) return false;
+        } else if (Reflect.getOwnPropertyDescriptor(object, key)?.get !== this.#usual.get(key)!.get) return false;
+      }
+      return true;
+    } catch {
+      // A value has become a getter.
+      return false;
+    }
+  }
+
   #changes(): Changes | undefined {
+    if (this.#isUnchanged()) return undefined;
     let changes: Changes | undefined;
     let kept = 0;
     for (const key of Reflect.ownKeys(this.#object)) {
