@@ -4,7 +4,8 @@ import { dirname, extname } from 'node:path';
 import { Script } from 'node:vm';
 import { unguarded } from '../guards/guards.ts';
 import { rememberedSync } from './cache.ts';
-import { Resolver } from './resolver.ts';
+import { isInPackage, Resolver } from './resolver.ts';
+import { registerSourceMap } from './source-maps.ts';
 import { type Interface, mayImport, names, type Translated, translate } from './syntax.ts';
 import { needsCompiler, withoutTypes } from './typescript.ts';
 
@@ -155,6 +156,7 @@ export class Sources {
         ? rememberedSync('code', settings + text, () => withoutTypes(plain, file, options))
         : plain;
       const source = new Source(file, text, code, format);
+      if (options === undefined && !isInPackage(file)) registerSourceMap(file, text);
       latest.set(file, { settings, source });
       return source;
     });

@@ -56,9 +56,7 @@ test('a process gets what the list says, and of Node’s own functions only the 
           : 'simulated';
     const should =
       (['pure', 'refused'] as const).find((kind) => namesIn(entry[kind]).includes(key)) ?? 'simulated';
-    const may = { pure: ['pure', 'simulated'], simulated: ['simulated'], refused: ['refused'] }[
-      should
-    ];
+    const may = { pure: ['pure', 'simulated'], simulated: ['simulated'], refused: ['refused'] }[should];
     const isFine = handMade.includes(name) ? is !== 'pure' || key === 'Console' : may.includes(is);
     if (!isFine) mismatches.push(`${name}.${key} is ${is}`);
   };

@@ -29,11 +29,12 @@ const performanceClasses = `Performance PerformanceEntry PerformanceMark Perform
 /** Those of JavaScript itself belong to the context of the process, and are not listed. */
 export const globals: Entry = {
   simulated: `process global console setTimeout clearTimeout setInterval clearInterval setImmediate clearImmediate performance crypto
-    fetch WebSocket navigator Navigator BroadcastChannel MessageChannel MessagePort CompressionStream DecompressionStream
+    fetch WebSocket navigator BroadcastChannel MessageChannel MessagePort CompressionStream DecompressionStream
     structuredClone FormData Headers Request Response CloseEvent EventSource ${performanceClasses}`,
   pure: `Buffer URL URLSearchParams URLPattern DOMException AbortController AbortSignal Event EventTarget CustomEvent MessageEvent
     TextEncoder TextDecoder atob btoa queueMicrotask Blob File Crypto CryptoKey
     SubtleCrypto ${webStreams}`,
+  refused: 'Navigator',
 };
 
 const withSync = (names: string): string => names.replace(/\S+/g, '$& $&Sync');

@@ -159,7 +159,9 @@ function defineLazy(owner: object, key: string, create: () => unknown, enumerabl
 }
 
 const [simulatedGlobals, pureGlobals] = [namesIn(globals.simulated), new Set(namesIn(globals.pure))];
-const nodeGlobals = [...simulatedGlobals, ...pureGlobals].filter((name) => name in mainGlobal);
+const nodeGlobals = [...simulatedGlobals, ...pureGlobals, ...namesIn(globals.refused)].filter(
+  (name) => name in mainGlobal,
+);
 const enumerableGlobals = new Set(Object.keys(mainGlobal));
 
 /**

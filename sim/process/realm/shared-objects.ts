@@ -140,7 +140,8 @@ class WatchedObject implements Watched {
         const key = keys[at]!;
         if (values[at] !== accessor) {
           if (object[key] !== values[at]) return false;
-        } else if (Reflect.getOwnPropertyDescriptor(object, key)?.get !== this.#usual.get(key)!.get) return false;
+        } else if (Reflect.getOwnPropertyDescriptor(object, key)?.get !== this.#usual.get(key)!.get)
+          return false;
       }
       return true;
     } catch {
