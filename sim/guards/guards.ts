@@ -141,9 +141,10 @@ function caught(what: string, instead: string): NondeterminismError | undefined 
   if (sentry === undefined) return undefined;
   return unguarded(() => {
     const frames = framesOf(stackHere());
-    // For example, Node calls setImmediate through the public module when it handles an uncaught error.
+    // For example, Node calls setImmediate through the public module when it handles an uncaught error, and
+    // `assert` reads the line that has failed.
     const caller = frames.find((frame) => !isOwnFrame(frame));
-    if (caller?.startsWith('node:internal/process/')) return undefined;
+    if (/^node:internal\/(process|assert)\//.test(caller ?? '')) return undefined;
     const where = whereIn(frames);
     const report = { what, instead, ...(where !== undefined && { where }) };
     sentry.report(report);

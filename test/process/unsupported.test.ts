@@ -100,3 +100,9 @@ test.each([
   expect(outcomes[0]?.troubled).toMatchObject([{ host: 'api', ...facts }]);
   expect(text).toContain('stdout' in facts ? facts.stdout[0] : facts.stderr[0]);
 });
+
+test('a failed assertion is a failure, although Node reads a real file to explain it', async () => {
+  const machines = { api: join(projectOf({ 'main.js': 'require("assert").ok(1 > 2);' }), 'main.js') };
+  const { outcomes } = await check({ machines, duration: '1s' }, { seeds: 1, shrink: false, jobs: 1 });
+  expect(outcomes[0]?.violations).toMatchObject([{ check: 'no-uncaught-error' }]);
+});

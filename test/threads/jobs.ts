@@ -1,7 +1,7 @@
 /** Jobs for the tests of the worker pool. */
 
 import { threadId } from 'node:worker_threads';
-import { makePump } from '../../sim/guards/pump.ts';
+import { expectSlowEvent, makePump } from '../../sim/guards/pump.ts';
 import type { EventQueue } from '../../sim/kernel/event-queue.ts';
 import type { Heartbeat } from '../../sim/kernel/heartbeat.ts';
 import { Loop } from '../../sim/kernel/loop.ts';
@@ -10,6 +10,7 @@ import type { JobContext } from '../../sim/threads/job.ts';
 export type Job =
   | { double: number }
   | { spinAt: number }
+  | { loadMs: number }
   | { starveAt: number }
   | { fail: string }
   | { exit: number }
@@ -31,6 +32,7 @@ async function simulate(job: Job, heartbeat: Heartbeat): Promise<number> {
   const loop = new Loop({
     dispatch(queue: EventQueue) {
       if ('spinAt' in job && queue.payload === job.spinAt) for (;;);
+      if ('loadMs' in job && queue.payload === 0) load(job.loadMs);
       if ('keep' in job)
         kept.push(job.keep === 'buffers' ? new Uint8Array(8e6).fill(1) : new Array(1e6).fill(0.5));
       if ('starveAt' in job && queue.payload === job.starveAt) void starve();
@@ -42,6 +44,13 @@ async function simulate(job: Job, heartbeat: Heartbeat): Promise<number> {
   for (let event = 0; event < 100; event += 1) loop.schedule(event, 0, 0, 0, event);
   await loop.run(await makePump({ heartbeat }));
   return 0;
+}
+
+/** Computes for some processor time, as a large program does when it starts. */
+function load(ms: number): void {
+  expectSlowEvent();
+  const start = process.cpuUsage();
+  while (process.cpuUsage(start).user < ms * 1000);
 }
 
 async function starve(): Promise<never> {

@@ -147,6 +147,19 @@ test('only processor time counts: a slow or suspended machine is not taken for a
   expect(lost).toEqual([0]);
 });
 
+test('a slow start is not taken for an endless loop', async () => {
+  const results: unknown[] = [];
+  await runJobs<Job, unknown>({
+    module,
+    jobs: [{ loadMs: 700 }],
+    workers: 1,
+    watchdogMs: 200,
+    onResult: (_, result) => results.push(result),
+    onAborted: (_, { cause }) => cause,
+  });
+  expect(results).toEqual([0]);
+});
+
 test('a module that does not load fails the batch', async () => {
   const url = new URL('./broken-jobs.ts', import.meta.url);
   const failed = runJobs({
