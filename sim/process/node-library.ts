@@ -4,7 +4,7 @@
  * arguments and error messages are those of that version of Node, and nothing that a process changes in them reaches another.
  */
 import { Session } from 'node:inspector';
-import { compileFunction } from 'node:vm';
+import { compileFunction, runInThisContext } from 'node:vm';
 
 /** Node's internal modules and bindings have no published types. */
 // biome-ignore lint/suspicious/noExplicitAny: see above
@@ -41,6 +41,8 @@ function findInternals(): Internals {
   const propertiesOf = ({ objectId }: Untyped) =>
     ask('Runtime.getProperties', { objectId, ownProperties: true });
   const named = (properties: Untyped[], name: string) => properties.find((one) => one.name === name)?.value;
+  // jest gives each test file a copy.
+  const process: NodeJS.Process = runInThisContext('process');
   const key = Symbol.for('skerry.internals');
   try {
     const { result } = ask('Runtime.evaluate', { expression: 'process._linkedBinding' });
