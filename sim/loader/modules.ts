@@ -116,7 +116,7 @@ const stockSize = 64;
 function fromStock(create: () => Promise<Exports>, standIn: Exports): () => Exports {
   const stock: Exports[] = [];
   const refill: Preparation = async (restarts) => {
-    while (stock.length < stockSize * 2 ** restarts) stock.push(await create());
+    while (stock.length < stockSize << restarts) stock.push(await create());
   };
   return () => {
     if (stock.length === 0) restartRun(refill);

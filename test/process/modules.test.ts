@@ -137,7 +137,7 @@ const projects: Readonly<Record<string, Readonly<Record<string, string | object>
       console.log(util.inspect({ parsed: [parsed].length, set: new Set(names) }), util.inspect(parsed).length, String(globalThis), typeof Symbol.dispose);
       globalThis.mine = 1;
       const sandbox = {};
-      console.log(Function('return this')() === globalThis, (0, eval)('process') === process, vm.runInThisContext('mine'), vm.compileFunction('return mine')());
+      console.log(Function('return this')() === globalThis, Buffer.constructor('return this')() === globalThis, (0, eval)('process') === process, vm.runInThisContext('mine'), vm.compileFunction('return mine')());
       console.log(vm.runInNewContext('a = typeof process; Date.now() > 0', sandbox), sandbox, require('node:tty').isatty(1), require('node:cluster').isPrimary);`,
     'folder/file': '',
   },

@@ -155,7 +155,7 @@ export class Intrinsics {
 }
 
 /** Not arrays and promises: V8 would give up its fast paths for them, in all realms. */
-const disguised = ['Object', 'Error', 'TypeError', 'RangeError'].map((name) => {
+const disguised = ['Object', 'Function', 'Error', 'TypeError', 'RangeError'].map((name) => {
   const original: unknown = classIn(mainGlobal, name);
   return { name, original, prototype: classIn(mainGlobal, name).prototype as { constructor: unknown } };
 });
