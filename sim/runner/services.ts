@@ -7,7 +7,7 @@ import type { LoadedModule } from '../loader/modules.ts';
 import type { Driver } from '../run/test-body/driver.ts';
 import { type Machines, machinesProtocol, type ProgramSpec } from '../scenario/scenario.ts';
 import type { InitProgram, ServiceSpec } from '../scenario/services.ts';
-import { type Instance, ServiceError } from '../services/engine.ts';
+import { type Image, type Instance, ServiceError } from '../services/engine.ts';
 import { buildImage, type Migration, readSteps, type Script, sharedImage } from '../services/init.ts';
 import { kinds } from '../services/kinds.ts';
 import { type ServicePlan, serviceProgram } from '../services/machine.ts';
@@ -82,7 +82,7 @@ async function loadSteps(name: string, spec: ServiceSpec, context: ServiceContex
     const env = { ...dialect.environment(name, spec), ...step.env };
     const { role, module } = await context.loadProgram(migrator, { ...step, env, count: 1, disk: 'own' });
     const seed = String(steps.length + 1);
-    const task = (instance: Instance) => migrate({ name, spec, step, role, seed }, instance, context);
+    const task: Migration = (image, own) => migrate({ name, spec: own, step, role, seed }, image, context);
     // The files that it reads are not known, so another project must not get its image.
     steps.push({ task, hash: sha256(module.hash + near(context.folder)) });
   }
@@ -98,10 +98,16 @@ interface MigrationRun {
 }
 
 /** Runs the program in a small simulation without faults. So its result is the same each time, and it can reach no real database. */
-async function migrate(run: MigrationRun, instance: Instance, context: ServiceContext): Promise<void> {
+async function migrate(run: MigrationRun, image: Image, context: ServiceContext): Promise<Image> {
   const { name, spec, step, role, seed } = run;
-  const { dialect } = kinds[spec.service];
-  const service = roleOf(name, { spec, dialect, instantiate: () => borrowed(instance) });
+  const { dialect, installed } = kinds[spec.service];
+  // Of the last attempt: a run may start again.
+  let instance: Instance | undefined;
+  const instantiate = () => {
+    instance = installed().instantiate(image, spec);
+    return instance;
+  };
+  const service = roleOf(name, { spec, dialect, instantiate });
   const protocol: Protocol = {
     name: machinesProtocol,
     about: 'A migration.',
@@ -117,27 +123,32 @@ async function migrate(run: MigrationRun, instance: Instance, context: ServiceCo
     machines,
     duration: migrationTimeMax,
     workload: { type: 'none', clients: 1 },
+    checks: [],
   };
   const parsed = readScenario(written, { file: 'init', catalogue });
   if (!parsed.ok) throw new ModuleError(parsed.problems);
   let output: Output | undefined;
-  const driver = () => untilExit(name, (own) => (output = own));
+  let result = image;
+  const driver = () =>
+    untilExit(
+      name,
+      (own) => (output = own),
+      () => (result = instance!.snapshot()),
+    );
   const outcome = await runGuarded(parsed.scenario, seed, catalogue, () => ({
     driver: driver(),
     record: 'full',
   }));
   const reason = failureOf(outcome);
-  if (reason === undefined) return;
+  if (reason === undefined) return result;
   const lines = (output?.stderr.length ? output.stderr : (output?.stdout ?? [])).slice(0, linesShown);
-  const message = `"init" has failed: ${reason}${lines.map((line) => `\n    ${line}`).join('')}`;
+  const printed = lines.length === 0 ? '' : `. It printed: ${lines.map((line) => line.trim()).join(' | ')}`;
+  const message = `"init" has failed: ${reason}${printed}`;
   throw new ModuleError([{ file: near(resolve(context.folder, step.run)), code: 'invalid-file', message }]);
 }
 
-/** The end of the run does not release it. */
-const borrowed = (instance: Instance): Instance => ({ ...instance, release() {} });
-
 /** Waits for the migration to exit, shuts the service down, and ends the run. */
-function untilExit(service: string, onOutput: (output: Output) => unknown): Driver {
+function untilExit(service: string, onOutput: (output: Output) => unknown, onStopped: () => unknown): Driver {
   let hasExited = false;
   return {
     start(host, { world, end }) {
@@ -149,6 +160,7 @@ function untilExit(service: string, onOutput: (output: Output) => unknown): Driv
           void world
             .machine(service)
             .stop()
+            .then(onStopped)
             .then(() => end());
         else host.clock.after(100, check);
       };

@@ -5,7 +5,7 @@ import { deserialize, serialize } from 'node:v8';
 import { ModuleError, near } from '../loader/module-error.ts';
 import type { InitProgram, ServiceSpec } from '../scenario/services.ts';
 import { type Dialect, QueryError, ScriptError } from './dialect.ts';
-import { type Engine, type Image, type Instance, ServiceError } from './engine.ts';
+import { type Engine, type Image, ServiceError } from './engine.ts';
 import { writeAtomically } from './real/cache.ts';
 import { foldersOfProcess, temporaryFolder, writingFiles } from './real/temporary.ts';
 import { Standalone } from './standalone.ts';
@@ -16,8 +16,8 @@ export interface Script {
   readonly text: string;
 }
 
-/** Runs a migration program against a server on these data, and shuts the server down. */
-export type Migration = (instance: Instance) => Promise<void>;
+/** Runs a migration program against a server with this specification and these data. Resolves with the data after its shutdown. */
+export type Migration = (image: Image, spec: ServiceSpec) => Promise<Image>;
 
 const programEnding = /^\.[cm]?[jt]s$/;
 /** Migration tools keep the way back beside the way forward. */
@@ -96,47 +96,44 @@ export async function buildImage(
   spec: ServiceSpec,
   steps: readonly (Script | Migration)[],
 ): Promise<Image> {
-  const settings = { ...spec.settings, ...dialect.preparationSettings };
-  const instance = engine.instantiate(engine.emptyImage(), { ...spec, settings });
+  const own = { ...spec, settings: { ...spec.settings, ...dialect.preparationSettings } };
+  const { user: _, database: __, ...anonymous } = own;
+  const setUp = dialect.setUp(spec).map((text) => ({ file: spec.service, text }));
   // Each start has other random bytes, so that keys which steps generate do not collide.
-  let starts = 0;
-  const start = () => new Standalone(instance, dialect, { seed: ++starts });
-  try {
-    let server: Standalone | undefined = start();
-    const { user: _, database: __, ...anonymous } = spec;
-    const session = server.connect(anonymous);
-    for (const text of dialect.setUp(spec)) runScript(server, session, dialect, { file: spec.service, text });
-    for (const step of steps) {
-      if (typeof step === 'function') {
-        server?.shutDown();
-        server = undefined;
-        await step(instance);
-      } else {
-        server ??= start();
-        const own = server.connect(spec);
-        runScript(server, own, dialect, step);
-        own.close();
-      }
+  let seed = 0;
+  const afterScripts = (image: Image, scripts: readonly Script[]): Image => {
+    if (seed > 0 && scripts.length === 0) return image;
+    seed += 1;
+    const instance = engine.instantiate(image, own);
+    try {
+      const server = new Standalone(instance, dialect, { seed });
+      if (seed === 1) for (const script of setUp) runScript(server, anonymous, dialect, script);
+      for (const script of scripts) runScript(server, own, dialect, script);
+      server.shutDown();
+      return instance.snapshot();
+    } finally {
+      instance.release();
     }
-    server?.shutDown();
-    return instance.snapshot();
-  } finally {
-    instance.release();
+  };
+  let image = engine.emptyImage();
+  const scripts: Script[] = [];
+  for (const step of steps) {
+    if (typeof step === 'function') image = await step(afterScripts(image, scripts.splice(0)), own);
+    else scripts.push(step);
   }
+  return afterScripts(image, scripts);
 }
 
-function runScript(
-  server: Standalone,
-  session: ReturnType<Standalone['connect']>,
-  dialect: Dialect,
-  script: Script,
-): void {
+/** In a session of its own, so that what it sets does not affect the next. */
+function runScript(server: Standalone, spec: ServiceSpec, dialect: Dialect, script: Script): void {
+  const session = server.connect(spec);
   let line = 1;
   try {
     for (const statement of dialect.split(script.text)) {
       line = statement.line;
       server.run(session, statement);
     }
+    session.close();
   } catch (error) {
     if (!(error instanceof QueryError || error instanceof ScriptError || error instanceof ServiceError))
       throw error;

@@ -30,7 +30,7 @@ export function realInstance(
       unsynced.sync(0n);
       unguarded(() => workspace.restore(image));
     },
-    snapshot: () => workspace.snapshot(),
+    snapshot: () => unguarded(() => workspace.snapshot()),
     release() {
       server?.kill();
       workspace.release();

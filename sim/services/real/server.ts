@@ -49,7 +49,8 @@ interface Link {
   readonly output: Buffer[];
 }
 
-const logLinesShown = 6;
+const logLinesShown = 5;
+const redisLogPrefix = /^\d+:\w+ \d+ \w+ \d+ [\d:.]+ \S /;
 
 export class RealServer implements Server {
   readonly #launch: Launch;
@@ -326,10 +327,16 @@ export class RealServer implements Server {
     } else if (this.#isStopping) {
       this.#outbox.push(() => this.#environment.stopped());
     } else {
-      const lines = readFileSync(this.#workspace.log, 'utf8').trimEnd().split('\n').slice(-logLinesShown);
-      const log = lines.map((line) => `\n    ${line}`).join('');
-      this.#fail(new ServiceError(`the server has ended by itself. The end of its log:${log}`));
+      this.#fail(this.#died());
     }
+  }
+
+  #died(): ServiceError {
+    const lines = readFileSync(this.#workspace.log, 'utf8').split('\n');
+    const messages = lines.map((line) => line.replace(redisLogPrefix, '').trim()).filter(Boolean);
+    const log =
+      messages.length === 0 ? '' : `; its log ends with: ${messages.slice(-logLinesShown).join(' | ')}`;
+    return new ServiceError(`the server has ended by itself${log}`);
   }
 
   #endless(): ServiceError {
