@@ -124,7 +124,7 @@ export async function sweep(loaded: Loaded, options: SweepOptions): Promise<Swee
     results[index] = { ...result, outcome: spillFile.add(outcome) };
     done += 1;
     options.onOutcome?.(outcome, done, total);
-    if (bail && endsSweep(outcome)) last = Math.min(last, index);
+    if ((bail && endsSweep(outcome)) || hasLostService(outcome.reasons)) last = Math.min(last, index);
     // Earlier seeds are still running: one of them may fail, too.
     if (last < total - 1 && results.slice(0, last + 1).every((known) => known !== undefined)) end();
   };

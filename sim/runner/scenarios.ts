@@ -2,6 +2,7 @@
 
 import { counted, type ReportedFinding, type Result } from '../../reports/index.ts';
 import { judgeSweep, type Nondeterminism, type Outcome, type SeedRequest } from '../index.ts';
+import { hasLostService } from '../run/reason.ts';
 import { seedsToFailure } from '../search/seeds.ts';
 import { errorAsData } from '../threads/job.ts';
 import { abortedOutcome } from './aborted.ts';
@@ -180,7 +181,8 @@ async function sweepScenario(
     changesMax === undefined
       ? new Set([...seeds, ...outcomes.map(({ seed }) => seed)]).size
       : outcomes.length + (next === undefined ? 0 : next.runs - next.done);
-  const stopped = bail && outcomes.some(endsSweep) ? 'bail' : signal?.aborted ? 'interrupt' : 'budget';
+  const hasBailed = outcomes.some((outcome) => (bail ? endsSweep(outcome) : hasLostService(outcome.reasons)));
+  const stopped = hasBailed ? 'bail' : signal?.aborted ? 'interrupt' : 'budget';
   return {
     loaded,
     sweep: result,

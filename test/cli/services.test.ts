@@ -109,6 +109,16 @@ describe.skipIf(!hasServers)(`real servers (${withoutServers})`, () => {
     expect(status).toBe(64);
   });
 
+  test('are not started through a script, which would keep the library from them', async () => {
+    const { start, folder } = project();
+    writeFileSync(join(folder, 'postgres'), '#!/bin/sh\necho "postgres (PostgreSQL) 17.1"\n', {
+      mode: 0o755,
+    });
+    const { status, output } = await start(1, { PATH: `${folder}:${process.env.PATH}` }).ended;
+    expect(output).toContain(join(folder, 'postgres'));
+    expect(status).toBe(64);
+  });
+
   test('that are missing, say how to get them', async () => {
     const { start, folder } = project();
     for (const name of ['getconf', 'id', 'mkfifo', 'cat', 'rm'])

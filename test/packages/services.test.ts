@@ -24,11 +24,10 @@ const acknowledgedIn = (world: TestWorld) =>
 describe.skipIf(!hasPackages || !hasServers)(
   `programs with services (${withoutPackages}; ${withoutServers})`,
   () => {
-    // SEEDS=300 is the thorough version.
     test('repeat exactly under crashes, with one worker and with two', { timeout: 3_600_000 }, async () => {
       const fingerprintsWith = async (jobs: number) => {
         const { outcomes } = await check(file('locked.yaml'), {
-          seeds: Number(process.env.SEEDS ?? 8),
+          seeds: process.env.SKERRY_LONG === '1' ? 300 : 8,
           jobs,
           twice: false,
         });

@@ -75,7 +75,10 @@ describe.skipIf(!hasServers)(`a real server (${withoutServers})`, () => {
   test.for(['postgres', 'redis'] as const)(
     '%s gives the same results for the same seed, and others for others',
     (name) => {
-      const seeds = Array.from({ length: Number(process.env.SEEDS ?? 4) }, (_, index) => index + 1);
+      const seeds = Array.from(
+        { length: process.env.SKERRY_LONG === '1' ? 100 : 4 },
+        (_, index) => index + 1,
+      );
       const first = seeds.map((seed) => fingerprint(name, seed));
       expect(seeds.map((seed) => fingerprint(name, seed))).toEqual(first);
       expect(new Set(first).size).toBe(seeds.length);

@@ -4,6 +4,7 @@ import { accessSync, constants } from 'node:fs';
 import { delimiter, resolve } from 'node:path';
 import { unguarded } from '../../guards/guards.ts';
 import { type Image, type Instance, ServiceError } from '../engine.ts';
+import { checkPreloading } from './library.ts';
 import { type Launch, RealServer } from './server.ts';
 import { serverAccount } from './temporary.ts';
 import { UnsyncedWrites } from './unsynced.ts';
@@ -46,7 +47,7 @@ export function findProgram(names: readonly string[], others: readonly string[] 
 
 /**
  * What a program prints for `--version`.
- * @throws ServiceError it cannot be run with the account of the servers
+ * @throws ServiceError it cannot be run with the account of the servers, or with the library
  */
 export function versionText(program: string): string {
   const account = serverAccount();
@@ -55,7 +56,10 @@ export function versionText(program: string): string {
     cwd: '/',
     encoding: 'utf8',
   });
-  if (status === 0) return stdout;
+  if (status === 0) {
+    checkPreloading(program);
+    return stdout;
+  }
   throw new ServiceError(
     `${program} cannot be run: ${error?.message ?? stderr.trim()}`,
     account.uid === undefined

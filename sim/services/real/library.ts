@@ -1,16 +1,18 @@
 /** Compiles `preload.c`, and starts programs with it. */
 import { spawnSync } from 'node:child_process';
-import { chmodSync, closeSync, openSync, readFileSync } from 'node:fs';
+import { chmodSync, closeSync, openSync, readFileSync, readSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { packageRoot } from '../../installation.ts';
 import { ServiceError } from '../engine.ts';
 import { cachedFile, digest } from './cache.ts';
+import { serverAccount } from './temporary.ts';
 
 const source = fileURLToPath(new URL('sim/services/real/preload.c', packageRoot));
 /** Fortified headers would define some of the same functions. */
 const flags = ['-O2', '-shared', '-fPIC', '-U_FORTIFY_SOURCE'];
 const libraries = ['-ldl', '-lpthread', '-lrt'];
 const libraryFd = 5;
+const probeStatus = 42;
 
 let compiled: string | undefined;
 
@@ -43,6 +45,29 @@ export function withLibrary<T>({ env, stdio }: ProgramOptions, start: (options: 
   } finally {
     closeSync(library);
   }
+}
+
+/**
+ * A server that ignored the library would use the real network and never report. So would one that a script starts.
+ * @throws ServiceError
+ */
+export function checkPreloading(program: string): void {
+  const magic = Buffer.alloc(4);
+  const fd = openSync(program, 'r');
+  readSync(fd, magic);
+  closeSync(fd);
+  if (magic.toString('latin1', 1) !== 'ELF') {
+    throw new ServiceError(`${program} is a script`, 'put the folder of the server itself first in PATH');
+  }
+  const { status, stderr } = withLibrary(
+    { env: { SKERRY_PROBE: '1' }, stdio: ['ignore', 'ignore', 'pipe'] },
+    (options) => spawnSync(program, ['--version'], { ...options, ...serverAccount(), cwd: '/' }),
+  );
+  if (status === probeStatus) return;
+  throw new ServiceError(
+    `${program} does not load ${libraryPath()}. ${String(stderr ?? '').trim()}`.trim(),
+    'the server must be linked dynamically with glibc, and XDG_CACHE_HOME must not be mounted with noexec',
+  );
 }
 
 function glibcVersion(): string {

@@ -14,7 +14,7 @@ import type { Endpoint } from '../../world/sockets/api.ts';
 import { type Connection, type Environment, type Peer, type Server, ServiceError } from '../engine.ts';
 import { Channel, chunkBytes, openAtOnce, type Report, reportKind, type Turn, turnKind } from './channel.ts';
 import { withLibrary } from './library.ts';
-import { diskFull, firstPid, serverAccount } from './temporary.ts';
+import { diskFull, firstPid, isNearlyFull, serverAccount } from './temporary.ts';
 import type { UnsyncedWrites } from './unsynced.ts';
 import type { Workspace } from './workspace.ts';
 
@@ -248,6 +248,8 @@ export class RealServer implements Server {
     }
     // The watchdog in the process has killed it.
     if (performance.now() - startMs >= 0.9 * this.#environment.turnMsMax) this.#fail(this.#endless());
+    // The library does not see writes through stdio or mapped memory.
+    if (isNearlyFull()) this.#fail(diskFull());
     this.#ended(process);
   }
 

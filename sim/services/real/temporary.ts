@@ -56,6 +56,11 @@ export const diskFull = (): ServiceError =>
     'make room there, or set TMPDIR to another folder',
   );
 
+export function isNearlyFull(): boolean {
+  const { bavail, bsize } = statfsSync(temporaryFolder());
+  return bavail * bsize < 2 ** 20;
+}
+
 /** Runs a task that writes temporary files. */
 export function writingFiles<T>(task: () => T): T {
   try {
