@@ -135,7 +135,10 @@ describe('in an empty project', () => {
       'report.schema.json',
       'scenarios',
       'schema.json',
+      'sim',
     ]);
+    // It is compiled on first use.
+    expect(files).toContain(join('sim', 'services', 'real', 'preload.c'));
     expect(files.filter((name) => /(?<!\.d)\.ts$/.test(name))).toEqual([]);
     expect(files).toContain(join('scenarios', 'raft', 'partition.yaml'));
   });
