@@ -144,10 +144,11 @@ function transferListOf(options: Untyped): Untyped[] {
 }
 
 /** @param options a list of what is transferred, or `{ transfer }` */
-export function pack(data: unknown, options?: Untyped): Parcel {
+export function pack(data: unknown, options?: Untyped, sender?: object): Parcel {
   const list = transferListOf(options);
   const isPort = (item: unknown) => item instanceof messagePortClass();
   const ports = list.filter(isPort);
+  if (ports.includes(sender)) throw cloneError('Transfer list contains source port');
   if (new Set(ports).size < ports.length) throw cloneError('Transfer list contains duplicate MessagePort');
   if (!ports.every(endOf)) throw cloneError('MessagePort in transfer list is already detached');
   // A port is copied as an empty object, and the copy of the list tells which one that is.
@@ -207,7 +208,7 @@ function defineMessagePort() {
 
     postMessage(...args: unknown[]): void {
       const end = endOf(this);
-      const parcel = pack(required(args, 'value'), args[1]);
+      const parcel = pack(required(args, 'value'), args[1], this);
       if (end?.isClosed === false) end.post(() => parcel);
     }
 

@@ -118,7 +118,7 @@ class SimulatedWorker extends EventEmitter {
     checkOptions(options);
     const source = sourceOf(file, options, process.cwd());
     const parcel = pack([options.workerData, parent.environmentData], options.transferList);
-    const { kill, cwd, env } = process;
+    const { kill, cwd, env, title } = process;
     this.threadId = ++threads.lastId;
     this.#parent = parent;
     this.#port = createPort(ownEnd, loop).on('message', (data: unknown) => this.emit('message', data));
@@ -136,6 +136,7 @@ class SimulatedWorker extends EventEmitter {
       inherited: {
         kill,
         cwd,
+        title,
         execArgv: [...(options.execArgv ?? [])],
         env: options.env === SHARE_ENV ? env : Object.assign(createEnvironment({}), options.env ?? env),
       },
@@ -143,7 +144,7 @@ class SimulatedWorker extends EventEmitter {
         1: options.stdout ? this.#outputTo(this.stdout) : parent.outputs[1],
         2: options.stderr ? this.#outputTo(this.stderr) : parent.outputs[2],
       },
-      ending: { exited: (status) => this.#end(status), crashed: (_, error) => this.#end(1, [error]) },
+      ending: { exited: (status) => this.#end(status), crashed: (_, error) => this.#end(1, [copyOf(error)]) },
     });
     this.stdin = options.stdin ? inputOf(this.#thread) : null;
     threads.workers.add(this.#thread.loop);
@@ -207,6 +208,12 @@ class SimulatedWorker extends EventEmitter {
   }
 }
 
+/** As in Node, the class of an error does not leave its thread. */
+function copyOf(error: unknown): unknown {
+  const { serializeError, deserializeError } = nodeInternals().require('internal/error_serdes');
+  return deserializeError(serializeError(error));
+}
+
 function checkOptions({ argv = [], execArgv = [], env, name = '' }: Options): void {
   const { validateArray, validateObject, validateString } = nodeInternals().require('internal/validators');
   validateArray(argv, 'options.argv');
@@ -228,10 +235,19 @@ function inputOf({ loop, process }: Thread): Writable {
 
 function sourceOf(file: Untyped, options: Options, directory: string): Pick<WorkerStart, 'path' | 'text'> {
   const { codes } = nodeInternals().require('internal/errors');
-  if (options.eval && typeof file === 'string')
-    return { path: posix.join(directory, '[worker eval]'), text: file };
-  if (file?.protocol === 'data:')
-    unsupported('a worker with a data: URL', 'put its code into a file, or use eval: true');
+  if (options.eval) {
+    if (typeof file === 'string') return { path: posix.join(directory, '[worker eval]'), text: file };
+    throw new codes.ERR_INVALID_ARG_VALUE(
+      'options.eval',
+      true,
+      "must be false when 'filename' is not a string",
+    );
+  }
+  if (file?.protocol === 'data:') {
+    const [, type, content] = /^([^,]*),?(.*)$/s.exec(decodeURIComponent(file.pathname + file.search))!;
+    const text = type!.endsWith(';base64') ? Buffer.from(content!, 'base64').toString() : content;
+    return { path: posix.join(directory, '[worker data].mjs'), text };
+  }
   if (file?.protocol !== undefined) return { path: fileURLToPath(file), text: undefined };
   if (typeof file !== 'string') throw new codes.ERR_INVALID_ARG_TYPE('filename', ['string', 'URL'], file);
   if (!/^\.{0,2}\//.test(file)) throw new codes.ERR_WORKER_PATH(file);

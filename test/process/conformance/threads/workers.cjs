@@ -15,6 +15,8 @@ async function main() {
 
   console.log((await once(new Worker(`${__dirname}/missing.js`), 'error'))[0].code);
 
+  console.log(await exitOf(new Worker(new URL('data:text/javascript,await 0; process.exitCode = 4'))));
+
   const cells = new Int32Array(new SharedArrayBuffer(8));
   const doubling = start({ kind: 'double', cells });
   await once(doubling, 'message');
