@@ -50,9 +50,21 @@ function primeOf(sources: Sources, shape: PrimeShape): bigint | undefined {
   );
 }
 
-/** A prime for which 2 generates a large subgroup. */
-const groupPrime = (sources: Sources, bits: number): Buffer =>
-  bytesOf(primeOf(sources, { bits, safe: true, add: 24n, rem: 23n })!);
+/** The groups of RFC 2409 and RFC 3526, by their size in bits. */
+const knownGroups: Readonly<Record<number, string>> = {
+  768: 'modp1',
+  1024: 'modp2',
+  1536: 'modp5',
+  2048: 'modp14',
+  3072: 'modp15',
+  4096: 'modp16',
+};
+
+/** A prime for which 2 generates a large subgroup. Finding one takes seconds or minutes, so a known one is preferred. */
+function groupPrime(sources: Sources, bits: number): Buffer {
+  if (bits in knownGroups) return new (realBinding().DiffieHellmanGroup)(knownGroups[bits]).getPrime();
+  return bytesOf(primeOf(sources, { bits, safe: true, add: 24n, rem: 23n })!);
+}
 
 /** The smallest RSA key or group that OpenSSL generates. */
 const modulusBitsMin = 512;

@@ -43,6 +43,7 @@ for (const [type, options] of [['x25519'], ['dh', { group: 'modp14' }]]) {
   const [left, right] = [await generate(type, options), await generate(type, options)];
   console.log(crypto.diffieHellman({ privateKey: left.privateKey, publicKey: right.publicKey }).length);
 }
+console.log(crypto.createDiffieHellman(512).generateKeys().length > 60);
 const prime = await promisify(crypto.generatePrime)(64, { safe: true, add: 12n, rem: 11n, bigint: true });
 console.log(prime % 12n, prime.toString(2).length, await promisify(crypto.checkPrime)(prime >> 1n));
 await generate('ec', { namedCurve: 'none' }).catch((error) => console.log(error.name));
