@@ -21,7 +21,7 @@ import { ByteStream, type Sources } from './randomness.ts';
 
 const keyClasses = (): Untyped => nodeInternals().require('internal/crypto/keys');
 
-export const handleOf = (key: KeyObject): Untyped =>
+const handleOf = (key: KeyObject): Untyped =>
   keyClasses().getKeyObjectHandle?.(key) ??
   Reflect.get(key, nodeInternals().require('internal/crypto/util').kHandle);
 

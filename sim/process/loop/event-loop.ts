@@ -401,11 +401,11 @@ let contexts: { readonly hooks: Untyped; readonly frames: Untyped } | undefined;
 /** Where Node keeps the async context: on a stack of resources, and in later versions also in a frame. */
 function asyncContexts() {
   if (contexts === undefined) {
-    const { require, binding } = nodeInternals();
-    const hasFrames = binding('builtins').builtinIds.includes('internal/async_context_frame');
+    const node = nodeInternals();
+    const hasFrames = node.binding('builtins').builtinIds.includes('internal/async_context_frame');
     contexts = {
-      hooks: require('internal/async_hooks'),
-      frames: hasFrames ? require('internal/async_context_frame') : undefined,
+      hooks: node.require('internal/async_hooks'),
+      frames: hasFrames ? node.require('internal/async_context_frame') : undefined,
     };
   }
   return contexts;

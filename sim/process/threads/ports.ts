@@ -189,7 +189,7 @@ function dispatch(port: Untyped, data: unknown, ports: readonly object[]): void 
 let sharedClass: Untyped;
 
 /** All threads share it, so that ports can move between them. */
-export function messagePortClass(): Untyped {
+function messagePortClass(): Untyped {
   sharedClass ??= defineMessagePort();
   return sharedClass;
 }
