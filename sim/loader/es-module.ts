@@ -173,7 +173,7 @@ export class EsModule implements Importable {
 }
 
 /** @param fixed the names whose values can no longer change */
-export function createNamespace(module: Importable, fixed: ReadonlySet<string>): object {
+function createNamespace(module: Importable, fixed: ReadonlySet<string>): object {
   const namespace = Object.create(null, { [Symbol.toStringTag]: { value: 'Module' } });
   for (const name of [...new Set(module.names())].sort()) {
     const get = module.getter(name) ?? (() => undefined);

@@ -44,14 +44,14 @@ export function completeModule(name: string, own: object | undefined): object {
 }
 
 /** The names of the members of a module. */
-export const membersOf = (module: object): string[] =>
+const membersOf = (module: object): string[] =>
   Object.getOwnPropertyNames(module).filter(
     (key) =>
       typeof module !== 'function' || !['length', 'name', 'prototype', 'arguments', 'caller'].includes(key),
   );
 
 /** Whether a member is pure without being listed. */
-export const isData = (key: string, value: unknown): boolean =>
+const isData = (key: string, value: unknown): boolean =>
   key === 'constants' || (value != null && Object(value) !== value);
 
 function planFor(name: string, entry: Entry, real: object, sample: object): Step[] {

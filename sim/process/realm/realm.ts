@@ -93,11 +93,6 @@ export class Realm {
     return this.#loader.run(file, text).pending;
   }
 
-  /** Makes data that Node has just created, such as a cloned message, data of this thread. */
-  adopt<T>(value: T): T {
-    return this.#intrinsics.adopt(value);
-  }
-
   /** What `require` returns for a built-in module. */
   builtin(specifier: string): unknown {
     const name = specifier.replace(/^node:/, '');
