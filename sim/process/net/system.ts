@@ -1,9 +1,14 @@
 /** What the simulated bindings of sockets have in common. */
+import net from 'node:net';
+import { originalOf } from '../../guards/guards.ts';
 import type { ProcessHost } from '../../world/process-host.ts';
 import type { Endpoint, SocketError } from '../../world/sockets/api.ts';
 import type { Handle } from '../active-handles.ts';
 import type { EventLoop } from '../loop/event-loop.ts';
 import { type NodeLibrary, nodeInternals } from '../node-library.ts';
+
+// Captured at load, because guards replace it during a run.
+const isIP = originalOf(net.isIP);
 
 /** The process that a socket belongs to. */
 export interface System {
@@ -38,9 +43,8 @@ export const isIPv6 = (address: string): boolean => address.includes(':');
 
 /** The usual spelling of an address; undefined unless it is one of this family. */
 export function canonical(address: string, family: 4 | 6): string | undefined {
-  const { require, binding } = nodeInternals();
-  if (require('internal/net').isIP(address) !== family) return undefined;
-  return family === 4 ? address : binding('cares_wrap').canonicalizeIP(address.replace(/%.*/, ''));
+  if (isIP(address) !== family) return undefined;
+  return family === 4 ? address : nodeInternals().binding('cares_wrap').canonicalizeIP(address.replace(/%.*/, ''));
 }
 
 /** Fills in the result of `getsockname` or `getpeername`. */

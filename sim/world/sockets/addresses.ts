@@ -4,7 +4,7 @@ import { type BindOptions, type Endpoint, SocketError } from './api.ts';
 
 const mappedPrefix = '::ffff:';
 
-export const isIPv6 = (address: string): boolean => address.includes(':');
+const isIPv6 = (address: string): boolean => address.includes(':');
 export const isLoopback = (address: string): boolean => address === '::1' || address.startsWith('127.');
 const isWildcard = (address: string): boolean => address === '::' || address === '0.0.0.0';
 export const isBroadcast = (address: string): boolean =>

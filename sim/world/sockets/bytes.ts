@@ -30,7 +30,7 @@ export class ByteQueue {
   }
 }
 
-export const lengthOf = (chunks: readonly Uint8Array[]): number =>
+const lengthOf = (chunks: readonly Uint8Array[]): number =>
   chunks.reduce((sum, { length }) => sum + length, 0);
 
 /** A copy of the chunks in one piece. */
