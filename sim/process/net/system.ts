@@ -44,7 +44,9 @@ export const isIPv6 = (address: string): boolean => address.includes(':');
 /** The usual spelling of an address; undefined unless it is one of this family. */
 export function canonical(address: string, family: 4 | 6): string | undefined {
   if (isIP(address) !== family) return undefined;
-  return family === 4 ? address : nodeInternals().binding('cares_wrap').canonicalizeIP(address.replace(/%.*/, ''));
+  return family === 4
+    ? address
+    : nodeInternals().binding('cares_wrap').canonicalizeIP(address.replace(/%.*/, ''));
 }
 
 /** Fills in the result of `getsockname` or `getpeername`. */
