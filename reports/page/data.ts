@@ -27,7 +27,7 @@ export interface PageData {
 /** A run with everything that happened in it. */
 export interface PageRun
   extends JsonFinding,
-    Partial<Pick<PageSetup, 'system' | 'operations' | 'guarantees'>> {
+    Partial<Pick<PageSetup, 'system' | 'roles' | 'operations' | 'guarantees'>> {
   readonly verdict: 'passed' | 'failed' | 'inconclusive';
   readonly reasons: readonly (RunReason | SweepReason)[];
   /** How well the clients of the recorded run were served. */

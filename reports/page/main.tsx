@@ -120,9 +120,17 @@ function LessonPage({ data, route, go, simulation, actions }: PageProps) {
 
 function FailurePage({ run, ...props }: PageProps & { readonly number: number; readonly run: PageRun }) {
   const setup = useMemo(() => {
-    const { scenario: name, system = '', operations = [], guarantees = {} } = run;
+    const { scenario: name, system = '', roles = {}, operations = [], guarantees = {} } = run;
     return (
-      run.run && { name, scenario: run.run.scenario, seed: run.run.seed, system, operations, guarantees }
+      run.run && {
+        name,
+        scenario: run.run.scenario,
+        seed: run.run.seed,
+        system,
+        roles,
+        operations,
+        guarantees,
+      }
     );
   }, [run]);
   if (setup !== undefined) return <RunPage {...props} setup={setup} recorded={run} />;

@@ -18,7 +18,7 @@ import { ballotsOf, committer, moneyGained } from './selectors.ts';
 /** Clients count as participants that decide: all of them must learn the same outcome. */
 const commitment = atomicCommitment(
   'atomic-commitment',
-  'All participants and clients learn the same decision, which never changes, and it is commit only if all voted yes (AC1 to AC3).',
+  'All participants and clients learn the same decision, which never changes, and it is commit only if all voted yes.',
   ballotsOf,
   { revision: ballotsOf },
 );
@@ -26,7 +26,7 @@ const commitment = atomicCommitment(
 const inDoubt = (withinMs: number, fromMs: number, onlySurvivors: boolean) =>
   pendingAtMost(
     'in-doubt',
-    'No running participant is in doubt about a transaction for longer than a bound (AC5).',
+    'No running participant is in doubt about a transaction for longer than a bound.',
     'transaction',
     { withinUs: withinMs * 1000, fromUs: fromMs * 1000 },
     select(committer, ({ inDoubt, recovered = [] }) =>

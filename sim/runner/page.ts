@@ -15,7 +15,14 @@ import type { PageData, PageHistory, PageRun, PageSweep } from '../../reports/pa
 import { excerptOf } from '../../reports/page/excerpt.ts';
 import type { CourseEntry, Lesson } from '../../reports/page/lesson/lesson.ts';
 import { catalogue as builtIn } from '../../scenarios/catalogue.ts';
-import { formatScenario, type Sweep, splitModulePath } from '../index.ts';
+import {
+  formatScenario,
+  hostsOf,
+  type Protocol,
+  type Scenario,
+  type Sweep,
+  splitModulePath,
+} from '../index.ts';
 import { version } from '../installation.ts';
 import type { Loaded } from './load.ts';
 import { bundleSimulator, type PageSimulator, pageText } from './page-simulator.ts';
@@ -115,6 +122,7 @@ export function setupOf({
     scenario,
     seed: scenario.seeds[0] ?? '1',
     system: catalogue.protocols.get(scenario.protocol)?.about ?? '',
+    roles: rolesIn(scenario, catalogue.protocols.get(scenario.protocol)),
     operations: (workload?.performer && workload.operations) ?? [],
     guarantees: Object.fromEntries(
       checks
@@ -122,6 +130,16 @@ export function setupOf({
         .map((check) => [check.name, check.about]),
     ),
   };
+}
+
+function rolesIn({ nodes, machines }: Scenario, protocol: Protocol | undefined): PageSetup['roles'] {
+  const roles = Object.entries(protocol?.roles ?? {});
+  if (protocol === undefined || roles.length < 2 || machines !== undefined) return {};
+  const named = hostsOf(protocol, { nodes }).servers.map(({ id, role }) => [
+    id,
+    roles.find(([, own]) => own === role)![0],
+  ]);
+  return Object.fromEntries(named.filter(([, name]) => name !== 'node'));
 }
 
 /** The text of a page that lists the lessons of a site. */
@@ -180,6 +198,7 @@ function pageRun({ name, catalogue }: Loaded, finding: ReportedFinding): PageRun
     ...(setup !== undefined && {
       file: formatScenario(setup.scenario, catalogue),
       system: setup.system,
+      roles: setup.roles,
       operations: setup.operations,
       guarantees: setup.guarantees,
     }),

@@ -1,10 +1,10 @@
 /** The guarantees of the scenario, judged up to the time that is shown. */
-import { violationText } from '../../counterexample.ts';
 import { spoken } from '../../style.ts';
 import { plainContradiction } from '../../words/plain.ts';
 import { capitalized, Named } from '../text.tsx';
 import type { Scene } from './scene.ts';
 import type { PageSetup } from './setup.ts';
+import { withoutOwnerIds } from './words.ts';
 
 export function Checks({
   scene: { playback, nowUs },
@@ -33,7 +33,7 @@ export function Checks({
             : isUndecided
               ? ['undecided', '?']
               : ['holds', '✓'];
-          const text = violation && (plainContradiction(violation) ?? violationText(violation));
+          const text = violation && (plainContradiction(violation) ?? violation.message);
           return (
             <li key={name} class={tone} title={setup.guarantees[name]}>
               <b>
@@ -44,7 +44,7 @@ export function Checks({
               </b>
               {text !== undefined && (
                 <p>
-                  <Named text={capitalized(text)} names={[]} />
+                  <Named text={capitalized(withoutOwnerIds(text))} names={[]} />
                 </p>
               )}
               {text === undefined && names.length <= 2 && <p class="faint">{setup.guarantees[name]}</p>}

@@ -53,7 +53,7 @@ export function Cluster({
   const hands = scene && editing && handsOf(scene, branch, editing, player);
   return (
     <div
-      class={hasPanels ? 'cluster with-panels' : 'cluster'}
+      class={`cluster ${hasPanels ? 'with-panels' : ''} ${isLesson ? 'taught' : ''}`}
       aria-busy={branch.isBusy}
       data-fingerprint={branch.isBusy ? undefined : playback?.run.fingerprint}
     >
@@ -62,7 +62,7 @@ export function Cluster({
         {scene === undefined ? (
           <div class="stage" />
         ) : (
-          <Stage {...{ scene, selection, onSelect, spotlight }} />
+          <Stage {...{ scene, selection, onSelect, spotlight }} roles={branch.setup.roles} />
         )}
         {branch.isBusy && <p class="busy">Simulating…</p>}
         {scene && <Choices {...{ scene, onSelect }} isPlaying={player.isPlaying} />}
@@ -95,7 +95,7 @@ export function Cluster({
           </ByHand>
         )}
         {scene && <Checks scene={scene} setup={branch.setup} />}
-        {scene && <Story scene={scene} onSeek={player.seek} />}
+        {scene && <Story scene={scene} isBrief={isLesson} onSeek={player.seek} />}
       </div>
     </div>
   );

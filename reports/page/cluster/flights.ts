@@ -156,17 +156,19 @@ export function captionOf({ message, role, body, isBytes }: Flight): string {
   }
   const value = valueIn(body);
   if (role !== 'reply') return value === undefined ? name : `${name} ${value}`;
-  const { granted, vote, success, token, time } = (body ?? {}) as Readonly<Record<string, unknown>>;
-  if (typeof token === 'number') return `token ${token}`;
+  const { granted, vote, success, token, time, status } = (body ?? {}) as Readonly<Record<string, unknown>>;
+  if (typeof token === 'number' && token < 1_000_000) return `token ${token}`;
   if (typeof time === 'number' && value === undefined) return `time ${timeText(time)}`;
   const consent = granted ?? vote ?? success;
   if (typeof consent === 'boolean') return consent ? 'yes' : 'no';
-  return typeof consent === 'string' ? consent : (value ?? 'reply');
+  if (typeof consent === 'string') return consent;
+  if (value !== undefined) return value.includes('=') ? value : `value ${value}`;
+  return typeof status === 'string' ? short(status, 12) : 'reply';
 }
 
-/** Wall clocks count microseconds since 1970; logical clocks stay far below that. */
+/** Wall clocks count microseconds since 1970, of which the seconds are shown; logical clocks stay far below that. */
 const timeText = (time: number): string =>
-  time > 1e14 && time < 1e16 ? new Date(time / 1000).toISOString().slice(11, 22) : String(time);
+  time > 1e14 && time < 1e16 ? `${((time / 1_000_000) % 60).toFixed(2)} s` : String(time);
 
 /** The first field called `value`, with its key: `x=1`. */
 function valueIn(body: unknown, outerKey?: unknown): string | undefined {

@@ -8,7 +8,7 @@ export interface Point {
 export interface Place extends Point {
   readonly radius: number;
   /** Where its description goes. A machine in a crowd is only a dot, and has none. */
-  readonly caption: 'above' | 'below' | undefined;
+  readonly caption: 'above' | 'below' | 'left' | 'right' | undefined;
 }
 
 export interface Layout {
@@ -35,21 +35,33 @@ export function layOut(
 ): Layout {
   const isNarrow = width < narrowEm * em;
   const radius = em * (isNarrow || servers.length > 7 ? 1.4 : 1.9);
-  const margin = isCrowd(servers) ? em : radius + 3.8 * em;
+  // Beside the corners of a small cluster, there is room for long descriptions.
+  const isRoomy = !isNarrow && servers.length <= 4;
+  const margin = isCrowd(servers) ? em : radius + (isRoomy ? 1.8 : 3.8) * em;
   const top = isNarrow && clients.length > 0 ? 6.5 * em : 0;
   const shift = !isNarrow && clients.length === 1 ? 4 * em : 0;
-  const side = isNarrow ? (isCrowd(servers) ? em : 3.2 * em) : clients.length > 0 ? 15 * em - shift : 6 * em;
+  const side = isNarrow
+    ? isCrowd(servers)
+      ? em
+      : 3.2 * em
+    : clients.length > 0
+      ? (servers.length <= 3 ? 13 : 15) * em - shift
+      : 6 * em;
   const centre = { x: width / 2 + shift, y: (height + top) / 2 };
   const ry = (height - top) / 2 - margin;
   const rx = Math.min(width / 2 - side, (servers.length <= 3 ? 1 : 1.4) * ry);
+  const captionAt = ({ x, y }: Point): Place['caption'] => {
+    if (isRoomy && Math.abs(y - centre.y) > em) return x < centre.x - em ? 'left' : 'right';
+    return y < centre.y - em ? 'above' : 'below';
+  };
   const inner = isCrowd(servers)
     ? sunflower(servers.length, centre, rx, ry)
     : circle(servers.length, centre, rx, ry, isNarrow).map((point) => ({
         ...point,
         radius,
-        caption: point.y < centre.y - em ? ('above' as const) : ('below' as const),
+        caption: captionAt(point),
       }));
-  const edge = Math.max(5 * em, centre.x - rx - (servers.length <= 2 ? 8 : 15) * em);
+  const edge = Math.max(5 * em, centre.x - rx - (servers.length <= 2 ? 10 : 15) * em);
   const outer = clients.map((_, index): Place => {
     const isDot = clients.length > (isNarrow ? 5 : clientsMax);
     const size = isDot ? { radius: 0.3 * em, caption: undefined } : undefined;

@@ -56,7 +56,7 @@ export function lookOf(exposed: State, drawn: Drawn): Look {
   const isKnown =
     data !== undefined ||
     log !== undefined ||
-    ['locked', 'held', 'ballots', 'sagas'].some((name) => name in state);
+    ['locked', 'held', 'ballots', 'sagas', 'effects'].some((name) => name in state);
   return {
     role: role === undefined || plainRoles.includes(role) ? undefined : role,
     isLeader: role === 'leader' || role === 'primary',

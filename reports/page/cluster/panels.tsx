@@ -6,7 +6,7 @@ import { isCrowd } from './layout.ts';
 import { hues } from './paint.ts';
 import type { MachineNow } from './playback.ts';
 import type { Scene } from './scene.ts';
-import { lockText, storyText } from './words.ts';
+import { lockText, storyText, withoutOwnerIds } from './words.ts';
 
 const logColumns = 12;
 const transactionsMax = 3;
@@ -185,10 +185,12 @@ function Ring({ scene: { machines, playback } }: PanelProps) {
   );
 }
 
-export function Story({
-  scene: { playback, nowUs },
-  onSeek,
-}: PanelProps & { readonly onSeek: (atUs: number) => void }) {
+interface StoryProps extends PanelProps {
+  readonly isBrief: boolean;
+  readonly onSeek: (atUs: number) => void;
+}
+
+export function Story({ scene: { playback, nowUs }, isBrief, onSeek }: StoryProps) {
   const { story, servers, clients } = playback;
   const told = countWhile(story, ({ atUs }) => atUs <= nowUs);
   const names = isCrowd(servers) ? clients : [...servers, ...clients];
@@ -205,7 +207,7 @@ export function Story({
               <button type="button" onClick={() => onSeek(event.atUs)}>
                 <time>{seconds(event.atUs)}</time>
                 <span>
-                  <Named text={storyText(event, playback)} names={names} />
+                  <Named text={withoutOwnerIds(storyText(event, playback, isBrief))} names={names} />
                 </span>
               </button>
             </li>

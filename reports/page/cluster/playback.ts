@@ -26,8 +26,8 @@ export interface MachineNow {
 export interface Timer {
   readonly dueUs: number;
   readonly ofUs: number;
-  /** `own`: the one that the sketch names. `next`: any timer, the next one to fire. */
-  readonly kind: 'own' | 'lease' | 'next';
+  /** `own`: the one that the sketch names. `timeout`: of an operation. `next`: whichever fires next. */
+  readonly kind: 'own' | 'lease' | 'timeout' | 'next';
 }
 
 interface Lasting extends FaultFacts {
@@ -49,6 +49,7 @@ class MachineTracks {
 /** Programs read their disks before they expose anything. */
 const settlingUs = 8_000;
 const blank = lookOf({}, {});
+const lossesToldMax = 20;
 /** Too frequent to be told. */
 const quiet: readonly TraceEvent['type'][] = [
   'deliver',
@@ -108,7 +109,10 @@ export class Playback {
     for (const { from, to, sentUs, isRoutine } of this.flights.all) {
       if (!isRoutine && !this.#isServer.has(from)) this.#tracks.get(from)?.asked.set(sentUs, to);
     }
-    this.story = trace.filter(isTold);
+    const losses = new Set(trace.filter((event) => event.type === 'lost' && event.why === 'lost'));
+    this.story = trace.filter(
+      (event) => isTold(event) || (losses.size <= lossesToldMax && losses.has(event)),
+    );
     this.violations = outcome.violations
       .map((violation) => ({ ...violation, atUs: Math.min(this.endUs, evidentUs(violation) ?? this.endUs) }))
       .sort((left, right) => left.atUs - right.atUs);
@@ -120,14 +124,14 @@ export class Playback {
     const status = tracks.status.at(atUs) ?? 'down';
     const { look = blank, state = undefined } = tracks.shown.at(atUs) ?? {};
     const isServer = this.#isServer.has(host);
-    const hasOwnTimer =
-      tracks.timer.last !== undefined || tracks.timer.at(atUs) !== undefined || look.log !== undefined;
-    const timer =
-      tracks.timer.at(atUs) ??
-      (isServer && !hasOwnTimer && !look.isLeader ? nextTimer(tracks, atUs) : undefined);
+    const operation = this.#operationAt(host, atUs);
+    const hasOwnTimer = tracks.timer.last !== undefined || look.log !== undefined || look.isLeader;
+    const anyTimer = () =>
+      isServer ? nextTimer(tracks, atUs) : operation && timeoutOf(operation.operation, tracks, atUs);
+    const timer = tracks.timer.at(atUs) ?? (hasOwnTimer ? undefined : anyTimer());
     return {
       ...{ host, isServer, status, look, state },
-      operation: this.#operationAt(host, atUs),
+      operation,
       timer: status === 'down' ? undefined : timer,
       faults: this.faultsAt(atUs).filter(({ hosts }) => hosts.includes(host)),
     };
@@ -257,7 +261,11 @@ function isTold(event: TraceEvent): boolean {
   // The machines tell these themselves.
   if (event.type === 'fault' || event.type === 'heal') {
     const { kind } = event.fault;
-    return kind !== 'kill' && kind !== 'pause' && (event.type === 'fault' || isLasting(event));
+    return (
+      kind !== 'kill' &&
+      kind !== 'pause' &&
+      (isLasting(event) || (kind === 'members' && event.type === 'fault'))
+    );
   }
   return !quiet.includes(event.type);
 }
@@ -287,4 +295,15 @@ function nextTimer({ firedUs }: MachineTracks, atUs: number): Timer | undefined 
   const fired = countWhile(firedUs, (own) => own <= atUs);
   const dueUs = firedUs[fired];
   return dueUs === undefined ? undefined : { kind: 'next', dueUs, ofUs: dueUs - (firedUs[fired - 1] ?? 0) };
+}
+
+/** The next timer of a client, if it fires while the client waits for this operation. */
+function timeoutOf(
+  { callUs = 0, returnUs }: Operation,
+  tracks: MachineTracks,
+  atUs: number,
+): Timer | undefined {
+  const next = nextTimer(tracks, atUs);
+  if (next === undefined || next.dueUs > (returnUs ?? Number.POSITIVE_INFINITY)) return undefined;
+  return { kind: 'timeout', dueUs: next.dueUs, ofUs: Math.min(next.ofUs, next.dueUs - callUs) };
 }

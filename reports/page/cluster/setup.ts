@@ -7,6 +7,8 @@ export interface PageSetup {
   readonly seed: string;
   /** What the protocol is, in a sentence. */
   readonly system: string;
+  /** The roles of servers, by machine, as far as they tell the servers apart. */
+  readonly roles: Readonly<Record<string, string>>;
   /** The functions that clients can be asked to perform. */
   readonly operations: readonly string[];
   /** What the checks guarantee, by their names. Coverage points guarantee nothing. */

@@ -7,19 +7,24 @@ import { isCrowd, layOut, type Place } from './layout.ts';
 import { hues, Painter } from './paint.ts';
 import type { MachineNow } from './playback.ts';
 import { type Scene, type Selection, selectionAt } from './scene.ts';
+import type { PageSetup } from './setup.ts';
 import { lockText, operationText } from './words.ts';
 
 const linesMax = 3;
+
+/** The fewer machines there are, the larger they are drawn. */
+const sizeOf = (machines: number): string => (machines <= 2 ? 'largest' : machines <= 5 ? 'larger' : '');
 
 export interface StageProps {
   readonly scene: Scene;
   readonly selection: Selection | undefined;
   readonly onSelect: (selection: Selection | undefined, isByKeyboard?: boolean) => void;
+  readonly roles: PageSetup['roles'];
   /** The machine that the narration is about. */
   readonly spotlight?: string | undefined;
 }
 
-export function Stage({ scene, selection, onSelect, spotlight }: StageProps) {
+export function Stage({ scene, selection, onSelect, roles, spotlight }: StageProps) {
   const [ref, size] = useSize<HTMLDivElement>();
   const { servers, clients } = scene.playback;
   const layout = useMemo(() => layOut(servers, clients, size), [servers, clients, size]);
@@ -30,7 +35,7 @@ export function Stage({ scene, selection, onSelect, spotlight }: StageProps) {
   });
   const under = ({ offsetX: x, offsetY: y }: MouseEvent) => selectionAt({ x, y }, scene, layout);
   return (
-    <div class="stage" ref={ref}>
+    <div class={`stage ${sizeOf(scene.machines.length)}`} ref={ref}>
       {/* The inspector offers the same to a keyboard. */}
       <canvas
         ref={behind}
@@ -46,6 +51,7 @@ export function Stage({ scene, selection, onSelect, spotlight }: StageProps) {
               key={host}
               {...{ machine, place, scene }}
               isChosen={selection?.type === 'machine' && selection.host === host}
+              job={roles[host]}
               isLit={spotlight === host}
               onChoose={(isByKeyboard) => onSelect({ type: 'machine', host }, isByKeyboard)}
             />
@@ -62,12 +68,14 @@ interface MachineProps {
   readonly machine: MachineNow;
   readonly place: Place;
   readonly scene: Scene;
+  /** Its role in the scenario. */
+  readonly job: string | undefined;
   readonly isChosen: boolean;
   readonly isLit: boolean;
   readonly onChoose: (isByKeyboard: boolean) => void;
 }
 
-function Machine({ machine, place, scene, isChosen, isLit, onChoose }: MachineProps) {
+function Machine({ machine, place, scene, job, isChosen, isLit, onChoose }: MachineProps) {
   const { host, isServer, status, look, timer } = machine;
   const left = timer && Math.max(0, Math.min(1, (timer.dueUs - scene.nowUs) / timer.ofUs));
   const role = status === 'down' ? '' : look.isLeader ? 'leads' : look.role === 'candidate' ? 'stands' : '';
@@ -99,19 +107,19 @@ function Machine({ machine, place, scene, isChosen, isLit, onChoose }: MachinePr
       >
         {host}
       </button>
-      <Caption {...{ machine, scene }} />
+      <Caption {...{ machine, scene, job }} />
     </div>
   );
 }
 
-function Caption({ machine, scene }: Pick<MachineProps, 'machine' | 'scene'>) {
+function Caption({ machine, scene, job }: Pick<MachineProps, 'machine' | 'scene' | 'job'>) {
   const { status, look, operation, faults } = machine;
   if (status === 'down') {
     return (
       <p class="caption">{scene.nowUs >= scene.playback.startUs && <span class="chip bad">down</span>}</p>
     );
   }
-  const title = [look.role, look.term].filter(Boolean).join(' · ');
+  const title = [look.role ?? job, look.term].filter(Boolean).join(' · ');
   const stage = look.transactions.at(-1);
   const chips = [
     ...(status === 'paused' ? [{ text: 'paused', tone: 'open' }] : []),

@@ -33,18 +33,31 @@ export function lockText({ key, holder, token }: Lock): string {
   return token === undefined ? what : `${what} · token ${token}`;
 }
 
-/** An event as a sentence without a full stop. */
-export function storyText(event: TraceEvent, { run: { history } }: Playback): string {
+/** The owners of locks are called by their machine and random letters, which tell a viewer nothing. */
+export const withoutOwnerIds = (text: string): string =>
+  text.replace(/\b([a-z]+\d+)-\w{8,}-\w+-\d+\b/g, '$1');
+
+/**
+ * An event as a sentence without a full stop.
+ * @param isBrief leaves out the long fields of what programs log
+ */
+export function storyText(event: TraceEvent, { run: { history } }: Playback, isBrief: boolean): string {
   const { host, atUs } = event;
+  if (event.type === 'log' && isBrief) {
+    const fields = Object.entries(event.fields).filter(([, value]) => short(value).length <= 4);
+    return `${host}: ${traceEventText({ ...event, fields: Object.fromEntries(fields) })}`;
+  }
   if (event.type === 'operation') {
     if (event.stage === 'invoke') return `${host} asks to ${plainRequest(event)}`;
     const operation = history.find(({ client, returnUs }) => client === host && returnUs === atUs);
-    if (operation !== undefined) return plainOperation(operation);
+    const text = operation && plainOperation(operation);
+    // Without a verb, the function alone would not say that it has ended.
+    if (text !== undefined) return text === `${host}: ${event.f}` ? `${text} succeeded` : text;
   }
   if (event.type === 'kill') return `${host} crashed`;
   if (event.type === 'boot') return `${host} restarted`;
   if (event.type === 'resume') return `${host} resumed`;
   if (event.type === 'recovery') return 'the time for faults is over';
-  if (host === undefined) return traceEventText(event);
+  if (host === undefined || event.type === 'lost') return traceEventText(event);
   return `${host}${event.type === 'pause' ? '' : ':'} ${traceEventText(event)}`;
 }
