@@ -1,6 +1,7 @@
 /** How fast virtual time passes on the screen: slowly while messages travel, and faster while nothing moves. */
 import { countWhile } from '../../../sim/check/collections.ts';
 import type { Flight } from './flights.ts';
+import { isCrowd } from './layout.ts';
 import type { Playback } from './playback.ts';
 
 /** The real time that a typical message takes. */
@@ -20,8 +21,9 @@ export class Pace {
   readonly #busy: readonly Span[];
   readonly #endUs: number;
 
-  constructor({ flights, endUs }: Playback) {
-    this.#slow = flights.latencyUs / flightMs;
+  constructor({ flights, servers, endUs }: Playback) {
+    // In a crowd, the pattern matters rather than the single message.
+    this.#slow = (flights.latencyUs / flightMs) * (isCrowd(servers) ? 4 : 1);
     this.#fastest = Math.max(250, endUs / 120_000);
     this.#notable = spansOf(flights.all.filter(({ isRoutine }) => !isRoutine));
     this.#busy = spansOf(flights.all);

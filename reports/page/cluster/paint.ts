@@ -50,10 +50,12 @@ export class Painter {
   /** What lies in front of them. */
   traffic(selection: Selection | undefined): void {
     const { flights, machines, playback } = this.#scene;
-    if (isCrowd(playback.servers)) for (const flight of flights) this.#streak(flight);
     for (const machine of machines)
       this.#dot(machine, selection?.type === 'machine' && selection.host === machine.host);
-    if (isCrowd(playback.servers)) return;
+    if (isCrowd(playback.servers)) {
+      for (const flight of flights) this.#streak(flight);
+      return;
+    }
     const notable = flights.filter(({ isRoutine }) => !isRoutine);
     for (const flight of flights) {
       this.#message(flight, selection?.type === 'message' && isSameFlight(selection.flight, flight));
@@ -167,9 +169,9 @@ export class Painter {
     const valueAt = (atUs: number) => playback.machineAt(flight.to, atUs).look.values[0];
     const news = valueAt(flight.endUs);
     const isNews = news !== undefined && news !== valueAt(flight.endUs - 1);
-    const colour = isNews ? this.#hueOf(news) : 'rail';
-    const tail = between(from, to, Math.max(0, progress - (isNews ? 0.5 : 0.06)));
-    this.#faintly(isNews ? 0.9 : 0.45, () =>
+    const colour = isNews ? this.#hueOf(news) : 'soft';
+    const tail = between(from, to, Math.max(0, progress - (isNews ? 0.5 : 0.08)));
+    this.#faintly(isNews ? 0.9 : 0.35, () =>
       this.#line(tail, between(from, to, progress), colour, isNews ? 2 : 1),
     );
   }

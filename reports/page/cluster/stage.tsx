@@ -102,6 +102,7 @@ function Machine({ machine, place, scene, job, isChosen, isLit, onChoose }: Mach
       <button
         type="button"
         class={host.length > 4 ? 'long' : ''}
+        style={{ '--letters': host.length }}
         aria-pressed={isChosen}
         onClick={({ detail }) => onChoose(detail === 0)}
       >
