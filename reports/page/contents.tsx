@@ -18,5 +18,9 @@ function indented(value: unknown, indent = ''): string {
 
 export function Contents({ body }: { readonly body: unknown }) {
   if (body === undefined || body === null) return <p class="faint">It has no contents.</p>;
-  return <pre class="contents">{typeof body === 'string' ? body : indented(body)}</pre>;
+  return (
+    <pre class="contents">
+      {typeof body === 'string' ? body.replace(/[^\P{Cc}\r\n\t]/gu, '·') : indented(body)}
+    </pre>
+  );
 }

@@ -1,7 +1,10 @@
 /** Which commands write HTML pages, and where. */
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { gunzipSync } from 'node:zlib';
 import { expect, test } from 'vitest';
+import { captionOf } from '../../reports/page/cluster/flights.ts';
+import { Playback } from '../../reports/page/cluster/playback.ts';
 import { fixture, scenario, workplace } from './skerry.ts';
 
 const { folder, write, skerry } = workplace();
@@ -70,4 +73,12 @@ test('play writes a page for a protocol, a scenario, and a lesson that passes it
   const { code, error } = await skerry('play', 'mine.md');
   expect(code).toBe(64);
   expect(error).toContain('A request is lost');
+});
+
+test('play records a run of ordinary programs, whose requests then travel in the page', async () => {
+  const { out } = await skerry('play', 'programs/notes', '--seed', '1', '--set', 'duration=1s');
+  const [, packed = ''] = /id="data">([^<]*)</.exec(readFileSync(join(folder, out.trim()), 'utf8')) ?? [];
+  const { runs, obstacle } = JSON.parse(gunzipSync(Buffer.from(packed, 'base64')).toString());
+  expect(obstacle).toContain('Node');
+  expect(new Playback(runs[0].run).flights.all.map(captionOf)).toContain('200 OK');
 });

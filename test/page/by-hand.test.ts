@@ -7,7 +7,7 @@ import {
   readActions,
   writeActions,
 } from '../../reports/page/cluster/actions.ts';
-import { middleOf, progressOf } from '../../reports/page/cluster/flights.ts';
+import { captionOf, type Flight, middleOf, progressOf } from '../../reports/page/cluster/flights.ts';
 import { lookOf } from '../../reports/page/cluster/look.ts';
 import { Pace } from '../../reports/page/cluster/pace.ts';
 import { Playback } from '../../reports/page/cluster/playback.ts';
@@ -184,6 +184,7 @@ test('a protocol without a sketch shows its role, and what is short or has a usu
     term: 'term 3',
     facts: ['promised: 7', 'peers: ["n1"]'],
   });
+  expect(lookOf({ a: { promised: 12345, accepted: 12345, value: 7 } }, {}).facts[0]).toBe('a.value: 7');
   expect(lookOf({ data: { x: 1 }, log: [{ term: 2, value: 'a' }], commitIndex: 0 }, {})).toMatchObject({
     values: ['x = 1'],
     log: { first: 1, committed: 0, entries: [{ term: 2, text: 'a' }] },
@@ -197,4 +198,14 @@ test('every built-in protocol has a scenario to play with', async () => {
     if (!loading.ok) problems.push(...loading.problems);
   }
   expect(problems).toEqual([]);
+});
+
+test.each([
+  ['PUT /items/a HTTP/1.1\r\nHost: api', 'PUT /items/a'],
+  ['HTTP/1.1 200 OK\r\n', '200 OK'],
+  ['*2\r\n$3\r\nGET\r\n$1\r\na\r\n', 'GET a'],
+  ['Q\0\0\0\rselect 1\0', 'select 1'],
+  ['\x17\x03\x03', 'data'],
+])('the caption of the bytes %j is %s', (body, caption) => {
+  expect(captionOf({ message: 'tcp/data', role: 'send', isBytes: true, body } as Flight)).toBe(caption);
 });

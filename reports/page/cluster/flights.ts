@@ -150,10 +150,7 @@ export function captionOf({ message, role, body, isBytes }: Flight): string {
   if (role === 'refusal') return 'refused';
   if (role === 'reset') return 'reset';
   const name = message.slice(message.lastIndexOf('/') + 1);
-  if (isBytes && typeof body === 'string') {
-    const line = /^[ -~]{4,}/.exec(body)?.[0].replace(/ ?HTTP\/1\.\d ?/, '');
-    return line === undefined ? name : short(line, 24);
-  }
+  if (isBytes) return short((typeof body === 'string' && firstWordsOf(body)) || name, 26);
   const value = valueIn(body);
   if (role !== 'reply') return value === undefined ? name : `${name} ${value}`;
   const { granted, vote, success, token, time, status } = (body ?? {}) as Readonly<Record<string, unknown>>;
@@ -164,6 +161,17 @@ export function captionOf({ message, role, body, isBytes }: Flight): string {
   if (typeof consent === 'string') return consent;
   if (value !== undefined) return value.includes('=') ? value : `value ${value}`;
   return typeof status === 'string' ? short(status, 12) : 'reply';
+}
+
+/** What can be read of the bytes of HTTP, Redis or Postgres. */
+function firstWordsOf(content: string): string | undefined {
+  const isRedis = /^[*$]\d+\r\n/.test(content);
+  const text = isRedis ? content.replace(/[*$]\d+\r\n/g, '').replaceAll('\r\n', ' ') : content;
+  const words = /^[+:-]/.test(text) || isRedis ? /[ -~]+/ : /[A-Za-z][ -~]{4,}/;
+  return words
+    .exec(text)?.[0]
+    .replace(/ ?HTTP\/1\.\d ?/, '')
+    .trim();
 }
 
 /** Wall clocks count microseconds since 1970, of which the seconds are shown; logical clocks stay far below that. */

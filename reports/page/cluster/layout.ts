@@ -49,7 +49,10 @@ export function layOut(
       : 6 * em;
   const centre = { x: width / 2 + shift, y: (height + top) / 2 };
   const ry = (height - top) / 2 - margin;
-  const rx = Math.min(width / 2 - side, (servers.length <= 3 ? 1 : 1.4) * ry);
+  const rx = Math.min(
+    width / 2 - side,
+    (servers.length <= 3 ? 1 : servers.length <= 5 || isCrowd(servers) ? 1.4 : 1.9) * ry,
+  );
   const captionAt = ({ x, y }: Point): Place['caption'] => {
     if (isRoomy && Math.abs(y - centre.y) > em) return x < centre.x - em ? 'left' : 'right';
     return y < centre.y - em ? 'above' : 'below';
@@ -71,7 +74,7 @@ export function layOut(
     }
     const isLeft = index % 2 === 0;
     const count = Math.ceil((clients.length - (isLeft ? 0 : 1)) / 2);
-    const y = (height * (Math.floor(index / 2) + 0.5)) / count - (count > 2 ? em : 0);
+    const y = em + ((height - (count > 2 && !isDot ? 4 : 2) * em) * (Math.floor(index / 2) + 0.5)) / count;
     return { x: isLeft ? edge : width - edge, y, radius: 1.35 * em, caption: 'below', ...size };
   });
   const all = [...inner, ...outer];

@@ -40,7 +40,7 @@ const factsMax = 3;
 const plainRoles = ['node', 'client', 'service', 'server'];
 /** Fields of the built-in protocols that mean nothing to a viewer. */
 const bookkeeping =
-  /^(role|term|epoch|incarnation|revision|life|.*Hash|.*Max|last[A-Z].*|statistics|log|quorums)$/;
+  /^(role|term|epoch|incarnation|revision|life|.*Hash|.*Max|last[A-Z].*|statistics|log|quorums|http|unconfirmed)$/;
 
 const isRecord = (value: unknown): value is State =>
   typeof value === 'object' && value !== null && !Array.isArray(value);
@@ -108,13 +108,19 @@ function logIn({ log, commitIndex }: State): Drawn['log'] {
   return { first: log.length - entries.length + 1, committed: numberIn(commitIndex) ?? log.length, entries };
 }
 
-function factsIn(state: State): string[] {
-  const facts = Object.entries(state).flatMap(([name, value]) => {
-    if (bookkeeping.test(name) || value === null) return [];
-    const text = short(value, 15);
-    if (!text.endsWith('…')) return [`${name}: ${text}`];
-    return typeof value === 'object' ? [`${name}: ${Object.keys(value).length} entries`] : [];
-  });
+/** Short values, by their paths. What is called `value` comes first. */
+function factsIn(state: State, path = ''): string[] {
+  const entries = Object.entries(state).filter(([name, value]) => !bookkeeping.test(name) && value !== null);
+  const isValue = ([name]: [string, unknown]) => Number(name === 'value');
+  const facts = entries
+    .slice(0, 20)
+    .sort((left, right) => isValue(right) - isValue(left))
+    .flatMap(([name, value]) => {
+      const text = short(value, 15);
+      if (!text.endsWith('…')) return [`${path}${name}: ${text}`];
+      if (Array.isArray(value)) return [`${path}${name}: ${value.length} entries`];
+      return isRecord(value) && path === '' ? factsIn(value, `${name}.`) : [];
+    });
   return facts.slice(0, factsMax);
 }
 

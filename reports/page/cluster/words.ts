@@ -20,7 +20,9 @@ export const verbOf = (f: string): string => (Object.hasOwn(verbs, f) ? verbs[f]
 export function operationText({ operation, hasEnded }: NonNullable<MachineNow['operation']>) {
   const { f, key, value, type, output } = operation;
   const argument =
-    value === undefined || Array.isArray(value) ? '' : ` ${key === undefined ? '' : '= '}${short(value, 10)}`;
+    value === undefined || typeof value === 'object'
+      ? ''
+      : ` ${key === undefined ? '' : '= '}${short(value, 10)}`;
   const what = `${verbOf(f)}${key === undefined ? '' : ` ${short(key, 12)}`}${argument}`;
   if (!hasEnded) return { text: `${what} …`, tone: 'asking' };
   if (type !== 'ok') return { text: `${what}: ${type === 'fail' ? 'failed' : 'no answer'}`, tone: 'bad' };
