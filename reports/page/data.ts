@@ -36,6 +36,8 @@ export interface PageRun
   readonly file?: string;
   /** The number of all events, if the record has only those around faults and the violation. */
   readonly events?: number;
+  /** The record lacks what only the cluster view needs, which therefore simulates the run again. */
+  readonly isSlim?: true;
 }
 
 /** One scenario with many seeds. */

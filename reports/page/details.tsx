@@ -42,7 +42,9 @@ export function EventDetails({
       <button type="button" class="plain" aria-pressed={isPinned} onClick={onPin}>
         {isPinned ? 'Show all events equally' : 'Highlight what influenced it, and what it influenced'}
       </button>
-      {'role' in event && <Contents body={event.content ?? event.body} />}
+      {'role' in event && ('body' in event || 'content' in event) && (
+        <Contents body={event.content ?? event.body} />
+      )}
       <dl class="links">
         {cause !== undefined && (
           <div>

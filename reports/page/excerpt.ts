@@ -1,5 +1,6 @@
-/** Selects time windows of a long run, so that a browser can show it. */
+/** Leaves out parts of long runs, so that a page stays small and a browser can show it. */
 import type { TraceEvent } from '../../sim/index.ts';
+import type { PageRun } from './data.ts';
 
 const eventsMax = 1_000_000;
 
@@ -28,4 +29,22 @@ export function excerptOf(
   }
   const widest = distances.slice().sort()[most]!;
   return trace.filter((_, index) => distances[index]! < widest).map((event, seq) => ({ ...event, seq }));
+}
+
+/** With the contents of its messages, a record of this many events takes about a megabyte. */
+const completeEventsMax = 20_000;
+
+/** For a page that can simulate: if the runs are long, they lose the contents of their messages, and their sketches. */
+export function slimmed(runs: readonly PageRun[]): readonly PageRun[] {
+  if (runs.reduce((sum, { run }) => sum + (run?.trace.length ?? 0), 0) <= completeEventsMax) return runs;
+  const slim = (event: TraceEvent): TraceEvent => {
+    if (!('role' in event)) return event;
+    const { body: _, sentUs: __, dueUs: ___, ...rest } = event;
+    return rest;
+  };
+  return runs.map((own) =>
+    own.run === undefined
+      ? own
+      : { ...own, isSlim: true, run: { ...own.run, trace: own.run.trace.map(slim), sketches: [] } },
+  );
 }

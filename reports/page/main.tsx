@@ -149,7 +149,8 @@ interface RunPageProps extends PageProps {
 
 /** All views of one run. A run that was changed by hand takes the place of the recorded one. */
 function RunPage({ data, route, go, simulation, actions, number, setup, recorded }: RunPageProps) {
-  const branch = useBranch(simulation, setup, actions, recorded);
+  const isEnough = recorded?.isSlim !== true || route.view !== 'cluster';
+  const branch = useBranch(simulation, setup, actions, isEnough ? recorded : undefined);
   const { run } = branch;
   const views = Object.keys(titles) as View[];
   const shown = data.playground ? [...new Set<View>(['cluster', ...views])] : views;

@@ -12,7 +12,7 @@ import {
 } from '../../reports/index.ts';
 import type { PageSetup } from '../../reports/page/cluster/setup.ts';
 import type { PageData, PageHistory, PageRun, PageSweep } from '../../reports/page/data.ts';
-import { excerptOf } from '../../reports/page/excerpt.ts';
+import { excerptOf, slimmed } from '../../reports/page/excerpt.ts';
 import type { CourseEntry, Lesson } from '../../reports/page/lesson/lesson.ts';
 import { catalogue as builtIn } from '../../scenarios/catalogue.ts';
 import {
@@ -157,7 +157,7 @@ export function historyPage(report: CheckReport): string {
 const dataWith = (simulator: PageSimulator, data: Omit<PageData, 'version'>): PageData => ({
   version: version(),
   ...data,
-  ...('obstacle' in simulator && { obstacle: simulator.obstacle }),
+  ...('obstacle' in simulator ? { obstacle: simulator.obstacle } : { runs: slimmed(data.runs) }),
 });
 
 /** A simulator that can run these scenarios. */

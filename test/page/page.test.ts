@@ -32,8 +32,8 @@ const finding = { ...buildFinding(scenario, outcome, loaded.catalogue.checks), r
 const text = await findingPage(loaded, finding);
 
 /** The data of that page. */
-function embedded(): PageRun {
-  const [, data = ''] = /id="data">([^<]*)</.exec(text) ?? [];
+function embedded(page = text): PageRun {
+  const [, data = ''] = /id="data">([^<]*)</.exec(page) ?? [];
   return JSON.parse(gunzipSync(Buffer.from(data, 'base64')).toString()).runs[0];
 }
 
@@ -58,6 +58,16 @@ test('it fits into 600 kB without its data', async () => {
   for (const protocol of ['raft', 'locks/redlock', 'transactions/order', 'replication/leaderless']) {
     expect(pageText({}, await bundleSimulator([protocol])).length).toBeLessThan(600_000);
   }
+});
+
+test('the page of a long run leaves out what it can simulate again', async () => {
+  const { record } = outcome;
+  const trace = Array.from({ length: Math.ceil(21_000 / record!.trace.length) }, () => record!.trace).flat();
+  const run = { ...finding.run!, outcome: { ...outcome, record: { ...record!, trace } } };
+  const hasContents = (own: PageRun) => own.run!.trace.some((event) => 'body' in event);
+  expect(hasContents(embedded())).toBe(true);
+  const long = embedded(await findingPage(loaded, { ...finding, run }));
+  expect([long.isSlim, hasContents(long)]).toEqual([true, false]);
 });
 
 describe.skipIf(browserPath === undefined)('in a browser (skipped without Chromium)', () => {
@@ -121,6 +131,12 @@ describe.skipIf(browserPath === undefined)('in a browser (skipped without Chromi
       ({ type, host }) => type === 'pause' || (type === 'fault' && host === undefined),
     );
     await expect.poll(() => page.locator('output').innerText()).toBe(`${paused.length} events`);
+  });
+
+  test('an event shows what its message contains', async () => {
+    const { seq } = outcome.record!.trace.find((event) => event.type === 'deliver' && event.role === 'call')!;
+    const { page } = await open(address, { at: `1/events/${seq}` });
+    expect(await page.locator('.contents').innerText()).toContain('"a"');
   });
 
   test('an event highlights its causal past and future', async () => {
