@@ -98,7 +98,8 @@ export class LoopHandle {
     this.system.loop.sockets.delete(this);
     this.setActive(false);
     this.release();
-    if (typeof closed === 'function') this.system.loop.closing(closed);
+    // Even without a callback, closing keeps the loop alive for one more iteration.
+    this.system.loop.closing(typeof closed === 'function' ? closed : () => {});
   }
 
   /** While it is active and referenced, it keeps the process alive. */
