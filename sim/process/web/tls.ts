@@ -1,6 +1,7 @@
 /** The module `tls` of a simulated process: Node's own, with the real OpenSSL, on simulated sockets. */
 import type { System } from '../net/system.ts';
 import { derive, type LibraryPart, nodeInternals, type Untyped } from '../node-library.ts';
+import { createAuthorities } from './authorities.ts';
 import { judge } from './certificates.ts';
 import { TlsLink } from './tls-link.ts';
 
@@ -16,7 +17,7 @@ export function tlsPart(system: System): LibraryPart {
       'internal/errors': (below) => repeatableErrors(below()),
     },
     bindings: {
-      crypto: (below) => derive(below(), createAuthorities(system)),
+      crypto: (below) => derive(below(), createAuthorities(system.library)),
       tls_wrap: (below) => derive(below(), createWrap(system)),
     },
   };
@@ -33,47 +34,6 @@ function repeatableErrors(errors: Untyped): object {
   });
   return derive(errors, { ErrnoException });
 }
-
-/** A process trusts none of the public authorities, and nothing that the real machine has added to them. */
-function createAuthorities({ library }: System): object {
-  let extra: string[] | undefined;
-  let defaults: string[] | undefined;
-  function getExtraCACertificates(): string[] {
-    const [path, fs] = [library.process.env.NODE_EXTRA_CA_CERTS, () => library.require('fs')];
-    extra ??= path !== undefined && fs().existsSync(path) ? [fs().readFileSync(path, 'utf8')] : [];
-    return [...extra];
-  }
-
-  class SecureContext extends nodeInternals().binding('crypto').SecureContext {
-    readonly trusted: string[] = [];
-
-    addCACert(pem: string | ArrayBufferView): void {
-      super.addCACert(pem);
-      this.trusted.push(textOf(pem));
-    }
-
-    addRootCerts(): void {
-      for (const pem of defaults ?? getExtraCACertificates()) this.addCACert(pem);
-    }
-
-    /** Sessions would expire by the real clock. */
-    setSessionTimeout(): void {}
-  }
-
-  return {
-    SecureContext,
-    getExtraCACertificates,
-    getSystemCACertificates: () => [],
-    getUserRootCertificates: () => [...(defaults ?? [])],
-    resetRootCertStore(certificates: readonly (string | ArrayBufferView)[]) {
-      defaults = certificates.map(textOf);
-    },
-    startLoadingCertificatesOffThread() {},
-  };
-}
-
-const textOf = (pem: string | ArrayBufferView): string =>
-  typeof pem === 'string' ? pem : Buffer.from(pem.buffer, pem.byteOffset, pem.byteLength).toString();
 
 function createWrap(system: System): object {
   const Native = nodeInternals().binding('tls_wrap').TLSWrap;
