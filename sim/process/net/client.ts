@@ -4,6 +4,7 @@ import type { Host } from '../../../protocols/host.ts';
 import type { ProcessHost } from '../../world/process-host.ts';
 import { EventLoop } from '../loop/event-loop.ts';
 import { derive, NodeLibrary } from '../node-library.ts';
+import { Connections } from '../web/client-connections.ts';
 import { clientFetch } from '../web/client-fetch.ts';
 import { addHttp } from '../web/web.ts';
 
@@ -14,8 +15,9 @@ export function clientOn(host: Host<never>) {
   const library = new NodeLibrary({ process: derive(process, trusting) });
   const loop = new EventLoop(host, library);
   const modules = addHttp({ host: host as ProcessHost, loop, library });
+  const connections = new Connections(library, host.clock);
   return {
-    fetch: (url: string, init?: RequestInit) => clientFetch(library, url, init),
+    fetch: (url: string, init?: RequestInit) => clientFetch(connections, url, init),
     connect(port: number, machine: string): Promise<Socket> {
       return new Promise((resolve, reject) => {
         const socket = (modules.net() as { connect(port: number, host: string): Socket }).connect(

@@ -1,12 +1,11 @@
 /**
- * `fetch` for the clients of scenarios and tests, over their `http` module. Node's own, which programs get, would make each run much
+ * `fetch` for the clients of scenarios and tests. Node's own, which programs get, would make each run much
  * slower. Like it, this follows redirects (Fetch standard §4.4) and decompresses bodies, but it waits for the whole
  * response, unless that is a stream of events, which has no end.
  */
-import type http from 'node:http';
 import { brotliDecompressSync, unzipSync } from 'node:zlib';
 import { unguarded } from '../../guards/guards.ts';
-import type { NodeLibrary } from '../node-library.ts';
+import type { Connections, Head } from './client-connections.ts';
 
 // Node loads these classes when they are first used, which must not happen during a run.
 const { Response, Headers, ReadableStream } = globalThis;
@@ -30,7 +29,7 @@ interface Asked {
 
 /** @throws TypeError as `fetch` does, with a cause */
 export async function clientFetch(
-  library: NodeLibrary,
+  connections: Connections,
   url: string,
   init: RequestInit = {},
 ): Promise<Response> {
@@ -44,7 +43,7 @@ export async function clientFetch(
   };
   for (let count = 0; ; count += 1) {
     signal?.throwIfAborted();
-    const answer = await send(library, asked, signal ?? undefined);
+    const answer = await send(connections, asked, signal ?? undefined);
     const location = redirects.includes(answer.status) ? answer.headers.get('location') : null;
     if (location === null || redirect === 'manual') return answer;
     if (redirect === 'error') throw failed(new Error('unexpected redirect'));
@@ -73,61 +72,79 @@ function redirected({ url, method, headers, body }: Asked, status: number, locat
   return { url: next, method: 'GET', headers: left, body: undefined };
 }
 
-function send(
-  library: NodeLibrary,
-  { url, method, headers, body }: Asked,
+function encode({ url, method, headers, body }: Asked): Buffer {
+  const fields = {
+    host: url.host,
+    connection: 'keep-alive',
+    accept: '*/*',
+    'user-agent': 'node',
+    ...Object.fromEntries(headers),
+    ...((body !== undefined || !['GET', 'HEAD'].includes(method)) && { 'content-length': body?.length ?? 0 }),
+  };
+  const lines = Object.entries(fields).map(([name, value]) => `${name}: ${value}\r\n`);
+  const head = Buffer.from(
+    `${method} ${url.pathname}${url.search} HTTP/1.1\r\n${lines.join('')}\r\n`,
+    'latin1',
+  );
+  return body === undefined ? head : Buffer.concat([head, body]);
+}
+
+async function send(
+  connections: Connections,
+  asked: Asked,
   signal: AbortSignal | undefined,
 ): Promise<Response> {
-  if (!/^https?:$/.test(url.protocol)) throw failed(new Error('unknown scheme'));
-  const module: typeof http = library.require(url.protocol.slice(0, -1));
-  const all = { accept: '*/*', 'user-agent': 'node', ...Object.fromEntries(headers) };
-  const length =
-    body === undefined && ['GET', 'HEAD'].includes(method) ? {} : { 'content-length': body?.length ?? 0 };
-  return new Promise((resolve, reject) => {
-    const sent = module.request(url, { method, headers: { ...all, ...length } });
-    const abort = () => {
-      sent.destroy();
-      reject(signal?.reason);
-    };
-    signal?.addEventListener('abort', abort, { once: true });
-    sent.on('close', () => signal?.removeEventListener('abort', abort));
-    sent.on('response', (response) => {
-      receive(response).then(resolve, (cause) => reject(new TypeError('terminated', { cause })));
-    });
-    sent.on('error', (error) => reject(failed(error)));
-    sent.end(body);
-  });
-}
-
-async function receive(response: http.IncomingMessage): Promise<Response> {
-  const { statusCode: status = 200, statusMessage: statusText = '', rawHeaders } = response;
-  const headers = new Headers();
-  for (let at = 0; at < rawHeaders.length; at += 2) headers.append(rawHeaders[at]!, rawHeaders[at + 1]!);
-  const init = { status, statusText, headers };
-  if (headers.get('content-type')?.startsWith('text/event-stream'))
-    return new Response(streamOf(response), init);
+  if (!/^https?:$/.test(asked.url.protocol)) throw failed(new Error('unknown scheme'));
   const chunks: Buffer[] = [];
-  await new Promise((resolve, reject) => {
-    response
-      .on('data', (chunk) => chunks.push(chunk))
-      .on('end', resolve)
-      .on('error', reject);
+  let head: Head | undefined;
+  let events: ReadableStreamDefaultController<Uint8Array> | undefined;
+  const stream = await new Promise<ReadableStream<Uint8Array> | undefined>((resolve, reject) => {
+    const fail = (error: unknown) => {
+      signal?.removeEventListener('abort', abort);
+      events?.error(error);
+      reject(error);
+    };
+    const abort = () => {
+      hangUp();
+      fail(signal?.reason);
+    };
+    const hangUp = connections.send(asked.url, encode(asked), asked.method === 'HEAD', {
+      began(given) {
+        head = given;
+        if (!valueIn(head, 'content-type')?.startsWith('text/event-stream')) return;
+        const start = (controller: typeof events) => {
+          events = controller;
+        };
+        resolve(new ReadableStream({ start, cancel: () => hangUp() }));
+      },
+      received: (chunk) => (events === undefined ? chunks.push(chunk) : events.enqueue(chunk)),
+      ended() {
+        signal?.removeEventListener('abort', abort);
+        events?.close();
+        resolve(undefined);
+      },
+      failed: (cause) => fail(head === undefined ? failed(cause) : terminated(cause)),
+    });
+    signal?.addEventListener('abort', abort, { once: true });
   });
-  const bytes = Buffer.concat(chunks);
-  if (bytes.length === 0) return new Response(null, init);
-  const decode = decoders[headers.get('content-encoding') ?? ''];
-  return new Response(decode === undefined ? bytes : unguarded(() => decode(bytes)), init);
+  return new Response(stream ?? decoded(head!, Buffer.concat(chunks)), head);
 }
 
-const streamOf = (response: http.IncomingMessage) =>
-  new ReadableStream<Uint8Array>({
-    start(controller) {
-      response.on('data', (chunk: Buffer) => response.destroyed || controller.enqueue(new Uint8Array(chunk)));
-      response.on('end', () => controller.close());
-      response.on('error', (cause) => controller.error(new TypeError('terminated', { cause })));
-    },
-    cancel: () => void response.removeAllListeners('end').destroy(),
-  });
+const valueIn = ({ headers }: Head, wanted: string): string | undefined =>
+  headers.find(([name]) => name.toLowerCase() === wanted)?.[1];
+
+function decoded(head: Head, bytes: Buffer): Buffer | null {
+  const decode = decoders[valueIn(head, 'content-encoding') ?? ''];
+  if (bytes.length === 0) return null;
+  try {
+    return decode === undefined ? bytes : unguarded(() => decode(bytes));
+  } catch (error) {
+    throw terminated(error);
+  }
+}
+
+/** The error of `fetch` for a body that cannot be read. */
+const terminated = (cause: unknown): TypeError => new TypeError('terminated', { cause });
 
 /** The error of `fetch` for anything that is wrong with the network. */
 const failed = (cause: Error): TypeError => new TypeError('fetch failed', { cause });

@@ -1,19 +1,11 @@
 /** The state of an HTTP/2 connection, which its `Sender` and its `Receiver` share. It behaves like nghttp2, the library in Node. */
 import type { EventLoop } from '../../loop/event-loop.ts';
-import { type Callbacks, libraryError } from './callbacks.ts';
+import { type Callbacks, libraryError, type Owner } from './callbacks.ts';
 import { type Field, valueIn } from './fields.ts';
 import { errorCode } from './frames.ts';
 import { Sender } from './sender.ts';
 import { ReceiveWindow, Settings, setting, takeLimits, windowBytesDefault } from './settings.ts';
 import { Http2Stream } from './stream.ts';
-
-/** The handle of the session, as far as Node's JavaScript has a part in it. */
-export interface Owner {
-  /** Flags and counters that both sides read and write. */
-  readonly fields: Uint8Array;
-  /** Is called when something has ended that the end of the session may wait for. */
-  progressed(): void;
-}
 
 /** A PING or SETTINGS frame that the peer has not acknowledged yet. */
 export interface Unacknowledged {

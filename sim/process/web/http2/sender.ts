@@ -2,8 +2,9 @@
  * What an HTTP/2 connection sends. Frames are queued, and written together in the next iteration of the event loop: first those
  * that control the connection, then the headers of new streams, as far as the peer allows them, and then data, as far as its windows do.
  */
+import type { EventLoop } from '../../loop/event-loop.ts';
 import type { Status, Transport } from '../transport.ts';
-import type { Connection } from './connection.ts';
+import type { Callbacks, Owner } from './callbacks.ts';
 import { encodeFields, type Field, sizeOf } from './fields.ts';
 import {
   encodeBlock,
@@ -15,10 +16,30 @@ import {
   preface,
   words,
 } from './frames.ts';
-import { realBinding, setting } from './settings.ts';
+import { realBinding, type Settings, setting } from './settings.ts';
 import type { Http2Stream } from './stream.ts';
 
 type Done = (status: Status) => void;
+
+/** What a sender needs of its connection. */
+interface Connection {
+  readonly owner: Owner;
+  readonly isServer: boolean;
+  readonly isEnded: boolean;
+  readonly loop: EventLoop;
+  readonly callbacks: Callbacks;
+  readonly limits: { readonly sentBlockBytes: number };
+  readonly local: Settings;
+  readonly remote: Settings;
+  readonly streams: Map<number, Http2Stream>;
+  readonly goAway: { readonly isReceived: boolean };
+  sendWindowBytes: number;
+  isOwn(id: number): boolean;
+  isOpen(stream: Http2Stream): boolean;
+  count(condition: (stream: Http2Stream, id: number) => boolean): number;
+  sentAll(stream: Http2Stream): void;
+  close(stream: Http2Stream, code: number): void;
+}
 
 export class Sender {
   transport: Transport | undefined;

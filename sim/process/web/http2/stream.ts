@@ -1,22 +1,39 @@
 /** The handle of an HTTP/2 stream. Node's JavaScript reads and writes it like that of a socket. */
+import type { EventLoop } from '../../loop/event-loop.ts';
 import { nodeInternals } from '../../node-library.ts';
 import type { Answered } from '../observed.ts';
 import { emitRead, type Status, streamBinding, uv } from '../transport.ts';
-import type { Connection } from './connection.ts';
-import { type PackedFields, unpack, valueIn } from './fields.ts';
+import { type Field, type PackedFields, unpack, valueIn } from './fields.ts';
 import { encodeFrame, frameType, words } from './frames.ts';
-import { ReceiveWindow, realBinding, setting } from './settings.ts';
+import { ReceiveWindow, realBinding, type Settings, setting } from './settings.ts';
 
 /** The options of a request or response. */
-export const option = { emptyPayload: 1, trailers: 2 } as const;
+const option = { emptyPayload: 1, trailers: 2 } as const;
 
-interface WriteRequest {
+export interface WriteRequest {
   oncomplete(status: Status): void;
 }
 
 interface Write {
   rest: Buffer;
   readonly done: (status: Status) => void;
+}
+
+/** What a stream needs of its connection. */
+interface Connection {
+  readonly loop: EventLoop;
+  readonly local: Settings;
+  readonly remote: Settings;
+  readonly sender: {
+    frame(frame: Buffer): void;
+    headers(stream: Http2Stream, fields: readonly Field[], next: Http2Stream['sending']): void;
+    windowUpdate(id: number, increment: number): void;
+    reset(stream: Http2Stream, code: number): void;
+    schedule(): void;
+    flush(): void;
+  };
+  isOpen(stream: Http2Stream): boolean;
+  push(parent: Http2Stream, fields: readonly Field[], options: number): Http2Stream | number;
 }
 
 export class Http2Stream {
