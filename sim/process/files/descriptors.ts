@@ -1,7 +1,7 @@
 /** The open files of a process. A descriptor refers to an inode, so it follows renames, and survives the last name of its file. */
 import { constants } from 'node:fs';
 import type { ImmediateDisk } from '../../world/immediate-disk.ts';
-import { StoredFile } from '../../world/stored-file.ts';
+import type { StoredFile } from '../../world/stored-file.ts';
 import { errno } from './errors.ts';
 import { Inode, statFields } from './inodes.ts';
 import { type Caller, type Entry, type FileTree, storedName } from './tree.ts';
@@ -36,9 +36,12 @@ interface OpenFile {
   readonly device?: Device;
 }
 
+/** Only its size is ever read. */
+const noContent = { current: { length: 0 } } as StoredFile;
+
 /** The inode of a device. */
 export const deviceAt = (path: string): Inode =>
-  new Inode(1, new StoredFile(), (standardStreams.includes(path) ? S_IFIFO : S_IFCHR) | 0o666);
+  new Inode(1, noContent, (standardStreams.includes(path) ? S_IFIFO : S_IFCHR) | 0o666);
 
 /** All methods throw `Errno`, or `DiskError` if a fault strikes. */
 export class Descriptors {

@@ -49,7 +49,7 @@ export function decodeFields(block: Buffer): Field[] {
     if (length > 127) refuseCompression();
     for (let shift = 0, byte = length === 127 ? 128 : 0; byte >= 128; shift += 7) {
       byte = block[at++] ?? 0;
-      length += (byte & 127) * 2 ** shift;
+      length += (byte & 127) * (1 << shift);
     }
     at += length;
     return block.toString('latin1', at - length, at);
