@@ -2,6 +2,7 @@
 
 import { processFrames, stackHere } from '../guards/nondeterminism.ts';
 import type { Difference, Outcome, Probe } from '../index.ts';
+import { hasLostService } from '../run/reason.ts';
 
 /** Later differences are found, but not located. */
 const wordsMax = 5_000_000;
@@ -21,6 +22,8 @@ export async function runTwice(
       if (words.length < wordsMax) words.push(word | 0);
     };
   });
+  // That depends on the real machine, and may take long.
+  if (hasLostService(outcome.reasons)) return { outcome };
   await between();
   let cause: Difference['cause'];
   const second = await run(() => {
