@@ -55,7 +55,8 @@ function countKinds(history: History, listed: readonly string[], calmUs: number)
     if (operation.return !== null) counts.ended += 1;
     if (isSuccess) counts.succeeded += 1;
     else if (status !== undefined) counts.status = status;
-    if (isAfterFaults) counts.afterFaults += 1;
+    // A fault may still be why an operation fails that was called during it.
+    if (isAfterFaults && (isSuccess || (operation.callUs ?? calmUs) >= calmUs)) counts.afterFaults += 1;
     if (isAfterFaults && isSuccess) counts.succeededAfterFaults += 1;
     kinds.set(f, counts);
   }
