@@ -16,7 +16,7 @@ const accessMode = 3;
 const fileBytesMax = 2 ** 30;
 
 /** A file without content of its own, such as the standard output. */
-export interface Device {
+interface Device {
   /** Without this, it is at its end. */
   read?(length: number): Uint8Array;
   write?(bytes: Uint8Array): void;

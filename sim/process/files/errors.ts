@@ -28,7 +28,7 @@ export interface SystemCall {
 }
 
 /** An error like Node's: `ENOENT: no such file or directory, open '/x'`. */
-export function systemError(code: string, { syscall, path, dest }: SystemCall): NodeJS.ErrnoException {
+function systemError(code: string, { syscall, path, dest }: SystemCall): NodeJS.ErrnoException {
   const { errno, message } = known.get(code)!;
   const names = [path, dest].filter((name) => name !== undefined).map((name) => `'${name}'`);
   const text = `${code}: ${message}, ${syscall}${names.length > 0 ? ` ${names.join(' -> ')}` : ''}`;

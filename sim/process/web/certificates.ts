@@ -18,7 +18,7 @@ type Problem = keyof typeof problems;
 const startMs = Date.UTC(2026, 0, 1);
 
 /** What `getPeerCertificate(true)` returns. The last of a chain may be its own issuer. */
-export interface Certificate {
+interface Certificate {
   readonly raw?: Uint8Array;
   readonly valid_from: string;
   readonly valid_to: string;
