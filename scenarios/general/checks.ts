@@ -72,7 +72,9 @@ const isSeriallyEquivalent: Check = {
   fits: ({ model }) => model === 'self',
   // It takes further runs, so a run that has passed everything else gets this verdict afterwards.
   judge: ({ isComparedSerially }) =>
-    isComparedSerially ? passed : inconclusive('it needs a workload with model: self'),
+    isComparedSerially
+      ? passed
+      : inconclusive('it needs a workload with model: self, and the final state of the run'),
 };
 
 const makesProgress: Check = {

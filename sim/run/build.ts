@@ -128,7 +128,7 @@ export function finishedRun(run: Run): FinishedRun {
   const { model = entryOf('workload', workloads, workload.type).model } = workload;
   return {
     isScripted: workload.script !== undefined || run.driver !== undefined,
-    isComparedSerially: run.clients?.context.isOwnModel === true,
+    isComparedSerially: run.clients?.finalReads !== undefined,
     history: run.recorder.history(),
     faultTimeline: createFaultTimeline(run.faults.started, run.world.nowUs),
     model: model === undefined || model === ownModel ? undefined : entryOf('model', models, model),

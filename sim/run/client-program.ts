@@ -1,6 +1,7 @@
 /** What the clients do: the set-up of a workload, and then its program, the operations of a script, or what a conductor asks for. */
 import type { AnyProgram, Host, HostId } from '../../protocols/host.ts';
 import type { Protocol } from '../../protocols/protocol.ts';
+import type { Call } from '../check/index.ts';
 import { type Catalogue, entryOf } from '../scenario/catalogue.ts';
 import type { SetUpFailure, Workload, WorkloadContext } from '../scenario/content.ts';
 import { clientIds } from '../scenario/hosts.ts';
@@ -41,6 +42,8 @@ export class Clients {
   readonly program: AnyProgram;
   /** Why the workload cannot begin, or has not yet. */
   setUpFailure: SetUpFailure | undefined;
+  /** With `model: self`: the reads of the final state, once they have all ended. */
+  finalReads: readonly Call[] | undefined;
   readonly #options: ClientsOptions;
   readonly #hosts = new Map<HostId, Host<never>>();
   #rounds: Rounds | undefined;

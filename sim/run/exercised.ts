@@ -9,18 +9,28 @@ const calmUsMin = 1_000_000;
 export function exercisedIn(run: Run): Exercised {
   const { workload } = run.scenario;
   const { history, model } = finishedRun(run);
+  const finalReads = run.clients?.finalReads?.map(({ operation }) => operation);
   const readsBack =
-    model !== undefined
-      ? leavesInitialState(history, model)
-      : workload.requests !== undefined && workload.model === undefined
-        ? returnsWrittenValue(history)
-        : undefined;
+    finalReads !== undefined
+      ? showsState([...(workload.consistency === 'eventual' ? [] : history), ...finalReads])
+      : model !== undefined
+        ? leavesInitialState(history, model)
+        : workload.requests !== undefined && workload.model === undefined
+          ? returnsWrittenValue(history)
+          : undefined;
   return {
-    kinds: countKinds(history, listedKinds(run), calmSinceUs(run)),
+    kinds: countKinds([...history, ...(finalReads ?? [])], listedKinds(run), calmSinceUs(run)),
     ...(readsBack !== undefined && { readsBack }),
     ...(isIdle(run) && { isIdle: true }),
   };
 }
+
+/** Whether some answer could have been another one: it has data, or declines a request because of data. */
+const showsState = (operations: History): boolean =>
+  operations.some((operation) => {
+    const answer = answerOf(operation);
+    return answer === 'declined' || (answer === 'success' && operation.output !== undefined);
+  });
 
 const listedKinds = ({ clients }: Run): string[] =>
   (clients?.context.requests?.flows ?? []).flatMap(({ weight, steps }) =>

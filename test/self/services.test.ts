@@ -94,6 +94,41 @@ describe.each([
   });
 });
 
+describe('a transfer between two accounts in a store', () => {
+  const transfers = (mode: string) =>
+    ({
+      machines: {
+        api: { run: path('fixtures/transfers.js'), args: [mode] },
+        store: { run: path('fixtures/transfers.js'), args: ['store'] },
+      },
+      workload: {
+        model: 'self',
+        clients: 1,
+        rounds: 3,
+        requests: { move: 'POST http://api:8080/' },
+        observe: ['GET http://store:8080/'],
+      },
+      nemesis: { faults: ['kill'], targets: [['api']], every: '1s', lasts: '100ms' },
+    }) as unknown as ScenarioValue;
+
+  test('is torn by a crash between its two writes', async () => {
+    const { rows } = await found(transfers('two-writes'));
+    expect(rows.map(({ operation }) => operation.type)).toContain('info');
+  });
+
+  test('may be lost or complete if it is one write', async () => {
+    expect(await verdictOf(transfers('one-write'), 6)).toBe('passed');
+  });
+
+  test('proves nothing if no response shows any data', async () => {
+    const scenario = transfers('two-writes');
+    const blind = { machines: scenario.machines, workload: { ...scenario.workload, observe: undefined } };
+    expect((await check(blind as ScenarioValue, { seeds: 1 })).reasons).toMatchObject([
+      { type: 'never-read' },
+    ]);
+  });
+});
+
 describe('a protocol that is its own model', () => {
   const scenario = (protocol: string): ScenarioValue => ({
     protocol,
@@ -114,6 +149,12 @@ describe('a protocol that is its own model', () => {
       workload: { type: 'increments', model: 'self' },
     };
     expect((await found(counter)).rows.length).toBeGreaterThan(1);
+  });
+
+  test('fails if only the calls that a machine records as effects are wrong', async () => {
+    const workload = { type: 'increments', model: 'self', ignore: ['increment'] };
+    const { finalRead } = await found({ protocol: path('fixtures/counter.ts'), workload } as ScenarioValue);
+    expect(finalRead!.operation).toMatchObject({ client: 'n1', f: 'effects' });
   });
 });
 

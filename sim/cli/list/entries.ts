@@ -103,7 +103,7 @@ const protocolPage = ({ guarantee, roles, options, clients }: Protocol, layout: 
 const workloadPage = (workload: Workload, layout: Layout): string[] => [
   ...paragraph(
     workload.takesRequests
-      ? 'Clients send the requests that the scenario lists as workload.requests to its machines.'
+      ? 'Clients send the requests that the scenario lists as workload.requests to its machines. With model: self, the service is its own model.'
       : `Works through the protocol's ${workload.needs.name} client.`,
     layout,
   ),

@@ -41,6 +41,7 @@ export async function observe(run: Run): Promise<Observed> {
   // What the network still retransmits has the same time to take effect as everything else.
   const atUs = Math.max(world.nowUs, recovery.settledUs + scenario.recoveryUs);
   const finalReads = await readFinalState(clients, run.recorder.history(), atUs, faults.length > 0);
+  clients.finalReads = finalReads;
   const { consistency = clients.workload.takesRequests ? 'relaxed' : 'strict', ignore = [] } =
     scenario.workload;
   const calls = run.recorder.history().map((operation) => callOf(clients, operation));

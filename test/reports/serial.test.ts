@@ -1,0 +1,79 @@
+/** The report of a race. */
+import { expect, test } from 'vitest';
+import { counterexampleLines, violationText } from '../../reports/counterexample.ts';
+import { plainStyle } from '../../reports/style.ts';
+import { type Call, type Failed, serialEquivalence } from '../../sim/check/index.ts';
+import { buildCounterexample, type Outcome } from '../../sim/index.ts';
+
+const booking = (client: number): Call => {
+  const times = { call: client, return: 9 + client, callUs: 1_000, returnUs: 8_000 + 1_000 * client };
+  const title = 'POST /bookings';
+  return {
+    isRead: false,
+    operation: { process: client, client: `c${client}`, f: 'book', title, type: 'ok', status: 201, ...times },
+  };
+};
+
+const statements = [
+  [1, 'select count(*) from booking', '(count: 0)', 12],
+  [2, 'select count(*) from booking', '(count: 0)', 12],
+  [2, 'insert into booking default values', 'INSERT 1', 13],
+  [1, 'insert into booking default values', 'INSERT 1', 13],
+] as const;
+
+test('says who collided, with their statements side by side and the serial order', async () => {
+  const calls = [booking(1), booking(2)];
+  const run = {
+    calls,
+    finalReads: [],
+    faults: [],
+    consistency: 'relaxed',
+    ignore: [],
+    isAdverse: false,
+    endUs: 20_000,
+  } as const;
+  const { violations } = (await serialEquivalence(
+    run,
+    async () => [
+      { type: 'ok', status: 201 },
+      { type: 'ok', status: 409 },
+    ],
+    9,
+  )) as Failed;
+  const trace = statements.map(([connection, text, result, line], seq) => ({
+    ...{ seq, event: seq, cause: -1, atUs: 2_000 + 1_000 * seq, type: 'statement', stage: 'done' },
+    ...{ host: 'db', client: 'api', connection, text, result, where: `api.ts:${line}` },
+  }));
+  const record = {
+    trace,
+    history: calls.map(({ operation }) => operation),
+    tape: new Map(),
+    faults: [],
+    hits: [],
+    states: [],
+    hosts: [],
+  };
+  const counterexample = buildCounterexample({
+    violations,
+    record,
+    virtualUs: 20_000,
+  } as unknown as Outcome)!;
+  const lines = counterexampleLines(counterexample, violations[0], { ...plainStyle, columns: 90 });
+  expect([violationText(violations[0]!), ...lines].join('\n')).toMatchInlineSnapshot(`
+    "serial equivalence: c1's and c2's "book" both got 201; one at a time, the second gets 409
+              api on db#1                            │ api on db#2
+      0.002s  select count(*) from booking → (count: │
+                0) (api.ts:12)                       │
+      0.003s                                         │ select count(*) from booking → (count:
+                                                     │   0) (api.ts:12)
+      0.004s                                         │ insert into booking default values →
+                                                     │   INSERT 1 (api.ts:13)
+      0.005s  insert into booking default values →   │
+                INSERT 1 (api.ts:13)                 │
+      0.009s  c1: POST /bookings → 201 (called at 0.001 s)
+      0.010s  c2: POST /bookings → 201 (called at 0.001 s)
+      one at a time, in the closest of 2 orders:
+        c1: POST /bookings → 201
+      ≠ c2: POST /bookings → 409"
+  `);
+});
