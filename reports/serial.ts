@@ -14,7 +14,9 @@ export function serialLines(evidence: SerialEvidence, style: Style): string[] {
     .filter(({ place }) => place !== undefined)
     .sort((one, other) => one.place! - other.place!);
   const lineOf = ({ operation, serial, place }: SerialRow): string => {
-    const answer = serial!.type === 'ok' || serial!.status ? answerText(serial!) : 'no answer';
+    // The bodies of the other responses are those above, with other ids.
+    const shown = place === wrongPlace || serial!.status === undefined ? serial! : { status: serial!.status };
+    const answer = serial!.type === 'ok' || serial!.status ? answerText(shown) : 'no answer';
     const who = operation === finalRead?.operation ? 'in the end' : operation.client;
     const text = wrapped(
       `${who}: ${questionText(operation)}${answer === '' ? '' : ` → ${answer}`}`,

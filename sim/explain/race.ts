@@ -74,5 +74,8 @@ const isOperation = (
 ): boolean =>
   operations.some(({ title = '' }) => {
     const [own, address = ''] = title.split(' ');
-    return own === method && address.slice(address.indexOf('/')) === url;
+    return own === method && shortened(address.slice(address.indexOf('/'))) === shortened(String(url));
   });
+
+/** Titles abbreviate UUIDs. */
+const shortened = (url: string): string => url.replace(/…|(-[\da-f]{4}){3}-[\da-f]{12}/g, '');

@@ -108,7 +108,7 @@ describe('a transfer between two accounts in a store', () => {
         requests: { move: 'POST http://api:8080/' },
         observe: ['GET http://store:8080/'],
       },
-      nemesis: { faults: ['kill'], targets: [['api']], every: '1s', lasts: '100ms' },
+      nemesis: { faults: ['kill'], targets: [['api']], every: '2s', lasts: '100ms' },
     }) as unknown as ScenarioValue;
 
   test('is torn by a crash between its two writes', async () => {

@@ -209,15 +209,15 @@ function modelValues({ key, value }: Question): Bindings {
   return Object.fromEntries(Object.entries(all).filter(([, one]) => one !== undefined));
 }
 
-/** `POST /orders {"item":1} [idempotency-key: a]`, with those headers that differ between requests. */
+/** `POST /orders {"item":1} [idempotency-key: a]`, with those headers that differ between requests, and short UUIDs. */
 function textOf(
   request: RequestTemplate,
   { method, url, headers, body }: Outgoing,
   bindings: Bindings,
   target: string,
 ): string {
-  const varies = ([, value]: readonly [string, string]) =>
-    Object.keys(bindings).some((name) => value.includes(`{${name}}`));
+  const varies = ([header, value]: readonly [string, string]) =>
+    header !== 'authorization' && Object.keys(bindings).some((name) => value.includes(`{${name}}`));
   const shown = Object.entries(request.headers)
     .filter(varies)
     .map(
@@ -226,5 +226,6 @@ function textOf(
     );
   const address =
     target !== '' && url.startsWith(`${target}/`) ? url.slice(target.length) : url.replace(/^http:\/\//, '');
-  return [method, address, ...(body === undefined ? [] : [body]), ...shown].join(' ');
+  const text = [method, address, ...(body === undefined ? [] : [body]), ...shown].join(' ');
+  return text.replace(/(?<=[\da-f]{8})(-[\da-f]{4}){3}-[\da-f]{12}/g, '…');
 }

@@ -51,7 +51,9 @@ export class Rounds {
     this.#world = world;
     this.#unknownWrites = unknownWrites;
     this.#turns = sizes.flatMap((size, round) => {
-      const atUs = Math.floor(world.nowUs + waitUs + (round * (leftUs - waitUs)) / rounds);
+      // Rounds at regular times would always meet the same phase of a periodic task or fault.
+      const position = round + random.below(3) / 4;
+      const atUs = Math.floor(world.nowUs + waitUs + (position * (leftUs - waitUs)) / rounds);
       const spreadUs = random.pick(spreadsUs);
       return random
         .shuffled(clientIds(clients))
