@@ -60,7 +60,22 @@ function fieldsIn(
 
 /** The operations that create such a value. If there are none, those that list the existing ones. */
 export function sourcesByName(wanted: Field, operations: readonly ApiOperation[]): Source[] {
-  const isWanted = ({ resource, field }: Field) => resource === wanted.resource && field === wanted.field;
+  const exact = sourcesOf(
+    wanted,
+    ({ resource, field }) => resource === wanted.resource && field === wanted.field,
+    operations,
+  );
+  // The `username` of a profile is also that of an author. Ids mean nothing without their resource.
+  return exact.length > 0 || wanted.field === 'id'
+    ? exact
+    : sourcesOf(wanted, ({ field }) => field === wanted.field, operations);
+}
+
+function sourcesOf(
+  wanted: Field,
+  isWanted: (field: Field) => boolean,
+  operations: readonly ApiOperation[],
+): Source[] {
   const needsIt = (operation: ApiOperation) =>
     operation.parameters.some((one) => one.in === 'path' && isWanted(wantedBy(operation, one.name)));
   const found = operations
