@@ -40,11 +40,17 @@ export function sessionColumns(
   return {
     heading: row((session) => session),
     linesOf: (statement) =>
-      folded(statementText(statement), width).map((line) =>
+      folded(statementText(withoutFolders(statement)), width).map((line) =>
         row((session) => (session === sessionText(statement) ? line : '')),
       ),
   };
 }
+
+/** A path would fill a column. */
+const withoutFolders = (statement: Statement): Statement => ({
+  ...statement,
+  where: statement.where?.replace(/.*\//, ''),
+});
 
 /** Breaks between words if it can, and indents all lines but the first. */
 function folded(text: string, width: number): string[] {
