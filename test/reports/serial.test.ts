@@ -2,7 +2,8 @@
 import { expect, test } from 'vitest';
 import { counterexampleLines, violationText } from '../../reports/counterexample.ts';
 import { plainStyle } from '../../reports/style.ts';
-import { type Call, type Failed, serialEquivalence } from '../../sim/check/index.ts';
+import { type Call, serialEquivalence } from '../../sim/check/index.ts';
+import type { Failed } from '../../sim/check/verdict.ts';
 import { buildCounterexample, type Outcome } from '../../sim/index.ts';
 
 const booking = (client: number): Call => {
