@@ -106,6 +106,9 @@ function decoderOf({ host, world, dialect, findLine }: Wiring, client: string, c
   });
 }
 
+/** The lengths in a command of Redis, and the start of a simple query of Postgres. */
+const framing = /^(?:[*$]\d+\r|Q[\s\S]{4})/gm;
+
 /** Adds to an error what the server was asked. The bytes are not decoded, because the run may not be recorded. */
 function namingRequest(bytes: Uint8Array, client: string, task: () => void): void {
   try {
@@ -115,7 +118,7 @@ function namingRequest(bytes: Uint8Array, client: string, task: () => void): voi
     const words =
       Buffer.from(bytes)
         .toString('latin1')
-        .replace(/^[*$]\d+\r/gm, '')
+        .replace(framing, '')
         .match(/[ -~]{3,}/g) ?? [];
     const request = words.join(' ').replace(/\s+/g, ' ').slice(0, 200);
     throw new ServiceError(`after ${client} sent "${request}", ${error.message}`, error.hint);
