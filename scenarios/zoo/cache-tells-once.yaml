@@ -1,4 +1,4 @@
 extends: caching/writers
 protocol: zoo/cache-tells-once
-seeds: [2+events]
+seeds: [3+priorities]
 expect: { verdict: failed, by: cache-coherent }

@@ -24,7 +24,7 @@ const processEventCost = 5;
 const processCost = 3000;
 
 /** The work of a run, in events. */
-export const costOf = ({
+const costOf = ({
   events,
   processes,
   serialRuns = 0,

@@ -275,16 +275,17 @@ class Search {
   /** Runs without each remaining fault. These few runs do not depend on the budget. */
   async #necessity(): Promise<Necessity[]> {
     let needed: TimedFault[] = [];
-    while (needed.length < this.#best.faults.length && needed.length < necessityMax) {
-      if (this.#options.isStopped?.()) break;
-      const line = this.#best.faults.find((own) => !needed.includes(own))!;
-      const scenario = { ...this.#best, faults: this.#best.faults.filter((own) => own !== line) };
-      const outcome = await this.#attempt(scenario, this.#seed);
-      if (this.#isSame(outcome)) {
-        this.#accept(scenario, this.#seed, outcome);
-        // The other faults may have been needed only because of this one.
-        needed = [];
-      } else needed.push(line);
+    // After a round that has removed a fault, others may have been needed only because of that one.
+    for (let count = -1; count !== this.#best.faults.length; ) {
+      count = this.#best.faults.length;
+      needed = [];
+      for (const line of this.#best.faults) {
+        if (needed.length === necessityMax || this.#options.isStopped?.()) break;
+        const scenario = { ...this.#best, faults: this.#best.faults.filter((own) => own !== line) };
+        const outcome = await this.#attempt(scenario, this.#seed);
+        if (this.#isSame(outcome)) this.#accept(scenario, this.#seed, outcome);
+        else needed.push(line);
+      }
     }
     return this.#best.faults.map((line) => ({ line, isNeeded: needed.includes(line) }));
   }

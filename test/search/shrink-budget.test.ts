@@ -1,0 +1,29 @@
+import { expect, test } from 'vitest';
+import type { Outcome } from '../../sim/index.ts';
+import { Spending, shrinkBudgetDefault } from '../../sim/search/shrink/budget.ts';
+
+/** Makes runs until `isOver`, and counts them. */
+function runsUntil(outcome: Partial<Outcome>, isOver: (spending: Spending) => boolean): number {
+  const spending = new Spending(shrinkBudgetDefault, () => 0);
+  while (!isOver(spending)) {
+    spending.runs += 1;
+    spending.add(outcome as Outcome);
+  }
+  return spending.runs;
+}
+
+test('runs that start processes use up the budget sooner, however short they are', () => {
+  const isSpent = (spending: Spending) => spending.isSpent(1);
+  expect(runsUntil({ events: 20 }, isSpent)).toBe(shrinkBudgetDefault.runs);
+  expect(runsUntil({ events: 20, processes: 4 }, isSpent)).toBeLessThan(shrinkBudgetDefault.runs / 10);
+});
+
+test('a search stalls long before its budget is spent, unless it keeps gaining', () => {
+  const stalled = runsUntil({ events: 10_000 }, (spending) => spending.isStalled(1));
+  expect(stalled).toBe(200);
+  const gaining = runsUntil({ events: 10_000 }, (spending) => {
+    if (spending.runs % 100 === 0) spending.gain();
+    return spending.isStalled(1) || spending.isSpent(1);
+  });
+  expect(gaining).toBe(1000);
+});

@@ -1,0 +1,56 @@
+/** A shrunk failure is still the same failure: it happens with the bug, and not without it. */
+import { readFileSync } from 'node:fs';
+import { expect, test } from 'vitest';
+import { makePump } from '../../sim/guards/pump.ts';
+import { type Scenario, shrink, simulate, type Trial } from '../../sim/index.ts';
+import type { Loaded } from '../../sim/runner/load.ts';
+import { loadedNamed } from '../determinism/runs.ts';
+import { failingRun } from './pins.ts';
+import { isLong, knownBad } from './zoo.ts';
+
+/** One bug of each family, and of liveness where there is one, because a correct system fails that, too, if it is given too little. */
+const sample = [
+  'cache-tells-once',
+  'coordination-counts-uptime',
+  'database-ignores-deadlocks',
+  'discovery-renews-by-gossip',
+  'election-leader-stays',
+  'events-start-at-end',
+  'gossip-resurrects',
+  'ids-counter-in-memory',
+  'lamport-ignores-messages',
+  'leaderless-never-repairs',
+  'lock-forgets-depth',
+  'pbft-small-quorum',
+  'placement-modulo',
+  'primary-unfenced',
+  'raft-acknowledges-unsynced',
+  'shards-served-twice',
+  'swim-returns-as-it-left',
+  'tcc-undoes-nothing',
+  'traffic-breaker-stays-open',
+].map((name) => `zoo/${name}`);
+
+async function shrunkFailure(loaded: Loaded, events = isLong ? 200_000 : 40_000) {
+  const { scenario, catalogue } = loaded;
+  const pump = await makePump({});
+  const trial: Trial = (own, seed, record, replay) => simulate(own, seed, catalogue, pump, { record, ...(replay && { replay }) });
+  const shrunk = await shrink(scenario, await failingRun(loaded), trial, { catalogue, nowMs: () => 0, budget: { events } });
+  const verdictWith = async (protocol: Scenario['protocol']) => (await trial({ ...shrunk!.scenario, protocol }, shrunk!.seed, 'lean')).verdict;
+  return { shrunk, verdictWith };
+}
+
+test.each(isLong ? knownBad.map(({ name }) => name) : sample)('%s', async (name) => {
+  const bad = await loadedNamed(name);
+  const correct = await loadedNamed(/^extends: (\S+)/m.exec(readFileSync(bad.file, 'utf8'))![1]!);
+  const { verdictWith } = await shrunkFailure(bad);
+  expect([await verdictWith(name), await verdictWith(correct.scenario.protocol)]).toEqual(['failed', 'passed']);
+});
+
+test('the operations of a workload with two connections become a script', async () => {
+  const members = await loadedNamed('events/members');
+  const scenario = { ...members.scenario, protocol: 'zoo/events-committed-first', seeds: ['3+priorities'] };
+  const { shrunk, verdictWith } = await shrunkFailure({ ...members, scenario }, 20_000);
+  expect(shrunk?.scenario.workload.script).toBeDefined();
+  expect(await verdictWith(members.scenario.protocol)).toBe('passed');
+});
