@@ -1,4 +1,4 @@
 extends: raft/overthrow
 protocol: zoo/raft-counts-older-terms
-seeds: [18+events]
+seeds: [33+priorities]
 expect: { verdict: failed, by: leader-completeness, within: 1000 }

@@ -4,7 +4,8 @@ import { expect, test } from 'vitest';
 import { makePump } from '../../sim/guards/pump.ts';
 import { type Scenario, shrink, simulate, type Trial } from '../../sim/index.ts';
 import type { Loaded } from '../../sim/runner/load.ts';
-import { loadedNamed } from '../determinism/runs.ts';
+import { toScript } from '../../sim/search/shrink/script.ts';
+import { loadedNamed, outcomeOf, shortened } from '../determinism/runs.ts';
 import { failingRun } from './pins.ts';
 import { isLong, knownBad } from './zoo.ts';
 
@@ -31,26 +32,28 @@ const sample = [
   'traffic-breaker-stays-open',
 ].map((name) => `zoo/${name}`);
 
-async function shrunkFailure(loaded: Loaded, events = isLong ? 200_000 : 40_000) {
+/** Returns the verdict of the shrunk failure with a protocol. */
+async function shrunkFailure(loaded: Loaded) {
+  const events = isLong ? 200_000 : 15_000;
   const { scenario, catalogue } = loaded;
   const pump = await makePump({});
   const trial: Trial = (own, seed, record, replay) => simulate(own, seed, catalogue, pump, { record, ...(replay && { replay }) });
   const shrunk = await shrink(scenario, await failingRun(loaded), trial, { catalogue, nowMs: () => 0, budget: { events } });
   const verdictWith = async (protocol: Scenario['protocol']) => (await trial({ ...shrunk!.scenario, protocol }, shrunk!.seed, 'lean')).verdict;
-  return { shrunk, verdictWith };
+  return verdictWith;
 }
 
 test.each(isLong ? knownBad.map(({ name }) => name) : sample)('%s', async (name) => {
   const bad = await loadedNamed(name);
   const correct = await loadedNamed(/^extends: (\S+)/m.exec(readFileSync(bad.file, 'utf8'))![1]!);
-  const { verdictWith } = await shrunkFailure(bad);
+  const verdictWith = await shrunkFailure(bad);
   expect([await verdictWith(name), await verdictWith(correct.scenario.protocol)]).toEqual(['failed', 'passed']);
 });
 
-test('the operations of a workload with two connections become a script', async () => {
-  const members = await loadedNamed('events/members');
-  const scenario = { ...members.scenario, protocol: 'zoo/events-committed-first', seeds: ['3+priorities'] };
-  const { shrunk, verdictWith } = await shrunkFailure({ ...members, scenario }, 20_000);
-  expect(shrunk?.scenario.workload.script).toBeDefined();
-  expect(await verdictWith(members.scenario.protocol)).toBe('passed');
+test('the script of a workload with two connections is the same run', async () => {
+  const loaded = await loadedNamed('events/members');
+  const scenario = shortened(loaded.scenario);
+  const run = await outcomeOf(scenario, '1', { record: 'full' });
+  const again = await outcomeOf(toScript(scenario, run, true), '1', { record: 'full' });
+  expect(again.record!.history.slice(0, 100)).toEqual(run.record!.history.slice(0, 100));
 });
