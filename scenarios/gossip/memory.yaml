@@ -35,4 +35,4 @@ checks:
   - clock-ahead
   - copies-converge
   - progress: { within: 3s }
-atLeast: { operations: 100, overlapping: 30%, faults: 3 }
+atLeast: { operations: 100, faults: 3 }

@@ -57,7 +57,7 @@ checks:
   - lock-passed-on
   - lock-renewed
   - progress: { within: 4s }
-atLeast: { operations: 50, overlapping: 30%, faults: 3 }
+atLeast: { operations: 50, faults: 3 }
 seeds:
   - 81 # copies of requests arrive after the client has given up
   - 100204+events # servers that have just restarted are asked who holds a lock

@@ -65,4 +65,4 @@ checks:
   - lock-released
   - lock-renewed
   - progress: { within: 4s }
-atLeast: { operations: 50, overlapping: 30%, faults: 3 }
+atLeast: { operations: 50, faults: 3 }

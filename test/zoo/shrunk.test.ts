@@ -37,9 +37,15 @@ async function shrunkFailure(loaded: Loaded) {
   const events = isLong ? 200_000 : 15_000;
   const { scenario, catalogue } = loaded;
   const pump = await makePump({});
-  const trial: Trial = (own, seed, record, replay) => simulate(own, seed, catalogue, pump, { record, ...(replay && { replay }) });
-  const shrunk = await shrink(scenario, await failingRun(loaded), trial, { catalogue, nowMs: () => 0, budget: { events } });
-  const verdictWith = async (protocol: Scenario['protocol']) => (await trial({ ...shrunk!.scenario, protocol }, shrunk!.seed, 'lean')).verdict;
+  const trial: Trial = (own, seed, record, replay) =>
+    simulate(own, seed, catalogue, pump, { record, ...(replay && { replay }) });
+  const shrunk = await shrink(scenario, await failingRun(loaded), trial, {
+    catalogue,
+    nowMs: () => 0,
+    budget: { events },
+  });
+  const verdictWith = async (protocol: Scenario['protocol']) =>
+    (await trial({ ...shrunk!.scenario, protocol }, shrunk!.seed, 'lean')).verdict;
   return verdictWith;
 }
 
@@ -47,7 +53,10 @@ test.each(isLong ? knownBad.map(({ name }) => name) : sample)('%s', async (name)
   const bad = await loadedNamed(name);
   const correct = await loadedNamed(/^extends: (\S+)/m.exec(readFileSync(bad.file, 'utf8'))![1]!);
   const verdictWith = await shrunkFailure(bad);
-  expect([await verdictWith(name), await verdictWith(correct.scenario.protocol)]).toEqual(['failed', 'passed']);
+  expect([await verdictWith(name), await verdictWith(correct.scenario.protocol)]).toEqual([
+    'failed',
+    'passed',
+  ]);
 });
 
 test('the script of a workload with two connections is the same run', async () => {
