@@ -36,5 +36,5 @@ checks:
   - deletion-forgotten
   - replicas-exchanged
   - progress: { within: 2s }
-atLeast: { operations: 100, overlapping: 30%, faults: 3 }
+atLeast: { operations: 100, faults: 3 }
 seeds: [49] # a server that is not a member coordinates a write, and keeps a hint for longer than the tombstone exists

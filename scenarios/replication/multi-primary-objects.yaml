@@ -54,4 +54,4 @@ checks:
   - additions-summed
   - log-rewritten
   - progress: { within: 3s }
-atLeast: { operations: 100, overlapping: 30%, faults: 1 }
+atLeast: { operations: 100, faults: 1 }

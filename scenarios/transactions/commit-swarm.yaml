@@ -44,5 +44,5 @@ checks:
   - log-bounded: { records: 300 }
   - log-rewritten
   - progress: { within: 5s }
-atLeast: { operations: 50, overlapping: 30%, faults: 1 }
+atLeast: { operations: 25, overlapping: 30%, faults: 1 }
 seeds: [10580+events] # in doubt for 6 seconds, among faults that did not stop

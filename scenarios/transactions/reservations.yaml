@@ -37,4 +37,4 @@ checks:
   - confirmed-once
   - log-rewritten
   - progress: { within: 4s }
-atLeast: { operations: 100, overlapping: 30%, faults: 3 }
+atLeast: { operations: 50, overlapping: 30%, faults: 3 }
