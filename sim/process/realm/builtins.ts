@@ -71,6 +71,8 @@ function planFor(name: string, entry: Entry, real: object, sample: object): Step
     if ((isOwn || ours?.value === null) && isListed) return [];
     // Reading some members prints a warning.
     const value = theirs.get && isListed ? undefined : quietly(() => Reflect.get(real, key));
+    // Such as `fs.lchmod`, which Linux does not have.
+    if ('value' in theirs && theirs.value === undefined) return [];
     const isPure = pure.has(key) || isData(key, value);
     if (isPure && (isOwn || (ours !== undefined && Object(value) !== value && !theirs.get))) return [];
     const { enumerable } = theirs;

@@ -14,6 +14,20 @@ const classes = [
   'EventSource',
 ].filter((name) => name in globalThis);
 
+/** Message ports send instances of the real class, and the `WebSocket` of a process those of its own. */
+const { MessageEvent: RealMessageEvent } = globalThis as Untyped;
+
+function messageEventOf(library: NodeLibrary): object {
+  const Own = library.require(undici).MessageEvent;
+  function hasInstance(this: Untyped, value: object): boolean {
+    return (
+      Object.prototype.isPrototypeOf.call(this.prototype, value) ||
+      (this === Own && value instanceof RealMessageEvent)
+    );
+  }
+  return Object.defineProperty(Own, Symbol.hasInstance, { value: hasInstance, configurable: true });
+}
+
 /** Adds undici to the library, and returns its globals as getters: it is loaded when one is used. */
 export function addFetch(library: NodeLibrary): object {
   library.add({ copies: /^internal\/deps\/undici\/undici$/ });
@@ -23,6 +37,10 @@ export function addFetch(library: NodeLibrary): object {
   for (const name of classes) {
     const get = () => library.require(undici)[name];
     Object.defineProperty(globals, name, { get, enumerable: true, configurable: true });
+  }
+  if (classes.includes('WebSocket')) {
+    const get = () => messageEventOf(library);
+    Object.defineProperty(globals, 'MessageEvent', { get, enumerable: true, configurable: true });
   }
   return globals;
 }
