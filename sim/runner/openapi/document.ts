@@ -41,7 +41,7 @@ export interface Parameter {
   readonly schema?: Schema;
 }
 
-export interface Link {
+interface Link {
   readonly operationId?: string;
   readonly operationRef?: string;
   readonly parameters?: Readonly<Record<string, unknown>>;
