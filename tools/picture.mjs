@@ -1,5 +1,5 @@
-/** `node tools/picture.mjs`: records the animation in the README from the real page. Needs Chromium and the last build. */
-import { execFileSync } from 'node:child_process';
+/** `node tools/picture.mjs`: makes the pictures in docs/images from real pages. Needs Chromium and the last build. */
+import { spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -12,12 +12,23 @@ const root = fileURLToPath(new URL('..', import.meta.url));
 const folder = mkdtempSync(join(tmpdir(), 'skerry-picture-'));
 const frameMs = 80;
 
-const words = ['play', 'raft', '--set', 'options.preVote=false', '--site', folder];
-execFileSync(process.execPath, [join(root, 'dist/skerry.js'), ...words], { stdio: 'ignore' });
+const skerry = (...words) =>
+  spawnSync(process.execPath, [join(root, 'dist/skerry.js'), ...words], { stdio: 'ignore' });
+skerry('replay', 'demo/unsynced', '--seed', '2', '--no-shrink', '--html', join(folder, 'failure.html'));
+skerry('play', 'raft', '--set', 'options.preVote=false', '--site', folder);
 const browser = await chromium.launch({
   executablePath: process.env.CHROMIUM ?? '/usr/bin/chromium',
   args: ['--no-sandbox', '--disable-lcd-text'],
 });
+
+// The diagram of a failure.
+for (const colorScheme of ['light', 'dark']) {
+  const view = await browser.newPage({ colorScheme, viewport: { width: 1000, height: 800 } });
+  await view.goto(pathToFileURL(join(folder, 'failure.html')).href);
+  await view.locator('.board').screenshot({ path: join(root, `docs/images/page-${colorScheme}.png`) });
+}
+
+// The animation: a write, the crash of the leader, and an election.
 const page = await browser.newPage({ viewport: { width: 1080, height: 740 } });
 // The page sees time pass only between two frames, so the result does not depend on the speed of this computer.
 await page.clock.install();

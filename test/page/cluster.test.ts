@@ -131,7 +131,6 @@ describe.skipIf(browserPath === undefined)('in a browser (skipped without Chromi
     await button(page, 'Pause').tap();
     await expect.poll(() => caption(page, 'n1'), { timeout: 20_000 }).toContain('paused');
     expect(await page.evaluate('document.documentElement.scrollWidth')).toBe(400);
-    await button(page, 'Close').tap();
     expect(await accessibilityProblems(page)).toEqual([]);
   });
 

@@ -50,7 +50,9 @@ export function Cluster({
     if (isByKeyboard) requestAnimationFrame(() => document.querySelector<HTMLElement>('.inspector')?.focus());
   };
   const hasPanels = playback?.hasPanels === true && !isCrowd(playback.servers);
-  const hands = scene && editing && handsOf(scene, branch, editing, player);
+  // On a phone, the inspector would cover what the action does.
+  const makeRoom = () => matchMedia('(max-width: 900px)').matches && setSelection(undefined);
+  const hands = scene && editing && handsOf(scene, branch, editing, player, makeRoom);
   return (
     <div
       class={`cluster ${hasPanels ? 'with-panels' : ''} ${isLesson ? 'taught' : ''}`}
@@ -107,6 +109,7 @@ function handsOf(
   { setup }: Branch,
   editing: Editing,
   player: Player,
+  onAct: () => void,
 ): Hands | undefined {
   if (nowUs + 1 >= Math.min(setup.scenario.durationUs, playback.endUs)) return undefined;
   return {
@@ -115,6 +118,7 @@ function handsOf(
     act(deed: Deed) {
       const actions = branched(editing.actions, nowUs, deed);
       const { atUs } = actions.at(-1)!;
+      onAct();
       player.shift(atUs);
       editing.onChange(actions, atUs);
       if (deed.type !== 'request' || player.isPlaying || prefersStillness()) return;

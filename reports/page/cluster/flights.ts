@@ -20,6 +20,8 @@ export interface Flight extends Pick<Arrival, 'from' | 'to' | 'message' | 'role'
   readonly shownUs: number;
   /** It travels between the sockets of ordinary programs, and its body is text. */
   readonly isBytes: boolean;
+  /** The machine has answered in place of its program, which is down. */
+  readonly isBounced: boolean;
   /** A heartbeat or the like, which says the same as many others. */
   isRoutine: boolean;
 }
@@ -110,6 +112,7 @@ function flightOf(
     isBytes: event.ports !== undefined,
     endUs: loss === undefined || atUs > partUs(1) ? atUs : stopUs,
     shownUs: isCopy ? stopUs : sentUs,
+    isBounced: (role === 'refusal' || role === 'reset') && around.isDown(from, sentUs),
     isRoutine: false,
   };
 }
@@ -146,7 +149,8 @@ function markRoutine(flights: readonly Flight[], { isAsking }: Surroundings): vo
 }
 
 /** A few words for a message, which fit next to it. */
-export function captionOf({ message, role, body, isBytes }: Flight): string {
+export function captionOf({ message, role, body, isBytes, isBounced }: Flight): string {
+  if (isBounced) return 'nobody there';
   if (role === 'refusal') return 'refused';
   if (role === 'reset') return 'reset';
   const name = message.slice(message.lastIndexOf('/') + 1);

@@ -1,6 +1,6 @@
 /** Paints what is numerous or moves: links, messages, and the dots of a crowd. */
 import { captionOf, type Flight, progressOf } from './flights.ts';
-import { between, isCrowd, type Layout, type Point } from './layout.ts';
+import { between, distanceToLine, isCrowd, type Layout, type Place, type Point } from './layout.ts';
 import type { MachineNow } from './playback.ts';
 import {
   cutOf,
@@ -63,20 +63,24 @@ export class Painter {
     if (notable.length <= captionsMax) for (const flight of notable) this.#caption(flight);
   }
 
-  /** An island under the machines. Those of a large side are not joined, because other sides may lie between them. */
+  /** An island under the machines. Two of them are joined unless a machine of another side is in the way. */
   #side(hosts: readonly string[], colour: string): void {
-    const places = hosts.flatMap((host) => this.#layout.places.get(host) ?? []);
+    const { places, em } = this.#layout;
+    const own = hosts.flatMap((host) => places.get(host) ?? []);
     const isFew = !isCrowd(this.#scene.playback.servers);
-    const margin = isFew ? 1.1 * this.#layout.em : 2;
-    for (const place of places) this.#circle(place, place.radius + margin, colour);
-    if (!isFew || places.length > 5) return;
-    for (const [index, one] of places.entries()) {
-      for (const other of places.slice(index + 1))
-        this.#line(one, other, colour, 2 * (Math.min(one.radius, other.radius) + margin));
-    }
-    if (places.length !== 3) return;
+    const margin = isFew ? 1.1 * em : 2;
+    for (const place of own) this.#circle(place, place.radius + margin, colour);
+    if (!isFew) return;
+    const others = [...places.values()].filter((place) => !own.includes(place));
+    const isClear = (one: Place, other: Place) =>
+      others.every((place) => distanceToLine(place, one, other) > 2 * (place.radius + margin));
+    const pairs = own.flatMap((one, index) => own.slice(index + 1).map((other) => [one, other] as const));
+    const joined = pairs.filter(([one, other]) => isClear(one, other));
+    for (const [one, other] of joined)
+      this.#line(one, other, colour, 2 * (Math.min(one.radius, other.radius) + margin));
+    if (own.length !== 3 || joined.length !== 3) return;
     this.#pen.beginPath();
-    for (const { x, y } of places) this.#pen.lineTo(x, y);
+    for (const { x, y } of own) this.#pen.lineTo(x, y);
     this.#pen.fill();
   }
 

@@ -8,7 +8,7 @@ import type { MachineNow } from './playback.ts';
 import type { Scene } from './scene.ts';
 import { lockText, storyText, withoutOwnerIds } from './words.ts';
 
-const logColumns = 12;
+const logColumns = 10;
 const transactionsMax = 3;
 const storyLines = 5;
 

@@ -28,6 +28,7 @@ export function RequestForm({ scene, hands, clients }: RequestFormProps) {
   };
   return (
     <form class="offers request" onSubmit={send}>
+      <h2>Send a request</h2>
       {clients.length > 1 && (
         <select
           aria-label="Client"
