@@ -29,7 +29,7 @@ for (const colorScheme of ['light', 'dark']) {
 }
 
 // The animation: a write, the crash of the leader, and an election.
-const page = await browser.newPage({ viewport: { width: 1080, height: 740 } });
+const page = await browser.newPage({ viewport: { width: 1180, height: 760 } });
 // The page sees time pass only between two frames, so the result does not depend on the speed of this computer.
 await page.clock.install();
 await page.goto(`${pathToFileURL(join(folder, 'raft.html')).href}#1/cluster/620000`);

@@ -66,7 +66,10 @@ function MachinePart({ machine, scene, hands }: PartProps & { readonly machine: 
   const others = faults.filter(({ fault }) => fault.kind !== 'kill' && fault.kind !== 'pause');
   const peers = scene.machines.filter((other) => other.host !== host && (isServer || other.isServer));
   const leftUs = timer && timer.kind !== 'next' ? timer.dueUs - scene.nowUs : 0;
-  const facts = [look.role ?? (isServer ? 'server' : 'client'), look.term, status !== 'up' && status];
+  const facts =
+    status === 'down'
+      ? [status]
+      : [look.role ?? (isServer ? 'server' : 'client'), look.term, status !== 'up' && status];
   return (
     <>
       <h2>

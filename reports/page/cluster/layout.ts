@@ -51,7 +51,7 @@ export function layOut(
   const ry = (height - top) / 2 - margin;
   const rx = Math.min(
     width / 2 - side,
-    (servers.length <= 3 ? 1 : servers.length <= 5 || isCrowd(servers) ? 1.4 : 1.9) * ry,
+    (servers.length <= 3 ? 1 : servers.length === 4 || isCrowd(servers) ? 1.4 : 1.9) * ry,
   );
   const captionAt = ({ x, y }: Point): Place['caption'] => {
     if (isRoomy && Math.abs(y - centre.y) > em) return x < centre.x - em ? 'left' : 'right';
