@@ -16,7 +16,7 @@ import { coursePage, lessonPage, playgroundPage } from '../runner/page.ts';
 import { sandboxOf } from '../runner/sandbox.ts';
 import { builtInFolder } from '../runner/scenario-files.ts';
 import { withWorkerPool } from '../runner/worker-pool.ts';
-import { quoted, shellWord } from './arguments.ts';
+import { near, quoted, shellWord } from './arguments.ts';
 import type { Command, ParsedArgs, Session } from './command.ts';
 import { type ExitCode, exitCodes } from './exit.ts';
 import { checkSeed } from './seed.ts';
@@ -102,6 +102,10 @@ async function writePlayground(target: string, given: ParsedArgs, folder: string
 async function scenarioOf(target: string, set: readonly string[]): Promise<Loaded> {
   // Most protocols are called like the folder of their scenarios.
   const isFile = (await stat(target).catch(() => undefined))?.isFile() === true;
+  const hint = near(target, [...catalogue.protocols.keys()]);
+  const isKnown =
+    existsSync(target) || catalogue.protocols.has(target) || (await scenarioNames()).includes(target);
+  if (!isKnown && hint !== undefined) throw new UsageError(`there is no protocol ${quoted(target)}`, hint);
   if (isFile || !catalogue.protocols.has(target)) return oneScenario(target, set, 'played');
   const loading = await sandboxOf(target, set);
   if (!loading.ok) throw badScenarios(loading.problems);

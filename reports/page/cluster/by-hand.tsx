@@ -66,7 +66,7 @@ export function ByHand({ branch: { run, setup, isBusy }, editing, player, childr
         <>
           <CommandLine text={`skerry replay ${file} --no-shrink`} />
           <p class="faint">
-            Its fingerprint is <code>{run.run?.fingerprint}</code>.
+            With <code>--reporter json</code>, it shows the fingerprint <code>{run.run?.fingerprint}</code>.
             {setup.scenario.protocol.startsWith('.') && ' Put the file next to the original scenario.'}
           </p>
         </>

@@ -30,7 +30,7 @@ export interface Lock {
 }
 
 /** How far a transaction or saga is on one machine. */
-export interface Stage {
+interface Stage {
   readonly transaction: string;
   readonly text: string;
   readonly tone: 'good' | 'bad' | 'open';

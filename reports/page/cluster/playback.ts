@@ -23,7 +23,7 @@ export interface MachineNow {
   readonly faults: readonly FaultFacts[];
 }
 
-export interface Timer {
+interface Timer {
   readonly dueUs: number;
   readonly ofUs: number;
   /** `own`: the one that the sketch names. `timeout`: of an operation. `next`: whichever fires next. */
