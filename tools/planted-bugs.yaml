@@ -378,7 +378,7 @@
       replace: "#round: HostId[] = [];"
       with: "#round: HostId[] = [];\n  readonly #suspected = new Set<HostId>();"
     - file: protocols/membership/member.ts
-      replace: "if (status !== 'suspect') return;"
+      replace: "if (status !== 'suspect' || this.#options.failureThreshold > 0) return;"
       with: "if (status !== 'suspect' || this.#suspected.has(member)) return;\n    this.#suspected.add(member);"
     - file: protocols/membership/member.ts
       replace: "if (this.#members.get(member) === state) "

@@ -5,7 +5,7 @@ const { STORE, RETRIES } = process.env;
 
 async function ask(path, options, retries) {
   try {
-    return await fetch(STORE + path, { ...options, signal: AbortSignal.timeout(300) });
+    return await fetch(STORE + path, { ...options, signal: AbortSignal.timeout(100) });
   } catch (error) {
     if (retries === 0) throw error;
     return ask(path, options, retries - 1);
