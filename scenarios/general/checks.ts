@@ -187,6 +187,7 @@ export const generalChecks: readonly Check[] = [
   recoversGoodput,
   everywhere('no-uncaught-error', 'No program leaves an error or a rejected promise uncaught.'),
   everywhere('assertions', 'Every condition that a program passes to `always` of skerry/assert is true.'),
+  everywhere('invariants', 'The queries and functions that a scenario lists as `invariants` hold.'),
   everywhere('no-livelock', 'No program keeps the run busy without letting time pass.'),
   everywhere('memory-bounded', 'No program uses up the memory of a run, which is 1 GB.'),
 ];

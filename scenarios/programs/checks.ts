@@ -1,6 +1,7 @@
 /** What is guaranteed for all programs, whatever they do. */
 import { duration } from '../../protocols/options.ts';
 import { atTheEnd, exposing, failed, passed, type Violation } from '../../sim/check/index.ts';
+import type { Check, FinishedRun } from '../../sim/index.ts';
 import { grace } from '../general/grace.ts';
 import { withOptions } from '../general/with-options.ts';
 
@@ -13,6 +14,8 @@ interface Exposed {
     readonly unanswered: readonly string[];
     /** The same, with a part of a response. */
     readonly unfinished: readonly string[];
+    /** The last ones whose connection the program has closed. */
+    readonly dropped?: readonly string[];
   };
 }
 
@@ -67,3 +70,39 @@ export const answersRequests = withOptions(
       },
     ),
 );
+
+type Shutdown = NonNullable<FinishedRun['shutdowns']>[number];
+
+/** A program that has waited this long may have given up on requests that a fault has delayed. */
+const patienceUs = 1_000_000;
+
+/** The requests that a program had accepted, and whose callers still waited when it closed their connections. */
+function cutOffBy({ before, after, wasKilled }: Shutdown): string[] {
+  const [first, last] = [httpUser(before)?.http, httpUser(after)?.http];
+  const open = ({ unanswered = [], unfinished = [] }: Partial<Exposed['http']> = {}) =>
+    [...unanswered, ...unfinished].map((request) => request.split(', after ')[0]!);
+  // What came in later has not had the whole grace period.
+  const left = open(last).filter((request) => !wasKilled || open(first).includes(request));
+  const dropped = (last?.dropped ?? []).filter((request) => !first?.dropped?.includes(request));
+  return [...dropped, ...left];
+}
+
+export const shutsDownGracefully: Check = {
+  name: 'graceful-shutdown',
+  about: 'A program that shuts down after SIGTERM finishes the HTTP requests that it has accepted.',
+  kind: 'history',
+  fits: ({ checks }) => checks.includes('graceful-shutdown'),
+  judge({ shutdowns = [] }) {
+    for (const shutdown of shutdowns) {
+      const { host, fromUs, toUs, wasKilled, isDisturbed } = shutdown;
+      const [request, ...others] = cutOffBy(shutdown);
+      if (request === undefined || (isDisturbed && toUs - fromUs >= patienceUs)) continue;
+      const when = toUs - fromUs < 1000 ? 'right' : `${((toUs - fromUs) / 1_000_000).toFixed(3)} s`;
+      const more = others.length === 0 ? '' : ` and ${others.length} more`;
+      const message = `${host} ${wasKilled ? 'was killed' : 'exited'} ${when} after SIGTERM, without finishing ${request}${more}`;
+      const about = { hosts: [host], sinceUs: [fromUs] };
+      return failed({ check: 'graceful-shutdown', message, about, atUs: toUs });
+    }
+    return passed;
+  },
+};

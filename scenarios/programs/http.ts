@@ -25,7 +25,7 @@ export const createHttpWorkload = (instantiate?: () => WorkloadFunctions): Workl
     // Less than the check `progress` allows by default.
     timeout: duration(2000, 'How long a client waits for a response.'),
   },
-  checks: ['requests-answered', 'progress'],
+  checks: ['requests-answered', 'progress', 'graceful-shutdown'],
   // Long enough for the usual circuit breakers and reconnection delays, which last up to half a minute.
   checkOptions: { ...patientAnswers, progress: { grace: 60_000 } },
 

@@ -1,7 +1,7 @@
 /** What clients do in scenarios with `machines`, and what is guaranteed there. */
 import { programClients } from '../../protocols/clients.ts';
 import type { Workload } from '../../sim/index.ts';
-import { answersRequests, patientAnswers } from './checks.ts';
+import { answersRequests, patientAnswers, shutsDownGracefully } from './checks.ts';
 import { http } from './http.ts';
 
 const none: Workload = {
@@ -15,10 +15,10 @@ const none: Workload = {
   },
   options: {},
   operations: [],
-  checks: ['requests-answered'],
+  checks: ['requests-answered', 'graceful-shutdown'],
   checkOptions: patientAnswers,
   program: () => () => {},
 };
 
 export const workloads = [none, http];
-export const checks = [answersRequests];
+export const checks = [answersRequests, shutsDownGracefully];

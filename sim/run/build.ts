@@ -19,6 +19,7 @@ import { Assertions, uncaughtViolation } from './assertions.ts';
 import { createFaultTimeline } from './availability.ts';
 import { CheckRunner } from './check-runner.ts';
 import { Clients, type Conductor } from './client-program.ts';
+import { DataInvariants } from './data-invariants.ts';
 import { Recorder } from './recorder.ts';
 import { Recording } from './recording.ts';
 import { Recovery } from './recovery.ts';
@@ -46,6 +47,7 @@ export interface Run extends Stage {
   readonly recovery: Recovery;
   readonly checks: CheckRunner;
   readonly assertions: Assertions;
+  readonly invariants: DataInvariants;
   readonly recorder: Recorder;
   readonly recording: Recording | undefined;
 }
@@ -70,6 +72,9 @@ export function buildRun(given: Scenario, seed: Seed, catalogue: Catalogue, opti
       if (!machine.up) recorder.killed(machine.id);
       recording?.observe(machine, world);
       if (checks.observe(machine, world)) end();
+      const violation =
+        faults.areHeld || checks.violations.length > 0 ? undefined : run.invariants.observe(machine);
+      if (violation !== undefined) end(violation);
     },
     uncaught: (machine, error) => end(uncaughtViolation(machine.id, error, world.nowUs)),
     ...(recording && { trace: (event) => void recording.trace.push(event) }),
@@ -96,6 +101,7 @@ export function buildRun(given: Scenario, seed: Seed, catalogue: Catalogue, opti
   const world: World = World.build(worldSpec(scenario), machines, choices, observer, membership);
   const faults = new Faults(world, new Set(scenario.without));
   faults.areHeld = clients?.setUpFailure !== undefined;
+  world.disturbances.untilUs = () => (faults.areHeld || conductor !== undefined ? 0 : scenario.durationUs);
   const run: Run = {
     scenario,
     seed,
@@ -109,6 +115,7 @@ export function buildRun(given: Scenario, seed: Seed, catalogue: Catalogue, opti
     nemesis: scenario.nemesis && new Nemesis(world, faults, scenario.nemesis, scenario.durationUs),
     recovery: new Recovery(world, faults, scenario.core),
     checks,
+    invariants: new DataInvariants(scenario, catalogue, world),
     assertions: new Assertions(world, end),
     recorder,
     recording,
@@ -126,16 +133,32 @@ export function finishedRun(run: Run): FinishedRun {
   const { workloads, models } = run.catalogue;
   const { core, phaseUs } = run.recovery;
   const { model = entryOf('workload', workloads, workload.type).model } = workload;
+  const { faults, endUs } = createFaultTimeline(run.faults.started, run.world.nowUs);
   return {
     isScripted: workload.script !== undefined || run.driver !== undefined,
     isComparedSerially: run.clients?.finalReads !== undefined,
     history: run.recorder.history(),
-    faultTimeline: createFaultTimeline(run.faults.started, run.world.nowUs),
+    faultTimeline: { faults: [...faults, ...run.world.disturbances.periods], endUs },
+    shutdowns: shutdownsOf(run),
     model: model === undefined || model === ownModel ? undefined : entryOf('model', models, model),
     ...(core && { healed: new Set(core.map(({ id }) => id)) }),
     recoveryUs: phaseUs,
     plannedEndUs: (phaseUs?.from ?? durationUs) + recoveryUs,
   };
+}
+
+function shutdownsOf({ world, faults }: Run): FinishedRun['shutdowns'] {
+  const others = faults.started.filter(
+    ({ line: { fault } }) => fault.kind !== 'restart' || fault.how !== 'stop',
+  );
+  const firstUs = Math.min(
+    others[0]?.line.atUs ?? Number.POSITIVE_INFINITY,
+    world.disturbances.periods[0]?.fromUs ?? Number.POSITIVE_INFINITY,
+  );
+  return world.machines
+    .flatMap(({ shutdowns }) => shutdowns)
+    .map((shutdown) => ({ ...shutdown, isDisturbed: firstUs <= shutdown.toUs }))
+    .sort((one, other) => one.toUs - other.toUs);
 }
 
 /** Operations also go into the fingerprint and the trace. */

@@ -111,6 +111,7 @@ function wordsIn(data: unknown): string[] {
 function isIdle({ scenario, catalogue, world, recorder, assertions }: Run): boolean {
   if (recorder.history().length > 0 || world.network.counters.sent > 0 || assertions.hasAsserted)
     return false;
+  if (Object.keys(scenario.invariants ?? {}).length > 0) return false;
   const usual = catalogue.workloads.get(scenario.workload.type)?.checks ?? [];
   return scenario.checks.every(({ name }) => usual.includes(name));
 }

@@ -141,8 +141,16 @@ async function play(run: Run, pump: Pump, options: RunControls & RunHooks, start
   if (stop.reason === 'paused' && isComparedSerially(run)) {
     stop = await world.loop.resume(checkedPump, async () => {
       finalState = await observe(run);
-      world.loop.stop();
+      world.loop.stop({ reason: 'paused' });
     });
+  }
+
+  // Data that must be right in the end gets the time to settle, without new operations.
+  while (stop.reason === 'paused') {
+    const nextUs = run.invariants.settle();
+    if (nextUs === undefined) break;
+    run.recorder.close();
+    stop = await world.loop.resume(checkedPump, () => pauseAt(nextUs));
   }
 
   for (const cleanUp of world.cleanUps) cleanUp();

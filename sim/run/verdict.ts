@@ -51,7 +51,9 @@ export function judge(run: Run, stop: Stop, nondeterminism: NondeterminismSource
   if (failure !== undefined) return passedUnless([{ type: 'set-up', failure }]);
   const unfinished = run.driver?.unfinished();
   if (unfinished !== undefined) return failed([{ check: testCheck, message: unfinished, about: {}, atUs }]);
-  const undecided = checks.finish(finishedRun(run));
+  const data = run.invariants.finish();
+  checks.violations.push(...data.violations);
+  const undecided = [...data.undecided, ...checks.finish(finishedRun(run))];
   if (checks.violations.length > 0) return failed(checks.violations);
   // A saved failure answers one question: whether it still happens. Only a checker that gave up leaves it open.
   if (run.scenario.regression !== undefined) {

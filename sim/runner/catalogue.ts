@@ -84,16 +84,20 @@ async function isScript(file: string): Promise<boolean> {
  * @throws ModuleError if there is no such module, or it does not contain the protocol
  */
 export async function loadCatalogue(
-  { protocol, machines, workload }: Programs,
+  { protocol, machines, workload, invariants }: Programs,
   options: CatalogueOptions = {},
 ): Promise<Resolved> {
   const { catalogue } = await import('../../scenarios/catalogue.ts');
   if (machines !== undefined) {
     const { loadMachines } = await import('./machines.ts');
     const folder = resolve(options.module ?? options.from ?? '.');
-    const loaded = await loadMachines(catalogue, machines, folder, (base, name) =>
+    let loaded = await loadMachines(catalogue, machines, folder, (base, name) =>
       withProtocol(base, name, { from: folder }),
     );
+    if (invariants !== undefined) {
+      const { withInvariants } = await import('./invariant-modules.ts');
+      loaded = await withInvariants(loaded, Object.values(invariants));
+    }
     if (workload?.run === undefined) return loaded;
     const { withWorkloadModule } = await import('./workload-module.ts');
     return withWorkloadModule(loaded, workload.run);

@@ -19,8 +19,16 @@ import {
 import type { ProcessHost } from '../world/process-host.ts';
 import { perPart } from './part-checks.ts';
 import { sha256 } from './program.ts';
+import { balancerProgram } from './surroundings/balancer.ts';
+import { standInProgram } from './surroundings/stand-in.ts';
 
 type Sources = Pick<LoadedModule, 'file' | 'sources' | 'hash' | 'modules'>;
+
+export interface WithMachines {
+  readonly catalogue: Catalogue;
+  /** Its `file` is the folder from which the scenario names files. */
+  readonly module: LoadedModule;
+}
 
 /** Adds a protocol to a catalogue, if it is in a user's module. */
 type AddProtocol = (
@@ -38,7 +46,7 @@ export async function loadMachines(
   machines: Machines,
   folder: string,
   addProtocol: AddProtocol,
-): Promise<{ readonly catalogue: Catalogue; readonly module: LoadedModule }> {
+): Promise<WithMachines> {
   let catalogue = base;
   const sources: Sources[] = [];
   const services: Sources[] = [];
@@ -65,10 +73,14 @@ export async function loadMachines(
       });
       roles[name] = role;
       services.push(module);
-    } else {
-      const { role, module } = await loadRole(name, spec, folder);
-      roles[name] = role;
-      sources.push(module);
+    } else if ('balancer' in spec) roles[name] = sheltered(name, () => balancerProgram(spec));
+    else if ('routes' in spec) roles[name] = sheltered(name, () => standInProgram(spec));
+    else {
+      const current = await loadRole(name, spec, folder);
+      const env = { ...spec.env, ...spec.upgrade?.env };
+      const next = spec.upgrade && (await loadRole(name, { ...spec, ...spec.upgrade, env }, folder));
+      roles[name] = next === undefined ? current.role : upgrading(current.role, next.role);
+      sources.push(current.module, ...(next === undefined ? [] : [next.module]));
     }
   }
   const system = combine(parts);
@@ -110,10 +122,46 @@ async function loadRole(name: string, spec: ProgramSpec, folder: string) {
   return { role, module };
 }
 
-const endingOf = ({ restartUs, mayCrash = false }: ProgramSpec) => ({
+/** Each machine runs the next version after its first orderly stop. */
+const upgrading = (current: Role, next: Role): Role => ({
+  ...current,
+  program(options) {
+    let role = current;
+    return (host: Host<never>) => {
+      if (role === next) host.log('runs the new version');
+      void role.program(options)(host);
+      // The last task is the first to run. That of the process never returns.
+      host.onStop(() => {
+        role = next;
+      });
+    };
+  },
+});
+
+/** One machine that random faults leave alone. */
+const sheltered = (name: string, create: () => (host: ProcessHost) => void): Role => ({
+  prefix: name,
+  isNamed: true,
+  isSheltered: true,
+  count: 1,
+  program: () => create() as (host: Host<never>) => void,
+});
+
+const endingOf = ({ restartUs, graceUs, mayCrash = false }: ProgramSpec) => ({
   mayCrash,
+  ...(graceUs !== undefined && { graceMs: graceUs / 1000 }),
   ...(restartUs !== undefined && { restartMs: restartUs / 1000 }),
 });
+
+/** The module of the machines, with the files and the hash of another one. */
+export function joinModules(module: LoadedModule, own: Sources): LoadedModule {
+  const files = own.modules.map((file) => relative(module.file, join(dirname(own.file), file)));
+  return {
+    ...module,
+    hash: sha256(module.hash + own.hash),
+    modules: [...new Set([...module.modules, ...files])].sort(),
+  };
+}
 
 function asOneModule(sources: readonly Sources[], folder: string): LoadedModule {
   const files = sources.flatMap(({ file, modules }) =>

@@ -1,16 +1,9 @@
 /** Loads the module that a scenario names as `workload.run`. */
-import { dirname, join, relative } from 'node:path';
 import type { WorkloadFunctions } from '../../scenarios/programs/http/functions.ts';
 import { createHttpWorkload } from '../../scenarios/programs/http.ts';
 import { ModuleError, near } from '../loader/module-error.ts';
-import { type LoadedModule, loadModule } from '../loader/modules.ts';
-import type { Catalogue } from '../scenario/catalogue.ts';
-import { sha256 } from './program.ts';
-
-interface WithMachines {
-  readonly catalogue: Catalogue;
-  readonly module: LoadedModule;
-}
+import { loadModule } from '../loader/modules.ts';
+import { joinModules, type WithMachines } from './machines.ts';
 
 /**
  * Replaces the workload `http` by one that runs the functions of the module.
@@ -34,13 +27,8 @@ export async function withWorkloadModule(
   const workload = createHttpWorkload(
     () => (own.instance?.() ?? own.exports) as unknown as WorkloadFunctions,
   );
-  const files = own.modules.map((file) => relative(module.file, join(dirname(own.file), file)));
   return {
     catalogue: { ...catalogue, workloads: new Map(catalogue.workloads).set(workload.name, workload) },
-    module: {
-      ...module,
-      hash: sha256(module.hash + own.hash),
-      modules: [...new Set([...module.modules, ...files])].sort(),
-    },
+    module: joinModules(module, own),
   };
 }

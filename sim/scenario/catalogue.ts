@@ -4,7 +4,7 @@
  */
 import type { Protocol } from '../../protocols/protocol.ts';
 import type { Model } from '../check/index.ts';
-import type { Check, Module, Workload } from './content.ts';
+import type { Check, DataInvariant, Module, Workload } from './content.ts';
 import { unknownName } from './issues.ts';
 import { hintFor, listed } from './nearest.ts';
 import type { ProblemDetails } from './problem.ts';
@@ -16,6 +16,8 @@ export interface Catalogue {
   readonly workloads: ReadonlyMap<string, Workload>;
   readonly checks: ReadonlyMap<string, Check>;
   readonly models: ReadonlyMap<string, Model>;
+  /** The functions among the `invariants` of a scenario, by their paths. Each run creates its own. */
+  readonly invariants?: ReadonlyMap<string, () => DataInvariant>;
 }
 
 /**
@@ -130,6 +132,7 @@ export function withModule(
     return failed(`it exports ${all.length} protocols: write ${listed(names, 'or')}`);
   }
   const merged = {
+    ...catalogue,
     protocols: new Map(catalogue.protocols).set(name, protocol),
     workloads: new Map([...catalogue.workloads, ...byName(workloads)]),
     checks: new Map([...catalogue.checks, ...byName(checks)]),

@@ -50,6 +50,17 @@ export const conditions: readonly Condition[] = [
     remove: ({ buggify, ...scenario }) => (buggify === undefined ? undefined : scenario),
   },
   {
+    name: 'faults of stand-ins',
+    remove(scenario) {
+      const faulty = Object.entries(scenario.machines ?? {}).filter(
+        ([, entry]) => 'routes' in entry && Object.keys(entry.faults).length > 0,
+      );
+      if (faulty.length === 0) return undefined;
+      const calm = Object.fromEntries(faulty.map(([name, entry]) => [name, { ...entry, faults: {} }]));
+      return { ...scenario, machines: { ...scenario.machines, ...calm } };
+    },
+  },
+  {
     name: 'varied settings',
     remove: ({ vary, ...scenario }) => (vary === undefined ? undefined : scenario),
   },

@@ -14,6 +14,7 @@ import type {
   OperationTraits,
   Verdict,
 } from '../check/index.ts';
+import type { Shutdown } from '../world/shutdown.ts';
 import type { Path } from './problem.ts';
 import type { RequestPlan } from './request-plan.ts';
 import type { Question, Session } from './session.ts';
@@ -159,6 +160,8 @@ export interface FinishedRun {
   readonly history: History;
   /** The end of the run, and when each fault was in force. */
   readonly faultTimeline: FaultTimeline;
+  /** The orderly stops of ordinary programs. `isDisturbed`: another fault may have delayed its requests. */
+  readonly shutdowns?: readonly (Shutdown & { readonly isDisturbed: boolean })[];
   /** The model of the workload, if it has one. */
   readonly model: Model | undefined;
   /** The machines for which all faults ended with the recovery phase. Default: all. */
@@ -172,3 +175,32 @@ export interface FinishedRun {
   /** The run is compared with serial runs when it is over. */
   readonly isComparedSerially?: boolean;
 }
+
+/**
+ * What a function among the `invariants` of a scenario can read. No time passes while it runs, so all its queries see the same moment.
+ * The invariant is violated if the function returns `false` or a list that is not empty, or if it throws. It must not be `async`.
+ *
+ * @example
+ * import type { Data } from 'skerry';
+ *
+ * export function everyChargeHasAnOrder({ query, calls }: Data) {
+ *   return calls('payments').length === query('db', 'select * from orders where paid').length;
+ * }
+ */
+export interface Data {
+  /**
+   * The rows that Postgres returns, or the reply of Redis, for which the parameters are further words of the command.
+   * If the service is down or the data is locked, this throws, and the evaluation does not count.
+   */
+  query<Result = Record<string, unknown>[]>(
+    service: string,
+    text: string,
+    parameters?: readonly unknown[],
+  ): Result;
+  /** The calls to a stand-in that have taken effect, in order. A body in JSON or a form is parsed. */
+  calls(standIn: string): { method: string; path: string; body: unknown }[];
+}
+
+export type DataInvariant = (data: Data) => unknown;
+
+export type RecordedCall = ReturnType<Data['calls']>[number];

@@ -4,6 +4,7 @@
  */
 
 import { isModulePath, splitModulePath } from './catalogue.ts';
+import { isFunctionPath } from './invariants.ts';
 import { withPaths } from './machines.ts';
 import { type Data, type DataMap, type Draft, isMap } from './source.ts';
 
@@ -43,13 +44,23 @@ export function mergePatch(inherited: Data | undefined, changes: Data): Data {
 }
 
 function relocatePrograms(scenario: DataMap, relocate: (path: string) => string): void {
-  const { protocol, machines, workload } = scenario;
+  const { protocol, machines, workload, invariants } = scenario;
   if (typeof protocol === 'string' && isModulePath(protocol)) {
     const { path } = splitModulePath(protocol);
     scenario.protocol = relocate(path) + protocol.slice(path.length);
   }
   for (const key of ['run', 'openapi']) {
     if (isMap(workload) && typeof workload[key] === 'string') workload[key] = relocate(workload[key]);
+  }
+  for (const [name, written] of Object.entries(isMap(invariants) ? invariants : {})) {
+    const short = typeof written === 'string' && isFunctionPath(written) ? 'run' : 'sql';
+    const invariant = typeof written === 'string' ? { [short]: written } : written;
+    if (!isMap(invariant)) continue;
+    if (typeof invariant.run === 'string') {
+      const { path } = splitModulePath(invariant.run);
+      invariant.run = relocate(path) + invariant.run.slice(path.length);
+    }
+    (invariants as DataMap)[name] = invariant;
   }
   if (!isMap(machines)) return;
   for (const [name, written] of Object.entries(machines)) {

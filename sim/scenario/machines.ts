@@ -1,11 +1,23 @@
-/** The section `machines`: ordinary Node programs, protocols and services, each on machines of its own. */
+/** The section `machines`: ordinary Node programs, protocols, services and their surroundings, each on machines of its own. */
 import { z } from 'zod';
 import { isModulePath, splitModulePath } from './catalogue.ts';
 import { reject, whenValid } from './issues.ts';
 import type { MachineSpec, Machines, ProgramSpec, ProtocolSpec } from './scenario.ts';
 import { checkReplicas, initWithPaths, service, writeService } from './services.ts';
+import { balancer, checkSurroundings, standIn, writeBalancer, writeStandIn } from './surroundings.ts';
 import { formatDuration } from './units.ts';
 import { map, optionValue, positiveDuration, text, whole } from './values.ts';
+
+const variables = z.record(z.string(), z.union([z.string(), z.number(), z.boolean()]));
+
+const asTexts = (env: z.output<typeof variables>) =>
+  Object.fromEntries(Object.entries(env).map(([key, own]) => [key, String(own)]));
+
+const version = map({
+  run: text(1_000).optional().describe('The new program. Default: the same.'),
+  args: z.array(z.string()).optional().describe('Its arguments. Default: the same.'),
+  env: variables.optional().describe('The environment variables that are new or different.'),
+}).transform(whenValid(({ env, ...value }) => ({ ...value, ...(env && { env: asTexts(env) }) })));
 
 const program = map({
   run: text(1_000).describe('The program, in JavaScript or TypeScript: `./api.ts`.'),
@@ -13,10 +25,7 @@ const program = map({
     .prefault(1)
     .describe('How many machines run it. With `count: 2`, `api` becomes `api1` and `api2`.'),
   args: z.array(z.string()).prefault([]).describe('Its arguments, in `process.argv`.'),
-  env: z
-    .record(z.string(), z.union([z.string(), z.number(), z.boolean()]))
-    .prefault({})
-    .describe('Its environment variables. It sees no others.'),
+  env: variables.prefault({}).describe('Its environment variables. It sees no others.'),
   disk: z
     .enum(['own', 'shared'])
     .prefault('own')
@@ -30,11 +39,23 @@ const program = map({
     .boolean()
     .prefault(false)
     .describe('Whether errors that it does not catch are allowed. They end the process in any case.'),
+  grace: positiveDuration
+    .optional()
+    .describe(
+      'How long it may take to exit after `SIGTERM`. If this is given, it must finish its requests even if it has no handler for that signal. Default: 30 s.',
+    ),
+  upgrade: z
+    .union([text(1_000).transform((run) => ({ run })), version])
+    .optional()
+    .describe(
+      'The next version, which each machine runs once a `restart` fault has stopped it in an orderly way.',
+    ),
 }).transform(
   whenValid(
-    ({ env, restart, mayCrash, ...value }): ProgramSpec => ({
+    ({ env, restart, mayCrash, grace, ...value }): ProgramSpec => ({
       ...value,
-      env: Object.fromEntries(Object.entries(env).map(([key, own]) => [key, String(own)])),
+      env: asTexts(env),
+      ...(grace !== undefined && { graceUs: grace }),
       ...(restart !== undefined && { restartUs: restart }),
       ...(mayCrash && { mayCrash }),
     }),
@@ -67,6 +88,8 @@ export const machines = z
       program,
       protocol,
       service,
+      balancer,
+      standIn,
     ]),
   )
   .transform(
@@ -87,11 +110,12 @@ export const machines = z
         return reject(context, { code: 'invalid-value', expected: ['name'], message, hint }, [wrong]);
       }
       checkReplicas(entries, context);
+      checkSurroundings(entries, context);
       return entries;
     }),
   )
   .describe(
-    'Ordinary Node programs, protocols and services, in place of a single protocol. Each runs on machines that the others reach by name: `{ api: ./api.ts, db: { service: postgres }, locks: { protocol: locks/raft } }`.',
+    'Ordinary Node programs, protocols, services, load balancers and stand-ins for outside APIs, in place of a single protocol. Each runs on machines that the others reach by name: `{ api: ./api.ts, db: { service: postgres }, locks: { protocol: locks/raft } }`.',
   );
 
 export const writeMachines = (own: Machines): z.input<typeof machines> =>
@@ -100,18 +124,26 @@ export const writeMachines = (own: Machines): z.input<typeof machines> =>
 function writeEntry(spec: MachineSpec): z.input<typeof machines>[string] {
   if ('protocol' in spec) return spec;
   if ('service' in spec) return writeService(spec);
-  const { args, env, restartUs, ...rest } = spec;
+  if ('balancer' in spec) return writeBalancer(spec);
+  if ('routes' in spec) return writeStandIn(spec);
+  const { args, env, restartUs, graceUs, upgrade, ...rest } = spec;
   return {
     ...rest,
     args: [...args],
     env: { ...env },
     ...(restartUs !== undefined && { restart: formatDuration(restartUs) }),
+    ...(graceUs !== undefined && { grace: formatDuration(graceUs) }),
+    ...(upgrade && { upgrade: structuredClone(upgrade) as z.input<typeof version> }),
   };
 }
 
 /** The entry with another path for each file that it names. */
 export function withPaths<Entry extends object>(entry: Entry, change: (path: string) => string): Entry {
-  const { run, init, protocol: name } = entry as Readonly<Record<string, unknown>>;
+  const { upgrade, ...rest } = entry as Readonly<Record<string, unknown>>;
+  const next = typeof upgrade === 'string' ? { run: upgrade } : upgrade;
+  if (typeof next === 'object' && next !== null)
+    return { ...(withPaths(rest, change) as Entry), upgrade: withPaths(next, change) };
+  const { run, init, protocol: name } = rest;
   if (typeof run === 'string') return { ...entry, run: change(run) };
   if (init !== undefined) return { ...entry, init: initWithPaths(init, change) };
   if (typeof name !== 'string' || !isModulePath(name)) return entry;

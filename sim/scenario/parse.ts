@@ -1,5 +1,6 @@
 /** Turns a text, or a value that a module exports, into a scenario, or into all its problems. */
 import type { Catalogue } from './catalogue.ts';
+import { invariants } from './invariants.ts';
 import { check, unknownKey } from './issues.ts';
 import { machines } from './machines.ts';
 import { type Issue, type Problem, type ProblemDetails, parsePath } from './problem.ts';
@@ -52,7 +53,7 @@ export function readScenario(value: unknown, options: ParseOptions): Parsed {
 export const defineScenario = (scenario: ScenarioFile | ScenarioExtension): typeof scenario => scenario;
 
 /** What the servers of a scenario run. */
-export type Programs = Partial<Pick<Scenario, 'protocol' | 'machines'>> & {
+export type Programs = Partial<Pick<Scenario, 'protocol' | 'machines' | 'invariants'>> & {
   readonly workload?: Pick<Scenario['workload'], 'run'>;
 };
 
@@ -65,7 +66,13 @@ export function programsOf(draft: Draft, set: readonly string[] = []): Programs 
   if (typeof protocol === 'string') return { protocol };
   const { data } = check(machines, source.root.machines, ['machines']);
   const run = isMap(workload) ? workload.run : undefined;
-  return data === undefined ? {} : { machines: data, ...(typeof run === 'string' && { workload: { run } }) };
+  if (data === undefined) return {};
+  const named = check(invariants, source.root.invariants, ['invariants']).data;
+  return {
+    machines: data,
+    ...(typeof run === 'string' && { workload: { run } }),
+    ...(named && { invariants: named }),
+  };
 }
 
 /** Checks a draft whose `extends` has been resolved. It applies `set` to the draft itself. */

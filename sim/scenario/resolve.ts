@@ -8,6 +8,7 @@ import { type Catalogue, isModulePath, lookUp } from './catalogue.ts';
 import type { Check, Workload } from './content.ts';
 import { hostIssues } from './host-mentions.ts';
 import { hostsOf } from './hosts.ts';
+import { invariantIssues } from './invariants.ts';
 import { unknownName } from './issues.ts';
 import { listed } from './nearest.ts';
 import { readOptions } from './options.ts';
@@ -78,6 +79,9 @@ class Resolver {
     if (nodes !== undefined && isMap(written.nemesis) && 'faults' in written.nemesis)
       this.#checkBudget(nodes);
     this.#checkSeeds();
+    const { invariants = {}, machines } = this.#sections;
+    if (machines !== undefined || !('machines' in written))
+      this.issues.push(...invariantIssues(invariants, machines ?? {}));
     if (protocol !== undefined && nodes !== undefined && workload !== undefined) {
       const { spares = 0 } = this.#sections;
       const hosts = hostsOf(protocol, { nodes, spares, clients: workload.spec.clients });
@@ -97,7 +101,7 @@ class Resolver {
     const { schema, name, about, protocol, duration, recovery, network, clocks, disk } = this.#sections;
     const { faults, nemesis, seeds, expect, limits, ties, atLeast, core, buggify, without, spares } =
       this.#sections;
-    const { regression, machines } = this.#sections;
+    const { regression, machines, invariants } = this.#sections;
     if (schema === undefined || name === undefined || about === undefined || protocol === undefined)
       return undefined;
     if (nodes === undefined || options === undefined || workload === undefined || checks === undefined)
@@ -129,6 +133,7 @@ class Resolver {
       ...(buggify && { buggify }),
       ...(without && { without }),
       checks,
+      ...(invariants && { invariants }),
       seeds,
       expect,
       limits,
@@ -303,6 +308,7 @@ class Resolver {
     const own = workload.checks.filter((name) => !usual.includes(name));
     const readsModel = ({ name }: CheckSpec) => {
       const check = this.#catalogue.checks.get(name)!;
+      if (workload.takesRequests && usual.includes(name)) return false;
       // Weaker checks, such as convergence, judge the same operations.
       return own.includes(name) || ('judge' in check && check.fits !== undefined);
     };

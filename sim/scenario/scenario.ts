@@ -15,6 +15,7 @@ import type {
 import type { OwnModelSettings } from './own-model.ts';
 import type { RequestSettings } from './requests.ts';
 import type { ServiceSpec } from './services.ts';
+import type { BalancerSpec, StandInSpec } from './surroundings.ts';
 
 export interface Scenario {
   readonly schema: 1;
@@ -49,6 +50,8 @@ export interface Scenario {
   /** Settings that vary between seeds. */
   readonly vary?: readonly Variation[];
   readonly checks: readonly CheckSpec[];
+  /** What must hold for the data of services, by name. */
+  readonly invariants?: Readonly<Record<string, InvariantSpec>>;
   /** Seeds that run first, before any others. */
   readonly seeds: readonly string[];
   readonly expect: Expectation;
@@ -64,7 +67,7 @@ export interface Scenario {
 }
 
 /** An entry of `machines`. */
-export type MachineSpec = ProgramSpec | ProtocolSpec | ServiceSpec;
+export type MachineSpec = ProgramSpec | ProtocolSpec | ServiceSpec | BalancerSpec | StandInSpec;
 
 /** The servers of a protocol. */
 export interface ProtocolSpec {
@@ -90,6 +93,20 @@ export interface ProgramSpec {
   readonly restartUs?: number;
   /** Uncaught errors end the process, and violate nothing. */
   readonly mayCrash?: boolean;
+  /** How long it may take to exit after SIGTERM. */
+  readonly graceUs?: number;
+  /** What changes on each of its machines with the first orderly stop. `env` adds to the other. */
+  readonly upgrade?: Partial<Pick<ProgramSpec, 'run' | 'args' | 'env'>>;
+}
+
+/** It has either `sql` or `run`. */
+export interface InvariantSpec {
+  readonly sql?: string;
+  /** What gets the query. Default: the only Postgres that is no replica. */
+  readonly service?: string;
+  /** A module as the file writes it, and after `#` the name of its export. */
+  readonly run?: string;
+  readonly when: 'always' | 'after-recovery';
 }
 
 export type Machines = Readonly<Record<string, MachineSpec>>;

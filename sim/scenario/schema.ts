@@ -7,6 +7,7 @@ import type { BuggifySpec, ClockSpec, DiskSpec, TimeServiceSpec } from '../world
 import { faultKind } from './faults/kinds.ts';
 import { nemesis } from './faults/nemesis.ts';
 import { timedFault } from './faults/timed-fault.ts';
+import { invariants } from './invariants.ts';
 import { reject, whenValid } from './issues.ts';
 import { machines } from './machines.ts';
 import { network } from './network.ts';
@@ -292,6 +293,7 @@ export const scenarioFile = map({
       'Settings that vary between seeds, with their other values: `{ nodes: [4], network.duplicate: [1%, 20%] }`. Each seed uses the value of the file or one of these. Keys are written as for `--set`.',
     ),
   checks: z.array(check).optional().describe('The checks to apply. Default: those of the workload.'),
+  invariants: invariants.optional(),
   seeds: z
     .array(seed)
     .prefault([])

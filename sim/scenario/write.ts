@@ -62,6 +62,7 @@ export function writeScenario(scenario: Scenario, catalogue: Catalogue): Scenari
         catalogue.workloads.get(scenario.workload.type)?.checkOptions?.[check.name],
       ),
     ),
+    ...(scenario.invariants && { invariants: scenario.invariants }),
     seeds: [...scenario.seeds],
     expect,
     limits,

@@ -27,6 +27,7 @@ import { SimulatedDisk } from './host-disk.ts';
 import { type Handler, type Incarnation, neverSettles } from './incarnation.ts';
 import type { Call, MessageKind, MessageKinds, Packet, PacketRole } from './packet.ts';
 import type { OutputStream, ProcessHost, Run } from './process-host.ts';
+import type { ShutdownPolicy } from './shutdown.ts';
 import type { Sockets } from './sockets/api.ts';
 
 /** How much of a line the trace contains. */
@@ -166,6 +167,10 @@ class SimulatedHost<W extends Wire> implements Host<W>, Omit<ProcessHost, keyof 
 
   onUncaught(handler: (error: unknown, isRejection: boolean) => boolean): void {
     this.#incarnation.onUncaught = handler;
+  }
+
+  setShutdown(policy: ShutdownPolicy): void {
+    this.#incarnation.shutdownPolicy = policy;
   }
 
   uncaught(error: unknown): void {

@@ -2,6 +2,7 @@
 import type { HostId, Shape } from '../../protocols/host.ts';
 import type { MachineContext } from './context.ts';
 import type { Packet } from './packet.ts';
+import type { ShutdownPolicy, Stopping } from './shutdown.ts';
 import type { Sockets } from './sockets/api.ts';
 import type { Storage } from './spec.ts';
 
@@ -25,6 +26,9 @@ export class Incarnation {
   onUncaught: ((error: unknown, isRejection: boolean) => boolean) | undefined = undefined;
   /** See `ProcessHost`. */
   onTurn: (() => void) | undefined = undefined;
+  /** Only of an ordinary process. */
+  shutdownPolicy: ShutdownPolicy | undefined = undefined;
+  stopping: Stopping | undefined = undefined;
   /** By `MessageKind.number`. */
   readonly handlers: (Handler | undefined)[] = [];
   /** What the program has declared about requests, by `MessageKind.number`. */

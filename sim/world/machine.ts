@@ -24,6 +24,7 @@ import { Incarnation } from './incarnation.ts';
 import type { Packet } from './packet.ts';
 import type { Output } from './process-host.ts';
 import type { Service } from './service.ts';
+import type { Shutdown } from './shutdown.ts';
 import type { Storage } from './spec.ts';
 
 /** How long a supervisor waits before it restarts a program that ended because of a disk error. */
@@ -44,6 +45,7 @@ export class Machine implements MachineContext {
   readonly output: Output = { stdout: [], stderr: [] };
   /** Where its programs have listened since the start of the run: `port 8080 of 127.0.0.1`. */
   readonly listened = new Set<string>();
+  readonly shutdowns: Shutdown[] = [];
   readonly diskFaults: DiskFaultHooks[] = [];
   readonly lookupFaults: (() => boolean)[] = [];
   incarnation: Incarnation | undefined;
@@ -190,6 +192,7 @@ export class Machine implements MachineContext {
   exit(status: number, restartMs?: number): void {
     if (this.incarnation === undefined) return;
     this.output.exitStatus = status;
+    this.#recordShutdown(this.incarnation, false);
     this.#endedBecause(status, restartMs === undefined ? undefined : Math.round(restartMs * 1000));
   }
 
@@ -206,6 +209,8 @@ export class Machine implements MachineContext {
   async stop(): Promise<void> {
     const incarnation = this.incarnation;
     if (incarnation === undefined) return;
+    if (incarnation.stopping !== undefined) return incarnation.ended;
+    this.#beginGracePeriod(incarnation);
     const stopping = async () => {
       for (const task of [...incarnation.stopTasks].reverse()) {
         try {
@@ -218,6 +223,26 @@ export class Machine implements MachineContext {
     };
     // After a kill the current task never settles.
     await Promise.race([stopping(), incarnation.ended]);
+  }
+
+  #beginGracePeriod(incarnation: Incarnation): void {
+    const { shutdownPolicy } = incarnation;
+    if (shutdownPolicy === undefined) return;
+    const fromUs = this.world.loop.nowUs;
+    incarnation.stopping = { fromUs, before: { ...incarnation.state() }, afterwards: [] };
+    this.world.at(fromUs + Math.round(shutdownPolicy.graceMs * 1000), () => {
+      if (!incarnation.alive) return;
+      this.#recordShutdown(incarnation, true);
+      this.kill('keep');
+    });
+  }
+
+  #recordShutdown(incarnation: Incarnation, wasKilled: boolean): void {
+    const { stopping, shutdownPolicy } = incarnation;
+    if (stopping === undefined || shutdownPolicy?.isCrash()) return;
+    const { fromUs, before } = stopping;
+    const [toUs, after] = [this.world.loop.nowUs, { ...incarnation.state() }];
+    this.shutdowns.push({ host: this.id, fromUs, toUs, wasKilled, before, after });
   }
 
   pause(): void {
@@ -321,6 +346,7 @@ export class Machine implements MachineContext {
     incarnation.alive = false;
     this.world.aboutToEnd(this.index);
     incarnation.end();
+    for (const task of incarnation.stopping?.afterwards ?? []) this.world.at(this.world.loop.nowUs, task);
     this.service?.ended();
     this.incarnation = undefined;
     this.paused = false;

@@ -1,11 +1,14 @@
 /** What a simulated operating system process needs besides a `Host`: it ends by itself, and has sockets and an output. */
 import type { Host } from '../../protocols/host.ts';
+import type { Disturbances } from './disturbances.ts';
+import type { ShutdownPolicy } from './shutdown.ts';
 import type { Sockets } from './sockets/api.ts';
 
 /** What the machines of a run share. */
 export interface Run {
   /** Called when the run is over, to free what the garbage collector cannot. */
   readonly cleanUps: (() => void)[];
+  readonly disturbances: Disturbances;
 }
 
 export interface ProcessHost extends Host<never> {
@@ -28,6 +31,8 @@ export interface ProcessHost extends Host<never> {
    * @param isRejection a promise was rejected, or a microtask failed
    */
   onUncaught(handler: (error: unknown, isRejection: boolean) => boolean): void;
+  /** Gives an orderly stop a time limit of its own, and has it recorded. */
+  setShutdown(policy: ShutdownPolicy): void;
   /** Reports an error that the program has not caught. */
   uncaught(error: unknown): void;
   /** Adds a function that is called after each event, when all that the event made runnable has run. */

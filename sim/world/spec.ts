@@ -271,7 +271,8 @@ export type Fault =
   | { readonly kind: 'dns'; readonly targets: Targets; readonly odds: Ratio }
   /**
    * Restarts the targets one after another, `rounds` times: a rolling restart, or a crash loop if there is one target.
-   * `stop` lets a program finish its `onStop` tasks, for as long as it is meant to be down; `crash` is a power loss.
+   * `stop` lets a program finish its `onStop` tasks, for as long as it is meant to be down, or for the grace period of an
+   * ordinary process; `crash` is a power loss.
    */
   | {
       readonly kind: 'restart';

@@ -14,6 +14,7 @@ import { type DiskSamplers, eventKind, type WorldContext } from './context.ts';
 import { DamageLedger } from './damage-ledger.ts';
 import { type DiskTraits, StoredFiles } from './disk.ts';
 import { createSampler } from './distribution.ts';
+import { Disturbances } from './disturbances.ts';
 import type { EventOrder } from './event-order.ts';
 import type {
   HostEventFields,
@@ -108,6 +109,7 @@ export class World implements WorldContext, NetworkContext, EventHandler {
   syncs = 0;
   /** See `Run`. */
   readonly cleanUps: (() => void)[] = [];
+  readonly disturbances = new Disturbances(() => this.nowUs);
   readonly freezer = new MessageFreezer();
   readonly names: readonly HostId[];
   readonly servers: readonly HostId[];

@@ -152,7 +152,7 @@ describe('an orderly stop', () => {
   const stopped = (args: string[], body: (world: TestWorld) => Promise<void>) =>
     assertBody(
       'stop',
-      { machines: { server: { run: program('stops.cjs'), args } }, seeds: 1 },
+      { machines: { server: { run: program('stops.cjs'), args, grace: '2s' } }, seeds: 1 },
       async (world) => {
         await world.sleep('1s');
         world.fault({ restart: { targets: ['server'], down: '2s' } });

@@ -1,5 +1,6 @@
 /** Reaches the programs of machines from machines that run none, such as the clients of a test. */
-import type { Socket } from 'node:net';
+import type http from 'node:http';
+import type net from 'node:net';
 import type { Host } from '../../../protocols/host.ts';
 import type { ProcessHost } from '../../world/process-host.ts';
 import { EventLoop } from '../loop/event-loop.ts';
@@ -11,19 +12,26 @@ import { addHttp } from '../web/web.ts';
 /** Clients trust every certificate, without a warning: scenarios name no authorities for them. */
 const trusting = { env: { NODE_TLS_REJECT_UNAUTHORIZED: '0' }, emitWarning() {} };
 
-export function clientOn(host: Host<never>) {
+function libraryOn(host: Host<never>): NodeLibrary {
   const library = new NodeLibrary({ process: derive(process, trusting) });
-  const loop = new EventLoop(host, library);
-  const modules = addHttp({ host: host as ProcessHost, loop, library });
+  addHttp({ host: host as ProcessHost, loop: new EventLoop(host, library), library });
+  return library;
+}
+
+/** For skerry's own servers, which need no process. */
+export function modulesOn(host: Host<never>): { readonly http: typeof http; readonly net: typeof net } {
+  const library = libraryOn(host);
+  return { http: library.require('http'), net: library.require('net') };
+}
+
+export function clientOn(host: Host<never>) {
+  const library = libraryOn(host);
   const connections = new Connections(library, host.clock);
   return {
     fetch: (url: string, init?: RequestInit) => clientFetch(connections, url, init),
-    connect(port: number, machine: string): Promise<Socket> {
+    connect(port: number, machine: string): Promise<net.Socket> {
       return new Promise((resolve, reject) => {
-        const socket = (modules.net() as { connect(port: number, host: string): Socket }).connect(
-          port,
-          machine,
-        );
+        const socket = (library.require('net') as typeof net).connect(port, machine);
         socket.once('connect', () => resolve(socket)).once('error', reject);
       });
     },

@@ -1,4 +1,4 @@
-/** Notes which HTTP requests someone still waits for, for the check `requests-answered`. */
+/** Notes which HTTP requests someone still waits for, for the checks `requests-answered` and `graceful-shutdown`. */
 import type http from 'node:http';
 import type { Host } from '../../../protocols/host.ts';
 
@@ -15,10 +15,14 @@ interface Open {
 /** Responses that are meant to stay open, and may be silent for any time. */
 const endless = /^content-type: *(text\/event-stream|multipart\/x-mixed-replace)/im;
 
+const droppedMax = 10;
+
 export class Unanswered {
   /** What this process waits for, and what others wait for. */
   readonly #sent = new Map<Request, Open>();
   readonly #received = new Map<Response, Open>();
+  /** The last requests whose connection the program has closed without finishing the response. */
+  #dropped: readonly string[] = [];
   #count = 0;
 
   constructor(host: Host<never>) {
@@ -40,6 +44,7 @@ export class Unanswered {
     response.once('finish', () => this.#received.delete(response));
     response.once('close', () => {
       if (!this.#received.delete(response)) return;
+      if (isDropped(response)) this.#dropped = [...this.#dropped, open.text].slice(-droppedMax);
       // The caller has left. Nobody needs the answers to what the process may have asked on its behalf.
       for (const [sent, { number }] of this.#sent) if (number > open.number) this.#sent.delete(sent);
     });
@@ -58,7 +63,7 @@ export class Unanswered {
     const waiting = [...this.#sent].flatMap(([sent, { text }]) =>
       sent.writableEnded && !sent.res ? [text] : [],
     );
-    return { waiting, unanswered, unfinished };
+    return { waiting, unanswered, unfinished, ...(this.#dropped.length > 0 && { dropped: this.#dropped }) };
   }
 
   #open(method: string | undefined, url: string | undefined): Open {
@@ -70,6 +75,17 @@ export class Unanswered {
 /** Whether it is the turn of the program: it has the whole request, and the caller takes what it writes. */
 function isOwed(response: Response): boolean {
   if (response.writableEnded || response.destroyed || response.writableNeedDrain) return false;
+  return isDue(response);
+}
+
+/** Whether a connection was closed neither by the caller nor because of an error. */
+function isDropped(response: Response): boolean {
+  const { readableEnded, errored } = response.req.socket;
+  return !response.writableEnded && !readableEnded && !errored && isDue(response);
+}
+
+/** Whether the request is complete, and its response is meant to end. */
+function isDue(response: Response): boolean {
   // `getHeader` does not know the headers that were passed to `writeHead`.
   const { _header: head } = response as { _header?: string | null };
   const type = `content-type: ${response.getHeader('content-type')}`;

@@ -17,7 +17,12 @@ export interface ProcessOptions {
   readonly restartMs?: number;
   /** An uncaught error ends it, and is no error of the run. */
   readonly mayCrash?: boolean;
+  /** How long it may take to exit after SIGTERM. A process that is given this is expected to handle the signal. */
+  readonly graceMs?: number;
 }
+
+/** As in Kubernetes. */
+const graceMsDefault = 30_000;
 
 /** Without a handler, Node goes on after these signals. */
 const harmless = new Set(['SIGCHLD', 'SIGCONT', 'SIGPIPE', 'SIGURG', 'SIGUSR1', 'SIGWINCH', 'SIGXFSZ']);
@@ -29,6 +34,8 @@ export class Supervision implements Ending {
   readonly #loop: EventLoop;
   readonly #cleanUps: Thread['cleanUps'];
   #isStopping = false;
+  /** It did not end by its own decision. */
+  #isCrash = false;
 
   constructor(host: ProcessHost, options: ProcessOptions, { process, loop, cleanUps }: Thread) {
     this.#host = host;
@@ -42,6 +49,7 @@ export class Supervision implements Ending {
       else loop.owner.uncaught(error);
       return true;
     });
+    host.setShutdown({ graceMs: options.graceMs ?? graceMsDefault, isCrash: () => this.#isCrash });
     // An orderly stop waits until the process ends, or kills it when its time is up.
     host.onStop(() => {
       this.#isStopping = true;
@@ -69,6 +77,7 @@ export class Supervision implements Ending {
 
   crashed(status: number, error: unknown): void {
     const { mayCrash = false } = this.#options;
+    this.#isCrash = true;
     if (mayCrash) {
       const text = error instanceof Error ? `${error.name}: ${error.message}` : String(error);
       this.#host.print('stderr', `Uncaught ${text}`);
@@ -82,7 +91,9 @@ export class Supervision implements Ending {
   #receive(number: number): void {
     const names = namesOf(number);
     const handled = names.filter((name) => name !== 'SIGKILL' && this.#process.emit(name, name, number));
-    if (handled.length === 0 && !names.some((name) => harmless.has(name))) this.#exit(128 + number);
+    if (handled.length > 0 || names.some((name) => harmless.has(name))) return;
+    this.#isCrash = this.#options.graceMs === undefined;
+    this.#exit(128 + number);
   }
 
   #exit(status: number, error?: Error): void {

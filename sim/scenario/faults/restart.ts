@@ -7,7 +7,7 @@ import { notation, writeTargets } from './notation.ts';
 export const restart = notation({
   kind: 'restart',
   about: 'rolling restarts and crash loops',
-  text: 'Stops the targets one after another, and starts each again after `down`. The next one follows `gap` later. With `how: stop` (the default) a program has the time `down` to shut down cleanly, and its disk keeps everything. With `how: crash` the power fails, as with `kill`. One target and many `rounds` make a crash loop.',
+  text: 'Stops the targets one after another, and starts each again after `down`. The next one follows `gap` later. With `how: stop` (the default) a program has the time `down` to shut down cleanly, and its disk keeps everything. An ordinary program gets `SIGTERM`, and is started again only when it has exited or its `grace` is over. With `how: crash` the power fails, as with `kill`. One target and many `rounds` make a crash loop.',
   examples: [
     '{ at: 2s, restart: { targets: all, down: 200ms, gap: 1s } }',
     '{ at: 2s, for: 3s, restart: { targets: one, how: crash, down: 50ms, gap: 100ms, rounds: 20 } }',

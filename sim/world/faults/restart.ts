@@ -23,11 +23,17 @@ export const restart: FaultInjector<'restart'> = {
       if (fault.how === 'crash') machine.kill('lose-unsynced');
       else void machine.stop();
     };
-    const boot = (machine: Machine) => {
-      if (!isDown.delete(machine)) return;
-      // A program that is still stopping has had enough time.
+    const boot = (machine: Machine, next = () => {}) => {
+      if (!isDown.delete(machine)) return next();
+      const start = () => {
+        if (shared.killed.release(machine)) world.restart(machine);
+        next();
+      };
+      // An ordinary process has a grace period of its own. Any other program that is still stopping has had enough time.
+      const stopping = machine.incarnation?.stopping;
+      if (stopping !== undefined) return void stopping.afterwards.push(start);
       machine.kill('keep');
-      if (shared.killed.release(machine)) world.restart(machine);
+      return start();
     };
     /** Restarts one target, then continues with the next. */
     const step = (round: number, index: number) => {
@@ -36,11 +42,11 @@ export const restart: FaultInjector<'restart'> = {
       const isLast = index + 1 === targets.length;
       const downUs = remaining.has(machine) ? down.next(random) : 0;
       if (remaining.has(machine)) end(machine);
-      world.at(world.nowUs + downUs, () => {
-        boot(machine);
+      const next = () => {
         const gapUs = Math.max(1, gap.next(random));
         world.at(world.nowUs + gapUs, () => step(isLast ? round + 1 : round, isLast ? 0 : index + 1));
-      });
+      };
+      world.at(world.nowUs + downUs, () => boot(machine, next));
     };
     step(0, 0);
 

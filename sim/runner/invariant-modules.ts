@@ -1,0 +1,32 @@
+/** Loads the functions that a scenario names as `invariants`. */
+import { ModuleError, near } from '../loader/module-error.ts';
+import { loadModule } from '../loader/modules.ts';
+import { splitModulePath } from '../scenario/catalogue.ts';
+import type { DataInvariant } from '../scenario/content.ts';
+import type { InvariantSpec } from '../scenario/scenario.ts';
+import { joinModules, type WithMachines } from './machines.ts';
+
+/**
+ * Adds them to the catalogue. Their paths start from the folder of the machines' programs.
+ * @throws ModuleError a module cannot be loaded, or does not export the function
+ */
+export async function withInvariants(
+  loaded: WithMachines,
+  specs: readonly InvariantSpec[],
+): Promise<WithMachines> {
+  const invariants = new Map<string, () => DataInvariant>();
+  let { module } = loaded;
+  for (const run of new Set(specs.flatMap((spec) => spec.run ?? []))) {
+    const { path, protocol: name = 'default' } = splitModulePath(run);
+    const own = await loadModule(path, { from: module.file });
+    if (typeof own.exports[name] !== 'function') {
+      const message = `it exports no function "${name}"`;
+      const hint = `write export ${name === 'default' ? 'default function ' : `function ${name}`}({ query }) { … }`;
+      throw new ModuleError([{ file: near(own.file), code: 'invalid-file', message, hint }]);
+    }
+    // Each run gets variables of its own.
+    invariants.set(run, () => (own.instance?.() ?? own.exports)[name] as DataInvariant);
+    module = joinModules(module, own);
+  }
+  return { catalogue: { ...loaded.catalogue, invariants }, module };
+}

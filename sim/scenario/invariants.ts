@@ -1,0 +1,77 @@
+/** The section `invariants`: queries and functions about the data of services. */
+import { z } from 'zod';
+import { isModulePath } from './catalogue.ts';
+import { reject, unknownName, whenValid } from './issues.ts';
+import type { Issue } from './problem.ts';
+import type { InvariantSpec, Machines } from './scenario.ts';
+import { map, nameOf, text } from './values.ts';
+
+const invariant = map({
+  sql: text(10_000)
+    .optional()
+    .describe('A query that returns the rows which break the invariant, or a single boolean.'),
+  service: text(100).optional().describe('The Postgres service that gets the query. Default: the only one.'),
+  run: text(1_000)
+    .optional()
+    .describe('In place of `sql`, a function: `./invariants.ts#stockAddsUp`, or the default export.'),
+  when: nameOf('time', ['always', 'after-recovery'])
+    .prefault('always')
+    .describe('Whether it must hold for all data that is committed, or only when everything has settled.'),
+}).transform(
+  whenValid((value, context): InvariantSpec => {
+    if ((value.sql === undefined) === (value.run === undefined)) {
+      return reject(context, { code: 'conflict', message: 'an invariant has either sql or run' });
+    }
+    if (value.run === undefined || value.service === undefined) return value;
+    const message = 'a function names the service in each query';
+    return reject(context, { code: 'conflict', message }, ['service']);
+  }),
+);
+
+/** Whether the short form of an invariant names a function. */
+export const isFunctionPath = (written: string): boolean =>
+  isModulePath(written) && /\.[cm]?[jt]s(#[\w$]+)?$/.test(written);
+
+export const invariants = z
+  .record(
+    z.string(),
+    z.union([
+      text(10_000)
+        .transform(
+          (written): z.input<typeof invariant> =>
+            isFunctionPath(written) ? { run: written } : { sql: written },
+        )
+        .pipe(invariant),
+      invariant,
+    ]),
+  )
+  .describe(
+    'What must hold for the data of services, by name: `{ no overdraft: select * from accounts where balance < 0 }`.',
+  );
+
+/** The services that a query without `service` could mean. */
+export const postgresPrimaries = (machines: Machines): string[] =>
+  Object.entries(machines).flatMap(([name, entry]) =>
+    'service' in entry && entry.service === 'postgres' && entry.replicaOf === undefined ? [name] : [],
+  );
+
+export function invariantIssues(all: Readonly<Record<string, InvariantSpec>>, machines: Machines): Issue[] {
+  const entries = Object.entries(machines);
+  const hasData = entries.some(([, entry]) => 'service' in entry || 'routes' in entry);
+  const known = entries.flatMap(([name, entry]) =>
+    'service' in entry && entry.service === 'postgres' ? [name] : [],
+  );
+  const primaries = postgresPrimaries(machines);
+  return Object.entries(all).flatMap(([name, { sql, service }]): Issue[] => {
+    const path = ['invariants', name];
+    const missing = (message: string, hint: string): Issue[] => [{ path, code: 'missing', message, hint }];
+    if (!hasData) return missing('there is no service to query', 'add db: { service: postgres } to machines');
+    if (sql === undefined) return [];
+    if (known.length === 0) return missing('sql needs Postgres', 'write a function: ./invariants.ts');
+    if (service !== undefined)
+      return known.includes(service) ? [] : [unknownName('service', service, known, [...path, 'service'])];
+    return primaries.length === 1
+      ? []
+      : missing('there are several databases', `write { service: ${primaries[0]}, sql: … }`);
+  });
+}
