@@ -91,7 +91,6 @@ export const shutsDownGracefully: Check = {
   name: 'graceful-shutdown',
   about: 'A program that shuts down after SIGTERM finishes the HTTP requests that it has accepted.',
   kind: 'history',
-  fits: ({ checks }) => checks.includes('graceful-shutdown'),
   judge({ shutdowns = [] }) {
     for (const shutdown of shutdowns) {
       const { host, fromUs, toUs, wasKilled, isDisturbed } = shutdown;

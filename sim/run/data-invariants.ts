@@ -182,6 +182,6 @@ function wrongIn(result: unknown): string | undefined {
   if (result === false) return '';
   if (!Array.isArray(result) || result.length === 0) return undefined;
   const more = result.length > rowsShown ? ` and ${result.length - rowsShown} more` : '';
-  const rows = result.slice(0, rowsShown).map((row) => JSON.stringify(JSON.parse(toJson(row))));
+  const rows = result.slice(0, rowsShown).map((row) => toJson(row));
   return ` for ${rows.join(', ')}${more}`;
 }

@@ -308,7 +308,6 @@ class Resolver {
     const own = workload.checks.filter((name) => !usual.includes(name));
     const readsModel = ({ name }: CheckSpec) => {
       const check = this.#catalogue.checks.get(name)!;
-      if (workload.takesRequests && usual.includes(name)) return false;
       // Weaker checks, such as convergence, judge the same operations.
       return own.includes(name) || ('judge' in check && check.fits !== undefined);
     };

@@ -22,7 +22,7 @@ const inWorld = (faults: object, body: (world: TestWorld) => Promise<void>) =>
     },
   );
 
-const effectsIn = (world: TestWorld) => (world.machine('payments').state as { effects: object[] }).effects;
+const effectsIn = (world: TestWorld) => world.exposed('payments')!.effects;
 
 test('answers from its routes, and records each call that takes effect once', () =>
   inWorld({}, async (world) => {
