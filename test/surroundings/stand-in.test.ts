@@ -1,6 +1,8 @@
 /** Stand-ins for outside HTTP APIs. */
 import { describe, expect, test } from 'vitest';
+import { formatScenario, parseScenario } from '../../sim/index.ts';
 import { assertBody, type TestWorld } from '../../sim/main.ts';
+import { loadInput } from '../../sim/testing/input.ts';
 import { fixture, problemOf, sweepOf, violationOf } from './scenarios.ts';
 
 const shop = fixture('shop.js');
@@ -106,4 +108,16 @@ test.each([
   const problem = await problemOf({ machines: { shop, payments: { routes: wrong } } });
   expect(problem!.path).toMatch(/^machines\.payments\.routes/);
   expect(`${problem!.message} ${problem!.hint}`).toContain(word);
+});
+
+test('a scenario with all of these is written as it was read', async () => {
+  const machines = {
+    shop: { run: shop, grace: '5s', upgrade: shop },
+    lb: { balancer: 'http://shop:8080', health: 'health' },
+    payments: { routes },
+  };
+  const invariants = { once: `${fixture('invariants.ts')}#eachOrderIsChargedOnce` };
+  const { scenario, catalogue } = (await loadInput({ machines, invariants }, {})).loaded;
+  const parsed = parseScenario(formatScenario(scenario, catalogue), { file: 'written.yaml', catalogue });
+  expect(parsed).toEqual({ ok: true, scenario });
 });
