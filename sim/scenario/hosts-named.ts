@@ -36,6 +36,7 @@ export function withExistingHosts(scenario: Scenario, protocol: Protocol): Scena
 
 /** The fault without some of its machines; undefined if it would not affect any. */
 export function restrictedTo(fault: Fault, isKept: (id: HostId) => boolean): Fault | undefined {
+  if (fault.kind === 'packet' && fault.from !== undefined && !isKept(fault.from)) return undefined;
   if ('targets' in fault && Array.isArray(fault.targets)) {
     const targets = fault.targets.filter(isKept);
     if (targets.length === 0) return undefined;

@@ -2,6 +2,7 @@
 import { expect, test } from 'vitest';
 import { catalogue } from '../../scenarios/catalogue.ts';
 import { parseScenario, type TraceEvent } from '../../sim/index.ts';
+import { restrictedTo } from '../../sim/scenario/hosts-named.ts';
 import { contentsOf } from '../../sim/world/contents.ts';
 import { outcomeOf } from '../determinism/runs.ts';
 
@@ -63,4 +64,11 @@ test.each([
   const own = writes(record!.trace).filter((event) => event.sentUs === sentUs);
   expect(own.map((event) => [event.type, event.atUs - atUs])).toEqual(expected);
   expect(record!.history.map(({ type }) => type)).toEqual(['ok']);
+});
+
+test('such a fault is removed together with the sender that it names', async () => {
+  const { record } = await run('{ at: 1s, packet: { targets: [n1], from: n3, once: true, loss: 100% } }');
+  const { fault } = record!.faults[0]!;
+  expect(restrictedTo(fault, (host) => host !== 'n2')).toEqual(fault);
+  expect(restrictedTo(fault, (host) => host !== 'n3')).toBeUndefined();
 });
