@@ -1,4 +1,5 @@
 /** Finds and loads the scenarios that arguments refer to. */
+import { existsSync } from 'node:fs';
 import { readdir } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import type { Problem } from '../index.ts';
@@ -6,6 +7,9 @@ import { type Loaded, loadScenario } from '../runner/load.ts';
 import { builtInScenarios, findScenarios } from '../runner/scenario-files.ts';
 import { near } from './arguments.ts';
 import { badScenarios, UsageError } from './usage-error.ts';
+
+/** What `skerry init` writes for a service, and what is meant if no scenario is named. */
+export const defaultScenario = 'skerry.yaml';
 
 /** `--set network.loss=5%`. */
 export const setOption = {
@@ -57,6 +61,7 @@ function distinct(problems: readonly Problem[]): Problem[] {
 /** @throws UsageError nothing was named, or a name does not exist */
 export async function scenarioFiles(targets: readonly string[]): Promise<string[]> {
   if (targets.length === 0) {
+    if (existsSync(defaultScenario)) return [defaultScenario];
     throw new UsageError(
       'no scenario was named',
       'Name files or folders: skerry run scenarios/raft',

@@ -130,7 +130,7 @@ interface StepOptions {
   readonly status?: number;
 }
 
-interface FullStep extends StepOptions {
+export interface FullStep extends StepOptions {
   readonly request: string;
 }
 

@@ -100,6 +100,7 @@ class ServiceMachine implements Service {
           this.#connections += 1;
           acceptClient(life, socket, this.#connections);
         },
+        { isPublished: spec.replicaOf === undefined },
       );
       host.onStop(
         () =>

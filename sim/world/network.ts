@@ -37,6 +37,7 @@ export class Network {
   readonly #streams: MessageTransport | undefined;
   /** By machine: those of the last incarnation that has used a socket. */
   readonly #ports = new Map<number, Ports>();
+  readonly #publishers = new Map<number, ReadonlySet<number>>();
 
   constructor(spec: NetworkSpec, context: NetworkContext) {
     this.#context = context;
@@ -56,6 +57,7 @@ export class Network {
     const context: PortsContext = {
       path: this.#segments,
       aliases: this.aliases,
+      publishers: this.#publishers,
       kind: this.#kind('udp/data'),
       transmit: (packet) => this.#transmitAlone(packet),
       portsOn: (other) => this.#ports.get(other),

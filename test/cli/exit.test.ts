@@ -64,13 +64,6 @@ describe('0: as expected', slow, () => {
     const again = await skerry('init', 'first/ledger');
     expect(again).toMatchObject({ code: 64, out: '', error: expect.stringContaining('first/ledger.yaml') });
   });
-
-  test('init --service writes a scenario for a program', async () => {
-    const program = `require('node:http').createServer((_, response) => response.end()).listen(3000);`;
-    write('web.cjs', program);
-    expect((await skerry('init', 'tests/web', '--service', 'web.cjs')).code).toBe(0);
-    expect(await skerry('run', 'tests/web.yaml', '--seeds', '2')).toMatchObject({ code: 0, error: '' });
-  });
 });
 
 describe('1: a violation', slow, () => {

@@ -52,7 +52,8 @@ function workshop(): string {
   symlinkSync(root, join(modules, 'skerry'), 'dir');
   for (const name of ['fast-check', 'vitest', '@types'])
     symlinkSync(join(root, 'node_modules', name), join(modules, name), 'dir');
-  if (hasPackages) symlinkSync(inPackages('node_modules/pg'), join(modules, 'pg'), 'dir');
+  for (const name of hasPackages ? ['express', 'pg'] : [])
+    symlinkSync(inPackages(`node_modules/${name}`), join(modules, name), 'dir');
   writeFileSync(join(folder, 'package.json'), '{ "type": "module" }');
   return folder;
 }
@@ -112,7 +113,8 @@ describe.each(pages)('%s', (page) => {
 
   for (const { line, output, after } of commandsOf(fences)) {
     if (notHere.test(line)) continue;
-    const skip = page.endsWith('databases.md') && !(hasPackages && hasServers);
+    const needsPostgres = page.endsWith('databases.md') || (page === 'README.md' && /skerry (init|run --bail)$/.test(line));
+    const skip = needsPostgres && !(hasPackages && hasServers);
     test(line, { timeout: 300_000, skip }, () => {
       write(after);
       const { stdout, stderr, status } = run(line, folder);

@@ -1,52 +1,59 @@
-/** `skerry init`: writes a starter scenario and test, for a new protocol or an existing service. */
-import { mkdir, readFile, stat, writeFile } from 'node:fs/promises';
-import { basename, dirname, extname, join, relative } from 'node:path';
+/** `skerry init`: writes a scenario for an existing service, or the files to start a new protocol with. */
+import { mkdir, stat, writeFile } from 'node:fs/promises';
+import { basename, dirname, join } from 'node:path';
 import { quoted } from '../arguments.ts';
 import type { Command, ParsedArgs, Session } from '../command.ts';
 import { type ExitCode, exitCodes } from '../exit.ts';
+import { defaultScenario } from '../targets.ts';
+import type { Terminal } from '../terminal.ts';
 import { fileTrouble, UsageError } from '../usage-error.ts';
-import { portIn, serviceScenario, serviceTest } from './service-starter.ts';
+import { asRelative, type Invocation, isFile, startProgram } from './service/commands.ts';
 import { starterProtocol, starterScenario, starterTest } from './starter.ts';
 
 const nameDefault = 'my-protocol';
 
 export const init: Command = {
   name: 'init',
-  takes: '[name]',
-  options: {
-    service: {
-      value: 'FILE',
-      about: 'Write them for this Node program, instead of a new protocol',
-      example: 'server.js',
-    },
-  },
+  takes: '[program|name]',
+  options: {},
   examples: [
-    ['skerry init', `${nameDefault}.yaml, ${nameDefault}.ts and ${nameDefault}.test.ts in this folder`],
-    ['skerry init stores/ledger', 'ledger.yaml, ledger.ts and ledger.test.ts in the folder stores'],
-    [
-      'skerry init shop --service server.js',
-      'shop.yaml and shop.test.ts, which run the service in server.js',
-    ],
+    ['skerry init', `${defaultScenario} for the service that npm start runs; without one, a new protocol`],
+    ['skerry init src/server.ts', `${defaultScenario} for the service in this file`],
+    ['skerry init stores/ledger', 'a new protocol: ledger.yaml, ledger.ts and ledger.test.ts in stores'],
   ],
+  details: `For a service, it reads package.json, the code, the Compose file, .env.example, migrations and an OpenAPI document, \
+but not .env. It then runs the service in a simulation, and tries each request once.`,
   run: initCommand,
 };
 
 async function initCommand(given: ParsedArgs, { terminal }: Session): Promise<ExitCode> {
   given.atMost(1);
-  const service = given.text('service');
-  const path =
-    given.positional[0] ?? (service === undefined ? nameDefault : basename(service, extname(service)));
+  const [path] = given.positional;
+  const program = path === undefined ? startProgram() : programAt(path);
+  if (program === undefined) return initProtocol(path ?? nameDefault, terminal);
+  await refuseToOverwrite([defaultScenario], 'Delete it to start again.');
+  const { initService } = await import('./service/service.ts');
+  return initService(program, terminal);
+}
+
+/** Undefined if the path is the name of a new protocol. */
+function programAt(path: string): Invocation | undefined {
+  if (isFile(path)) return { run: asRelative(path), args: [], env: {} };
+  if (/\.[cm]?[jt]s$/.test(path)) throw new UsageError(`${path} could not be read: it does not exist`);
+  return undefined;
+}
+
+async function initProtocol(path: string, terminal: Terminal): Promise<ExitCode> {
   const name = basename(path);
   if (!/^[A-Za-z][\w-]*$/.test(name)) {
     throw new UsageError(
-      `${quoted(path)} cannot be the name of a ${service === undefined ? 'protocol' : 'service'}`,
+      `${quoted(path)} cannot be the name of a protocol`,
       'A name has letters, digits, - and _, and starts with a letter: skerry init my-protocol',
     );
   }
   const folder = dirname(path);
-  const texts = service === undefined ? protocolTexts(name) : await serviceTexts(name, service, folder);
-  const files = texts.map(([file, text, about]) => ({ path: join(folder, file), text, about }));
-  await refuseToOverwrite(files.map(({ path }) => path));
+  const files = protocolTexts(name).map(([file, text, about]) => ({ path: join(folder, file), text, about }));
+  await refuseToOverwrite(files.map(({ path }) => path), 'Choose another name: skerry init <name>');
   for (const { path, text } of files) {
     try {
       await mkdir(folder, { recursive: true });
@@ -72,20 +79,7 @@ const protocolTexts = (name: string): Texts => [
   [`${name}.test.ts`, starterTest(name), 'a vitest test: a test body, and the scenario'],
 ];
 
-async function serviceTexts(name: string, service: string, folder: string): Promise<Texts> {
-  const program = await readFile(service, 'utf8').catch((error) => {
-    throw new UsageError(`${service} could not be read: ${fileTrouble(error)}`);
-  });
-  const path = relative(folder, service);
-  const run = path.startsWith('.') ? path : `./${path}`;
-  const port = portIn(program);
-  return [
-    [`${name}.yaml`, serviceScenario(name, run, port), 'what happens: programs, requests, faults'],
-    [`${name}.test.ts`, serviceTest(name, run, port), 'a vitest test: a test body'],
-  ];
-}
-
-async function refuseToOverwrite(files: readonly string[]): Promise<void> {
+async function refuseToOverwrite(files: readonly string[], advice: string): Promise<void> {
   for (const file of files) {
     const exists = await stat(file).then(
       () => true,
@@ -94,7 +88,6 @@ async function refuseToOverwrite(files: readonly string[]): Promise<void> {
     if (exists)
       throw new UsageError(
         `${file} exists already, and is left alone`,
-        'Choose another name: skerry init <name>',
-      );
+advice);
   }
 }

@@ -22,7 +22,7 @@ const singular = (name: string): string =>
     .replace(/(?<!s)s$/, '');
 
 /** The last fixed segment of a path. */
-const resourceOf = (path: string): string =>
+export const resourceOf = (path: string): string =>
   singular(path.split('/').findLast((part) => /^[^{]/.test(part)) ?? '');
 
 export const isIdName = (name: string): boolean => /[a-z\d](Id|ID|[_-]id)$/.test(name);
@@ -32,7 +32,7 @@ const fieldOf = (name: string, resource: string): Field =>
   isIdName(name) ? { resource: singular(name.slice(0, -2)), field: 'id' } : { resource, field: plain(name) };
 
 /** What a parameter, or a field of the body, stands for. */
-export const wantedBy = ({ path }: ApiOperation, name: string): Field =>
+export const wantedBy = ({ path }: Pick<ApiOperation, 'path'>, name: string): Field =>
   fieldOf(name, resourceOf(path.split(`{${name}}`)[0]!));
 
 /** Keys that only wrap the result. */
@@ -40,7 +40,8 @@ const isWrapper = (name: string): boolean => /^(data|items|results?|records|cont
 
 const depthMax = 4;
 
-function fieldsIn(
+/** The plain values in a response of this shape, each with the query that finds it. */
+export function fieldsIn(
   given: Schema,
   query: string,
   resource: string,

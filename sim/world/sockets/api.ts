@@ -47,6 +47,8 @@ export interface BindOptions {
 export interface ListenOptions extends BindOptions {
   /** While more connections than this wait for the program, further attempts get no answer. Default: 511. */
   readonly backlog?: number;
+  /** Other machines reach it at 127.0.0.1, too, like the published port of a container, unless that is ambiguous. */
+  readonly isPublished?: boolean;
 }
 
 /**

@@ -40,6 +40,8 @@ const connectRetries = 6;
 export interface PortsContext extends DatagramRoutes {
   /** See `Network.aliases`. */
   readonly aliases: ReadonlyMap<string, string>;
+  /** The machines that have published each port. See `ListenOptions.isPublished`. */
+  readonly publishers: Map<number, ReadonlySet<number>>;
   /** Undefined if no program on the machine has ever used a socket. */
   portsOn(machine: number): Ports | undefined;
 }
@@ -100,6 +102,7 @@ export class Ports implements Sockets {
     checkFree(bound, this.#openListeners);
     const listener = new TcpListener(this.#context.path, this.#stack, this.#owner, bound, accept);
     this.#listeners.push(listener);
+    if (options.isPublished) this.#publish(bound.local.port);
     if (!('path' in at)) this.#owner.listens?.(bound.local.address, bound.local.port);
     return this.#unlessDead(listener);
   }
@@ -107,7 +110,7 @@ export class Ports implements Sockets {
   connect(to: Endpoint | UnixEndpoint, from: Partial<Endpoint> = {}): StreamSocket {
     const { path } = this.#context;
     const { index } = this.#stack;
-    const { machine, local, remote } = 'path' in to ? this.#unixRoute(to) : this.#route(to, from);
+    const { machine, local, remote } = 'path' in to ? this.#unixRoute(to) : this.#route(this.#forwarded(to), from);
     const own = 'path' in to ? '' : to.address;
     const socket = new TcpSocket(path, {
       owner: this.#owner,
@@ -136,6 +139,17 @@ export class Ports implements Sockets {
   #unlessDead<T extends { close(): void }>(socket: T): T {
     if (!this.#owner.alive) socket.close();
     return socket;
+  }
+
+  #publish(port: number): void {
+    const { publishers } = this.#context;
+    publishers.set(port, new Set([...(publishers.get(port) ?? []), this.#stack.index]));
+  }
+
+  #forwarded(to: Endpoint): Endpoint {
+    const [machine, other] = this.#context.publishers.get(to.port) ?? [];
+    if (to.address !== '127.0.0.1' || machine === undefined || other !== undefined) return to;
+    return boundTo(this.#openListeners, to).length > 0 ? to : { address: addressOf(machine), port: to.port };
   }
 
   #unixRoute(to: UnixEndpoint) {

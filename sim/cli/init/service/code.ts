@@ -1,0 +1,146 @@
+/** The modules of a program as syntax trees, and where their names lead. Scopes are ignored, so the answers are guesses. */
+import { readFileSync } from 'node:fs';
+import { dirname } from 'node:path';
+import { type AnyNode, parse } from 'acorn';
+import { full } from 'acorn-walk';
+import { transformSync } from 'esbuild';
+import { isInPackage } from '../../../loader/resolver.ts';
+import { Sources } from '../../../loader/sources.ts';
+
+export interface Module {
+  readonly file: string;
+  readonly tree: AnyNode;
+  /** The program's own files, by the specifiers and by the variables that stand for them. */
+  readonly imports: Map<string, string>;
+  /** The values of its variables, functions, methods and exports. What it exports as a whole is `default`. */
+  readonly definitions: Map<string, AnyNode>;
+}
+
+export interface Located {
+  readonly module: Module;
+  readonly node: AnyNode;
+}
+
+export class Code {
+  /** By their files; the entry comes first. */
+  readonly modules = new Map<string, Module>();
+  /** The specifiers of the packages that it imports. */
+  readonly packages = new Set<string>();
+  /** Of all modules. */
+  text = '';
+  readonly #resolver = new Sources().resolver;
+
+  /** @param entry an absolute path */
+  constructor(entry: string) {
+    this.#add(entry);
+  }
+
+  /** The module from which the beginning of an expression is imported: that of `users` in `users.routes()`. */
+  originOf({ module, node }: Located): Module | undefined {
+    return this.modules.get(module.imports.get(rootOf(node) ?? '') ?? '');
+  }
+
+  /** What a variable or a member stands for. It is looked for where it comes from, and then in what is imported there. */
+  definitionOf(located: Located): Located | undefined {
+    const [name, origin] = [nameOf(located.node), this.originOf(located)];
+    const home = origin ?? located.module;
+    const neighbours = [...home.imports.values()].flatMap((file) => this.modules.get(file) ?? []);
+    const isVariable = located.node.type === 'Identifier';
+    const places = [
+      [home, name],
+      ...(origin && isVariable ? [[home, 'default'] as const] : []),
+      ...(origin || !isVariable ? neighbours.map((module) => [module, name] as const) : []),
+    ] as const;
+    const [module, key] = places.find(([own, wanted = '']) => own.definitions.has(wanted)) ?? [];
+    return module && { module, node: module.definitions.get(key!)! };
+  }
+
+  #add(file: string): void {
+    if (this.modules.has(file)) return;
+    const text = readFileSync(file, 'utf8');
+    const module: Module = { file, tree: treeOf(file, text), imports: new Map(), definitions: new Map() };
+    this.modules.set(file, module);
+    this.text += `${text}\n`;
+    full(module.tree, (node) => this.#noteImport(module, node));
+    full(module.tree, (node) => noteDefinition(module, node, this.modules));
+  }
+
+  #noteImport(module: Module, node: AnyNode): void {
+    const specifier = specifierOf(node);
+    if (specifier === undefined) return;
+    const file = (['import', 'require'] as const)
+      .map((way) => this.#resolver.resolve(specifier, dirname(module.file), way))
+      .find((found) => typeof found === 'string');
+    if (!/^[./#]/.test(specifier)) this.packages.add(specifier);
+    if (file === undefined || isInPackage(file) || !/\.([cm]?[jt]s|json)$/.test(file)) return;
+    const names = node.type === 'ImportDeclaration' ? node.specifiers.map(({ local }) => local.name) : [];
+    for (const name of [`"${specifier}"`, ...names]) module.imports.set(name, file);
+    this.#add(file);
+  }
+}
+
+function treeOf(file: string, text: string): AnyNode {
+  const options = { ecmaVersion: 'latest', allowReturnOutsideFunction: true, allowAwaitOutsideFunction: true, allowImportExportEverywhere: true } as const;
+  try {
+    const tsconfigRaw = { compilerOptions: { experimentalDecorators: true } };
+    const code = /\.[cm]?ts$/.test(file) ? transformSync(text, { loader: 'ts', tsconfigRaw }).code : text;
+    return parse(code, { ...options, sourceType: /^(import|export)\b/m.test(code) ? 'module' : 'script' });
+  } catch {
+    // Syntax errors are reported when the program is loaded.
+    return parse('', options);
+  }
+}
+
+function noteDefinition({ imports, definitions }: Module, node: AnyNode, modules: Code['modules']): void {
+  const define = (name: string | undefined, value: AnyNode | null | undefined) => {
+    // `{ create }` among the exports must not hide the function.
+    if (name === undefined || !value || definitions.has(name) || nameOf(value) === name) return;
+    definitions.set(name, value);
+  };
+  if (node.type === 'VariableDeclarator' && node.init) {
+    const root = rootOf(node.init) ?? '';
+    const file = root.startsWith('"') ? imports.get(root) : undefined;
+    if (file === undefined) define(nameOf(node.id), node.init);
+    else {
+      // An index module may only pass another one on.
+      for (const name of variablesOf(node.id))
+        imports.set(name, modules.get(file)?.imports.get(nameOf(node.init) ?? (nameOf(node.id) ? '' : name)) ?? file);
+    }
+  } else if (node.type === 'FunctionDeclaration') define(node.id?.name, node);
+  else if (node.type === 'ExportDefaultDeclaration') define('default', node.declaration);
+  else if (node.type === 'MethodDefinition' || node.type === 'PropertyDefinition') define(nameOf(node.key), node.value);
+  else if (node.type === 'Property' && /Function|Call/.test(node.value.type)) define(nameOf(node.key), node.value);
+  else if (node.type === 'AssignmentExpression') define(nameOf(node.left)?.replace(/^exports$/, 'default'), node.right);
+}
+
+const variablesOf = (pattern: AnyNode): string[] =>
+  pattern.type === 'ObjectPattern'
+    ? pattern.properties.flatMap((one) => (one.type === 'Property' ? variablesOf(one.value) : []))
+    : [nameOf(pattern) ?? []].flat();
+
+function specifierOf(node: AnyNode): string | undefined {
+  if (node.type === 'CallExpression') return nameOf(node.callee) === 'require' ? textOf(node.arguments[0]) : undefined;
+  return 'source' in node ? textOf(node.source) : undefined;
+}
+
+/** Of a string, or of a template without expressions. */
+export function textOf(node: AnyNode | null | undefined): string | undefined {
+  if (node?.type === 'TemplateLiteral') return node.expressions.length === 0 ? node.quasis[0]!.value.raw : undefined;
+  return node?.type === 'Literal' && typeof node.value === 'string' ? node.value : undefined;
+}
+
+/** Of a variable, of a key, or of the last member in `a.b.c`. */
+export function nameOf(node: AnyNode): string | undefined {
+  if (node.type === 'MemberExpression') return node.computed ? textOf(node.property) : nameOf(node.property);
+  return node.type === 'Identifier' ? node.name : textOf(node);
+}
+
+/** The variable with which an expression begins, or the specifier of its `require` in quotes. */
+export function rootOf(node: AnyNode): string | undefined {
+  const specifier = specifierOf(node);
+  if (specifier !== undefined) return `"${specifier}"`;
+  if (node.type === 'MemberExpression') return rootOf(node.object);
+  if (node.type === 'CallExpression' || node.type === 'NewExpression') return rootOf(node.callee);
+  if (node.type === 'AwaitExpression') return rootOf(node.argument);
+  return node.type === 'Identifier' ? node.name : undefined;
+}

@@ -1,0 +1,65 @@
+/** What a Compose file and the example of a `.env` say about a project. Its real `.env` is never opened. */
+import { readdirSync, readFileSync } from 'node:fs';
+import { parseEnv } from 'node:util';
+import { parse } from 'yaml';
+import { UsageError } from '../../usage-error.ts';
+import { isFile, type Variables } from './commands.ts';
+
+export interface Container {
+  readonly name: string;
+  /** Empty if it is built from the project. */
+  readonly image: string;
+  readonly env: Variables;
+  /** The files and folders of the project that a database runs when it first starts. */
+  readonly initScripts: readonly string[];
+}
+
+interface WrittenContainer {
+  readonly image?: string;
+  readonly build?: unknown;
+  readonly environment?: readonly string[] | Readonly<Record<string, unknown>>;
+  readonly volumes?: readonly (string | { readonly source?: string; readonly target?: string })[];
+}
+
+const composeFiles = ['compose.yaml', 'compose.yml', 'docker-compose.yaml', 'docker-compose.yml'];
+const exampleFile = /^\.?(env[._-](example|sample|template|dist)|(example|sample)[._-]env)$/;
+
+export function exampleVariables(): Variables {
+  const file = readdirSync('.').sort().find((name) => exampleFile.test(name) && isFile(name));
+  const written = file === undefined ? {} : (parseEnv(readFileSync(file, 'utf8')) as Variables);
+  return interpolated(Object.entries(written), written);
+}
+
+/**
+ * @param known the values of `${NAME}`
+ * @throws UsageError the file is no YAML
+ */
+export function readContainers(known: Variables): Container[] {
+  return Object.entries(readServices()).map(([name, written]) => {
+    const { image = '', build, environment, volumes } = written ?? {};
+    const entries = Array.isArray(environment)
+      ? environment.map((line) => String(line).split(/=(.*)/s, 2) as [string, string?])
+      : Object.entries(environment ?? {});
+    const initScripts = (volumes ?? [])
+      .map((volume) => (typeof volume === 'string' ? volume.split(':') : [volume.source, volume.target]))
+      .flatMap(([source, target]) => (source && target?.startsWith('/docker-entrypoint-initdb.d') ? source : []));
+    return { name, image: build === undefined ? image : '', env: interpolated(entries, known), initScripts };
+  });
+}
+
+function readServices(): Readonly<Record<string, WrittenContainer | null>> {
+  const file = composeFiles.find(isFile);
+  try {
+    return (file && parse(readFileSync(file, 'utf8'), { merge: true, logLevel: 'error' })?.services) ?? {};
+  } catch (error) {
+    throw new UsageError(`${file} could not be read: ${(error as Error).message.split(':\n')[0]}`);
+  }
+}
+
+/** Replaces `$NAME`, `${NAME}` and `${NAME:-default}`. A variable without a value takes the known one. */
+function interpolated(entries: readonly (readonly [string, unknown?])[], known: Variables): Variables {
+  const reference = /\$\{(\w+)(?::?-([^}]*)|:?\?[^}]*)?\}|\$([A-Z_]\w*)/g;
+  const filled = (text: string) =>
+    text.replace(reference, (_, name, fallback, bare) => known[name ?? bare] || (fallback ?? ''));
+  return Object.fromEntries(entries.map(([name, value]) => [name, filled(String(value ?? known[name] ?? ''))]));
+}

@@ -1,0 +1,65 @@
+/** Finds out which databases a project uses, and what prepares them. */
+import { existsSync, readdirSync, statSync } from 'node:fs';
+import type { Code } from './code.ts';
+import { asRelative, migrationProgram, type Variables } from './commands.ts';
+import type { Container } from './compose.ts';
+import { type Database, settingOf } from './environment.ts';
+
+const signs = {
+  postgres: { image: /postgres(?!t)|postgis|timescale/, client: /^(pg|pg-promise|postgres|slonik|@prisma\/adapter-pg)$/ },
+  redis: { image: /(redis|valkey)(-stack(-server)?)?(:|$)/, client: /^(redis|ioredis|iovalkey|@redis\/client|bull|bullmq)$/ },
+};
+/** These load their driver by themselves. */
+const mappers = ['knex', 'sequelize', 'sequelize-typescript', 'typeorm', '@prisma/client'];
+
+const schemaFolders = ['.', 'db', 'database', 'sql', 'prisma', 'src', 'src/db', 'src/database'];
+const schemaNames = ['migrations', 'drizzle', 'schema.sql', 'init.sql', 'database.sql', 'db.sql', 'setup.sql'];
+const seedNames = ['seed.sql', 'seeds.sql'];
+
+export function findDatabases(code: Code, containers: readonly Container[], env: Variables): Database[] {
+  const mapsToPostgres = mappers.some((name) => code.packages.has(name)) && existsSync('node_modules/pg');
+  return (['postgres', 'redis'] as const).flatMap((service): Database[] => {
+    const { image, client } = signs[service];
+    const container = containers.find((one) => image.test(one.image));
+    const isImported = [...code.packages].some((name) => client.test(name));
+    if (container === undefined && !isImported && !(service === 'postgres' && mapsToPostgres)) return [];
+    // A program may have the name of the container in its code.
+    const name = /^[a-z][a-z\d-]*[a-z]$/.exec(container?.name ?? '')?.[0];
+    if (service === 'redis') return [{ name: name ?? 'cache', service, init: [] }];
+    const login = loginOf({ ...env, ...container?.env }, code);
+    return [{ name: name ?? 'db', service, ...login, init: preparation(container) }];
+  });
+}
+
+/** The project's own user and database, because migrations and code may name them. */
+function loginOf(env: Variables, code: Code): Pick<Database, 'user' | 'database'> {
+  const url = /postgres(?:ql)?:\/\/(?:(\w+)(?::[^@\s]*)?@)?[\w.:-]*\/([\w-]+)/;
+  const [, user, database] = url.exec([...Object.values(env), code.text].join('\n')) ?? [];
+  const choose = (part: string, inUrl: string | undefined, key: RegExp) =>
+    Object.entries(env).findLast(([name, value]) => settingOf(name, value) === `postgres ${part}` && /^[\w-]+$/.test(value))?.[1] ??
+    inUrl ??
+    key.exec(code.text)?.[1] ??
+    'postgres';
+  return {
+    user: choose('user', user, /\buser(?:name)?["']?: *["']([\w-]+)["']/),
+    database: choose('database', database, /\bdatabase["']?: *["']([\w-]+)["']/),
+  };
+}
+
+function preparation(container: Container | undefined): Database['init'] {
+  const mounted = (container?.initScripts ?? []).filter(hasSql).map(asRelative);
+  const firstOf = (names: readonly string[]) =>
+    names
+      .flatMap((name) => schemaFolders.map((folder) => (folder === '.' ? `./${name}` : `./${folder}/${name}`)))
+      .filter(hasSql)
+      .slice(0, 1);
+  const program = migrationProgram();
+  if (program !== undefined) return [...mounted, program];
+  return mounted.length > 0 ? mounted : [...firstOf(schemaNames), ...firstOf(seedNames)];
+}
+
+function hasSql(path: string): boolean {
+  if (!existsSync(path)) return false;
+  const names = statSync(path).isDirectory() ? readdirSync(path, { recursive: true, encoding: 'utf8' }) : [path];
+  return names.some((name) => name.endsWith('.sql'));
+}

@@ -1,0 +1,95 @@
+/** The environment variables that lead a program to simulated databases. */
+import type { Invocation, Variables } from './commands.ts';
+
+export interface Database {
+  /** Of its machine. */
+  readonly name: string;
+  readonly service: 'postgres' | 'redis';
+  /** Only Postgres has these. */
+  readonly user?: string;
+  readonly database?: string;
+  readonly init: readonly (string | Invocation)[];
+}
+
+const parts = {
+  url: /^(URL|URI|DSN|CONNECTION(_?(STRING|URL))?)$/,
+  host: /^HOST(_?NAME)?$/,
+  port: /^PORT$/,
+  user: /^USER(_?NAME)?$/,
+  password: /^(PASS(WORD)?|PWD)$/,
+  database: /^(NAME|DATABASE|DB|)$/,
+  dialect: /^(DIALECT|TYPE|CLIENT)$/,
+  ssl: /^(SSL|TLS)$/,
+};
+
+/** What a variable says about a database, such as `postgres host`. Undefined if it is about something else. */
+export function settingOf(name: string, value = ''): string | undefined {
+  if (/^postgres(ql)?:\/\//.test(value) || name === 'CONNECTION_STRING') return 'postgres url';
+  if (/^rediss?:\/\//.test(value)) return 'redis url';
+  const [, prefix, rest = ''] = /(?:^|_)(REDIS|POSTGRES(?:QL)?|PG|DATABASE|DB)_?(.*)$/.exec(name) ?? [];
+  const part = prefix && Object.entries(parts).find(([, pattern]) => pattern.test(rest))?.[0];
+  return part && `${prefix === 'REDIS' ? 'redis' : 'postgres'} ${part}`;
+}
+
+/** The servers ask for no password. Redis would even refuse one. */
+const settingsOf = ({ name, service, user = '', database = '' }: Database): Variables =>
+  service === 'redis'
+    ? { 'redis url': `redis://${name}:6379`, 'redis host': name, 'redis port': '6379', 'redis user': '', 'redis password': '' }
+    : {
+        'postgres url': `postgres://${user}@${name}:5432/${database}`,
+        'postgres host': name,
+        'postgres port': '5432',
+        'postgres user': user,
+        'postgres password': 'unused',
+        'postgres database': database,
+        'postgres dialect': 'postgres',
+      };
+
+const secretName = /SECRET|(^|_)(KEY|TOKEN|PASSWORD)$/;
+/** Long enough for libraries that insist on 32 characters. */
+const madeUpSecret = 'made-up-by-skerry-for-simulations';
+
+export interface Environment {
+  readonly env: Variables;
+  /** The variables that the program reads without a default, and for which no value was found. */
+  readonly unset: readonly string[];
+}
+
+/**
+ * @param given what the project's examples and scripts set
+ * @param code the text of the program
+ */
+export function environmentOf(given: Variables, code: string, databases: readonly Database[]): Environment {
+  const settings: Variables = Object.assign({}, ...databases.map(settingsOf));
+  const reads = variablesRead(code);
+  const env: Record<string, string> = {};
+  const unset: string[] = [];
+  for (const name of new Set([...Object.keys(given), ...reads.keys()])) {
+    const setting = settingOf(name, given[name]);
+    const isNeeded = reads.get(name) !== 'has a default';
+    const value =
+      settings[setting ?? ''] ??
+      (name === 'HOST' ? '0.0.0.0' : given[name] || (isNeeded ? madeUp(name) : undefined));
+    if (setting?.endsWith(' ssl')) continue;
+    if (value !== undefined) env[name] = value;
+    else if (reads.get(name) === 'is needed' && name !== 'NODE_ENV') unset.push(name);
+  }
+  const isNamed = Object.keys(env).some((name) => /^postgres (url|user)$/.test(settingOf(name, env[name]) ?? ''));
+  const postgres = isNamed ? undefined : databases.find(({ service }) => service === 'postgres');
+  // The driver reads these by itself.
+  const implied = postgres && { PGHOST: postgres.name, PGUSER: postgres.user!, PGDATABASE: postgres.database! };
+  return { env: { ...implied, ...env }, unset };
+}
+
+const madeUp = (name: string): string | undefined =>
+  name === 'PORT' ? '3000' : secretName.test(name) ? madeUpSecret : undefined;
+
+function variablesRead(code: string): Map<string, 'is needed' | 'has a default'> {
+  const single = /process\.env(?:\.|\[["'])([A-Z][A-Z\d_]*)["'\])]*\s*(\|\||\?|[=!]=)?/g;
+  const listed = [...code.matchAll(/\{([^{}]*)\}\s*=\s*process\.env\b/g)].flatMap(([, names]) => [
+    ...names!.matchAll(/(?:^|,)\s*([A-Z][A-Z\d_]*)\s*(=)?/g),
+  ]);
+  return new Map(
+    [...code.matchAll(single), ...listed].map(([, name, other]) => [name!, other ? 'has a default' : 'is needed']),
+  );
+}

@@ -1,0 +1,153 @@
+/** Finds the fields that a route expects in its body: those that its code reads, and those of its validation schemas. */
+import type { AnyNode, CallExpression } from 'acorn';
+import { fullAncestor } from 'acorn-walk';
+import { type Code, type Located, type Module, nameOf, textOf } from './code.ts';
+import type { Route } from './routes.ts';
+
+/** Keys from the outside in. `*` stands for the elements of a list. */
+export type FieldPath = readonly string[];
+
+/** The parts of the request that variables stand for. */
+type Aliases = Map<string, FieldPath>;
+
+/** Names and calls are followed this far. */
+const depthMax = 4;
+const requestNames = ['req', 'request'];
+
+/** The empty path is among them if the route uses its body at all. */
+export function bodyFields(code: Code, { handlers }: Route): FieldPath[] {
+  const reader = new Reader(code);
+  for (const handler of handlers) reader.readArgument(handler, 0);
+  return reader.paths.filter(([first]) => first === 'body').map((path) => path.slice(1));
+}
+
+class Reader {
+  /** From the request. */
+  readonly paths: FieldPath[] = [];
+  readonly #code: Code;
+
+  constructor(code: Code) {
+    this.#code = code;
+  }
+
+  /** Reads a handler or a schema, however it is named or wrapped. */
+  readArgument(located: Located | undefined, depth: number): void {
+    if (located === undefined || depth > depthMax) return;
+    const { module, node } = located;
+    if (node.type === 'Identifier' || node.type === 'MemberExpression')
+      this.readArgument(this.#code.definitionOf(located), depth + 1);
+    else this.#read(located, this.#requestIn(node), 0);
+    for (const part of partsOf(node)) this.readArgument({ module, node: part }, depth + 1);
+  }
+
+  /** A handler may take its request apart: `({ body }, response) => …`. */
+  #requestIn(node: AnyNode): Aliases {
+    const aliases: Aliases = new Map();
+    if ('params' in node && node.params[0]?.type === 'ObjectPattern') this.#bind(node.params[0], [], aliases);
+    return aliases;
+  }
+
+  #read({ module, node: root }: Located, aliases: Aliases, depth: number): void {
+    // Callbacks are visited before the calls that give their parameters a meaning.
+    fullAncestor(root, (node) => this.#bindIn(node, aliases));
+    fullAncestor(root, (node, _, ancestors) => {
+      this.#bindIn(node, aliases);
+      const parent = ancestors.at(-2);
+      const isMethod = parent?.type === 'CallExpression' && parent.callee === node;
+      const path = isMethod ? undefined : (pathOf(node, aliases) ?? schemaPath(ancestors));
+      if (path !== undefined) this.paths.push(path.at(-1) === 'length' ? path.slice(0, -1) : path);
+      if (node.type === 'CallExpression' && depth < depthMax) this.#follow(module, node, aliases, depth);
+    });
+  }
+
+  #bindIn(node: AnyNode, aliases: Aliases): void {
+    const elementOf = (list: AnyNode) => extended(pathOf(list, aliases), '*');
+    if (node.type === 'VariableDeclarator' && node.init) this.#bind(node.id, pathOf(node.init, aliases), aliases);
+    else if (node.type === 'ForOfStatement' && node.left.type === 'VariableDeclaration')
+      this.#bind(node.left.declarations[0]!.id, elementOf(node.right), aliases);
+    else if (node.type === 'CallExpression' && node.callee.type === 'MemberExpression') {
+      const [callback] = node.arguments;
+      if (/^(map|forEach)$/.test(nameOf(node.callee) ?? '') && callback && 'params' in callback)
+        this.#bind(callback.params[0], elementOf(node.callee.object), aliases);
+    }
+  }
+
+  #bind(pattern: AnyNode | undefined, path: FieldPath | undefined, aliases: Aliases): void {
+    if (pattern === undefined || path === undefined) return;
+    this.paths.push(path);
+    if (pattern.type === 'Identifier') aliases.set(pattern.name, path);
+    else if (pattern.type === 'AssignmentPattern') this.#bind(pattern.left, path, aliases);
+    else if (pattern.type === 'ObjectPattern') {
+      for (const one of pattern.properties)
+        if (one.type === 'Property') this.#bind(one.value, extended(path, nameOf(one.key)), aliases);
+    }
+  }
+
+  /** Reads the function or the schema to which a call gives a part of the request. */
+  #follow(module: Module, { callee, arguments: values }: CallExpression, aliases: Aliases, depth: number): void {
+    const field = /^(body|check)$/.test(nameOf(callee) ?? '') ? textOf(values[0]) : undefined;
+    // As in express-validator.
+    if (field !== undefined && callee.type === 'Identifier') this.paths.push(['body', ...field.split('.')]);
+    const paths = values.map((value) => pathOf(value, aliases));
+    if (paths.every((path) => path === undefined)) return;
+    const isSchema = callee.type === 'MemberExpression' && isValidation(callee);
+    const target = this.#code.definitionOf({ module, node: isSchema ? callee.object : callee });
+    if (target === undefined) return;
+    const inner: Aliases = new Map();
+    const parameters = 'params' in target.node ? target.node.params : [];
+    for (const [index, parameter] of parameters.entries()) this.#bind(parameter, paths[index], inner);
+    this.#read(target, inner, depth + 1);
+  }
+}
+
+const extended = (path: FieldPath | undefined, key: string | undefined): FieldPath | undefined =>
+  path === undefined || key === undefined ? undefined : [...path, key];
+
+const isValidation = (callee: AnyNode): boolean => /^(parse|safeParse|validate)(Async)?$/.test(nameOf(callee) ?? '');
+
+/** The handlers and schemas in a wrapper, in a list, or among options. */
+function partsOf(node: AnyNode): AnyNode[] {
+  if (node.type === 'ArrayExpression') return node.elements.filter((element) => element !== null);
+  if (node.type === 'ObjectExpression')
+    return node.properties.flatMap((one) =>
+      one.type === 'Property' && /^(schema|body|handler)$/.test(nameOf(one.key) ?? '') ? one.value : [],
+    );
+  if (node.type !== 'CallExpression') return [];
+  const { callee } = node;
+  return callee.type === 'MemberExpression' && nameOf(callee) === 'bind' ? [callee.object] : node.arguments;
+}
+
+/** The part of the request that an expression is. */
+function pathOf(node: AnyNode, aliases: Aliases): FieldPath | undefined {
+  const name = nameOf(node) ?? '';
+  switch (node.type) {
+    case 'Identifier':
+      return aliases.get(name) ?? (requestNames.includes(name) ? [] : undefined);
+    case 'MemberExpression':
+      return requestNames.includes(name) ? [] : extended(pathOf(node.object, aliases), nameOf(node));
+    case 'AwaitExpression':
+      return pathOf(node.argument, aliases);
+    case 'ChainExpression':
+      return pathOf(node.expression, aliases);
+    case 'LogicalExpression':
+      return pathOf(node.left, aliases);
+    case 'CallExpression': {
+      const [first] = node.arguments;
+      if (pathOf(node.callee, aliases)?.join() === 'json') return ['body'];
+      return first && /^parse(Async)?$/.test(nameOf(node.callee) ?? '') ? pathOf(first, aliases) : undefined;
+    }
+    default:
+      return undefined;
+  }
+}
+
+/** The field that a property describes in a schema of zod, Joi or yup, or in a JSON Schema. */
+function schemaPath(ancestors: readonly AnyNode[]): FieldPath | undefined {
+  const [owner, , node] = ancestors.slice(-3);
+  if (node?.type !== 'Property') return undefined;
+  const ownerName = owner?.type === 'CallExpression' ? nameOf(owner.callee) : owner?.type === 'Property' && nameOf(owner.key);
+  if (!/^(object|keys|shape|properties)$/.test(ownerName || '')) return undefined;
+  const keys = ancestors.flatMap((one) => (one.type === 'Property' ? (nameOf(one.key) ?? []) : []));
+  if (keys.some((key) => /^(params|query(string)?|headers|response)$/.test(key))) return undefined;
+  return ['body', ...keys.slice(keys.indexOf('body') + 1).filter((key) => key !== 'properties')];
+}

@@ -1,0 +1,59 @@
+/** What the files in the working directory say about a service. */
+import { realpathSync } from 'node:fs';
+import { Code } from './code.ts';
+import { asRelative, type Invocation, isFile } from './commands.ts';
+import { exampleVariables, readContainers } from './compose.ts';
+import { findDatabases } from './databases.ts';
+import { type Database, environmentOf } from './environment.ts';
+
+export interface ServiceProject {
+  readonly program: Invocation;
+  readonly code: Code;
+  readonly databases: readonly Database[];
+  /** The variables that the program reads, and for which no value was found. */
+  readonly unset: readonly string[];
+  /** The images in the Compose file that no machine stands for. */
+  readonly otherImages: readonly string[];
+  /** The path of its OpenAPI document. */
+  readonly openapi: string | undefined;
+}
+
+/** The machine of the service. */
+export const programName = 'app';
+
+const documents = ['.', 'docs', 'api', 'spec', 'src', 'src/docs'].flatMap((folder) =>
+  ['openapi', 'swagger'].flatMap((name) =>
+    ['yaml', 'yml', 'json'].map((ending) => asRelative(`${folder}/${name}.${ending}`)),
+  ),
+);
+
+/** @throws UsageError one of its files is invalid */
+export function readProject(start: Invocation): ServiceProject {
+  const code = new Code(realpathSync(start.run));
+  const examples = exampleVariables();
+  const containers = readContainers(examples);
+  const own = containers.find(({ image }) => image === '' || /^node(:|$)/.test(image));
+  const given = { ...examples, ...own?.env, ...start.env };
+  const found = findDatabases(code, containers, given);
+  const { env, unset } = environmentOf(given, code.text, found);
+  const withEnvironment = (step: string | Invocation) =>
+    typeof step === 'string' ? step : { ...step, env: { ...env, ...step.env } };
+  return {
+    program: { ...start, env },
+    code,
+    databases: found.map((database) => ({ ...database, init: database.init.map(withEnvironment) })),
+    unset,
+    otherImages: containers
+      .filter((one) => one !== own && one.image !== '' && !/postg|timescale|redis|valkey|admin/.test(one.image))
+      .map(({ image }) => image),
+    openapi: documents.find(isFile),
+  };
+}
+
+/** How the code seems to expect a token. */
+export function credentialsOf({ text }: Code): Record<string, string> {
+  const header = /["'](x-(?:access|auth)-token|auth-token)["']/i.exec(text)?.[1];
+  if (header !== undefined) return { [header.toLowerCase()]: '{token}' };
+  const scheme = /Bearer/i.test(text) ? undefined : /["'`](Token|JWT) ?["'`]/.exec(text)?.[1];
+  return { authorization: `${scheme ?? 'Bearer'} {token}` };
+}

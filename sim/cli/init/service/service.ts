@@ -1,0 +1,77 @@
+/** `skerry init` for an existing service: reads the project, tries the service, and writes a scenario with what works. */
+import { writeFile } from 'node:fs/promises';
+import { MissingPackageError } from '../../../loader/optional-packages.ts';
+import { type Loaded, loadScenario } from '../../../runner/load.ts';
+import type { FullStep } from '../../../scenario/requests.ts';
+import { type ExitCode, exitCodes } from '../../exit.ts';
+import { defaultScenario } from '../../targets.ts';
+import type { Terminal } from '../../terminal.ts';
+import { badScenarios, fileTrouble, UsageError } from '../../usage-error.ts';
+import type { Invocation } from './commands.ts';
+import { guessRequests } from './guesses.ts';
+import { credentialsOf, programName, readProject, type ServiceProject } from './project.ts';
+import { scenarioText } from './scenario.ts';
+import { summaryOf } from './summary.ts';
+import { runTrial, type TrialPlan } from './trial.ts';
+import type { Pools } from './visit.ts';
+
+/** A request with a wrong guess in it may crash the program. The trial goes on. */
+const forTrial = [`machines.${programName}.mayCrash=true`, `machines.${programName}.restart=100ms`];
+
+/** @throws UsageError the project cannot be read, or the draft of its scenario cannot be loaded */
+export async function initService(start: Invocation, terminal: Terminal): Promise<ExitCode> {
+  const { palette, print } = terminal;
+  const { project, loaded } = await loadDraft(readProject(start), terminal);
+  const trial = await runTrial(loaded, planOf(project, loaded));
+  await write(scenarioText(project, trial));
+  for (const line of summaryOf(project, trial, palette)) print(line);
+  print('');
+  const roles = trial.findings?.attempts.map(({ role }) => role) ?? [];
+  if (!roles.includes('request')) {
+    print(`Wrote ${defaultScenario}, but no request works yet. Complete it, then: ${palette.command('skerry run')}`);
+    return trial.unsupported ? exitCodes.unsupported : exitCodes.inconclusive;
+  }
+  const todo = roles.includes('broken') ? ' Requests that did not work are marked TODO.' : '';
+  print(`Wrote ${defaultScenario}.${todo} Next: ${palette.command('skerry run --bail')}`);
+  return exitCodes.ok;
+}
+
+async function loadDraft(
+  project: ServiceProject,
+  terminal: Terminal,
+): Promise<{ readonly project: ServiceProject; readonly loaded: Loaded }> {
+  await write(scenarioText(project));
+  try {
+    const loading = await loadScenario(defaultScenario, { set: forTrial });
+    if (loading.ok) return { project, loaded: loading.loaded };
+    terminal.print(`Wrote a draft of ${defaultScenario}. Fix what follows, delete the draft, and try again.`);
+    throw badScenarios(loading.problems);
+  } catch (error) {
+    if (!(error instanceof MissingPackageError) || project.openapi === undefined) throw error;
+    terminal.print(`${terminal.palette.doubt('?')} ${project.openapi} is not used. It needs: ${error.command}`);
+    return loadDraft({ ...project, openapi: undefined }, terminal);
+  }
+}
+
+function planOf({ code, program, databases, openapi }: ServiceProject, { scenario }: Loaded): TrialPlan {
+  const credentials = credentialsOf(code);
+  // Loading has replaced the document by single requests and lists of values.
+  const generated = {
+    requests: scenario.workload.requests as Record<string, FullStep>,
+    variables: (scenario.workload.variables ?? {}) as Pools,
+  };
+  return {
+    program: programName,
+    postgres: databases.find(({ service }) => service === 'postgres')?.name,
+    port: Number(program.env.PORT) || undefined,
+    candidates: (columns) => ({
+      credentials,
+      ...(openapi === undefined ? { requests: guessRequests(code, columns), variables: {} } : generated),
+    }),
+  };
+}
+
+const write = (text: string): Promise<void> =>
+  writeFile(defaultScenario, text).catch((error) => {
+    throw new UsageError(`${defaultScenario} could not be written: ${fileTrouble(error)}`);
+  });

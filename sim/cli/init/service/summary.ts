@@ -1,0 +1,61 @@
+/** Tells the user what a trial has shown to work, and what they must fill in. */
+import type { Palette } from '../../../../reports/palette.ts';
+import type { Database } from './environment.ts';
+import { programName, type ServiceProject } from './project.ts';
+import type { Trial } from './trial.ts';
+import type { Attempt } from './visit.ts';
+
+const titles = { postgres: 'Postgres', redis: 'Redis' };
+const detailMax = 100;
+const printedMax = 8;
+
+export function summaryOf(project: ServiceProject, trial: Trial, palette: Palette): string[] {
+  const { attempts = [], guessed = {} } = trial.findings ?? {};
+  const [good, doubt] = [palette.good('✓'), palette.doubt('?')];
+  const marks = { request: good, login: good, broken: doubt, 'left out': palette.faint('-') };
+  const gaps = [
+    ...(trial.findings && attempts.length === 0 ? ['no routes were found: list your requests, or add an openapi.yaml'] : []),
+    ...(project.unset.length > 0 ? [`the program reads ${project.unset.join(', ')}; no value was found`] : []),
+    ...Object.keys(guessed).map((name) => `no response had a value for {${name}}, so it is a guess`),
+    ...project.otherImages.map((image) => `${image} from the Compose file is not simulated`),
+  ];
+  const trouble = troubleOf(trial);
+  const explains = trouble !== undefined || attempts.some(({ result }) => /^(5|no response)/.test(result));
+  const printed = explains ? firstLines(trial.printed) : [];
+  return [
+    ...project.databases.map((database) => `${good} ${databaseLine(database)}`),
+    `${trouble ? doubt : good} ${programName}: ${project.program.run} ${trouble ?? `listens on port ${trial.port}`}`,
+    ...attempts.map((attempt) => `${marks[attempt.role]} ${attemptLine(attempt)}`),
+    ...gaps.map((gap) => `${doubt} ${gap}`),
+    ...(printed.length > 0 ? ['It printed:', ...printed.map((line) => palette.faint(`  ${line}`))] : []),
+  ];
+}
+
+function databaseLine({ name, service, init }: Database): string {
+  const steps = init.map((step) => (typeof step === 'string' ? step : [step.run, ...step.args].join(' ')));
+  const data = steps.length > 0 ? `, prepared by ${steps.join(' and ')}` : service === 'postgres' ? ', empty: no migrations were found' : '';
+  return `${name}: ${titles[service]}${data}`;
+}
+
+function troubleOf({ port, listened, unsupported, failure }: Trial): string | undefined {
+  if (unsupported !== undefined) {
+    const { capability, instead, package: asker } = unsupported;
+    return `needs ${capability}${asker ? ` for ${asker}` : ''}, which is not simulated; ${instead}`;
+  }
+  if (failure !== undefined) return `has failed: ${failure}`;
+  if (port !== undefined) return undefined;
+  if (listened.length === 0) return 'did not listen on any port';
+  return `listens only on ${listened[0]}, which other machines cannot reach; make it listen on 0.0.0.0`;
+}
+
+function attemptLine({ step, role, result, detail = '' }: Attempt): string {
+  if (role === 'left out') return `${step.request} is left out: ${result}`;
+  // Error pages have their message between tags.
+  const said = cut(detail.replace(/<head>.*<\/head>|<[^>]*>|&nbsp;/gs, ' ').replace(/\s+/g, ' ').trim());
+  return `${step.request} → ${result} ${said}`.trim();
+}
+
+const firstLines = (lines: readonly string[]): string[] =>
+  [...new Set(lines.filter((line) => !/^\s*(at .*)?$/.test(line)).map(cut))].slice(0, printedMax);
+
+const cut = (line: string): string => (line.length > detailMax ? `${line.slice(0, detailMax)}…` : line);

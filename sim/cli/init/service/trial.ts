@@ -1,0 +1,99 @@
+/** Runs a service once, simulated and without faults, to find its port and to try its requests. */
+import { programClients } from '../../../../protocols/clients.ts';
+import { CookieJar } from '../../../../scenarios/programs/http/cookies.ts';
+import { send } from '../../../../scenarios/programs/http/exchange.ts';
+import type { Unsupported } from '../../../run/outcome.ts';
+import { calmScenario } from '../../../run/self/serial-run.ts';
+import { BodyDriver } from '../../../run/test-body/body-driver.ts';
+import type { Driver } from '../../../run/test-body/driver.ts';
+import type { TestWorld } from '../../../run/test-body/test-world.ts';
+import { runGuarded } from '../../../runner/guarded.ts';
+import type { Loaded } from '../../../runner/load.ts';
+import type { Machine } from '../../../world/machine.ts';
+import type { Column } from './guesses.ts';
+import { type Candidates, type Findings, Visit } from './visit.ts';
+
+export interface TrialPlan {
+  /** The machines of the service and of its Postgres. */
+  readonly program: string;
+  readonly postgres: string | undefined;
+  /** Preferred if the program listens on several. */
+  readonly port: number | undefined;
+  candidates(columns: readonly Column[]): Candidates;
+}
+
+export interface Trial {
+  /** Absent if it has not listened where other machines can reach it. */
+  readonly port?: number;
+  readonly findings?: Findings;
+  /** Where it has listened: `port 8080 of 127.0.0.1`. */
+  readonly listened: readonly string[];
+  /** Its standard error, or else its standard output. */
+  readonly printed: readonly string[];
+  readonly unsupported?: Unsupported;
+  /** Why the run ended early otherwise. */
+  readonly failure?: string;
+}
+
+const startMs = 60_000;
+/** A service that listens may still be creating its tables, or restarting. */
+const settleMs = 1_000;
+const timeoutMs = 5_000;
+
+const columnsQuery = `select table_name as table, column_name as name, data_type as type,
+  column_default is not null or is_identity = 'YES' as "hasDefault"
+  from information_schema.columns where table_schema not in ('pg_catalog', 'information_schema')
+  order by table_name, ordinal_position`;
+
+export async function runTrial({ scenario, catalogue }: Loaded, plan: TrialPlan): Promise<Trial> {
+  // Of the last attempt: a run may start again.
+  let machine: Machine | undefined;
+  let found: { port?: number; findings?: Findings } = {};
+  const body = async (world: TestWorld) => {
+    found = {};
+    const port = await awaitPort(world, machine!, plan.port);
+    if (port === undefined) return;
+    found.port = port;
+    found.findings = await visit(world, plan, `http://${plan.program}:${port}`);
+  };
+  const createDriver = (): Driver => {
+    const driver = new BodyDriver(body, () => {});
+    return {
+      start(host, context) {
+        machine = context.world.machine(plan.program);
+        driver.start(host, context);
+      },
+      clientBooted: (host) => driver.clientBooted(host),
+      unfinished: () => driver.unfinished(),
+    };
+  };
+  const { unsupported, violations } = await runGuarded(calmScenario(scenario), '1', catalogue, () => ({
+    driver: createDriver(),
+  }));
+  const { stdout = [], stderr = [] } = machine?.output ?? {};
+  return {
+    ...found,
+    listened: [...(machine?.listened ?? [])],
+    printed: stderr.length > 0 ? stderr : stdout,
+    ...(unsupported && { unsupported }),
+    ...(violations[0] && { failure: violations[0].message }),
+  };
+}
+
+async function awaitPort(world: TestWorld, machine: Machine, preferred: number | undefined) {
+  const isSettled = () => machine.listened.size > 0 || machine.output.exitStatus !== undefined;
+  await world.until(isSettled, { within: startMs }).catch(() => {});
+  if (machine.listened.size === 0) return undefined;
+  await world.sleep(settleMs);
+  const ports = [...machine.listened].flatMap((place) => /^port (\d+)$/.exec(place)?.[1] ?? []).map(Number);
+  return ports.find((port) => port === preferred) ?? ports[0];
+}
+
+async function visit(world: TestWorld, { postgres, candidates }: TrialPlan, target: string): Promise<Findings> {
+  const columns = postgres === undefined ? [] : await world.query<Column[]>(postgres, columnsQuery);
+  const [host, jar] = [await world.on('c1', (own) => own), new CookieJar()];
+  return new Visit(candidates(columns), target, async (request) => {
+    await world.sleep(settleMs);
+    return world.use(programClients, (client) => send({ host, client, jar, timeoutMs }, request));
+  }).run();
+}

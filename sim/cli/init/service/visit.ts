@@ -1,0 +1,216 @@
+/** Tries requests one at a time, as one user, and learns from the responses how they depend on each other. */
+import type { Outgoing, Received } from '../../../../scenarios/programs/http/exchange.ts';
+import { find } from '../../../../scenarios/programs/http/queries.ts';
+import { fill } from '../../../../scenarios/programs/http/templates.ts';
+import type { Schema } from '../../../runner/openapi/document.ts';
+import { fieldsIn, resourceOf } from '../../../runner/openapi/sources.ts';
+import { planRequests, type RequestTemplate } from '../../../scenario/request-plan.ts';
+import type { FullStep } from '../../../scenario/requests.ts';
+import { withoutVerbs } from './guesses.ts';
+
+export type Pools = Readonly<Record<string, readonly unknown[]>>;
+
+/** The requests to try. */
+export interface Candidates {
+  readonly requests: Readonly<Record<string, FullStep>>;
+  readonly variables: Pools;
+  /** The header that would carry a token, and its value with `{token}`. */
+  readonly credentials: Readonly<Record<string, string>>;
+}
+
+/** What became of a request. */
+export interface Attempt {
+  readonly name: string;
+  /** With the captures that other requests need. */
+  readonly step: FullStep;
+  readonly role: 'request' | 'login' | 'broken' | 'left out';
+  /** Its status, or why it has none. It is safe to write into a file. */
+  readonly result: string;
+  /** What the service said about a failure. */
+  readonly detail?: string;
+}
+
+/** The workload that results. */
+export interface Findings {
+  readonly attempts: readonly Attempt[];
+  readonly setup: readonly FullStep[];
+  readonly headers: Readonly<Record<string, string>>;
+  /** Guesses for the variables that no response has provided. */
+  readonly guessed: Pools;
+}
+
+/** Rejects if there is no response. */
+export type Send = (request: Outgoing) => Promise<Received>;
+
+const order = ['POST', 'GET', 'PUT', 'PATCH', 'DELETE'];
+const logIn = /log-?in|sign-?in|sessions?$|tokens?$|auth(enticate)?$/i;
+const logOut = /log-?out|sign-?out/i;
+/** The first rows of seed data. */
+const firstIds = [1, 2];
+
+export class Visit {
+  readonly #candidates: Candidates;
+  readonly #send: Send;
+  readonly #target: string;
+  readonly #waiting: RequestTemplate[];
+  readonly #values: Record<string, unknown>;
+  readonly #attempts: Attempt[] = [];
+  readonly #setup: FullStep[] = [];
+  readonly #guessed: Record<string, readonly unknown[]> = {};
+  #headers: Findings['headers'] = {};
+
+  constructor(candidates: Candidates, target: string, send: Send) {
+    const { requests, variables } = candidates;
+    this.#candidates = candidates;
+    this.#target = target;
+    this.#send = send;
+    const firstValues = Object.entries(variables).map(([name, [first]]) => [name, first]);
+    this.#values = { key: 'a', ...Object.fromEntries(firstValues) };
+    // Parents are created before their children, and deleted after them.
+    const rank = ({ method, url }: RequestTemplate) =>
+      100 * order.indexOf(method) + (method === 'DELETE' ? -1 : 1) * url.split('/').length;
+    this.#waiting = planRequests({ requests })
+      .flows.flatMap(({ steps }) => steps)
+      .sort((one, other) => rank(one) - rank(other));
+  }
+
+  async run(): Promise<Findings> {
+    await this.#openAccount();
+    const waiting = this.#waiting;
+    while (waiting.length > 0) {
+      const ready = waiting.findIndex((one) => one.method !== 'DELETE' && this.#unknownIn(one).length === 0);
+      const next = waiting.splice(Math.max(ready, 0), 1)[0]!;
+      if (this.#endsSession(next)) this.#note(next, 'left out', 'it could end the session that all clients share');
+      else await this.#tryRequest(next);
+    }
+    return { attempts: this.#attempts, setup: this.#setup, headers: this.#headers, guessed: this.#guessed };
+  }
+
+  /** Signs up, and logs in unless that has started a session already. */
+  async #openAccount(): Promise<void> {
+    const entrances = this.#waiting.filter(
+      (one) => one.method === 'POST' && hasPassword(one) && this.#unknownIn(one).length === 0,
+    );
+    const signUp = entrances.find(({ url }) => /sign-?up|regist|users?(\/(create|new|add))?$/i.test(url));
+    const login = entrances.find(({ url }) => logIn.test(url));
+    let hasSession = false;
+    for (const request of new Set([signUp, login].filter((one) => one !== undefined))) {
+      this.#waiting.splice(this.#waiting.indexOf(request), 1);
+      if (hasSession) {
+        this.#note(request, 'left out', 'signing up has logged the clients in');
+        continue;
+      }
+      const owner = { ...this.#values, key: 'owner' };
+      const response = await this.#attempt(request, owner);
+      if (response === undefined) continue;
+      const token = leavesOf(request, response).find(({ field }) => /^(access|auth|id)?(token|jwt)$/.test(field));
+      const capture = { ...this.#learn(request, response), ...(token && { token: token.query }) };
+      this.#remember(capture, response);
+      this.#addToSetup(request, owner, capture);
+      if (token !== undefined) this.#headers = this.#candidates.credentials;
+      hasSession = token !== undefined || response.changesCookies;
+      // Two people may want the same name at once. But a cookie would make the client one of them.
+      const isRepeatable = request === signUp && !response.changesCookies;
+      this.#note(request, isRepeatable ? 'request' : 'login', String(response.status));
+    }
+  }
+
+  #endsSession(request: RequestTemplate): boolean {
+    const isAboutAccount = /^(user|me|account|session|password)$/.test(resourceOf(withoutVerbs(request.url)));
+    const changesAccount = request.method !== 'GET' && (isAboutAccount || hasPassword(request));
+    return logOut.test(request.url) || (changesAccount && this.#attempts.some(({ step }) => hasPassword(step)));
+  }
+
+  async #tryRequest(request: RequestTemplate): Promise<void> {
+    for (const name of this.#unknownIn(request)) {
+      this.#guessed[name] = name.endsWith('_id') ? firstIds : ['a', 'b'];
+      this.#values[name] = this.#guessed[name][0];
+    }
+    const response = await this.#attempt(request, this.#values);
+    if (response === undefined) return;
+    const lost = Object.values(request.capture).find((query) => find(query, response) === undefined);
+    if (lost !== undefined) return this.#note(request, 'broken', `${response.status}, but without ${lost}`);
+    const capture = { ...this.#learn(request, response), ...request.capture };
+    const isWrittenTo = (name: string) =>
+      this.#waiting.some(({ method, variables }) => /^P/.test(method) && variables.includes(name));
+    const needed = Object.entries(capture).filter(([name]) => !(name in this.#values) && isWrittenTo(name));
+    const isIndependent = request.variables.every((name) => name === 'key' || name in this.#candidates.variables);
+    this.#remember(capture, response);
+    // Runs are short, so what requests collide on should be there from the start.
+    if (isIndependent && needed.length > 0 && needed.every(([name]) => name in this.#values))
+      this.#addToSetup(request, this.#values, Object.fromEntries(needed));
+    this.#note(request, 'request', String(response.status), { capture });
+  }
+
+  /** Undefined unless it succeeds. */
+  async #attempt(request: RequestTemplate, values: Record<string, unknown>): Promise<Received | undefined> {
+    const uuid = `00000000-0000-4000-8000-${String(this.#attempts.length).padStart(12, '0')}`;
+    const template = { ...request, headers: { ...this.#headers, ...request.headers } };
+    const response = await this.#send(fill(template, { ...values, uuid }, this.#target)).catch((error: Error) => error);
+    if (!('status' in response)) this.#note(request, 'broken', 'no response', { detail: response.message });
+    else if (response.status >= 400) this.#note(request, 'broken', String(response.status), { detail: response.text });
+    else return response;
+    return undefined;
+  }
+
+  #unknownIn = ({ variables }: RequestTemplate): string[] =>
+    variables.filter((name) => name !== 'uuid' && !(name in this.#values));
+
+  /** Where a response has the values that other requests still need. */
+  #learn(request: RequestTemplate, response: Received): Record<string, string> {
+    const leaves = leavesOf(request, response);
+    const own = resourceOf(withoutVerbs(request.url));
+    const wanted = new Set(this.#waiting.flatMap(this.#unknownIn));
+    return Object.fromEntries(
+      [...wanted].flatMap((name) => {
+        const [resource, field] = name.split('_');
+        const alike = leaves.filter((leaf) => leaf.field === field);
+        // Many things have an id, but a slug or a username is the same wherever it is.
+        const leaf = alike.find((one) => one.resource === resource) ?? (resource === own || field !== 'id' ? alike[0] : undefined);
+        return leaf === undefined ? [] : [[name, leaf.query]];
+      }),
+    );
+  }
+
+  #remember(capture: Readonly<Record<string, string>>, response: Received): void {
+    for (const [name, query] of Object.entries(capture)) {
+      const [first] = find(query, response) ?? [];
+      if (first !== undefined) this.#values[name] = first.value;
+    }
+  }
+
+  #addToSetup(request: RequestTemplate, values: Record<string, unknown>, capture: Readonly<Record<string, string>>): void {
+    const { url, body = '' } = fill(request, values, '');
+    const { capture: _, ...step } = this.#candidates.requests[request.name]!;
+    this.#setup.push({
+      ...step,
+      request: `${request.method} ${url}`,
+      ...(request.json !== undefined && { json: JSON.parse(body) }),
+      ...(request.form !== undefined && { form: Object.fromEntries(new URLSearchParams(body)) }),
+      ...(Object.keys(capture).length > 0 && { capture }),
+    });
+  }
+
+  #note(
+    { name }: RequestTemplate,
+    role: Attempt['role'],
+    result: string,
+    { capture = {}, detail }: Pick<FullStep, 'capture'> & Pick<Attempt, 'detail'> = {},
+  ): void {
+    const step = { ...this.#candidates.requests[name]!, ...(Object.keys(capture).length > 0 && { capture }) };
+    this.#attempts.push({ name, step, role, result, ...(detail && { detail }) });
+  }
+}
+
+const hasPassword = ({ json, form }: Pick<RequestTemplate, 'json' | 'form'>): boolean =>
+  /password\w*":/i.test(JSON.stringify([json, form]));
+
+const leavesOf = ({ url }: RequestTemplate, { body }: Received) =>
+  fieldsIn(schemaOf(body), '$', resourceOf(withoutVerbs(url)));
+
+function schemaOf(value: unknown): Schema {
+  if (Array.isArray(value)) return { items: schemaOf(value[0]) };
+  if (typeof value !== 'object' || value === null) return {};
+  const fields = Object.entries(value).filter(([, part]) => part !== null);
+  return { properties: Object.fromEntries(fields.map(([name, part]) => [name, schemaOf(part)])) };
+}

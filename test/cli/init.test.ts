@@ -1,0 +1,126 @@
+/** `skerry init` in projects that have never heard of skerry. */
+import { readFileSync, symlinkSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, expect, test } from 'vitest';
+import { parse } from 'yaml';
+import { Code } from '../../sim/cli/init/service/code.ts';
+import { environmentOf } from '../../sim/cli/init/service/environment.ts';
+import { guessRequests } from '../../sim/cli/init/service/guesses.ts';
+import { hasPackages, inPackages } from '../packages/installed.ts';
+import { hasServers } from '../services/servers.ts';
+import { workplace } from './skerry.ts';
+
+const { folder, write, start } = workplace();
+const slow = { timeout: 240_000 };
+
+function project(name: string, files: Readonly<Record<string, string>>) {
+  for (const [file, text] of Object.entries(files)) write(join(name, file), text);
+  return {
+    path: (file: string) => join(folder, name, file),
+    skerry: (...words: string[]) => start(words, {}, name).ended,
+    scenario: () => readFileSync(join(folder, name, 'skerry.yaml'), 'utf8'),
+  };
+}
+
+describe('requests are guessed', () => {
+  const guessed = (name: string, files: Record<string, string>) =>
+    Object.values(guessRequests(new Code(project(name, files).path(Object.keys(files)[0]!)), []));
+
+  test('from nested routers, and controllers in other files', () => {
+    const requests = guessed('express', {
+      'app.js': `app.use('/api', auth, require('./routes')); app.get('/health', ok); cache.get('/x');`,
+      'routes/index.js': `const carts = require('./carts'); router.use('/carts', carts);`,
+      'routes/carts.js': `const carts = require('../carts'); router.route('/:id').get(carts.show).put(wrap(carts.fill));`,
+      'carts.js': `
+        const add = ({ items }) => items.map((item) => [item.productId, item.quantity]);
+        exports.show = (req) => req.params.id;
+        exports.fill = (req) => { const { note } = req.body.gift; note.trim(); add(req.body); };`,
+    });
+    expect(requests).toEqual([
+      { request: 'GET /api/carts/{cart_id}' },
+      {
+        request: 'PUT /api/carts/{cart_id}',
+        json: { gift: { note: 'note-{key}' }, items: [{ productId: '{product_id}', quantity: 1 }] },
+      },
+    ]);
+  });
+
+  test('from prefixes and validation schemas in TypeScript', () => {
+    const requests = guessed('fastify', {
+      'app.ts': `import users from './users.js'; app.register(users, { prefix: '/v1' });`,
+      'users.ts': `
+        const User = z.object({ email: z.string() });
+        export default (app: App) => app.post('/users', (request) => save(User.parse(request.body)));`,
+    });
+    expect(requests).toEqual([{ request: 'POST /v1/users', json: { email: '{key}@example.com' } }]);
+  });
+});
+
+test('variables lead to the simulated databases, and missing secrets are made up', () => {
+  const code = 'const { DB_HOST, JWT_SECRET, REGION } = process.env; process.env.API_KEY ?? "none"';
+  const given = { STORE: 'postgres://me:pw@localhost/shop', DB_SSL: 'true', MODE: 'fast' };
+  const db = { name: 'db', service: 'postgres', user: 'me', database: 'shop', init: [] } as const;
+  expect(environmentOf(given, code, [db])).toEqual({
+    env: { STORE: 'postgres://me@db:5432/shop', MODE: 'fast', DB_HOST: 'db', JWT_SECRET: expect.any(String) },
+    unset: ['REGION'],
+  });
+});
+
+describe('skerry init', slow, () => {
+  test('finds the port by running the program, tries an OpenAPI document, and copies nothing from .env', async () => {
+    const answer = `{ responses: { '200': { description: fine } } }`;
+    const { skerry, scenario } = project('plain', {
+      'package.json': '{ "scripts": { "start": "npm run serve", "serve": "tsc && MODE=x node dist/main.js" } }',
+      'src/main.ts': `
+        import { createServer } from 'node:http';
+        createServer(({ url }, response) => response.writeHead(url === '/items' ? 200 : 400).end('no'))
+          .listen(Number(process.env.BASE) + 7);`,
+      '.env.example': 'BASE=4000\nAPI_KEY=',
+      '.env': 'BASE=5000\nAPI_KEY=very-secret',
+      'openapi.yaml': `{ openapi: 3.0.0, info: { title: t, version: '1' }, paths: { /items: { get: ${answer} }, /old: { get: ${answer} } } }`,
+    });
+    const { code, out } = await skerry('init');
+    expect(out).toContain('./src/main.ts listens on port 4007\n✓ GET /items → 200\n? GET /old → 400 no');
+    expect(code).toBe(0);
+    expect(scenario()).not.toContain('very-secret');
+    expect(parse(scenario()).machines.app.env).toMatchObject({ BASE: '4000', MODE: 'x' });
+    expect(await skerry('run', '--dry-run')).toMatchObject({ code: 0, error: '' });
+    expect(await skerry('init')).toMatchObject({ code: 64, error: expect.stringContaining('exists already') });
+  });
+
+  test('shows why a program does not start', async () => {
+    const { skerry } = project('broken', { 'main.js': `throw new Error('no licence');` });
+    const { code, out } = await skerry('init', 'main.js');
+    expect(out).toMatch(/did not listen on any port.*no licence/s);
+    expect(code).toBe(2);
+  });
+
+  test.skipIf(!hasPackages || !hasServers)('leads to a race behind a login, in Postgres at localhost', async () => {
+    const { path, skerry, scenario } = project('shop', {
+      'compose.yaml': `services: { store: { image: 'postgres:16', environment: [POSTGRES_DB=shop], volumes: ['./tables:/docker-entrypoint-initdb.d'] } }`,
+      'tables/1.sql': 'create table product (id serial, stock int);',
+      'package.json': '{}',
+      'server.js': `
+        const express = require('express');
+        const db = new (require('pg').Pool)({ host: 'localhost' });
+        const one = async (...query) => (await db.query(...query)).rows[0];
+        const app = express().use(express.json());
+        app.post('/login', (req, res) => res.json({ token: req.body.password && 'open' }));
+        app.use((req, res, next) => (req.get('authorization') === 'Bearer open' ? next() : res.sendStatus(401)));
+        app.post('/products', async (req, res) =>
+          res.json(await one('insert into product (stock) values ($1) returning id', [req.body.stock])));
+        app.post('/orders', async (req, res) => {
+          const { stock } = await one('select stock from product where id = $1', [req.body.productId]);
+          if (stock > 0) await one('update product set stock = stock - 1 where id = $1', [req.body.productId]);
+          res.sendStatus(stock > 0 ? 201 : 409);
+        });
+        app.listen(3000);`,
+    });
+    symlinkSync(inPackages('node_modules'), path('node_modules'), 'dir');
+    expect((await skerry('init')).out).toContain('✓ POST /orders → 201');
+    expect(parse(scenario()).machines.store).toEqual({ service: 'postgres', database: 'shop', init: ['./tables'] });
+    const { code, out } = await skerry('run', '--bail', '--no-shrink', '--jobs', '1');
+    expect(out).toContain('serial equivalence');
+    expect(code).toBe(1);
+  });
+});
