@@ -35,7 +35,9 @@ export class Project {
   /** @param program a real absolute path */
   constructor(program: string) {
     // The command of a package, such as a migration tool, works on the project that has installed it.
-    const folders = foldersFrom(dirname(program)).filter((folder) => !folder.split(sep).includes('node_modules'));
+    const folders = foldersFrom(dirname(program)).filter(
+      (folder) => !folder.split(sep).includes('node_modules'),
+    );
     this.#root = folders.find((folder) => existsSync(join(folder, 'package.json'))) ?? dirname(program);
   }
 

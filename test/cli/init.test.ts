@@ -70,7 +70,8 @@ describe('skerry init', slow, () => {
   test('finds the port by running the program, tries an OpenAPI document, and copies nothing from .env', async () => {
     const answer = `{ responses: { '200': { description: fine } } }`;
     const { skerry, scenario } = project('plain', {
-      'package.json': '{ "scripts": { "start": "npm run serve", "serve": "tsc && MODE=x node dist/main.js" } }',
+      'package.json':
+        '{ "scripts": { "start": "npm run serve", "serve": "tsc && MODE=x node dist/main.js" } }',
       'src/main.ts': `
         import { createServer } from 'node:http';
         createServer(({ url }, response) => response.writeHead(url === '/items' ? 200 : 400).end('no'))
@@ -85,7 +86,10 @@ describe('skerry init', slow, () => {
     expect(scenario()).not.toContain('very-secret');
     expect(parse(scenario()).machines.app.env).toMatchObject({ BASE: '4000', MODE: 'x' });
     expect(await skerry('run', '--dry-run')).toMatchObject({ code: 0, error: '' });
-    expect(await skerry('init')).toMatchObject({ code: 64, error: expect.stringContaining('exists already') });
+    expect(await skerry('init')).toMatchObject({
+      code: 64,
+      error: expect.stringContaining('exists already'),
+    });
   });
 
   test('shows why a program does not start', async () => {
@@ -95,12 +99,14 @@ describe('skerry init', slow, () => {
     expect(code).toBe(2);
   });
 
-  test.skipIf(!hasPackages || !hasServers)('leads to a race behind a login, in Postgres at localhost', async () => {
-    const { path, skerry, scenario } = project('shop', {
-      'compose.yaml': `services: { store: { image: 'postgres:16', environment: [POSTGRES_DB=shop], volumes: ['./tables:/docker-entrypoint-initdb.d'] } }`,
-      'tables/1.sql': 'create table product (id serial, stock int);',
-      'package.json': '{}',
-      'server.js': `
+  test.skipIf(!hasPackages || !hasServers)(
+    'leads to a race behind a login, in Postgres at localhost',
+    async () => {
+      const { path, skerry, scenario } = project('shop', {
+        'compose.yaml': `services: { store: { image: 'postgres:16', environment: [POSTGRES_DB=shop], volumes: ['./tables:/docker-entrypoint-initdb.d'] } }`,
+        'tables/1.sql': 'create table product (id serial, stock int);',
+        'package.json': '{}',
+        'server.js': `
         const express = require('express');
         const db = new (require('pg').Pool)({ host: 'localhost' });
         const one = async (...query) => (await db.query(...query)).rows[0];
@@ -115,12 +121,17 @@ describe('skerry init', slow, () => {
           res.sendStatus(stock > 0 ? 201 : 409);
         });
         app.listen(3000);`,
-    });
-    symlinkSync(inPackages('node_modules'), path('node_modules'), 'dir');
-    expect((await skerry('init')).out).toContain('✓ POST /orders → 201');
-    expect(parse(scenario()).machines.store).toEqual({ service: 'postgres', database: 'shop', init: ['./tables'] });
-    const { code, out } = await skerry('run', '--bail', '--no-shrink', '--jobs', '1');
-    expect(out).toContain('serial equivalence');
-    expect(code).toBe(1);
-  });
+      });
+      symlinkSync(inPackages('node_modules'), path('node_modules'), 'dir');
+      expect((await skerry('init')).out).toContain('✓ POST /orders → 201');
+      expect(parse(scenario()).machines.store).toEqual({
+        service: 'postgres',
+        database: 'shop',
+        init: ['./tables'],
+      });
+      const { code, out } = await skerry('run', '--bail', '--no-shrink', '--jobs', '1');
+      expect(out).toContain('serial equivalence');
+      expect(code).toBe(1);
+    },
+  );
 });

@@ -113,7 +113,8 @@ describe.each(pages)('%s', (page) => {
 
   for (const { line, output, after } of commandsOf(fences)) {
     if (notHere.test(line)) continue;
-    const needsPostgres = page.endsWith('databases.md') || (page === 'README.md' && /skerry (init|run --bail)$/.test(line));
+    const needsPostgres =
+      page.endsWith('databases.md') || (page === 'README.md' && /skerry (init|run --bail)$/.test(line));
     const skip = needsPostgres && !(hasPackages && hasServers);
     test(line, { timeout: 300_000, skip }, () => {
       write(after);

@@ -53,7 +53,10 @@ async function initProtocol(path: string, terminal: Terminal): Promise<ExitCode>
   }
   const folder = dirname(path);
   const files = protocolTexts(name).map(([file, text, about]) => ({ path: join(folder, file), text, about }));
-  await refuseToOverwrite(files.map(({ path }) => path), 'Choose another name: skerry init <name>');
+  await refuseToOverwrite(
+    files.map(({ path }) => path),
+    'Choose another name: skerry init <name>',
+  );
   for (const { path, text } of files) {
     try {
       await mkdir(folder, { recursive: true });
@@ -85,9 +88,6 @@ async function refuseToOverwrite(files: readonly string[], advice: string): Prom
       () => true,
       () => false,
     );
-    if (exists)
-      throw new UsageError(
-        `${file} exists already, and is left alone`,
-advice);
+    if (exists) throw new UsageError(`${file} exists already, and is left alone`, advice);
   }
 }

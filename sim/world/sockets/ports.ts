@@ -110,7 +110,8 @@ export class Ports implements Sockets {
   connect(to: Endpoint | UnixEndpoint, from: Partial<Endpoint> = {}): StreamSocket {
     const { path } = this.#context;
     const { index } = this.#stack;
-    const { machine, local, remote } = 'path' in to ? this.#unixRoute(to) : this.#route(this.#forwarded(to), from);
+    const { machine, local, remote } =
+      'path' in to ? this.#unixRoute(to) : this.#route(this.#forwarded(to), from);
     const own = 'path' in to ? '' : to.address;
     const socket = new TcpSocket(path, {
       owner: this.#owner,

@@ -80,7 +80,12 @@ export class Code {
 }
 
 function treeOf(file: string, text: string): AnyNode {
-  const options = { ecmaVersion: 'latest', allowReturnOutsideFunction: true, allowAwaitOutsideFunction: true, allowImportExportEverywhere: true } as const;
+  const options = {
+    ecmaVersion: 'latest',
+    allowReturnOutsideFunction: true,
+    allowAwaitOutsideFunction: true,
+    allowImportExportEverywhere: true,
+  } as const;
   try {
     const tsconfigRaw = { compilerOptions: { experimentalDecorators: true } };
     const code = /\.[cm]?ts$/.test(file) ? transformSync(text, { loader: 'ts', tsconfigRaw }).code : text;
@@ -104,13 +109,19 @@ function noteDefinition({ imports, definitions }: Module, node: AnyNode, modules
     else {
       // An index module may only pass another one on.
       for (const name of variablesOf(node.id))
-        imports.set(name, modules.get(file)?.imports.get(nameOf(node.init) ?? (nameOf(node.id) ? '' : name)) ?? file);
+        imports.set(
+          name,
+          modules.get(file)?.imports.get(nameOf(node.init) ?? (nameOf(node.id) ? '' : name)) ?? file,
+        );
     }
   } else if (node.type === 'FunctionDeclaration') define(node.id?.name, node);
   else if (node.type === 'ExportDefaultDeclaration') define('default', node.declaration);
-  else if (node.type === 'MethodDefinition' || node.type === 'PropertyDefinition') define(nameOf(node.key), node.value);
-  else if (node.type === 'Property' && /Function|Call/.test(node.value.type)) define(nameOf(node.key), node.value);
-  else if (node.type === 'AssignmentExpression') define(nameOf(node.left)?.replace(/^exports$/, 'default'), node.right);
+  else if (node.type === 'MethodDefinition' || node.type === 'PropertyDefinition')
+    define(nameOf(node.key), node.value);
+  else if (node.type === 'Property' && /Function|Call/.test(node.value.type))
+    define(nameOf(node.key), node.value);
+  else if (node.type === 'AssignmentExpression')
+    define(nameOf(node.left)?.replace(/^exports$/, 'default'), node.right);
 }
 
 const variablesOf = (pattern: AnyNode): string[] =>
@@ -119,13 +130,15 @@ const variablesOf = (pattern: AnyNode): string[] =>
     : [nameOf(pattern) ?? []].flat();
 
 function specifierOf(node: AnyNode): string | undefined {
-  if (node.type === 'CallExpression') return nameOf(node.callee) === 'require' ? textOf(node.arguments[0]) : undefined;
+  if (node.type === 'CallExpression')
+    return nameOf(node.callee) === 'require' ? textOf(node.arguments[0]) : undefined;
   return 'source' in node ? textOf(node.source) : undefined;
 }
 
 /** Of a string, or of a template without expressions. */
 export function textOf(node: AnyNode | null | undefined): string | undefined {
-  if (node?.type === 'TemplateLiteral') return node.expressions.length === 0 ? node.quasis[0]!.value.raw : undefined;
+  if (node?.type === 'TemplateLiteral')
+    return node.expressions.length === 0 ? node.quasis[0]!.value.raw : undefined;
   return node?.type === 'Literal' && typeof node.value === 'string' ? node.value : undefined;
 }
 

@@ -52,7 +52,9 @@ export function startProgram(): Invocation | undefined {
   const servers = ['server.js', sourceOf(manifest.main ?? 'index.js') ?? ''].filter(
     (file) => isFile(file) && /\.listen\(/.test(readFileSync(file, 'utf8')),
   );
-  return [...commands, ...servers.map((file) => ['node', file])].map((words) => invocationOf(words, manifest)).find(Boolean);
+  return [...commands, ...servers.map((file) => ['node', file])]
+    .map((words) => invocationOf(words, manifest))
+    .find(Boolean);
 }
 
 /** The program that migrates the project's database, if it is one that can be simulated. */
@@ -85,14 +87,17 @@ function commandsOf(line: string, manifest: Manifest, callers: readonly string[]
     if (at < 0) return [words];
     const name = words[words[at + 1] === 'run' ? at + 2 : at + 1] ?? '';
     const script = callers.includes(name) ? undefined : manifest.scripts?.[name];
-    const inner = script === undefined ? [words.slice(at + 1)] : commandsOf(script, manifest, [...callers, name]);
+    const inner =
+      script === undefined ? [words.slice(at + 1)] : commandsOf(script, manifest, [...callers, name]);
     return inner.map((own) => [...words.slice(0, at), ...own]);
   });
 }
 
 function invocationOf(words: readonly string[], { main = 'index.js' }: Manifest): Invocation | undefined {
   const env = Object.fromEntries(
-    words.flatMap((word) => [/^([A-Z_][A-Z\d_]*)=([^$]*)$/.exec(word)?.slice(1) ?? []]).filter(({ length }) => length > 0),
+    words
+      .flatMap((word) => [/^([A-Z_][A-Z\d_]*)=([^$]*)$/.exec(word)?.slice(1) ?? []])
+      .filter(({ length }) => length > 0),
   );
   const names = words.map((word) => word.replace(/^.*node_modules\/\.bin\//, ''));
   const tool = names.findIndex((name) => Object.hasOwn(migrationTools, name));
@@ -100,7 +105,8 @@ function invocationOf(words: readonly string[], { main = 'index.js' }: Manifest)
     const run = `./node_modules/${migrationTools[names[tool]!]}`;
     return isFile(run) ? { run, args: words.slice(tool + 1), env } : undefined;
   }
-  if (names.includes('nest')) return isFile('src/main.ts') ? { run: './src/main.ts', args: [], env } : undefined;
+  if (names.includes('nest'))
+    return isFile('src/main.ts') ? { run: './src/main.ts', args: [], env } : undefined;
   const first = names.findIndex((name) => launcher.test(name));
   if (first < 0) return undefined;
   // nodemon needs no file: it takes the main one.

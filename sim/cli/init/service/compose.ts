@@ -25,7 +25,9 @@ const composeFiles = ['compose.yaml', 'compose.yml', 'docker-compose.yaml', 'doc
 const exampleFile = /^\.?(env[._-](example|sample|template|dist)|(example|sample)[._-]env)$/;
 
 export function exampleVariables(): Variables {
-  const file = readdirSync('.').sort().find((name) => exampleFile.test(name) && isFile(name));
+  const file = readdirSync('.')
+    .sort()
+    .find((name) => exampleFile.test(name) && isFile(name));
   const written = file === undefined ? {} : (parseEnv(readFileSync(file, 'utf8')) as Variables);
   return interpolated(Object.entries(written), written);
 }
@@ -42,7 +44,9 @@ export function readContainers(known: Variables): Container[] {
       : Object.entries(environment ?? {});
     const initScripts = (volumes ?? [])
       .map((volume) => (typeof volume === 'string' ? volume.split(':') : [volume.source, volume.target]))
-      .flatMap(([source, target]) => (source && target?.startsWith('/docker-entrypoint-initdb.d') ? source : []));
+      .flatMap(([source, target]) =>
+        source && target?.startsWith('/docker-entrypoint-initdb.d') ? source : [],
+      );
     return { name, image: build === undefined ? image : '', env: interpolated(entries, known), initScripts };
   });
 }
@@ -61,5 +65,7 @@ function interpolated(entries: readonly (readonly [string, unknown?])[], known: 
   const reference = /\$\{(\w+)(?::?-([^}]*)|:?\?[^}]*)?\}|\$([A-Z_]\w*)/g;
   const filled = (text: string) =>
     text.replace(reference, (_, name, fallback, bare) => known[name ?? bare] || (fallback ?? ''));
-  return Object.fromEntries(entries.map(([name, value]) => [name, filled(String(value ?? known[name] ?? ''))]));
+  return Object.fromEntries(
+    entries.map(([name, value]) => [name, filled(String(value ?? known[name] ?? ''))]),
+  );
 }

@@ -6,14 +6,28 @@ import type { Container } from './compose.ts';
 import { type Database, settingOf } from './environment.ts';
 
 const signs = {
-  postgres: { image: /postgres(?!t)|postgis|timescale/, client: /^(pg|pg-promise|postgres|slonik|@prisma\/adapter-pg)$/ },
-  redis: { image: /(redis|valkey)(-stack(-server)?)?(:|$)/, client: /^(redis|ioredis|iovalkey|@redis\/client|bull|bullmq)$/ },
+  postgres: {
+    image: /postgres(?!t)|postgis|timescale/,
+    client: /^(pg|pg-promise|postgres|slonik|@prisma\/adapter-pg)$/,
+  },
+  redis: {
+    image: /(redis|valkey)(-stack(-server)?)?(:|$)/,
+    client: /^(redis|ioredis|iovalkey|@redis\/client|bull|bullmq)$/,
+  },
 };
 /** These load their driver by themselves. */
 const mappers = ['knex', 'sequelize', 'sequelize-typescript', 'typeorm', '@prisma/client'];
 
 const schemaFolders = ['.', 'db', 'database', 'sql', 'prisma', 'src', 'src/db', 'src/database'];
-const schemaNames = ['migrations', 'drizzle', 'schema.sql', 'init.sql', 'database.sql', 'db.sql', 'setup.sql'];
+const schemaNames = [
+  'migrations',
+  'drizzle',
+  'schema.sql',
+  'init.sql',
+  'database.sql',
+  'db.sql',
+  'setup.sql',
+];
 const seedNames = ['seed.sql', 'seeds.sql'];
 
 export function findDatabases(code: Code, containers: readonly Container[], env: Variables): Database[] {
@@ -36,7 +50,9 @@ function loginOf(env: Variables, code: Code): Pick<Database, 'user' | 'database'
   const url = /postgres(?:ql)?:\/\/(?:(\w+)(?::[^@\s]*)?@)?[\w.:-]*\/([\w-]+)/;
   const [, user, database] = url.exec([...Object.values(env), code.text].join('\n')) ?? [];
   const choose = (part: string, inUrl: string | undefined, key: RegExp) =>
-    Object.entries(env).findLast(([name, value]) => settingOf(name, value) === `postgres ${part}` && /^[\w-]+$/.test(value))?.[1] ??
+    Object.entries(env).findLast(
+      ([name, value]) => settingOf(name, value) === `postgres ${part}` && /^[\w-]+$/.test(value),
+    )?.[1] ??
     inUrl ??
     key.exec(code.text)?.[1] ??
     'postgres';
@@ -50,7 +66,9 @@ function preparation(container: Container | undefined): Database['init'] {
   const mounted = (container?.initScripts ?? []).filter(hasSql).map(asRelative);
   const firstOf = (names: readonly string[]) =>
     names
-      .flatMap((name) => schemaFolders.map((folder) => (folder === '.' ? `./${name}` : `./${folder}/${name}`)))
+      .flatMap((name) =>
+        schemaFolders.map((folder) => (folder === '.' ? `./${name}` : `./${folder}/${name}`)),
+      )
       .filter(hasSql)
       .slice(0, 1);
   const program = migrationProgram();
@@ -60,6 +78,8 @@ function preparation(container: Container | undefined): Database['init'] {
 
 function hasSql(path: string): boolean {
   if (!existsSync(path)) return false;
-  const names = statSync(path).isDirectory() ? readdirSync(path, { recursive: true, encoding: 'utf8' }) : [path];
+  const names = statSync(path).isDirectory()
+    ? readdirSync(path, { recursive: true, encoding: 'utf8' })
+    : [path];
   return names.some((name) => name.endsWith('.sql'));
 }

@@ -34,7 +34,13 @@ export function settingOf(name: string, value = ''): string | undefined {
 /** The servers ask for no password. Redis would even refuse one. */
 const settingsOf = ({ name, service, user = '', database = '' }: Database): Variables =>
   service === 'redis'
-    ? { 'redis url': `redis://${name}:6379`, 'redis host': name, 'redis port': '6379', 'redis user': '', 'redis password': '' }
+    ? {
+        'redis url': `redis://${name}:6379`,
+        'redis host': name,
+        'redis port': '6379',
+        'redis user': '',
+        'redis password': '',
+      }
     : {
         'postgres url': `postgres://${user}@${name}:5432/${database}`,
         'postgres host': name,
@@ -74,10 +80,16 @@ export function environmentOf(given: Variables, code: string, databases: readonl
     if (value !== undefined) env[name] = value;
     else if (reads.get(name) === 'is needed' && name !== 'NODE_ENV') unset.push(name);
   }
-  const isNamed = Object.keys(env).some((name) => /^postgres (url|user)$/.test(settingOf(name, env[name]) ?? ''));
+  const isNamed = Object.keys(env).some((name) =>
+    /^postgres (url|user)$/.test(settingOf(name, env[name]) ?? ''),
+  );
   const postgres = isNamed ? undefined : databases.find(({ service }) => service === 'postgres');
   // The driver reads these by itself.
-  const implied = postgres && { PGHOST: postgres.name, PGUSER: postgres.user!, PGDATABASE: postgres.database! };
+  const implied = postgres && {
+    PGHOST: postgres.name,
+    PGUSER: postgres.user!,
+    PGDATABASE: postgres.database!,
+  };
   return { env: { ...implied, ...env }, unset };
 }
 
@@ -90,6 +102,9 @@ function variablesRead(code: string): Map<string, 'is needed' | 'has a default'>
     ...names!.matchAll(/(?:^|,)\s*([A-Z][A-Z\d_]*)\s*(=)?/g),
   ]);
   return new Map(
-    [...code.matchAll(single), ...listed].map(([, name, other]) => [name!, other ? 'has a default' : 'is needed']),
+    [...code.matchAll(single), ...listed].map(([, name, other]) => [
+      name!,
+      other ? 'has a default' : 'is needed',
+    ]),
   );
 }

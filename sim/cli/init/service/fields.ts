@@ -62,7 +62,8 @@ class Reader {
 
   #bindIn(node: AnyNode, aliases: Aliases): void {
     const elementOf = (list: AnyNode) => extended(pathOf(list, aliases), '*');
-    if (node.type === 'VariableDeclarator' && node.init) this.#bind(node.id, pathOf(node.init, aliases), aliases);
+    if (node.type === 'VariableDeclarator' && node.init)
+      this.#bind(node.id, pathOf(node.init, aliases), aliases);
     else if (node.type === 'ForOfStatement' && node.left.type === 'VariableDeclaration')
       this.#bind(node.left.declarations[0]!.id, elementOf(node.right), aliases);
     else if (node.type === 'CallExpression' && node.callee.type === 'MemberExpression') {
@@ -84,7 +85,12 @@ class Reader {
   }
 
   /** Reads the function or the schema to which a call gives a part of the request. */
-  #follow(module: Module, { callee, arguments: values }: CallExpression, aliases: Aliases, depth: number): void {
+  #follow(
+    module: Module,
+    { callee, arguments: values }: CallExpression,
+    aliases: Aliases,
+    depth: number,
+  ): void {
     const field = /^(body|check)$/.test(nameOf(callee) ?? '') ? textOf(values[0]) : undefined;
     // As in express-validator.
     if (field !== undefined && callee.type === 'Identifier') this.paths.push(['body', ...field.split('.')]);
@@ -103,7 +109,8 @@ class Reader {
 const extended = (path: FieldPath | undefined, key: string | undefined): FieldPath | undefined =>
   path === undefined || key === undefined ? undefined : [...path, key];
 
-const isValidation = (callee: AnyNode): boolean => /^(parse|safeParse|validate)(Async)?$/.test(nameOf(callee) ?? '');
+const isValidation = (callee: AnyNode): boolean =>
+  /^(parse|safeParse|validate)(Async)?$/.test(nameOf(callee) ?? '');
 
 /** The handlers and schemas in a wrapper, in a list, or among options. */
 function partsOf(node: AnyNode): AnyNode[] {
@@ -145,7 +152,8 @@ function pathOf(node: AnyNode, aliases: Aliases): FieldPath | undefined {
 function schemaPath(ancestors: readonly AnyNode[]): FieldPath | undefined {
   const [owner, , node] = ancestors.slice(-3);
   if (node?.type !== 'Property') return undefined;
-  const ownerName = owner?.type === 'CallExpression' ? nameOf(owner.callee) : owner?.type === 'Property' && nameOf(owner.key);
+  const ownerName =
+    owner?.type === 'CallExpression' ? nameOf(owner.callee) : owner?.type === 'Property' && nameOf(owner.key);
   if (!/^(object|keys|shape|properties)$/.test(ownerName || '')) return undefined;
   const keys = ancestors.flatMap((one) => (one.type === 'Property' ? (nameOf(one.key) ?? []) : []));
   if (keys.some((key) => /^(params|query(string)?|headers|response)$/.test(key))) return undefined;

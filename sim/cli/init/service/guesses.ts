@@ -1,4 +1,4 @@
-/** Makes requests of routes. Texts come in two variants and numbers are 1, so that requests collide and things run out. */
+/** Makes requests of routes. Texts come in a few variants and numbers are 1, so that requests collide and things run out. */
 import { resourceOf, wantedBy } from '../../../runner/openapi/sources.ts';
 import type { FullStep } from '../../../scenario/requests.ts';
 import type { Code } from './code.ts';
@@ -23,12 +23,16 @@ export const withoutVerbs = (path: string): string =>
 
 /** By their names. A variable such as `{show_id}` stands for a field of a resource. */
 export function guessRequests(code: Code, columns: readonly Column[]): Record<string, FullStep> {
-  const takesForms = /urlencoded\(/.test(code.text) && !/(express|parser)\.json\b|\bjson\(\)/i.test(code.text);
+  const takesForms =
+    /urlencoded\(/.test(code.text) && !/(express|parser)\.json\b|\bjson\(\)/i.test(code.text);
   const requests: Record<string, FullStep> = {};
   for (const route of findRoutes(code).filter(({ path }) => !aboutTheService.test(path))) {
     const address = route.path.replace(/\{(\w+)\}/g, (_, name) => variableFor(route, name));
     const body = route.method === 'GET' ? undefined : bodyOf(route, bodyFields(code, route), columns);
-    const subject = withoutVerbs(route.path).split('/').findLast((part) => /^\w/.test(part)) ?? 'home';
+    const subject =
+      withoutVerbs(route.path)
+        .split('/')
+        .findLast((part) => /^\w/.test(part)) ?? 'home';
     const stem = `${route.method.toLowerCase()}-${route.path.endsWith('}') ? resourceOf(subject) : subject}`;
     const alike = Object.keys(requests).filter((name) => name.replace(/-\d+$/, '') === stem).length;
     requests[alike === 0 ? stem : `${stem}-${alike + 1}`] = {
@@ -63,7 +67,8 @@ function bodyOf(route: Route, paths: readonly FieldPath[], all: readonly Column[
 
 const snakeCase = (name: string): string => name.replace(/([a-z\d])([A-Z])/g, '$1_$2').toLowerCase();
 
-const isChosenByClients = ({ name, hasDefault }: Column): boolean => !hasDefault && !/^id$|ed_at$/.test(snakeCase(name));
+const isChosenByClients = ({ name, hasDefault }: Column): boolean =>
+  !hasDefault && !/^id$|ed_at$/.test(snakeCase(name));
 
 // Runs begin on 1 January 2026, and services reject reservations for the past.
 const [day, laterDay] = ['2026-06-10T12:00:00Z', '2026-06-11T12:00:00Z'];

@@ -44,7 +44,9 @@ export function readProject(start: Invocation): ServiceProject {
     databases: found.map((database) => ({ ...database, init: database.init.map(withEnvironment) })),
     unset,
     otherImages: containers
-      .filter((one) => one !== own && one.image !== '' && !/postg|timescale|redis|valkey|admin/.test(one.image))
+      .filter(
+        (one) => one !== own && one.image !== '' && !/postg|timescale|redis|valkey|admin/.test(one.image),
+      )
       .map(({ image }) => image),
     openapi: documents.find(isFile),
   };

@@ -31,7 +31,8 @@ export function findRoutes(code: Code): Route[] {
   const calls: { readonly module: Module; readonly node: CallExpression }[] = [];
   for (const module of code.modules.values()) {
     full(module.tree, (node) => {
-      if (node.type === 'CallExpression' && node.callee.type === 'MemberExpression') calls.push({ module, node });
+      if (node.type === 'CallExpression' && node.callee.type === 'MemberExpression')
+        calls.push({ module, node });
     });
   }
   const mounts = calls.flatMap(({ module, node }) => mountsOf(code, module, node));
@@ -43,7 +44,13 @@ export function findRoutes(code: Code): Route[] {
     if (!methods.test(method) || path === undefined || !/^(\/[^*(]*)?$/.test(path)) return [];
     if (handlers.length === 0 || clients.test(name ?? '')) return [];
     const [prefix = ''] = prefixesOf({ module, name }, mounts);
-    return [{ method: method.replace(/^del$/, 'delete').toUpperCase(), path: normalized(`${prefix}/${path}`), handlers }];
+    return [
+      {
+        method: method.replace(/^del$/, 'delete').toUpperCase(),
+        path: normalized(`${prefix}/${path}`),
+        handlers,
+      },
+    ];
   });
   return [...new Map(routes.map((route) => [`${route.method} ${route.path}`, route])).values()];
 }
@@ -83,9 +90,14 @@ function prefixIn(call: AnyNode | undefined): string {
 /** Where the routes of a router begin, the longest way first. */
 function prefixesOf({ module, name }: Router, mounts: readonly Mount[]): string[] {
   const own = prefixIn(module.definitions.get(name ?? ''));
-  const of = (wanted: string | undefined) => mounts.filter(({ child }) => child.module === module && child.name === wanted);
+  const of = (wanted: string | undefined) =>
+    mounts.filter(({ child }) => child.module === module && child.name === wanted);
   const leading = of(name).length > 0 ? of(name) : of(undefined);
   const others = mounts.filter((mount) => !leading.includes(mount));
-  const outer = leading.flatMap(({ parent, prefix }) => prefixesOf(parent, others).map((start) => `${start}/${prefix}`));
-  return (outer.length > 0 ? outer : ['']).map((start) => `${start}/${own}`).sort((one, other) => other.length - one.length);
+  const outer = leading.flatMap(({ parent, prefix }) =>
+    prefixesOf(parent, others).map((start) => `${start}/${prefix}`),
+  );
+  return (outer.length > 0 ? outer : [''])
+    .map((start) => `${start}/${own}`)
+    .sort((one, other) => other.length - one.length);
 }

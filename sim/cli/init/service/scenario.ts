@@ -9,7 +9,10 @@ import type { Attempt } from './visit.ts';
 const portDefault = 3000;
 
 /** Without a trial, it is a draft that can be loaded for one. */
-export function scenarioText(project: ServiceProject, { port = portDefault, findings }: Partial<Trial> = {}): string {
+export function scenarioText(
+  project: ServiceProject,
+  { port = portDefault, findings }: Partial<Trial> = {},
+): string {
   const { attempts = [], setup = [], headers = {}, guessed = {} } = findings ?? {};
   const { openapi } = project;
   const requests = attempts.flatMap(openapi === undefined ? ownRequest : generatedRequest);
@@ -23,11 +26,15 @@ export function scenarioText(project: ServiceProject, { port = portDefault, find
     'workload:',
     ...indented([
       'model: self',
+      'keys: 8 # the values of {key}',
       `target: http://${programName}:${port}`,
       ...(openapi === undefined ? [] : [entry('openapi', openapi)]),
       ...section('headers:', entries(headers)),
       ...section('variables: # TODO: no response had these, so they are guesses', entries(guessed)),
-      ...section('setup: # once, before the clients begin', setup.map((step) => `- ${inLine(short(step))}`)),
+      ...section(
+        'setup: # once, before the clients begin',
+        setup.map((step) => `- ${inLine(short(step))}`),
+      ),
       ...section('requests:', [...requests, ...(isIdle ? ['home: GET / # TODO: list your requests'] : [])]),
     ]),
     '# Once this passes, look for writes that a crash tears or loses:',
@@ -45,7 +52,11 @@ function programLines({ program: { run, args, env }, unset }: ServiceProject): s
 function databaseLines({ name, init, service, user, database }: Database): string[] {
   const login = Object.entries({ user, database }).filter(([, value]) => value && value !== 'postgres');
   const steps = init.map((step) => `- ${inLine(step)}`);
-  return section(`${name}:`, [entry('service', service), ...entries(Object.fromEntries(login)), ...section('init:', steps)]);
+  return section(`${name}:`, [
+    entry('service', service),
+    ...entries(Object.fromEntries(login)),
+    ...section('init:', steps),
+  ]);
 }
 
 function ownRequest({ name, step, role, result }: Attempt): string[] {
@@ -56,7 +67,8 @@ function ownRequest({ name, step, role, result }: Attempt): string[] {
 
 /** Only what differs from the document is written. */
 function generatedRequest({ name, role, result }: Attempt): string[] {
-  const reason = role === 'broken' ? `TODO: this got ${result}` : role === 'login' ? 'part of the set-up' : result;
+  const reason =
+    role === 'broken' ? `TODO: this got ${result}` : role === 'login' ? 'part of the set-up' : result;
   return role === 'request' ? [] : [`${entry(name, null)} # ${reason}`];
 }
 
@@ -64,7 +76,8 @@ const short = (step: FullStep) => (Object.keys(step).length === 1 ? step.request
 
 const indented = (lines: readonly string[]): string[] => lines.map((line) => `  ${line}`);
 
-const section = (head: string, lines: readonly string[]): string[] => (lines.length === 0 ? [] : [head, ...indented(lines)]);
+const section = (head: string, lines: readonly string[]): string[] =>
+  lines.length === 0 ? [] : [head, ...indented(lines)];
 
 const entries = (values: object): string[] => Object.entries(values).map(([key, value]) => entry(key, value));
 
@@ -72,6 +85,11 @@ const entry = (key: string, value: unknown): string => `${inLine(key)}: ${inLine
 
 function inLine(value: unknown): string {
   if (typeof value === 'string' && value.includes('\n')) return JSON.stringify(value);
-  const options = { collectionStyle: 'flow', lineWidth: 0, singleQuote: true, aliasDuplicateObjects: false } as const;
+  const options = {
+    collectionStyle: 'flow',
+    lineWidth: 0,
+    singleQuote: true,
+    aliasDuplicateObjects: false,
+  } as const;
   return stringify(value, options).trim();
 }

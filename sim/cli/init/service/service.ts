@@ -28,7 +28,9 @@ export async function initService(start: Invocation, terminal: Terminal): Promis
   print('');
   const roles = trial.findings?.attempts.map(({ role }) => role) ?? [];
   if (!roles.includes('request')) {
-    print(`Wrote ${defaultScenario}, but no request works yet. Complete it, then: ${palette.command('skerry run')}`);
+    print(
+      `Wrote ${defaultScenario}, but no request works yet. Complete it, then: ${palette.command('skerry run')}`,
+    );
     return trial.unsupported ? exitCodes.unsupported : exitCodes.inconclusive;
   }
   const todo = roles.includes('broken') ? ' Requests that did not work are marked TODO.' : '';
@@ -48,7 +50,9 @@ async function loadDraft(
     throw badScenarios(loading.problems);
   } catch (error) {
     if (!(error instanceof MissingPackageError) || project.openapi === undefined) throw error;
-    terminal.print(`${terminal.palette.doubt('?')} ${project.openapi} is not used. It needs: ${error.command}`);
+    terminal.print(
+      `${terminal.palette.doubt('?')} ${project.openapi} is not used. It needs: ${error.command}`,
+    );
     return loadDraft({ ...project, openapi: undefined }, terminal);
   }
 }

@@ -14,8 +14,12 @@ export function summaryOf(project: ServiceProject, trial: Trial, palette: Palett
   const [good, doubt] = [palette.good('✓'), palette.doubt('?')];
   const marks = { request: good, login: good, broken: doubt, 'left out': palette.faint('-') };
   const gaps = [
-    ...(trial.findings && attempts.length === 0 ? ['no routes were found: list your requests, or add an openapi.yaml'] : []),
-    ...(project.unset.length > 0 ? [`the program reads ${project.unset.join(', ')}; no value was found`] : []),
+    ...(trial.findings && attempts.length === 0
+      ? ['no routes were found: list your requests, or add an openapi.yaml']
+      : []),
+    ...(project.unset.length > 0
+      ? [`the program reads ${project.unset.join(', ')}; no value was found`]
+      : []),
     ...Object.keys(guessed).map((name) => `no response had a value for {${name}}, so it is a guess`),
     ...project.otherImages.map((image) => `${image} from the Compose file is not simulated`),
   ];
@@ -33,7 +37,12 @@ export function summaryOf(project: ServiceProject, trial: Trial, palette: Palett
 
 function databaseLine({ name, service, init }: Database): string {
   const steps = init.map((step) => (typeof step === 'string' ? step : [step.run, ...step.args].join(' ')));
-  const data = steps.length > 0 ? `, prepared by ${steps.join(' and ')}` : service === 'postgres' ? ', empty: no migrations were found' : '';
+  const data =
+    steps.length > 0
+      ? `, prepared by ${steps.join(' and ')}`
+      : service === 'postgres'
+        ? ', empty: no migrations were found'
+        : '';
   return `${name}: ${titles[service]}${data}`;
 }
 
@@ -51,7 +60,12 @@ function troubleOf({ port, listened, unsupported, failure }: Trial): string | un
 function attemptLine({ step, role, result, detail = '' }: Attempt): string {
   if (role === 'left out') return `${step.request} is left out: ${result}`;
   // Error pages have their message between tags.
-  const said = cut(detail.replace(/<head>.*<\/head>|<[^>]*>|&nbsp;/gs, ' ').replace(/\s+/g, ' ').trim());
+  const said = cut(
+    detail
+      .replace(/<head>.*<\/head>|<[^>]*>|&nbsp;/gs, ' ')
+      .replace(/\s+/g, ' ')
+      .trim(),
+  );
   return `${step.request} → ${result} ${said}`.trim();
 }
 

@@ -89,7 +89,11 @@ async function awaitPort(world: TestWorld, machine: Machine, preferred: number |
   return ports.find((port) => port === preferred) ?? ports[0];
 }
 
-async function visit(world: TestWorld, { postgres, candidates }: TrialPlan, target: string): Promise<Findings> {
+async function visit(
+  world: TestWorld,
+  { postgres, candidates }: TrialPlan,
+  target: string,
+): Promise<Findings> {
   const columns = postgres === undefined ? [] : await world.query<Column[]>(postgres, columnsQuery);
   const [host, jar] = [await world.on('c1', (own) => own), new CookieJar()];
   return new Visit(candidates(columns), target, async (request) => {

@@ -80,7 +80,8 @@ export class Visit {
     while (waiting.length > 0) {
       const ready = waiting.findIndex((one) => one.method !== 'DELETE' && this.#unknownIn(one).length === 0);
       const next = waiting.splice(Math.max(ready, 0), 1)[0]!;
-      if (this.#endsSession(next)) this.#note(next, 'left out', 'it could end the session that all clients share');
+      if (this.#endsSession(next))
+        this.#note(next, 'left out', 'it could end the session that all clients share');
       else await this.#tryRequest(next);
     }
     return { attempts: this.#attempts, setup: this.#setup, headers: this.#headers, guessed: this.#guessed };
@@ -103,7 +104,9 @@ export class Visit {
       const owner = { ...this.#values, key: 'owner' };
       const response = await this.#attempt(request, owner);
       if (response === undefined) continue;
-      const token = leavesOf(request, response).find(({ field }) => /^(access|auth|id)?(token|jwt)$/.test(field));
+      const token = leavesOf(request, response).find(({ field }) =>
+        /^(access|auth|id)?(token|jwt)$/.test(field),
+      );
       const capture = { ...this.#learn(request, response), ...(token && { token: token.query }) };
       this.#remember(capture, response);
       this.#addToSetup(request, owner, capture);
@@ -118,7 +121,9 @@ export class Visit {
   #endsSession(request: RequestTemplate): boolean {
     const isAboutAccount = /^(user|me|account|session|password)$/.test(resourceOf(withoutVerbs(request.url)));
     const changesAccount = request.method !== 'GET' && (isAboutAccount || hasPassword(request));
-    return logOut.test(request.url) || (changesAccount && this.#attempts.some(({ step }) => hasPassword(step)));
+    return (
+      logOut.test(request.url) || (changesAccount && this.#attempts.some(({ step }) => hasPassword(step)))
+    );
   }
 
   async #tryRequest(request: RequestTemplate): Promise<void> {
@@ -134,7 +139,9 @@ export class Visit {
     const isWrittenTo = (name: string) =>
       this.#waiting.some(({ method, variables }) => /^P/.test(method) && variables.includes(name));
     const needed = Object.entries(capture).filter(([name]) => !(name in this.#values) && isWrittenTo(name));
-    const isIndependent = request.variables.every((name) => name === 'key' || name in this.#candidates.variables);
+    const isIndependent = request.variables.every(
+      (name) => name === 'key' || name in this.#candidates.variables,
+    );
     this.#remember(capture, response);
     // Runs are short, so what requests collide on should be there from the start.
     if (isIndependent && needed.length > 0 && needed.every(([name]) => name in this.#values))
@@ -146,9 +153,12 @@ export class Visit {
   async #attempt(request: RequestTemplate, values: Record<string, unknown>): Promise<Received | undefined> {
     const uuid = `00000000-0000-4000-8000-${String(this.#attempts.length).padStart(12, '0')}`;
     const template = { ...request, headers: { ...this.#headers, ...request.headers } };
-    const response = await this.#send(fill(template, { ...values, uuid }, this.#target)).catch((error: Error) => error);
+    const response = await this.#send(fill(template, { ...values, uuid }, this.#target)).catch(
+      (error: Error) => error,
+    );
     if (!('status' in response)) this.#note(request, 'broken', 'no response', { detail: response.message });
-    else if (response.status >= 400) this.#note(request, 'broken', String(response.status), { detail: response.text });
+    else if (response.status >= 400)
+      this.#note(request, 'broken', String(response.status), { detail: response.text });
     else return response;
     return undefined;
   }
@@ -166,7 +176,9 @@ export class Visit {
         const [resource, field] = name.split('_');
         const alike = leaves.filter((leaf) => leaf.field === field);
         // Many things have an id, but a slug or a username is the same wherever it is.
-        const leaf = alike.find((one) => one.resource === resource) ?? (resource === own || field !== 'id' ? alike[0] : undefined);
+        const leaf =
+          alike.find((one) => one.resource === resource) ??
+          (resource === own || field !== 'id' ? alike[0] : undefined);
         return leaf === undefined ? [] : [[name, leaf.query]];
       }),
     );
@@ -179,7 +191,11 @@ export class Visit {
     }
   }
 
-  #addToSetup(request: RequestTemplate, values: Record<string, unknown>, capture: Readonly<Record<string, string>>): void {
+  #addToSetup(
+    request: RequestTemplate,
+    values: Record<string, unknown>,
+    capture: Readonly<Record<string, string>>,
+  ): void {
     const { url, body = '' } = fill(request, values, '');
     const { capture: _, ...step } = this.#candidates.requests[request.name]!;
     this.#setup.push({
