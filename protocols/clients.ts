@@ -134,6 +134,8 @@ export interface ProgramClient {
    * `text/event-stream`. Rejects with a `TypeError` if there is none.
    */
   fetch(url: string, init?: RequestInit): Promise<Response>;
+  /** Closes the connections that `fetch` has kept for later requests. */
+  closeIdleConnections(): void;
   /** Opens a connection. Rejects like Node's sockets do: with an error whose `code` is `ECONNREFUSED`, for example. */
   connect(port: number, machine: string): Promise<NodeJS.ReadWriteStream>;
 }

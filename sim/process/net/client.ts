@@ -29,6 +29,7 @@ export function clientOn(host: Host<never>) {
   const connections = new Connections(library, host.clock);
   return {
     fetch: (url: string, init?: RequestInit) => clientFetch(connections, url, init),
+    closeIdleConnections: () => connections.closeIdle(),
     connect(port: number, machine: string): Promise<net.Socket> {
       return new Promise((resolve, reject) => {
         const socket = (library.require('net') as typeof net).connect(port, machine);

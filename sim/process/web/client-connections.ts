@@ -46,6 +46,10 @@ export class Connections {
     return connection.send(request, isHead, listener);
   }
 
+  closeIdle(): void {
+    for (const idle of this.#idle.values()) for (const { socket } of [...idle.keys()]) socket.destroy();
+  }
+
   #open({ protocol, hostname, port }: URL, idle: Map<Connection, Timer>): Connection {
     const host = hostname.replace(/^\[|\]$/g, '');
     const net = this.#library.require('net');

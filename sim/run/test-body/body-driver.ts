@@ -7,6 +7,7 @@ import {
   type Connect,
   type KvClient,
   kvClients,
+  type ProgramClient,
   programClients,
   type Value,
 } from '../../../protocols/clients.ts';
@@ -189,7 +190,12 @@ class SimulatedTestWorld implements TestWorld {
   }
 
   fetch(url: string, init?: RequestInit, id?: HostId): Promise<Response> {
-    return this.use(programClients, (client) => client.fetch(url, init), id);
+    const send = (client: ProgramClient) => {
+      // A test that restarts a machine asks about the new process, not about a connection to the old one.
+      if (this.#context.faults.started.length > 0) client.closeIdleConnections();
+      return client.fetch(url, init);
+    };
+    return this.use(programClients, send, id);
   }
 
   async connect(port: number, machine: HostId, id: HostId = 'c1'): Promise<TestConnection> {

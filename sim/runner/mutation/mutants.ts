@@ -165,7 +165,9 @@ const ofSkerry = runsFromSource
 function placesIn({ file, code, text: original }: Source) {
   const lines = original.split('\n');
   return (offset: number, text: string): Omit<Mutant, 'kind'> => {
-    const { line, column } = getLineInfo(code, offset);
+    const { line, column: start } = getLineInfo(code, offset);
+    // A parenthesis has no place of its own, so it stands before the space that precedes it in the source.
+    const column = start + Math.max(0, lines[line - 1]?.slice(start).search(/\S/) ?? 0);
     const source = lines
       .slice(line - 1)
       .join('\n')
