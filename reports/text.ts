@@ -20,6 +20,7 @@ import { indented, type Reporter, type Style, spoken, wrapped } from './style.ts
 import { troubledLines } from './troubled.ts';
 import { gapText, isLong } from './words/availability.ts';
 import { causeLines, differenceText } from './words/difference.ts';
+import { engineLimits } from './words/engines.ts';
 import { gradingText } from './words/maelstrom.ts';
 import { reasonText } from './words/reasons.ts';
 import { unsupportedText } from './words/unsupported.ts';
@@ -40,6 +41,7 @@ export function resultText(result: Result, style: Style): string {
   return lines(
     texts[statusOf(result)](result, result.replay === undefined ? style : { ...style, isExplained: true }),
     statusOf(result) === 'failed' ? '' : replayLine(result, style),
+    ...engineLimits(result.scenario).map((text) => indented(text, style, style.palette.faint)),
     ...(explored === undefined ? [] : [indented(exploredText(explored), style)]),
     ...(coverage === undefined ? [] : coverageLines(coverage, style)),
   );

@@ -146,7 +146,7 @@ const layers: readonly Layer[] = [
   {
     name: 'sim/services',
     at: ['sim/services/'],
-    mayImport: ['sim/guards', 'sim/loader', 'sim/installation', 'sim/world', 'node:'],
+    mayImport: ['sim/guards', 'sim/loader', 'sim/threads', 'sim/installation', 'sim/world', 'node:'],
     mayImportTypes: ['sim/scenario', 'protocols/host.ts'],
     isPortable: false,
   },

@@ -46,6 +46,7 @@ async function bundlePackage() {
       skerry: 'sim/cli/main.ts',
       worker: 'sim/threads/worker.ts',
       job: 'sim/runner/job.ts',
+      'embedded-worker': 'sim/services/embedded/worker.ts',
       'judging-job': 'sim/runner/histories/judging-job.ts',
     },
     outdir: 'dist',

@@ -77,6 +77,15 @@ export async function warnOfChanges({ failure, loaded }: Subject, { terminal }: 
       warn(`${file} has changed since the failure was recorded; this replays the scenario as it was then`);
     }
   }
+  for (const [name, then] of Object.entries(failure.services ?? {})) {
+    const now = loaded.services?.[name];
+    if (now?.replies !== undefined) {
+      const text = `${then.version} cannot run here, so ${name} answers with the replies in the failure file`;
+      terminal.say(terminal.sayPalette.faint(text));
+    } else if (now !== undefined && now.version !== then.version) {
+      warn(`the failure was recorded with ${then.version}, and ${name} is now ${now.version}`);
+    }
+  }
   if (failure.version !== version()) {
     warn(`the failure was recorded by skerry ${failure.version}, and this is ${version()}`);
   } else if (failure.program.hash !== loaded.programHash) {
@@ -180,6 +189,11 @@ async function shrinkVisibly(
   { budget, pool }: ReproduceOptions,
   { terminal, signal }: Session,
 ): Promise<Shrunk | undefined> {
+  const replayed = Object.values(loaded.services ?? {}).find(({ replies }) => replies !== undefined);
+  if (replayed !== undefined) {
+    terminal.say(terminal.sayPalette.doubt(`not shrunk: that needs ${replayed.version}`));
+    return undefined;
+  }
   const line = shrinkingLine(terminal, loaded.name, seed);
   const result = await shrinkFailure(loaded, seed, { budget, pool, onProgress: line.show, signal })
     .catch((error) => {

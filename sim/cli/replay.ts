@@ -12,6 +12,7 @@ import { writeWhole } from '../loader/whole-file.ts';
 import { readFailure, saveFailure } from '../runner/failure-file.ts';
 import type { Loaded } from '../runner/load.ts';
 import { findPointOfNoReturn } from '../runner/point-of-no-return.ts';
+import { withReplies } from '../runner/recorded-services.ts';
 import { withWorkerPool } from '../runner/worker-pool.ts';
 import { milliseconds, shellWord } from './arguments.ts';
 import type { Command, ParsedArgs, Session } from './command.ts';
@@ -163,7 +164,7 @@ async function showResult(
   const finding: ReportedFinding = {
     ...reproduction.finding,
     ...(hasFailed && given.flag('point-of-no-return') && (await pointOfNoReturn(reproduction, session))),
-    replay: `skerry replay ${await wordsToRepeat(subject, reproduction, session)}`,
+    replay: `skerry replay ${await wordsToRepeat(subject, reproduction, options, session)}`,
   };
   // The same options must look at the same run before and after a fix, so that the two can be compared.
   const kept = finding.shrunk === undefined && outcome.verdict === 'passed' && subject.failure?.shrunk;
@@ -223,6 +224,7 @@ async function showState(
 async function wordsToRepeat(
   subject: Subject,
   { finding, isNewlyShrunk }: Reproduction,
+  options: ReproduceOptions,
   { terminal }: Session,
 ): Promise<string> {
   const { loaded, failure, words } = subject;
@@ -231,7 +233,8 @@ async function wordsToRepeat(
   }
   if (!isNewlyShrunk) return words;
   const source = failure ? { ...loaded, ...failure.scenario, scenario: failure.scenario.value } : loaded;
-  return saveFailure(source, finding).then(shellWord, (error) => {
+  const services = await withReplies(loaded, finding, options);
+  return saveFailure({ ...source, services }, finding).then(shellWord, (error) => {
     terminal.say(
       terminal.sayPalette.doubt(`warning: the shrunk failure was not saved: ${fileTrouble(error)}`),
     );

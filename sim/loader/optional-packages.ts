@@ -17,7 +17,10 @@ export class MissingPackageError extends Error {
   override readonly name = 'MissingPackageError';
   /** The command that installs what is missing. */
   readonly command: string;
-  constructor(message: string, packages: readonly OptionalPackage[]) {
+  constructor(
+    message: string,
+    packages: readonly { readonly name: string; readonly major: number | string }[],
+  ) {
     super(message);
     this.command = `npm install --save-dev ${packages.map(({ name, major }) => `${name}@${major}`).join(' ')}`;
   }
@@ -54,9 +57,34 @@ export async function importOptional<T>(
   }
 }
 
+/**
+ * Finds a package of which only one release works, in a project or else next to skerry.
+ * @param from a folder of the project
+ * @param subpath of the module that is wanted: `/core`
+ * @returns the absolute path of that module for `require`, and the version of the package
+ * @throws MissingPackageError
+ */
+export function findOptional(
+  feature: string,
+  { name, release }: { readonly name: string; readonly release: string },
+  from: string,
+  subpath = '',
+): { readonly entry: string; readonly version: string } {
+  const found = [join(from, 'package.json'), import.meta.url]
+    .map((importer) => ({ importer, version: installedVersion(name, importer) }))
+    .filter(({ version }) => version !== undefined);
+  const usable = found.find(({ version }) => version!.startsWith(`${release}.`));
+  if (usable !== undefined)
+    return { entry: createRequire(usable.importer).resolve(name + subpath), version: usable.version! };
+  const state = found.length === 0 ? 'not' : `${found[0]!.version} is`;
+  throw new MissingPackageError(`${feature} needs ${name} ${release} (${state} installed)`, [
+    { name, major: release },
+  ]);
+}
+
 /** Looks where an import would. The `exports` of a package may hide its package.json from `require`. */
-function installedVersion(name: string): string | undefined {
-  const folders = createRequire(import.meta.url).resolve.paths(name) ?? [];
+function installedVersion(name: string, importer = import.meta.url): string | undefined {
+  const folders = createRequire(importer).resolve.paths(name) ?? [];
   const manifest = folders.map((folder) => join(folder, name, 'package.json')).find(existsSync);
   return manifest && JSON.parse(readFileSync(manifest, 'utf8')).version;
 }

@@ -10,6 +10,7 @@ import type { LoadedProgram } from '../process/process.ts';
 import { type Catalogue, isModulePath, splitModulePath, withModule } from '../scenario/catalogue.ts';
 import type { Programs } from '../scenario/index.ts';
 import type { ProcessHost } from '../world/process-host.ts';
+import type { Servers } from './job-data.ts';
 import type { RealTime } from './real-time.ts';
 
 export interface Resolved {
@@ -18,6 +19,8 @@ export interface Resolved {
   readonly module?: LoadedModule;
   /** The child processes of a program that cannot be simulated; its runs take real time, and cannot be repeated. */
   readonly realTime?: RealTime;
+  /** Absent if there are none. */
+  readonly services?: Servers;
 }
 
 interface CatalogueOptions {
@@ -27,6 +30,8 @@ interface CatalogueOptions {
   readonly module?: string | undefined;
   /** Plants bugs in the module. */
   readonly plant?: Plant | undefined;
+  /** From a failure file. Their replies take the place of servers that are missing, or have another version. */
+  readonly recorded?: Servers | undefined;
 }
 
 /** `./broadcast.js#maelstrom` is a program for Maelstrom, which exports nothing. */
@@ -91,16 +96,20 @@ export async function loadCatalogue(
   if (machines !== undefined) {
     const { loadMachines } = await import('./machines.ts');
     const folder = resolve(options.module ?? options.from ?? '.');
-    let loaded = await loadMachines(catalogue, machines, folder, (base, name) =>
-      withProtocol(base, name, { from: folder }),
+    let loaded = await loadMachines(
+      catalogue,
+      machines,
+      folder,
+      (base, name) => withProtocol(base, name, { from: folder }),
+      options.recorded,
     );
     if (invariants !== undefined) {
       const { withInvariants } = await import('./invariant-modules.ts');
-      loaded = await withInvariants(loaded, Object.values(invariants));
+      loaded = { ...loaded, ...(await withInvariants(loaded, Object.values(invariants))) };
     }
     if (workload?.run === undefined) return loaded;
     const { withWorkloadModule } = await import('./workload-module.ts');
-    return withWorkloadModule(loaded, workload.run);
+    return { ...loaded, ...(await withWorkloadModule(loaded, workload.run)) };
   }
   return withProtocol(catalogue, protocol, options);
 }

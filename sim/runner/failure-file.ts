@@ -12,6 +12,7 @@ import { writeWhole } from '../loader/whole-file.ts';
 import type { Outcome } from '../run/outcome.ts';
 import type { Scenario } from '../scenario/scenario.ts';
 import type { Shrunk } from '../search/shrink/shrink.ts';
+import type { Servers } from './job-data.ts';
 import { sha256 } from './program.ts';
 
 export interface Failure {
@@ -31,6 +32,8 @@ export interface Failure {
   };
   /** The program that ran; see `LoadedModule` for a user's module. */
   readonly program: { readonly hash: string; readonly modules: readonly string[] };
+  /** The servers that ran, with their replies if the runs could be repeated to record them. */
+  readonly services?: Servers | undefined;
   readonly seed: string;
   readonly verdict: Outcome['verdict'];
   readonly violations: Outcome['violations'];
@@ -146,6 +149,17 @@ const Stored = z.object({
   fingerprint,
   events: count,
   shrunk: StoredSmallest.optional(),
+  services: z
+    .record(
+      word,
+      z.object({
+        engine: z.enum(['installed', 'embedded']),
+        version: word,
+        hash: word,
+        replies: word.optional(),
+      }),
+    )
+    .optional(),
   test: z.object({ command: word, report: word }).optional(),
 });
 
@@ -202,6 +216,7 @@ export interface FailureSource extends Omit<Failure['scenario'], 'value'> {
   readonly scenario: Scenario;
   readonly programHash: string;
   readonly modules: readonly string[];
+  readonly services?: Servers | undefined;
 }
 
 /** A path that no other scenario uses. The plain name belongs to the first scenario file that fails with it, and runs without `--set`. */
@@ -222,7 +237,7 @@ export async function saveFailure(
   { outcome, shrunk }: Finding,
   test?: Failure['test'],
 ): Promise<string> {
-  const { name, file, hash, set, owner, scenario, programHash, modules } = source;
+  const { name, file, hash, set, owner, scenario, programHash, modules, services } = source;
   const { seed, verdict, violations, fingerprint, events } = outcome;
   const failure = {
     // With an absolute path, a copy of the project would replay the program of the original.
@@ -235,6 +250,7 @@ export async function saveFailure(
     events,
     ...(shrunk !== undefined && { shrunk: keptOf(shrunk) }),
     ...(test && { test }),
+    ...(services && { services }),
   };
   return writeFailure(failure, '.', await ownFailurePath(source, seed));
 }

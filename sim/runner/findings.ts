@@ -9,6 +9,7 @@ import { writeWhole } from '../loader/whole-file.ts';
 import { runFully, shrinkFailure } from './engine.ts';
 import { type Failure, ownFailurePath, saveFailure } from './failure-file.ts';
 import type { Loaded } from './load.ts';
+import { withReplies } from './recorded-services.ts';
 import { shellWord } from './shell.ts';
 import { withLastOperations } from './test-body.ts';
 import type { JobRunner } from './worker-pool.ts';
@@ -173,7 +174,7 @@ async function shrunkFailure(
 async function save(
   loaded: Loaded,
   finding: Finding,
-  { describeTest, listener, shrink }: ExamineOptions,
+  { describeTest, listener, shrink, pool, watchdogMs, signal }: ExamineOptions,
 ): Promise<Pick<ReportedFinding, 'replay' | 'file' | 'page'>> {
   const { seed, verdict } = finding.outcome;
   // `replay` would shrink the run, and show another one.
@@ -186,7 +187,11 @@ async function save(
     let saved: Pick<ReportedFinding, 'replay' | 'file'> = unsaved;
     if (!loaded.isRealTime) {
       const test = describeTest?.(finding, file);
-      await saveFailure(loaded, finding, test);
+      const isRecorded = test === undefined && !signal?.aborted;
+      const services = isRecorded
+        ? await withReplies(loaded, finding, { pool, watchdogMs })
+        : loaded.services;
+      await saveFailure({ ...loaded, services }, finding, test);
       saved = { replay: test?.command ?? `skerry replay ${shellWord(file)}${asShown}`, file };
     }
     if (finding.run === undefined) return saved;

@@ -3,12 +3,28 @@ import type { Difference, Outcome, RunSettings, Scenario } from '../index.ts';
 import type { Coverage } from '../search/coverage.ts';
 import type { ShrinkBudget } from '../search/shrink/budget.ts';
 import type { ShrinkProgress, Shrunk } from '../search/shrink/shrink.ts';
+import type { Transcripts } from '../services/replies.ts';
+
+/** What runs a service. */
+export interface ServerFacts {
+  readonly engine: 'installed' | 'embedded';
+  /** `Postgres 15.14`, `PGlite 0.6.4`. */
+  readonly version: string;
+  /** SHA-256 of the settings and the `init` of the service. */
+  readonly hash: string;
+  /** What it has answered; see `packReplies`. In a `Loaded`, they are present only if they take the place of the server. */
+  readonly replies?: string | undefined;
+}
+
+/** By the name of the service. */
+export type Servers = Readonly<Record<string, ServerFacts>>;
 
 /** Shared by all jobs of a sweep. */
 export interface Shared {
   readonly scenario: Scenario;
   /** See `Loaded`. */
   readonly module?: string;
+  readonly services?: Servers | undefined;
   /** Plant bugs in that module. Shared memory: runs set the elements of the mutants that they execute to 1. */
   readonly executed?: Int32Array;
 }
@@ -21,6 +37,8 @@ export interface Job {
   readonly coverage?: true;
   /** Also report functions that were never called before. Not together with `coverage`. */
   readonly findsCode?: true;
+  /** Also record what the services answer. */
+  readonly recordsReplies?: true;
   readonly settings?: RunSettings;
   /** Run the seed again, at once or after another seed, and compare. The latter takes longer, and finds more. */
   readonly twice?: 'at once' | 'after another';
@@ -39,6 +57,7 @@ export interface JobResult {
   /** The places of functions that the worker called for the first time. This depends on what it has done before. */
   readonly newCode?: readonly string[];
   readonly outcome: Outcome;
+  readonly replies?: Transcripts;
   /** How the second run differed from the first. */
   readonly difference?: Difference;
   /** Absent if the failure could not be shrunk. */

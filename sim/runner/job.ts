@@ -48,8 +48,9 @@ export async function work(job: Job, context: JobContext): Promise<JobResult> {
   return { ...result, ...(coverage && { coverage }) };
 }
 
-const resolvedOf = async ({ scenario, module, executed }: Shared): Promise<Resolved> =>
+const resolvedOf = async ({ scenario, module, services, executed }: Shared): Promise<Resolved> =>
   loadCatalogue(scenario, {
     module,
+    recorded: services,
     plant: executed && (await import('./mutation/mutants.ts')).plantMutants,
   });

@@ -21,6 +21,7 @@ import { nothingRequired } from '../scenario/regression.ts';
 import { loadCatalogue, type Resolved } from './catalogue.ts';
 import { readDraft } from './drafts.ts';
 import { type Failure, FailureFileError, OnlyInTestError, readFailure } from './failure-file.ts';
+import type { Servers } from './job-data.ts';
 import { expandOpenApi } from './openapi/expand.ts';
 import { ownProgramHash, sha256 } from './program.ts';
 
@@ -41,6 +42,8 @@ export interface Loaded {
   readonly modules: readonly string[];
   /** SHA-256 of all code that decides a run, in hexadecimal. */
   readonly programHash: string;
+  /** What runs its services. Absent if it has none. */
+  readonly services?: Servers;
   /** Its runs take real time and cannot be repeated, because the program is a child process. */
   readonly isRealTime?: true;
   /** The `--set` options with which a scenario file was loaded. */
@@ -107,9 +110,15 @@ export async function loadScenario(file: string, { set = [] }: LoadOptions = {})
 /**
  * Prepares a scenario that is already a value. The path of its protocol's module is relative to the folder of `file`, or of the
  * scenario file from which that failure file comes.
+ * @param recorded the services of a failure file
  * @throws ModuleError if that module cannot be loaded
  */
-export async function loadFromValue(name: string, file: string, scenario: Scenario): Promise<Loaded> {
+export async function loadFromValue(
+  name: string,
+  file: string,
+  scenario: Scenario,
+  recorded?: Servers,
+): Promise<Loaded> {
   const isFailure = /\.json$/i.test(file);
   const home = isFailure
     ? await readFailure(file).then(
@@ -117,7 +126,7 @@ export async function loadFromValue(name: string, file: string, scenario: Scenar
         () => file,
       )
     : file;
-  const resolved = await loadCatalogue(scenario, { from: dirname(home) });
+  const resolved = await loadCatalogue(scenario, { from: dirname(home), recorded });
   return createLoaded(name, file, scenario, resolved);
 }
 
@@ -148,7 +157,7 @@ export async function loadFailure(file: string): Promise<{ failure: Failure; ori
     const hint = `replay it in the directory from which ${scenario.owner === undefined ? scenario.file : 'its test'} was run`;
     throw new ModuleError([{ file, code: 'not-found', message, hint }]);
   }
-  const original = await loadFromValue(scenario.name, home, value);
+  const original = await loadFromValue(scenario.name, home, value, failure.services);
   const problems = missingFrom(original.catalogue, value).map((details): Problem => ({ file, ...details }));
   if (problems.length > 0) throw new ModuleError(problems);
   return { failure: { ...failure, scenario: { ...scenario, file: home } }, original };
@@ -194,7 +203,7 @@ export async function createLoaded(
   name: string,
   file: string,
   scenario: Scenario,
-  { catalogue, module, realTime }: Resolved,
+  { catalogue, module, realTime, services }: Resolved,
 ): Promise<Loaded> {
   const own = await ownProgramHash();
   return {
@@ -206,6 +215,7 @@ export async function createLoaded(
     ...(module && { module: module.file }),
     modules: module?.modules ?? [],
     programHash: module === undefined ? own : sha256(own + module.hash),
+    ...(services && { services }),
     ...(realTime && { isRealTime: true }),
   };
 }

@@ -17,6 +17,7 @@ import {
   type ProtocolSpec,
 } from '../scenario/scenario.ts';
 import type { ProcessHost } from '../world/process-host.ts';
+import type { ServerFacts, Servers } from './job-data.ts';
 import { perPart } from './part-checks.ts';
 import { sha256 } from './program.ts';
 import { balancerProgram } from './surroundings/balancer.ts';
@@ -46,10 +47,12 @@ export async function loadMachines(
   machines: Machines,
   folder: string,
   addProtocol: AddProtocol,
-): Promise<WithMachines> {
+  recorded: Servers = {},
+): Promise<WithMachines & { readonly services?: Servers }> {
   let catalogue = base;
   const sources: Sources[] = [];
   const services: Sources[] = [];
+  const servers: Record<string, ServerFacts> = {};
   const parts: Part[] = [];
   const roles: Record<string, Role> = {};
   for (const [name, spec] of Object.entries(machines)) {
@@ -64,7 +67,8 @@ export async function loadMachines(
       const { loadService } = await import('./services.ts');
       const files = () => asOneModule(sources, folder).modules.map((path) => join(folder, path));
       const loadProgram = (own: string, program: ProgramSpec) => loadRole(own, program, folder);
-      const { role, module } = await loadService(name, spec, {
+      const { role, module, server } = await loadService(name, spec, {
+        recorded: recorded[name],
         machines,
         folder,
         catalogue,
@@ -72,6 +76,7 @@ export async function loadMachines(
         loadProgram,
       });
       roles[name] = role;
+      servers[name] = server;
       services.push(module);
     } else if ('balancer' in spec) roles[name] = sheltered(name, () => balancerProgram(spec));
     else if ('routes' in spec) roles[name] = sheltered(name, () => standInProgram(spec));
@@ -99,6 +104,7 @@ export async function loadMachines(
   return {
     catalogue: { ...catalogue, protocols, checks },
     module: asOneModule([...sources, ...services], folder),
+    ...(services.length > 0 && { services: servers }),
   };
 }
 

@@ -32,6 +32,13 @@ const serialCaches = new WeakMap<Catalogue, SerialCache>();
 
 export async function performJob(job: Job, program: Program, heartbeat?: Heartbeat): Promise<JobResult> {
   const { scenario, catalogue, realTime, createDriver } = program;
+  if (job.recordsReplies) {
+    const { collectingReplies } = await import('../services/replies.ts');
+    // Without the cache of serial runs, so that those are recorded, too.
+    const run = () => runGuarded(scenario, job.seed, catalogue, { serialCache: new Map() }, heartbeat);
+    const [outcome, replies] = await collectingReplies(run);
+    return { outcome, replies };
+  }
   const { seed, settings, twice } = job;
   // A mutant is another program in the same catalogue.
   const serialCache = (job.mutant === undefined && serialCaches.get(catalogue)) || new Map();

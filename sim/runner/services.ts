@@ -7,13 +7,16 @@ import type { LoadedModule } from '../loader/modules.ts';
 import type { Driver } from '../run/test-body/driver.ts';
 import { type Machines, machinesProtocol, type ProgramSpec } from '../scenario/scenario.ts';
 import type { InitProgram, ServiceSpec } from '../scenario/services.ts';
-import { type Image, type Instance, ServiceError } from '../services/engine.ts';
+import { embeddedEngine } from '../services/embedded/engine.ts';
+import { type Engine, type Image, type Instance, ServiceError } from '../services/engine.ts';
 import { buildImage, type Migration, readSteps, type Script, sharedImage } from '../services/init.ts';
 import { kinds } from '../services/kinds.ts';
 import { type ServicePlan, serviceProgram } from '../services/machine.ts';
 import { createLineFinder } from '../services/origin.ts';
+import { recorded, replaying } from '../services/replies.ts';
 import type { Output } from '../world/process-host.ts';
 import { runGuarded } from './guarded.ts';
+import type { ServerFacts } from './job-data.ts';
 import { sha256 } from './program.ts';
 
 type Sources = Pick<LoadedModule, 'file' | 'sources' | 'hash' | 'modules'>;
@@ -23,6 +26,8 @@ export interface ServiceContext {
   /** The absolute path from which files are named. */
   readonly folder: string;
   readonly catalogue: Catalogue;
+  /** What a failure file says about the service. */
+  readonly recorded: ServerFacts | undefined;
   /** The absolute paths of the sources of all programs. It is not called before they are loaded. */
   files(): readonly string[];
   loadProgram(name: string, spec: ProgramSpec): Promise<{ readonly role: Role; readonly module: Sources }>;
@@ -38,29 +43,85 @@ export async function loadService(
   name: string,
   own: ServiceSpec,
   context: ServiceContext,
-): Promise<{ readonly role: Role; readonly module: Sources }> {
+): Promise<{ readonly role: Role; readonly module: Sources; readonly server: ServerFacts }> {
   const primaryName = own.replicaOf ?? name;
   const primary = context.machines[primaryName] as ServiceSpec;
   const spec = { ...primary, ...own, settings: { ...primary.settings, ...own.settings } };
-  const { installed, ...kind } = kinds[spec.service];
   try {
-    const engine = installed();
     const steps = await loadSteps(primaryName, primary, context);
-    const hash = sha256(JSON.stringify([engine.title, primary, steps.map((step) => step.hash)]));
-    const tasks = steps.map(({ task }) => task);
-    const image = await sharedImage(hash, () => buildImage(engine, kind.dialect, primary, tasks));
-    const findLine = createLineFinder(context.files, spec.service);
+    const hash = sha256(JSON.stringify([primary, steps.map((step) => step.hash)]));
+    const { server, instantiate } = await findServer({ spec, primary, steps, hash }, context);
     const role = roleOf(name, {
-      ...kind,
+      ...kinds[spec.service],
       spec,
-      findLine,
-      instantiate: () => engine.instantiate(image, spec),
+      findLine: createLineFinder(context.files, spec.service),
+      instantiate: () => recorded(name, instantiate()),
     });
-    return { role, module: { file: context.folder, sources: () => [], hash, modules: [] } };
+    const module = {
+      file: context.folder,
+      sources: () => [],
+      hash: sha256(server.version + hash),
+      modules: [],
+    };
+    return { role, module, server };
   } catch (error) {
     if (!(error instanceof ServiceError)) throw error;
     const { message, hint } = error;
     throw new ModuleError([{ file: `service ${name}`, code: 'unsupported', message, ...(hint && { hint }) }]);
+  }
+}
+
+interface Step {
+  readonly task: (engine: Engine) => Script | Migration;
+  readonly hash: string;
+}
+
+interface Wanted {
+  readonly spec: ServiceSpec;
+  readonly primary: ServiceSpec;
+  readonly steps: readonly Step[];
+  /** See `ServerFacts`. */
+  readonly hash: string;
+}
+
+/** The engine that the scenario names; or the replies of a failure file, if that engine is not the one that gave them. */
+async function findServer(
+  { spec, primary, steps, hash }: Wanted,
+  { folder, recorded: then }: ServiceContext,
+): Promise<{ readonly server: ServerFacts; instantiate(): Instance }> {
+  const engine = await findEngine(spec, folder).catch((error) => {
+    if (error instanceof ServiceError) return error;
+    throw error;
+  });
+  const isMissing = engine instanceof ServiceError;
+  if (then?.replies !== undefined && (isMissing || engine.title !== then.version)) {
+    if (then.hash === hash) return { server: then, instantiate: replaying(then.replies, then.version) };
+    const message = 'its "init" has changed, so the replies in the failure file do not apply';
+    if (isMissing) throw new ServiceError(`${message}, and ${engine.message}`, engine.hint);
+  }
+  if (isMissing) throw engine;
+  const tasks = steps.map(({ task }) => task(engine));
+  // The files that a migration program reads are not known, so another project must not get its image.
+  const project = tasks.some((task) => typeof task === 'function') ? folder : '';
+  const build = () => buildImage(engine, kinds[spec.service].dialect, primary, tasks);
+  const image = await sharedImage(sha256(engine.title + hash + project), build, spec.engine === 'embedded');
+  return {
+    server: { engine: spec.engine ?? 'installed', version: engine.title, hash },
+    instantiate: () => engine.instantiate(image, spec),
+  };
+}
+
+async function findEngine(spec: ServiceSpec, folder: string): Promise<Engine> {
+  if (spec.engine === 'embedded') return embeddedEngine(spec, folder);
+  try {
+    return kinds[spec.service].installed();
+  } catch (error) {
+    if (!(error instanceof ServiceError)) throw error;
+    const embedded = 'give the service "engine: embedded", which runs anywhere but shows less';
+    throw new ServiceError(
+      error.message,
+      error.hint === undefined ? embedded : `${error.hint}; or ${embedded}`,
+    );
   }
 }
 
@@ -73,18 +134,20 @@ const roleOf = (name: string, plan: ServicePlan): Role => ({
 
 async function loadSteps(name: string, spec: ServiceSpec, context: ServiceContext) {
   const { dialect } = kinds[spec.service];
-  const steps: { readonly task: Script | Migration; readonly hash: string }[] = [];
+  const steps: Step[] = [];
   for (const step of readSteps(spec, dialect, context.folder)) {
     if ('text' in step) {
-      steps.push({ task: step, hash: sha256(step.text) });
+      steps.push({ task: () => step, hash: sha256(step.text) });
       continue;
     }
     const env = { ...dialect.environment(name, spec), ...step.env };
     const { role, module } = await context.loadProgram(migrator, { ...step, env, count: 1, disk: 'own' });
     const seed = String(steps.length + 1);
-    const task: Migration = (image, own) => migrate({ name, spec: own, step, role, seed }, image, context);
-    // The files that it reads are not known, so another project must not get its image.
-    steps.push({ task, hash: sha256(module.hash + near(context.folder)) });
+    const task =
+      (engine: Engine): Migration =>
+      (image, own) =>
+        migrate({ name, engine, spec: own, step, role, seed }, image, context);
+    steps.push({ task, hash: module.hash });
   }
   return steps;
 }
@@ -92,6 +155,7 @@ async function loadSteps(name: string, spec: ServiceSpec, context: ServiceContex
 interface MigrationRun {
   readonly name: string;
   readonly spec: ServiceSpec;
+  readonly engine: Engine;
   readonly step: InitProgram;
   readonly role: Role;
   readonly seed: string;
@@ -99,12 +163,12 @@ interface MigrationRun {
 
 /** Runs the program in a small simulation without faults. So its result is the same each time, and it can reach no real database. */
 async function migrate(run: MigrationRun, image: Image, context: ServiceContext): Promise<Image> {
-  const { name, spec, step, role, seed } = run;
-  const { dialect, installed } = kinds[spec.service];
+  const { name, engine, spec, step, role, seed } = run;
+  const { dialect } = kinds[spec.service];
   // Of the last attempt: a run may start again.
   let instance: Instance | undefined;
   const instantiate = () => {
-    instance = installed().instantiate(image, spec);
+    instance = engine.instantiate(image, spec);
     return instance;
   };
   const service = roleOf(name, { spec, dialect, instantiate });

@@ -46,12 +46,16 @@ export class WorkerPool implements JobRunner {
   #shared: Shared | undefined;
 
   async run(loaded: Loaded, batch: JobBatch): Promise<'finished' | 'aborted'> {
-    const { scenario, module } = loaded;
+    const { scenario, module, services } = loaded;
     if (this.#workers !== undefined && this.#module !== module) await this.close();
     this.#module = module;
     this.#workers ??= startWorkers();
-    if (this.#shared?.scenario !== scenario || this.#shared.module !== module) {
-      this.#shared = { scenario, ...(module !== undefined && { module }) };
+    if (
+      this.#shared?.scenario !== scenario ||
+      this.#shared.module !== module ||
+      this.#shared.services !== services
+    ) {
+      this.#shared = { scenario, services, ...(module !== undefined && { module }) };
     }
     return this.#workers.run({
       ...batch,

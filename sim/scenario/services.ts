@@ -7,6 +7,8 @@ import { map, nameOf, positiveDuration, text } from './values.ts';
 /** A machine that runs a real database server. */
 export interface ServiceSpec {
   readonly service: 'postgres' | 'redis';
+  /** Absent for the installed server. */
+  readonly engine?: 'embedded';
   /** What prepares its data, in order: the paths of files and folders, as the scenario writes them, and programs. */
   readonly init: readonly (string | InitProgram)[];
   readonly user?: string;
@@ -62,6 +64,11 @@ const step = z.union([
 
 export const service = map({
   service: kind.describe('`postgres` or `redis`: the server that is installed on this computer.'),
+  engine: nameOf('engine', ['installed', 'embedded'] as const)
+    .optional()
+    .describe(
+      '`installed`, the default, is the real server. `embedded` is a package from npm, which needs neither Linux nor a compiler, and cannot show everything.',
+    ),
   init: z
     .union([step, z.array(step)])
     .optional()
@@ -90,22 +97,25 @@ export const service = map({
       'Of Redis: a replica that has had no answer for this long becomes the primary, and the name of this service then leads to it.',
     ),
 }).transform(
-  whenValid(({ service: name, init = [], settings, failoverAfter, ...texts }, context): ServiceSpec => {
-    const [key, owner] = name === 'redis' ? ['database', 'Postgres'] : ['failoverAfter', 'Redis'];
-    if ((name === 'redis' ? texts.database : failoverAfter) !== undefined) {
-      return reject(context, { code: 'unsupported', message: `"${key}" is only for ${owner}` }, [key]);
-    }
-    return {
-      service: name,
-      init: [init]
-        .flat()
-        .map((own) => (typeof own === 'string' ? own : { ...own, env: asTexts(own.env, String) })),
-      ...Object.fromEntries(Object.entries(texts).filter(([, value]) => value !== undefined)),
-      // Both servers understand yes and no.
-      settings: asTexts(settings, (value) => (value ? 'yes' : 'no')),
-      ...(failoverAfter !== undefined && { failoverAfterUs: failoverAfter }),
-    };
-  }),
+  whenValid(
+    ({ service: name, engine, init = [], settings, failoverAfter, ...texts }, context): ServiceSpec => {
+      const [key, owner] = name === 'redis' ? ['database', 'Postgres'] : ['failoverAfter', 'Redis'];
+      if ((name === 'redis' ? texts.database : failoverAfter) !== undefined) {
+        return reject(context, { code: 'unsupported', message: `"${key}" is only for ${owner}` }, [key]);
+      }
+      return {
+        service: name,
+        ...(engine === 'embedded' && { engine }),
+        init: [init]
+          .flat()
+          .map((own) => (typeof own === 'string' ? own : { ...own, env: asTexts(own.env, String) })),
+        ...Object.fromEntries(Object.entries(texts).filter(([, value]) => value !== undefined)),
+        // Both servers understand yes and no.
+        settings: asTexts(settings, (value) => (value ? 'yes' : 'no')),
+        ...(failoverAfter !== undefined && { failoverAfterUs: failoverAfter }),
+      };
+    },
+  ),
 );
 
 const asTexts = (values: Record<string, z.output<typeof scalar>>, ofBoolean: (value: boolean) => string) =>

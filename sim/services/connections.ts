@@ -4,7 +4,7 @@ import type { ProcessHost } from '../world/process-host.ts';
 import type { Endpoint, StreamSocket } from '../world/sockets/api.ts';
 import type { World } from '../world/world.ts';
 import type { Decoder, Dialect } from './dialect.ts';
-import { type Connection, type Peer, type Server, ServiceError } from './engine.ts';
+import { type Connection, EngineLimit, type Peer, type Server, ServiceError } from './engine.ts';
 import { type FindLine, Origins } from './origin.ts';
 
 export interface Wiring {
@@ -114,7 +114,7 @@ function namingRequest(bytes: Uint8Array, client: string, task: () => void): voi
   try {
     task();
   } catch (error) {
-    if (!(error instanceof ServiceError)) throw error;
+    if (!(error instanceof ServiceError) || error instanceof EngineLimit) throw error;
     const words =
       Buffer.from(bytes)
         .toString('latin1')

@@ -94,3 +94,14 @@ export class ServiceError extends Error {
     this.hint = hint;
   }
 }
+
+/** An embedded engine is asked for something that it is known to get wrong. The run ends as unsupported. */
+export class EngineLimit extends ServiceError {
+  /** As the object of "needs": `pg_sleep with engine: embedded`. */
+  readonly capability: string;
+  /** @param what as the object of "needs" */
+  constructor(what: string, instead = 'leave out "engine: embedded" to use the real server') {
+    super(`${what} is not supported with engine: embedded`, instead);
+    this.capability = `${what} with engine: embedded`;
+  }
+}

@@ -59,10 +59,12 @@ function filesAt(path: string, ending: string): string[] {
 /**
  * Builds an image unless a thread of this process has done so. The main thread loads a scenario before its workers do.
  * @param key changes with everything from which the image follows
+ * @param isLocal each thread builds its own, because the temporary folder needs Linux
  */
-export async function sharedImage(key: string, build: () => Promise<Image>): Promise<Image> {
+export async function sharedImage(key: string, build: () => Promise<Image>, isLocal = false): Promise<Image> {
   const name = `image-${key}`;
-  const image = images.get(key) ?? readImage(name) ?? writeImage(name, await build());
+  const image =
+    images.get(key) ?? (isLocal ? await build() : (readImage(name) ?? writeImage(name, await build())));
   images.delete(key);
   images.set(key, image);
   if (images.size > imagesMax) images.delete(images.keys().next().value!);

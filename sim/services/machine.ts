@@ -1,5 +1,6 @@
 /** A server as the program of a simulated machine: its clocks, sockets, disk and faults are those of the machine. */
 import type { Host, Timer } from '../../protocols/host.ts';
+import { refuse } from '../guards/unsupported.ts';
 import type { ServiceSpec } from '../scenario/services.ts';
 import type { Machine } from '../world/machine.ts';
 import type { ProcessHost } from '../world/process-host.ts';
@@ -9,7 +10,7 @@ import type { Storage } from '../world/spec.ts';
 import type { ServiceProgram, World } from '../world/world.ts';
 import { acceptClient, dial, type Wiring } from './connections.ts';
 import { type Dialect, QueryError } from './dialect.ts';
-import { type Environment, type Instance, type Server, ServiceError } from './engine.ts';
+import { EngineLimit, type Environment, type Instance, type Server, ServiceError } from './engine.ts';
 import type { FindLine } from './origin.ts';
 import { Session } from './session.ts';
 
@@ -43,6 +44,14 @@ export function serviceProgram(plan: ServicePlan): ServiceProgram {
       return service;
     },
   });
+}
+
+function reportUnsupported({ capability, hint = '' }: EngineLimit): void {
+  try {
+    refuse({ capability, instead: hint });
+  } catch {
+    // That error is for a program which has asked; here there is none.
+  }
 }
 
 class ServiceMachine implements Service {
@@ -214,6 +223,7 @@ class ServiceMachine implements Service {
       if (!(error instanceof ServiceError)) throw error;
       this.failure = error.hint === undefined ? error.message : `${error.message}; ${error.hint}`;
       this.#world.loop.stop();
+      if (error instanceof EngineLimit) reportUnsupported(error);
     } finally {
       this.#depth -= 1;
       this.#setAlarm();

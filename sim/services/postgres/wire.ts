@@ -14,6 +14,10 @@ export class Fields {
     return this.#bytes.subarray(this.#at - size, this.#at);
   }
 
+  rest(): Buffer {
+    return this.take(Math.max(0, this.#bytes.length - this.#at));
+  }
+
   integer(size: 2 | 4): number {
     const bytes = this.take(size);
     return bytes.length === size ? bytes.readIntBE(0, size) : 0;

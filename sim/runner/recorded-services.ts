@@ -1,0 +1,32 @@
+/** What a failure file says about the servers of its runs. */
+import type { Finding } from '../explain/finding.ts';
+import { packReplies, type Transcripts } from '../services/replies.ts';
+import { type OneRunOptions, runOne } from './engine.ts';
+import type { Servers } from './job-data.ts';
+import type { Loaded } from './load.ts';
+
+/**
+ * Repeats the original and the shrunk run of a finding, and adds the replies of the servers.
+ * A run that does not repeat adds none, so that only the real server can replay it.
+ */
+export async function withReplies(
+  loaded: Loaded,
+  finding: Finding,
+  options: OneRunOptions,
+): Promise<Servers | undefined> {
+  if (loaded.services === undefined) return undefined;
+  const runs = [{ scenario: loaded.scenario, seed: finding.outcome.seed, outcome: finding.outcome }];
+  const recorded: Transcripts[] = [];
+  for (const { scenario, seed, outcome } of finding.shrunk ? [...runs, finding.shrunk] : runs) {
+    const result = await runOne({ ...loaded, scenario }, { seed, recordsReplies: true }, options).catch(
+      () => undefined,
+    );
+    if (result?.outcome.fingerprint === outcome.fingerprint) recorded.push(result.replies ?? {});
+  }
+  return Object.fromEntries(
+    Object.entries(loaded.services).map(([name, server]) => {
+      const transcripts = recorded.flatMap((own) => own[name] ?? []);
+      return [name, { ...server, ...(transcripts.length > 0 && { replies: packReplies(transcripts) }) }];
+    }),
+  );
+}

@@ -1,0 +1,113 @@
+/** `engine: embedded`: servers from npm, which need neither Linux nor a compiler, and cannot show everything. */
+import { readFileSync, writeFileSync } from 'node:fs';
+import { fileURLToPath } from 'node:url';
+import { gunzipSync, gzipSync } from 'node:zlib';
+import { version as ownVersion, runsFromSource } from '../../installation.ts';
+import { findOptional, MissingPackageError } from '../../loader/optional-packages.ts';
+import type { ServiceSpec } from '../../scenario/services.ts';
+import { type Engine, EngineLimit, type Image, ServiceError } from '../engine.ts';
+import { cachedFile, digest } from '../real/cache.ts';
+import { type Apply, type Effect, instanceOf, type Remote } from '../remote.ts';
+import type { Creation } from './messages.ts';
+import { Thread } from './thread.ts';
+
+/** The adapters rely on details of these releases. */
+const packages = {
+  postgres: { name: '@electric-sql/pglite', release: '0.6', title: 'PGlite', path: '' },
+  redis: { name: 'js-redis-server', release: '0.3', title: 'js-redis-server', path: '/core' },
+} as const;
+
+/** The settings of Redis that the adapter honours, or that make no difference without power loss. */
+const redisSettings = ['appendonly', 'appendfsync', 'port', 'tcp-keepalive'];
+
+/** The only file of an image. */
+const dataFile = 'data';
+
+let workerEntry: Promise<URL> | undefined;
+
+/**
+ * @param from the folder of the scenario, from which the package is looked for
+ * @throws ServiceError the package is missing, or the service needs what it cannot do
+ */
+export async function embeddedEngine(spec: ServiceSpec, from: string): Promise<Engine> {
+  checkSpec(spec);
+  const { entry, version } = findPackage(spec.service, from);
+  workerEntry ??= findWorker();
+  const worker = await workerEntry;
+  const title = `${packages[spec.service].title} ${version}`;
+  const open = (own: ServiceSpec, data: Uint8Array | undefined, apply: Apply) =>
+    openRemote(Thread.take(worker), { type: 'create', entry, spec: own, data }, apply);
+  const initdb = (path: string) => {
+    const remote = open({ service: 'postgres', init: [], settings: {} }, undefined, () => undefined);
+    writeFileSync(path, gzipSync(remote.snapshot().get(dataFile)!, { level: 1 }));
+    remote.release();
+  };
+  return {
+    title,
+    emptyImage: (): Image =>
+      spec.service === 'redis'
+        ? new Map()
+        : new Map([
+            [dataFile, gunzipSync(readFileSync(cachedFile(`pglite-${digest(title, ownVersion())}`, initdb)))],
+          ]),
+    instantiate: (image, own) => instanceOf((apply) => open(own, image.get(dataFile) ?? undefined, apply)),
+  };
+}
+
+function checkSpec({ service, replicaOf, user = 'default', settings }: ServiceSpec): void {
+  if (replicaOf !== undefined) throw new EngineLimit('a replica');
+  if (service === 'postgres') return;
+  if (user !== 'default') throw new EngineLimit('a user of Redis');
+  const setting = Object.keys(settings).find((name) => !redisSettings.includes(name));
+  if (setting !== undefined) throw new EngineLimit(`the setting ${setting}`);
+}
+
+function findPackage(service: ServiceSpec['service'], from: string) {
+  const { name, release, path } = packages[service];
+  try {
+    return findOptional('engine: embedded', { name, release }, from, path);
+  } catch (error) {
+    if (!(error instanceof MissingPackageError)) throw error;
+    throw new ServiceError(error.message, `install it: ${error.command}`);
+  }
+}
+
+async function findWorker(): Promise<URL> {
+  if (!runsFromSource) return new URL('./embedded-worker.js', import.meta.url);
+  const { bundle } = await import('../../threads/bundle.ts');
+  return new URL(await bundle(fileURLToPath(new URL('./worker.ts', import.meta.url))));
+}
+
+function openRemote(thread: Thread, creation: Creation, apply: Apply): Remote {
+  thread.ask(creation);
+  /** A call from inside an effect first applies those that are left, so that their order stays. */
+  const pending: Effect[] = [];
+  let deadlineUs = Number.POSITIVE_INFINITY;
+  let isKilled = false;
+  return {
+    call(call, environment) {
+      if (call.type === 'deadline') return deadlineUs;
+      if (call.type === 'losePower') throw powerLoss();
+      if (call.type === 'kill') {
+        // The thread hears of it before the next call, because this one must not throw.
+        [isKilled, deadlineUs, pending.length] = [true, Number.POSITIVE_INFINITY, 0];
+        return undefined;
+      }
+      if (isKilled) thread.ask({ ...call, type: 'kill' });
+      isKilled = false;
+      const answer = thread.ask(call, call.type === 'start' ? undefined : environment?.turnMsMax);
+      deadlineUs = answer.deadlineUs;
+      pending.push(...answer.effects);
+      while (pending.length > 0) apply(pending.shift()!);
+      return 1;
+    },
+    snapshot: () => new Map([[dataFile, thread.ask({ type: 'snapshot' }).data!]]),
+    release: () => thread.release(),
+  };
+}
+
+const powerLoss = () =>
+  new EngineLimit(
+    'a power loss',
+    'kill it with "storage: keep", or leave out "engine: embedded" to use the real server',
+  );

@@ -1,0 +1,57 @@
+/** What a machine and the thread of its embedded server exchange. */
+import type { MessagePort } from 'node:worker_threads';
+import type { ServiceSpec } from '../../scenario/services.ts';
+import type { Call, Effect } from '../remote.ts';
+
+export interface Setup {
+  readonly port: MessagePort;
+  /** See `slots`. */
+  readonly flags: Int32Array;
+}
+
+/** `isLoading`: the package is starting, which takes longer than a query may. */
+export const slots = { hasAnswered: 0, isLoading: 1 } as const;
+
+export interface Creation {
+  readonly type: 'create';
+  /** The absolute path of the package's CommonJS module. */
+  readonly entry: string;
+  readonly spec: ServiceSpec;
+  /** From a snapshot; undefined for a server that has never run. */
+  readonly data: Uint8Array | undefined;
+}
+
+export type Question = Call | Creation | { readonly type: 'snapshot' | 'release' };
+
+export type Answer =
+  | {
+      readonly type: 'done';
+      readonly effects: Effect[];
+      readonly deadlineUs: number;
+      readonly data?: Uint8Array;
+    }
+  /** The thread cannot be used after these. `text` is for an `EngineLimit`, or for a `ServiceError`. */
+  | { readonly type: 'refused' | 'failed'; readonly text: string };
+
+/** What the adapter of a package gets from its thread. */
+export interface Surroundings extends Creation {
+  emit(effect: Effect): void;
+  /** Ends the thread, even from inside code that catches errors. */
+  refuse(what: string): never;
+  /** In virtual time. Returns a function that cancels the timer. */
+  after(ms: number, task: () => void): () => void;
+  loading<T>(task: () => Promise<T>): Promise<T>;
+}
+
+/** The data of one service, and its server. No method is called before the previous one has finished. */
+export interface Adapter {
+  /** Whether timers that the package sets fire. */
+  readonly hasTimers: boolean;
+  start(): Promise<void>;
+  accept(connection: number, address: string): void;
+  /** Does nothing if the connection is closed. So does `close`. */
+  write(connection: number, bytes: Buffer): Promise<void>;
+  close(connection: number): Promise<void>;
+  stop(isGraceful: boolean): Promise<void>;
+  snapshot(): Promise<Uint8Array>;
+}

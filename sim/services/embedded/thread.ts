@@ -1,0 +1,67 @@
+/** Calls the thread of an embedded server synchronously. */
+import { MessageChannel, type MessagePort, receiveMessageOnPort, Worker } from 'node:worker_threads';
+import { unguarded } from '../../guards/guards.ts';
+import { expectSlowEvent } from '../../guards/pump.ts';
+import { EngineLimit, ServiceError } from '../engine.ts';
+import { type Answer, type Question, type Setup, slots } from './messages.ts';
+
+/** For questions that run no query. */
+const loadingMsMax = 300_000;
+
+/** Starting one costs more than a run, so threads are used again. */
+const idle: Thread[] = [];
+
+export class Thread {
+  readonly #worker: Worker;
+  readonly #port: MessagePort;
+  readonly #flags = new Int32Array(new SharedArrayBuffer(8));
+  /** Why it has ended. */
+  #error: ServiceError | undefined;
+
+  /** @param entry the URL of worker.ts, as JavaScript */
+  static take(entry: URL): Thread {
+    return idle.pop() ?? unguarded(() => new Thread(entry));
+  }
+
+  private constructor(entry: URL) {
+    const { port1, port2 } = new MessageChannel();
+    const workerData: Setup = { port: port2, flags: this.#flags };
+    this.#port = port1;
+    this.#worker = new Worker(entry, { workerData, transferList: [port2], execArgv: [] });
+    // `ask` reports a thread that has died.
+    this.#worker.on('error', () => {}).unref();
+  }
+
+  /**
+   * @param turnMsMax how much real time the server may take
+   * @throws ServiceError then every later question throws it, too
+   */
+  ask(question: Question, turnMsMax = loadingMsMax): Extract<Answer, { type: 'done' }> {
+    if (this.#error !== undefined) throw this.#error;
+    expectSlowEvent();
+    const answer = unguarded(() => this.#exchange(question, turnMsMax));
+    if (answer?.type === 'done') return answer;
+    unguarded(() => void this.#worker.terminate());
+    if (answer?.type === 'refused') this.#error = new EngineLimit(answer.text);
+    else if (answer !== undefined)
+      this.#error = new ServiceError(`the embedded engine has failed: ${answer.text}`);
+    else
+      this.#error = new ServiceError(`the server has not answered within ${turnMsMax / 1000} s of real time`);
+    throw this.#error;
+  }
+
+  release(): void {
+    if (this.#error !== undefined) return;
+    this.ask({ type: 'release' });
+    idle.push(this);
+  }
+
+  #exchange(question: Question, turnMsMax: number): Answer | undefined {
+    const flags = this.#flags;
+    Atomics.store(flags, slots.hasAnswered, 0);
+    this.#port.postMessage(question);
+    Atomics.wait(flags, slots.hasAnswered, 0, turnMsMax);
+    if (Atomics.load(flags, slots.isLoading) === 1) Atomics.wait(flags, slots.hasAnswered, 0, loadingMsMax);
+    return receiveMessageOnPort(this.#port)?.message as Answer | undefined;
+  }
+}

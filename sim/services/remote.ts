@@ -1,0 +1,142 @@
+/** The traffic between a machine and its `Instance` as plain data, so that it can be recorded, replayed, or sent to another thread. */
+import type { Endpoint } from '../world/sockets/api.ts';
+import type { Connection, Environment, Instance, Peer, Server } from './engine.ts';
+
+/** Connections that a server accepts have positive numbers; those that it opens have negative ones. */
+type Request =
+  | { readonly type: 'start'; readonly seed: number }
+  | { readonly type: 'advance' | 'deadline' | 'shutDown' | 'kill' | 'losePower' | 'wipe' }
+  | { readonly type: 'accept'; readonly connection: number; readonly from: Endpoint }
+  | { readonly type: 'write'; readonly connection: number; readonly bytes: Uint8Array }
+  | { readonly type: 'end' | 'reset'; readonly connection: number };
+
+/** A call of a method of `Instance`, `Server` or `Connection`, with the time of the machine. */
+export type Call = Request & { readonly monotonicUs: number; readonly wallUs: number };
+
+/** What a server does during a call. */
+export type Effect =
+  | { readonly type: 'received'; readonly connection: number; readonly bytes: Uint8Array }
+  | { readonly type: 'closed'; readonly connection: number }
+  | { readonly type: 'dial'; readonly connection: number; readonly to: Endpoint }
+  | { readonly type: 'draw'; readonly limit: number }
+  | { readonly type: 'stopped' };
+
+/** Carries out an effect, which may lead to further calls. Returns the number for a `draw`. */
+export type Apply = (effect: Effect) => number | undefined;
+
+export interface Remote extends Pick<Instance, 'snapshot' | 'release'> {
+  /**
+   * @param environment that of the last start
+   * @returns the deadline; the number of lost writes; for `accept`, 1 if the server listens
+   * @throws ServiceError but never for `deadline` and `kill`
+   */
+  call(call: Call, environment: Environment | undefined): number | undefined;
+}
+
+/** An instance whose methods become calls. */
+export function instanceOf(open: (apply: Apply) => Remote): Instance {
+  const peers = new Map<number, Peer>();
+  let environment: Environment | undefined;
+  let draw = (_limit: number) => 0;
+  let accepted = 0;
+  const remote = open((effect) => {
+    if (effect.type === 'draw') return draw(effect.limit);
+    if (effect.type === 'stopped') environment!.stopped();
+    else if (effect.type === 'received') peers.get(effect.connection)?.received(Buffer.from(effect.bytes));
+    else if (effect.type === 'closed') peers.get(effect.connection)?.closed();
+    else peers.set(effect.connection, environment!.dial(effect.to, connectionOf(effect.connection)));
+    return undefined;
+  });
+  const call = (request: Request, monotonicUs = environment?.monotonicUs() ?? 0) =>
+    remote.call({ ...request, monotonicUs, wallUs: environment?.wallUs() ?? 0 }, environment);
+  const connectionOf = (connection: number): Connection => ({
+    write: (bytes) => void call({ type: 'write', connection, bytes }),
+    end: () => void call({ type: 'end', connection }),
+    reset: () => void call({ type: 'reset', connection }),
+  });
+  const server: Server = {
+    get deadlineUs() {
+      return call({ type: 'deadline' }) ?? Number.POSITIVE_INFINITY;
+    },
+    advance: () => void call({ type: 'advance' }),
+    accept({ address, port }, peer) {
+      accepted += 1;
+      const connection = accepted;
+      peers.set(connection, peer);
+      return call({ type: 'accept', connection, from: { address, port } })
+        ? connectionOf(connection)
+        : undefined;
+    },
+    shutDown: () => void call({ type: 'shutDown' }),
+    kill() {
+      peers.clear();
+      call({ type: 'kill' });
+    },
+  };
+  return {
+    start(own) {
+      environment = own;
+      draw = (count) => own.choose(count);
+      call({ type: 'start', seed: own.seed });
+      return server;
+    },
+    losePower(below, monotonicUs) {
+      draw = below;
+      return call({ type: 'losePower' }, monotonicUs) ?? 0;
+    },
+    wipe: () => void call({ type: 'wipe' }),
+    snapshot: () => remote.snapshot(),
+    release: () => remote.release(),
+  };
+}
+
+/** The inverse of `instanceOf`: calls become methods of an instance. */
+export function remoteOf(instance: Instance, apply: Apply): Remote {
+  const connections = new Map<number, Connection | undefined>();
+  let server!: Server;
+  let dialled = 0;
+  const draw = (limit: number) => apply({ type: 'draw', limit })!;
+  const peerOf = (connection: number): Peer => ({
+    received: (bytes) => void apply({ type: 'received', connection, bytes }),
+    closed: () => void apply({ type: 'closed', connection }),
+  });
+  const dial: Environment['dial'] = (to, own) => {
+    dialled -= 1;
+    const connection = dialled;
+    connections.set(connection, own);
+    apply({ type: 'dial', connection, to });
+    return peerOf(connection);
+  };
+  const stopped = () => void apply({ type: 'stopped' });
+  return {
+    call(call, environment) {
+      switch (call.type) {
+        case 'deadline':
+          return server.deadlineUs;
+        case 'losePower':
+          return instance.losePower(draw, call.monotonicUs);
+        case 'accept':
+          connections.set(call.connection, server.accept(call.from, peerOf(call.connection)));
+          return Number(connections.get(call.connection) !== undefined);
+        case 'start':
+          server = instance.start({ ...environment!, choose: draw, dial, stopped });
+          break;
+        case 'wipe':
+          instance.wipe();
+          break;
+        case 'write':
+          connections.get(call.connection)?.write(call.bytes);
+          break;
+        case 'end':
+        case 'reset':
+          connections.get(call.connection)?.[call.type]();
+          break;
+        default:
+          server[call.type]();
+      }
+      return undefined;
+    },
+    snapshot: () => instance.snapshot(),
+    release: () => instance.release(),
+  };
+}
