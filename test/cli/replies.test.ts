@@ -8,7 +8,7 @@ import { failureIn, workplace } from './skerry.ts';
 const here = workplace();
 
 const scenario = `schema: 1
-name: a write survives
+name: a key outlives its expiry
 machines:
   db: { service: postgres }
   cache: { service: redis }
@@ -33,7 +33,7 @@ async function ask(command) {
   return String(reply).trim();
 }
 
-await ask('SET ${key} 1');
+await ask('SET ${key} 1 PX 200');
 await setTimeout(300);
 if ((await ask('EXISTS ${key}')) !== ':1') throw new Error('the write is lost');
 `;
@@ -72,7 +72,7 @@ describe.skipIf(!hasServers)(`a failure file with services (${withoutServers})`,
 
     here.write('app.mjs', program('other'));
     const changed = await replay();
-    expect(changed.out.replace(/\s+/g, ' ')).toContain('after app sent "SET other 1", the run differs');
+    expect(changed.out.replace(/\s+/g, ' ')).toContain('after app sent "SET other 1 PX 200", the run differs');
     expect(changed.code).toBe(2);
   });
 });
