@@ -16,7 +16,8 @@ export class Globals {
   #wallUs = 0;
   #readings = 0;
   #seed = 0;
-  #draws = 0;
+  /** Counted apart, because PGlite calls `Math.random` only when a thread first loads it. */
+  #draws = { numbers: 0, bytes: 0 };
   /** In the order in which they were set. */
   readonly #timers = new Set<Timer>();
 
@@ -34,10 +35,12 @@ export class Globals {
         Reflect.construct(target, args.length > 0 ? args : [now()], newTarget),
     });
     performance.now = () => read(this.#monotonicUs / 1000);
-    Math.random = () => this.#bytes(4).readUInt32BE() / 2 ** 32;
+    Math.random = () => this.#bytes('numbers', 4).readUInt32BE() / 2 ** 32;
     Object.assign(crypto, {
       randomFillSync: (view: Uint8Array) => {
-        new Uint8Array(view.buffer, view.byteOffset, view.byteLength).set(this.#bytes(view.byteLength));
+        new Uint8Array(view.buffer, view.byteOffset, view.byteLength).set(
+          this.#bytes('bytes', view.byteLength),
+        );
         return view;
       },
     });
@@ -63,7 +66,7 @@ export class Globals {
   restart(seed: number): void {
     this.#timers.clear();
     this.#seed = seed;
-    this.#draws = 0;
+    this.#draws = { numbers: 0, bytes: 0 };
   }
 
   after(ms: number, task: () => void): () => void {
@@ -85,8 +88,11 @@ export class Globals {
     return [...this.#timers].sort((a, b) => a.atUs - b.atUs)[0];
   }
 
-  #bytes(outputLength: number): Buffer {
-    this.#draws += 1;
-    return crypto.createHash('shake256', { outputLength }).update(`${this.#seed} ${this.#draws}`).digest();
+  #bytes(stream: 'numbers' | 'bytes', outputLength: number): Buffer {
+    this.#draws[stream] += 1;
+    return crypto
+      .createHash('shake256', { outputLength })
+      .update(`${this.#seed} ${stream} ${this.#draws[stream]}`)
+      .digest();
   }
 }
