@@ -72,7 +72,7 @@ export async function warnOfChanges({ failure, loaded }: Subject, { terminal }: 
   const warn = (text: string): void => terminal.say(terminal.sayPalette.doubt(`warning: ${text}`));
   const { file, hash, set } = failure.scenario;
   if (set !== undefined && existsSync(file)) {
-    const now = await loadScenario(file, { set });
+    const now = await loadScenario(file, { set }, failure.services);
     if (!now.ok || now.loaded.hash !== hash) {
       warn(`${file} has changed since the failure was recorded; this replays the scenario as it was then`);
     }

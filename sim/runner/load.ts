@@ -75,13 +75,20 @@ export interface LoadOptions {
   readonly set?: readonly string[];
 }
 
-/** Loads a scenario file, a module that exports a scenario, or a failure file. */
-export async function loadScenario(file: string, { set = [] }: LoadOptions = {}): Promise<Loading> {
+/**
+ * Loads a scenario file, a module that exports a scenario, or a failure file.
+ * @param recorded the services of a failure file, whose replies take the place of missing servers
+ */
+export async function loadScenario(
+  file: string,
+  { set = [] }: LoadOptions = {},
+  recorded?: Servers,
+): Promise<Loading> {
   try {
     if (/\.json$/i.test(file)) return await loadFailureAsScenario(file, set);
     const draft = await readDraft(file);
     await expandOpenApi(draft, dirname(file));
-    const resolved = await loadCatalogue(programsOf(draft, set), { from: dirname(file) });
+    const resolved = await loadCatalogue(programsOf(draft, set), { from: dirname(file), recorded });
     const parsed = parseDraft(draft, { catalogue: resolved.catalogue, set });
     if (!parsed.ok) return parsed;
     return {
