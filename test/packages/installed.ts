@@ -10,3 +10,8 @@ export const hasPackages = existsSync(inPackages('node_modules'));
 
 /** For the titles of tests that need them. */
 export const withoutPackages = 'skipped without npm ci in scenarios/packages';
+
+export const hasPrisma = hasPackages && existsSync(inPackages('prisma/generated'));
+
+/** For the titles of tests that need Prisma's generated clients. */
+export const withoutPrisma = 'skipped without npm run generate in scenarios/packages';

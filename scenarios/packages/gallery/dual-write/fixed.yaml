@@ -1,0 +1,4 @@
+extends: ./broken.yaml
+name: an outbox survives a crash
+machines:
+  shop: { args: [fixed] }

@@ -1,0 +1,38 @@
+/** The usual clients of Postgres and Redis, unchanged, against the real servers. Each program must also end by itself. */
+import { describe, expect, test } from 'vitest';
+import { assertBody } from '../../sim/main.ts';
+import { hasServers, withoutServers } from '../services/servers.ts';
+import { hasPackages, hasPrisma, inPackages, withoutPackages, withoutPrisma } from './installed.ts';
+
+const init = inPackages('transfers/schema.sql');
+const postgres = {
+  db: { service: 'postgres', init, user: 'app', password: 'secret', database: 'bank' },
+} as const;
+const redis = { cache: { service: 'redis' } } as const;
+
+const deposits = (code = '23505') => ['rolled back', 'balance 106', `duplicate ${code}`];
+const commands = ['count 3', 'count null', 'job', 'message'];
+
+const clients = [
+  ['pg', postgres, deposits()],
+  ['postgres', postgres, deposits()],
+  ['knex', postgres, deposits()],
+  ['drizzle', postgres, deposits()],
+  ['prisma', postgres, deposits('P2002')],
+  ['typeorm', postgres, deposits()],
+  ['ioredis', redis, commands],
+  ['node-redis', redis, commands],
+  ['bullmq', redis, ['1 2 3 4 5 6 7 8 9 10 11 12', 'attempt 2']],
+] as const;
+
+describe.skipIf(!hasPackages || !hasServers)(`clients (${withoutPackages}; ${withoutServers})`, () => {
+  test.for(clients)('%s runs, and repeats exactly', ([name, services, printed], { skip }) => {
+    skip(name === 'prisma' && !hasPrisma, withoutPrisma);
+    const machines = { ...services, app: inPackages(`clients/${name}.js`) };
+    return assertBody(name, { machines, seeds: 1, twice: true, shrink: false }, async (world) => {
+      await world.sleep('5s');
+      const { stdout, stderr, exitStatus } = world.machine('app');
+      expect({ stdout, stderr, exitStatus }).toEqual({ stdout: printed, stderr: [], exitStatus: 0 });
+    });
+  });
+});
