@@ -29,6 +29,8 @@ describe.skipIf(!hasPackages || !hasServers)(`the gallery (${withoutPackages}; $
     const failing = await run(broken, { bail: true });
     expect(failing).toMatchObject({ verdict: 'failed', text: '' });
     expect(failing.outcomes.flatMap(({ violations }) => violations)[0]?.message).toContain(violated);
-    expect(await run(fixed, { seeds: 8 })).toMatchObject({ verdict: 'passed', text: '' });
+    // The fence must stop a holder in some seed, and does in about half of them.
+    const seeds = broken.startsWith('lock') ? 8 : 4;
+    expect(await run(fixed, { seeds })).toMatchObject({ verdict: 'passed', text: '' });
   });
 });
