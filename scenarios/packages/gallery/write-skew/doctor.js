@@ -9,7 +9,7 @@ const level = process.argv.includes('fixed') ? 'serializable' : 'repeatable read
 const sql = postgres('postgres://postgres@db/postgres');
 const name = hostname();
 
-const countOnCall = async (db) => (await db`select from doctor where on_call`).length;
+const countOnCall = async (db) => (await db`select name from doctor where on_call`).length;
 
 const tryToLeave = () =>
   sql
