@@ -34,14 +34,16 @@ test('looking at what is refused, or extending it, is no use of it', async () =>
   expect(await printedBy(join(projectOf({ 'main.mjs': main }), 'main.mjs'))).toEqual(['function function']);
 });
 
-test.runIf(isBuiltin('node:sqlite'))('node:sqlite does not reach the real disk', async () => {
-  const database = join(projectOf({}), 'notes.db');
-  const { outcome } = await outcomeOf({
-    'main.js': `new (require('node:sqlite').DatabaseSync)(${JSON.stringify(database)});`,
+// Node 20 has no such module, so that there is nothing to test.
+if (isBuiltin('node:sqlite'))
+  test('node:sqlite does not reach the real disk', async () => {
+    const database = join(projectOf({}), 'notes.db');
+    const { outcome } = await outcomeOf({
+      'main.js': `new (require('node:sqlite').DatabaseSync)(${JSON.stringify(database)});`,
+    });
+    expect(outcome.unsupported?.capability).toBe('sqlite.DatabaseSync');
+    expect(existsSync(database)).toBe(false);
   });
-  expect(outcome.unsupported?.capability).toBe('sqlite.DatabaseSync');
-  expect(existsSync(database)).toBe(false);
-});
 
 describe('a native addon', () => {
   const native = {

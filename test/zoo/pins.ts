@@ -3,8 +3,8 @@
  * for the run that they need, and merely start with the pin. `npm run pins` writes what they find into the scenario files.
  */
 import { readFileSync, writeFileSync } from 'node:fs';
-import { makePump } from '../../sim/guards/pump.ts';
-import { type Outcome, simulate } from '../../sim/index.ts';
+import type { Outcome } from '../../sim/index.ts';
+import { runGuarded } from '../../sim/runner/guarded.ts';
 import type { Loaded } from '../../sim/runner/load.ts';
 import { seedsToFailure } from '../../sim/search/seeds.ts';
 
@@ -18,12 +18,11 @@ export async function failingRun(
   { name, scenario, catalogue }: Subject,
   isWanted: (outcome: Outcome) => boolean = () => true,
 ): Promise<Outcome> {
-  const pump = await makePump({});
   const seeds = seedsToFailure(scenario);
   for (const seed of seeds) {
     const isPinned = scenario.seeds.includes(seed);
-    if (!isPinned && (await simulate(scenario, seed, catalogue, pump)).verdict !== 'failed') continue;
-    const outcome = await simulate(scenario, seed, catalogue, pump, { record: 'full' });
+    if (!isPinned && (await runGuarded(scenario, seed, catalogue)).verdict !== 'failed') continue;
+    const outcome = await runGuarded(scenario, seed, catalogue, { record: 'full' });
     if (outcome.verdict === 'failed' && isWanted(outcome)) return outcome;
   }
   throw new Error(`the bug of ${name} was not found within ${seeds.length} seeds`);

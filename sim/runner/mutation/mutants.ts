@@ -165,9 +165,11 @@ const ofSkerry = runsFromSource
 function placesIn({ file, code, text: original }: Source) {
   const lines = original.split('\n');
   return (offset: number, text: string): Omit<Mutant, 'kind'> => {
-    const { line, column: start } = getLineInfo(code, offset);
-    // A parenthesis has no place of its own, so it stands before the space that precedes it in the source.
-    const column = start + Math.max(0, lines[line - 1]?.slice(start).search(/\S/) ?? 0);
+    // Parentheses have no places of their own, so they are looked for before the token that follows them.
+    const [opening] = /^[(\s]*/.exec(text)!;
+    const { line, column: inner } = getLineInfo(code, offset + opening.length);
+    const parentheses = new RegExp(`(\\(\\s*){0,${opening.split('(').length - 1}}$`);
+    const column = (lines[line - 1] ?? '').slice(0, inner).search(parentheses);
     const source = lines
       .slice(line - 1)
       .join('\n')
