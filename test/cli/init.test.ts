@@ -129,8 +129,8 @@ describe('skerry init', slow, () => {
         database: 'shop',
         init: ['./tables'],
       });
-      const { code, out } = await skerry('run', '--bail', '--no-shrink', '--jobs', '1');
-      expect(out).toContain('serial equivalence');
+      const { code, out, error } = await skerry('run', '--bail', '--no-shrink', '--jobs', '1');
+      expect(out, error).toContain('serial equivalence');
       expect(code).toBe(1);
     },
   );

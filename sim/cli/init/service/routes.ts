@@ -70,12 +70,12 @@ function mountsOf(code: Code, module: Module, call: CallExpression): Mount[] {
   if (!/^(use|route|register)$/.test(nameOf(call.callee) ?? '')) return [];
   const prefix = textOf(call.arguments[0]) ?? prefixIn(call);
   const parent = { module, name: rootOf(call) };
-  return call.arguments.map((node) => {
+  return call.arguments.flatMap((node): Mount[] => {
     const origin = code.originOf({ module, node });
-    const name = rootOf(node);
+    if (origin === undefined) return [{ parent, prefix, child: { module, name: rootOf(node) ?? '' } }];
     // An index module may only pass a router on.
-    const passed = origin && code.modules.get(origin.imports.get(nameOf(node) ?? '') ?? '');
-    return { parent, prefix, child: origin ? { module: passed ?? origin } : { module, name: name ?? '' } };
+    const passed = code.modules.get(origin.imports.get(nameOf(node) ?? '') ?? '');
+    return [origin, ...(passed ? [passed] : [])].map((own) => ({ parent, prefix, child: { module: own } }));
   });
 }
 
