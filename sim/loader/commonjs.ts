@@ -43,6 +43,7 @@ export function createCommonJs(environment: Environment, esModules: EsModules) {
 
   class Module implements CommonJsModule {
     static _cache: Record<string, CommonJsModule | undefined> = Object.create(null);
+    static globalPaths: string[] = [];
     static _extensions: Extensions = Object.assign(Object.create(null), {
       '.js': (module, path) => void module._compile(textOf(path), path),
       '.json'(module, path) {
@@ -130,11 +131,22 @@ export function createCommonJs(environment: Environment, esModules: EsModules) {
         dirname(environment.fileOf(from)),
       ];
       const all = folders.map((folder) => sources.resolver.resolve(real, folder, 'require'));
+      if (options?.paths === undefined && !isPath(specifier) && typeof all[0] !== 'string')
+        all.push(
+          ...addedFolders(parent).map((one) =>
+            sources.resolver.resolve(join(one, specifier), one, 'require'),
+          ),
+        );
       const found = all.find((one) => typeof one === 'string') ?? all[0] ?? { miss: 'MODULE_NOT_FOUND' };
       if (typeof found === 'string') return isAbsolute(found) ? environment.pathOf(found) : found;
       const own = isPath(specifier) ? findWritten(resolve(dirname(from), specifier)) : undefined;
       if (own === undefined) throw missError(found.miss, specifier, from, false);
       return own;
+    }
+
+    static _initPaths(): void {
+      const folders = environment.nodePath?.()?.split(':').filter(Boolean) ?? [];
+      Module.globalPaths = folders.map((folder) => resolve('/', folder));
     }
 
     static _nodeModulePaths(folder: string): string[] {
@@ -160,9 +172,18 @@ export function createCommonJs(environment: Environment, esModules: EsModules) {
     return require;
   }
 
+  /** The real folders in which a program wants packages to be looked for, after the usual ones. */
+  function addedFolders(parent: Parent | null | undefined): string[] {
+    const usual = packageFoldersFrom(dirname(parent?.filename ?? '/'));
+    const added = (parent?.paths ?? []).filter((folder) => !usual.includes(folder));
+    return [...added, ...Module.globalPaths].map((folder) => environment.fileOf(resolve('/', folder)));
+  }
+
   function findWritten(base: string): string | undefined {
     if (isInPackage(base)) return undefined;
-    const path = [base, `${base}.js`, `${base}.json`].find((one) => environment.read(one) !== undefined);
+    const path = ['', '.js', '.json', '/index.js']
+      .map((end) => base + end)
+      .find((one) => environment.read(one) !== undefined);
     if (path !== undefined) written.add(path);
     return path;
   }
@@ -180,6 +201,7 @@ export function createCommonJs(environment: Environment, esModules: EsModules) {
     }
   }
 
+  Module._initPaths();
   return { Module, requireFor, main: () => main };
 }
 

@@ -24,6 +24,8 @@ export interface Environment {
   pathOf(file: string): string;
   /** The real file that the program knows by a path. */
   fileOf(path: string): string;
+  /** The present value of the environment variable `NODE_PATH`. */
+  nodePath?(): string | undefined;
   /** The content of a file on the program's own disk, where it may have written it; undefined if it is not there. */
   read(path: string): string | undefined;
 }

@@ -4,8 +4,9 @@
  */
 import { existsSync, readdirSync, readFileSync, realpathSync, statSync } from 'node:fs';
 import { dirname, join, relative, sep } from 'node:path';
+import { fileURLToPath } from 'node:url';
 import { unguarded } from '../guards/guards.ts';
-import { resolveOwn } from '../installation.ts';
+import { packageRoot, resolveOwn } from '../installation.ts';
 import { Graph } from '../loader/graph.ts';
 import { foldersFrom } from '../loader/resolver.ts';
 import { Sources } from '../loader/sources.ts';
@@ -24,21 +25,31 @@ export function nodeHostFile(): string {
   return ofNodeHost;
 }
 
+const hasManifest = (folder: string): boolean => existsSync(join(folder, 'package.json'));
+
+/** The project that has installed a program, from which `npx` would run it. skerry's examples are projects of their own. */
+function installerOf(program: string): string | undefined {
+  const at = program.indexOf(`${sep}node_modules${sep}`);
+  if (at < 0) return undefined;
+  const [own, folder] = [fileURLToPath(packageRoot), program.slice(0, at)];
+  const isExample = program.startsWith(own) && folder.length < own.length - 1;
+  return !isExample && hasManifest(folder) ? folder : undefined;
+}
+
 export class Project {
   readonly sources = new Sources();
   readonly graph = new Graph(this.sources, (file) => file === nodeHostFile());
   readonly #root: string;
+  /** The folder of the package that the program belongs to. */
+  readonly #package: string;
   readonly #known = new Map<string, Found | undefined>();
   readonly #paths = new Map<string, string>();
   readonly #files = new Map<string, string>();
 
   /** @param program a real absolute path */
   constructor(program: string) {
-    // The command of a package, such as a migration tool, works on the project that has installed it.
-    const folders = foldersFrom(dirname(program)).filter(
-      (folder) => !folder.split(sep).includes('node_modules'),
-    );
-    this.#root = folders.find((folder) => existsSync(join(folder, 'package.json'))) ?? dirname(program);
+    this.#package = foldersFrom(dirname(program)).find(hasManifest) ?? dirname(program);
+    this.#root = installerOf(program) ?? this.#package;
   }
 
   /** The path by which the program knows a real file. It does not depend on where the project is. */
@@ -50,6 +61,11 @@ export class Project {
       this.#files.set(path, file);
     }
     return path;
+  }
+
+  /** Like `pathOf`, but only for the files of modules; any other name stays as it is. */
+  knownPathOf(name: string): string {
+    return this.#paths.get(name) ?? name;
   }
 
   /** The module that the program means by a path. `/../shared` is `/shared`, so it may be further up. */
@@ -78,7 +94,7 @@ export class Project {
 
   /** Whether the program says that it can do without a package. */
   isOptional(name: string): boolean {
-    return name in (this.sources.resolver.packageAround(this.#root)?.manifest.optionalDependencies ?? {});
+    return name in (this.sources.resolver.packageAround(this.#package)?.manifest.optionalDependencies ?? {});
   }
 
   #pathOf(file: string): string {

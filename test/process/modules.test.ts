@@ -36,6 +36,19 @@ const projects: Readonly<Record<string, Readonly<Record<string, string | object>
     'fails.js': 'throw new RangeError();',
     'note.txt': 'text',
   },
+  'folders that a program adds to the search': {
+    'main.cjs': `'use strict';
+      ${codeOf}
+      console.log(codeOf(() => require('models/user')), codeOf(() => require('log')));
+      process.env.NODE_PATH = __dirname + '/src';
+      require('module')._initPaths();
+      module.paths.push(__dirname + '/lib');
+      process.mainModule = module;
+      console.log(require('models/user'), require('log'), codeOf(() => require('none')));`,
+    'src/models/user.js': 'module.exports = "user of " + require("settings");',
+    'src/settings/index.js': 'module.exports = "settings";',
+    'lib/log.js': 'module.exports = "log";',
+  },
   'live bindings and cycles': {
     'main.mjs': `import { count, add, "odd name" as odd } from './all.mjs';
       import * as all from './all.mjs';
@@ -163,6 +176,28 @@ test('packages read their own files, wherever they are installed', async () => {
   });
   symlinkSync(join(folder, 'store/node_modules'), join(folder, 'apps/api/node_modules'));
   expect(await printedBy(join(folder, 'apps/api/main.js'))).toEqual(['linked above shared']);
+});
+
+test('an installed program runs in the project that has installed it', async () => {
+  const folder = projectOf({
+    'package.json': {},
+    'db.json': 'of the project',
+    'node_modules/tool/package.json': {},
+    'node_modules/tool/db.json': 'of the tool',
+    'node_modules/tool/bin.js': `const { readFileSync } = require('fs');
+      console.log(readFileSync('db.json', 'utf8'), readFileSync(__dirname + '/db.json', 'utf8'), __filename);`,
+  });
+  expect(await printedBy(join(folder, 'node_modules/tool/bin.js'))).toEqual([
+    'of the project of the tool /node_modules/tool/bin.js',
+  ]);
+});
+
+test('a program has a home folder and a PATH', async () => {
+  const main = `const { HOME, PATH } = process.env;
+    require('fs').mkdirSync(HOME + '/.tool');
+    require('fs').writeFileSync(HOME + '/.tool/index.js', 'module.exports = 5');
+    console.log(require(require('os').homedir() + '/.tool'), PATH.split(':').includes('/usr/bin'));`;
+  expect(await printedBy(join(projectOf({ 'main.js': main }), 'main.js'))).toEqual(['5 true']);
 });
 
 test('a program loads a module that it has written', async () => {

@@ -9,6 +9,7 @@ import { constants } from 'node:fs';
 import { posix } from 'node:path';
 import type { StoredFiles } from '../../world/disk.ts';
 import type { Project } from '../project.ts';
+import { homeFolder } from '../system/os.ts';
 import { errno, type SystemCall } from './errors.ts';
 import { type Inode, InodeTable, statFields } from './inodes.ts';
 
@@ -238,7 +239,7 @@ export class FileTree {
     const { consulted } = this.#table;
     if (consulted.has(path)) return;
     consulted.add(path);
-    const found = this.#project.find(path);
+    const found = this.#project.find(path) ?? (path === homeFolder ? [] : undefined);
     if (found === undefined || (this.#files.file(path) ?? this.#files.file(`${path}/`)) !== undefined) return;
     if (Array.isArray(found)) this.#files.install(`${path}/`, new Uint8Array(0));
     else this.#files.install(path, found as Uint8Array);

@@ -107,7 +107,7 @@ function moduleMembers(): object {
   const wrapper = [`(function (${commonJsNames}) { `, '\n});'];
   const disabled = 3;
   return {
-    ...{ builtinModules: [...builtinModules], globalPaths: [], _pathCache: {}, _initPaths: nothing },
+    ...{ builtinModules: [...builtinModules], _pathCache: {} },
     ...{ wrapper, wrap: (code: string) => wrapper.join(code), syncBuiltinESMExports: nothing },
     ...{
       enableCompileCache: () => ({ status: disabled }),

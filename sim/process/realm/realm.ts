@@ -13,6 +13,7 @@ import type { Runtime } from '../runtime.ts';
 import { Addons } from './addons.ts';
 import { modules as allowList } from './allow-list.ts';
 import { completeGlobals, completeModule } from './builtins.ts';
+import { adaptCallSites } from './call-sites.ts';
 import { type Global, Intrinsics } from './intrinsics.ts';
 import { addIntrospection } from './introspection.ts';
 import { keepReversible, OwnChanges, watch, watchSetting } from './shared-objects.ts';
@@ -53,6 +54,7 @@ export class Realm {
       ...simulated.modules,
     };
     keepReversible(global);
+    adaptCallSites(global, (name) => project.knownPathOf(name));
     simulated.adapt(global);
     const own = { global, structuredClone: (...all: [unknown]) => intrinsics.adopt(structuredClone(...all)) };
     completeGlobals(
@@ -86,8 +88,10 @@ export class Realm {
     // For code that a program compiles itself.
     const value = this.#loader.importFor({ file, folder: dirname(file), isLikeCommonJs: false });
     Object.defineProperty(this.global, names.import, { value, configurable: true });
-    Object.defineProperty(this.#simulated.runtime.process, 'mainModule', {
+    const { process } = this.#simulated.runtime;
+    Object.defineProperty(process, 'mainModule', {
       get: this.#loader.commonJs.main,
+      set: (other) => Object.defineProperty(process, 'mainModule', { value: other, writable: true }),
       configurable: true,
     });
     return this.#loader.run(file, text).pending;
@@ -126,6 +130,7 @@ export class Realm {
       outside: (file) => (file === nodeHostFile() ? this.#nodeHost() : addons.finder(file)),
       pathOf: (file) => project.pathOf(file),
       fileOf: (path) => project.fileOf(path),
+      nodePath: () => this.#simulated.runtime.process.env.NODE_PATH,
       read: (path) => {
         const fs: Untyped = this.builtin('fs');
         return fs.statSync(path, { throwIfNoEntry: false })?.isFile()

@@ -3,6 +3,8 @@ import { constants } from 'node:os';
 import type { ProcessHost } from '../../world/process-host.ts';
 import type { LibraryPart } from '../node-library.ts';
 
+export const homeFolder = '/root';
+
 export const memoryBytes = { total: 4 * 2 ** 30, free: 2 * 2 ** 30 };
 export const kernel = { type: 'Linux', version: '#1 SMP', release: '6.1.0', machine: 'x86_64' };
 /** How long a machine has been up when its process starts. Programs take 0 for a missing time. */
@@ -34,7 +36,7 @@ export function osPart(host: ProcessHost, process: Process, elapsedMs: () => num
     getCPUs: () => ['simulated', 2000, 0, 0, 0, Math.floor(bootMs + elapsedMs()), 0],
     getFreeMem: () => memoryBytes.free,
     getTotalMem: () => memoryBytes.total,
-    getHomeDirectory: () => process.env.HOME ?? '/root',
+    getHomeDirectory: () => process.env.HOME ?? homeFolder,
     getHostname: () => host.id,
     getInterfaceAddresses: () => interfacesOf(host),
     getLoadAvg: (averages: Float64Array) => averages.fill(0),
@@ -66,7 +68,7 @@ function interfacesOf({ sockets: { address } }: ProcessHost): unknown[] {
 
 function userInfo(options: { encoding?: string } | null | undefined) {
   const text = (value: string) => (options?.encoding === 'buffer' ? Buffer.from(value) : value);
-  return { uid: 0, gid: 0, username: text('root'), homedir: text('/root'), shell: text('/bin/sh') };
+  return { uid: 0, gid: 0, username: text('root'), homedir: text(homeFolder), shell: text('/bin/sh') };
 }
 
 /** The binding `credentials`. The process starts as root, which is the only user with a name besides `nobody`. */

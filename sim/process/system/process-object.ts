@@ -7,7 +7,7 @@ import { insteadDefault, unsupported } from '../../guards/unsupported.ts';
 import type { EventLoop } from '../loop/event-loop.ts';
 import { derive, type NodeLibrary, nodeInternals, type Untyped } from '../node-library.ts';
 import { createEnvironment, type Environment } from './environment.ts';
-import { bootMs, createCredentials, memoryBytes } from './os.ts';
+import { bootMs, createCredentials, homeFolder, memoryBytes } from './os.ts';
 import { createReport } from './report.ts';
 
 // Captured at load, because guards replace them during a run.
@@ -143,7 +143,7 @@ const facts = ({ argv, env }: ProcessParts) => ({
   argv0: 'node',
   execArgv: [],
   execPath: '/usr/bin/node',
-  env: createEnvironment(env),
+  env: createEnvironment({ HOME: homeFolder, PATH: '/usr/local/bin:/usr/bin:/bin', ...env }),
   pid: 1,
   ppid: 0,
   debugPort: 9229,

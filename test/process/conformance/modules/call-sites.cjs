@@ -1,0 +1,20 @@
+// How packages such as get-caller-file and depd find the file of their caller.
+const { readdirSync } = require('node:fs');
+const { basename, dirname } = require('node:path');
+
+function callSites() {
+  const before = Error.prepareStackTrace;
+  Error.prepareStackTrace = (_, sites) => sites;
+  const { stack } = new Error();
+  Error.prepareStackTrace = before;
+  return stack;
+}
+
+const [, site] = callSites();
+const file = site.getFileName();
+console.log(file === __filename, site.getLineNumber(), readdirSync(dirname(file)).includes(basename(file)));
+console.log(typeof new Error().stack);
+
+Error.prepareStackTrace = (error, sites) => `${error.message} in ${sites[0].getFileName() === __filename}`;
+callSites();
+console.log(new Error('formatted').stack);
