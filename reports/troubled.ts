@@ -24,7 +24,9 @@ export function troubledLines(outcome: Outcome | undefined, style: Style): strin
 
 function fateOf({ exitStatus, listened }: TroubledProgram): string {
   if (exitStatus === undefined) {
-    return listened.length === 0 ? 'never listened on a port' : `listened on ${listened.join(' and ')}`;
+    if (listened.length === 0) return 'never listened on a port';
+    const isLocal = listened.every((place) => / of (127\.|::1$)/.test(place));
+    return `listened on ${listened.join(' and ')}${isLocal ? ', which other machines cannot reach (use 0.0.0.0)' : ''}`;
   }
   return `exited with status ${exitStatus}${listened.length === 0 ? ' before it listened on a port' : ''}`;
 }

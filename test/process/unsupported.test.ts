@@ -108,3 +108,12 @@ test('a failed assertion is a failure, although Node reads a real file to explai
   const { outcomes } = await check({ machines, duration: '1s' }, { seeds: 1, shrink: false, jobs: 1 });
   expect(outcomes[0]?.violations).toMatchObject([{ check: 'no-uncaught-error' }]);
 });
+
+test('a server at localhost is reported as out of reach', async () => {
+  const main = 'require("http").createServer().listen(8080, "localhost");';
+  const machines = { api: join(projectOf({ 'main.js': main }), 'main.js') };
+  const workload = { clients: 1, rate: 2, requests: { home: 'GET http://api:8080/' } };
+  const scenario = { machines, workload, duration: '2s' } as unknown as ScenarioValue;
+  const { text } = await check(scenario, { seeds: 1, shrink: false });
+  expect(text.replace(/\s+/g, ' ')).toContain('port 8080 of 127.0.0.1, which other machines cannot reach');
+});
