@@ -3,6 +3,7 @@ import type { Arrow, Diagram, Mark, Span } from './diagram.ts';
 import { moment } from './numbers.ts';
 import { type Style, wrapped } from './style.ts';
 import { arrowText, markText } from './words/diagram.ts';
+import { messageName } from './words/messages.ts';
 
 const columnsDefault = 100;
 /** The words at the right get at least this many columns. */
@@ -10,6 +11,8 @@ const wordsMin = 24;
 const gapMin = 3;
 const gapUsual = 6;
 const gapMax = 10;
+/** Connect the two parts of an arrow. They are used again and again. */
+const labels = '123456789abcdefghijklmnpqrstuvwyz';
 
 type Sign = keyof typeof signs;
 
@@ -39,6 +42,8 @@ interface Row {
   readonly mark?: Mark;
   /** An arrow whose line continues in another row, because something happened in between. */
   readonly part?: 'departure' | 'arrival';
+  /** The whole arrow is drawn where it arrives, rather than where it leaves. */
+  readonly isAtArrival?: true;
 }
 
 /** The lines of the diagram, without the violation. Empty if nothing but the violation is to be seen. */
@@ -64,14 +69,23 @@ export function diagramLines(diagram: Diagram, style: Style): string[] {
     const shown = row.arrows.every(({ from, to }) => lanes.includes(from) && lanes.includes(to));
     if (!shown && row.mark === undefined) continue;
     const time = moment(row.atUs);
-    const words = row.mark === undefined ? arrowText(row.arrows[0]!) : markText(row.mark);
-    const text = style.isAscii ? words.replaceAll('→', '->') : words;
-    const [first = '', ...more] = wrapped(text, indent, indent, columns).split('\n');
-    const paint = paintOf(row, diagram, style);
+    const painted = (words: string, paint: (text: string) => string): string[] =>
+      wrapped(
+        style.isAscii ? words.replaceAll('→', '->').replaceAll('…', '...') : words,
+        indent,
+        indent,
+        columns,
+      )
+        .split('\n')
+        .map((line) => paint(line.trimStart()));
+    const about = shown ? arrowWords(row, diagram) : undefined;
+    const [first = '', ...more] = [
+      ...(row.mark === undefined ? [] : painted(markText(row.mark), paintOf(row.mark, diagram, style))),
+      ...(about === undefined ? [] : painted(about, row.arrows[0]!.lost ? style.palette.bad : faint)),
+    ];
     const at = faint((time === before ? '' : time).padStart(timeWidth));
-    lines.push(`  ${at}  ${canvas.row(shown ? row : { ...row, arrows: [] })} ${paint(first)}`);
-    for (const rest of more)
-      lines.push(`  ${' '.repeat(timeWidth)}  ${canvas.lanes(row.atUs)} ${paint(rest.trimStart())}`);
+    lines.push(`  ${at}  ${canvas.row(shown ? row : { ...row, arrows: [] })} ${first}`);
+    for (const rest of more) lines.push(`  ${' '.repeat(timeWidth)}  ${canvas.lanes(row.atUs)} ${rest}`);
     before = time;
   }
   const left = diagram.lanes.filter((lane) => !lanes.includes(lane));
@@ -79,9 +93,24 @@ export function diagramLines(diagram: Diagram, style: Style): string[] {
   return [...lines, ...legend(diagram, lanes, canvas, style)];
 }
 
-function paintOf({ mark, arrows: [arrow] }: Row, { marks }: Diagram, { palette }: Style) {
+/** The contents of a row's messages. Undefined if its mark says the same, or another row does. */
+function arrowWords({ mark, arrows: [arrow], part }: Row, { arrows }: Diagram): string | undefined {
+  if (arrow === undefined) return undefined;
+  if (part === 'departure') {
+    return mark === undefined ? `${messageName(arrow.message, arrow.contents)} to ${arrow.to} …` : undefined;
+  }
+  if (mark?.type !== 'call' && mark?.type !== 'return') return arrowText(arrow);
+  const { client, callUs = 0, returnUs } = mark.operation;
+  const requests = arrows.filter(
+    ({ from, sent }) =>
+      from === client && sent.atUs >= callUs && sent.atUs < (returnUs ?? Number.POSITIVE_INFINITY),
+  );
+  const isPlain = requests.length <= 1 && !(arrow.lost || arrow.isLate || arrow.isCopy);
+  return isPlain ? undefined : arrowText(arrow);
+}
+
+function paintOf(mark: Mark, { marks }: Diagram, { palette }: Style) {
   const same = (text: string): string => text;
-  if (mark === undefined) return arrow?.lost === undefined ? palette.faint : palette.bad;
   switch (mark.type) {
     case 'violation':
       return palette.bad;
@@ -108,9 +137,14 @@ function fitting({ lanes, arrows, marks }: Diagram, most: number): readonly stri
 function rowsOf({ marks, arrows }: Diagram): Row[] {
   const shown = marks.filter(({ type }) => type !== 'violation');
   const rows: Row[] = shown.map((mark) => ({ event: mark.event, atUs: mark.atUs, arrows: [], mark }));
-  for (const own of broadcasts(arrows)) {
+  const overtaken = new Set(arrows.filter((arrow) => isOvertaken(arrow, shown, arrows)));
+  for (const own of broadcasts(arrows, overtaken)) {
     const [{ from, sent }] = own;
-    const isSplit = own.length === 1 && isOvertaken(own[0], shown, arrows);
+    const isSplit = overtaken.has(own[0]);
+    if (isSplit && isSenderIdle(own[0], shown, arrows)) {
+      rows.push({ ...own[0].ended, arrows: own, isAtArrival: true });
+      continue;
+    }
     const part = isSplit ? ({ part: 'departure' } as const) : {};
     // What a machine did and sent in one step is one row.
     const at = rows.findIndex(
@@ -121,17 +155,28 @@ function rowsOf({ marks, arrows }: Diagram): Row[] {
     else rows.push({ ...sent, arrows: own, ...part });
     if (isSplit) rows.push({ ...own[0].ended, arrows: own, part: 'arrival' });
   }
-  // The sort is stable: of the same event, what a message caused comes after the message.
-  return joined(rows.sort((left, right) => left.event - right.event));
+  // Of the same event, what a message caused comes after the message.
+  const rank = ({ part, isAtArrival }: Row) => (part === 'arrival' || isAtArrival ? 0 : 1);
+  return joined(rows.sort((left, right) => left.event - right.event || rank(left) - rank(right)));
 }
 
-/** Messages of one kind that a machine sent to several others in one step, and with the same fate. */
-function broadcasts(arrows: readonly Arrow[]): (readonly [Arrow, ...Arrow[]])[] {
+/** Equal messages that a machine sent to several others in one step, and with the same fate. */
+function broadcasts(
+  arrows: readonly Arrow[],
+  overtaken: ReadonlySet<Arrow>,
+): (readonly [Arrow, ...Arrow[]])[] {
   const groups = new Map<string, [Arrow, ...Arrow[]]>();
   for (const arrow of arrows) {
-    const { from, message, sent, lost, isLate, isCopy, to } = arrow;
-    const isAlone = isLate || isCopy;
-    const key = JSON.stringify([from, message, sent.event, lost, isAlone && [to, arrow.ended.event]]);
+    const { from, message, contents, sent, lost, isLate, isCopy, to } = arrow;
+    const isAlone = isLate || isCopy || overtaken.has(arrow);
+    const key = JSON.stringify([
+      from,
+      message,
+      contents,
+      sent.event,
+      lost,
+      isAlone && [to, arrow.ended.event],
+    ]);
     const group = groups.get(key);
     if (group === undefined) groups.set(key, [arrow]);
     else group.push(arrow);
@@ -152,6 +197,21 @@ function isOvertaken(
     arrows.some(
       (other) => (other.from === to && isBetween(other.sent)) || (other.to === to && isBetween(other.ended)),
     )
+  );
+}
+
+/** Whether the diagram shows nothing else of the sender, from the moment it sent a message until that arrived. */
+function isSenderIdle(arrow: Arrow, marks: readonly Mark[], arrows: readonly Arrow[]): boolean {
+  const { from, sent, ended } = arrow;
+  const isDuring = ({ event }: { readonly event: number }) => event >= sent.event && event <= ended.event;
+  // Another arrow that is drawn above this one would seem to have caused it. What an answer answers is clear anyway.
+  const isApproaching = (other: Arrow) =>
+    other.ended.event > sent.event && (arrow.answer === undefined ? other.sent : other.ended).event <= ended.event;
+  const isInvolved = (other: Arrow) =>
+    (other.from === from && isDuring(other.sent)) || (other.to === from && isApproaching(other));
+  return (
+    !marks.some((mark) => mark.hosts.includes(from) && isDuring(mark)) &&
+    !arrows.some((other) => other !== arrow && isInvolved(other))
   );
 }
 
@@ -246,7 +306,7 @@ class Canvas {
     // A lost message does not touch the lane of its receiver.
     const tipAt = end - step * (isLost && this.#gap > gapMin ? 2 : 1);
     if (part !== undefined && !this.#split.includes(arrow)) this.#split.push(arrow);
-    const number = String(this.#split.indexOf(arrow) + 1);
+    const number = labels.charAt(this.#split.indexOf(arrow) % labels.length);
     if (part === 'departure') {
       cells[start + step] = line;
       cells[start + 2 * step] = palette.strong(number);

@@ -11,6 +11,7 @@ import type {
   TraceEvent,
   TraceEventOf,
 } from '../sim/index.ts';
+import type { Contents } from './words/messages.ts';
 
 export interface Diagram {
   /** The machines from left to right: clients, then servers. */
@@ -52,6 +53,7 @@ export interface Arrow {
   readonly to: string;
   /** The kind of message: `raft/appendEntries`. */
   readonly message: string;
+  readonly contents: Contents;
   /** It answers a request, or says that the request had no effect (`refusal`) or that its outcome is unknown (`reset`). */
   readonly answer?: 'reply' | 'refusal' | 'reset';
   readonly sent: Point;
@@ -74,11 +76,17 @@ export interface Span {
   readonly is: 'down' | 'paused' | 'cut off' | 'busy';
 }
 
+/** A run with at most this many messages is small: all are drawn. */
+const smallRunMax = 80;
+/** Of a larger run, the messages that matter most, and with the rounds that they belong to. */
 const arrowsMax = 24;
+const withRoundsMax = 48;
 /** A step that concerns more machines concerns the whole run: a lane for each would leave no room for anything else. */
 export const hostsMax = 12;
 /** Of the messages behind one operation, or one event that a machine logged. */
 const pathMax = { operation: 8, event: 2 };
+/** Answers are looked for among this many events after a request. */
+const roundEventsMax = 2000;
 /** Of lost messages that did not matter enough for the counterexample. */
 const lostMax = 4;
 /** A message is late if it was under way for this many times the median. */
@@ -120,6 +128,8 @@ type PacketEvent = TraceEventOf<'deliver' | 'lost'>;
 /** Which event led to which, and the messages in between. */
 class Flow {
   readonly trace: readonly TraceEvent[];
+  /** Every message between two machines. */
+  readonly arrows: Arrow[] = [];
   readonly #causes = new Map<number, number>();
   readonly #times = new Map<number, number>();
   readonly #arrivals = new Map<number, Arrow>();
@@ -136,19 +146,21 @@ class Flow {
       if (event.type === 'duplicated') copies.add(copyKey(event, event.event));
     }
     const packets = trace.filter(
-      (event): event is PacketEvent => event.type === 'deliver' || event.type === 'lost',
+      (event): event is PacketEvent =>
+        (event.type === 'deliver' || event.type === 'lost') && event.from !== event.to,
     );
     const delays = packets
       .flatMap((event) => (event.type === 'deliver' ? [event.atUs - this.#sentBy(event).atUs] : []))
       .sort((left, right) => left - right);
     const lateUs = lateFactor * (delays[Math.floor(delays.length / 2)] ?? 0);
     for (const event of packets) {
-      const { from, to, message, role, atUs } = event;
+      const { from, to, message, role, atUs, body, content, bytes } = event;
       const sent = this.#sentBy(event);
       const arrow: Arrow = {
         from,
         to,
         message,
+        contents: { body, content, bytes },
         sent,
         ended: { event: event.event, atUs },
         ...(role !== 'send' && role !== 'call' && { answer: role }),
@@ -156,6 +168,7 @@ class Flow {
         ...(event.type === 'deliver' && atUs - sent.atUs > lateUs && { isLate: true }),
         ...(copies.has(copyKey(event, sent.event)) && { isCopy: true }),
       };
+      this.arrows.push(arrow);
       if (event.type === 'deliver') this.#arrivals.set(event.event, arrow);
       this.#sent.set(sent.event, [...(this.#sent.get(sent.event) ?? []), arrow]);
     }
@@ -187,6 +200,26 @@ class Flow {
 
   arrivals = (events: readonly number[]): Arrow[] =>
     events.flatMap((event) => this.#arrivals.get(event) ?? []);
+
+  /** What these events have sent, and the answers to it. */
+  rounds(events: readonly number[]): Arrow[] {
+    const asked = new Set(events.flatMap(this.sentIn));
+    const firstEvent = Math.min(...events);
+    const answers = this.arrows.filter(({ from, to, sent }) => {
+      if (sent.event <= firstEvent || sent.event > firstEvent + roundEventsMax) return false;
+      const request = this.#arrivalBefore(sent.event);
+      return request !== undefined && asked.has(request) && request.from === to && request.to === from;
+    });
+    return [...asked, ...answers];
+  }
+
+  /** The message that has led to an event, perhaps by way of the disk. */
+  #arrivalBefore(later: number): Arrow | undefined {
+    for (let event = later; event >= 0 && !this.#timers.has(event); event = this.#causes.get(event) ?? -1) {
+      if (this.#arrivals.has(event)) return this.#arrivals.get(event);
+    }
+    return undefined;
+  }
 }
 
 const copyKey = ({ from, to, message }: TraceEventOf<'deliver' | 'lost' | 'duplicated'>, sent: number) =>
@@ -241,10 +274,29 @@ const isOfLinks = (event: TraceEventOf<'fault' | 'heal'>): boolean =>
   ['partition', 'packet', 'hold', 'bandwidth'].includes(event.fault.kind);
 
 /**
- * The messages that matter, in this order: those that the counterexample names, those that carried operations, those that made a machine
- * log something, and others that were lost on the way.
+ * Of a small run, every message. If only those since the first mark are few, these and what has led to the marks. Sockets that open and
+ * close without trouble are left out.
  */
 function arrowsOf(steps: readonly CounterexampleStep[], marks: readonly Mark[], flow: Flow): Arrow[] {
+  const all = flow.arrows.filter(isNotable);
+  const recent = all.filter(({ ended }) => ended.event >= (marks[0]?.event ?? 0));
+  const chosen =
+    all.length <= smallRunMax
+      ? all
+      : [...selectedArrows(steps, marks, flow), ...(recent.length <= smallRunMax ? recent : [])];
+  return [...new Set(chosen)]
+    .filter(isNotable)
+    .sort((left, right) => byPoint(left.sent, right.sent) || byPoint(left.ended, right.ended));
+}
+
+const isNotable = ({ message, lost, isLate }: Arrow): boolean =>
+  !/^tcp\/(connect|accept|end)$/.test(message) || lost !== undefined || isLate === true;
+
+/**
+ * The messages that matter, in this order: those that the counterexample names, those that carried operations, those that made a machine
+ * log something, others that were lost on the way, and the rest of their rounds, so that a quorum looks like one.
+ */
+function selectedArrows(steps: readonly CounterexampleStep[], marks: readonly Mark[], flow: Flow): Arrow[] {
   const chosen = new Set<Arrow>();
   const add = (arrows: readonly Arrow[]): void => {
     for (const arrow of arrows) if (chosen.size < arrowsMax) chosen.add(arrow);
@@ -265,7 +317,7 @@ function arrowsOf(steps: readonly CounterexampleStep[], marks: readonly Mark[], 
     const end = marks.find((other) => other.type === 'return' && other.operation === operation);
     const path = end === undefined ? [event] : flow.path(end.event, event);
     paths.push(path);
-    const arrivals = flow.arrivals(path);
+    const arrivals = flow.arrivals(path).filter(isNotable);
     // The answer and the request say more than what happened in between.
     add(arrivals.length <= 2 * half ? arrivals : [...arrivals.slice(0, half), ...arrivals.slice(-half)]);
     // A server may answer only after another request, which then is on the path instead of this one.
@@ -282,9 +334,11 @@ function arrowsOf(steps: readonly CounterexampleStep[], marks: readonly Mark[], 
     .flat()
     .flatMap((event) => flow.sentIn(event).filter((arrow) => arrow.lost !== undefined));
   add([...new Set(lost)].slice(0, lostMax));
-  return [...chosen].sort(
-    (left, right) => byPoint(left.sent, right.sent) || byPoint(left.ended, right.ended),
-  );
+  for (const path of paths.toReversed()) {
+    const missing = flow.rounds(path).filter((arrow) => !chosen.has(arrow));
+    if (chosen.size + missing.length <= withRoundsMax) for (const arrow of missing) chosen.add(arrow);
+  }
+  return [...chosen];
 }
 
 function lanesOf(

@@ -39,7 +39,7 @@ export { type DriveReport, driveData, driveText } from './drive.ts';
 export { bySize, formatTitle, kindOf, kindOfSmallest } from './groups.ts';
 export { type JsonReport, jsonFinding, jsonSweep } from './json.ts';
 export { mutationText } from './mutation.ts';
-export { compact, counted, duration, grouped } from './numbers.ts';
+export { compact, counted, duration, grouped, moment } from './numbers.ts';
 export { plainPalette } from './palette.ts';
 export { printable, printableInColor, printableLines, withoutLineBreaks } from './printable.ts';
 export {

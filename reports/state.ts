@@ -1,6 +1,6 @@
 /** The state of all machines at a time of a run, and what they had logged. */
 
-import type { MachineState, Outcome, TraceEvent } from '../sim/index.ts';
+import type { MachineState, Outcome, TraceEvent, TraceEventOf } from '../sim/index.ts';
 import { grouped, moment } from './numbers.ts';
 import { withoutLineBreaks } from './printable.ts';
 import { type Style, wrapped } from './style.ts';
@@ -146,7 +146,7 @@ export function logLines(trace: readonly TraceEvent[], hosts: readonly string[])
 export function lifeText(event: TraceEvent): string | undefined {
   switch (event.type) {
     case 'log':
-      return event.name + fieldsText(event.fields);
+      return printedText(event) ?? event.name + fieldsText(event.fields);
     case 'statement':
       return `from ${event.client} (connection ${event.connection}): ${statementText(event)}`;
     case 'boot':
@@ -162,6 +162,13 @@ export function lifeText(event: TraceEvent): string | undefined {
     default:
       return undefined;
   }
+}
+
+/** What a machine has printed is shown in full. */
+function printedText({ name, fields: { line } }: TraceEventOf<'log'>): string | undefined {
+  if (typeof line !== 'string') return undefined;
+  if (name === 'console') return line;
+  return name === 'stdout' || name === 'stderr' ? `${name}: ${line}` : undefined;
 }
 
 export function fieldsText(fields: Readonly<Record<string, unknown>>): string {

@@ -1,6 +1,7 @@
 /** Draws a space-time diagram: time runs downwards, and every machine has a lane. */
 import type { ComponentChildren } from 'preact';
 import { lossTexts } from '../words/events.ts';
+import { messageName, messageText } from '../words/messages.ts';
 import type { DiagramArrow, DiagramMark, DiagramStretch, Sign } from './trace.ts';
 
 export interface LanesProps {
@@ -155,7 +156,7 @@ const failures = { reply: '', refusal: 'refused', reset: 'reset' };
 const lostAt = 0.62;
 
 function Arrow({
-  arrow: { from, to, message, answer, fate, why },
+  arrow: { from, to, message, contents = {}, answer, fate, why },
   x,
   y,
   hasLabel,
@@ -176,7 +177,7 @@ function Arrow({
   const tipY = startY + (endY - startY) * (part - short);
   const isLabelled =
     hasLabel && answer !== 'reply' && Math.abs(endX - startX) >= laneWidth * 0.9 && laneWidth >= 56;
-  const title = `${message} from ${from.host} to ${to.host}${why === undefined ? '' : ` ${lossTexts[why]}`}`;
+  const title = `${messageText(message, contents)} from ${from.host} to ${to.host}${why === undefined ? '' : ` ${lossTexts[why]}`}`;
   return (
     <g class={`arrow ${fate}`}>
       <title>{title}</title>
@@ -197,16 +198,16 @@ function Arrow({
             (answer === undefined ? -4 : 12)
           }
         >
-          {answer === undefined ? shortened(message, laneWidth) : failures[answer]}
+          {answer === undefined ? shortened(messageName(message, contents), laneWidth) : failures[answer]}
         </text>
       )}
     </g>
   );
 }
 
-/** Without the names of mounts, and cut to the width of a lane. */
-function shortened(message: string, width: number): string {
-  const own = message.slice(message.lastIndexOf('/') + 1).replace(/^operate$/, 'request');
+/** Cut to the width of a lane. */
+function shortened(name: string, width: number): string {
+  const own = name.replace(/^operate$/, 'request');
   const most = Math.floor(width / 5.6);
   return own.length <= most ? own : `${own.slice(0, most - 1)}…`;
 }

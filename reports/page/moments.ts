@@ -96,11 +96,12 @@ function distinct(marks: readonly DiagramMark[]): DiagramMark[] {
 }
 
 function placedArrow(
-  { from, to, message, sent, ended, lost, isLate, isCopy, answer }: Arrow,
+  { from, to, message, contents, sent, ended, lost, isLate, isCopy, answer }: Arrow,
   places: ReadonlyMap<number, number>,
 ): DiagramArrow {
   return {
     message,
+    contents,
     ...(answer && { answer }),
     from: { host: from, moment: places.get(sent.event)! },
     to: { host: to, moment: places.get(ended.event)! },

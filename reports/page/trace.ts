@@ -28,6 +28,7 @@ export type Sign =
 /** A message. `from` and `to` are indexes of moments. */
 export interface DiagramArrow {
   readonly message: string;
+  readonly contents?: Arrow['contents'];
   readonly answer?: Arrow['answer'];
   readonly from: { readonly host: string; readonly moment: number };
   readonly to: { readonly host: string; readonly moment: number };

@@ -2,6 +2,7 @@
 import type { CounterexampleStep, Operation, PacketEventType, TraceEventOf } from '../../sim/index.ts';
 import { counted, span } from '../numbers.ts';
 import { faultBegan, faultEnded, listed } from './faults.ts';
+import { bytesText, fieldsText, messageText } from './messages.ts';
 import { sessionText, statementText } from './statements.ts';
 import { valueText } from './values.ts';
 
@@ -43,9 +44,11 @@ function eventText(event: Extract<CounterexampleStep, { type: 'event' }>['event'
 
 /** `leader elected (term 3)`; for ordinary programs `GET /notes/a → 200`, `rename /new → /old`, `stdout: ready`. */
 function logText({ name, fields }: TraceEventOf<'log'>): string {
-  const { method, url, status, path, dest, line } = fields;
+  const { method, url, body, status, path, dest, line } = fields;
   // Other programs may use the same names for events with other fields.
-  if (name === 'http/request' && url !== undefined) return `${method} ${url} → ${status}`;
+  if (name === 'http/request' && url !== undefined) {
+    return `${method} ${url}${typeof body === 'string' ? ` ${bytesText(body)}` : ''} → ${status}`;
+  }
   if ((name === 'stdout' || name === 'stderr') && line !== undefined) return `${name}: ${line}`;
   if (path !== undefined && fileCalls.has(name)) {
     return `${name} ${path}${dest === undefined ? '' : ` → ${dest}`}`;
@@ -74,32 +77,48 @@ function recoveryText({ unhealed }: Extract<CounterexampleStep, { type: 'recover
 }
 
 /**
- * `was killed and lost 2 unsynced writes`.
+ * `was killed`, if only the process died; `was killed by a power failure and lost 2 unsynced writes to map`.
  * @param back when the machine restarted, if it did
  */
 export function killText(kill: TraceEventOf<'kill'>, back?: string): string {
-  return listed(['was killed', ...lossTexts(kill), ...(back === undefined ? [] : [back])]);
+  const how = kill.storage === 'keep' || kill.storage === 'wipe' ? '' : ' by a power failure';
+  return listed([`was killed${how}`, ...lossTexts(kill), ...(back === undefined ? [] : [back])]);
 }
 
-/** Of the lost names, the last rename says most: programs commit their data with it. */
-function lossTexts({ storage, changesLost, namesLost = [] }: TraceEventOf<'kill'>): string[] {
+/** Of the files that have lost writes, at most this many are named. */
+const filesMax = 2;
+
+function lossTexts({ storage, changesLost, namesLost = [], writesLost }: TraceEventOf<'kill'>): string[] {
   if (storage === 'wipe') return ['lost its disk'];
-  const rename = namesLost.findLast(({ kind }) => kind === 'rename');
-  const others = changesLost - (rename === undefined ? 0 : 1);
+  // The last rename says most: programs commit their data with it.
+  const name = namesLost.findLast(({ kind }) => kind === 'rename') ?? namesLost.at(-1);
+  const known = writesLost?.reduce((sum, { count }) => sum + count, 0);
+  const writes = known ?? (name === undefined ? changesLost : 0);
+  const files = (writesLost ?? []).map(({ file }) => file);
+  const place = files.length > filesMax ? counted(files.length, 'file') : listed(files);
   return [
-    ...(rename === undefined ? [] : [`lost the unsynced rename of ${rename.name} to ${rename.to}`]),
-    ...(others === 0 ? [] : [`lost ${counted(others, 'unsynced write')}`]),
+    ...(name === undefined ? [] : [`lost the unsynced ${nameChangeText(name)}`]),
+    ...(writes === 0
+      ? []
+      : [`lost ${counted(writes, 'unsynced write')}${files.length === 0 ? '' : ` to ${place}`}`]),
   ];
 }
 
-/** `the expire message from c3 to n1 was lost`. */
+function nameChangeText({ kind, name, to }: NonNullable<TraceEventOf<'kill'>['namesLost']>[number]): string {
+  if (kind === 'rename') return `rename of ${name} to ${to}`;
+  return `${kind === 'create' ? 'creation' : 'removal'} of ${name}`;
+}
+
+/** `the expire message (key "a") from c3 to n1 was lost`. */
 function packetText(event: TraceEventOf<PacketEventType>, underWayUs: number): string {
+  const { type, message, from, to } = event;
   const became = {
     lost: 'was lost',
     duplicated: 'arrived twice',
     deliver: `took ${span(underWayUs)} to arrive`,
-  }[event.type];
-  return `the ${event.message} message from ${event.from} to ${event.to} ${became}`;
+  }[type];
+  const contents = event.content === undefined ? fieldsText(event.body) : messageText(message, event);
+  return `the ${message} message${contents === '' ? '' : ` (${contents})`} from ${from} to ${to} ${became}`;
 }
 
 /**
@@ -112,11 +131,14 @@ export function operationText(operation: Operation, isOverlapping = true): strin
   const answer = said === '' ? '' : ` → ${said}`;
   const notes = [
     ...(isOverlapping && type !== 'info' ? [`called at ${(callUs / 1_000_000).toFixed(3)} s`] : []),
-    ...(type === 'fail' ? ['refused'] : type === 'info' ? ['outcome unknown'] : []),
+    ...(type === 'fail' ? ['refused'] : type === 'info' ? [unknownText(operation)] : []),
   ];
   const ended = notes.length === 0 ? '' : ` (${notes.join(', ')})`;
   return `${client ?? 'a client'}: ${questionText(operation)}${answer}${ended}`;
 }
+
+const unknownText = ({ returnUs }: Operation): string =>
+  returnUs === null ? 'still running' : 'outcome unknown';
 
 /** `25`, `409 { error: "sold out" }`. Empty if there is nothing to show. */
 export const answerText = ({ status, output }: Pick<Operation, 'status' | 'output'>): string =>

@@ -2,24 +2,23 @@
 import type { Operation } from '../../sim/index.ts';
 import type { Arrow, Mark } from '../diagram.ts';
 import { span } from '../numbers.ts';
-import { questionText, stepText } from './counterexample.ts';
-import { valueText } from './values.ts';
+import { answerText, questionText, stepText } from './counterexample.ts';
+import { messageText } from './messages.ts';
 
 export function markText(mark: Mark): string {
   switch (mark.type) {
     case 'call':
       return `${mark.operation.client}: ${questionText(mark.operation)}`;
     case 'return':
-      return `${mark.operation.client}: ${questionText(mark.operation)} → ${answerText(mark.operation)}`;
+      return `${mark.operation.client}: ${questionText(mark.operation)} → ${resultText(mark.operation)}`;
     case 'event':
     case 'violation':
       return stepText(mark.step);
   }
 }
 
-function answerText({ type, output }: Operation): string {
-  if (type === 'fail') return 'refused';
-  return output === undefined ? 'ok' : valueText(output);
+function resultText(operation: Operation): string {
+  return answerText(operation) || (operation.type === 'fail' ? 'refused' : 'ok');
 }
 
 const lossTexts: Readonly<Record<NonNullable<Arrow['lost']>, string>> = {
@@ -31,9 +30,10 @@ const lossTexts: Readonly<Record<NonNullable<Arrow['lost']>, string>> = {
   reset: 'lost with its connection',
 };
 
-/** `appendEntries`, `vote: lost`, `vote: arrived after 1.2 s`. */
-export function arrowText({ message, lost, isLate, isCopy, sent, ended }: Arrow): string {
-  const name = message.slice(message.lastIndexOf('/') + 1);
+/** `vote (term 3)`, `vote (term 3): lost`, `vote (term 3): arrived after 1.2 s`. */
+export function arrowText({ message, contents, answer, lost, isLate, isCopy, sent, ended }: Arrow): string {
+  const failure = answer === 'refusal' ? ', a refusal' : answer === 'reset' ? ', a reset' : '';
+  const name = messageText(message, contents) + failure;
   if (lost !== undefined) return `${name}: ${lossTexts[lost]}`;
   const parts = [
     ...(isCopy ? ['duplicated'] : []),

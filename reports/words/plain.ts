@@ -108,7 +108,9 @@ export function plainOperation(operation: Operation): string {
     case 'fail':
       return `${who} tried to ${verb.does}, but was refused`;
     case 'info':
-      return `${who} tried to ${verb.does}, but got no answer`;
+      if (operation.return === null)
+        return `${who} asked to ${verb.does}, and was still waiting when the run ended`;
+      return `${who} tried to ${verb.does}, but got ${operation.status === undefined ? 'no answer' : `the status ${operation.status}`}`;
   }
 }
 

@@ -27,6 +27,7 @@ import {
   warnOfChanges,
 } from './failure.ts';
 import { Output, outputOptions } from './output.ts';
+import { printedLines } from './printed.ts';
 import { checkSeed } from './seed.ts';
 import { shrinkBudget } from './shrinking.ts';
 import { scenarioNames, setOption } from './targets.ts';
@@ -66,6 +67,17 @@ export const replay: Command = {
       example: 'n2',
       repeatable: true,
     },
+    inspect: {
+      about: 'Wait for a debugger, and stop at its breakpoints in your code',
+      conflicts: ['until', 'shrink', 'budget'],
+    },
+    'pause-at': {
+      value: 'TIME|EVENT',
+      about:
+        'Like --inspect, and pause in your code at this virtual time, or at the event with this seq in the trace',
+      example: '7.4s',
+      conflicts: ['until', 'shrink', 'budget'],
+    },
     trace: { value: 'PATH', about: 'Write all events, one JSON object per line', example: 'trace.ndjson' },
     history: {
       value: 'PATH',
@@ -89,7 +101,7 @@ export const replay: Command = {
     ],
   ],
   details: `Runs the program as it is now, and shows the shrunk failure with its diagram. A failure file fails as long as its shrunk \
-run or its original run does. --until, --log, --trace and --history never start shrinking: they look at the shrunk run of a failure \
+run or its original run does. --until, --log, --inspect, --trace and --history never start shrinking: they look at the shrunk run of a failure \
 file, and otherwise at the original run.
 Exit codes: 0 passed, 1 failed (even if the scenario expects that), 2 inconclusive, 3 the run differs although nothing has changed, \
 64 bad arguments. With --until, no checks run and the exit code is 0.`,
@@ -109,16 +121,29 @@ async function replayCommand(given: ParsedArgs, session: Session): Promise<ExitC
   const untilMs = milliseconds('until', given.text('until'));
   const budget = shrinkBudget('budget', given.text('budget'), shrinkEventsDefault);
   if (await showIfOnlyInTest(target, session)) return exitCodes.inconclusive;
+  const debugging = isInspected(given) ? await import('./inspect.ts') : undefined;
+  const awaitsDebugger = debugging?.listenForDebugger() === true;
   const subject = await loadSubject(target, { seed: checkSeed(given.text('seed')), set: given.list('set') });
   const shrunk = shrunkRunWanted(given, subject);
   await warnOfChanges(subject, session);
-  return withWorkerPool(undefined, (pool) => {
+  return withWorkerPool(undefined, async (pool) => {
     const options = { shrunk, budget, pool, ...(watchdogMs !== undefined && { watchdogMs }) };
+    if (debugging !== undefined) {
+      const stored = shrunk === 'none' ? undefined : subject.failure?.shrunk;
+      const { seed } = stored ?? subject;
+      const loaded = { ...subject.loaded, ...(stored && { scenario: stored.scenario }) };
+      const place = given.text('pause-at');
+      const rehearse = () => runOnce(loaded, seed, options);
+      const isReached = place === undefined ? undefined : await debugging.placeToPause(place, rehearse);
+      await debugging.inspectRun(loaded, seed, { awaitsDebugger, isReached }, session);
+    }
     return untilMs === undefined
       ? showResult(subject, options, given, session)
       : showState(subject, { ...options, untilUs: Math.round(untilMs * 1000) }, given, session);
   });
 }
+
+const isInspected = (given: ParsedArgs): boolean => given.flag('inspect') || given.flag('pause-at');
 
 /** A test body, or a protocol that is a value, exists only in its test. Whether the bug still exists is then inconclusive. */
 async function showIfOnlyInTest(target: string, { terminal }: Session): Promise<boolean> {
@@ -143,7 +168,7 @@ function shrunkRunWanted(given: ParsedArgs, subject: Subject): ReproduceOptions[
   }
   if (afresh !== undefined) return 'new';
   const looksInside = ['until', 'log', 'trace', 'history'].some((name) => given.flag(name));
-  return looksInside || isRegression(subject) ? 'stored' : 'any';
+  return looksInside || isInspected(given) || isRegression(subject) ? 'stored' : 'any';
 }
 
 /** A regression test was shrunk when it was kept. */
@@ -285,4 +310,9 @@ async function lookInside(
     (await import('../runner/page.ts')).findingPage(loaded, finding),
   );
   if (given.flag('log')) for (const line of logLines(trace, given.list('log'))) terminal.print(line);
+  else if (finding.run !== undefined && !isInspected(given)) {
+    // The output of other reporters may be read by a program.
+    const write = given.flag('reporter') ? terminal.say : terminal.print;
+    for (const line of printedLines(finding.run.outcome)) write(line);
+  }
 }

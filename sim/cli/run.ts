@@ -18,6 +18,7 @@ import { codeOf, type ExitCode, exitCodes, exitCodesHelp, worst } from './exit.t
 import { sayInternalError } from './internal-error.ts';
 import { jobsOption } from './options.ts';
 import { Output, outputOptions } from './output.ts';
+import { sayPrinted } from './printed.ts';
 import { failingRun, Regressions } from './regressions.ts';
 import { checkSeed } from './seed.ts';
 import { shrinkBudget } from './shrinking.ts';
@@ -150,6 +151,7 @@ async function runCommand(given: ParsedArgs, session: Session): Promise<ExitCode
   let isFinished = false;
   try {
     for await (const { loaded, result } of sweeps(scenarios, plan, session, context)) {
+      if (!session.signal.aborted) await sayPrinted(loaded, result.sweep.outcomes, pool, session.terminal);
       output.result(result, loaded);
       const status = statusOf(result);
       codes.push(codeOf(status), ...codesOfErrors(result, session));

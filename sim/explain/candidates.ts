@@ -2,7 +2,7 @@
 import type { Operation, Subject, Violation } from '../check/index.ts';
 import type { Tape } from '../kernel/choices.ts';
 import type { TraceEvent, TraceEventOf } from '../world/events.ts';
-import type { FaultKind } from '../world/spec.ts';
+import type { FaultKind, TimedFault } from '../world/spec.ts';
 import type { Scene } from './scene.ts';
 
 /** One step of a counterexample. `atUs` is virtual time since the start of the run, in microseconds. */
@@ -42,6 +42,8 @@ export interface Candidate {
   readonly score: number;
   /** Candidates of one group resemble each other: each further one counts less. */
   readonly group?: string;
+  /** An operation or fault that has survived shrinking. It is always shown. */
+  readonly hasSurvived?: boolean;
 }
 
 /** `needed` and `evidence` outweigh everything else; `near`: it happened between the operations in evidence. */
@@ -49,6 +51,8 @@ export const score = { needed: 100, evidence: 50, near: 4 };
 
 /** In a run with at most this many operations, every operation that may have had an influence is considered. */
 const fewOperations = 20;
+/** Of a shrunk run with at most this many faults, all are shown. */
+const fewFaults = 12;
 
 export const candidatesIn = (scene: Scene): Candidate[] => [
   ...eventCandidates(scene),
@@ -111,7 +115,11 @@ function weightOf(
 
 function eventCandidates(scene: Scene): Candidate[] {
   const { trace, past, hosts } = scene;
-  const needed = neededEvents(scene);
+  const neededLines = (scene.options.necessity ?? []).flatMap(({ isNeeded, line }) =>
+    isNeeded ? [line] : [],
+  );
+  const needed = eventsOfFaults(neededLines, trace);
+  const scripted = eventsOfFaults(scene.isShrunk ? scene.record.faults : [], trace);
   const logCounts = new Map<string, number>();
   const boots = trace.filter((event): event is TraceEventOf<'boot'> => event.type === 'boot');
   const restarts = trace.filter(
@@ -120,6 +128,7 @@ function eventCandidates(scene: Scene): Candidate[] {
   for (const event of trace) {
     if (event.type === 'log') logCounts.set(event.name, (logCounts.get(event.name) ?? 0) + 1);
   }
+  const showsAllFaults = scene.isShrunk && scene.record.faults.length <= fewFaults;
   const found: Candidate[] = [];
   let [loopEvent, firstSeq] = [-1, 0];
   for (const event of trace) {
@@ -128,7 +137,11 @@ function eventCandidates(scene: Scene): Candidate[] {
     const isNeeded = needed.has(event.seq);
     if (event.type === 'kill' && event.changesLost === 0 && restarts.some((fault) => includes(fault, event)))
       continue;
-    if (event.host !== undefined && !past.has(event.event) && !isNeeded) continue;
+    // What protocols print is shown by itself.
+    if (event.type === 'log' && event.name === 'console') continue;
+    const hasSurvived =
+      showsAllFaults && (event.type === 'fault' || (event.type === 'kill' && scripted.has(event.seq)));
+    if (event.host !== undefined && !past.has(event.event) && !isNeeded && !hasSurvived) continue;
     const fields = event.type === 'log' ? event.fields : {};
     const values = Object.values(fields).flat();
     const isOfHosts =
@@ -139,6 +152,7 @@ function eventCandidates(scene: Scene): Candidate[] {
     found.push({
       step: { type: 'event', atUs: event.atUs, event, ...bootAfter(event, boots) },
       ...groupOf(event),
+      hasSurvived,
       // What a fault does at once comes after it.
       seq: event.type === 'fault' ? firstSeq - 0.5 : event.seq,
       score:
@@ -180,11 +194,9 @@ const isOfEpoch = (fields: Readonly<Record<string, unknown>>, { epoch }: Subject
 /** A kill may take effect up to this long after its fault began, between two effects of the machine. */
 const killDelayUsMax = 100_000;
 
-/** The numbers of the trace events that show faults known to be necessary; for kills, the deaths of their machines. */
-function neededEvents({ trace, options }: Scene): ReadonlySet<number> {
-  const labels = new Set(
-    (options.necessity ?? []).flatMap(({ isNeeded, line }) => (isNeeded ? [line.label] : [])),
-  );
+/** The numbers of the trace events that show these faults; for kills, the deaths of their machines. */
+function eventsOfFaults(faults: readonly TimedFault[], trace: readonly TraceEvent[]): ReadonlySet<number> {
+  const labels = new Set(faults.map(({ label }) => label));
   const needed = new Set<number>();
   for (const began of trace) {
     if (began.type !== 'fault' || !labels.has(began.label)) continue;
@@ -240,6 +252,7 @@ const isSource = ({ value }: Operation, { output }: Operation): boolean =>
 function operationCandidates(scene: Scene): Candidate[] {
   const { record, evidence, past, reach, hosts, about, names, seenUs, trace } = scene;
   const isSmall = record.history.length <= fewOperations;
+  const hasSurvived = isSmall && scene.isShrunk;
   const calls = new Map<string, TraceEvent>();
   const returns = new Map<string, TraceEvent>();
   for (const event of trace) {
@@ -252,7 +265,9 @@ function operationCandidates(scene: Scene): Candidate[] {
     const { client = '', key, output, callUs = 0 } = operation;
     if (isInEvidence(operation) || callUs > seenUs) return false;
     const call = calls.get(`${client} ${callUs}`);
-    if (call === undefined || !past.has(call.event)) return false;
+    if (call === undefined) return false;
+    if (hasSurvived) return true;
+    if (!past.has(call.event)) return false;
     const isShown = (about.operations ?? []).length > 0;
     // A value that was read may come from anywhere.
     if (evidence.some((own) => isSource(operation, own))) return true;
@@ -271,6 +286,7 @@ function operationCandidates(scene: Scene): Candidate[] {
     return {
       step: { type: 'operation', atUs, operation },
       seq: (hasReturned ? returns : calls).get(`${client} ${atUs}`)?.seq ?? Number.MAX_SAFE_INTEGER,
+      hasSurvived,
       score: weight + (hosts.has(client) ? 2 : 0) + (isNearby ? score.near : 0) + scene.recency(atUs),
     };
   };

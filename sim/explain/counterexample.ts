@@ -12,11 +12,16 @@ export interface Counterexample {
   readonly check: string;
   /** What the check guarantees: its `about` in the catalogue. */
   readonly guarantee?: string;
-  /** At most twelve, and sixteen statements of services, in the order of time. The last one is the violation. */
+  /**
+   * In the order of time; the last one is the violation. About twelve, and up to sixteen statements of services. Those of a shrunk run
+   * include all its operations and faults, unless it has more than twenty or twelve of them.
+   */
   readonly steps: readonly CounterexampleStep[];
 }
 
 const stepsMax = 12;
+/** So many steps remain for other things, however many operations and faults have survived shrinking. */
+const othersMin = 5;
 /** Of the faults that are necessary, this many come before everything else. */
 const faultsMax = 6;
 /** Equal log lines that are closer together than this are shown once. */
@@ -35,7 +40,10 @@ export function buildCounterexample(
   const [violation] = violations;
   if (violation === undefined || record === undefined) return undefined;
   const scene = new Scene(violation, record, virtualUs, options);
-  const events = choose(candidatesIn(scene), stepsMax - 1);
+  const candidates = candidatesIn(scene);
+  const survivors = candidates.filter(({ hasSurvived }) => hasSurvived);
+  const others = candidates.filter(({ hasSurvived }) => !hasSurvived);
+  const events = [...survivors, ...choose(others, Math.max(othersMin, stepsMax - 1 - survivors.length))];
   const { evidence } = violation;
   const chosen = (
     evidence?.type === 'serial'

@@ -25,6 +25,7 @@ const recentUs = 4_000_000;
 export class Scene {
   readonly record: RunRecord;
   readonly options: CounterexampleOptions;
+  readonly isShrunk: boolean;
   /** What the violation is about. */
   readonly about: Subject;
   /** When the violation became visible. */
@@ -49,6 +50,7 @@ export class Scene {
     const { about = {}, atUs = virtualUs } = violation;
     this.record = record;
     this.options = options;
+    this.isShrunk = options.necessity !== undefined;
     this.about = about;
     const judged = operationsIn(violation).filter(({ callUs = 0 }) => callUs <= atUs);
     const shown = judged.length > 0 ? judged : acquisitions(record.history, about);

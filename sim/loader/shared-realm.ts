@@ -5,6 +5,7 @@
 import { createRequire } from 'node:module';
 import { pathToFileURL } from 'node:url';
 import { runInThisContext } from 'node:vm';
+import { createConsole } from '../guards/console.ts';
 import type { Environment } from './environment.ts';
 import type { Compiled } from './sources.ts';
 
@@ -34,7 +35,7 @@ export function inSharedRealm(
     sources,
     graph,
     global: globalThis,
-    scope: { names: 'globalThis, global', values: [global, global] },
+    scope: { names: 'globalThis, global, console', values: [global, global, createConsole()] },
     evaluate,
     builtin: (name) => require(`node:${name}`),
     addon: require,

@@ -1,6 +1,9 @@
-/** Lets stack traces name the sources of a program that its authors have compiled themselves. */
+/** Source maps: for the stack traces of a program that its authors have compiled themselves, and for debuggers. */
+import inspector from 'node:inspector';
 import { pathToFileURL } from 'node:url';
 import { runInThisContext } from 'node:vm';
+import { unguarded } from '../guards/guards.ts';
+import { isInPackage } from './resolver.ts';
 
 /** Node ignores the source maps of scripts, but remembers those of code that is given to `eval`, under the name that it states. */
 export function registerSourceMap(file: string, text: string): void {
@@ -10,4 +13,39 @@ export function registerSourceMap(file: string, text: string): void {
   if (url === undefined) return;
   runInThisContext('process').setSourceMapsEnabled(true);
   runInThisContext('eval')(`//# sourceURL=${pathToFileURL(file)}\n//# sourceMappingURL=${url}`);
+}
+
+/**
+ * A comment that makes a debugger show a file as it was written; empty unless one can attach. The compiled code has the same lines
+ * and columns, so the map leads from the start of each word to the same place.
+ */
+export function sourceMapForDebugger(file: string, text: string): string {
+  if (unguarded(() => inspector.url()) === undefined || isInPackage(file)) return '';
+  if (text.includes('//# sourceMappingURL=')) return '';
+  let last = { line: 0, column: 0 };
+  const lines = text.split(/\r\n?|\n/).map((content, line) =>
+    [...content.matchAll(/\w+|\S/g)].map(({ index: column }, count) => {
+      const steps = [count === 0 ? column : column - last.column, 0, line - last.line, column - last.column];
+      last = { line, column };
+      return steps.map(quantity).join('');
+    }),
+  );
+  const map = {
+    version: 3,
+    sources: [pathToFileURL(file).href],
+    sourcesContent: [text],
+    mappings: lines.join(';'),
+  };
+  const data = Buffer.from(JSON.stringify({ ...map, names: [] })).toString('base64');
+  return `\n//# sourceMappingURL=data:application/json;base64,${data}`;
+}
+
+const digits = 'ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/';
+
+/** A number as source maps write it (ECMA-426, "Base64 VLQ"): the sign in the lowest bit, then groups of five bits, lowest first. */
+function quantity(value: number): string {
+  let rest = value < 0 ? (-value << 1) | 1 : value << 1;
+  let text = '';
+  for (; rest >= 32; rest >>= 5) text += digits[(rest & 31) | 32];
+  return text + digits[rest];
 }

@@ -5,7 +5,7 @@ import { Script } from 'node:vm';
 import { unguarded } from '../guards/guards.ts';
 import { rememberedSync } from './cache.ts';
 import { isInPackage, Resolver } from './resolver.ts';
-import { registerSourceMap } from './source-maps.ts';
+import { registerSourceMap, sourceMapForDebugger } from './source-maps.ts';
 import { type Interface, mayImport, names, type Translated, translate } from './syntax.ts';
 import { needsCompiler, withoutTypes } from './typescript.ts';
 
@@ -66,7 +66,10 @@ export class Source {
     if (compiled === undefined) {
       const { file } = this;
       const text = `${head}${body}\n} })`;
-      const script = new Script(text, { filename: file, columnOffset: -head.length });
+      const script = new Script(text + sourceMapForDebugger(file, this.text), {
+        filename: file,
+        columnOffset: -head.length,
+      });
       compiled = { file, text, headLength: head.length, script };
       this.#compiled.set(head, compiled);
     }

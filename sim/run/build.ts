@@ -10,6 +10,7 @@ import { changesMembers, hostsOf, operatorId } from '../scenario/hosts.ts';
 import type { Scenario } from '../scenario/index.ts';
 import { ownModel } from '../scenario/own-model.ts';
 import { type ChosenSetting, chooseSettings, withSettings } from '../scenario/settings.ts';
+import type { TraceEvent } from '../world/events.ts';
 import { Faults } from '../world/faults/faults.ts';
 import { Nemesis } from '../world/faults/nemesis.ts';
 import { Script } from '../world/faults/script.ts';
@@ -34,6 +35,8 @@ export interface BuildOptions {
   /** Controls the run in place of the workload. The run ends when the driver ends it, or after the safety phase. */
   readonly driver?: Driver;
   readonly conductor?: Conductor;
+  /** Is called with each event of a recorded run when it happens. */
+  readonly watchTrace?: (event: TraceEvent) => void;
 }
 
 /** The parts of a run. */
@@ -54,7 +57,7 @@ export interface Run extends Stage {
 
 /** Every machine is about to boot, and no fault is scheduled yet. */
 export function buildRun(given: Scenario, seed: Seed, catalogue: Catalogue, options: BuildOptions): Run {
-  const { record, replay, driver, conductor } = options;
+  const { record, replay, driver, conductor, watchTrace } = options;
   const choices = createChoices(seed, { record: record === 'full', ...(replay && { replay }) });
   const settings = chooseSettings(given, choices);
   const scenario = withSettings(given, settings);
@@ -77,7 +80,12 @@ export function buildRun(given: Scenario, seed: Seed, catalogue: Catalogue, opti
       if (violation !== undefined) end(violation);
     },
     uncaught: (machine, error) => end(uncaughtViolation(machine.id, error, world.nowUs)),
-    ...(recording && { trace: (event) => void recording.trace.push(event) }),
+    ...(recording && {
+      trace(event) {
+        recording.trace.push(event);
+        watchTrace?.(event);
+      },
+    }),
   };
 
   const driverContext = (): DriverContext => ({

@@ -59,6 +59,8 @@ export interface Outcome {
   readonly availability?: RunAvailability;
   /** Whether each coverage point was true in this run, by name. */
   readonly sometimes: Readonly<Record<string, boolean>>;
+  /** Whether a protocol has used `console`. The lines are in the trace of a recorded run, as logs called `console`. */
+  readonly hasPrinted?: true;
   /** The first use of real time, real randomness or the outside world, which makes the run inconclusive. */
   readonly nondeterminismSource?: NondeterminismSource;
   /** What a program needed and skerry does not simulate. The run ended there, and is inconclusive. */

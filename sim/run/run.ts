@@ -21,7 +21,9 @@ import { troubledIn } from './troubled.ts';
 import { judge, refused } from './verdict.ts';
 
 /** How far a run goes, and what its outcome contains. */
-export interface RunControls extends Omit<BuildOptions, 'driver' | 'conductor'> {
+export interface RunControls extends Omit<BuildOptions, 'driver' | 'conductor' | 'watchTrace'> {
+  /** Leaves out the serial runs that `model: self` compares the run with. The verdict then says nothing about that check. */
+  readonly isAlone?: boolean;
   /** Only sets the system up and tries the requests, without faults. A mistake becomes a reason of the type `set-up`. */
   readonly isTrial?: boolean;
   /** Measures how well clients were served by the operations of this function only. Default: by all. */
@@ -31,7 +33,7 @@ export interface RunControls extends Omit<BuildOptions, 'driver' | 'conductor'> 
 }
 
 /** Code that takes part in a run. */
-export interface RunHooks extends Pick<BuildOptions, 'driver'> {
+export interface RunHooks extends Pick<BuildOptions, 'driver' | 'watchTrace'> {
   readonly observer?: Observer;
   /** Saves serial runs. It must only be shared by runs of the same programs. */
   readonly serialCache?: SerialCache;
@@ -41,6 +43,8 @@ export interface RunHooks extends Pick<BuildOptions, 'driver'> {
   readonly watchNondeterminism?: (
     report: (source: Omit<NondeterminismSource, 'host' | 'atUs'>) => void,
   ) => void;
+  /** Receives a function that takes what protocols print. It returns false if no machine is running. */
+  readonly watchConsole?: (print: (text: () => string) => boolean) => void;
   /** Receives a function that reports a capability which a program needs and which is not simulated. */
   readonly watchUnsupported?: (report: (refusal: Omit<Unsupported, 'host' | 'atUs'>) => void) => void;
 }
@@ -52,16 +56,16 @@ export async function runScenario(
   pump: Pump,
   options: RunControls & RunHooks,
 ): Promise<Outcome> {
-  const { watchNondeterminism, watchUnsupported, serialCache } = options;
+  const { watchNondeterminism, watchUnsupported, watchConsole, serialCache } = options;
   const conduct = async (calm: Scenario, base: string, conductor: Conductor) => {
     const plain = { text: base, base, strategy: noStrategy, changes: new Map(), redraws: [] };
-    return (await runOnce(calm, plain, catalogue, pump, { conductor, watchNondeterminism, watchUnsupported }))
-      .outcome;
+    const hooks = { conductor, watchNondeterminism, watchUnsupported, watchConsole };
+    return (await runOnce(calm, plain, catalogue, pump, hooks)).outcome;
   };
   if (options.isTrial) return conduct(calmScenario(scenario), seed.base, conductTrial(scenario));
   const startMs = pump.nowMs();
   const { outcome, finalState } = await runOnce(scenario, seed, catalogue, pump, options);
-  if (finalState === undefined || outcome.verdict === 'failed') return outcome;
+  if (finalState === undefined || outcome.verdict === 'failed' || options.isAlone) return outcome;
   const compared = await comparedSerially(outcome, finalState, seed.base, conduct, serialCache);
   return { ...compared, wallMs: pump.nowMs() - startMs };
 }
@@ -108,6 +112,7 @@ async function play(run: Run, pump: Pump, options: RunControls & RunHooks, start
     unsupported ??= { ...refusal, host: world.runningHost() ?? 'the scenario', atUs: world.nowUs };
     world.loop.stop();
   });
+  options.watchConsole?.((text) => world.print(text));
 
   // Faults: those of the script, and those that the strategy adds.
   run.script.start();
@@ -164,6 +169,7 @@ async function play(run: Run, pump: Pump, options: RunControls & RunHooks, start
     wallMs,
     ...measure(run, options.operation),
     ...troubledIn(run),
+    ...(world.hasPrinted && { hasPrinted: true }),
     ...(unsupported ? { unsupported } : nondeterminismSource && { nondeterminismSource }),
     ...(observed && { observed: observed() }),
     ...(run.recording && { record: run.recording.finish(world, run.faults, run.recorder.history()) }),

@@ -1,5 +1,6 @@
 /** Runs simulations in this thread, guarded against real time, real randomness and the outside world. */
 
+import { onPrint, type Print } from '../guards/console.ts';
 import { holdGuards } from '../guards/guards.ts';
 import type { NondeterminismReport } from '../guards/nondeterminism.ts';
 import { type Guards, makePump } from '../guards/pump.ts';
@@ -49,8 +50,12 @@ class Watch implements Guards {
   readonly preparations = new Set<Preparation>();
   #report: (source: NondeterminismReport) => void = () => {};
   #refuse: (refusal: Refusal) => void = () => {};
+  #print: Print | undefined;
 
   readonly hooks: RunOptions = {
+    watchConsole: (print) => {
+      this.#print = print;
+    },
     watchNondeterminism: (report) => {
       this.#report = report;
     },
@@ -77,11 +82,13 @@ class Watch implements Guards {
   on(): void {
     this.#guards.on();
     onRefusal(this.#refuse);
+    onPrint(this.#print);
     onRestart(this.#restart);
   }
 
   off(): void {
     onRefusal(undefined);
+    onPrint(undefined);
     this.#guards.off();
   }
 

@@ -136,7 +136,7 @@ export class StoredFiles {
   losePower(
     draw: Draw,
     storage: Exclude<Storage, 'keep'> = 'lose-unsynced',
-    lost: (loss: FileLoss) => void = () => {},
+    lost: (loss: FileLoss, name: string) => void = () => {},
   ): number {
     const { atomicRenames } = this.traits;
     return losePower(this.#directory, { storage, draw, atomicRenames, lost });

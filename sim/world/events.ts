@@ -50,16 +50,23 @@ export interface StatementFacts {
   readonly where?: string;
 }
 
+/** How many unsynced writes to a file a power loss has undone. */
+export interface LostWrites {
+  readonly file: string;
+  readonly count: number;
+}
+
 /** What happened on one machine, by type. */
 interface HostEvents {
   /** The program started. `incarnation` counts from 1. */
   readonly boot: { readonly incarnation: number };
-  /** The program was killed. `changesLost`: unsynced changes that its disk lost. `namesLost`: those of them that concern names. */
+  /** The program was killed. `changesLost`: unsynced changes that its disk lost. `namesLost`: those of them that concern names; `writesLost`: the others, by file. */
   readonly kill: {
     readonly incarnation: number;
     readonly storage: Storage;
     readonly changesLost: number;
     readonly namesLost?: readonly LostName[];
+    readonly writesLost?: readonly LostWrites[];
   };
   /** The program ended by itself. `code`: the disk error that it did not catch, or the exit status of its process. */
   readonly halt: { readonly incarnation: number; readonly code: DiskErrorCode | number };

@@ -19,6 +19,7 @@ import { eventKind, type MachineContext, type WorldContext } from './context.ts'
 import { StoredFiles } from './disk.ts';
 import type { DiskFaultHooks } from './disk-faults.ts';
 import type { Sampler } from './distribution.ts';
+import type { LostWrites } from './events.ts';
 import { handleMessage, replyFailure, startProgram } from './host.ts';
 import { Incarnation } from './incarnation.ts';
 import type { Packet } from './packet.ts';
@@ -152,7 +153,8 @@ export class Machine implements MachineContext {
     this.kills += 1;
     if (wanted !== 'keep') this.world.network.stackOf(this.index).losePower();
     this.#end();
-    const lost = storage === 'keep' ? 0 : this.#losePower(storage);
+    const writesLost: LostWrites[] = [];
+    const lost = storage === 'keep' ? 0 : this.#losePower(storage, writesLost);
     this.world.trace('kill', this.index, () => {
       const namesLost = lost === 0 ? [] : this.files.namesLost;
       return {
@@ -160,6 +162,7 @@ export class Machine implements MachineContext {
         storage,
         changesLost: lost,
         ...(namesLost.length > 0 && { namesLost }),
+        ...(writesLost.length > 0 && { writesLost }),
       };
     });
     this.world.stateChanged(this.index);
@@ -331,11 +334,15 @@ export class Machine implements MachineContext {
     this.#restart = undefined;
   }
 
-  #losePower(storage: Exclude<Storage, 'keep'>): number {
+  /** @param writesLost is filled with the files that lose writes */
+  #losePower(storage: Exclude<Storage, 'keep'>, writesLost: LostWrites[]): number {
     if (this.service !== undefined) return this.service.losePower(storage);
     const { choices, ledger } = this.world;
     const draw = (limit: number, label: string) => choices.below(limit, `${this.id} ${label}`);
-    return this.files.losePower(draw, storage, (loss) => ledger.lost(this.id, loss));
+    return this.files.losePower(draw, storage, (loss, file) => {
+      ledger.lost(this.id, loss);
+      if (loss.unsyncedChanges > 0) writesLost.push({ file, count: loss.unsyncedChanges });
+    });
   }
 
   #end(): void {

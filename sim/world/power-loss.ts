@@ -16,7 +16,7 @@ export interface PowerLoss {
   readonly draw: Draw;
   readonly atomicRenames: boolean;
   /** Called for each file that has lost something. */
-  readonly lost: (loss: FileLoss) => void;
+  readonly lost: (loss: FileLoss, name: string) => void;
 }
 
 /** A disk writes each sector completely or not at all. */
@@ -28,22 +28,22 @@ export function losePower(directory: Directory, loss: PowerLoss): number {
   const { claimed } = directory;
   let changesLost = loseNames(directory, loss);
   for (const [name, file] of claimed) {
-    if (directory.get(name) !== file) loss.lost({ unsyncedChanges: 0, syncedBytes: file.claimedBytes });
+    if (directory.get(name) !== file) loss.lost({ unsyncedChanges: 0, syncedBytes: file.claimedBytes }, name);
   }
-  for (const [, file] of directory.files()) {
+  for (const [name, file] of directory.files()) {
     const own = loseWrites(file, loss);
     changesLost += own.unsyncedChanges;
-    if (own.unsyncedChanges > 0 || own.syncedBytes > 0) loss.lost(own);
+    if (own.unsyncedChanges > 0 || own.syncedBytes > 0) loss.lost(own, name);
   }
   return changesLost;
 }
 
 function wipe(directory: Directory, { lost }: PowerLoss): number {
   let changesLost = 0;
-  for (const [, file] of directory.files()) {
+  for (const [name, file] of directory.files()) {
     const unsyncedChanges = file.unsynced.length;
     changesLost += unsyncedChanges;
-    lost({ unsyncedChanges, syncedBytes: file.durable.length });
+    lost({ unsyncedChanges, syncedBytes: file.durable.length }, name);
   }
   directory.loseAll();
   return changesLost;

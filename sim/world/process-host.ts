@@ -9,6 +9,8 @@ export interface Run {
   /** Called when the run is over, to free what the garbage collector cannot. */
   readonly cleanUps: (() => void)[];
   readonly disturbances: Disturbances;
+  /** Whether someone looks at the trace. It must not change the run. */
+  readonly isTraced: boolean;
 }
 
 export interface ProcessHost extends Host<never> {

@@ -107,6 +107,8 @@ export class World implements WorldContext, NetworkContext, EventHandler {
   readonly choices: Choices;
   readonly fingerprint = new Fingerprint();
   syncs = 0;
+  /** Whether `print` has taken anything. */
+  hasPrinted = false;
   /** See `Run`. */
   readonly cleanUps: (() => void)[] = [];
   readonly disturbances = new Disturbances(() => this.nowUs);
@@ -457,6 +459,18 @@ export class World implements WorldContext, NetworkContext, EventHandler {
       for (const subscriber of this.#subscribers) subscriber.event?.(name, index);
     }
     this.#record(type, index, fields);
+  }
+
+  /** Logs each line of a text for the machine that is running; false if none is. No fault can wait for it, so it changes no run. */
+  print(text: () => string): boolean {
+    if (this.#current < 0) return false;
+    // The code of a program that was killed may run on for a moment.
+    if (!this.machines[this.#current]!.up) return true;
+    this.hasPrinted = true;
+    for (const line of this.isTraced ? text().split('\n') : []) {
+      this.#record('log', this.#current, () => ({ name: 'console', fields: { line } }));
+    }
+    return true;
   }
 
   /** Adds an event of the whole world to the trace. */

@@ -155,7 +155,16 @@ describe('steps of a counterexample', () => {
   test.each<[TraceEvent & { type: 'kill' | 'boot' | 'halt' | 'log' }, string]>([
     [
       { ...position, type: 'kill', host: 'n1', incarnation: 1, storage: 'lose-unsynced', changesLost: 1 },
-      'n1 was killed and lost 1 unsynced write',
+      'n1 was killed by a power failure and lost 1 unsynced write',
+    ],
+    [{ ...position, type: 'kill', host: 'n1', incarnation: 1, storage: 'keep', changesLost: 0 }, 'n1 was killed'],
+    [
+      {
+        ...{ ...position, type: 'kill', host: 'n1', incarnation: 1, storage: 'torn', changesLost: 3 },
+        namesLost: [{ kind: 'create', name: 'index' }],
+        writesLost: [{ file: 'log', count: 2 }],
+      },
+      'n1 was killed by a power failure, lost the unsynced creation of index and lost 2 unsynced writes to log',
     ],
     [
       { ...position, type: 'kill', host: 'n1', incarnation: 1, storage: 'wipe', changesLost: 0 },
@@ -198,7 +207,7 @@ describe('steps of a counterexample', () => {
     const kill = { ...position, type: 'kill', ...facts } as const;
     const boot = { ...position, atUs: 100_200, type: 'boot', host: 'n1', incarnation: 2 } as const;
     expect(stepText({ type: 'event', atUs: 0, event: kill, boot })).toBe(
-      'n1 was killed, lost 2 unsynced writes and restarted 100 ms later',
+      'n1 was killed by a power failure, lost 2 unsynced writes and restarted 100 ms later',
     );
   });
 
@@ -225,16 +234,18 @@ describe('steps of a counterexample', () => {
       from: 'c3',
       to: 'n1',
       why: 'lost',
+      body: { key: 'a' },
     } as const;
     expect(stepText({ type: 'packet', atUs: 0, event, underWayUs: 0 })).toBe(
-      'the expire message from c3 to n1 was lost',
+      'the expire message (key "a") from c3 to n1 was lost',
     );
   });
 
   test.each<[Partial<Operation>, string]>([
     [{ type: 'ok', output: 7, returnUs: 2 }, 'c1: get "a" → 7 (called at 0.500 s)'],
     [{ type: 'fail', returnUs: 2 }, 'c1: get "a" (called at 0.500 s, refused)'],
-    [{ type: 'info', returnUs: null }, 'c1: get "a" (outcome unknown)'],
+    [{ type: 'info', returnUs: 2 }, 'c1: get "a" (outcome unknown)'],
+    [{ type: 'info', returnUs: null }, 'c1: get "a" (still running)'],
   ])('an operation: %j', (own, text) => {
     const operation = {
       process: 1,
@@ -285,6 +296,8 @@ test('operations in plain words; those of unknown workloads stay as they are', (
     { ...base, f: 'get', key: 'a', output: null },
     { ...base, f: 'cas', key: 'a', value: [null, 7], output: false },
     { ...base, f: 'put', key: 'a', value: 7, type: 'info' as const },
+    { ...base, f: 'put', key: 'a', value: 7, type: 'info' as const, return: null },
+    { ...base, f: 'put', key: 'a', value: 7, type: 'info' as const, status: 503 },
     { ...base, f: 'transfer', value: ['p1/1', 'p2/1', 40], type: 'fail' as const },
     { ...base, f: 'transfer', value: { amount: 40 } },
     { ...base, f: 'get', output: 1 },
@@ -293,6 +306,8 @@ test('operations in plain words; those of unknown workloads stay as they are', (
     'c1 read "a" and got null',
     'c1 did not change "a" from null to 7: it had another value',
     'c1 tried to write 7 to "a", but got no answer',
+    'c1 asked to write 7 to "a", and was still waiting when the run ended',
+    'c1 tried to write 7 to "a", but got the status 503',
     'c1 tried to transfer 40 from p1/1 to p2/1, but was refused',
     'c1: transfer { amount: 40 }',
     'c1: get → 1',

@@ -18,14 +18,15 @@ export const verbOf = (f: string): string => (Object.hasOwn(verbs, f) ? verbs[f]
 
 /** `write x = 1 …`, `read x → 1`. */
 export function operationText({ operation, hasEnded }: NonNullable<MachineNow['operation']>) {
-  const { f, key, value, type, output } = operation;
+  const { f, key, value, type, output, status } = operation;
   const argument =
     value === undefined || typeof value === 'object'
       ? ''
       : ` ${key === undefined ? '' : '= '}${short(value, 10)}`;
   const what = `${verbOf(f)}${key === undefined ? '' : ` ${short(key, 12)}`}${argument}`;
   if (!hasEnded) return { text: `${what} …`, tone: 'asking' };
-  if (type !== 'ok') return { text: `${what}: ${type === 'fail' ? 'failed' : 'no answer'}`, tone: 'bad' };
+  if (type !== 'ok')
+    return { text: `${what}: ${status ?? (type === 'fail' ? 'failed' : 'no answer')}`, tone: 'bad' };
   const isPlain = output === undefined || f === 'acquire';
   return { text: isPlain ? `${what} ✓` : `${what} → ${short(output ?? 'nothing', 12)}`, tone: 'good' };
 }

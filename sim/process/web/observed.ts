@@ -14,8 +14,12 @@ interface Served {
 export type Answered = {
   readonly method: string | undefined;
   readonly url: string | undefined;
+  /** Its first bytes, one character for each. Only in recorded runs, and if it has any. */
+  readonly body?: string;
   readonly status: number;
 };
+
+const bodyBytesMax = 200;
 
 interface Observer {
   readonly log: (name: 'request', request: Answered) => void;
@@ -33,6 +37,19 @@ function observerOf(host: System['host']): Observer {
   return observers.get(host)!;
 }
 
+/** Copies the start of a body as the parser pushes it, without reading from the stream. */
+function watchBody(request: http.IncomingMessage): Pick<Answered, 'body'> {
+  const seen: { body?: string } = {};
+  function push(this: Untyped, ...args: unknown[]): unknown {
+    const [chunk] = args;
+    const { body = '' } = seen;
+    if (Buffer.isBuffer(chunk)) seen.body = body + chunk.toString('latin1', 0, bodyBytesMax - body.length);
+    return Reflect.apply(Object.getPrototypeOf(this).push, this, args);
+  }
+  Object.defineProperty(request, 'push', { value: push, writable: true, configurable: true });
+  return seen;
+}
+
 /** Returns a function that logs a request which Node does not publish. */
 export function observeRequests({ host, library }: System): (request: Answered) => void {
   const observer = () => observerOf(host);
@@ -44,7 +61,8 @@ export function observeRequests({ host, library }: System): (request: Answered) 
     subscribe('http.server.request.start', ({ request, response }: Served) => {
       const { method, url } = request;
       unanswered.receive(request, response);
-      response.once('finish', () => log('request', { method, url, status: response.statusCode }));
+      const seen = host.run.isTraced ? watchBody(request) : {};
+      response.once('finish', () => log('request', { method, url, ...seen, status: response.statusCode }));
     });
   }
 

@@ -1,0 +1,91 @@
+/** The contents of messages in a few words: of protocols, HTTP, Redis and Postgres. */
+import type { TraceEventOf } from '../../sim/index.ts';
+import { counted } from '../numbers.ts';
+import { onOneLine } from '../printable.ts';
+import { valueText } from './values.ts';
+
+/** What a trace knows about the contents of a packet. */
+export type Contents = Pick<TraceEventOf<'deliver'>, 'body' | 'content' | 'bytes'>;
+
+const lengthMax = 90;
+
+const cut = (text: string): string =>
+  text.length > lengthMax ? `${text.slice(0, lengthMax).trimEnd()}…` : text;
+
+/** Packets of sockets that carry no data. */
+const signals: ReadonlyMap<string, string> = new Map([
+  ['tcp/connect', 'connect'],
+  ['tcp/accept', 'accept the connection'],
+  ['tcp/end', 'close the connection'],
+  ['tcp/reset', 'reset the connection'],
+]);
+
+/** A message without its contents, as far as it has a name: `prepare`, `POST /webhook`. */
+export function messageName(message: string, { content, bytes }: Contents): string {
+  if (content === undefined) return signals.get(message) ?? message.slice(message.lastIndexOf('/') + 1);
+  return cut(dataText(content, bytes).split(' ', 2).join(' '));
+}
+
+/** `prepare (key "a", ballot 3)`, `POST /webhook {"plan":2}`, `200 OK [1,2]`, `SET lock a NX`. */
+export function messageText(message: string, contents: Contents): string {
+  const { content, bytes, body } = contents;
+  if (content !== undefined) return bytesText(content, bytes);
+  const name = messageName(message, contents);
+  const fields = fieldsText(body);
+  return fields === '' ? name : `${name} (${fields})`;
+}
+
+/** `key "a", ballot 3`; empty if the message has no contents. */
+export function fieldsText(body: unknown): string {
+  if (body === undefined || body === null) return '';
+  if (typeof body !== 'object' || Array.isArray(body)) return cut(valueText(body));
+  const fields = Object.entries(body).filter(([, value]) => value !== undefined);
+  return cut(fields.map(([name, value]) => `${name} ${valueText(value)}`).join(', '));
+}
+
+/** @param data one character for each byte */
+function dataText(data: string, bytes = data.length): string {
+  // Reports have passed their data through `withoutLineBreaks`.
+  const content = data.replaceAll(onOneLine('\n'), '\r\n');
+  const text = httpText(content) ?? redisText(content) ?? sqlText(content) ?? plainText(content);
+  return text?.replace(/\s+/g, ' ').trim() || counted(bytes, 'byte');
+}
+
+/** Data of any kind, with one character for each byte. */
+export const bytesText = (data: string, bytes?: number): string => cut(dataText(data, bytes));
+
+function httpText(content: string): string | undefined {
+  const [, request, status] =
+    /^(?:([A-Z]+ \S+) HTTP\/1\.[01]|HTTP\/1\.[01] (\d{3}.*))\r\n/.exec(content) ?? [];
+  if (request === undefined && status === undefined) return undefined;
+  const [head = '', ...rest] = content.split('\r\n\r\n');
+  const sent = rest.join('\r\n\r\n');
+  const body = /^transfer-encoding: *chunked/im.test(head)
+    ? sent.replace(/(^|\r\n)[\da-f]+(\r\n|$)/gi, '')
+    : sent;
+  return `${request ?? status} ${plainText(body) ?? `(${counted(body.length, 'byte')})`}`;
+}
+
+/** The Redis serialization protocol: lengths and the signs of types are left out. */
+function redisText(content: string): string | undefined {
+  if (!/^([*$]-?\d+|[+:-][ -~]*)\r\n/.test(content)) return undefined;
+  const words = content.split('\r\n').flatMap((line) => {
+    if (/^[*$]-1$/.test(line)) return ['nil'];
+    return /^[*$]\d+$/.test(line) ? [] : [line];
+  });
+  return plainText(words.join(' ').replace(/^[+:-]/, ''));
+}
+
+/** Postgres's messages Query and Parse: a letter, four bytes of length, for Parse a name, and the statement. */
+function sqlText(content: string): string | undefined {
+  if (!/^[QP]\0/.test(content)) return undefined;
+  const statement = content.slice(5).split('\0')[content.startsWith('P') ? 1 : 0];
+  return statement && plainText(statement);
+}
+
+/** Undefined for binary data. */
+function plainText(content: string): string | undefined {
+  const text = new TextDecoder().decode(Uint8Array.from(content, (character) => character.charCodeAt(0)));
+  // The last character may have been cut in two.
+  return /[^\P{Cc}\t\n\r]|\uFFFD./u.test(text) ? undefined : text;
+}

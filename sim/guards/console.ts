@@ -1,0 +1,36 @@
+/** The `console` of users' protocols. A sweep repeats runs many times, so what machines print goes into the trace of their run. */
+import { Console } from 'node:console';
+import { unguarded } from './guards.ts';
+
+/** Returns false if no machine is running. `text` is only called if the run is recorded. */
+export type Print = (text: () => string) => boolean;
+
+const methods = ['log', 'info', 'warn', 'error', 'debug', 'trace', 'dir', 'table'] as const;
+type Method = (typeof methods)[number];
+
+let print: Print | undefined;
+
+/** Sets the function that takes what is printed during the slice of events that begins now. */
+export function onPrint(next: Print | undefined): void {
+  print = next;
+}
+
+/** Outside the turns of machines, it is the real console. */
+export function createConsole(): object {
+  const own = Object.create(globalThis.console);
+  for (const method of methods) {
+    own[method] = (...args: unknown[]) => {
+      const isTaken = print?.(() => unguarded(() => formatted(method, args)));
+      if (!isTaken) Reflect.apply(globalThis.console[method], globalThis.console, args);
+    };
+  }
+  return own;
+}
+
+function formatted(method: Method, args: readonly unknown[]): string {
+  const parts: string[] = [];
+  const stdout = { write: (text: string) => parts.push(text) } as unknown as NodeJS.WritableStream;
+  const collector = new Console({ stdout, ignoreErrors: false, colorMode: false });
+  Reflect.apply(collector[method], collector, args);
+  return parts.join('').replace(/\n$/, '');
+}
