@@ -206,7 +206,8 @@ function isSenderIdle(arrow: Arrow, marks: readonly Mark[], arrows: readonly Arr
   const isDuring = ({ event }: { readonly event: number }) => event >= sent.event && event <= ended.event;
   // Another arrow that is drawn above this one would seem to have caused it. What an answer answers is clear anyway.
   const isApproaching = (other: Arrow) =>
-    other.ended.event > sent.event && (arrow.answer === undefined ? other.sent : other.ended).event <= ended.event;
+    other.ended.event > sent.event &&
+    (arrow.answer === undefined ? other.sent : other.ended).event <= ended.event;
   const isInvolved = (other: Arrow) =>
     (other.from === from && isDuring(other.sent)) || (other.to === from && isApproaching(other));
   return (

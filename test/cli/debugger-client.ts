@@ -30,6 +30,7 @@ export class DebuggerClient extends EventEmitter {
     super();
     this.#socket = socket;
     socket.on('error', () => socket.destroy());
+    socket.on('end', () => this.emit('error', new Error('the process has dismissed the debugger')));
     socket.on('data', (bytes: Buffer) => {
       this.#unread = Buffer.concat([this.#unread, bytes]);
       while (this.#readFrame());

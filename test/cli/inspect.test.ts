@@ -14,7 +14,7 @@ const ticker = `interface Count {
 async function program(host: any): Promise<void> {
   const count: Count = { ticks: 0 };
   for (const _ of [1, 2, 3]) {
-    await host.sleep(500);
+    await host.clock.sleep(500);
     count.ticks += 1;
     console.log('tick', count);
   }
@@ -37,7 +37,9 @@ setInterval((): void => {
 );
 write('timer.yaml', 'schema: 1\nname: timer\nmachines: { app: ./timer.ts }\nduration: 3s\nrecovery: 1s\n');
 
-const printed = [1, 2, 3].map((ticks) => expect.stringMatching(`^\\d\\.\\d{3}s  n1  tick { ticks: ${ticks} }$`));
+const printed = [1, 2, 3].map((ticks) =>
+  expect.stringMatching(`^\\d\\.\\d{3}s  n1  tick { ticks: ${ticks} }$`),
+);
 const ticksIn = (text: string) => text.split('\n').filter((line) => line.includes('tick {'));
 
 async function debugged(...words: readonly string[]) {

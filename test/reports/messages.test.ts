@@ -44,7 +44,10 @@ test('the counterexample of a shrunk run has every operation', async () => {
   const outcome = await failingRun(await loadedNamed('presets/asynchronous-failover'));
   const called = outcome.record!.history.filter(({ callUs = 0 }) => callUs <= outcome.violations[0]!.atUs!);
   const history = called.slice(-15);
-  const { steps } = buildCounterexample({ ...outcome, record: { ...outcome.record!, history } }, { necessity: [] })!;
+  const { steps } = buildCounterexample(
+    { ...outcome, record: { ...outcome.record!, history } },
+    { necessity: [] },
+  )!;
   const shown = steps.flatMap((step) => (step.type === 'operation' ? [step.operation] : []));
   expect(shown).toEqual(expect.arrayContaining(history));
 });

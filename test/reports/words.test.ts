@@ -157,7 +157,10 @@ describe('steps of a counterexample', () => {
       { ...position, type: 'kill', host: 'n1', incarnation: 1, storage: 'lose-unsynced', changesLost: 1 },
       'n1 was killed by a power failure and lost 1 unsynced write',
     ],
-    [{ ...position, type: 'kill', host: 'n1', incarnation: 1, storage: 'keep', changesLost: 0 }, 'n1 was killed'],
+    [
+      { ...position, type: 'kill', host: 'n1', incarnation: 1, storage: 'keep', changesLost: 0 },
+      'n1 was killed',
+    ],
     [
       {
         ...{ ...position, type: 'kill', host: 'n1', incarnation: 1, storage: 'torn', changesLost: 3 },
