@@ -1,4 +1,5 @@
 /** `engine: embedded`: PGlite and js-redis-server as services. */
+import { spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -10,6 +11,7 @@ import { embeddedEngine } from '../../sim/services/embedded/engine.ts';
 import { buildImage } from '../../sim/services/init.ts';
 import { kinds } from '../../sim/services/kinds.ts';
 import { Standalone } from '../../sim/services/standalone.ts';
+import { main } from '../cli/skerry.ts';
 import { hasPackages, inPackages, withoutPackages } from './installed.ts';
 
 const timeout = 300_000;
@@ -120,15 +122,16 @@ describe.skipIf(!hasPackages)(`the embedded Redis (${withoutPackages})`, { timeo
 describe.skipIf(!hasPackages)(`scenarios with embedded engines (${withoutPackages})`, { timeout }, () => {
   const file = inPackages('embedded/visits.yaml');
 
-  test('repeat with pg and ioredis, and say what they cannot show', async () => {
-    const { outcomes, text } = await check(file, { seeds: 1, jobs: 0, twice: true });
+  test('repeat with pg and ioredis', async () => {
+    const { outcomes } = await check(file, { seeds: 1, jobs: 0, twice: true });
     expect(outcomes.map(({ verdict }) => verdict)).toEqual(['passed']);
-    expect(text).toContain('db: the embedded engine runs one transaction at a time');
   });
 
-  test('are unsupported if a service loses power', async () => {
-    const { outcomes } = await check(inPackages('embedded/power-loss.yaml'), { seeds: 1, jobs: 0 });
-    expect(outcomes[0]!.unsupported).toMatchObject({ capability: 'a power loss with engine: embedded' });
+  test('are unsupported if a service loses power, and say what they cannot show', () => {
+    const words = ['run', inPackages('embedded/power-loss.yaml'), '--seeds', '1', '--jobs', '1'];
+    const { stdout } = spawnSync(process.execPath, [main, ...words], { encoding: 'utf8' });
+    expect(stdout).toContain('needs a power loss with engine: embedded');
+    expect(stdout).toContain('cache: the embedded engine imitates Redis');
   });
 });
 
