@@ -30,7 +30,9 @@ export class DebuggerClient extends EventEmitter {
     super();
     this.#socket = socket;
     socket.on('error', () => socket.destroy());
+    // This fails whatever is awaited at that moment, and nothing else.
     socket.on('end', () => this.emit('error', new Error('the process has dismissed the debugger')));
+    this.on('error', () => {});
     socket.on('data', (bytes: Buffer) => {
       this.#unread = Buffer.concat([this.#unread, bytes]);
       while (this.#readFrame());
