@@ -13,6 +13,14 @@ const proofAdvice: Partial<Record<SweepReason['type'], string>> = {
   'never-read': `Add a request that reads what the others write. ${waiver}`,
 };
 
+/** The request itself is right, since it has succeeded before. */
+const recoveryAdvice =
+  'It succeeded earlier, so give it more attempts with more seeds or a longer recovery, and make sure that the workload does not ' +
+  'use up what it needs, such as a stock or a quota.';
+
+const adviceOn = (reason: SweepReason): string | undefined =>
+  reason.type === 'never-succeeded' && reason.isAfterFaults ? recoveryAdvice : proofAdvice[reason.type];
+
 /** One sentence for each problem of the sweep. */
 export function adviceFor(result: Result): string[] {
   const { sweep, scenario } = result;
@@ -22,7 +30,7 @@ export function adviceFor(result: Result): string[] {
   const { medians, outcomes } = sweep;
   if (outcomes.length === 0) return ['Give it more time (--budget) or remove the limit.'];
   if (sweep.verdict === 'passed') return [missing(result)];
-  const unproven = new Set(sweep.reasons.flatMap(({ type }) => proofAdvice[type] ?? []));
+  const unproven = new Set(sweep.reasons.flatMap((reason) => adviceOn(reason) ?? []));
   if (unproven.size > 0) return [...unproven];
   const inconclusive = outcomes.filter(({ verdict }) => verdict === 'inconclusive');
   if (inconclusive.length * 10 > outcomes.length) {

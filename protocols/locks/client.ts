@@ -119,7 +119,7 @@ export class LeaseClient implements LockClient {
   }
 
   async acquire(key: string, options: LockOptions = {}): Promise<Lock> {
-    if (options.fair === true && !this.canBeFair) throw new Refused(notFair);
+    this.#assertSupported(options);
     const held = this.#reenter(key, options);
     if (held !== undefined) return held;
     this.#assertOrder(key);
@@ -152,6 +152,7 @@ export class LeaseClient implements LockClient {
   }
 
   async tryAcquire(key: string, options: LockOptions = {}): Promise<Lock | null> {
+    this.#assertSupported(options);
     const held = this.#reenter(key, options);
     if (held !== undefined) return held;
     this.#assertOrder(key);
@@ -263,6 +264,10 @@ export class LeaseClient implements LockClient {
     });
     await Promise.race([promise, timeout]);
     timer?.cancel();
+  }
+
+  #assertSupported({ fair }: LockOptions): void {
+    if (fair === true && !this.canBeFair) throw new Refused(notFair);
   }
 
   async #retry(key: string, options: LockOptions, deadlineMs: number): Promise<Lock> {

@@ -108,7 +108,7 @@ export interface LockClient {
    *   acquired are released.
    */
   acquireAll(keys: readonly string[], options?: LockOptions): Promise<readonly Lock[]>;
-  /** Makes one attempt; null if the key is locked. Ignores the options for retries and `fair`. */
+  /** Makes one attempt; null if the key is locked. Ignores the options for retries, and takes no place in a `fair` queue. */
   tryAcquire(key: string, options?: LockOptions): Promise<Lock | null>;
   /**
    * Releases the lock; the client stops relying on it immediately. Returns whether the lock service still had it. The

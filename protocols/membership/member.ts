@@ -222,7 +222,9 @@ class Member {
     // Accuse the incarnation that did not answer: there may be a newer one by now.
     this.#receive([{ member: target, status, incarnation: known.incarnation }]);
     if (status === 'dead') return;
-    if (this.#options.failureThreshold > 0) this.#missed.set(target, 0);
+    // It may have been declared dead during the probe, and would then be probed in every period for ever.
+    const isSuspect = this.#members.get(target)!.status === 'suspect';
+    if (isSuspect && this.#options.failureThreshold > 0) this.#missed.set(target, 0);
     // Gossip may reach the suspect too late for a refutation to overtake the suspicion.
     await this.#ping(target);
   }

@@ -208,10 +208,9 @@ describe.each(['single-node', 'redlock', 'replicated', 'raft', 'coordination'] a
   if (protocol === 'redlock') {
     test('fair is rejected, with the names of locks that are fair', async () => {
       await play(setting, async ({ locks }) => {
-        await expect(locks.acquire('a', { fair: true })).rejects.toMatchObject({
-          ...refused,
-          message: expect.stringContaining('locks/raft'),
-        });
+        const rejection = { ...refused, message: expect.stringContaining('locks/raft') };
+        await expect(locks.acquire('a', { fair: true })).rejects.toMatchObject(rejection);
+        await expect(locks.tryAcquire('a', { fair: true })).rejects.toMatchObject(rejection);
       });
     });
   } else {

@@ -196,4 +196,29 @@ describe('thresholds as counts of missed probes', () => {
   test('count only misses in a row', async () => {
     expect(await statusesOf(thresholds, [3])).toEqual([...times(6, 'alive'), ...times(4, 'suspect')]);
   });
+
+  test('do not apply to a member that is declared dead during a probe', async () => {
+    const options = { ...defaultsOf(swim.options), failureThreshold: 4 };
+    const pings = { n2: 0, n3: 0 };
+    const dying = (host: LooseHost) => {
+      host.on('ping', () => {
+        pings.n2 += 1;
+        host.send('n1', 'ping', { updates: [{ member: 'n2', status: 'dead', incarnation: 0 }] });
+        return new Promise<never>(() => {});
+      });
+    };
+    const healthy = (host: LooseHost) => {
+      host.on('pingRequest', () => ({ isAlive: false, updates: [] }));
+      host.on('ping', () => {
+        pings.n3 += 1;
+        return { updates: [] };
+      });
+    };
+    const prober = (host: LooseHost) => swim.roles.node.program(options)(host as never);
+    await simulatedLab('declared dead', noDuplicates).play({ n1: prober, n2: dying, n3: healthy }, (c1) =>
+      until(c1, 'eight rounds', () => pings.n3 >= 8),
+    );
+    // One probe in each round, and the ping that announces the suspicion.
+    expect(pings.n2).toBeLessThanOrEqual(pings.n3 + 1);
+  });
 });

@@ -1,0 +1,19 @@
+/** The advice for a sweep that has proved nothing. */
+import { expect, test } from 'vitest';
+import { adviceFor } from '../../reports/advice.ts';
+import type { Result } from '../../reports/result.ts';
+
+function advice(isAfterFaults: boolean): string {
+  const reasons = [{ type: 'never-succeeded', f: 'put', attempts: 1, isAfterFaults }];
+  const result = { scenario: {}, sweep: { verdict: 'inconclusive', outcomes: [{}], reasons } };
+  return adviceFor(result as unknown as Result).join(' ');
+}
+
+test('a request that never succeeded may be mistyped', () => {
+  expect(advice(false)).toContain('its path');
+});
+
+test('one that succeeded before the faults is not, and may need more attempts', () => {
+  expect(advice(true)).not.toContain('its path');
+  expect(advice(true)).toContain('more seeds or a longer recovery');
+});
