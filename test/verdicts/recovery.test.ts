@@ -28,7 +28,13 @@ describe('after a restart', () => {
     },
   );
 
-  test('also if the recovery phase is shorter than the bound of the check', async () => {
+  test('a service may be busy now and then, as it was before, but not always', async () => {
+    const requests = { read: `GET ${api}/limited` };
+    expect((await sweep('', requests)).verdict).toBe('passed');
+    expect(await sweep('always busy', requests)).toMatchObject(failedByProgress);
+  });
+
+  test('a service fails even if the recovery phase is shorter than the bound of the check', async () => {
     expect(await sweep('always busy', undefined, { recovery: '1s' })).toMatchObject(failedByProgress);
   });
 

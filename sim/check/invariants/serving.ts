@@ -23,7 +23,7 @@ const foundMin = 10;
 /**
  * Judges the requests that were sent from `dueUs` on, for each kind and key by itself. It is a violation if
  * - a tenth of them get a server error or lose their connection, or most find the service unavailable;
- * - none succeeds although some did before, and they get no answer, or a client error that came only with the faults.
+ * - none succeeds although some did before, and they get no answer, 429, or a client error that came only with the faults.
  *
  * A request that never worked is no violation, since the mistake may be in the scenario: a sweep is inconclusive then. Nor is one
  * that the service declines because of its data, such as a booking when everything is sold out.
@@ -70,9 +70,15 @@ function lastingFailures(due: History, all: History, kind: History, firstFaultUs
   const abnormal: Answer[] = ['error', 'unavailable', 'none'];
   if (having(before, 'rejected').length === 0) abnormal.push('rejected');
   if (having(before, 'missing').length === 0 && before.length >= foundMin) abnormal.push('missing');
-  const failures = having(due, ...abnormal);
-  return failures.length === due.length ? failures : [];
+  // Under a strict rate limit, the few requests for one key may all be turned away by chance.
+  const isFailure = (operation: Operation) =>
+    abnormal.includes(answerOf(operation)) || (all === kind && isBusy(operation));
+  return due.every(isFailure) ? [...due] : [];
 }
+
+/** "Try again soon" may be a normal answer now and then, but not for ever. A quota that is used up is `declined`. */
+const isBusy = (operation: Operation): boolean =>
+  operation.status === 429 && answerOf(operation) === 'rejected';
 
 function violationOf(failures: History, due: History, isOneKey: boolean, times: ServingTimes): Verdict {
   const { from, to } = times.recoveryUs;
