@@ -34,7 +34,7 @@ export interface PageRun
   readonly availability?: Outcome['availability'];
   /** The scenario of the smallest run, as a file writes it. */
   readonly file?: string;
-  /** The number of all events, if the record has only those around faults and the violation. */
+  /** The number of all events, if the record has only those around the start, faults and the violation. */
   readonly events?: number;
   /** The record lacks what only the cluster view needs, which therefore simulates the run again. */
   readonly isSlim?: true;

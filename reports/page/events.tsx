@@ -3,7 +3,6 @@
 import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
 import { countWhile } from '../../sim/check/collections.ts';
 import type { TraceEvent } from '../../sim/index.ts';
-import { grouped } from '../numbers.ts';
 import { traceEventText } from '../words/events.ts';
 import type { PageRun } from './data.ts';
 import { EventDetails } from './details.tsx';
@@ -100,12 +99,6 @@ function Events({ run, event, onSelect, model }: EventsViewProps & { readonly mo
     <div class="split">
       <section aria-label="Events">
         <h1 class="unseen">Every event</h1>
-        {run.events !== undefined && (
-          <p class="notice">
-            This run has {grouped(run.events)} events. The page contains the {grouped(model.trace.length)}{' '}
-            closest to its faults and to the violation.
-          </p>
-        )}
         <FilterBar {...{ filter, setFilter, model }} count={rows.length} />
         <List {...{ model, rows, row, related, onSelect }} />
         <p class="keys">

@@ -1,6 +1,7 @@
 /** The page of a report, a playground or a lesson: reads its data, and shows the view that the address names. */
 import { type ComponentChildren, render } from 'preact';
 import { useEffect, useMemo, useState } from 'preact/hooks';
+import { grouped } from '../numbers.ts';
 import { type Action, readActions, writeActions } from './cluster/actions.ts';
 import { useBranch } from './cluster/branch.ts';
 import { Playground } from './cluster/playground.tsx';
@@ -178,6 +179,12 @@ function RunPage({ data, route, go, simulation, actions, number, setup, recorded
         <p class="notice">
           This is the run that you changed.{' '}
           <a href={writeRoute({ run: number, view })}>Back to the original one</a>
+        </p>
+      )}
+      {run?.events !== undefined && view !== 'counterexample' && view !== 'scenario' && (
+        <p class="notice">
+          This run has {grouped(run.events)} events. The page contains the {grouped(run.run!.trace.length)}{' '}
+          closest to its start, its faults and any violation. Messages and operations in between are left out.
         </p>
       )}
       {view === 'cluster' && (

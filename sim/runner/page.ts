@@ -12,7 +12,7 @@ import {
 } from '../../reports/index.ts';
 import type { PageSetup } from '../../reports/page/cluster/setup.ts';
 import type { PageData, PageHistory, PageRun, PageSweep } from '../../reports/page/data.ts';
-import { excerptOf, slimmed } from '../../reports/page/excerpt.ts';
+import { fitted, slimmed } from '../../reports/page/excerpt.ts';
 import type { CourseEntry, Lesson } from '../../reports/page/lesson/lesson.ts';
 import { catalogue as builtIn } from '../../scenarios/catalogue.ts';
 import {
@@ -34,7 +34,7 @@ const slowestShown = 3;
 /** The text of a page that explains one failure. */
 export async function findingPage(loaded: Loaded, finding: ReportedFinding): Promise<string> {
   const simulator = await simulatorOf([loaded]);
-  return pageText(dataWith(simulator, { runs: [pageRun(loaded, finding)] }), simulator);
+  return pageWith(simulator, { runs: [pageRun(loaded, finding)] });
 }
 
 /** A result with the scenario as it was loaded. */
@@ -69,7 +69,7 @@ export async function sweepPage(results: readonly LoadedResult[]): Promise<strin
     };
   });
   const simulator = await simulatorOf(results.map(({ loaded }) => loaded));
-  return pageText(dataWith(simulator, { runs, sweeps }), simulator);
+  return pageWith(simulator, { runs, sweeps });
 }
 
 function paceOf({ outcomes }: Sweep): PageSweep['pace'] {
@@ -92,7 +92,7 @@ export async function playgroundPage(
 ): Promise<string> {
   const simulator = await simulatorOf([loaded]);
   const runs = 'obstacle' in simulator ? [pageRun(loaded, await record())] : [];
-  return pageText(dataWith(simulator, { runs, playground: { ...setupOf(loaded), seed } }), simulator);
+  return pageWith(simulator, { runs, playground: { ...setupOf(loaded), seed } });
 }
 
 /**
@@ -106,7 +106,7 @@ export async function lessonPage(
 ): Promise<string | { readonly obstacle: string }> {
   const simulator = await simulatorOf(scenarios);
   if ('obstacle' in simulator) return simulator;
-  return pageText(dataWith(simulator, { runs: [], lesson, ...(course && { course }) }), simulator);
+  return pageWith(simulator, { runs: [], lesson, ...(course && { course }) });
 }
 
 /** With the first seed that the scenario pins. */
@@ -154,11 +154,12 @@ export function historyPage(report: CheckReport): string {
   return pageText({ version: version(), runs: [], history }, { obstacle: 'it shows no run' });
 }
 
-const dataWith = (simulator: PageSimulator, data: Omit<PageData, 'version'>): PageData => ({
-  version: version(),
-  ...data,
-  ...('obstacle' in simulator ? { obstacle: simulator.obstacle } : { runs: slimmed(data.runs) }),
-});
+function pageWith(simulator: PageSimulator, data: Omit<PageData, 'version'>): string {
+  const obstacle = 'obstacle' in simulator ? simulator.obstacle : undefined;
+  return fitted(obstacle === undefined ? slimmed(data.runs) : data.runs, (runs) =>
+    pageText({ version: version(), ...data, runs, obstacle }, simulator),
+  );
+}
 
 /** A simulator that can run these scenarios. */
 async function simulatorOf(loaded: readonly Loaded[]): Promise<PageSimulator> {
@@ -186,12 +187,10 @@ function pageRun({ name, catalogue }: Loaded, finding: ReportedFinding): PageRun
   const setup = scenario && setupOf({ name, scenario, catalogue });
   const availability = finding.run?.outcome.availability;
   const { run, ...facts } = jsonFinding(name, finding);
-  const excerpt = run && excerptOf(run.trace, finding.counterexample?.steps.map(({ atUs }) => atUs) ?? []);
   return {
     ...facts,
     // The page has no use for random choices, which are half of a record.
-    ...(run !== undefined && { run: { ...run, trace: excerpt ?? run.trace, choices: {} } }),
-    ...(excerpt !== undefined && { events: run!.trace.length }),
+    ...(run !== undefined && { run: { ...run, choices: {} } }),
     verdict,
     reasons,
     ...(availability !== undefined && { availability }),
