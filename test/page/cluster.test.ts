@@ -139,6 +139,7 @@ describe.skipIf(browserPath === undefined)('in a browser (skipped without Chromi
     await fingerprintOn(page);
     const narration = page.locator('.narration');
     expect(await narration.innerText()).not.toContain('idempotent');
+    expect(await narration.locator('.part').innerText()).toBe('Prediction');
     await page.getByLabel('Three or fewer').check();
     expect(await accessibilityProblems(page)).toEqual([]);
     for (const { title } of lesson.steps) {

@@ -85,9 +85,7 @@ export function Cluster({
             {hands === undefined && (
               <p class="faint">The time for faults is over. Go back to change something.</p>
             )}
-            {hands && !selection && (
-              <p class="faint">Select a machine, a link or a message to interfere with it.</p>
-            )}
+            {hands && !selection && <Invitation tools={hands.tools} />}
             {hands && !(selection?.type === 'machine' && scene.playback.clients.includes(selection.host)) && (
               <RequestForm
                 {...{ scene, hands }}
@@ -101,6 +99,22 @@ export function Cluster({
       </div>
     </div>
   );
+}
+
+const toolsByTarget: Readonly<Record<string, Hands['tools']>> = {
+  'a machine': ['kill', 'pause', 'isolate', 'skew'],
+  'a link': ['cut'],
+  'a message': ['drop', 'delay', 'duplicate'],
+};
+
+/** Names only what the tools can be used on. */
+function Invitation({ tools }: Pick<Hands, 'tools'>) {
+  const targets = Object.entries(toolsByTarget)
+    .filter(([, own]) => own.some((tool) => tools.includes(tool)))
+    .map(([target]) => target);
+  if (targets.length === 0) return null;
+  const list = new Intl.ListFormat('en-GB', { type: 'disjunction' }).format(targets);
+  return <p class="faint">Select {list} to interfere with it.</p>;
 }
 
 /** Undefined when it is too late: faults occur only in the safety phase. */

@@ -38,7 +38,7 @@ export function layOut(
   // Beside the corners of a small cluster, there is room for long descriptions.
   const isRoomy = !isNarrow && servers.length <= 4;
   const margin = isCrowd(servers) ? em : radius + (isRoomy ? 1.8 : 3.8) * em;
-  const top = isNarrow && clients.length > 0 ? 7 * em : 0;
+  const top = isNarrow && clients.length > 0 ? 8 * em : 0;
   const shift = !isNarrow && clients.length === 1 ? 4 * em : 0;
   const side = isNarrow
     ? isCrowd(servers)
@@ -70,7 +70,7 @@ export function layOut(
     const size = isDot ? { radius: 0.3 * em, caption: undefined } : undefined;
     if (isNarrow) {
       const x = (width * (index + 0.5)) / clients.length;
-      return { x, y: 5.2 * em, radius: 1.15 * em, caption: 'above', ...size };
+      return { x, y: 6.2 * em, radius: 1.15 * em, caption: 'above', ...size };
     }
     const isLeft = index % 2 === 0;
     const count = Math.ceil((clients.length - (isLeft ? 0 : 1)) / 2);

@@ -133,6 +133,9 @@ function Progress({
   return (
     <header>
       <h1>{title}</h1>
+      <span class="part">
+        {part > 0 && part <= steps.length ? `${names[part]} of ${steps.length}` : names[part]}
+      </span>
       <div class="progress">
         {names.map((name, own) => (
           <button
@@ -254,6 +257,7 @@ function Attempt({ challenge, actions, playback, player, names, onSolve }: Attem
         </b>{' '}
         {isReached && 'That is the goal, but it can be reached with less.'}
         {!isReached && isOver && 'The run is over. Go back in time, and try something else.'}
+        {!isReached && !isOver && used > 0 && !player.isPlaying && 'Time stands still until you press play.'}
       </p>
       <details>
         <summary>Hint</summary>
