@@ -59,6 +59,7 @@ const quiet: readonly TraceEvent['type'][] = [
   'timer',
   'timeout',
   'disk',
+  'socket',
 ];
 
 export class Playback {
