@@ -1,8 +1,9 @@
-import { useEffect } from 'preact/hooks';
+import { useLayoutEffect } from 'preact/hooks';
 
 /** Keys that work everywhere, except where they already mean something. */
 export function useKeys(handlers: Readonly<Record<string, () => void>>): void {
-  useEffect(() => {
+  // Not after painting: until then, a key would still act on the state before the last one.
+  useLayoutEffect(() => {
     const listen = (event: KeyboardEvent) => {
       const own = `select, input:not([type=range])${event.key === ' ' ? ', button, summary' : ''}`;
       if (event.altKey || event.ctrlKey || event.metaKey || (event.target as Element).closest(own)) return;
