@@ -27,7 +27,7 @@ export class Code {
   /** The specifiers of the packages that it imports. */
   readonly packages = new Set<string>();
   /** Of all modules. */
-  text = '';
+  source = '';
   readonly #resolver = new Sources().resolver;
 
   /** @param entry an absolute path */
@@ -60,7 +60,7 @@ export class Code {
     const text = readFileSync(file, 'utf8');
     const module: Module = { file, tree: treeOf(file, text), imports: new Map(), definitions: new Map() };
     this.modules.set(file, module);
-    this.text += `${text}\n`;
+    this.source += `${text}\n`;
     full(module.tree, (node) => this.#noteImport(module, node));
     full(module.tree, (node) => noteDefinition(module, node, this.modules));
   }

@@ -48,13 +48,13 @@ export function findDatabases(code: Code, containers: readonly Container[], env:
 /** The project's own user and database, because migrations and code may name them. */
 function loginOf(env: Variables, code: Code): Pick<Database, 'user' | 'database'> {
   const url = /postgres(?:ql)?:\/\/(?:(\w+)(?::[^@\s]*)?@)?[\w.:-]*\/([\w-]+)/;
-  const [, user, database] = url.exec([...Object.values(env), code.text].join('\n')) ?? [];
+  const [, user, database] = url.exec([...Object.values(env), code.source].join('\n')) ?? [];
   const choose = (part: string, inUrl: string | undefined, key: RegExp) =>
     Object.entries(env).findLast(
       ([name, value]) => settingOf(name, value) === `postgres ${part}` && /^[\w-]+$/.test(value),
     )?.[1] ??
     inUrl ??
-    key.exec(code.text)?.[1] ??
+    key.exec(code.source)?.[1] ??
     'postgres';
   return {
     user: choose('user', user, /\buser(?:name)?["']?: *["']([\w-]+)["']/),

@@ -24,7 +24,7 @@ export const withoutVerbs = (path: string): string =>
 /** By their names. A variable such as `{show_id}` stands for a field of a resource. */
 export function guessRequests(code: Code, columns: readonly Column[]): Record<string, FullStep> {
   const takesForms =
-    /urlencoded\(/.test(code.text) && !/(express|parser)\.json\b|\bjson\(\)/i.test(code.text);
+    /urlencoded\(/.test(code.source) && !/(express|parser)\.json\b|\bjson\(\)/i.test(code.source);
   const requests: Record<string, FullStep> = {};
   for (const route of findRoutes(code).filter(({ path }) => !aboutTheService.test(path))) {
     const address = route.path.replace(/\{(\w+)\}/g, (_, name) => variableFor(route, name));

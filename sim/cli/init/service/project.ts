@@ -35,7 +35,7 @@ export function readProject(start: Invocation): ServiceProject {
   const own = containers.find(({ image }) => image === '' || /^node(:|$)/.test(image));
   const given = { ...examples, ...own?.env, ...start.env };
   const found = findDatabases(code, containers, given);
-  const { env, unset } = environmentOf(given, code.text, found);
+  const { env, unset } = environmentOf(given, code.source, found);
   const withEnvironment = (step: string | Invocation) =>
     typeof step === 'string' ? step : { ...step, env: { ...env, ...step.env } };
   return {
@@ -53,7 +53,7 @@ export function readProject(start: Invocation): ServiceProject {
 }
 
 /** How the code seems to expect a token. */
-export function credentialsOf({ text }: Code): Record<string, string> {
+export function credentialsOf({ source: text }: Code): Record<string, string> {
   const header = /["'](x-(?:access|auth)-token|auth-token)["']/i.exec(text)?.[1];
   if (header !== undefined) return { [header.toLowerCase()]: '{token}' };
   const scheme = /Bearer/i.test(text) ? undefined : /["'`](Token|JWT) ?["'`]/.exec(text)?.[1];
