@@ -2,7 +2,7 @@
 import { addTo } from '../check/collections.ts';
 import type { Outcome } from '../run/outcome.ts';
 import { type Candidate, type CounterexampleStep, candidatesIn, score } from './candidates.ts';
-import { raceSteps } from './race.ts';
+import { raceSteps, staysInRace } from './race.ts';
 import { type CounterexampleOptions, Scene } from './scene.ts';
 import { statementsAround } from './statements.ts';
 
@@ -42,9 +42,12 @@ export function buildCounterexample(
   const scene = new Scene(violation, record, virtualUs, options);
   const candidates = candidatesIn(scene);
   const survivors = candidates.filter(({ hasSurvived }) => hasSurvived);
-  const others = candidates.filter(({ hasSurvived }) => !hasSurvived);
-  const events = [...survivors, ...choose(others, Math.max(othersMin, stepsMax - 1 - survivors.length))];
   const { evidence } = violation;
+  // A race has its own operations and logs, so the usual ones must not take the room of faults.
+  const others = candidates.filter(
+    (one) => !one.hasSurvived && (evidence?.type !== 'serial' || staysInRace(one)),
+  );
+  const events = [...survivors, ...choose(others, Math.max(othersMin, stepsMax - 1 - survivors.length))];
   const chosen = (
     evidence?.type === 'serial'
       ? raceSteps(violation, evidence, record.trace, events)

@@ -9,6 +9,10 @@ const statementsMax = 24;
 /** Statements say more than the lines that programs print. */
 const logsMax = { withStatements: 3, alone: 12 };
 
+/** Of the usual steps, a race shows only faults and what they did. */
+export const staysInRace = ({ step }: Candidate): boolean =>
+  step.type === 'packet' || (step.type === 'event' && step.event.type !== 'log');
+
 /** @param usual the steps that were chosen as for any violation. Their faults stay. */
 export function raceSteps(
   { about: { operations: suspects = [] }, atUs: endUs = 0 }: Violation,
@@ -44,9 +48,7 @@ export function raceSteps(
   const mostLogs = logsMax[statements.length > 0 ? 'withStatements' : 'alone'];
 
   return [
-    ...usual.filter(
-      ({ step }) => step.type === 'packet' || (step.type === 'event' && step.event.type !== 'log'),
-    ),
+    ...usual.filter(staysInRace),
     ...statements.slice(-statementsMax).map(eventStep),
     ...[...logs.filter(isDuring), ...logs.filter((event) => !isDuring(event))]
       .slice(0, mostLogs)

@@ -1,7 +1,7 @@
 /** Services that are their own model, from the scenario to the verdict. */
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
-import type { SerialEvidence } from '../../sim/index.ts';
+import { buildCounterexample, type SerialEvidence } from '../../sim/index.ts';
 import { check, type ScenarioError, type ScenarioValue } from '../../sim/main.ts';
 
 const path = (name: string) => fileURLToPath(new URL(name, import.meta.url));
@@ -71,7 +71,17 @@ describe('a service with logins, sequences that skip, tokens and reads of two st
       },
       faults: [{ at: '9s', kill: { targets: ['posts'] } }],
     };
-    expect((await found(scenario as unknown as ScenarioValue)).finalRead).toBeDefined();
+    const { failure } = await check(scenario as unknown as ScenarioValue, {
+      seeds: 100,
+      bail: true,
+      shrink: false,
+    });
+    const { outcome } = failure!.run!;
+    expect(outcome.violations[0]!.evidence).toMatchObject({ type: 'serial', finalRead: {} });
+    // The crash comes after every request, and is the cause all the same.
+    expect(buildCounterexample(outcome)!.steps).toContainEqual(
+      expect.objectContaining({ event: expect.objectContaining({ type: 'kill', host: 'posts' }) }),
+    );
   });
 
   test('is inconclusive if serial runs disagree, until that field is ignored', async () => {
