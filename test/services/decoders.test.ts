@@ -58,6 +58,7 @@ describe.skipIf(!hasServers)(`a decoder (${withoutServers})`, () => {
     (version) => {
       const { one, other, lines } = observed('redis');
       for (const session of [one, other]) session(`hello ${version}`);
+      one('client setinfo nonsense 1');
       one('blpop jobs 0');
       other('rpush jobs', 'a b');
       other('get', Buffer.of(0, 255));

@@ -5,6 +5,8 @@ import { Parser, type Value } from './wire.ts';
 const elementsShown = 8;
 /** What clients and replicas send to set up a connection and to keep it alive. It is shown only if it fails. */
 const routine = /^(auth|client|command|hello|info|ping|replconf)$/;
+/** Clients try these whatever the server's version, and ignore a refusal. */
+const offer = /^CLIENT (SETINFO|MAINT_NOTIFICATIONS)\b/i;
 const subscription = /^[ps]?(un)?subscribe$/;
 
 interface Pending {
@@ -48,7 +50,8 @@ export class RedisDecoder implements Decoder {
       if (isPush && kind !== this.#pending[0]?.name) continue;
       const command = this.#pending.shift();
       const isError = value instanceof QueryError;
-      if (command === undefined || (routine.test(command.name) && !isError)) continue;
+      if (command === undefined || (routine.test(command.name) && !isError) || offer.test(command.sent.text))
+        continue;
       this.#report({
         stage: 'done',
         ...command.sent,
