@@ -99,6 +99,22 @@ describe('skerry init', slow, () => {
     expect(code).toBe(2);
   });
 
+  test('goes on from a draft whose machines were corrected, but leaves any other change alone', async () => {
+    const { skerry, scenario } = project('draft', {
+      'main.js': `
+        if (!Object.keys(process.env).includes('LICENCE')) throw new Error('no licence');
+        const app = { get: (path, handler) => require('node:http').createServer(handler).listen(4000) };
+        app.get('/items', (request, response) => response.end('[]'));`,
+    });
+    expect((await skerry('init', 'main.js')).out).toContain('Correct its machines, then: skerry init');
+    const corrected = scenario().replace('restart: 1s', 'env: { LICENCE: x } # mine');
+    write('draft/skerry.yaml', corrected.replace('GET /', 'GET /mine'));
+    expect((await skerry('init', 'main.js')).error).toContain('exists already');
+    write('draft/skerry.yaml', corrected);
+    expect((await skerry('init', 'main.js')).out).toContain('✓ GET /items → 200');
+    expect(scenario()).toContain('env: { LICENCE: x } # mine\nworkload:');
+  });
+
   test.skipIf(!hasPackages || !hasServers)(
     'leads to a race behind a login, in Postgres at localhost',
     async () => {

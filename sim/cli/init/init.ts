@@ -31,7 +31,6 @@ async function initCommand(given: ParsedArgs, { terminal }: Session): Promise<Ex
   const [path] = given.positional;
   const program = path === undefined ? startProgram() : programAt(path);
   if (program === undefined) return initProtocol(path ?? nameDefault, terminal);
-  await refuseToOverwrite([defaultScenario], 'Delete it to start again.');
   const { initService } = await import('./service/service.ts');
   return initService(program, terminal);
 }

@@ -16,6 +16,8 @@ export interface ServiceProject {
   readonly otherImages: readonly string[];
   /** The path of its OpenAPI document. */
   readonly openapi: string | undefined;
+  /** The section `machines` of an earlier draft, as the user has corrected it. It replaces what was found. */
+  readonly machines?: string;
 }
 
 /** The machine of the service. */

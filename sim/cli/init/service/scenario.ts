@@ -21,8 +21,8 @@ export function scenarioText(
     '# Run it: skerry run --bail',
     'schema: 1',
     'name: concurrent requests behave as if they came one at a time',
-    'machines:',
-    ...indented([...programLines(project), ...project.databases.flatMap(databaseLines)]),
+    ...(project.machines?.trimEnd().split('\n') ??
+      section('machines:', [...programLines(project), ...project.databases.flatMap(databaseLines)])),
     'workload:',
     ...indented([
       'model: self',
@@ -41,6 +41,15 @@ export function scenarioText(
     '# nemesis: { faults: [kill, restart, pause] }',
     '',
   ].join('\n');
+}
+
+const machinesSection = /^machines:.*\n(?:(?:[ #].*)?\n)*/m;
+
+/** The section `machines` of a text that is otherwise the project's draft. Undefined if anything else differs. */
+export function machinesOfDraft(text: string, project: ServiceProject): string | undefined {
+  const rest = (own: string) => own.replace(machinesSection, '');
+  const drafts = [project, { ...project, openapi: undefined }].map((own) => rest(scenarioText(own)));
+  return drafts.includes(rest(text)) ? machinesSection.exec(text)?.[0] : undefined;
 }
 
 function programLines({ program: { run, args, env }, unset }: ServiceProject): string[] {

@@ -1,5 +1,6 @@
 /** `skerry init` for an existing service: reads the project, tries the service, and writes a scenario with what works. */
-import { writeFile } from 'node:fs/promises';
+import { existsSync } from 'node:fs';
+import { readFile, writeFile } from 'node:fs/promises';
 import { MissingPackageError } from '../../../loader/optional-packages.ts';
 import { type Loaded, loadScenario } from '../../../runner/load.ts';
 import type { FullStep } from '../../../scenario/requests.ts';
@@ -10,7 +11,7 @@ import { badScenarios, fileTrouble, UsageError } from '../../usage-error.ts';
 import type { Invocation } from './commands.ts';
 import { guessRequests } from './guesses.ts';
 import { credentialsOf, programName, readProject, type ServiceProject } from './project.ts';
-import { scenarioText } from './scenario.ts';
+import { machinesOfDraft, scenarioText } from './scenario.ts';
 import { summaryOf } from './summary.ts';
 import { runTrial, type TrialPlan } from './trial.ts';
 import type { Pools } from './visit.ts';
@@ -18,24 +19,34 @@ import type { Pools } from './visit.ts';
 /** A request with a wrong guess in it may crash the program. The trial goes on. */
 const forTrial = [`machines.${programName}.mayCrash=true`, `machines.${programName}.restart=100ms`];
 
-/** @throws UsageError the project cannot be read, or the draft of its scenario cannot be loaded */
+/** @throws UsageError the project cannot be read, it has a scenario already, or the draft of its scenario cannot be loaded */
 export async function initService(start: Invocation, terminal: Terminal): Promise<ExitCode> {
   const { palette, print } = terminal;
-  const { project, loaded } = await loadDraft(readProject(start), terminal);
+  const { project, loaded } = await loadDraft(await withCorrections(readProject(start)), terminal);
   const trial = await runTrial(loaded, planOf(project, loaded));
   await write(scenarioText(project, trial));
   for (const line of summaryOf(project, trial, palette)) print(line);
   print('');
   const roles = trial.findings?.attempts.map(({ role }) => role) ?? [];
   if (!roles.includes('request')) {
-    print(
-      `Wrote ${defaultScenario}, but no request works yet. Complete it, then: ${palette.command('skerry run')}`,
-    );
+    const next =
+      trial.findings === undefined
+        ? `Correct its machines, then: ${palette.command('skerry init')}`
+        : `Complete it, then: ${palette.command('skerry run')}`;
+    print(`Wrote ${defaultScenario}, but no request works yet. ${next}`);
     return trial.unsupported ? exitCodes.unsupported : exitCodes.inconclusive;
   }
   const todo = roles.includes('broken') ? ' Requests that did not work are marked TODO.' : '';
   print(`Wrote ${defaultScenario}.${todo} Next: ${palette.command('skerry run --bail')}`);
   return exitCodes.ok;
+}
+
+/** Goes on from an earlier draft, whose machines the user may have corrected. Any other scenario is theirs. */
+async function withCorrections(project: ServiceProject): Promise<ServiceProject> {
+  if (!existsSync(defaultScenario)) return project;
+  const machines = machinesOfDraft(await readFile(defaultScenario, 'utf8').catch(() => ''), project);
+  if (machines !== undefined) return { ...project, machines };
+  throw new UsageError(`${defaultScenario} exists already, and is left alone`, 'Delete it to start again.');
 }
 
 async function loadDraft(
@@ -46,7 +57,9 @@ async function loadDraft(
   try {
     const loading = await loadScenario(defaultScenario, { set: forTrial });
     if (loading.ok) return { project, loaded: loading.loaded };
-    terminal.print(`Wrote a draft of ${defaultScenario}. Fix what follows, delete the draft, and try again.`);
+    terminal.print(
+      `Wrote a draft of ${defaultScenario}. Fix what follows, in the project or under "machines", and try again.`,
+    );
     throw badScenarios(loading.problems);
   } catch (error) {
     if (!(error instanceof MissingPackageError) || project.openapi === undefined) throw error;
@@ -57,7 +70,7 @@ async function loadDraft(
   }
 }
 
-function planOf({ code, program, databases, openapi }: ServiceProject, { scenario }: Loaded): TrialPlan {
+function planOf({ code, program, openapi }: ServiceProject, { scenario }: Loaded): TrialPlan {
   const credentials = credentialsOf(code);
   // Loading has replaced the document by single requests and lists of values.
   const generated = {
@@ -66,7 +79,9 @@ function planOf({ code, program, databases, openapi }: ServiceProject, { scenari
   };
   return {
     program: programName,
-    postgres: databases.find(({ service }) => service === 'postgres')?.name,
+    postgres: Object.entries(scenario.machines ?? {}).find(
+      ([, machine]) => 'service' in machine && machine.service === 'postgres',
+    )?.[0],
     port: Number(program.env.PORT) || undefined,
     candidates: (columns) => ({
       credentials,

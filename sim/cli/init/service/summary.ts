@@ -17,7 +17,7 @@ export function summaryOf(project: ServiceProject, trial: Trial, palette: Palett
     ...(trial.findings && attempts.length === 0
       ? ['no routes were found: list your requests, or add an openapi.yaml']
       : []),
-    ...(project.unset.length > 0
+    ...(project.unset.length > 0 && project.machines === undefined
       ? [`the program reads ${project.unset.join(', ')}; no value was found`]
       : []),
     ...Object.keys(guessed).map((name) => `no response had a value for {${name}}, so it is a guess`),
@@ -27,7 +27,9 @@ export function summaryOf(project: ServiceProject, trial: Trial, palette: Palett
   const explains = trouble !== undefined || attempts.some(({ result }) => /^(5|no response)/.test(result));
   const printed = explains ? firstLines(trial.printed) : [];
   return [
-    ...project.databases.map((database) => `${good} ${databaseLine(database)}`),
+    ...(project.machines === undefined
+      ? project.databases.map((database) => `${good} ${databaseLine(database)}`)
+      : [`${good} the machines of the draft are kept`]),
     `${trouble ? doubt : good} ${programName}: ${project.program.run} ${trouble ?? `listens on port ${trial.port}`}`,
     ...attempts.map((attempt) => `${marks[attempt.role]} ${attemptLine(attempt)}`),
     ...gaps.map((gap) => `${doubt} ${gap}`),
