@@ -66,10 +66,12 @@ export class Scene {
           : [],
       ),
     );
-    // A fault after the last operation can still change the final state.
-    const finalRead = violation.evidence?.type === 'serial' ? violation.evidence.finalRead : undefined;
-    const witnesses = finalRead === undefined ? this.evidence : [...this.evidence, finalRead.operation];
-    this.past = causalPast(this.trace, endsOf(this.trace, judged.length > 0 ? witnesses : [], this.hosts));
+    // A fault on any machine can change the final state, even after the last operation.
+    const isOfFinalState =
+      violation.evidence?.type === 'serial' && violation.evidence.finalRead !== undefined;
+    this.past = isOfFinalState
+      ? new Set(this.trace.map(({ event }) => event))
+      : causalPast(this.trace, endsOf(this.trace, judged.length > 0 ? this.evidence : [], this.hosts));
     this.reach = reachOf(this.trace, this.evidence, this.seenUs);
     const stallUs = options.isMissing === true ? [lastSuccessUs(record.history, this.evidence)] : [];
     this.momentsUs = [this.seenUs, ...(about.sinceUs ?? []), ...stallUs];
