@@ -45,6 +45,33 @@ describe('requests are guessed', () => {
     ]);
   });
 
+  test('from the table if the schema is out of sight, without what the handler fills in', () => {
+    const { path } = project('koa', {
+      'app.js': `
+        const _ = require('lodash');
+        const users = {
+          get(ctx) { return ctx.query; },
+          post(ctx) {
+            const { user } = ctx.request.body;
+            user.id = uuid();
+            ctx.app.schemas.user.validate(user);
+            user.password = hash(user.password);
+            save(user.id, _.get(user, 'email'));
+          },
+        };
+        router.post('/users', users.post);`,
+    });
+    const columns = ['id', 'email'].map((name) => ({
+      table: 'users',
+      name,
+      type: 'text',
+      hasDefault: false,
+    }));
+    expect(guessRequests(new Code(path('app.js')), columns)['post-users']!.json).toEqual({
+      user: { email: '{key}@example.com', password: 'Correct-horse-1' },
+    });
+  });
+
   test('from prefixes and validation schemas in TypeScript', () => {
     const requests = guessed('fastify', {
       'app.ts': `import users from './users.js'; app.register(users, { prefix: '/v1' });`,

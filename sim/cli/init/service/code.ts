@@ -43,6 +43,7 @@ export class Code {
   /** What a variable or a member stands for. It is looked for where it comes from, and then in what is imported there. */
   definitionOf(located: Located): Located | undefined {
     const [name, origin] = [nameOf(located.node), this.originOf(located)];
+    if (located.node.type === 'MemberExpression' && isOfPackage(located)) return undefined;
     const home = origin ?? located.module;
     const neighbours = [...home.imports.values()].flatMap((file) => this.modules.get(file) ?? []);
     const isVariable = located.node.type === 'Identifier';
@@ -77,6 +78,13 @@ export class Code {
     for (const name of [`"${specifier}"`, ...names]) module.imports.set(name, file);
     this.#add(file);
   }
+}
+
+/** Whether an expression begins with a package, as `_.get` does. The program's own `get` is another function. */
+function isOfPackage({ module, node }: Located): boolean {
+  const root = rootOf(node) ?? '';
+  const value = module.definitions.get(root);
+  return value !== undefined && !module.imports.has(root) && specifierOf(value) !== undefined;
 }
 
 function treeOf(file: string, text: string): AnyNode {

@@ -1,11 +1,14 @@
 /** Finds the fields that a route expects in its body: those that its code reads, and those of its validation schemas. */
-import type { AnyNode, CallExpression } from 'acorn';
+import type { AnyNode, AssignmentExpression, CallExpression } from 'acorn';
 import { fullAncestor } from 'acorn-walk';
 import { type Code, type Located, type Module, nameOf, textOf } from './code.ts';
 import type { Route } from './routes.ts';
 
 /** Keys from the outside in. `*` stands for the elements of a list. */
 export type FieldPath = readonly string[];
+
+/** Ends the path of an object that has more fields than the code shows. */
+export const otherFields = '…';
 
 /** The parts of the request that variables stand for. */
 type Aliases = Map<string, FieldPath>;
@@ -18,12 +21,15 @@ const requestNames = ['req', 'request'];
 export function bodyFields(code: Code, { handlers }: Route): FieldPath[] {
   const reader = new Reader(code);
   for (const handler of handlers) reader.readArgument(handler, 0);
-  return reader.paths.filter(([first]) => first === 'body').map((path) => path.slice(1));
+  const isFilledIn = (path: FieldPath) => reader.filledIn.some((own) => startsWith(path, own));
+  return reader.paths.filter((path) => path[0] === 'body' && !isFilledIn(path)).map((path) => path.slice(1));
 }
 
 class Reader {
   /** From the request. */
   readonly paths: FieldPath[] = [];
+  /** The fields that the code sets before it reads them, as in `user.id = uuid()`. */
+  readonly filledIn: FieldPath[] = [];
   readonly #code: Code;
 
   constructor(code: Code) {
@@ -54,10 +60,18 @@ class Reader {
       this.#bindIn(node, aliases);
       const parent = ancestors.at(-2);
       const isMethod = parent?.type === 'CallExpression' && parent.callee === node;
-      const path = isMethod ? undefined : (pathOf(node, aliases) ?? schemaPath(ancestors));
+      const isTarget = parent?.type === 'AssignmentExpression' && parent.left === node;
+      if (node.type === 'AssignmentExpression') this.#noteAssignment(node, aliases);
+      const path = isMethod || isTarget ? undefined : (pathOf(node, aliases) ?? schemaPath(ancestors));
       if (path !== undefined) this.paths.push(path.at(-1) === 'length' ? path.slice(0, -1) : path);
       if (node.type === 'CallExpression' && depth < depthMax) this.#follow(module, node, aliases, depth);
     });
+  }
+
+  #noteAssignment({ left }: AssignmentExpression, aliases: Aliases): void {
+    const field = left.type === 'MemberExpression' ? pathOf(left, aliases) : undefined;
+    if (field !== undefined && field.length > 1 && !this.paths.some((path) => startsWith(path, field)))
+      this.filledIn.push(field);
   }
 
   #bindIn(node: AnyNode, aliases: Aliases): void {
@@ -98,16 +112,22 @@ class Reader {
     if (paths.every((path) => path === undefined)) return;
     const isSchema = callee.type === 'MemberExpression' && isValidation(callee);
     const target = this.#code.definitionOf({ module, node: isSchema ? callee.object : callee });
-    if (target === undefined) return;
-    const inner: Aliases = new Map();
-    const parameters = 'params' in target.node ? target.node.params : [];
-    for (const [index, parameter] of parameters.entries()) this.#bind(parameter, paths[index], inner);
-    this.#read(target, inner, depth + 1);
+    const known = this.paths.length;
+    if (target !== undefined) {
+      const inner: Aliases = new Map();
+      const parameters = 'params' in target.node ? target.node.params : [];
+      for (const [index, parameter] of parameters.entries()) this.#bind(parameter, paths[index], inner);
+      this.#read(target, inner, depth + 1);
+    }
+    const isUnknownSchema = isSchema && nameOf(callee)!.startsWith('validate') && this.paths.length === known;
+    if (isUnknownSchema && paths[0] !== undefined) this.paths.push([...paths[0], otherFields]);
   }
 }
 
 const extended = (path: FieldPath | undefined, key: string | undefined): FieldPath | undefined =>
   path === undefined || key === undefined ? undefined : [...path, key];
+
+const startsWith = (path: FieldPath, start: FieldPath): boolean => start.every((key, at) => path[at] === key);
 
 const isValidation = (callee: AnyNode): boolean =>
   /^(parse|safeParse|validate)(Async)?$/.test(nameOf(callee) ?? '');

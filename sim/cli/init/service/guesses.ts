@@ -2,7 +2,7 @@
 import { resourceOf, wantedBy } from '../../../runner/openapi/sources.ts';
 import type { FullStep } from '../../../scenario/requests.ts';
 import type { Code } from './code.ts';
-import { bodyFields, type FieldPath } from './fields.ts';
+import { bodyFields, type FieldPath, otherFields } from './fields.ts';
 import { findRoutes, type Route } from './routes.ts';
 
 /** A column in the project's Postgres. */
@@ -52,14 +52,17 @@ function variableFor({ path }: Route, name: string): string {
 function bodyOf(route: Route, paths: readonly FieldPath[], all: readonly Column[]): unknown {
   if (paths.length === 0) return undefined;
   const valueAt = (name: string, below: readonly FieldPath[], resource: string): unknown => {
-    const keys = [...new Set(below.flatMap((path) => path.slice(0, 1)))];
+    const named = new Set(below.flatMap((path) => path.slice(0, 1)));
+    const hasOthers = named.delete(otherFields);
+    const keys = [...named];
     const columns = all.filter(({ table }) => resourceOf(table) === resource);
     const under = (key: string) => below.filter(([first]) => first === key).map((path) => path.slice(1));
     if (keys.includes('*')) return [valueAt(resourceOf(name), under('*'), resource)];
     const isWhole = name === '' || (name === resource && columns.length > 0);
     if (keys.length === 0 && !isWhole) return valueFor(route, name, [...columns, ...all]);
     // What is passed on as a whole probably becomes a row.
-    const fields = keys.length > 0 ? keys : columns.filter(isChosenByClients).map((column) => column.name);
+    const row = keys.length === 0 || (hasOthers && isWhole) ? columns.filter(isChosenByClients) : [];
+    const fields = [...keys, ...row.map((column) => column.name)];
     return Object.fromEntries(fields.map((key) => [key, valueAt(key, under(key), resource)]));
   };
   return valueAt('', paths, resourceOf(withoutVerbs(route.path)));
