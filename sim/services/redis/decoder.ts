@@ -6,11 +6,12 @@ const elementsShown = 8;
 /** What clients and replicas send to set up a connection and to keep it alive. It is shown only if it fails. */
 const routine = /^(auth|client|command|hello|info|ping|replconf)$/;
 /** Clients try these whatever the server's version, and ignore a refusal. */
-const offer = /^CLIENT (SETINFO|MAINT_NOTIFICATIONS)\b/i;
+const offer = /^client (setinfo|maint_notifications)$/i;
 const subscription = /^[ps]?(un)?subscribe$/;
 
 interface Pending {
   readonly name: string;
+  readonly isOffer: boolean;
   readonly sent: Pick<Statement, 'text' | 'where'>;
   isWaiting?: boolean;
 }
@@ -37,7 +38,8 @@ export class RedisDecoder implements Decoder {
       this.#isStream ||= /^(p?sync|monitor)$/.test(name);
       this.#hasSubscribed ||= subscription.test(name);
       const text = shownText([name.toUpperCase(), ...words].join(' '));
-      this.#pending.push({ name, sent: { text, ...(where !== undefined && { where }) } });
+      const isOffer = offer.test(`${name} ${words[0]}`);
+      this.#pending.push({ name, isOffer, sent: { text, ...(where !== undefined && { where }) } });
     }
   }
 
@@ -50,8 +52,7 @@ export class RedisDecoder implements Decoder {
       if (isPush && kind !== this.#pending[0]?.name) continue;
       const command = this.#pending.shift();
       const isError = value instanceof QueryError;
-      if (command === undefined || (routine.test(command.name) && !isError) || offer.test(command.sent.text))
-        continue;
+      if (command === undefined || (routine.test(command.name) && !isError) || command.isOffer) continue;
       this.#report({
         stage: 'done',
         ...command.sent,
