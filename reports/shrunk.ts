@@ -18,7 +18,7 @@ export function sizes(before: Size, after: Size): string {
       ? undefined
       : `${virtual(before.virtualUs)} → ${moment(after.virtualUs)}`,
   ].filter((part) => part !== undefined);
-  return parts.length === 0 ? 'it cannot be made smaller' : parts.join(', ');
+  return parts.length === 0 ? 'nothing was removed' : parts.join(', ');
 }
 
 const change = (before: number, after: number, noun: string): string | undefined =>

@@ -55,7 +55,7 @@ export class Unanswered {
     const unfinished: string[] = [];
     for (const [response, { text }] of this.#received) {
       if (!isOwed(response)) continue;
-      const bytes = response.socket?.bytesWritten ?? 0;
+      const bytes = bytesWritten(response);
       if (response.headersSent) unfinished.push(`${text}, after ${bytes} bytes on its connection`);
       else unanswered.push(text);
     }
@@ -90,4 +90,13 @@ function isDue(response: Response): boolean {
   const { _header: head } = response as { _header?: string | null };
   const type = `content-type: ${response.getHeader('content-type')}`;
   return response.req.complete && !endless.test(head ?? type);
+}
+
+function bytesWritten({ socket }: { readonly socket: { readonly bytesWritten: number } | null }): number {
+  try {
+    return socket?.bytesWritten ?? 0;
+  } catch {
+    // Node's getter throws while the socket flushes its buffer, which is where a kill between two effects can stop a process.
+    return 0;
+  }
 }
