@@ -26,8 +26,8 @@ const names = [
   'replication/primary-swarm',
   'transactions/crashes',
 ];
-/** Ordinary Node programs depend on more of Node: streams, HTTP, files. */
-const programs = ['programs/proper-lockfile/stale-lock', 'programs/notes-with-retries'];
+/** An ordinary program with timers and files. Those that use `fetch` run the undici of their Node, which differs between versions. */
+const programs = ['programs/proper-lockfile/stale-lock'];
 const scenarios = [...names, ...programs].map((name) => join(root, `scenarios/${name}.yaml`));
 
 interface Elsewhere {
