@@ -2,7 +2,13 @@
 
 export type Option =
   /** Milliseconds in programs; scenario files add a unit (`150ms`). */
-  | { readonly type: 'duration'; readonly default: number; readonly min?: number; readonly about: string }
+  | {
+      readonly type: 'duration';
+      readonly default: number;
+      readonly min?: number;
+      readonly max?: number;
+      readonly about: string;
+    }
   | {
       readonly type: 'integer';
       readonly default: number;
