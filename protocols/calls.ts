@@ -15,13 +15,10 @@ import {
 import { duration, type OptionsOf, type OptionTable } from './options.ts';
 
 /** The answer to a call, or undefined if it was refused or timed out. Other errors are thrown. */
-export async function answerOf<T>(call: Promise<T>): Promise<T | undefined> {
-  try {
-    return await call;
-  } catch (error) {
-    if (isCallError(error)) return undefined;
-    throw error;
-  }
+export const answerOf = <T>(call: Promise<T>): Promise<T | undefined> => call.catch(ignoreCallError);
+
+function ignoreCallError(error: unknown): undefined {
+  if (!isCallError(error)) throw error;
 }
 
 /**

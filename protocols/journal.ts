@@ -184,19 +184,23 @@ function encodeBatch(records: readonly Uint8Array[], start: number, ends: number
   let size = 0;
   for (const record of records) size += spanOf(record.length);
   const bytes = new Uint8Array(size);
-  const view = new DataView(bytes.buffer);
   let at = 0;
   for (const record of records) {
-    view.setUint32(at, magic, true);
-    view.setUint32(at + 4, record.length, true);
-    view.setUint32(at + 8, start >>> 0, true);
-    view.setUint32(at + 12, Math.floor(start / 2 ** 32), true);
+    setWord(bytes, at, magic);
+    setWord(bytes, at + 4, record.length);
+    setWord(bytes, at + 8, start >>> 0);
+    setWord(bytes, at + 12, Math.floor(start / 2 ** 32));
     bytes.set(record, at + headerBytes);
-    view.setUint32(at + 16, sumOf(bytes, at, record.length, start + at), true);
+    setWord(bytes, at + 16, sumOf(bytes, at, record.length, start + at));
     at += spanOf(record.length);
     ends.push(start + at);
   }
   return bytes;
+}
+
+/** Little-endian. Creating a `DataView` would take longer than encoding a small batch. */
+function setWord(bytes: Uint8Array, at: number, word: number): void {
+  for (let byte = 0; byte < 4; byte++) bytes[at + byte] = word >>> (8 * byte);
 }
 
 /** Covers length, durable mark, payload and offset, so that a record copied to another place is bad. */

@@ -20,7 +20,13 @@ export function majority(size: number): number {
  * members.
  */
 export function reachedByMajority(values: readonly number[]): number {
-  if (values.length === 0) return 0;
-  const descending = [...values].sort((left, right) => right - left);
-  return descending[majority(values.length) - 1]!;
+  // Clusters are small, and counting is faster than sorting.
+  let largest: number | undefined;
+  for (const value of values) {
+    if (largest !== undefined && value <= largest) continue;
+    let count = 0;
+    for (const other of values) if (other >= value) count++;
+    if (count >= majority(values.length)) largest = value;
+  }
+  return largest ?? 0;
 }

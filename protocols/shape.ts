@@ -112,12 +112,12 @@ type Fields = Readonly<Record<string, Shape<unknown>>>;
 
 /** An object with these properties. It may have others, which a later version of the protocol may have added. */
 export function object<F extends Fields>(fields: F): Shape<{ readonly [K in keyof F]: TypeOf<F[K]> }> {
-  const entries = Object.entries(fields);
+  const [keys, shapes] = [Object.keys(fields), Object.values(fields)];
   return (value) => {
     if (!isObject(value)) return ' is not an object';
-    for (const [key, shape] of entries) {
-      const wrong = shape(value[key]);
-      if (wrong !== undefined) return `.${key}${wrong}`;
+    for (let at = 0; at < keys.length; at += 1) {
+      const wrong = shapes[at]!(value[keys[at]!]);
+      if (wrong !== undefined) return `.${keys[at]}${wrong}`;
     }
     return undefined;
   };

@@ -110,8 +110,7 @@ export class LeaderRoute<W extends Wire> {
     let pauseMs = pauseMsMin;
     if (first !== undefined) this.#turnTo(first);
     for (let number = 1; deadline - clock.elapsed() >= 1; number++) {
-      const numbered = { ...request, id, attempt: number };
-      const attempt = await this.#attempt(kind, numbered, deadline - clock.elapsed());
+      const attempt = await this.#attempt(kind, request, { id, attempt: number }, deadline - clock.elapsed());
       if (typeof attempt === 'object') return attempt.reply;
       if (attempt === 'unknown') certainlyNothing = false;
       // Random, so that clients do not all come back at once.
@@ -127,6 +126,7 @@ export class LeaderRoute<W extends Wire> {
   async #attempt<K extends keyof W & string>(
     kind: K,
     request: Omit<RequestOf<W, K>, 'relay'>,
+    numbers: Omit<Relayed, 'relay'>,
     leftMs: number,
   ): Promise<Attempt<Exclude<ReplyOf<W, K>, Retried>>> {
     const { clock } = this.#host;
@@ -136,9 +136,10 @@ export class LeaderRoute<W extends Wire> {
     // The relay is known to be up, but the leader may be slow to reach through it.
     const attemptMs = Math.max(this.#options.attemptTimeout, relay ? leftMs / 2 : 0);
     const timeoutMs = Math.min(leftMs, attemptMs);
+    const sent = Object.assign({}, request, numbers, { relay }) as RequestOf<W, K>;
     let reply: ReplyOf<W, K>;
     try {
-      reply = await this.#host.call(asked, kind, { ...request, relay } as RequestOf<W, K>, { timeoutMs });
+      reply = await this.#host.call(asked, kind, sent, { timeoutMs });
     } catch (error) {
       if (!isRefused(error) && !isTimedOut(error)) throw error;
       // Behind a relay it is unknown who was silent.
@@ -238,7 +239,7 @@ export class Redirection<W extends Wire> {
   ): Promise<ReplyOf<W, K> | NotLeader> {
     const relayed = request as Relayed;
     if (relayed.relay && leader !== null && leader !== this.#host.id) {
-      const direct = { ...relayed, relay: false } as RequestOf<W, K>;
+      const direct = Object.assign({}, relayed, { relay: false }) as RequestOf<W, K>;
       try {
         return await this.#host.call(leader, kind, direct, { timeoutMs: this.#requestTimeoutMs });
       } catch (error) {
@@ -249,8 +250,7 @@ export class Redirection<W extends Wire> {
     const definite = this.#host.clock.elapsed() - this.#ledUntil > 2 * this.#requestTimeoutMs;
     if (definite && 'seq' in relayed) {
       this.#refused.add(attemptText(relayed as Attempted));
-      const [oldest] = this.#refused;
-      if (this.#refused.size > refusedMax) this.#refused.delete(oldest!);
+      if (this.#refused.size > refusedMax) this.#refused.delete(this.#refused.values().next().value!);
     }
     return { status: 'not leader', leader, definite };
   }

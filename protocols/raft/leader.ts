@@ -137,7 +137,7 @@ export class Leader {
     const { session, seq, operation } = request;
     const command = { kind: 'write', session, seq, operation } as const;
     return this.#requests.once(request, () =>
-      this.propose(this.#time === null ? command : { ...command, at: this.#time.now() }),
+      this.propose(this.#time === null ? command : Object.assign(command, { at: this.#time.now() })),
     );
   }
 
@@ -289,7 +289,7 @@ export class Leader {
     const { host, options, replica } = this.#context;
     const { snapshot } = replica;
     const isStored = await sendSnapshot(snapshot, options.batchCharactersMax, async (part) => {
-      const request = { ...part, term: this.term };
+      const request = Object.assign({}, part, { term: this.term });
       const reply = await answerOf(host.call(progress.id, 'installSnapshot', request, this.#callOptions));
       if (reply === undefined) return null;
       this.#context.onTerm(reply.term);
@@ -310,7 +310,7 @@ export class Leader {
   #requestAfter(prevIndex: number, entries: readonly Entry[]): AppendRequest {
     const { log, commitIndex } = this.#context.replica;
     const request = { term: this.term, prevIndex, prevTerm: log.termAt(prevIndex), entries, commitIndex };
-    return this.#time === null ? request : { ...request, timeMs: this.#time.now() };
+    return this.#time === null ? request : Object.assign(request, { timeMs: this.#time.now() });
   }
 
   /** Stores the log while it is being sent; the leader's own copy counts once it is durable (thesis §10.2.1). */

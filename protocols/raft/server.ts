@@ -225,8 +225,8 @@ class Server implements LeaderContext {
     const hearsLeader =
       this.leaderId !== null && clock.elapsed() - this.#quietSince < options.electionTimeout;
     const voter: Voter = {
-      ...this.#vote.latest,
       log: replica.log,
+      ...this.#vote.latest,
       hasLeader: this.role === 'leader' || hearsLeader,
     };
     const { granted, term, votedFor } = rules.decideVote(voter, from, request);

@@ -51,8 +51,7 @@ interface Seen {
 export function exposeView(server: Seen): void {
   const { replica } = server;
   const shown = replicaView(replica, () => (server.role === 'leader' ? undefined : server.countdown?.()));
-  const view: Live<RaftView> & typeof shown = {
-    ...shown,
+  const view: Live<RaftView> & typeof shown = Object.assign(shown, {
     role: server.role,
     term: 0,
     durableVote: server.durableVote,
@@ -63,7 +62,7 @@ export function exposeView(server: Seen): void {
     reads: null,
     lags: server.lags,
     statistics: server.statistics,
-  };
+  });
   server.host.expose(() => {
     updateReplicaView(view, replica);
     view.role = server.role;

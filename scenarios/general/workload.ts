@@ -42,9 +42,9 @@ export function createWorkload<Client, const Table extends OptionTable, Name ext
     // Also in a script, or its connection would make other random choices than that of the run which it repeats.
     const own = connectsTwice && { client: shared.connect(host) };
     const context: ClientContext<Client, Table> = {
+      host,
       ...shared,
       options: shared.options as OptionsOf<Table>,
-      host,
       client: shared.connect(host),
       operate: shared.session(host).operate,
       think: () => think(shared, host),
@@ -57,7 +57,7 @@ export function createWorkload<Client, const Table extends OptionTable, Name ext
       if (handler !== undefined) return handler(question);
       throw new TypeError(`workload "${info.name}" has ${info.operations.join(', ')}, not "${question.f}"`);
     };
-    return { context: { ...context, ...own }, perform };
+    return { context: own ? { ...context, ...own } : context, perform };
   };
   return {
     ...info,

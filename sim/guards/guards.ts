@@ -2,7 +2,7 @@
  * Keeps protocol code from using real time, real randomness and the outside world. A *slice* is an uninterrupted piece of
  *
  * Invariants
- * 1. Nothing is guarded outside a slice: globals are restored, and wrappers pass calls through.
+ * 1. Nothing is guarded outside a slice: globals are restored (but see `keepWrappers`), and wrappers pass calls through.
  * 2. A wrapper reports to `armed`, the guard of the current slice. It is never set after `off`.
  * 3. Afterwards everything is as it was before, including fake timers of a test.
  */
@@ -103,7 +103,16 @@ export async function whileLoading<T>(load: () => Promise<T>): Promise<T> {
   }
 }
 
-/** The same for an instance of a program that is created in the middle of a slice. */
+/**
+ * Leaves the wrappers of global variables in place between slices, where they pass calls through, until the returned function is called.
+ * Only for a thread in which no other code runs meanwhile.
+ */
+export function keepWrappers(): () => void {
+  swapIn();
+  return swapOut;
+}
+
+/** Like `whileLoading`, for an instance of a program that is created in the middle of a slice. */
 export function whileInstantiating<T>(create: () => T): T {
   swapIn();
   try {
@@ -208,12 +217,17 @@ function prepareSwaps(): Swap[] {
   return prepared;
 }
 
+const allowedProperties = new WeakMap<object, PropertyDescriptor>();
+
 function allowedProperty(original: unknown): PropertyDescriptor | undefined {
   if (typeof original !== 'function') return undefined;
-  const value = new Proxy(original, {
-    apply: (target, self, args) => unguarded(() => Reflect.apply(target, self, args)),
-  });
-  return { value, writable: true, configurable: true, enumerable: true };
+  if (!allowedProperties.has(original)) {
+    const value = new Proxy(original, {
+      apply: (target, self, args) => unguarded(() => Reflect.apply(target, self, args)),
+    });
+    allowedProperties.set(original, { value, writable: true, configurable: true, enumerable: true });
+  }
+  return allowedProperties.get(original);
 }
 
 function forbiddenProperty(
@@ -261,9 +275,11 @@ function describe(owner: object, key: string): PropertyDescriptor | undefined {
 function swapAll(all: readonly Swap[]): () => void {
   const before: (PropertyDescriptor | undefined)[] = [];
   for (const { owner, key, guarded } of all) {
-    before.push(Object.getOwnPropertyDescriptor(owner, key));
+    const current = Object.getOwnPropertyDescriptor(owner, key);
+    before.push(current);
     const descriptor = typeof guarded === 'function' ? guarded() : guarded;
-    if (descriptor !== undefined) Reflect.defineProperty(owner, key, descriptor);
+    if (current?.writable && descriptor?.writable) owner[key] = descriptor.value;
+    else if (descriptor !== undefined) Reflect.defineProperty(owner, key, descriptor);
   }
   return () => {
     for (const [index, { owner, key }] of all.entries()) {

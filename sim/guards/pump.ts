@@ -43,7 +43,8 @@ const memoryEveryMs = 50;
 /** Creates a pump for one run at a time. Runs with different pumps may interleave in one process. */
 export async function makePump(options: PumpOptions = {}): Promise<Pump> {
   const { guards, heartbeat = new Heartbeat() } = options;
-  const drain = options.way === 'hop' ? undefined : await probeDrain();
+  probedDrain ??= probeDrain();
+  const drain = options.way === 'hop' ? undefined : await probedDrain;
   const hop = drain === undefined && (await probeQuietHop()) ? quietHop : tickHop;
   let slice: Slice | undefined;
   const noteMemory = () => {
@@ -87,6 +88,7 @@ const slices: Slice[] = [];
 /** An error thrown by `onUnhandled` itself; the loop must fail with it. */
 let failure: { readonly error: unknown } | undefined;
 let giveBack = () => {};
+let probedDrain: ReturnType<typeof probeDrain> | undefined;
 /** When the memory of this thread was measured last. */
 let measuredMs = Number.NEGATIVE_INFINITY;
 

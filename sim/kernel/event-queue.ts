@@ -39,7 +39,7 @@ export class EventQueue {
   #causes: Float64Array;
   #payloads: unknown[] = [];
 
-  constructor(capacity = 256) {
+  constructor(capacity = 64) {
     this.#heapTimes = new Float64Array(capacity);
     this.#heapSlots = new Uint32Array(capacity);
     this.#ties = new Uint32Array(capacity);

@@ -149,6 +149,13 @@ export class EsModule implements Importable {
     return this.#namespace;
   }
 
+  /** Its exports as they are now, in a plain object. That is much cheaper than a namespace. */
+  exports(): Record<string, unknown> {
+    const exports: Record<string, unknown> = {};
+    for (const name of this.names().sort()) exports[name] = this.getter(name)?.();
+    return exports;
+  }
+
   #find({ from, name }: Imported): (() => unknown) | undefined {
     const module = this.#requests[from]!;
     return name === null ? () => module.namespace() : module.getter(name);

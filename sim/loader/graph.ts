@@ -92,7 +92,7 @@ export class Graph {
       '$module',
       names.import,
       names.meta,
-      ...(source.isTyped ? [commonJsNames] : []),
+      ...(source.isTyped && source.mentionsCommonJs ? [commonJsNames] : []),
       scope,
     ];
     const head = [

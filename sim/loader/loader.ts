@@ -11,21 +11,25 @@ import type { Source } from './sources.ts';
 type Importer = Pick<Source, 'file' | 'folder' | 'isLikeCommonJs'>;
 
 export class Loader {
-  readonly commonJs: CommonJs;
   readonly #environment: Environment;
   /** By file, and the query of the URL with which it was imported. */
   readonly #esModules = new Map<string, EsModule>();
   readonly #foreign = new Map<string, ForeignModule>();
   /** What `require` returns for ES modules. */
   readonly #required = new Map<EsModule, unknown>();
+  #commonJs: CommonJs | undefined;
   #main: string | undefined;
 
   constructor(environment: Environment) {
     this.#environment = environment;
-    this.commonJs = createCommonJs(environment, {
+  }
+
+  get commonJs(): CommonJs {
+    this.#commonJs ??= createCommonJs(this.#environment, {
       require: (source) => this.#require(source),
       importFor: (source) => this.importFor(source),
     });
+    return this.#commonJs;
   }
 
   /**
@@ -38,14 +42,14 @@ export class Loader {
     text?: string,
   ): { exports(): Record<string, unknown>; readonly pending: Promise<unknown> | undefined } {
     const { sources, pathOf } = this.#environment;
-    const { Module } = this.commonJs;
     expectSlowEvent();
     const source = text === undefined ? sources.get(file) : sources.fromText(file, text);
     this.#main = file;
     if (source.interface !== undefined) {
       const module = this.#esModule(source);
-      return { pending: module.evaluate(), exports: () => module.namespace() as Record<string, unknown> };
+      return { pending: module.evaluate(), exports: () => module.exports() };
     }
+    const { Module } = this.commonJs;
     const path = pathOf(file);
     const exports =
       text === undefined
@@ -109,12 +113,12 @@ export class Loader {
     const { graph, scope, evaluate, loading } = this.#environment;
     const linked = graph.link(source, scope.names);
     const create = (connections: Connections) => {
-      const meta = source.code.includes('import.meta') ? this.#metaOf(source, query) : undefined;
+      const meta = source.mentionsMeta ? this.#metaOf(source, query) : undefined;
       const own = [
         connections,
         this.importFor(source),
         meta,
-        ...(source.isTyped ? this.#commonJsOf(source) : []),
+        ...(source.isTyped && source.mentionsCommonJs ? this.#commonJsOf(source) : []),
       ];
       return evaluate(linked.compiled)(...own, ...scope.values) as () => unknown;
     };

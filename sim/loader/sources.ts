@@ -20,6 +20,7 @@ export interface Compiled {
 
 /** The parameters of a CommonJS module. */
 export const commonJsNames = 'exports, require, module, __filename, __dirname';
+const commonJsName = new RegExp(`\\b(${commonJsNames.replaceAll(', ', '|')}|eval)\\b`);
 
 /** One JavaScript or TypeScript file. */
 export class Source {
@@ -35,6 +36,9 @@ export class Source {
   readonly isTyped: boolean;
   /** Whether it is TypeScript that a compiler would turn into CommonJS. Its imports then behave like `require`. */
   readonly isLikeCommonJs: boolean;
+  /** Whether its text has `import.meta`, and the variables of CommonJS. Creating them costs more than running a small module. */
+  readonly mentionsMeta: boolean;
+  readonly mentionsCommonJs: boolean;
   readonly #body: string;
   readonly #compiled = new Map<string, Compiled>();
 
@@ -46,6 +50,8 @@ export class Source {
     this.code = code;
     this.isTyped = needsCompiler(file);
     this.isLikeCommonJs = this.isTyped && format !== 'module';
+    this.mentionsMeta = code.includes('import.meta');
+    this.mentionsCommonJs = commonJsName.test(code);
     const own = this.isTyped ? 'either' : format;
     const { body, interface: found } = this.#plain(own) ?? translated(code, file, own);
     this.#body = body;

@@ -31,8 +31,7 @@ export class Assertions {
       },
       leave: () => {
         pump.leave();
-        if (outer === undefined) delete place[monitorKey];
-        else place[monitorKey] = outer;
+        place[monitorKey] = outer;
       },
     };
   }

@@ -7,26 +7,26 @@ import type { RunAvailability } from './outcome.ts';
 /** Faults that stop their machines. */
 const stopping: readonly FaultKind[] = ['kill', 'pause', 'restart'];
 
+type StartedPeriod = FaultPeriod & { readonly started: StartedFault };
+
 /** @param endUs the end of the run */
 export function createFaultTimeline(
   started: readonly StartedFault[],
   endUs: number,
-): FaultTimeline & { readonly faults: readonly (FaultPeriod & { readonly started: StartedFault })[] } {
+): FaultTimeline & { readonly faults: readonly StartedPeriod[] } {
   const faults = started
     // Membership changes are permanent, and break nothing.
     .filter(({ line }) => line.fault.kind !== 'members')
-    .map((fault) => ({ ...periodOf(fault, endUs), started: fault }));
+    .map((fault) => periodOf(fault, endUs));
   return { faults, endUs };
 }
 
-function periodOf(
-  { line, hosts, endedUs = Number.POSITIVE_INFINITY }: StartedFault,
-  endUs: number,
-): FaultPeriod {
+function periodOf(started: StartedFault, endUs: number): StartedPeriod {
+  const { line, hosts, endedUs = Number.POSITIVE_INFINITY } = started;
   const { atUs: fromUs, fault } = line;
   const restartUs = fault.kind === 'kill' ? fault.restartAfterUs : undefined;
   const toUs = Math.min(endedUs, endUs, fromUs + (restartUs ?? Number.POSITIVE_INFINITY));
-  return { fromUs, toUs, ...(stopping.includes(fault.kind) && { stopped: hosts }) };
+  return stopping.includes(fault.kind) ? { fromUs, toUs, stopped: hosts, started } : { fromUs, toUs, started };
 }
 
 /** Undefined if the clients called nothing. */
@@ -46,5 +46,5 @@ export function measureRunAvailability(
     if (sharedUs <= mostUs) continue;
     [most, mostUs] = [fault, sharedUs];
   }
-  return { ...availability, longestGap: { ...longestGap, ...(most && { fault: factsOf(most) }) } };
+  return Object.assign(availability, { longestGap: Object.assign(longestGap, most && { fault: factsOf(most) }) });
 }

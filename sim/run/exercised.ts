@@ -1,5 +1,6 @@
 /** What a run has shown to work. A sweep passes only if its runs together have shown enough. */
 import { answerOf, type History, illegal, type Model, type Operation } from '../check/index.ts';
+import type { FinishedRun } from '../scenario/content.ts';
 import { finishedRun, type Run } from './build.ts';
 import type { Exercised, KindCounts } from './outcome.ts';
 
@@ -8,7 +9,8 @@ const calmUsMin = 1_000_000;
 
 export function exercisedIn(run: Run): Exercised {
   const { workload } = run.scenario;
-  const { history, model } = finishedRun(run);
+  const finished = finishedRun(run);
+  const { history, model } = finished;
   const finalReads = run.clients?.finalReads?.map(({ operation }) => operation);
   const readsBack =
     finalReads !== undefined
@@ -19,7 +21,7 @@ export function exercisedIn(run: Run): Exercised {
           ? returnsWrittenValue(history)
           : undefined;
   return {
-    kinds: countKinds([...history, ...(finalReads ?? [])], listedKinds(run), calmSinceUs(run)),
+    kinds: countKinds([...history, ...(finalReads ?? [])], listedKinds(run), calmSinceUs(run, finished)),
     ...(readsBack !== undefined && { readsBack }),
     ...(isIdle(run) && { isIdle: true }),
   };
@@ -38,8 +40,7 @@ const listedKinds = ({ clients }: Run): string[] =>
   );
 
 /** When the last fault ended; infinite if there was none, or if the run does not promise that anything works afterwards. */
-function calmSinceUs(run: Run): number {
-  const { faultTimeline, recoveryUs } = finishedRun(run);
+function calmSinceUs(run: Run, { faultTimeline, recoveryUs }: FinishedRun): number {
   const lastUs = (faultTimeline.faults ?? []).reduce((last, { toUs }) => Math.max(last, toUs), 0);
   const sinceUs = Math.min(lastUs, recoveryUs?.from ?? lastUs);
   // With `model: self`, clients hardly act after the faults. The final state shows whether the system works.

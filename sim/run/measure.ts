@@ -25,12 +25,12 @@ export function measure(
     events: world.loop.event + 1,
     virtualUs: world.nowUs,
     faults: faults.counts(),
-    drawn: {
-      ...Object.fromEntries(run.settings.map(({ path, value }) => [path, value])),
-      ...run.nemesis?.drawn,
-      ...run.recovery.drawn,
-      ...world.buggify?.drawn,
-    },
+    drawn: Object.assign(
+      Object.fromEntries(run.settings.map(({ path, value }) => [path, value])),
+      run.nemesis?.drawn,
+      run.recovery.drawn,
+      world.buggify?.drawn,
+    ),
     ...(Object.values(damage).some((total) => total > 0) && { damage }),
     ...(halts > 0 && { halts }),
     ...(run.scenario.machines && {
@@ -49,7 +49,7 @@ export function measure(
     },
     exercised: exercisedIn(run),
     ...(availability && { availability }),
-    sometimes: { ...checks.sometimes(), ...run.assertions.sometimes },
+    sometimes: Object.assign(checks.sometimes(), run.assertions.sometimes),
   };
 }
 

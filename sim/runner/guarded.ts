@@ -1,7 +1,7 @@
 /** Runs simulations in this thread, guarded against real time, real randomness and the outside world. */
 
 import { onPrint, type Print } from '../guards/console.ts';
-import { holdGuards } from '../guards/guards.ts';
+import { holdGuards, keepWrappers } from '../guards/guards.ts';
 import type { NondeterminismReport } from '../guards/nondeterminism.ts';
 import { type Guards, makePump } from '../guards/pump.ts';
 import { onRestart, type Preparation } from '../guards/restart.ts';
@@ -28,16 +28,16 @@ export async function runGuarded(
 ): Promise<Outcome> {
   for (let restarts = 0; ; restarts++) {
     const watch = new Watch();
+    // A thread with a heartbeat is a worker, which does nothing else between the slices of a run.
+    const removeWrappers = heartbeat && keepWrappers();
     try {
       const pump = await makePump({ guards: watch, ...(heartbeat && { heartbeat }) });
       const own = typeof options === 'function' ? options() : options;
-      const outcome = await simulate(scenario, seed, catalogue, realTime?.paced(pump) ?? pump, {
-        ...own,
-        ...watch.hooks,
-      });
+      const outcome = await simulate(scenario, seed, catalogue, realTime?.paced(pump) ?? pump, Object.assign({}, own, watch.hooks));
       if (watch.preparations.size === 0) return outcome;
     } finally {
       watch.release();
+      removeWrappers?.();
       await realTime?.close();
     }
     for (const prepare of watch.preparations) await prepare(restarts);

@@ -48,7 +48,7 @@ export async function performJob(job: Job, program: Program, heartbeat?: Heartbe
       own,
       ownSeed,
       catalogue,
-      () => ({ ...(createDriver && { driver: createDriver() }), serialCache, ...options() }),
+      () => ({ serialCache, ...(createDriver && { driver: createDriver() }), ...options() }),
       heartbeat,
       realTime,
     );
@@ -74,7 +74,7 @@ export async function performJob(job: Job, program: Program, heartbeat?: Heartbe
   }
 
   const run = (own: string, record: 'lean' | 'full', probe?: () => Probe) =>
-    simulate(scenario, own, () => ({ ...settings, record, ...(probe && { probe: probe() }) }));
+    simulate(scenario, own, () => Object.assign({}, settings, { record }, probe && { probe: probe() }));
   const record = settings?.record ?? 'lean';
   const asAsked = (outcome: Outcome) => (record === 'full' ? outcome : withoutRecord(outcome));
   if (twice === 'after another') {

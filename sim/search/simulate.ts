@@ -33,5 +33,5 @@ export async function simulate(
   { observe, ...options }: RunOptions = {},
 ): Promise<Outcome> {
   const observer = observe && { observer: observers[observe] };
-  return runScenario(scenario, parseSeed(seed), catalogue, pump, { ...options, ...observer });
+  return runScenario(scenario, parseSeed(seed), catalogue, pump, Object.assign(options, observer));
 }

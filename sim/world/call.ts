@@ -14,14 +14,20 @@ export class CallRefused extends Refused {}
 
 const refused = (reason: string): CallRefused => withoutStack(() => new CallRefused(reason));
 
-/** The stack would show only the event loop of the simulator, and capturing it takes microseconds. */
-function withoutStack<T>(make: () => T): T {
-  const { stackTraceLimit } = Error;
-  Error.stackTraceLimit = 0;
+/**
+ * The stack would show only the event loop of the simulator. Capturing it takes microseconds, even with a limit of 0; V8 does not try if the
+ * limit is no number.
+ */
+function withoutStack<T extends Error>(make: () => T): T {
+  const limits: { stackTraceLimit: number | undefined } = Error;
+  const { stackTraceLimit } = limits;
+  limits.stackTraceLimit = undefined;
   try {
-    return make();
+    const error = make();
+    error.stack = `${error.name}: ${error.message}`;
+    return error;
   } finally {
-    Error.stackTraceLimit = stackTraceLimit;
+    limits.stackTraceLimit = stackTraceLimit;
   }
 }
 

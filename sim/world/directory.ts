@@ -27,13 +27,22 @@ const tornRenames = ['done', 'both names', 'no target', 'empty target'] as const
 /** What a power loss leaves of a change. */
 type Remainder = (typeof tornRenames)[number] | 'nothing';
 
+const noNames: ReadonlyMap<string, StoredFile> = new Map();
+
+/** Several times as fast as `new Map(names)`. */
+function copyOf(names: ReadonlyMap<string, StoredFile>): Map<string, StoredFile> {
+  const copy = new Map<string, StoredFile>();
+  for (const [name, file] of names) copy.set(name, file);
+  return copy;
+}
+
 export class Directory {
   /** What readers see. */
   #current = new Map<string, StoredFile>();
   #durable = new Map<string, StoredFile>();
   #unsynced: NameChange[] = [];
   /** What a lying sync has claimed since the last honest one. */
-  #claimed: ReadonlyMap<string, StoredFile> = new Map();
+  #claimed = noNames;
   #lost: readonly NameChange[] = [];
   /** How many syncs have started, and the number of the latest one that has succeeded. */
   #syncsStarted = 0;
@@ -93,7 +102,7 @@ export class Directory {
 
   /** Starts a sync of the current names. The returned function ends it. A sync that fails changes nothing. */
   beginSync(): (outcome: SyncOutcome) => void {
-    const names = new Map(this.#current);
+    const names = copyOf(this.#current);
     const last = this.#unsynced.at(-1);
     this.#syncsStarted += 1;
     const sync = this.#syncsStarted;
@@ -104,7 +113,7 @@ export class Directory {
       if (sync < this.#syncDone) return;
       this.#syncDone = sync;
       this.#durable = names;
-      this.#claimed = new Map();
+      this.#claimed = noNames;
       if (last !== undefined) this.#unsynced.splice(0, this.#unsynced.indexOf(last) + 1);
     };
   }
@@ -141,7 +150,7 @@ export class Directory {
   }
 
   loseUnsynced(): void {
-    this.#restore(new Map(this.#durable), this.#unsynced);
+    this.#restore(copyOf(this.#durable), this.#unsynced);
   }
 
   loseAll(): void {
@@ -162,7 +171,7 @@ export class Directory {
   }
 
   #replay(remainderOf: (change: NameChange) => Remainder): number {
-    const names = new Map(this.#durable);
+    const names = copyOf(this.#durable);
     const damaged: NameChange[] = [];
     for (const change of this.#unsynced) {
       const remainder = remainderOf(change);
@@ -176,9 +185,9 @@ export class Directory {
   #restore(names: Map<string, StoredFile>, lost: readonly NameChange[] = []): void {
     this.#lost = lost;
     this.#current = names;
-    this.#durable = new Map(names);
+    this.#durable = copyOf(names);
     this.#unsynced = [];
-    this.#claimed = new Map();
+    this.#claimed = noNames;
   }
 }
 

@@ -3,9 +3,10 @@
  * `beginSyncNames`. The disk outlives the programs on its machine.
  */
 import { Directory, type Draw, type LostName } from './directory.ts';
+import type { Change } from './file-content.ts';
 import { type FileLoss, losePower } from './power-loss.ts';
 import type { Storage } from './spec.ts';
-import type { Change, StoredFile, SyncOutcome } from './stored-file.ts';
+import type { StoredFile, SyncOutcome } from './stored-file.ts';
 
 /** See `DiskSpec`. */
 export interface DiskTraits {
@@ -32,7 +33,7 @@ export class StoredFiles {
   }
 
   write(name: string, offset: number, bytes: Uint8Array): void {
-    this.#change(name, { offset, bytes: bytes.slice() });
+    this.#change(name, { offset, bytes: new Uint8Array(bytes) });
   }
 
   /** Creates an empty file. It replaces any other with this name. */
@@ -57,7 +58,7 @@ export class StoredFiles {
   /** Adds a file that was there before the run, and is therefore durable. */
   install(name: string, bytes: Uint8Array): void {
     const file = this.#directory.install(name);
-    file.change({ offset: 0, bytes: bytes.slice() });
+    file.change({ offset: 0, bytes: new Uint8Array(bytes) });
     file.beginSync()('honest');
   }
 

@@ -24,7 +24,7 @@ export function createSampler(distribution: Distribution): Sampler {
 
 /** Each quantile is computed when it is first needed: many faults end after a few samples. */
 class Table {
-  readonly #known = new Float64Array(buckets + 1).fill(Number.NaN);
+  #known: (number | undefined)[] | undefined;
   readonly #quantile: (index: number) => number;
 
   constructor(quantile: (index: number) => number) {
@@ -32,11 +32,9 @@ class Table {
   }
 
   at(index: number): number {
-    const known = this.#known[index]!;
-    if (!Number.isNaN(known)) return known;
-    const quantile = this.#quantile(index);
-    this.#known[index] = quantile;
-    return quantile;
+    this.#known ??= new Array(buckets + 1);
+    this.#known[index] ??= this.#quantile(index);
+    return this.#known[index];
   }
 
   /** The value between a quantile and the next one, in whole microseconds. */

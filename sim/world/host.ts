@@ -112,12 +112,14 @@ class SimulatedHost<W extends Wire> implements Host<W>, Omit<ProcessHost, keyof 
     kind: K,
     handler: (request: RequestOf<W, K>, from: HostId) => ReplyOf<W, K> | Promise<ReplyOf<W, K>>,
   ): void {
-    const { name, number, registrations } = this.#kinds.of(kind);
-    const { handlers, machine } = this.#incarnation;
+    const handled = this.#kinds.of(kind);
+    const { name, number } = handled;
+    const { handlers } = this.#incarnation;
     if (handlers[number] !== undefined) throw new Error(`${this.id} already has a handler for '${name}'`);
     handlers[number] = handler as Handler;
-    // Capturing a stack takes microseconds, so it is not repeated after a restart.
-    registrations[machine.index] ??= new Error();
+    // Capturing a stack takes as long as ten events, so it is done once for all machines and incarnations with this code.
+    const code = String(handler);
+    if (!handled.registrations.some((one) => one.code === code)) handled.registrations.push({ code, error: new Error() });
   }
 
   accept(shapes: Shapes<W>): void {
@@ -266,7 +268,8 @@ function succeeded(incarnation: Incarnation, packet: Packet, value: unknown): vo
   } catch (error) {
     const invalid = invalidReply(packet.kind.name, error);
     // The handler has returned, so the stack has no line of the program. The caller of `host.on` is the closest one.
-    const callers = packet.kind.registrations[incarnation.machine.index]?.stack?.split('\n').slice(2) ?? [];
+    const code = String(incarnation.handlers[packet.kind.number]);
+    const callers = packet.kind.registrations.find((one) => one.code === code)?.error.stack?.split('\n').slice(2) ?? [];
     invalid.stack = [String(invalid), ...callers].join('\n');
     failed(incarnation, packet, invalid);
   }

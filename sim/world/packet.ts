@@ -81,8 +81,8 @@ export class MessageKind {
   /** Numbers the kinds of a network from 0, as an index for handlers; -1 for replies, which have none. */
   readonly number: number;
   readonly hash: number;
-  /** By machine: an error whose stack shows where the program has registered its handler. */
-  readonly registrations: (Error | undefined)[] = [];
+  /** The source code of each of its handlers, and an error whose stack shows where it was registered. */
+  readonly registrations: { readonly code: string; readonly error: Error }[] = [];
   /** By sender, then receiver. */
   readonly #sent: (Uint32Array | undefined)[];
   #reply: MessageKind | undefined;
@@ -91,7 +91,7 @@ export class MessageKind {
     this.name = name;
     this.number = number;
     this.hash = hashText(name);
-    this.#sent = Array.from({ length: machines }, () => undefined);
+    this.#sent = new Array(machines);
   }
 
   /** The kind of the packets that reply to this one. */

@@ -1,7 +1,8 @@
 /** What a power loss does to changes that were not synced. */
 import type { Directory, Draw } from './directory.ts';
+import type { Change } from './file-content.ts';
 import type { Storage } from './spec.ts';
-import type { Change, StoredFile } from './stored-file.ts';
+import type { StoredFile } from './stored-file.ts';
 
 /** What one file has lost. */
 export interface FileLoss {

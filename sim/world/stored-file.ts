@@ -7,60 +7,15 @@
  * from fsync Failures?*, USENIX ATC 2020, §3). Truncations are metadata and stay for the next sync.
  */
 import { invariant } from '../kernel/invariant.ts';
-
-export type Change =
-  | { readonly offset: number; readonly bytes: Uint8Array }
-  /** A truncation. */
-  | { readonly length: number };
-
-class Content {
-  #buffer = new Uint8Array(0);
-  length = 0;
-
-  read(offset: number, length: number): Uint8Array {
-    return this.#buffer.slice(Math.min(offset, this.length), Math.min(offset + length, this.length));
-  }
-
-  apply(change: Change): void {
-    if ('bytes' in change) {
-      const end = change.offset + change.bytes.length;
-      this.#resize(Math.max(end, this.length));
-      this.#buffer.set(change.bytes, change.offset);
-    } else {
-      if (change.length < this.length) this.#buffer.fill(0, change.length, this.length);
-      this.#resize(change.length);
-    }
-  }
-
-  /** Like a write that cannot extend the file: what would be beyond its end is ignored. */
-  overwrite(offset: number, bytes: Uint8Array): void {
-    if (offset < this.length) this.#buffer.set(bytes.subarray(0, this.length - offset), offset);
-  }
-
-  copy(): Content {
-    const copy = new Content();
-    copy.#buffer = this.#buffer.slice(0, this.length);
-    copy.length = this.length;
-    return copy;
-  }
-
-  #resize(length: number): void {
-    if (length > this.#buffer.length) {
-      const grown = new Uint8Array(Math.max(length, this.#buffer.length * 2, 64));
-      grown.set(this.#buffer.subarray(0, this.length));
-      this.#buffer = grown;
-    }
-    this.length = length;
-  }
-}
+import { type Change, FileContent } from './file-content.ts';
 
 /** What a sync does in the end. `lies`: it reports success, but makes nothing durable. */
 export type SyncOutcome = 'honest' | 'lies' | 'fails';
 
 export class StoredFile {
-  durable = new Content();
+  durable = new FileContent();
   /** What readers see. */
-  current = new Content();
+  current = new FileContent();
   /** The changes that are not durable yet, oldest first. */
   unsynced: Change[] = [];
 

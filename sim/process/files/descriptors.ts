@@ -125,7 +125,7 @@ export class Descriptors {
     }
     const offset = (open.flags & O_APPEND) !== 0 ? open.inode.size : (at ?? open.position);
     if (offset + bytes.length > fileBytesMax) throw errno('EFBIG');
-    if (open.path === '') open.inode.file.change({ offset, bytes: bytes.slice() });
+    if (open.path === '') open.inode.file.change({ offset, bytes: new Uint8Array(bytes) });
     else this.#disk.write(open.path, offset, bytes);
     if (at === null) open.position = offset + bytes.length;
     this.#modified(open);

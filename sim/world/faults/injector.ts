@@ -46,7 +46,7 @@ export function aimedAt(
   machines: readonly Machine[],
 ): Pick<Injection, 'fault' | 'hosts'> {
   const hosts = machines.map(({ id }) => id);
-  return { fault: { ...fault, targets: hosts }, hosts };
+  return { fault: Object.assign({}, fault, { targets: hosts }), hosts };
 }
 
 /** The common part of faults that end on each machine separately. */
@@ -54,11 +54,11 @@ export function onEach(
   fault: TargetedFault,
   machines: readonly Machine[],
   end: (machine: Machine) => void,
-): Pick<Injection, 'fault' | 'hosts' | 'undo' | 'heal'> {
+): Required<Pick<Injection, 'fault' | 'hosts' | 'undo' | 'heal'>> {
   return {
-    ...aimedAt(fault, machines),
     undo: () => machines.forEach(end),
     heal: (core) => machines.filter((machine) => core.has(machine)).forEach(end),
+    ...aimedAt(fault, machines),
   };
 }
 

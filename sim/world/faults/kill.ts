@@ -48,11 +48,13 @@ export const kill: FaultInjector<'kill'> = {
     if (fault.restartAfterUs !== undefined) world.at(world.nowUs + fault.restartAfterUs, ending.undo);
     // Before its first effect, a program may have logged something or drawn a random number. A script must let it do that, too.
     const interrupts = options.interrupts?.effects === 0 ? options.interrupts.machine.id : undefined;
+    const { hosts, undo, heal } = ending;
+    const isMidTurn = interrupts !== undefined || afterEffects.some((effects) => effects > 0);
     return {
-      ...ending,
-      ...((interrupts !== undefined || afterEffects.some((effects) => effects > 0)) && {
-        fault: { ...fault, targets: ending.hosts, afterEffects, ...(interrupts && { interrupts }) },
-      }),
+      fault: Object.assign(ending.fault, isMidTurn && { afterEffects }, interrupts && { interrupts }),
+      hosts,
+      undo,
+      heal,
       down: targets,
       tookEffect: () => isAllowed && targets.some((machine) => machine.kills > killsBefore.get(machine)!),
     };

@@ -84,7 +84,7 @@ export class Nemesis {
   /** Draws what a fault does, and how long it lasts. */
   plan(draft: FaultDraft): PlannedFault {
     const lastsUs = this.#prepare().lasts.next(this.#world.choices.stream(`${draft.label} lasts`));
-    return { ...draft, lastsUs, fault: this.drawFault(draft) };
+    return { label: draft.label, kind: draft.kind, lastsUs, fault: this.drawFault(draft) };
   }
 
   drawFault({ label, kind }: FaultDraft): Fault {

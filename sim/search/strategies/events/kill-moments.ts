@@ -58,8 +58,7 @@ export const killOf = (
   kill: FaultOf<'kill'>,
   machines: readonly Machine[],
   storage: Storage,
-): FaultOf<'kill'> => ({
-  ...kill,
+): FaultOf<'kill'> => Object.assign({}, kill, {
   targets: machines.map(({ id }) => id),
   storage,
   afterEffects: machines.map(() => 0),

@@ -1,0 +1,65 @@
+/** The bytes of a file. Most are never read before they are replaced, so changes are only applied when someone looks. */
+
+/** Its bytes never change. */
+export type Change =
+  | { readonly offset: number; readonly bytes: Uint8Array }
+  /** A truncation. */
+  | { readonly length: number };
+
+/** Limits the memory of a file that is overwritten again and again. */
+const pendingMax = 64;
+const noBytes = new Uint8Array(0);
+
+export class FileContent {
+  length = 0;
+  /** The content before the pending changes. It is zero from `#bufferLength` on. */
+  #buffer = noBytes;
+  #bufferLength = 0;
+  #pending: Change[] = [];
+
+  read(offset: number, length: number): Uint8Array {
+    return this.#bytes().slice(Math.min(offset, this.length), Math.min(offset + length, this.length));
+  }
+
+  apply(change: Change): void {
+    this.length = 'bytes' in change ? Math.max(this.length, change.offset + change.bytes.length) : change.length;
+    if (this.#pending.push(change) === pendingMax) this.#bytes();
+  }
+
+  /** Like a write that cannot extend the file: what would be beyond its end is ignored. */
+  overwrite(offset: number, bytes: Uint8Array): void {
+    if (offset < this.length) this.#bytes().set(bytes.subarray(0, this.length - offset), offset);
+  }
+
+  copy(): FileContent {
+    const copy = new FileContent();
+    copy.length = this.length;
+    copy.#buffer = this.#buffer.slice(0, this.#bufferLength);
+    copy.#bufferLength = this.#bufferLength;
+    copy.#pending = [...this.#pending];
+    return copy;
+  }
+
+  /** The buffer with all changes. */
+  #bytes(): Uint8Array {
+    if (this.#pending.length === 0) return this.#buffer;
+    for (const change of this.#pending) {
+      if ('bytes' in change) {
+        this.#resize(Math.max(this.#bufferLength, change.offset + change.bytes.length));
+        this.#buffer.set(change.bytes, change.offset);
+      } else this.#resize(change.length);
+    }
+    this.#pending = [];
+    return this.#buffer;
+  }
+
+  #resize(length: number): void {
+    if (length < this.#bufferLength) this.#buffer.fill(0, length, this.#bufferLength);
+    if (length > this.#buffer.length) {
+      const grown = new Uint8Array(Math.max(length, this.length, this.#buffer.length * 2));
+      grown.set(this.#buffer);
+      this.#buffer = grown;
+    }
+    this.#bufferLength = length;
+  }
+}
