@@ -41,7 +41,7 @@ function asTransaction({ key, output, ...operation }: Operation): Operation {
   const steps = (operation.value as readonly (Step | Premise)[]) ?? [];
   const value = isRead ? [['r', key, null]] : steps.filter(([what]) => what !== 'if');
   const found = isRead ? [['r', key, output]] : (output as Transacted | undefined)?.steps;
-  return { ...operation, f: 'txn', value, ...(operation.type === 'ok' && { output: found }) };
+  return Object.assign(operation, { f: 'txn', value }, operation.type === 'ok' && { output: found });
 }
 
 /** The store that a server exposes. */

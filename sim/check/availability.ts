@@ -98,12 +98,15 @@ export function measureAvailability(
   const measured = new Measurement(history, faultTimeline, withinUs);
   const byPeriod = (client?: string): ServiceByPeriod => {
     const [faultFree, faults] = [measured.service('fault-free', client), measured.service('faults', client)];
-    return { ...(faultFree && { faultFree }), ...(faults && { faults }) };
+    if (faultFree === undefined) return faults === undefined ? {} : { faults };
+    return faults === undefined ? { faultFree } : { faultFree, faults };
   };
-  const gaps = measured.clients.flatMap((client) =>
-    measured.gaps('all', client).map((gap): ClientGap => ({ client, ...gap })),
-  );
-  const longestGap = longestOf(gaps);
+  let longestGap: ClientGap | undefined;
+  for (const client of measured.clients) {
+    const gap = longestOf(measured.gaps('all', client));
+    if (gap !== undefined && (longestGap === undefined || lengthOf(gap) > lengthOf(longestGap)))
+      longestGap = { client, ...gap };
+  }
   if (longestGap === undefined) return undefined;
   const clients = measured.clients.map((client) => ({ client, ...byPeriod(client) }));
   return { withinUs, overall: byPeriod(), clients, longestGap };
@@ -114,12 +117,14 @@ export class Measurement {
   readonly #attempts: readonly Attempt[];
   readonly #byClient: ReadonlyMap<string, readonly Attempt[]>;
   readonly #faults: readonly FaultPeriod[];
+  readonly #gaps = new Map<string | undefined, readonly PeriodUs[]>();
 
   constructor(history: History, { faults = [], endUs }: FaultTimeline = {}, withinUs = withinUsDefault) {
     this.#faults = faults;
     const lastUs = endUs ?? lastUsOf(history);
     this.#attempts = history
-      .flatMap((operation) => this.#attempt(operation, lastUs, withinUs) ?? [])
+      .map((operation) => this.#attempt(operation, lastUs, withinUs))
+      .filter((attempt) => attempt !== undefined)
       .sort((left, right) => left.fromUs - right.fromUs);
     this.#byClient = groupBy(this.#attempts, ({ operation }) => formatCaller(operation));
   }
@@ -140,7 +145,12 @@ export class Measurement {
    * waiting already, and ends with the next success or the last attempt.
    */
   gaps(during: During, client?: string): readonly PeriodUs[] {
-    const gaps = livesOf(this.attempts('all', client), this.#stopsUs(client)).flatMap(gapsOf);
+    let gaps = this.#gaps.get(client);
+    if (gaps === undefined) {
+      const lives = livesOf(this.attempts('all', client), this.#stopsUs(client));
+      gaps = lives.length === 1 ? gapsOf(lives[0]!) : lives.flatMap(gapsOf);
+      this.#gaps.set(client, gaps);
+    }
     return during === 'all' ? gaps : gaps.filter((gap) => this.#isDisturbed(gap) === (during === 'faults'));
   }
 
@@ -170,7 +180,8 @@ export class Measurement {
     if (fromUs === undefined) return undefined;
     const toUs = returnUs ?? Math.max(fromUs, lastUs);
     const client = formatCaller(operation);
-    if (this.#faults.some((fault) => stops(fault, client) && meet(fault, { fromUs, toUs }))) return undefined;
+    const period = { fromUs, toUs };
+    if (this.#faults.some((fault) => meet(fault, period) && stops(fault, client))) return undefined;
     const isLate = type !== 'ok' || toUs - fromUs > withinUs;
     const isOpen = typeof returnUs !== 'number' && toUs - fromUs <= withinUs;
     return {
@@ -178,7 +189,7 @@ export class Measurement {
       fromUs,
       toUs,
       result: isOpen ? 'open' : isLate ? 'late' : 'in time',
-      isDisturbed: this.#isDisturbed({ fromUs, toUs }),
+      isDisturbed: this.#isDisturbed(period),
     };
   }
 

@@ -85,7 +85,7 @@ export class EsModule implements Importable {
     if (this.#state !== 'new') return this.#pending;
     this.#state = 'visiting';
     try {
-      const waiting = this.#requests.flatMap((one) => one.evaluate() ?? []);
+      const waiting = this.#requests.map((one) => one.evaluate()).filter((one) => one !== undefined);
       this.#state = 'started';
       this.#pending = waiting.length === 0 ? this.#run() : Promise.all(waiting).then(() => this.#run());
       return this.#pending;

@@ -133,7 +133,7 @@ export function buildRun(given: Scenario, seed: Seed, catalogue: Catalogue, opti
 
 /** The random choices of a run. */
 export const createChoices = (seed: Seed, options?: ChoicesOptions): Choices =>
-  new Choices(seed.base, { ...seed.strategy.choices?.(seed), ...options });
+  new Choices(seed.base, Object.assign({}, seed.strategy.choices?.(seed), options));
 
 /** The run so far, as checks see it. */
 export function finishedRun(run: Run): FinishedRun {
@@ -215,6 +215,6 @@ function createMachines(
 }
 
 function worldSpec({ network, clocks, disk, ties, buggify, limits }: Scenario): WorldSpec {
-  const spec = { network, clocks, disk, ties, limits: { ...limitsDefault, ...limits } };
-  return buggify === undefined ? spec : { ...spec, buggify };
+  const spec = { network, clocks, disk, ties, limits: Object.assign({}, limitsDefault, limits) };
+  return buggify === undefined ? spec : { buggify, ...spec };
 }

@@ -83,6 +83,8 @@ function* inRounds(seeds: readonly string[]): Generator<readonly string[]> {
   }
 }
 
+const withoutObserved = ({ observed: _, ...rest }: Outcome): Outcome => rest;
+
 /** Whether `bail` stops at this outcome. */
 export const endsSweep = ({ verdict, nondeterminismSource, unsupported, reasons }: Outcome): boolean =>
   verdict === 'failed' ||
@@ -119,8 +121,7 @@ export async function sweep(loaded: Loaded, options: SweepOptions): Promise<Swee
   let { bail } = options;
   const spillFile = new SpillFile();
   const note = (index: number, result: JobResult) => {
-    const { observed: _, ...rest } = result.outcome;
-    const outcome = branches === undefined ? result.outcome : rest;
+    const outcome = branches === undefined ? result.outcome : withoutObserved(result.outcome);
     results[index] = { ...result, outcome: spillFile.add(outcome) };
     done += 1;
     options.onOutcome?.(outcome, done, total);

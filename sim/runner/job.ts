@@ -1,5 +1,6 @@
 /** The job of a worker: one scenario with one seed. */
 
+import { setFlagsFromString } from 'node:v8';
 import { holdGuards } from '../guards/guards.ts';
 import type { JobContext } from '../threads/job.ts';
 import { loadCatalogue, type Resolved } from './catalogue.ts';
@@ -12,6 +13,12 @@ import { performJob } from './perform.ts';
 
 // Held for the lifetime of the worker, so that modules loaded later cannot keep unguarded functions.
 holdGuards(() => {});
+
+// V8 allocates objects among the old ones if their like have survived a collection, and these keep everything that they refer to alive.
+// That is the wrong guess for runs, whose objects all die together: it costs short ones a fifth of their time.
+setFlagsFromString('--no-allocation-site-pretenuring');
+// So little survives a collection that helper threads would only wait for each other.
+setFlagsFromString('--no-parallel-scavenge');
 
 let loaded: { readonly shared: unknown; readonly resolved: Promise<Resolved> } | undefined;
 let meter: CoverageMeter | undefined;
@@ -45,7 +52,7 @@ export async function work(job: Job, context: JobContext): Promise<JobResult> {
       runGuarded(scenario, job.seed, catalogue, { record }, context.heartbeat, realTime),
     ));
   const result = await performJob(job, { scenario: shared.scenario, catalogue, realTime }, context.heartbeat);
-  return { ...result, ...(coverage && { coverage }) };
+  return coverage ? { ...result, coverage } : result;
 }
 
 const resolvedOf = async ({ scenario, module, services, executed }: Shared): Promise<Resolved> =>

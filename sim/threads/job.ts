@@ -37,13 +37,18 @@ export interface WorkerSetup {
 }
 
 export type ToWorker =
-  | { readonly type: 'job'; readonly index: number; readonly job: unknown }
+  /** A parcel: jobs whose reports are posted together. */
+  | { readonly type: 'jobs'; readonly jobs: readonly { readonly index: number; readonly job: unknown }[] }
   /** Shared by all jobs that follow. */
   | { readonly type: 'shared'; readonly shared: unknown };
 
+/** How a job ended: with a result, or by throwing an error. */
+export type Report =
+  | { readonly index: number; readonly result: unknown }
+  | { readonly index: number; readonly error: ErrorData };
+
 export type ToPool =
-  | { readonly type: 'done'; readonly index: number; readonly result: unknown }
-  /** The job threw an error. */
-  | { readonly type: 'failed'; readonly index: number; readonly error: ErrorData }
+  /** For one parcel, which took this many real milliseconds. */
+  | { readonly type: 'reports'; readonly reports: readonly Report[]; readonly tookMs: number }
   /** The module did not load. */
   | { readonly type: 'unloaded'; readonly error: ErrorData };

@@ -1,7 +1,7 @@
 /** The code of a worker thread: performs jobs one after the other, and posts the results. */
 import { parentPort, workerData } from 'node:worker_threads';
 import { Heartbeat } from '../kernel/heartbeat.ts';
-import { errorAsData, type ToPool, type ToWorker, type Work, type WorkerSetup } from './job.ts';
+import { errorAsData, type Report, type ToPool, type ToWorker, type Work, type WorkerSetup } from './job.ts';
 
 const { module, memory, shared: first } = workerData as WorkerSetup;
 const heartbeat = new Heartbeat(memory);
@@ -34,13 +34,31 @@ async function workOff(work: Work): Promise<void> {
       shared = next.shared;
       continue;
     }
-    const { index, job } = next;
-    heartbeat.job = index;
+    const startMs = performance.now();
+    const reports: Report[] = [];
+    for (const { index, job } of next.jobs) {
+      heartbeat.job = index;
+      try {
+        reports.push({ index, result: await work(job, { index, shared, heartbeat }) });
+      } catch (error) {
+        reports.push({ index, error: errorAsData(error) });
+      }
+    }
+    const tookMs = performance.now() - startMs;
     try {
-      post({ type: 'done', index, result: await work(job, { index, shared, heartbeat }) });
-    } catch (error) {
-      post({ type: 'failed', index, error: errorAsData(error) });
+      post({ type: 'reports', reports, tookMs });
+    } catch {
+      post({ type: 'reports', reports: reports.map(cloneable), tookMs });
     }
   }
   busy = false;
+}
+
+/** A job has failed if its result is not plain data. */
+function cloneable(report: Report): Report {
+  try {
+    return structuredClone(report);
+  } catch (error) {
+    return { index: report.index, error: errorAsData(error) };
+  }
 }

@@ -78,6 +78,9 @@ const growthBytes = 100 * 2 ** 20;
 const outsideFactor = 12;
 /** After each job that hangs, the next ones get half the time, down to this part of it. */
 const timeoutPartMin = 0.2;
+/** A message costs a tenth of a short run, so short jobs travel in parcels that take about this long. */
+const parcelMs = 50;
+const parcelJobsMax = 32;
 
 interface Member {
   readonly worker: Worker;
@@ -86,6 +89,8 @@ interface Member {
   shared: unknown;
   /** Jobs that were sent and not reported yet, in order. */
   readonly jobs: number[];
+  /** The number of messages in which they were sent. */
+  parcels: number;
   /** Where the watchdog first saw the worker, and the processor time and memory of this process at that moment. */
   seen: {
     readonly job: number;
@@ -172,7 +177,7 @@ export class Workers {
       name: 'skerry worker',
       ...(this.#memoryMb !== undefined && { resourceLimits: { maxOldGenerationSizeMb: this.#memoryMb } }),
     });
-    const member: Member = { worker, heartbeat, shared, jobs: [], seen: nowhere };
+    const member: Member = { worker, heartbeat, shared, jobs: [], parcels: 0, seen: nowhere };
     this.#members.add(member);
     const exited = (error: unknown, cause: AbortedJob['cause'] = 'error') => {
       if (!this.#members.has(member)) return;
@@ -211,12 +216,15 @@ class Run<Job, Result> {
   readonly #batch: Batch<Job, Result>;
   readonly #members: ReadonlySet<Member>;
   readonly #threads: Threads;
-  /** Jobs that were returned because their worker was terminated. */
+  /** Jobs that were returned because their worker was terminated. It may have performed some of them. */
   readonly #returned: number[] = [];
   #next = 0;
   #unreported: number;
   /** The part of the usual time after which a job hangs. */
   #timeoutPart = 1;
+  /** How long a job of the last parcel took. */
+  #jobMs = Number.POSITIVE_INFINITY;
+  #hasEnded = false;
   #settle: (end: End) => void = () => {};
 
   constructor(batch: Batch<Job, Result>, members: ReadonlySet<Member>, threads: Threads) {
@@ -234,7 +242,10 @@ class Run<Job, Result> {
     const watchdog = setInterval(() => this.#observe(watchdogMs), Math.min(watchdogMs / 10, observationsMs));
     try {
       const end = await new Promise<End>((resolve) => {
-        this.#settle = resolve;
+        this.#settle = (how) => {
+          this.#hasEnded = true;
+          resolve(how);
+        };
         this.#begin();
       });
       if (typeof end !== 'string') throw end.thrown;
@@ -258,15 +269,19 @@ class Run<Job, Result> {
     while (this.#members.size < count) this.#feed(this.#threads.start(shared));
   }
 
-  /** Sends a job, and a second one while there are many, so that the worker never waits. */
+  /** Sends a parcel of jobs, and a second one while there are many, so that the worker never waits. */
   #feed(member: Member): void {
     const { jobs, workers } = this.#batch;
     while (true) {
       const left = jobs.length - this.#next + this.#returned.length;
-      if (left === 0 || member.jobs.length >= (left > 2 * workers ? 2 : 1)) return;
-      const index = this.#returned.shift() ?? this.#next++;
-      member.jobs.push(index);
-      member.worker.postMessage({ type: 'job', index, job: jobs[index] } satisfies ToWorker);
+      if (left === 0 || member.parcels >= (left > 2 * workers ? 2 : 1)) return;
+      // Parcels get smaller towards the end, so that all workers finish together.
+      const size = Math.max(1, Math.floor(Math.min(parcelMs / this.#jobMs, parcelJobsMax, left / workers / 4)));
+      const indices = Array.from({ length: size }, () => this.#returned.shift() ?? this.#next++);
+      member.jobs.push(...indices);
+      member.parcels += 1;
+      const parcel = indices.map((index) => ({ index, job: jobs[index] }));
+      member.worker.postMessage({ type: 'jobs', jobs: parcel } satisfies ToWorker);
     }
   }
 
@@ -275,14 +290,18 @@ class Run<Job, Result> {
       this.#settle({ thrown: new WorkerError('load', message.error) });
       return;
     }
-    const { index } = message;
-    member.jobs.splice(member.jobs.indexOf(index), 1);
+    const { reports, tookMs } = message;
+    member.jobs.splice(0, reports.length);
+    member.parcels -= 1;
+    this.#jobMs = tookMs / reports.length;
     this.#feed(member);
-    this.#report(index, () =>
-      message.type === 'done'
-        ? (message.result as Result)
-        : this.#batch.onAborted(index, describeAbort(member, 'error', message.error)),
-    );
+    for (const report of reports) {
+      this.#report(report.index, () =>
+        'result' in report
+          ? (report.result as Result)
+          : this.#batch.onAborted(report.index, describeAbort(member, 'error', report.error)),
+      );
+    }
   }
 
   exited(member: Member, error: ErrorData, cause: AbortedJob['cause']): void {
@@ -300,6 +319,7 @@ class Run<Job, Result> {
   }
 
   #report(index: number, result: () => Result): void {
+    if (this.#hasEnded) return;
     try {
       this.#batch.onResult(index, result());
     } catch (error) {

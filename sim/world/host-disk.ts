@@ -3,29 +3,56 @@ import type { Disk } from '../../protocols/host.ts';
 import type { RandomStream } from '../kernel/choices.ts';
 import { eventKind } from './context.ts';
 import type { DiskOperation } from './disk-faults.ts';
+import type { Sampler } from './distribution.ts';
 import { ImmediateDisk } from './immediate-disk.ts';
 import { type Incarnation, neverSettles } from './incarnation.ts';
-import type { SyncOutcome } from './stored-file.ts';
 
-/** The payload of the event that ends a file operation. */
-export interface PendingDiskOperation {
+/** A file operation that has begun, and the payload of the event that ends it. */
+export class PendingDiskOperation<T = unknown> {
   readonly incarnation: Incarnation;
-  complete(): void;
+  readonly delayUs: number;
+  /** Why it fails, if it does. */
+  error: unknown;
+  #end: End<T> | undefined;
+  #resolve!: (result: T) => void;
+  #reject!: (error: unknown) => void;
+
+  constructor(incarnation: Incarnation, delayUs: number, error: unknown) {
+    this.incarnation = incarnation;
+    this.delayUs = delayUs;
+    this.error = error;
+  }
+
+  /** Schedules its end. */
+  wait(end: End<T>): Promise<T> {
+    this.#end = end;
+    this.incarnation.machine.schedule(this.delayUs, eventKind.disk, this);
+    return new Promise((resolve, reject) => {
+      this.#resolve = resolve;
+      this.#reject = reject;
+    });
+  }
+
+  complete(): void {
+    try {
+      this.#resolve(this.#end!(this.error));
+    } catch (reason) {
+      this.#reject(reason);
+    }
+  }
 }
 
-/** A method that a program called, for errors and the trace. */
-interface Call {
-  readonly method: keyof Disk;
-  /** With the names of the mounts; empty for methods that concern all files. */
-  readonly file: string;
+/** Runs when an operation ends. Returns its result, or throws the error that it receives. */
+type End<T> = (error: unknown) => T;
+
+function throwIfFailed(error: unknown): void {
+  if (error !== undefined) throw error;
 }
 
-/** How an operation works. */
-interface Steps<T> {
-  /** Changes what readers see. Runs at once, unless a fault makes the operation fail. */
-  readonly begin?: () => void;
-  /** Runs when the operation ends. Returns its result, or throws the error that it receives. */
-  readonly end: (error: unknown) => T;
+/** How long one kind of operation takes. */
+interface Timing {
+  readonly delays: RandomStream;
+  readonly latency: Sampler;
 }
 
 export class SimulatedDisk implements Disk {
@@ -35,70 +62,58 @@ export class SimulatedDisk implements Disk {
   readonly #prefix: string;
   /** Full names by the names that the program uses. Saves checking them again. */
   readonly #names = new Map<string, string>();
-  readonly #delays: Readonly<Record<DiskOperation, RandomStream>>;
+  readonly #timings = new Map<DiskOperation, Timing>();
 
   constructor(incarnation: Incarnation, prefix: string) {
-    const { world, id } = incarnation.machine;
     this.immediate = new ImmediateDisk(incarnation);
     this.#incarnation = incarnation;
     this.#prefix = prefix;
-    const delays = (operation: DiskOperation) => world.choices.stream(`${id} disk ${operation}`);
-    this.#delays = { read: delays('read'), write: delays('write'), sync: delays('sync') };
   }
 
   read(file: string, offset: number, length: number): Promise<Uint8Array> {
     const name = this.#name(file);
     checkExtent('offset', offset);
     checkExtent('length', length);
-    return this.#read({ method: 'read', file: name }, () => this.immediate.read(name, offset, length));
+    return this.#read('read', name, () => this.immediate.read(name, offset, length));
   }
 
   size(file: string): Promise<number> {
     const name = this.#name(file);
-    return this.#read({ method: 'size', file: name }, () => this.#files.size(name));
+    return this.#read('size', name, () => this.#files.size(name));
   }
 
   list(): Promise<string[]> {
-    return this.#read({ method: 'list', file: '' }, () => this.#files.list(this.#prefix));
+    return this.#read('list', '', () => this.#files.list(this.#prefix));
   }
 
   write(file: string, offset: number, bytes: Uint8Array): Promise<void> {
     const name = this.#name(file);
     checkExtent('offset', offset);
-    return this.#write({ method: 'write', file: name }, () => this.immediate.write(name, offset, bytes));
+    return this.#write('write', name, () => this.immediate.write(name, offset, bytes));
   }
 
   truncate(file: string, length: number): Promise<void> {
     const name = this.#name(file);
     checkExtent('length', length);
-    return this.#write({ method: 'truncate', file: name }, () => this.immediate.truncate(name, length));
+    return this.#write('truncate', name, () => this.immediate.truncate(name, length));
   }
 
   rename(from: string, to: string): Promise<void> {
     const [source, target] = [this.#name(from), this.#name(to)];
-    return this.#write({ method: 'rename', file: source }, () => this.#files.rename(source, target));
+    return this.#write('rename', source, () => this.#files.rename(source, target));
   }
 
   remove(file: string): Promise<void> {
     const name = this.#name(file);
-    return this.#write({ method: 'remove', file: name }, () => this.#files.remove(name));
+    return this.#write('remove', name, () => this.#files.remove(name));
   }
 
   sync(file: string): Promise<void> {
-    const name = this.#name(file);
-    return this.#sync(
-      { method: 'sync', file: name },
-      () => this.#files.beginSync(name),
-      () => this.#files.isDirty(name),
-    );
+    return this.#sync('sync', this.#name(file));
   }
 
   syncNames(): Promise<void> {
-    return this.#sync(
-      { method: 'syncNames', file: '' },
-      () => this.#files.beginSyncNames(),
-      () => !this.#files.namesAreDurable,
-    );
+    return this.#sync('syncNames', '');
   }
 
   get #files() {
@@ -120,79 +135,76 @@ export class SimulatedDisk implements Disk {
   }
 
   /** Reads when the operation ends. */
-  #read<T>(call: Call, look: () => T): Promise<T> {
-    return this.#schedule('read', call, {
-      end: (error) => {
-        if (error !== undefined) throw error;
-        return look();
-      },
+  #read<T>(method: keyof Disk, file: string, look: () => T): Promise<T> {
+    if (!this.#incarnation.alive) return neverSettles();
+    return this.#begin<T>('read', method, file).wait((error) => {
+      throwIfFailed(error);
+      return look();
     });
   }
 
   /** Changes what readers see at once, and reports success when the operation ends. */
-  #write(call: Call, begin: () => void): Promise<void> {
-    if (!this.#incarnation.effect(call.method)) return neverSettles();
-    return this.#schedule('write', call, {
-      begin,
-      end: (error) => {
-        if (error !== undefined) throw error;
-      },
-    });
+  #write(method: keyof Disk, file: string, change: () => void): Promise<void> {
+    if (!this.#incarnation.effect(method)) return neverSettles();
+    const pending = this.#begin<void>('write', method, file);
+    try {
+      if (pending.error === undefined) change();
+    } catch (error) {
+      pending.error = error;
+    }
+    return pending.wait(throwIfFailed);
   }
 
   /** Makes what readers see at the start durable when the operation ends. */
-  #sync(call: Call, begin: () => (outcome: SyncOutcome) => void, isDirty: () => boolean): Promise<void> {
-    if (!this.#incarnation.effect(call.method)) return neverSettles();
+  #sync(method: 'sync' | 'syncNames', file: string): Promise<void> {
+    if (!this.#incarnation.effect(method)) return neverSettles();
     this.#incarnation.machine.world.syncs += 1;
-    const end = begin();
-    const lies = this.#faults.length > 0 && this.#faults.some((fault) => fault.lies?.(isDirty()));
-    return this.#schedule('sync', call, {
-      end: (error) => {
-        end(error === undefined ? (lies ? 'lies' : 'honest') : 'fails');
-        if (error !== undefined) throw error;
-        for (const fault of this.#faults) fault.afterSync?.();
-      },
+    const files = this.#files;
+    const end = method === 'sync' ? files.beginSync(file) : files.beginSyncNames();
+    const lies = this.#faults.length > 0 && this.#lies(method === 'sync' ? files.isDirty(file) : !files.namesAreDurable);
+    return this.#begin<void>('sync', method, file).wait((error) => {
+      end(error === undefined ? (lies ? 'lies' : 'honest') : 'fails');
+      throwIfFailed(error);
+      for (const fault of this.#faults) fault.afterSync?.();
     });
+  }
+
+  #lies(isDirty: boolean): boolean {
+    return this.#faults.some((fault) => fault.lies?.(isDirty));
   }
 
   /** Resolves after the time that an operation takes. */
   delay(operation: DiskOperation): Promise<void> {
-    return this.#schedule(operation, undefined, { end: () => {} });
+    if (!this.#incarnation.alive) return neverSettles();
+    return this.#begin<void>(operation, undefined, '').wait(throwIfFailed);
   }
 
-  #schedule<T>(operation: DiskOperation, call: Call | undefined, { begin, end }: Steps<T>): Promise<T> {
-    const incarnation = this.#incarnation;
-    if (!incarnation.alive) return neverSettles();
-    const { machine } = incarnation;
-    const { diskFaults, world, index } = machine;
-    const drawn = this.#delays[operation].below(2 ** 32);
-    const latency = world.disk[operation];
+  /**
+   * Decides how long an operation takes, and whether a fault makes it fail.
+   * @param method what the program called; without one, it cannot fail
+   * @param file with the names of the mounts; empty for methods that concern all files
+   */
+  #begin<T>(operation: DiskOperation, method: keyof Disk | undefined, file: string): PendingDiskOperation<T> {
+    const { diskFaults, world, index } = this.#incarnation.machine;
+    const { delays, latency } = this.#timing(operation);
+    const drawn = delays.below(2 ** 32);
     let delayUs = world.order?.diskLatencyUs?.(latency, drawn, index) ?? latency.sample(drawn);
     let error: unknown;
     if (diskFaults.length > 0) {
-      if (call !== undefined) error = this.immediate.failure(operation, call.method, call.file);
+      if (method !== undefined) error = this.immediate.failure(operation, method, file);
       for (const fault of diskFaults) delayUs = fault.delay?.(delayUs) ?? delayUs;
     }
-    if (begin !== undefined && error === undefined) {
-      try {
-        begin();
-      } catch (reason) {
-        error = reason;
-      }
+    return new PendingDiskOperation(this.#incarnation, delayUs, error);
+  }
+
+  #timing(operation: DiskOperation): Timing {
+    let timing = this.#timings.get(operation);
+    if (timing === undefined) {
+      const { world, id } = this.#incarnation.machine;
+      timing = { delays: world.choices.stream(`${id} disk ${operation}`), latency: world.disk[operation] };
+      this.#timings.set(operation, timing);
     }
-    return new Promise((resolve, reject) => {
-      const pending: PendingDiskOperation = {
-        incarnation,
-        complete: () => {
-          try {
-            resolve(end(error));
-          } catch (reason) {
-            reject(reason);
-          }
-        },
-      };
-      machine.schedule(delayUs, eventKind.disk, pending);
-    });
+    return timing;
   }
 }
 

@@ -158,7 +158,7 @@ export function linearizable(
   if (engines.size === 0) {
     return { ...inconclusive('no operation succeeded, so there was nothing to judge'), ...cost };
   }
-  return { ...passed, ...cost };
+  return Object.assign(cost, passed);
 }
 
 /** The operations on a key, and why they are not decided yet. */

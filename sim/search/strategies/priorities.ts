@@ -49,6 +49,8 @@ export class Priorities implements EventOrder {
   readonly #byName = new Map<string, Activity>();
   /** Saves making a name for each packet. */
   readonly #byHash = new Map<number, Activity>();
+  /** By machine. */
+  readonly #disks: Activity[] = [];
   #lowest: Activity | undefined;
 
   /** @param untilUs the end of the safety phase. A system need not recover while a part of it is kept slow. */
@@ -70,7 +72,8 @@ export class Priorities implements EventOrder {
   }
 
   diskLatencyUs(latency: Sampler, drawn: number, host: number): number {
-    return this.#latencyUs(latency, drawn, this.#activity(`the disk of ${this.#world.names[host]}`));
+    this.#disks[host] ??= this.#activity(`the disk of ${this.#world.names[host]}`);
+    return this.#latencyUs(latency, drawn, this.#disks[host]);
   }
 
   #latencyUs(latency: Sampler, drawn: number, activity: Activity): number {

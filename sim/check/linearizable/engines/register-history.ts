@@ -82,15 +82,19 @@ export function createRegisterHistory(
   }
   const count = at;
   const operations = counting ?? (at === history.length ? history : history.slice(0, at));
-  const register = { operations, count, kind, from, to, call, returned, values, initial: initialNumber };
-  if (count === history.length) return register;
+  // A view of a small array costs more than a copy.
+  const cut = <T extends Uint8Array | Int32Array | Float64Array>(array: T): T =>
+    count === history.length ? array : (array.slice(0, count) as T);
   return {
-    ...register,
-    kind: kind.subarray(0, count),
-    from: from.subarray(0, count),
-    to: to.subarray(0, count),
-    call: call.subarray(0, count),
-    returned: returned.subarray(0, count),
+    operations,
+    count,
+    kind: cut(kind),
+    from: cut(from),
+    to: cut(to),
+    call: cut(call),
+    returned: cut(returned),
+    values,
+    initial: initialNumber,
   };
 }
 

@@ -15,7 +15,7 @@ interface Open {
 
 export class EarlyAnswers {
   readonly #machine: Machine;
-  readonly #open = new Map<string, Open>();
+  readonly #open = new Map<number, Open>();
   readonly #actions: (() => void)[] = [];
   /** When the machine last changed a file, and when it last answered at once. */
   #changedUs = -1;
@@ -32,16 +32,15 @@ export class EarlyAnswers {
 
   arrived(request: Packet, nowUs: number): void {
     if (request.role !== 'call') return;
-    const open = this.#open.get(keyOf(request)) ?? { count: 0, arrivedUs: 0 };
-    this.#open.set(keyOf(request), { count: open.count + 1, arrivedUs: nowUs });
+    const count = this.#open.get(keyOf(request))?.count ?? 0;
+    this.#open.set(keyOf(request), { count: count + 1, arrivedUs: nowUs });
   }
 
   answers(request: Packet, nowUs: number): void {
     const open = this.#open.get(keyOf(request));
-    if (open === undefined) return;
+    if (open === undefined || open.count === 0) return;
     if (open.arrivedUs === nowUs) this.#answered = { atUs: nowUs, overtakes: open.count > 1 };
-    if (open.count === 1) this.#open.delete(keyOf(request));
-    else open.count -= 1;
+    open.count -= 1;
   }
 
   changesFile(nowUs: number): void {
@@ -57,4 +56,5 @@ export class EarlyAnswers {
   }
 }
 
-const keyOf = ({ kind, from }: Packet): string => `${from} ${kind.name}`;
+const machinesMax = 2 ** 20;
+const keyOf = ({ kind, from }: Packet): number => kind.number * machinesMax + from;

@@ -152,6 +152,7 @@ export class EventKinds {
   }
 
   #replaces(point: TurnPoint): void {
+    if (this.#replacements.length === 0) return;
     const isOver = ({ among }: { readonly among: readonly Machine[] }) => among.includes(point.machine);
     const due = this.#replacements.filter(isOver);
     this.#replacements = this.#replacements.filter((one) => !isOver(one));

@@ -61,7 +61,7 @@ export class AimedFaults {
   #aimedAt(fault: Fault, machine: Machine): Fault {
     const isFree =
       'targets' in fault && fault.targets === 'one' && this.#nemesis.permissions.mayStrike(machine);
-    return isFree ? ({ ...fault, targets: [machine.id] } as Fault) : fault;
+    return isFree ? Object.assign({}, fault, { targets: [machine.id] }) : fault;
   }
 
   #plan(draft: FaultDraft): PlannedFault {
