@@ -273,20 +273,23 @@ function describe(owner: object, key: string): PropertyDescriptor | undefined {
 
 /** Replaces all properties, and returns a function that restores them. */
 function swapAll(all: readonly Swap[]): () => void {
-  const before: (PropertyDescriptor | undefined)[] = [];
-  for (const { owner, key, guarded } of all) {
-    const current = Object.getOwnPropertyDescriptor(owner, key);
-    before.push(current);
-    const descriptor = typeof guarded === 'function' ? guarded() : guarded;
-    if (current?.writable && descriptor?.writable) owner[key] = descriptor.value;
-    else if (descriptor !== undefined) Reflect.defineProperty(owner, key, descriptor);
-  }
+  const undo = all.map(swap);
   return () => {
-    for (const [index, { owner, key }] of all.entries()) {
-      const descriptor = before[index];
-      if (descriptor === undefined) Reflect.deleteProperty(owner, key);
-      else Reflect.defineProperty(owner, key, descriptor);
-    }
+    for (const step of undo) step();
+  };
+}
+
+function swap({ owner, key, guarded }: Swap): () => void {
+  const before = Object.getOwnPropertyDescriptor(owner, key);
+  const descriptor = typeof guarded === 'function' ? guarded() : guarded;
+  // Assigning a property is several times as fast as defining it.
+  const isPlain = before?.writable === true && descriptor?.writable === true;
+  if (isPlain) owner[key] = descriptor.value;
+  else if (descriptor !== undefined) Reflect.defineProperty(owner, key, descriptor);
+  return () => {
+    if (before === undefined) Reflect.deleteProperty(owner, key);
+    else if (isPlain && owner[key] === descriptor.value) owner[key] = before.value;
+    else Reflect.defineProperty(owner, key, before);
   };
 }
 

@@ -135,10 +135,10 @@ export class EsModule implements Importable {
     if (seen.includes(this)) return [];
     seen.push(this);
     const { exports, reexports, stars } = this.#source.interface!;
-    const passed = stars
-      .flatMap((star) => this.#requests[star]!.names(seen))
-      .filter((name) => name !== 'default');
-    return [...[...exports, ...reexports].map(([name]) => name), ...passed];
+    const all = [...exports, ...reexports].map(([name]) => name);
+    for (const star of stars)
+      all.push(...this.#requests[star]!.names(seen).filter((name) => name !== 'default'));
+    return all;
   }
 
   namespace(): object {

@@ -22,9 +22,8 @@ export class Assertions {
   watching(pump: Pump): Pump {
     const place = globalThis as { [monitorKey]?: unknown };
     let outer: unknown;
-    return {
-      ...pump,
-      enter: (onUnhandled) => {
+    return Object.assign({}, pump, {
+      enter: (onUnhandled: (reason: unknown) => void) => {
         outer = place[monitorKey];
         place[monitorKey] = this.#check;
         pump.enter(onUnhandled);
@@ -33,7 +32,7 @@ export class Assertions {
         pump.leave();
         place[monitorKey] = outer;
       },
-    };
+    });
   }
 
   readonly #check = (kind: 'always' | 'sometimes', isTrue: boolean, name: string): void => {

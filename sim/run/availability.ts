@@ -26,7 +26,9 @@ function periodOf(started: StartedFault, endUs: number): StartedPeriod {
   const { atUs: fromUs, fault } = line;
   const restartUs = fault.kind === 'kill' ? fault.restartAfterUs : undefined;
   const toUs = Math.min(endedUs, endUs, fromUs + (restartUs ?? Number.POSITIVE_INFINITY));
-  return stopping.includes(fault.kind) ? { fromUs, toUs, stopped: hosts, started } : { fromUs, toUs, started };
+  return stopping.includes(fault.kind)
+    ? { fromUs, toUs, stopped: hosts, started }
+    : { fromUs, toUs, started };
 }
 
 /** Undefined if the clients called nothing. */
@@ -46,5 +48,7 @@ export function measureRunAvailability(
     if (sharedUs <= mostUs) continue;
     [most, mostUs] = [fault, sharedUs];
   }
-  return Object.assign(availability, { longestGap: Object.assign(longestGap, most && { fault: factsOf(most) }) });
+  return Object.assign(availability, {
+    longestGap: Object.assign(longestGap, most && { fault: factsOf(most) }),
+  });
 }

@@ -147,7 +147,7 @@ export function finishedRun(run: Run): FinishedRun {
     isComparedSerially: run.clients?.finalReads !== undefined,
     history: run.recorder.history(),
     faultTimeline: { faults: [...faults, ...run.world.disturbances.periods], endUs },
-    shutdowns: shutdownsOf(run),
+    shutdowns: run.world.machines.some(({ shutdowns }) => shutdowns.length > 0) ? shutdownsOf(run) : [],
     model: model === undefined || model === ownModel ? undefined : entryOf('model', models, model),
     ...(core && { healed: new Set(core.map(({ id }) => id)) }),
     recoveryUs: phaseUs,

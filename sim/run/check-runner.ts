@@ -173,6 +173,11 @@ export class CheckRunner {
     return reasons;
   }
 
+  /** Whether there are checks of the recovery phase. */
+  get judgesRecovery(): boolean {
+    return this.#liveness().length > 0;
+  }
+
   /** Whether all checks of the recovery phase pass now. */
   isLive(run: FinishedRun): boolean {
     return this.#liveness().every(({ name }) => this.verdictOf(name, run)?.verdict === 'passed');

@@ -33,7 +33,13 @@ export async function runGuarded(
     try {
       const pump = await makePump({ guards: watch, ...(heartbeat && { heartbeat }) });
       const own = typeof options === 'function' ? options() : options;
-      const outcome = await simulate(scenario, seed, catalogue, realTime?.paced(pump) ?? pump, Object.assign({}, own, watch.hooks));
+      const outcome = await simulate(
+        scenario,
+        seed,
+        catalogue,
+        realTime?.paced(pump) ?? pump,
+        Object.assign({}, own, watch.hooks),
+      );
       if (watch.preparations.size === 0) return outcome;
     } finally {
       watch.release();

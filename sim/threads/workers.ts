@@ -276,7 +276,10 @@ class Run<Job, Result> {
       const left = jobs.length - this.#next + this.#returned.length;
       if (left === 0 || member.parcels >= (left > 2 * workers ? 2 : 1)) return;
       // Parcels get smaller towards the end, so that all workers finish together.
-      const size = Math.max(1, Math.floor(Math.min(parcelMs / this.#jobMs, parcelJobsMax, left / workers / 4)));
+      const size = Math.max(
+        1,
+        Math.floor(Math.min(parcelMs / this.#jobMs, parcelJobsMax, left / workers / 4)),
+      );
       const indices = Array.from({ length: size }, () => this.#returned.shift() ?? this.#next++);
       member.jobs.push(...indices);
       member.parcels += 1;

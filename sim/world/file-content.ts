@@ -22,7 +22,8 @@ export class FileContent {
   }
 
   apply(change: Change): void {
-    this.length = 'bytes' in change ? Math.max(this.length, change.offset + change.bytes.length) : change.length;
+    this.length =
+      'bytes' in change ? Math.max(this.length, change.offset + change.bytes.length) : change.length;
     if (this.#pending.push(change) === pendingMax) this.#bytes();
   }
 

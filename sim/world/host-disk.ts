@@ -161,7 +161,8 @@ export class SimulatedDisk implements Disk {
     this.#incarnation.machine.world.syncs += 1;
     const files = this.#files;
     const end = method === 'sync' ? files.beginSync(file) : files.beginSyncNames();
-    const lies = this.#faults.length > 0 && this.#lies(method === 'sync' ? files.isDirty(file) : !files.namesAreDurable);
+    const lies =
+      this.#faults.length > 0 && this.#lies(method === 'sync' ? files.isDirty(file) : !files.namesAreDurable);
     return this.#begin<void>('sync', method, file).wait((error) => {
       end(error === undefined ? (lies ? 'lies' : 'honest') : 'fails');
       throwIfFailed(error);

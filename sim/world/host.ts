@@ -119,7 +119,8 @@ class SimulatedHost<W extends Wire> implements Host<W>, Omit<ProcessHost, keyof 
     handlers[number] = handler as Handler;
     // Capturing a stack takes as long as ten events, so it is done once for all machines and incarnations with this code.
     const code = String(handler);
-    if (!handled.registrations.some((one) => one.code === code)) handled.registrations.push({ code, error: new Error() });
+    if (!handled.registrations.some((one) => one.code === code))
+      handled.registrations.push({ code, error: new Error() });
   }
 
   accept(shapes: Shapes<W>): void {
@@ -269,7 +270,11 @@ function succeeded(incarnation: Incarnation, packet: Packet, value: unknown): vo
     const invalid = invalidReply(packet.kind.name, error);
     // The handler has returned, so the stack has no line of the program. The caller of `host.on` is the closest one.
     const code = String(incarnation.handlers[packet.kind.number]);
-    const callers = packet.kind.registrations.find((one) => one.code === code)?.error.stack?.split('\n').slice(2) ?? [];
+    const callers =
+      packet.kind.registrations
+        .find((one) => one.code === code)
+        ?.error.stack?.split('\n')
+        .slice(2) ?? [];
     invalid.stack = [String(invalid), ...callers].join('\n');
     failed(incarnation, packet, invalid);
   }

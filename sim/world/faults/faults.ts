@@ -52,8 +52,10 @@ export class Faults implements SharedFaultState {
    */
   get down(): ReadonlySet<Machine> {
     const { machines, ledger } = this.#world;
-    const failed = machines.filter(({ id, isHalted }) => isHalted || ledger.damaged.has(id));
-    return new Set([...[...this.#inForce.keys()].flatMap(({ down }) => down), ...failed]);
+    const down = new Set<Machine>();
+    for (const started of this.#inForce.keys()) for (const machine of started.down) down.add(machine);
+    for (const machine of machines) if (machine.isHalted || ledger.damaged.has(machine.id)) down.add(machine);
+    return down;
   }
 
   nextInRing(size: number): number {

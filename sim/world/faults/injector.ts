@@ -55,10 +55,12 @@ export function onEach(
   machines: readonly Machine[],
   end: (machine: Machine) => void,
 ): Required<Pick<Injection, 'fault' | 'hosts' | 'undo' | 'heal'>> {
+  const aimed = aimedAt(fault, machines);
   return {
+    fault: aimed.fault,
+    hosts: aimed.hosts,
     undo: () => machines.forEach(end),
     heal: (core) => machines.filter((machine) => core.has(machine)).forEach(end),
-    ...aimedAt(fault, machines),
   };
 }
 

@@ -18,7 +18,7 @@ export const kill: FaultInjector<'kill'> = {
     // No program can detect that a wiped disk had data, so a wipe needs the budget `any`.
     const isAllowed = fault.storage !== 'wipe' || context.damage === 'any';
     const storage = isAllowed ? fault.storage : 'lose-unsynced';
-    const killsBefore = new Map(targets.map((machine) => [machine, machine.kills]));
+    const killsBefore = targets.map(({ kills }) => kills);
     const waiting = new Set<Machine>(targets);
     const afterEffects = targets.map((machine, index) => {
       shared.killed.acquire(machine);
@@ -56,7 +56,7 @@ export const kill: FaultInjector<'kill'> = {
       undo,
       heal,
       down: targets,
-      tookEffect: () => isAllowed && targets.some((machine) => machine.kills > killsBefore.get(machine)!),
+      tookEffect: () => isAllowed && targets.some(({ kills }, index) => kills > killsBefore[index]!),
     };
   },
 
