@@ -1,7 +1,7 @@
 /** The job of a worker: one scenario with one seed. */
 
-import { setFlagsFromString } from 'node:v8';
 import { holdGuards } from '../guards/guards.ts';
+import { tuneCollector } from '../threads/collector.ts';
 import type { JobContext } from '../threads/job.ts';
 import { loadCatalogue, type Resolved } from './catalogue.ts';
 import { FirstCalls } from './coverage/first-calls.ts';
@@ -14,12 +14,10 @@ import { performJob } from './perform.ts';
 // Held for the lifetime of the worker, so that modules loaded later cannot keep unguarded functions.
 holdGuards(() => {});
 
-// V8 allocates objects among the old ones if their like have survived a collection, and these keep everything that they refer to alive.
-// That is the wrong guess for runs, whose objects all die together: it costs short ones a fifth of their time.
-setFlagsFromString('--no-allocation-site-pretenuring');
-// So little survives a collection that helper threads would only wait for each other.
-setFlagsFromString('--no-parallel-scavenge');
+/** More than a default sweep has. */
+const longSweepJobs = 32;
 
+let jobs = 0;
 let loaded: { readonly shared: unknown; readonly resolved: Promise<Resolved> } | undefined;
 let meter: CoverageMeter | undefined;
 let firstCalls: FirstCalls | undefined;
@@ -32,6 +30,7 @@ export async function work(job: Job, context: JobContext): Promise<JobResult> {
     const newCode = firstCalls.take();
     return newCode.length === 0 ? result : { ...result, newCode };
   }
+  if (++jobs === longSweepJobs) tuneCollector();
   const shared = context.shared as Shared;
   // Lines that are executed while the module is loaded count, too.
   if (job.coverage) meter ??= new (await import('./coverage/meter.ts')).CoverageMeter();

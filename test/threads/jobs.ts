@@ -15,11 +15,13 @@ export type Job =
   | { fail: string }
   | { exit: number }
   | { keep: 'objects' | 'buffers' }
+  | { uncloneable: true }
   | { thread: true };
 
-export async function work(job: Job, context: JobContext): Promise<number> {
+export async function work(job: Job, context: JobContext): Promise<unknown> {
   if ('double' in job) return 2 * job.double + ((context.shared as { plus: number } | undefined)?.plus ?? 0);
   if ('thread' in job) return threadId;
+  if ('uncloneable' in job) return work;
   if ('fail' in job) throw new RangeError(job.fail);
   if ('exit' in job) process.exit(job.exit);
   return simulate(job, context.heartbeat);

@@ -79,6 +79,21 @@ test('a job that hangs is reported with its event, and the other jobs continue',
   ]);
 });
 
+test('short jobs travel together, and one that goes wrong does not take the others with it', async () => {
+  const jobs: Job[] = Array.from({ length: 400 }, (_, index) => ({ double: index }));
+  Object.assign(jobs, { 50: { uncloneable: true }, 100: { exit: 1 }, 150: { fail: 'no' } });
+  const reported: unknown[][] = jobs.map(() => []);
+  await runJobs<Job, unknown>({
+    module,
+    jobs,
+    workers: 1,
+    onResult: (index, result) => reported[index]!.push(result),
+    onAborted: (_, { cause }) => cause,
+  });
+  const expected = jobs.map((_, index) => [2 * index]);
+  expect(reported).toEqual(Object.assign(expected, { 50: ['error'], 100: ['exit'], 150: ['error'] }));
+});
+
 test('an abort ends all workers, even those that hang, and no more results arrive', async () => {
   const controller = new AbortController();
   const results: unknown[] = [];
