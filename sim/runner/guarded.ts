@@ -27,9 +27,7 @@ export async function runGuarded(
   realTime?: RealTime,
 ): Promise<Outcome> {
   for (let restarts = 0; ; restarts++) {
-    const watch = new Watch();
-    // A thread with a heartbeat is a worker, which does nothing else between the slices of a run.
-    const removeWrappers = heartbeat && keepWrappers();
+    const watch = new Watch(heartbeat !== undefined);
     try {
       const pump = await makePump({ guards: watch, ...(heartbeat && { heartbeat }) });
       const own = typeof options === 'function' ? options() : options;
@@ -43,7 +41,6 @@ export async function runGuarded(
       if (watch.preparations.size === 0) return outcome;
     } finally {
       watch.release();
-      removeWrappers?.();
       await realTime?.close();
     }
     for (const prepare of watch.preparations) await prepare(restarts);
@@ -57,6 +54,8 @@ class Watch implements Guards {
   #report: (source: NondeterminismReport) => void = () => {};
   #refuse: (refusal: Refusal) => void = () => {};
   #print: Print | undefined;
+  readonly #isWorker: boolean;
+  #removeWrappers: (() => void) | undefined;
 
   readonly hooks: RunOptions = {
     watchConsole: (print) => {
@@ -81,11 +80,14 @@ class Watch implements Guards {
     this.#refuse({ capability: 'a restart', instead: 'this outcome is discarded' });
   };
 
-  constructor() {
+  /** @param isWorker whether this thread does nothing else between the slices of the run */
+  constructor(isWorker: boolean) {
+    this.#isWorker = isWorker;
     onRestart(this.#restart);
   }
 
   on(): void {
+    if (this.#isWorker) this.#removeWrappers ??= keepWrappers();
     this.#guards.on();
     onRefusal(this.#refuse);
     onPrint(this.#print);
@@ -101,5 +103,6 @@ class Watch implements Guards {
   release(): void {
     onRestart(undefined);
     this.#guards.release();
+    this.#removeWrappers?.();
   }
 }
