@@ -25,12 +25,19 @@ const change = (before: number, after: number, noun: string): string | undefined
   before === after ? undefined : `${counted(before, noun)} → ${grouped(after)}`;
 
 /** For each remaining fault, whether the failure needs it: `without the pause of c2 at 5.1 s, the check passes`. */
-export function necessityLines({ necessity }: Shrunk, style: Style): string[] {
-  return necessity.map(({ line, isNeeded }) =>
+export function necessityLines({ necessity, scenario }: Shrunk, style: Style): string[] {
+  const lines = necessity.map(({ line, isNeeded }) =>
     isNeeded
       ? indented(`without ${faultName(line)}, the check passes`, style)
       : indented(`not tried without ${faultName(line)}`, style, style.palette.faint),
   );
+  if (scenario.readBack !== 'restart' && scenario.readBack !== 'power-failure') return lines;
+  const excuse = 'if the protocol need not survive that, give the nemesis budget: { down: minority }';
+  return [
+    ...lines,
+    indented('without the restart of all servers at the end, the check passes', style),
+    indented(excuse, style, style.palette.faint),
+  ];
 }
 
 /**

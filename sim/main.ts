@@ -33,7 +33,15 @@ export type { TestWorld } from './run/test-body/test-world.ts';
 export { type SweepResult, shrinkFailure, sweep } from './runner/engine.ts';
 export { type Loaded, loadScenario } from './runner/load.ts';
 export { WorkerPool } from './runner/worker-pool.ts';
-export type { Check, Data, FinishedRun, Workload, WorkloadContext } from './scenario/content.ts';
+export type {
+  Check,
+  Data,
+  FinalReads,
+  FinishedRun,
+  Reader,
+  Workload,
+  WorkloadContext,
+} from './scenario/content.ts';
 export { defineScenario, type ScenarioExtension, type ScenarioFile } from './scenario/index.ts';
 export type { Question, Reply, Session } from './scenario/session.ts';
 export { listStrategies } from './search/seeds.ts';

@@ -3,7 +3,7 @@ import { cacheClients } from '../../protocols/caching/main.ts';
 import type { Value } from '../../protocols/clients.ts';
 import type { Host } from '../../protocols/host.ts';
 import { duration, flag, integer } from '../../protocols/options.ts';
-import { createWorkload, deadline, nothing, weight } from '../general/workload.ts';
+import { createWorkload, deadline, nothing, readingKeys, weight } from '../general/workload.ts';
 
 export const cache = createWorkload({
   name: 'cache',
@@ -29,6 +29,7 @@ export const cache = createWorkload({
   },
   operations: ['get', 'put', 'delete', 'invalidate'],
   checks: ['read-your-writes', 'monotonic-reads', 'progress'],
+  readBack: readingKeys('get'),
   handlers: ({ client, operate, host, options: { ttlMax } }) => ({
     get: ({ f, key = '' }) => operate({ f, key }, async () => ({ value: await client.get(key) })),
     put({ f, key = '', value }) {

@@ -1,7 +1,7 @@
 /** Clients that cause events at machines with logical clocks. */
 import { clockClients } from '../../protocols/clocks/main.ts';
 import { timestampText } from '../../protocols/clocks/timestamp-text.ts';
-import { createWorkload, repeatedly } from '../general/workload.ts';
+import { asking, createWorkload, repeatedly } from '../general/workload.ts';
 
 export const stamps = createWorkload({
   name: 'stamps',
@@ -10,6 +10,7 @@ export const stamps = createWorkload({
   options: {},
   operations: ['stamp'],
   checks: ['clock-condition', 'progress'],
+  readBack: asking('stamp'),
   handlers: ({ client, operate }) => ({
     stamp: (question) => operate(question, async () => ({ value: timestampText(await client.stamp()) })),
   }),

@@ -18,7 +18,6 @@ nemesis:
   every: { dist: exponential, mean: 300ms }
   lasts: { dist: exponential, mean: 500ms, min: 20ms }
   targets: [one, minority, leader, one-client]
-  budget: { down: minority }
   swarm: true
 checks:
   - configuration-whole

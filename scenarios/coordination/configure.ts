@@ -19,6 +19,11 @@ export const configure = createWorkload({
   options: {},
   operations: ['change', 'replace', 'roll-back', 'look'],
   checks: ['configuration-whole', 'configuration-age', 'configuration-based', 'progress'],
+  async readBack({ ask }, { fresh }) {
+    // A copy knows nothing of the servers until they have something to tell it.
+    await ask({ f: 'change', value: fresh() });
+    await ask({ f: 'look' });
+  },
   handlers({ client: configuration, operate, keys }) {
     const settingsOf = (change: number) => {
       const removed = change % (keys.length + 1);

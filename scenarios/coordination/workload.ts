@@ -65,6 +65,9 @@ export const coordinate = createWorkload({
     'session-keys-deleted',
     'progress',
   ],
+  async readBack({ ask }, { keys }) {
+    for (const key of keys) await ask({ f: 'get', key });
+  },
   handlers({ client: store, operate, host, options, thinkUs, fresh }) {
     let watch = store.watch('', 0);
     let session: Session | undefined;

@@ -3,7 +3,7 @@ import { electionWith } from '../../protocols/election/index.ts';
 import { election, electionClients } from '../../protocols/election/main.ts';
 import { Refused } from '../../protocols/host.ts';
 import { variant } from '../general/variant.ts';
-import { createWorkload, repeatedly } from '../general/workload.ts';
+import { asking, createWorkload, repeatedly } from '../general/workload.ts';
 import { leaderLasts, sameLeader, votesCount } from './invariants.ts';
 
 const questions = createWorkload({
@@ -13,6 +13,7 @@ const questions = createWorkload({
   options: {},
   operations: ['leader'],
   checks: ['election-safety', 'progress'],
+  readBack: asking('leader'),
   handlers: ({ client, operate }) => ({
     leader: (question) =>
       operate(question, async () => {

@@ -20,7 +20,7 @@ nemesis:
   every: { dist: exponential, mean: 350ms }
   lasts: { dist: exponential, mean: 500ms, min: 20ms }
   targets: [one, minority, leader]
-  budget: { down: minority, damage: none }
+  budget: { damage: none }
   swarm: true
 vary:
   nodes: [3, 4]

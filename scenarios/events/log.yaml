@@ -36,7 +36,7 @@ nemesis:
   every: { dist: exponential, mean: 500ms }
   lasts: { dist: exponential, mean: 500ms, min: 20ms }
   targets: [one, minority, leader, one-client]
-  budget: { down: minority, damage: recoverable }
+  budget: { damage: recoverable }
   swarm: true
 vary:
   options.snapshotEntries: [5]

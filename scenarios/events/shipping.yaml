@@ -37,6 +37,7 @@ checks:
   - orders-shipped-once
   - dead-letter
   - commits-kept
+  - promises-kept
   - progress: { within: 4s }
 atLeast: { operations: 100, overlapping: 30%, faults: 3 }
 seeds: [10209, 2000200+majorities, 5001998+priorities] # the workers had a backlog

@@ -1,8 +1,10 @@
 /** Clients that send events and consume those of all, in the notation of Jepsen's Kafka workload. */
-import { type Consumer, eventClients } from '../../protocols/events/main.ts';
+import { type Consumer, type EventClient, eventClients } from '../../protocols/events/main.ts';
 import { createWorkload, percentage } from '../general/workload.ts';
 
 const topic = 'events';
+/** After an `assign` with this key, a `poll` whose key is a partition reads all of it, outside the group. */
+const beginning = 'beginning';
 
 export const events = createWorkload({
   name: 'events',
@@ -13,6 +15,14 @@ export const events = createWorkload({
   },
   operations: ['send', 'assign', 'poll'],
   checks: ['event-log', 'progress'],
+  async readBack({ ask, attempt }, { client, fresh }) {
+    await ask({ f: 'assign', key: beginning });
+    for (const key of client.partitions(topic)) {
+      await ask({ f: 'poll', key, value: [['poll']] });
+      // If the last events were lost, this one gets the offset of one of them.
+      await attempt({ f: 'send', value: [['send', key, fresh()]] });
+    }
+  },
   handlers({ client: log, operate }) {
     const consumer = log.consumer(topic, 'readers');
     /** Whether the consumer belongs to its group, as far as it knows. */
@@ -26,6 +36,7 @@ export const events = createWorkload({
       },
       assign: (question) =>
         operate(question, async () => {
+          if (question.key === beginning) return { value: log.partitions(topic) };
           const mustLeave = isMember;
           isMember = false;
           if (mustLeave) await consumer.leave();
@@ -35,6 +46,7 @@ export const events = createWorkload({
         }),
       poll: (question) =>
         operate(question, async () => {
+          if (question.key !== undefined) return { value: [['poll', await readAll(log, question.key)]] };
           const wasMember = isMember;
           isMember = false;
           const value = [['poll', await polled(consumer)]];
@@ -69,4 +81,13 @@ async function polled(consumer: Consumer): Promise<Record<string, [number, unkno
     byPartition[partition].push([offset, event]);
   }
   return byPartition;
+}
+
+async function readAll(log: EventClient, partition: string): Promise<Record<string, [number, unknown][]>> {
+  const all: [number, unknown][] = [];
+  for (;;) {
+    const more = await log.read(partition, (all.at(-1)?.[0] ?? -1) + 1);
+    if (more.length === 0) return { [partition]: all };
+    for (const [, offset, event] of more) all.push([offset, event]);
+  }
 }

@@ -17,13 +17,16 @@ export const consistencyChecks: readonly Check[] = [...checkers.values()]
       fits: ({ name: workload, operations = [] }) =>
         workload !== 'siblings' &&
         operations.every((f) => f === 'invalidate' || Object.hasOwn(kv.vocabulary, f)),
-      judge({ history, recoveryUs, isScripted = false }, values) {
+      judge({ history, recoveryUs, restartUs = Number.POSITIVE_INFINITY, isScripted = false }, values) {
         // Copies that are cut off from each other cannot converge.
         const settledUs =
           name === 'convergence' && recoveryUs !== undefined
             ? recoveryUs.from + Number(values.settle) * 1000
             : 0;
-        const isEarlyRead = ({ f, callUs = 0 }: Operation) => f === 'get' && callUs < settledUs;
+        // A restart may undo what had converged.
+        const unsettledUs = name === 'convergence' ? restartUs : Number.POSITIVE_INFINITY;
+        const isEarlyRead = ({ f, callUs = 0 }: Operation) =>
+          f === 'get' && (callUs < settledUs || callUs > unsettledUs);
         // An invalidation neither reads nor writes.
         const operations = history.filter((one) => one.f !== 'invalidate' && !isEarlyRead(one));
         const isRead = ({ type, output }: Operation) => type === 'ok' && output !== undefined;

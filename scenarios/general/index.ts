@@ -8,6 +8,7 @@ import { replicatedLogChecks } from './log-invariants.ts';
 import { logChecks } from './logs.ts';
 import { oneVote } from './one-vote.ts';
 import { outdated, writesKept } from './outdated.ts';
+import { promisesKept } from './promises.ts';
 import { quorumChecks } from './quorums.ts';
 import { replicaChecks } from './replicas.ts';
 
@@ -16,6 +17,7 @@ export const workloads = [kv, fewValues];
 export const checks = [
   ...generalChecks,
   alerts,
+  promisesKept,
   ...consistencyChecks,
   ...logChecks,
   ...quorumChecks,

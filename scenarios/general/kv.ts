@@ -2,7 +2,7 @@
 import { type KvClient, kvClients, type Value } from '../../protocols/clients.ts';
 import { duration, integer } from '../../protocols/options.ts';
 import type { Workload } from '../../sim/index.ts';
-import { createWorkload, nothing, percentage, weight, writesUntil } from './workload.ts';
+import { createWorkload, nothing, percentage, readingKeys, weight, writesUntil } from './workload.ts';
 
 /** Every write has a unique value, so that a read identifies the write that it returns. */
 export const kv = createWorkload({
@@ -27,6 +27,7 @@ export const kv = createWorkload({
   },
   operations: ['get', 'put', 'cas', 'delete'],
   checks: ['linearizable', 'progress'],
+  readBack: readingKeys('get'),
   handlers: ({ client: store, operate }) => ({
     get: ({ f, key = '' }) => operate({ f, key }, async () => ({ value: await store.get(key) })),
     put: ({ f, key = '', value }) =>

@@ -1,7 +1,8 @@
 /** What the built-in workloads have in common. */
 import type { Host } from '../../protocols/host.ts';
 import { duration, integer, type OptionsOf, type OptionTable } from '../../protocols/options.ts';
-import type { Question, Reply, Session, Workload, WorkloadContext } from '../../sim/index.ts';
+import type { FinalReads, Question, Reply, Session, Workload, WorkloadContext } from '../../sim/index.ts';
+import type { Ledger } from './promises.ts';
 
 /** Performs and records one operation. Resolves with undefined unless it was ok. */
 type Perform = (question: Question) => Promise<Reply | undefined>;
@@ -23,10 +24,14 @@ interface Definition<Client, Table extends OptionTable, Name extends string>
   extends Pick<Workload<Client>, 'name' | 'about' | 'needs' | 'model' | 'checks'> {
   readonly options: Table;
   readonly operations: readonly Name[];
+  /** For the check `promises-kept`. */
+  readonly ledger?: Ledger;
   /** How a client performs each operation, whether `run` or a script asks for it. */
   handlers(context: ClientContext<Client, Table>): Record<NoInfer<Name>, Perform>;
   /** What a client does unless the scenario has a script. */
   run(perform: Perform, context: ClientContext<Client, Table>): Promise<void>;
+  /** Reads back what clients were promised, at the end of a run. Only workloads that store nothing omit it. */
+  readBack?(reads: FinalReads, context: ClientContext<Client, Table>): Promise<unknown>;
   /** `run` gets a connection of its own, which is opened before that of the handlers. */
   readonly connectsTwice?: boolean;
 }
@@ -35,6 +40,7 @@ interface Definition<Client, Table extends OptionTable, Name extends string>
 export function createWorkload<Client, const Table extends OptionTable, Name extends string>({
   handlers,
   run,
+  readBack,
   connectsTwice = false,
   ...info
 }: Definition<Client, Table, Name>) {
@@ -57,6 +63,7 @@ export function createWorkload<Client, const Table extends OptionTable, Name ext
       if (handler !== undefined) return handler(question);
       throw new TypeError(`workload "${info.name}" has ${info.operations.join(', ')}, not "${question.f}"`);
     };
+    if (readBack) shared.offerReader?.(host, { perform, readBack: (reads) => readBack(reads, context) });
     return { context: own ? { ...context, ...own } : context, perform };
   };
   return {
@@ -93,6 +100,21 @@ export const repeatedly =
       await perform(next(context));
     }
   };
+
+/** A `readBack` that calls these functions for each key that an operation has named. */
+export const readingKeys =
+  (...functions: readonly string[]) =>
+  async ({ history, ask }: FinalReads): Promise<void> => {
+    for (const key of new Set(history.flatMap(({ key }) => key ?? []))) {
+      for (const f of functions) await ask({ f, key });
+    }
+  };
+
+/** A `readBack` that performs one operation. */
+export const asking =
+  (f: string) =>
+  ({ ask }: FinalReads): Promise<unknown> =>
+    ask({ f });
 
 /** The reply to an operation that returns no value. */
 export const nothing = (): Reply => ({});

@@ -1,6 +1,6 @@
 /** Clients of a replicated map. */
 import { mapClients } from '../../protocols/gossip/main.ts';
-import { createWorkload, deadline, nothing, repeatedly, weight } from '../general/workload.ts';
+import { createWorkload, deadline, nothing, readingKeys, repeatedly, weight } from '../general/workload.ts';
 
 export const entries = createWorkload({
   name: 'entries',
@@ -15,6 +15,7 @@ export const entries = createWorkload({
   },
   operations: ['get', 'put', 'delete'],
   checks: ['deleted-stays-deleted', 'copies-converge', 'progress'],
+  readBack: readingKeys('get'),
   handlers: ({ client: map, operate }) => ({
     get: ({ f, key = '' }) => operate({ f, key }, async () => ({ value: await map.get(key) })),
     put: ({ f, key = '', value }) =>

@@ -17,7 +17,7 @@ nemesis:
   lasts: { dist: uniform, min: 50ms, max: 1s }
   targets: [one, minority]
   storage: [keep, wipe]
-  budget: { down: minority, damage: any }
+  budget: { damage: any }
   swarm: true
 checks:
   - unique-ids

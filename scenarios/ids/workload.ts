@@ -1,5 +1,5 @@
 import { idClients } from '../../protocols/ids/main.ts';
-import { createWorkload, repeatedly } from '../general/workload.ts';
+import { asking, createWorkload, repeatedly } from '../general/workload.ts';
 
 export const ids = createWorkload({
   name: 'ids',
@@ -9,6 +9,7 @@ export const ids = createWorkload({
   options: {},
   operations: ['generate'],
   checks: ['unique-ids', 'progress'],
+  readBack: asking('generate'),
   handlers: ({ client, operate }) => ({
     generate: (question) => operate(question, async () => ({ value: await client.generate() })),
   }),

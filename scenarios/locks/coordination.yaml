@@ -36,7 +36,7 @@ nemesis:
   every: { dist: exponential, mean: 300ms }
   lasts: { dist: exponential, mean: 400ms, min: 20ms }
   targets: [one, minority, leader, one-client, one-client]
-  budget: { down: minority, damage: none }
+  budget: { damage: none }
   swarm: true
 vary:
   workload.ttlMax: [400ms]

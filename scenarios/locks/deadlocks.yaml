@@ -23,6 +23,7 @@ checks:
   - no-deadlock
   - deadlock-ended
   - money-conserved
+  - promises-kept
   - progress: { within: 3s }
 atLeast: { operations: 100, overlapping: 30%, faults: 3 }
 seeds: [233] # a transfer gives up in time, although the database is slow

@@ -30,7 +30,7 @@ nemesis:
   lasts: { dist: exponential, mean: 400ms, min: 20ms }
   targets: [one, minority, leader]
   storage: [keep, lose-unsynced, lose-all, torn]
-  budget: { down: minority, damage: recoverable }
+  budget: { damage: recoverable }
   swarm: true
 checks:
   - mutual-exclusion

@@ -68,6 +68,13 @@ export const lock = createWorkload({
   checks: ['mutual-exclusion', 'lock-usable', 'lock-freed', 'progress'],
   // A client checks its lock before it writes, and skips the write if it knows that the lock is lost. Then it works for a
   // while, in which the lock may expire.
+  // The other clients keep what they hold, so one attempt has to do.
+  async readBack({ history, attempt }) {
+    for (const key of new Set(history.flatMap(({ key }) => key ?? []))) {
+      await attempt({ f: 'release', key });
+      await attempt({ f: 'acquire', key });
+    }
+  },
   handlers({ client: { locks, resource }, operate, host, options }) {
     const { autoRenew, fair, limit, readers, ttlMax = 0 } = options;
     if (fair && !locks.canBeFair) throw new TypeError(notFair);

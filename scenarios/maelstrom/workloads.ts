@@ -4,7 +4,7 @@
  */
 import type { Host } from '../../protocols/host.ts';
 import { integer, type OptionTable } from '../../protocols/options.ts';
-import type { Question, Reply, Workload, WorkloadContext } from '../../sim/index.ts';
+import type { Question, Reader, Reply, Workload, WorkloadContext } from '../../sim/index.ts';
 import { deadline, think } from '../general/workload.ts';
 import { type Request, requestClients } from './clients.ts';
 import { hasMessages, type Messages, quietMs } from './messages.ts';
@@ -22,15 +22,26 @@ interface Definition extends Pick<Workload, 'name' | 'about' | 'operations' | 'c
   choose(context: WorkloadContext<Request>, host: Host<never>, keys: Keys): Question;
   /** What each client does in the end, when the nodes have been left alone for ten seconds. */
   finish?(operate: Operate, host: Host<never>, keys: Keys): Promise<unknown>;
+  /** For workloads without `finish`. */
+  readBack?: Reader['readBack'];
   /** Performs the operations of one client session. */
   perform(request: Request): (question: Question) => Promise<Reply>;
 }
 
-function defined({ choose, finish, perform, options = {}, ...rest }: Definition): Workload<Request> {
+function defined({
+  choose,
+  finish,
+  readBack,
+  perform,
+  options = {},
+  ...rest
+}: Definition): Workload<Request> {
   const performer = (context: WorkloadContext<Request>, host: Host<never>) => {
     const session = context.session(host);
     const run = perform(context.connect(host));
-    return (question: Question) => session.operate(question, () => run(question));
+    const operate = (question: Question) => session.operate(question, () => run(question));
+    if (readBack) context.offerReader?.(host, { perform: operate, readBack });
+    return operate;
   };
   return {
     ...rest,
@@ -192,6 +203,11 @@ const createTransactionWorkload = (name: string, about: string, write: 'append' 
     },
     operations: ['txn'],
     checks: ['transactions-isolated'],
+    async readBack({ history, ask }) {
+      const steps = history.flatMap(({ value }) => value as readonly (readonly [f: string, key: unknown])[]);
+      for (const key of new Set(steps.map(([, key]) => key)))
+        await ask({ f: 'txn', value: [['r', key, null]] });
+    },
     choose: ({ keys: { length }, fresh, options }, { random }, keys) => {
       let lastRead = -1;
       const next = () => {

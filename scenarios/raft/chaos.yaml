@@ -20,7 +20,6 @@ nemesis:
   every: { dist: exponential, mean: 500ms }
   lasts: { dist: exponential, mean: 800ms, min: 50ms }
   targets: [one, minority, leader, one-client]
-  budget: { down: minority }
 vary:
   disk.sync: [{ dist: lognormal, median: 20ms, p99: 100ms }]
   workload.writesUntil: [16s]

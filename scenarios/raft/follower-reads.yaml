@@ -17,7 +17,7 @@ nemesis:
   faults: [{ kind: hold, weight: 2 }, packet, partition, { kind: pause, weight: 2 }, kill, slow, { kind: clock, variants: [offset] }]
   every: { dist: exponential, mean: 500ms }
   lasts: { dist: exponential, mean: 500ms, min: 20ms }
-  budget: { down: minority, damage: none }
+  budget: { damage: none }
   swarm: true
 checks:
   - bounded-staleness: { within: 201ms }

@@ -21,7 +21,7 @@ nemesis:
   every: { dist: exponential, mean: 400ms }
   lasts: { dist: exponential, mean: 600ms, min: 20ms }
   targets: [one, minority, leader]
-  budget: { down: minority, damage: recoverable }
+  budget: { damage: recoverable }
   swarm: true
 vary:
   workload.writesUntil: [11s]

@@ -20,7 +20,6 @@ nemesis:
   every: { dist: exponential, mean: 200ms }
   lasts: { dist: exponential, mean: 300ms, min: 100ms }
   targets: [one, minority]
-  budget: { down: minority }
 vary:
   options.batchCharactersMax: [50]
   workload.writesUntil: [8s]

@@ -31,7 +31,7 @@ nemesis:
   every: { dist: exponential, mean: 500ms }
   lasts: { dist: exponential, mean: 800ms, min: 20ms }
   targets: [one, minority, leader, primaries, ring, one-client]
-  budget: { down: minority, damage: recoverable }
+  budget: { damage: recoverable }
   swarm: true
 vary:
   nodes: [3, 4]

@@ -2,7 +2,7 @@ import { duration } from '../../protocols/options.ts';
 import { type Dated, datedClients } from '../../protocols/replication/main.ts';
 import { failed, inconclusive, type Operation, passed, shownByOperations } from '../../sim/check/index.ts';
 import type { Check } from '../../sim/index.ts';
-import { createWorkload, percentage, repeatedly } from '../general/workload.ts';
+import { createWorkload, percentage, readingKeys, repeatedly } from '../general/workload.ts';
 
 export const dated = createWorkload({
   name: 'dated',
@@ -13,6 +13,7 @@ export const dated = createWorkload({
   },
   operations: ['put', 'read'],
   checks: ['age-covers-missing', 'progress'],
+  readBack: readingKeys('read'),
   handlers: ({ client, operate }) => ({
     put: (question) =>
       operate(question, async () => {

@@ -30,7 +30,7 @@ nemesis:
   every: { dist: exponential, mean: 150ms }
   lasts: { dist: exponential, mean: 1s, min: 20ms }
   targets: [one, minority]
-  budget: { down: minority, damage: recoverable }
+  budget: { damage: recoverable }
 vary:
   nodes: [4]
   workload.keys: [3]

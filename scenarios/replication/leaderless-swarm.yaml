@@ -33,7 +33,7 @@ nemesis:
   lasts: { dist: exponential, mean: 800ms, min: 20ms }
   targets: [one, minority, ring, one-client]
   storage: [keep, lose-unsynced, lose-unsynced, torn]
-  budget: { down: minority, damage: recoverable }
+  budget: { damage: recoverable }
   swarm: true
 vary:
   nodes: [3, 4]

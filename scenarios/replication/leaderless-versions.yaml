@@ -20,7 +20,7 @@ nemesis:
   every: { dist: exponential, mean: 400ms }
   lasts: { dist: exponential, mean: 500ms, min: 20ms }
   targets: [one, minority, one-client]
-  budget: { down: minority, damage: recoverable }
+  budget: { damage: recoverable }
   swarm: true
 checks:
   - read-your-writes

@@ -1,7 +1,14 @@
 import { integer } from '../../protocols/options.ts';
 import { objectsClients } from '../../protocols/replication/main.ts';
 import type { Question, Reply } from '../../sim/index.ts';
-import { createWorkload, nothing, percentage, repeatedly, writesUntil } from '../general/workload.ts';
+import {
+  createWorkload,
+  nothing,
+  percentage,
+  readingKeys,
+  repeatedly,
+  writesUntil,
+} from '../general/workload.ts';
 
 export const objects = createWorkload({
   name: 'objects',
@@ -14,6 +21,7 @@ export const objects = createWorkload({
   },
   operations: ['add', 'sum', 'insert', 'remove', 'elements', 'put', 'fields'],
   checks: ['updates-kept', 'progress'],
+  readBack: readingKeys('sum', 'elements', 'fields'),
   handlers({ client, operate }) {
     const recorded = (answer: (key: string, value: unknown) => Promise<Reply>) => (question: Question) =>
       operate(question, () => answer(question.key ?? '', question.value));

@@ -19,7 +19,7 @@ nemesis:
   every: { dist: exponential, mean: 400ms }
   lasts: { dist: exponential, mean: 600ms, min: 20ms }
   targets: [one, minority, primaries, one-client]
-  budget: { down: minority, damage: recoverable }
+  budget: { damage: recoverable }
   swarm: true
 vary:
   options.snapshotEntries: [20]

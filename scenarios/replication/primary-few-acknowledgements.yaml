@@ -26,7 +26,7 @@ nemesis:
   every: { dist: exponential, mean: 400ms }
   lasts: { dist: exponential, mean: 300ms, min: 20ms }
   targets: [one, minority, primaries, one-client]
-  budget: { down: minority, damage: recoverable }
+  budget: { damage: recoverable }
   swarm: true
 checks:
   - election-safety

@@ -23,7 +23,7 @@ nemesis:
   every: { dist: exponential, mean: 200ms }
   lasts: { dist: exponential, mean: 700ms, min: 50ms }
   targets: [one, minority, primaries]
-  budget: { down: minority, damage: recoverable }
+  budget: { damage: recoverable }
   swarm: true
 vary:
   nodes: [5]

@@ -32,7 +32,7 @@ nemesis:
   every: { dist: exponential, mean: 250ms }
   lasts: { dist: exponential, mean: 400ms, min: 20ms }
   targets: [one, minority, primaries]
-  budget: { down: minority, damage: recoverable }
+  budget: { damage: recoverable }
   swarm: true
 vary:
   workload.writesUntil: [9s]

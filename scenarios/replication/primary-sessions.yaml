@@ -18,7 +18,7 @@ nemesis:
   every: { dist: exponential, mean: 500ms }
   lasts: { dist: exponential, mean: 500ms, min: 20ms }
   targets: [one, primaries, one-client]
-  budget: { down: minority, damage: recoverable }
+  budget: { damage: recoverable }
 vary:
   workload.writesUntil: [9s]
 checks:

@@ -30,7 +30,7 @@ nemesis:
   every: { dist: exponential, mean: 400ms }
   lasts: { dist: exponential, mean: 600ms, min: 20ms }
   targets: [one, minority, leader, primaries, ring, one-client]
-  budget: { down: minority, damage: recoverable }
+  budget: { damage: recoverable }
   swarm: true
 vary:
   nodes: [3, 4]

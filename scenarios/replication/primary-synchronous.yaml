@@ -25,7 +25,7 @@ nemesis:
   every: { dist: exponential, mean: 900ms }
   lasts: { dist: exponential, mean: 300ms, min: 20ms }
   targets: [one, primaries, one-client]
-  budget: { down: minority, damage: recoverable }
+  budget: { damage: recoverable }
   swarm: true
 vary:
   network.latency: [{ dist: lognormal, median: 5ms, p99: 250ms, max: 1s }]

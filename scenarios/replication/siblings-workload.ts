@@ -1,6 +1,13 @@
 import { type SiblingsClient, siblingsClients } from '../../protocols/replication/main.ts';
 import type { Question, Value } from '../../sim/index.ts';
-import { createWorkload, percentage, repeatedly, weight, writesUntil } from '../general/workload.ts';
+import {
+  createWorkload,
+  percentage,
+  readingKeys,
+  repeatedly,
+  weight,
+  writesUntil,
+} from '../general/workload.ts';
 
 /** A write in the history: its value (null deletes), and the values that the client had seen. */
 interface Overwriting {
@@ -21,6 +28,7 @@ export const siblings = createWorkload({
   },
   operations: ['get', 'put', 'delete'],
   checks: ['siblings-kept', 'progress'],
+  readBack: readingKeys('get'),
   handlers({ client: store, operate }) {
     const seen = new Map<string, Seen>();
     /** A write overwrites the values that its client has read last; with `{ value, over: [] }` it overwrites nothing. */

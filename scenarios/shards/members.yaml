@@ -39,7 +39,7 @@ nemesis:
   every: { dist: exponential, mean: 400ms }
   lasts: { dist: exponential, mean: 500ms, min: 20ms }
   targets: [one, minority, one-client]
-  budget: { down: minority, damage: none }
+  budget: { damage: none }
   swarm: true
 checks:
   - transactions-linearizable

@@ -19,6 +19,9 @@ export const moving = createWorkload({
   },
   operations: ['get', 'scan', 'transact', 'cas', 'move', 'split'],
   checks: ['transactions-linearizable', 'shard-moved', 'progress'],
+  async readBack({ ask }, { keys }) {
+    for (const key of keys) await ask({ f: 'get', key });
+  },
   handlers({ client: store, operate, host, keys, session }) {
     const scanners = keys.map(() => session(host));
     return {

@@ -25,5 +25,6 @@ checks:
   - saga-order
   - sagas-end
   - log-rewritten
+  - promises-kept
   - progress: { within: 4s }
 atLeast: { operations: 100, overlapping: 30%, faults: 3 }

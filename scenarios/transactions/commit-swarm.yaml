@@ -43,6 +43,7 @@ checks:
   - money-conserved
   - log-bounded: { records: 300 }
   - log-rewritten
+  - promises-kept
   - progress: { within: 5s }
 atLeast: { operations: 25, overlapping: 30%, faults: 1 }
 seeds: [10580+events] # in doubt for 6 seconds, among faults that did not stop

@@ -27,5 +27,6 @@ checks:
   - money-conserved
   - log-bounded: { records: 300 }
   - log-rewritten
+  - promises-kept
   - progress: { within: 4s }
 atLeast: { operations: 100, overlapping: 30%, faults: 3 }

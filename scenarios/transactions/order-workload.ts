@@ -1,6 +1,18 @@
 import { integer } from '../../protocols/options.ts';
 import { type Order, shopClients } from '../../protocols/transactions/main.ts';
-import { createWorkload, deadline, nothing, percentage } from '../general/workload.ts';
+import { identityOf } from '../../protocols/transactions/order/order.ts';
+import { elementsOf, type Ledger } from '../general/promises.ts';
+import { asking, createWorkload, deadline, nothing, percentage } from '../general/workload.ts';
+
+const ledger: Ledger = {
+  effectsOf({ f, value }) {
+    if (f !== 'place') return [];
+    const [customer, number, product, quantity] = value as [number, number, number, number];
+    return [{ name: identityOf({ customer, number, product, quantity }), amount: 1 }];
+  },
+  totalsOf: elementsOf('orders'),
+  isDirty: true,
+};
 
 export const order = createWorkload({
   name: 'order',
@@ -14,19 +26,30 @@ export const order = createWorkload({
     quantity: integer(3, 'The most units of one order.'),
     mends: percentage(10, 'operations that retry parked orders.'),
     looks: percentage(0, 'operations that look at the stock of a product, in shops with a storefront.'),
+    reads: percentage(10, 'operations that read which orders there are.'),
     stopAfter: deadline(
       11000,
       'No order is placed after this time, so that all have ended when the run ends.',
     ),
   },
-  operations: ['place', 'look', 'mend'],
-  checks: ['saga-order', 'orders-whole', 'no-double-order', 'stock-and-money-conserved', 'progress'],
+  operations: ['place', 'orders', 'look', 'mend'],
+  ledger,
+  checks: [
+    'saga-order',
+    'orders-whole',
+    'no-double-order',
+    'stock-and-money-conserved',
+    'promises-kept',
+    'progress',
+  ],
+  readBack: asking('orders'),
   handlers: ({ client: shop, operate }) => ({
     place: ({ f, value }) => {
       const [customer, number, product, quantity] = value as [number, number, number, number];
       const placed: Order = { customer, number, product, quantity };
       return operate({ f, value }, () => shop.place(placed).then(nothing));
     },
+    orders: ({ f }) => operate({ f }, async () => ({ value: await shop.orders() })),
     look: ({ f, value }) => {
       const { stock } = shop;
       if (stock === undefined) throw new TypeError('this shop has no storefront');
@@ -42,6 +65,8 @@ export const order = createWorkload({
       if (isOver && options.mends === 0) return;
       if (isOver || random.below(100, 'operation') >= 100 - options.mends) {
         await perform({ f: 'mend' });
+      } else if (random.below(100, 'read') < options.reads) {
+        await perform({ f: 'orders' });
       } else if (options.looks > 0 && random.below(100, 'look') < options.looks) {
         await perform({ f: 'look', value: random.below(products, 'product') });
       } else {

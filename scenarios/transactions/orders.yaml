@@ -41,5 +41,6 @@ checks:
   - stock-and-money-conserved
   - order-parked
   - log-rewritten
+  - promises-kept
   - progress: { within: 5s }
 atLeast: { operations: 100, overlapping: 30%, faults: 3 }

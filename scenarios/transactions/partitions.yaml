@@ -23,5 +23,6 @@ checks:
   - atomic-commitment
   - money-conserved
   - log-rewritten
+  - promises-kept
   - progress: { within: 4s }
 atLeast: { operations: 100, overlapping: 30%, faults: 3 }

@@ -36,5 +36,6 @@ checks:
   - nothing-reserved
   - confirmed-once
   - log-rewritten
+  - promises-kept
   - progress: { within: 4s }
 atLeast: { operations: 50, overlapping: 30%, faults: 3 }

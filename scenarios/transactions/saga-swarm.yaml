@@ -39,5 +39,6 @@ checks:
   - saga-order
   - sagas-end
   - log-rewritten
+  - promises-kept
   - progress: { within: 5s }
 atLeast: { operations: 50, overlapping: 30%, faults: 1 }

@@ -27,6 +27,7 @@ checks:
   - orders-whole
   - no-double-order
   - stock-and-money-conserved
+  - promises-kept
   - order-events
   - stock-shown
 atLeast: { operations: 100, overlapping: 30%, faults: 3 }

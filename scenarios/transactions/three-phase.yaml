@@ -23,6 +23,7 @@ checks:
   - in-doubt: { within: 5s, onlySurvivors: true }
   - money-conserved
   - log-rewritten
+  - promises-kept
   - progress: { within: 4s }
 atLeast: { operations: 100, overlapping: 30%, faults: 3 }
 seeds: [70+events] # all participants of a transaction crash, and then the coordinator

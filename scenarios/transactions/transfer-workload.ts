@@ -1,21 +1,41 @@
 import { integer } from '../../protocols/options.ts';
 import { bankClients } from '../../protocols/transactions/main.ts';
-import { createWorkload, deadline, nothing, repeatedly } from '../general/workload.ts';
+import type { Ledger } from '../general/promises.ts';
+import { createWorkload, deadline, nothing, percentage, repeatedly } from '../general/workload.ts';
+
+const ledger: Ledger = {
+  effectsOf({ f, value }) {
+    if (f !== 'transfer') return [];
+    const [from, to, amount] = value as [string, string, number];
+    return [
+      { key: from, name: from, amount: -amount },
+      { key: to, name: to, amount },
+    ];
+  },
+  totalsOf: ({ f, key = '', output }) => (f === 'gained' ? new Map([[key, output as number]]) : undefined),
+};
 
 export const transfer = createWorkload({
   name: 'transfer',
-  about: 'transfers between two random accounts',
+  about: 'transfers between two random accounts, and reads of them',
   needs: bankClients,
   options: {
     amountMax: integer(10, 'The largest amount.'),
+    reads: percentage(10, 'operations that read what an account has gained or lost.'),
     stopAfter: deadline(
       13000,
       'No transfer starts after this time, so that all have ended when the run ends.',
     ),
   },
-  operations: ['transfer'],
-  checks: ['atomic-commitment', 'in-doubt', 'money-conserved', 'progress'],
+  operations: ['transfer', 'gained'],
+  ledger,
+  checks: ['atomic-commitment', 'in-doubt', 'money-conserved', 'promises-kept', 'progress'],
+  async readBack({ ask }, { client }) {
+    for (const key of client.accounts) await ask({ f: 'gained', key });
+  },
   handlers: ({ client, operate }) => ({
+    gained: ({ f, key = '' }) =>
+      operate({ f, key }, async () => ({ value: (await client.balance(key)) - client.openingBalance })),
     transfer: ({ f, value }) => {
       const [from, to, amount] = value as [string, string, number];
       return operate({ f, value }, () => client.transfer(from, to, amount).then(nothing));
@@ -23,6 +43,7 @@ export const transfer = createWorkload({
   }),
   run: repeatedly(({ client: { accounts }, host: { random }, options }) => {
     const from = random.below(accounts.length, 'from');
+    if (random.below(100, 'read') < options.reads) return { f: 'gained', key: accounts[from]! };
     const to = (from + 1 + random.below(Math.max(1, accounts.length - 1), 'to')) % accounts.length;
     const amount = 1 + random.below(options.amountMax, 'amount');
     return { f: 'transfer', value: [accounts[from], accounts[to], amount] };

@@ -21,6 +21,7 @@ import { createFaultTimeline } from './availability.ts';
 import { CheckRunner } from './check-runner.ts';
 import { Clients, type Conductor } from './client-program.ts';
 import { DataInvariants } from './data-invariants.ts';
+import { ReadBack } from './read-back.ts';
 import { Recorder } from './recorder.ts';
 import { Recording } from './recording.ts';
 import { Recovery } from './recovery.ts';
@@ -48,6 +49,8 @@ export interface Run extends Stage {
   readonly clients: Clients | undefined;
   readonly script: Script;
   readonly recovery: Recovery;
+  /** Undefined if there is a driver. */
+  readonly readBack: ReadBack | undefined;
   readonly checks: CheckRunner;
   readonly assertions: Assertions;
   readonly invariants: DataInvariants;
@@ -110,23 +113,22 @@ export function buildRun(given: Scenario, seed: Seed, catalogue: Catalogue, opti
   const faults = new Faults(world, new Set(scenario.without));
   faults.areHeld = clients?.setUpFailure !== undefined;
   world.disturbances.untilUs = () => (faults.areHeld || conductor !== undefined ? 0 : scenario.durationUs);
+  const nemesis = scenario.nemesis && new Nemesis(world, faults, scenario.nemesis, scenario.durationUs);
+  const stage: Stage = { scenario, seed, world, faults, nemesis };
   const run: Run = {
-    scenario,
-    seed,
     catalogue,
     settings,
     driver,
     clients,
-    world,
-    faults,
     script: new Script(world, faults, scenario.faults, scenario.durationUs),
-    nemesis: scenario.nemesis && new Nemesis(world, faults, scenario.nemesis, scenario.durationUs),
     recovery: new Recovery(world, faults, scenario.core),
+    readBack: clients && new ReadBack(stage, clients, recorder),
     checks,
     invariants: new DataInvariants(scenario, catalogue, world),
     assertions: new Assertions(world, end),
     recorder,
     recording,
+    ...stage,
   };
   return run;
 }
@@ -148,9 +150,11 @@ export function finishedRun(run: Run): FinishedRun {
     history: run.recorder.history(),
     faultTimeline: { faults: [...faults, ...run.world.disturbances.periods], endUs },
     shutdowns: run.world.machines.some(({ shutdowns }) => shutdowns.length > 0) ? shutdownsOf(run) : [],
+    workload: run.clients?.workload,
     model: model === undefined || model === ownModel ? undefined : entryOf('model', models, model),
     ...(core && { healed: new Set(core.map(({ id }) => id)) }),
     recoveryUs: phaseUs,
+    restartUs: run.readBack?.restartUs,
     plannedEndUs: (phaseUs?.from ?? durationUs) + recoveryUs,
   };
 }

@@ -40,13 +40,15 @@ export class CheckRunner {
   readonly #catalogue: Catalogue;
   /** What was violated so far. */
   readonly violations: Violation[] = [];
-  readonly #always: WatchedInvariant[] = [];
+  #always: WatchedInvariant[] = [];
   readonly #sometimes: {
     readonly name: string;
     readonly fold: { observe(observation: Observation): boolean };
     isTrue: boolean;
   }[] = [];
   readonly #finally = new Map<string, ReturnType<FinalInvariant['start']>>();
+  /** The verdicts that `conclude` has reached, by the name of the check. */
+  readonly #concluded = new Map<string, Verdict>();
   /** Reused for all observations. Invariants may not keep it. */
   readonly #observation = {
     seq: 0,
@@ -146,6 +148,20 @@ export class CheckRunner {
     return check.kind === 'finally' ? this.#final(name, run) : judged(check, run, spec.options);
   }
 
+  /**
+   * Judges the checks that are about time or load, so that nothing that follows the recovery phase counts for them.
+   * Returns false if one has failed.
+   */
+  conclude(run: FinishedRun): boolean {
+    for (const { name, options } of this.#scenario.checks) {
+      const check = this.#check(name);
+      if (isAboutTime(check) && !this.#isWaived(check))
+        this.#concluded.set(name, this.#verdict(name, run, options));
+    }
+    this.#always = this.#always.filter(({ name }) => !this.#concluded.has(name));
+    return [...this.#concluded.values()].every(({ verdict }) => verdict !== 'failed');
+  }
+
   /** Applies the checks that need the finished run, and adds their violations. Returns why checks could not decide. */
   finish(run: FinishedRun): UndecidedCheck[] {
     const reasons: UndecidedCheck[] = [];
@@ -153,12 +169,7 @@ export class CheckRunner {
       const check = this.#check(name);
       if (check.kind === 'sometimes') continue;
       if (this.#isWaived(check)) continue;
-      const verdict =
-        check.kind === 'always'
-          ? this.#unviolated(name)
-          : check.kind === 'finally'
-            ? this.#final(name, run)
-            : judged(check, run, options);
+      const verdict = this.#concluded.get(name) ?? this.#verdict(name, run, options);
       if (verdict.verdict === 'inconclusive') {
         const { reason: text, budget } = verdict;
         reasons.push({ type: 'check', check: name, text, ...(budget !== undefined && { budget }) });
@@ -176,6 +187,12 @@ export class CheckRunner {
   /** Whether there are checks of the recovery phase. */
   get judgesRecovery(): boolean {
     return this.#liveness().length > 0;
+  }
+
+  #verdict(name: string, run: FinishedRun, options: OptionValues): Verdict {
+    const check = this.#check(name);
+    if ('judge' in check) return judged(check, run, options);
+    return check.kind === 'finally' ? this.#final(name, run) : this.#unviolated(name);
   }
 
   /** Whether all checks of the recovery phase pass now. */
@@ -248,6 +265,12 @@ export class CheckRunner {
   #check(name: string): Check {
     return entryOf('check', this.#catalogue.checks, name);
   }
+}
+
+/** Whether a check asks for something to happen in time, which it need not while all servers restart. */
+function isAboutTime({ kind, options = {}, needsLoad = false }: Check): boolean {
+  if (kind === 'always') return 'within' in options;
+  return kind === 'history' ? needsLoad : kind !== 'sometimes';
 }
 
 /** A check in plain JavaScript may leave out what its violation is about. */

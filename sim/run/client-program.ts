@@ -3,7 +3,7 @@ import type { AnyProgram, Host, HostId } from '../../protocols/host.ts';
 import type { Protocol } from '../../protocols/protocol.ts';
 import type { Call } from '../check/index.ts';
 import { type Catalogue, entryOf } from '../scenario/catalogue.ts';
-import type { SetUpFailure, Workload, WorkloadContext } from '../scenario/content.ts';
+import type { Reader, SetUpFailure, Workload, WorkloadContext } from '../scenario/content.ts';
 import { clientIds } from '../scenario/hosts.ts';
 import type { Scenario, ScriptedOperation } from '../scenario/index.ts';
 import { ownModel } from '../scenario/own-model.ts';
@@ -11,6 +11,7 @@ import { planRequests } from '../scenario/request-plan.ts';
 import { hasSetUp } from '../scenario/workload-model.ts';
 import type { Faults } from '../world/faults/faults.ts';
 import { alarm } from '../world/host.ts';
+import type { Incarnation } from '../world/incarnation.ts';
 import type { World } from '../world/world.ts';
 import type { Recorder } from './recorder.ts';
 import { Rounds } from './self/rounds.ts';
@@ -44,6 +45,8 @@ export class Clients {
   setUpFailure: SetUpFailure | undefined;
   /** With `model: self`: the reads of the final state, once they have all ended. */
   finalReads: readonly Call[] | undefined;
+  /** How clients read back at the end of the run. */
+  readonly readers = new Map<Incarnation, Reader>();
   readonly #options: ClientsOptions;
   readonly #hosts = new Map<HostId, Host<never>>();
   #rounds: Rounds | undefined;
@@ -163,6 +166,10 @@ export class Clients {
       shared<T>(create: () => T) {
         if (!shared.has(create)) shared.set(create, create());
         return shared.get(create) as T;
+      },
+      offerReader: ({ id }, reader) => {
+        const { incarnation } = this.world.machine(id);
+        if (incarnation !== undefined) this.readers.set(incarnation, reader);
       },
       fresh: () => {
         values += 1;

@@ -7,11 +7,25 @@ import { exercisedIn } from './exercised.ts';
 import { numbersIn } from './exposed.ts';
 import type { Outcome } from './outcome.ts';
 
-/** @param operation the only function whose operations count for availability */
+type Extent = Pick<Outcome, 'fingerprint' | 'events' | 'virtualUs' | 'exercised' | 'sometimes'>;
+
+/** How far the whole run has come. */
+export const measureExtent = (run: Run): Extent => ({
+  fingerprint: run.world.fingerprint.hex(),
+  events: run.world.loop.event + 1,
+  virtualUs: run.world.nowUs,
+  exercised: exercisedIn(run),
+  sometimes: Object.assign(run.checks.sometimes(), run.assertions.sometimes),
+});
+
+/**
+ * What the workload and the faults have done. To be called before the final reads, which would distort it.
+ * @param operation the only function whose operations count for availability
+ */
 export function measure(
   run: Run,
   operation: string | undefined,
-): Omit<Outcome, 'seed' | 'verdict' | 'violations' | 'reasons' | 'wallMs'> {
+): Omit<Outcome, 'seed' | 'verdict' | 'violations' | 'reasons' | 'wallMs' | keyof Extent> {
   const { world, faults, checks } = run;
   const history = run.recorder.history();
   const count = (wanted: string) => history.filter(({ type }) => type === wanted).length;
@@ -21,9 +35,6 @@ export function measure(
   const damage = world.ledger.totals();
   const halts = world.machines.reduce((sum, machine) => sum + machine.halts, 0);
   return {
-    fingerprint: world.fingerprint.hex(),
-    events: world.loop.event + 1,
-    virtualUs: world.nowUs,
     faults: faults.counts(),
     drawn: Object.assign(
       Object.fromEntries(run.settings.map(({ path, value }) => [path, value])),
@@ -47,9 +58,7 @@ export function measure(
       info: count('info'),
       overlapping: overlap(history)[0],
     },
-    exercised: exercisedIn(run),
     ...(availability && { availability }),
-    sometimes: Object.assign(checks.sometimes(), run.assertions.sometimes),
   };
 }
 

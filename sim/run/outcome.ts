@@ -1,7 +1,9 @@
 /** The results of runs, as plain data. */
+
 import type { HostId, Sketch } from '../../protocols/host.ts';
 import type { Availability, ClientGap, History, Violation } from '../check/index.ts';
 import type { Tape } from '../kernel/choices.ts';
+import type { ReadBackKind } from '../scenario/scenario.ts';
 import type { DamageTotals } from '../world/damage-ledger.ts';
 import type { FaultFacts, ScriptedFault, TraceEvent } from '../world/events.ts';
 import type { FaultKind } from '../world/spec.ts';
@@ -116,6 +118,8 @@ export interface RunRecord {
   readonly trace: readonly TraceEvent[];
   /** The operations of the clients, as checkers get them. */
   readonly history: History;
+  /** Absent if the run had no final reads. */
+  readonly readBack?: ReadBackRecord;
   /** Every random choice, by label and ordinal. */
   readonly tape: Tape;
   /** Every fault as an entry of a script, with its machines, times and label. */
@@ -128,6 +132,13 @@ export interface RunRecord {
   readonly sketches?: readonly SketchChange[];
   /** Every machine at the end of the run. */
   readonly hosts: readonly MachineState[];
+}
+
+/** How a run has read back. */
+export interface ReadBackRecord {
+  readonly kind: ReadBackKind;
+  /** The number of operations that were called before. */
+  readonly operationsBefore: number;
 }
 
 /** What one fault affected. */

@@ -39,6 +39,22 @@ export class Recorder {
     this.isClosed = true;
   }
 
+  /** Calls a function whose operations are performed although clients have been told to stop. */
+  admitting<T>(start: () => T): T {
+    const { isClosed } = this;
+    this.isClosed = false;
+    try {
+      return start();
+    } finally {
+      this.isClosed = isClosed;
+    }
+  }
+
+  /** Whether a client has an open operation. */
+  isWaiting(host: HostId): boolean {
+    return this.#abandon.has(host);
+  }
+
   session(host: Host<never>): Session {
     let process = this.#nextProcess();
     const session = this.#sessions++;

@@ -7,7 +7,7 @@ import type { Faults } from '../world/faults/faults.ts';
 import type { Machine } from '../world/machine.ts';
 import type { World } from '../world/world.ts';
 import { toJson } from './exposed.ts';
-import type { FileState, MachineState, RunRecord, StateChange } from './outcome.ts';
+import type { FileState, MachineState, ReadBackRecord, RunRecord, StateChange } from './outcome.ts';
 import { Sketchbook } from './sketchbook.ts';
 
 /** How many bytes at the end of a file are recorded. */
@@ -49,10 +49,11 @@ export class Recording {
     this.#changes.push({ ...position, fields: fields ?? {} });
   }
 
-  finish(world: World, { started }: Faults, history: History): RunRecord {
+  finish(world: World, { started }: Faults, history: History, readBack?: ReadBackRecord): RunRecord {
     return {
       trace: this.trace,
       history,
+      ...(readBack && { readBack }),
       tape: world.choices.tape(),
       faults: started.map(({ line }) => line),
       hits: started.map(({ line, hosts, tookEffect }) => ({

@@ -2,10 +2,10 @@
 import type { Pump } from '../kernel/loop.ts';
 import type { Catalogue } from '../scenario/catalogue.ts';
 import type { Scenario } from '../scenario/index.ts';
-import { type BuildOptions, buildRun, type Run } from './build.ts';
+import { type BuildOptions, buildRun, finishedRun, type Run } from './build.ts';
 import type { Conductor } from './client-program.ts';
 import { Extension } from './extension.ts';
-import { measure } from './measure.ts';
+import { measure, measureExtent } from './measure.ts';
 import type { NondeterminismSource, Outcome, Unsupported } from './outcome.ts';
 import { attachProbe, type Probe } from './probe.ts';
 import {
@@ -141,6 +141,14 @@ async function play(run: Run, pump: Pump, options: RunControls & RunHooks, start
     }
   }
 
+  // A client reads back what was promised, in some runs also after a restart of all servers.
+  const { readBack } = run;
+  let measured: ReturnType<typeof measure> | undefined;
+  if (stop.reason === 'paused' && readBack?.isWanted && run.checks.conclude(finishedRun(run))) {
+    measured = measure(run, options.operation);
+    stop = await world.loop.resume(checkedPump, () => readBack.start());
+  }
+
   // A system that is its own model shows its final state.
   let finalState: Observed | undefined;
   if (stop.reason === 'paused' && isComparedSerially(run)) {
@@ -167,12 +175,15 @@ async function play(run: Run, pump: Pump, options: RunControls & RunHooks, start
     seed: seed.text,
     ...judgement,
     wallMs,
-    ...measure(run, options.operation),
+    ...measureExtent(run),
+    ...(measured ?? measure(run, options.operation)),
     ...troubledIn(run),
     ...(world.hasPrinted && { hasPrinted: true }),
     ...(unsupported ? { unsupported } : nondeterminismSource && { nondeterminismSource }),
     ...(observed && { observed: observed() }),
-    ...(run.recording && { record: run.recording.finish(world, run.faults, run.recorder.history()) }),
+    ...(run.recording && {
+      record: run.recording.finish(world, run.faults, run.recorder.history(), readBack?.record),
+    }),
   };
   return { outcome, finalState };
 }

@@ -17,7 +17,7 @@ import type {
 import type { Shutdown } from '../world/shutdown.ts';
 import type { Path } from './problem.ts';
 import type { RequestPlan } from './request-plan.ts';
-import type { Question, Session } from './session.ts';
+import type { Question, Reply, Session } from './session.ts';
 
 /** The exports of such a module. */
 export interface Module {
@@ -65,6 +65,24 @@ export interface Workload<Client = unknown> {
   finalReads?(context: WorkloadContext<Client>, history: History): readonly ScriptedQuestion[];
 }
 
+/** How a client reads back, at the end of a run, what all clients were promised. */
+export interface Reader {
+  /** Performs an operation in the session that the client has used all along. It must call `operate` before it awaits anything. */
+  perform(question: Question): Promise<Reply | undefined>;
+  /** Asks for the reads, one at a time. It is called on one client, and again if all servers are restarted. */
+  readBack(reads: FinalReads): Promise<unknown>;
+}
+
+/** What a `Reader` works with. Its operations are part of the history. */
+export interface FinalReads {
+  /** The operations of all clients before the final reads. */
+  readonly history: History;
+  /** Repeats an operation until it succeeds. The run ends if none has succeeded for five seconds. */
+  ask(question: Question): Promise<Reply>;
+  /** Performs an operation once. Resolves with undefined unless it was ok. */
+  attempt(question: Question): Promise<Reply | undefined>;
+}
+
 /** An operation, and the client that performs it. */
 export interface ScriptedQuestion extends Question {
   readonly client: HostId;
@@ -103,6 +121,8 @@ export interface WorkloadContext<Client = unknown> {
   nextRound?(host: Host<never>): Promise<Round>;
   /** In a simulation: what a function returns, for all clients of the run. It is called once. */
   shared?<T>(create: () => T): T;
+  /** In a simulation: says how this client reads back at the end of the run. Both `program` and `performer` should call it. */
+  offerReader?(host: Host<never>, reader: Reader): void;
   /** The options of the workload. */
   readonly options: OptionValues;
   /** Creates a client of the kind that the workload needs. */
@@ -162,12 +182,16 @@ export interface FinishedRun {
   readonly faultTimeline: FaultTimeline;
   /** The orderly stops of ordinary programs. `isDisturbed`: another fault may have delayed its requests. */
   readonly shutdowns?: readonly (Shutdown & { readonly isDisturbed: boolean })[];
+  /** What the clients have done. */
+  readonly workload?: Workload;
   /** The model of the workload, if it has one. */
   readonly model: Model | undefined;
   /** The machines for which all faults ended with the recovery phase. Default: all. */
   readonly healed?: ReadonlySet<string>;
   /** The start and end of the recovery phase; undefined if the run ended before. */
   readonly recoveryUs: { readonly from: number; readonly to: number } | undefined;
+  /** When all servers were restarted for the final reads; undefined if they were not. */
+  readonly restartUs?: number;
   /** When the recovery phase ends unless a check with `grace` extends it. */
   readonly plannedEndUs?: number;
   /** The operations come from a script or the body of a test, which may be too short to show anything. */

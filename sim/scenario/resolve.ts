@@ -79,6 +79,7 @@ class Resolver {
     if (nodes !== undefined && isMap(written.nemesis) && 'faults' in written.nemesis)
       this.#checkBudget(nodes);
     this.#checkSeeds();
+    this.#checkReadBack();
     const { invariants = {}, machines } = this.#sections;
     if (machines !== undefined || !('machines' in written))
       this.issues.push(...invariantIssues(invariants, machines ?? {}));
@@ -101,7 +102,7 @@ class Resolver {
     const { schema, name, about, protocol, duration, recovery, network, clocks, disk } = this.#sections;
     const { faults, nemesis, seeds, expect, limits, ties, atLeast, core, buggify, without, spares } =
       this.#sections;
-    const { regression, machines, invariants } = this.#sections;
+    const { regression, machines, invariants, readBack } = this.#sections;
     if (schema === undefined || name === undefined || about === undefined || protocol === undefined)
       return undefined;
     if (nodes === undefined || options === undefined || workload === undefined || checks === undefined)
@@ -124,6 +125,7 @@ class Resolver {
       durationUs: duration,
       recoveryUs: recovery,
       core,
+      ...(readBack && { readBack }),
       network,
       clocks,
       disk,
@@ -503,6 +505,13 @@ class Resolver {
       const message = `damage: ${damage} does not allow this fault, so it never has an effect`;
       this.#reject(['faults', index, 'damage'], { code: 'no-effect', message, hint });
     }
+  }
+
+  #checkReadBack(): void {
+    const { readBack, machines, workload } = this.#sections;
+    if (readBack === undefined || (machines === undefined && workload?.model !== ownModel)) return;
+    const message = `readBack has no effect together with ${machines ? 'machines' : 'model: self'}`;
+    this.#reject(['readBack'], { code: 'no-effect', message, hint: 'remove it' });
   }
 
   #checkSeeds(): void {

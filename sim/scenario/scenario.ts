@@ -36,6 +36,8 @@ export interface Scenario {
   /** The length of the recovery phase after it, in which the core has no faults. */
   readonly recoveryUs: number;
   readonly core: Core;
+  /** What follows the recovery phase. By default the seed decides, within what the nemesis allows. */
+  readonly readBack?: ReadBackKind;
   readonly network: NetworkSpec;
   readonly clocks: ClockSpec;
   readonly disk: DiskSpec;
@@ -65,6 +67,11 @@ export interface Scenario {
    */
   readonly regression?: string;
 }
+
+/** From the mildest to the harshest. The last two read, restart all servers, and read again. */
+export const readBackKinds = ['none', 'reads', 'restart', 'power-failure'] as const;
+
+export type ReadBackKind = (typeof readBackKinds)[number];
 
 /** An entry of `machines`. */
 export type MachineSpec = ProgramSpec | ProtocolSpec | ServiceSpec | BalancerSpec | StandInSpec;

@@ -13,7 +13,7 @@ import { machines } from './machines.ts';
 import { network } from './network.ts';
 import { ownModelKeys } from './own-model.ts';
 import { requestKeys } from './requests.ts';
-import { type Expectation, failsWithinDefault, type ScriptedOperation } from './scenario.ts';
+import { type Expectation, failsWithinDefault, readBackKinds, type ScriptedOperation } from './scenario.ts';
 import type { workloadKeys } from './validation.ts';
 import {
   distribution,
@@ -269,6 +269,11 @@ export const scenarioFile = map({
     .prefault('majority')
     .describe(
       'The servers that are healed for the recovery phase: a random majority, all, or a list of machines. Clients are always healed. Faults of all other servers persist, and in half of the runs with a nemesis these servers are down.',
+    ),
+  readBack: nameOf('ending', readBackKinds)
+    .optional()
+    .describe(
+      'What follows the recovery phase. `reads`: a client reads back what was written. `restart`: then all servers are killed, and it reads again. `power-failure`: they also lose what they have not synced. Default: `none` if the workload has a script; otherwise `reads`, and in half of the seeds the harshest restart that the nemesis allows.',
     ),
   network: network.prefault({}),
   clocks: clocks.prefault({}),

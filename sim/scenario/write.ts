@@ -34,6 +34,7 @@ export function writeScenario(scenario: Scenario, catalogue: Catalogue): Scenari
     duration: formatDuration(scenario.durationUs),
     recovery: formatDuration(scenario.recoveryUs),
     core: typeof scenario.core === 'string' ? scenario.core : [...scenario.core],
+    ...(scenario.readBack && { readBack: scenario.readBack }),
     network: writeNetwork(network),
     clocks: writeClocks(scenario.clocks),
     disk: {

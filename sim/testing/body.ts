@@ -15,7 +15,7 @@ import { type CheckResult, runTest, type TestOptions } from './run-test.ts';
 export interface BodyOptions
   extends Omit<
       ScenarioValue,
-      'workload' | 'recovery' | 'core' | 'atLeast' | 'expect' | 'seeds' | 'schema' | 'without'
+      'workload' | 'recovery' | 'core' | 'readBack' | 'atLeast' | 'expect' | 'seeds' | 'schema' | 'without'
     >,
     Pick<TestOptions, 'seed' | 'seeds' | 'priorities' | 'budgetMs' | 'shrink' | 'twice' | 'signal'>,
     Omit<InputOptions, 'checks' | 'set'> {

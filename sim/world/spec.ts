@@ -378,6 +378,8 @@ export interface NemesisSpec {
   readonly targets: readonly Targets[];
   /** `minority`: a majority of the servers is always up, running and not isolated. `none`: no such limit. */
   readonly down: 'minority' | 'none';
+  /** Whether `minority` also holds after the recovery phase, which rules out a restart of all servers. Default: false. */
+  readonly keepsMajority?: boolean;
   /** Default: `recoverable`. */
   readonly damage?: DamageBudget;
   /**

@@ -32,6 +32,12 @@ export interface OrderClient {
    * @throws TimedOut the outcome is unknown
    */
   place(order: Order): Promise<void>;
+  /**
+   * The ids of all orders that were placed.
+   *
+   * @throws TimedOut the shop did not answer
+   */
+  orders(): Promise<readonly number[]>;
 }
 
 /** Clients of the shop of `shipping`, for `world.use` and workloads. `OrderClient` has their methods and errors. */
@@ -94,7 +100,10 @@ export function shippingWith(replaced: Partial<ShippingRules>) {
         const target = hostOf('shop', servers);
         const call = (order: Order) => (timeoutMs: number) =>
           host.call(target, 'place', order, { timeoutMs });
+        const list = (timeoutMs: number) => host.call(target, 'orders', null, { timeoutMs });
         return {
+          orders: async () =>
+            (await retryUntilAnswered(host.clock, options, list, 'the shop did not answer')).ids,
           place: async (order) =>
             void (await retryUntilAnswered(host.clock, options, call(order), 'the shop did not answer')),
         };

@@ -1,4 +1,4 @@
-import { count, flag, object, text } from '../../shape.ts';
+import { count, flag, nothing, object, text } from '../../shape.ts';
 
 /** An order in the shop of `shipping`. Its id makes placing it idempotent. */
 export type Order = {
@@ -12,6 +12,8 @@ export type Shipment = { readonly partition: string; readonly offset: number; re
 
 export type ShippingWire = {
   place(request: Order): null;
+  /** The ids of all orders. */
+  orders(request: null): { readonly ids: readonly number[] };
   /** False if the order cannot be shipped. */
   ship(request: Shipment): { readonly isShipped: boolean };
 };
@@ -20,5 +22,6 @@ const order = object({ id: count, hasAddress: flag });
 
 export const shippingShapes = {
   place: order,
+  orders: nothing,
   ship: object({ partition: text, offset: count, order }),
 };

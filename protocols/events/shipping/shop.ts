@@ -31,6 +31,7 @@ export function shop(host: Host<ShippingWire>, events: EventClient, rules: Shipp
       await self.place(order);
       return null;
     },
+    orders: (self) => ({ ids: self.ids }),
   });
 }
 
@@ -62,6 +63,11 @@ class Shop {
     }
     outbox.release(outbox.next - 1);
     return shop;
+  }
+
+  /** Of the durable orders. */
+  get ids(): number[] {
+    return [...this.#orders.keys()];
   }
 
   /** Resolves when the order is durable. Placing it again changes nothing. */

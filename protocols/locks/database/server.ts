@@ -7,6 +7,8 @@ import { type DeadlockRules, RowLocks } from './row-locks.ts';
 
 export type DatabaseWire = {
   begin(request: null): { readonly transaction: string };
+  /** The latest value of a row, once it is durable. It takes no lock. */
+  read(request: { readonly row: string }): { readonly value: number };
   /** Locks a row and returns its value. The answer comes when the transaction has the lock. */
   lock(request: { readonly transaction: string; readonly row: string }): { readonly value: number };
   /** Writes rows that the transaction has locked, and ends it. */
@@ -39,6 +41,7 @@ export async function databaseServer(
 
   host.accept({
     begin: nothing,
+    read: object({ row: text }),
     lock: object({ transaction: text, row: text }),
     commit: object({ transaction: text, values: record(number) }),
     rollback: object({ transaction: text }),
@@ -50,6 +53,11 @@ export async function databaseServer(
     // Its client may be gone.
     host.clock.after(transactionTimeout, () => locks.end(transaction, 'the transaction took too long'));
     return { transaction };
+  });
+  host.on('read', async ({ row }) => {
+    const value = rows.latest[row] ?? 0;
+    await rows.settled();
+    return { value };
   });
   host.on('lock', async ({ transaction, row }, client) => {
     const holder = locks.holderOf(row);

@@ -45,6 +45,14 @@ export class Accounts implements ParticipantState<readonly Change[], Saved> {
     return this.#balances.get(account);
   }
 
+  /** A client may learn of a commit before the participant does, so a locked account has no known balance. */
+  read(account: string): number {
+    const balance = this.balance(account);
+    if (balance === undefined) throw new Refused(`there is no account ${JSON.stringify(account)}`);
+    if (this.#isExclusive && this.#reserved.has(account)) throw new Refused(`account ${account} is in use`);
+    return balance;
+  }
+
   prepare(changes: readonly Change[]): void {
     const after = new Map<string, number>();
     for (const { account, amount } of changes) {

@@ -8,6 +8,10 @@ import type { BankOptions } from './options.ts';
 /** Accounts whose balances are whole numbers. */
 export interface BankClient {
   readonly accounts: readonly string[];
+  /** The balance of each account before any transfer. */
+  readonly openingBalance: number;
+  /** The balance of an account, with every transfer that has succeeded. Rejects with `Refused` while a transfer locks it. */
+  balance(account: string): Promise<number>;
   /**
    * Moves an amount from one account to another. Rejects with `Refused` if neither account changed, and with any other
    * error if the outcome is unknown.
@@ -31,17 +35,24 @@ export function bankClient(
   for (const participant of participants) {
     for (const account of accountsOf(participant, options.accounts)) participantOf.set(account, participant);
   }
+  const holderOf = (account: string): HostId => {
+    const participant = participantOf.get(account);
+    if (participant === undefined) throw new Refused(`there is no account ${JSON.stringify(account)}`);
+    return participant;
+  };
   return {
     accounts: [...participantOf.keys()],
+    openingBalance: options.openingBalance,
+    balance: async (account) =>
+      (await host.call(holderOf(account), 'read', { key: account }, { timeoutMs: options.requestTimeout }))
+        .data as number,
     async transfer(from, to, amount) {
       const requests: Record<HostId, Change[]> = {};
       for (const change of [
         { account: from, amount: -amount },
         { account: to, amount },
       ]) {
-        const participant = participantOf.get(change.account);
-        if (participant === undefined)
-          throw new Refused(`there is no account ${JSON.stringify(change.account)}`);
+        const participant = holderOf(change.account);
         requests[participant] = [...(requests[participant] ?? []), change];
       }
       await execute(requests);

@@ -14,6 +14,8 @@ export interface BookingClient {
    * end, and with any other error if the outcome is unknown.
    */
   book(steps: readonly (readonly [service: HostId, item: number])[]): Promise<void>;
+  /** The items that a service has given away, also to bookings that have not ended yet. */
+  booked(service: HostId): Promise<readonly number[]>;
 }
 
 /** Clients of the bookings of `saga`, for `world.use` and workloads. `BookingClient` has their methods and errors. */
@@ -28,6 +30,9 @@ export function bookingClient(
   return {
     services,
     items: options.items,
+    booked: async (service) =>
+      (await host.call(service, 'read', { key: '' }, { timeoutMs: options.requestTimeout }))
+        .data as readonly number[],
     async book(bookings) {
       const names = bookings.map((_, at) => `booking ${at + 1}`);
       const stepOf = ([service, item]: readonly [HostId, number], at: number): Step => ({

@@ -46,6 +46,11 @@ export class Items implements ServiceState<Booking, number, Saved> {
     }
   }
 
+  /** The items that are given away. */
+  read(): number[] {
+    return [...this.#holders.keys()];
+  }
+
   save(): Saved {
     return [...this.#holders];
   }

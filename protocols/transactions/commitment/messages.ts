@@ -1,7 +1,9 @@
 /** Messages between the coordinator, participants and clients of a commit protocol. */
+
 import type { HostId, Message, Shapes } from '../../host.ts';
 import { anything, list, nothing, object, oneOf, optional, record, type Shape, text } from '../../shape.ts';
 import { type Horizon, horizonShape } from '../ids.ts';
+import { type ReadWire, readShape } from '../read.ts';
 
 export type Decision = 'commit' | 'abort';
 
@@ -29,7 +31,7 @@ export type Stage = 'coordinating' | 'recovering' | 'uncertain' | 'announced';
 /** What a machine knows about a transaction: its decision, or its stage if there is none. */
 export type Knowledge = { readonly decision: Decision } | { readonly decision: null; readonly stage: Stage };
 
-export type CommitWire = {
+export type CommitWire = ReadWire & {
   /** To the coordinator: assigns the id of a new transaction. An id that is never submitted has no effect. */
   begin(ask: null): { transaction: string };
   /**
@@ -71,6 +73,7 @@ export const coordinatorShapes: Shapes<CommitWire> = {
 /** @param request what the participant can be asked to do */
 export const participantShapes = (request: Shape<Message>): Shapes<CommitWire> => ({
   prepare: object({ transaction, participants: list(text), request, horizon: horizonShape }),
+  read: readShape,
   announce: object({ transaction }),
   decide: object({
     transaction,

@@ -4,6 +4,7 @@ import { CompactedJournal } from '../../compacted-journal.ts';
 import { type Host, type HostId, isRefused, type Message, type RequestOf, type Shape } from '../../host.ts';
 import { decodeJson, encodeJson } from '../../json.ts';
 import { recovering } from '../../recovering.ts';
+import { answerRead } from '../read.ts';
 import {
   type CommitWire,
   type Decision,
@@ -44,6 +45,7 @@ export function participant(
       self.announce(transaction);
       return null;
     },
+    read: (_, { key }) => answerRead(state, key),
     decide: (self, ask, from) => self.receive(ask, from),
     inquire: (self, { transaction }) => self.answer(transaction),
   });

@@ -1,3 +1,4 @@
+import type { Message } from '../../host.ts';
 import type { Shape } from '../../shape.ts';
 
 /**
@@ -19,6 +20,12 @@ export interface ParticipantState<Request = unknown, Saved = unknown> {
   commit(request: Request, transaction: string): void;
   /** Undoes a prepared request. */
   abort(request: Request, transaction: string): void;
+  /**
+   * Answers a client that asks for the data under a key, outside of any transaction, and changes nothing. Without it, reads are refused.
+   *
+   * @throws Refused the data cannot be read now
+   */
+  read?(key: string): Message;
   /** The complete state as plain JSON data, including prepared requests. */
   save(): Saved;
   /** Restores a state that `save` returned. Called on a new instance only, before anything else. */

@@ -3,6 +3,7 @@ import { type Host, type HostId, Refused } from '../../host.ts';
 import { singleServerLock } from '../../locks/index.ts';
 import type { LockClients } from '../../locks/lock.ts';
 import { defaultsOf } from '../../options.ts';
+import type { ReadWire } from '../read.ts';
 import type { ShopOptions } from './options.ts';
 import { identityOf, type Order, type Services } from './order.ts';
 
@@ -17,6 +18,8 @@ export interface ShopClient {
    * @throws Refused also if an order with the same customer and number exists, or is being placed
    */
   place(order: Order): Promise<void>;
+  /** All orders as `customer/number`, also those that are being placed. */
+  orders(): Promise<readonly string[]>;
   /** The number of units of a product, which may be slightly out of date. Only shops with a storefront have it. */
   stock?(product: number): Promise<number>;
   /** For operators: retries all parked orders, and returns their number. */
@@ -88,6 +91,12 @@ export function shopClient(
         // If the release fails, the lock expires.
         await locks.release(lock).catch(() => {});
       }
+    },
+    async orders() {
+      const asking = host as unknown as Host<ReadWire>;
+      const within = { timeoutMs: options.requestTimeout };
+      return (await asking.call(servicesAmong(servers).orders, 'read', { key: '' }, within))
+        .data as readonly string[];
     },
     mend,
   };

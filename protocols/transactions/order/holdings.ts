@@ -142,6 +142,11 @@ export class Holdings {
     for (const [id, { untilMs }] of this.#reserved) if (untilMs !== null && untilMs <= atMs) this.release(id);
   }
 
+  /** The identities of the orders that are reserved or taken. */
+  identities(): string[] {
+    return [...this.#orders()].map(identityOf);
+  }
+
   save(): Saved {
     return { held: [...this.#held], reserved: [...this.#reserved], left: this.#left };
   }

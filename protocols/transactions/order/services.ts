@@ -47,6 +47,7 @@ export const rulesOf = (options: ShopOptions, { admits }: OrderRules) =>
   }) satisfies Record<keyof Services, HoldingsRules>;
 
 const storageOf = (holdings: Holdings) => ({
+  read: () => holdings.identities(),
   save: () => holdings.save(),
   load: (saved: ReturnType<Holdings['save']>) => holdings.load(saved),
   view: () => holdings.view(),

@@ -1,4 +1,5 @@
 /** Messages between the orchestrator, services and clients of a saga. */
+
 import type { HostId, Message, Shapes } from '../../host.ts';
 import {
   anything,
@@ -15,6 +16,7 @@ import {
   text,
 } from '../../shape.ts';
 import { type Horizon, horizonShape } from '../ids.ts';
+import { type ReadWire, readShape } from '../read.ts';
 
 /**
  * `compensatable` steps can be undone; the default. A `query` changes nothing and needs no compensation. A
@@ -60,7 +62,7 @@ export interface Ending {
 }
 
 /** Steps are numbered from 1. */
-export type SagaWire = {
+export type SagaWire = ReadWire & {
   /**
    * To the orchestrator: assigns the id of a new saga. An id that is never submitted has no effect.
    * `parallel` lists the steps that start together with the one before.
@@ -108,6 +110,7 @@ export function serviceShapes(request: Shape<Message>): Shapes<SagaWire> {
   return {
     act: object({ ...known, request, results }),
     query: object({ saga: text, request, results }),
+    read: readShape,
     compensate: object(known),
   };
 }

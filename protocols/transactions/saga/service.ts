@@ -4,6 +4,7 @@ import { decodeJson, encodeJson } from '../../json.ts';
 import { recovering } from '../../recovering.ts';
 import type { Shape } from '../../shape.ts';
 import type { Horizon } from '../ids.ts';
+import { answerRead } from '../read.ts';
 import { type SagaWire, type StepAnswer, serviceShapes } from './messages.ts';
 import type { SagaOptions } from './options.ts';
 import type { EffectView, ServiceRecord, StepRecord } from './records.ts';
@@ -44,6 +45,7 @@ export function service(
         if (state.query === undefined) throw new Refused('this service answers no queries');
         return state.query(request, results);
       }),
+    read: (_, { key }) => answerRead(state, key),
     async compensate(self, { saga, step, horizon }) {
       self.learn(saga, horizon);
       await self.compensate(saga, step);

@@ -1,3 +1,4 @@
+import type { Message } from '../../host.ts';
 import type { MachineTime } from '../../log/state.ts';
 import type { Shape } from '../../shape.ts';
 import type { Results } from './messages.ts';
@@ -34,6 +35,12 @@ export interface ServiceState<Request = unknown, Result = unknown, Saved = unkno
    * @throws Refused the saga must not continue, for this reason
    */
   query?(request: Request, results: Results): Result;
+  /**
+   * Answers a client that asks for the data under a key, outside of any saga, and changes nothing. Without it, reads are refused.
+   *
+   * @throws Refused the data cannot be read now
+   */
+  read?(key: string): Message;
   /** The complete state as plain JSON data. */
   save(): Saved;
   /** Restores a state that `save` returned. Called on a new instance only, before anything else. */

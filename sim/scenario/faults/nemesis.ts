@@ -112,8 +112,10 @@ export const nemesis = map({
     .describe('The targets to choose from for each fault.'),
   budget: map({
     down: nameOf('budget', ['minority', 'none'])
-      .prefault('minority')
-      .describe('`minority`: a majority of the servers is up at all times. `none`: no limit.'),
+      .optional()
+      .describe(
+        '`minority`: a majority of the servers is up at all times; write this if the protocol keeps data only in memory. `none`: no limit. Default: like `minority`, but all servers may be restarted at the end (see `readBack`).',
+      ),
     damage: nameOf('damage', ['none', 'recoverable', 'any'])
       .prefault('recoverable')
       .describe(
@@ -141,7 +143,8 @@ export const nemesis = map({
       ({ budget, swarm, storage, ...value }): NemesisSpec => ({
         ...value,
         ...(storage !== undefined && { storage }),
-        down: budget.down,
+        down: budget.down ?? 'minority',
+        ...(budget.down === 'minority' && { keepsMajority: true }),
         damage: budget.damage,
         swarm,
       }),
@@ -159,7 +162,10 @@ export const writeNemesis = (spec: NemesisSpec): z.input<typeof nemesis> => ({
   every: writeDistribution(spec.every),
   lasts: writeDistribution(spec.lasts),
   targets: spec.targets.map(writeTargets),
-  budget: { down: spec.down, damage: spec.damage ?? 'recoverable' },
+  budget: {
+    ...((spec.down === 'none' || spec.keepsMajority) && { down: spec.down }),
+    damage: spec.damage ?? 'recoverable',
+  },
   ...(spec.storage !== undefined && { storage: [...spec.storage] }),
   swarm: spec.swarm ?? false,
 });

@@ -5,6 +5,7 @@ import { conditions } from '../../scenario/conditions.ts';
 import { clientIds } from '../../scenario/hosts.ts';
 import { hostsIn, restrictedTo, withExistingHosts } from '../../scenario/hosts-named.ts';
 import type { Scenario } from '../../scenario/index.ts';
+import { readBackKinds } from '../../scenario/scenario.ts';
 import type { Distribution, Fault, TimedFault } from '../../world/spec.ts';
 
 export interface ReductionContext {
@@ -31,10 +32,30 @@ export function* endsEarlier(
     }
     if (recoveryUs > 0) yield { ...scenario, recoveryUs: 0 };
   }
+  if (violatedUs > durationUs + recoveryUs) yield* readsBackEarlier(scenario);
   for (const part of [4, 2]) {
     const shorter = Math.ceil(durationUs / part / (second / 10)) * (second / 10);
     if (shorter < durationUs) yield within(scenario, shorter);
   }
+}
+
+/** The final reads come right after the safety phase, or after the last entry of the script. */
+function* readsBackEarlier(scenario: Scenario): Iterable<Scenario> {
+  const { durationUs, recoveryUs, faults, workload, readBack = 'none' } = scenario;
+  if (readBack === 'none') return;
+  if (recoveryUs > 0) yield { ...scenario, recoveryUs: 0 };
+  const lastUs = [...faults, ...(workload.script ?? [])].reduce(
+    (last, { atUs = 0 }) => Math.max(last, atUs),
+    0,
+  );
+  const shorter = (Math.ceil(lastUs / (second / 10)) + 1) * (second / 10);
+  if (shorter < durationUs) yield { ...scenario, durationUs: shorter, recoveryUs: 0 };
+}
+
+/** Without the final reads, without the restart, or without the loss of power. */
+export function* milderReadBack(scenario: Scenario): Iterable<Scenario> {
+  const milder = readBackKinds.slice(0, readBackKinds.indexOf(scenario.readBack ?? 'none'));
+  for (const readBack of milder) yield { ...scenario, readBack };
 }
 
 /** Removes faults after the end, which would be invalid in a file. */

@@ -4,6 +4,7 @@
  */
 import type { History } from '../../check/index.ts';
 import type { Outcome } from '../../run/outcome.ts';
+import { finalRestartLabel } from '../../run/read-back.ts';
 import type { Scenario, ScriptedOperation } from '../../scenario/index.ts';
 import { type ChosenSetting, withSettings } from '../../scenario/settings.ts';
 import { settingsOf } from '../seed.ts';
@@ -23,12 +24,15 @@ export function toScript(
   if (record === undefined) throw new TypeError('only a recorded run can be written as a script');
   const { nemesis: _, ...rest } = withSettings(scenario, settings);
   const { workload } = rest;
+  const { readBack } = record;
+  const operations = record.history.slice(0, readBack?.operationsBefore);
   return {
     ...rest,
-    faults: record.faults,
+    faults: record.faults.filter(({ label }) => label !== finalRestartLabel),
+    ...(readBack && { readBack: readBack.kind }),
     // The operations of an existing script may have started later than it says, so they are not replaced.
     ...(includesOperations && {
-      workload: { ...workload, script: workload.script ?? operationsOf(record.history) },
+      workload: { ...workload, script: workload.script ?? operationsOf(operations) },
     }),
     atLeast: { operations: 0, overlapping: [0, 1], faults: 0 },
   };

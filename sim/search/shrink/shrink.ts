@@ -18,6 +18,7 @@ import {
   cheap,
   endsEarlier,
   large,
+  milderReadBack,
   ofFaults,
   type Reduction,
   type ReductionContext,
@@ -212,6 +213,7 @@ class Search {
       }
     }
     const isCutShort = this.#spending.isSpent(1);
+    await this.#softenReadBack();
     const necessity = await this.#necessity();
     const outcome = await this.#trial(this.#best, this.#seed, 'full');
     const draws = isCutShort || this.#isCostly ? undefined : await this.#decisiveDraws(outcome);
@@ -234,6 +236,7 @@ class Search {
 
   /** Removes faults, which makes the run shorter, then whole clients, then single operations. */
   async #removeEntries(): Promise<void> {
+    await this.#softenReadBack();
     if (!this.#needsLoad && !this.#isCostly) await this.#reduce(endsEarlier);
     await minimal(this.#best.faults, (faults) => this.#breaks({ ...this.#best, faults }));
     if (this.#needsLoad) return;
@@ -256,6 +259,14 @@ class Search {
       this.#breaks(withScript(left().filter(({ client }) => kept.includes(client)))),
     );
     await minimal(left(), (operations) => this.#breaks(withScript(operations)));
+  }
+
+  /** These few runs do not depend on the budget, so a restart of all servers that remains is needed. */
+  async #softenReadBack(): Promise<void> {
+    for (const scenario of milderReadBack(this.#best)) {
+      const outcome = await this.#attempt(scenario, this.#seed);
+      if (this.#isSame(outcome)) return this.#accept(scenario, this.#seed, outcome);
+    }
   }
 
   /** Applies a reduction until none of its candidates fails. */

@@ -54,6 +54,17 @@ export class Permissions {
     return this.#spec.targets.some((targets) => groups.includes(targets));
   }
 
+  /**
+   * What a restart of all servers at the end of the run does to their disks; undefined if there may be none. No protocol could
+   * keep its data through it if any damage is allowed.
+   */
+  get restartOfAll(): 'lose-all' | 'keep' | undefined {
+    const { keepsMajority, damage } = this.#spec;
+    if (keepsMajority || damage === 'any' || !this.allows('kill')) return undefined;
+    if (!this.#world.serverMachines.every((machine) => this.mayStrike(machine))) return undefined;
+    return this.allowsStorage('lose-all') ? 'lose-all' : 'keep';
+  }
+
   /** The most servers that may be down at once; undefined if there is no limit. */
   get downMax(): number | undefined {
     return this.#spec.down === 'minority' ? Math.floor((this.#world.servers.length - 1) / 2) : undefined;
