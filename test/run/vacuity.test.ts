@@ -71,7 +71,7 @@ describe('invariants about exposed state', () => {
 });
 
 test('a history without answers shows nothing', async () => {
-  const writes = 'workload: { type: kv, gets: 0, cas: 0, deletes: 0 }';
+  const writes = 'workload: { type: kv, gets: 0, cas: 0, deletes: 0 }\nreadBack: none';
   const { reasons } = await outcomeOf('raft', `${writes}\nchecks: [linearizable, monotonic-reads]`);
   expect(reasons).toMatchObject([{ check: 'linearizable' }, { check: 'monotonic-reads' }]);
 });

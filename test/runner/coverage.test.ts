@@ -22,6 +22,7 @@ name: a restart
 protocol: ${module}
 duration: 2s
 recovery: 1s
+readBack: none
 faults:
   - { at: 1s, kill: [n1], restartAfter: 100ms }
   - { at: 1s, for: 100ms, partition: { groups: [[n1], [n2]] } }

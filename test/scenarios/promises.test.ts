@@ -59,7 +59,7 @@ test('with steps of one, it accepts exactly the totals that some choice of the u
       (sums, { type, value, call, return: end }) => {
         if (type === 'fail' || call > 13) return sums;
         const added = sums.map((sum) => sum + (value as number));
-        return type === 'ok' && end! < 10 ? added : [...sums, ...added];
+        return type === 'ok' && end! < 10 ? added : sums.concat(added);
       },
       [0],
     );
