@@ -87,6 +87,7 @@ describe('a scenario', () => {
         lasts: { dist: 'uniform', minUs: 500_000, maxUs: 3_000_000 },
         targets: ['one', 'minority', 'majority'],
         down: 'minority',
+        keepsMajority: true,
         damage: 'recoverable',
         swarm: false,
       },
