@@ -33,7 +33,8 @@ function bankClient(
   return {
     accounts: Array.from({ length: options.accounts }, (_, index) => `account ${index + 1}`),
     openingBalance: 0,
-    balance: async (row) => (await host.call(server!, 'read', { row }, { timeoutMs: options.requestTimeout })).value,
+    balance: async (row) =>
+      (await host.call(server!, 'read', { row }, { timeoutMs: options.requestTimeout })).value,
     async transfer(from, to, amount) {
       const deadlineMs = host.clock.elapsed() + options.requestTimeout;
       while (host.clock.elapsed() < deadlineMs) {
