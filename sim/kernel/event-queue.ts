@@ -178,22 +178,10 @@ export class EventQueue {
     for (;;) {
       const first = position * 4 + 1;
       if (first >= size) break;
-      const end = Math.min(first + 4, size);
-      let best = first;
-      let bestTime = times[first]!;
-      for (let child = first + 1; child < end; child += 1) {
-        const childTime = times[child]!;
-        if (
-          childTime < bestTime ||
-          (childTime === bestTime && this.#isBefore(childTime, slots[child]!, best))
-        ) {
-          best = child;
-          bestTime = childTime;
-        }
-      }
+      const best = first + 4 <= size ? this.#smallestOfFour(first) : this.#smallest(first, size);
       if (this.#isBefore(time, slot, best)) break;
       const bestSlot = slots[best]!;
-      times[position] = bestTime;
+      times[position] = times[best]!;
       slots[position] = bestSlot;
       positions[bestSlot] = position;
       position = best;
@@ -201,6 +189,29 @@ export class EventQueue {
     times[position] = time;
     slots[position] = slot;
     positions[slot] = position;
+  }
+
+  /** Computes the position instead of branching: a processor cannot predict which of four random times is the smallest. */
+  #smallestOfFour(first: number): number {
+    const times = this.#heapTimes;
+    const left = first + +(times[first + 1]! < times[first]!);
+    const right = first + 2 + +(times[first + 3]! < times[first + 2]!);
+    const hasTie =
+      times[first] === times[first + 1] ||
+      times[first + 2] === times[first + 3] ||
+      times[left] === times[right];
+    return hasTie
+      ? this.#smallest(first, first + 4)
+      : left + (right - left) * +(times[right]! < times[left]!);
+  }
+
+  /** The position of the smallest event from `first` up to `end`. */
+  #smallest(first: number, end: number): number {
+    let best = first;
+    for (let other = first + 1; other < end; other += 1) {
+      if (this.#isBefore(this.#heapTimes[other]!, this.#heapSlots[other]!, best)) best = other;
+    }
+    return best;
   }
 
   #grow(): void {

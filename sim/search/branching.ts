@@ -48,7 +48,7 @@ export const observeCoveragePoints: Observer = ({ world, scenario }) => {
 
 function hashState(machine: Machine): number {
   let hash = Number(machine.up);
-  for (const value of Object.values(machine.state() ?? {})) {
+  for (const value of Object.values(machine.incarnation?.ownState() ?? {})) {
     const isTelling = typeof value === 'boolean' || (typeof value === 'string' && word.test(value));
     if (isTelling) hash = combineHashes(hash, hashText(String(value)));
   }

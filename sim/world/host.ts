@@ -124,6 +124,7 @@ class SimulatedHost<W extends Wire> implements Host<W>, Omit<ProcessHost, keyof 
   }
 
   accept(shapes: Shapes<W>): void {
+    this.#incarnation.shapes ??= [];
     for (const [kind, shape] of Object.entries(shapes)) {
       this.#incarnation.shapes[this.#kinds.of(kind).number] = shape;
     }
@@ -223,7 +224,7 @@ export function handleMessage(incarnation: Incarnation, packet: Packet): boolean
     return false;
   }
   const from = incarnation.machine.world.names[packet.from]!;
-  const wrong = incarnation.shapes[packet.kind.number]?.(packet.body);
+  const wrong = incarnation.shapes?.[packet.kind.number]?.(packet.body);
   if (wrong !== undefined) {
     refuseMalformed(incarnation, packet, `'${packet.kind.name}' from ${from}: the request${wrong}`);
     return false;
@@ -492,6 +493,9 @@ class SimulatedRandom implements Random {
   readonly #incarnation: Incarnation;
   readonly #prefix: string;
   readonly #streams = new Map<string, RandomStream>();
+  /** Of the last draw. */
+  #label: string | undefined;
+  #last: RandomStream | undefined;
 
   constructor(incarnation: Incarnation, prefix: string) {
     this.#incarnation = incarnation;
@@ -514,12 +518,15 @@ class SimulatedRandom implements Random {
   }
 
   #stream(label: string): RandomStream {
+    if (label === this.#label) return this.#last!;
     let stream = this.#streams.get(label);
     if (stream === undefined) {
       const { machine } = this.#incarnation;
       stream = machine.world.choices.stream(`${machine.id} ${this.#prefix}${label}`);
       this.#streams.set(label, stream);
     }
+    this.#label = label;
+    this.#last = stream;
     return stream;
   }
 }

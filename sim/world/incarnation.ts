@@ -32,7 +32,7 @@ export class Incarnation {
   /** By `MessageKind.number`. */
   readonly handlers: (Handler | undefined)[] = [];
   /** What the program has declared about requests, by `MessageKind.number`. */
-  readonly shapes: (Shape<unknown> | undefined)[] = [];
+  shapes: (Shape<unknown> | undefined)[] | undefined = undefined;
   /** What the program and its mounts expose. */
   readonly views: { readonly prefix: string; readonly view: () => object }[] = [];
   readonly stopTasks: (() => void | Promise<void>)[] = [];
@@ -89,6 +89,12 @@ export class Incarnation {
     } catch (error) {
       if (this.alive) world.uncaught(index, error);
     }
+  }
+
+  /** What the program itself exposes, without its mounts. */
+  ownState(): object | undefined {
+    for (const { prefix, view } of this.views) if (prefix === '') return view();
+    return undefined;
   }
 
   /** What the program exposes, with the state of each mount under its name; undefined if it exposes nothing. */

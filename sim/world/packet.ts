@@ -83,32 +83,31 @@ export class MessageKind {
   readonly hash: number;
   /** The source code of each of its handlers, and an error whose stack shows where it was registered. */
   readonly registrations: { readonly code: string; readonly error: Error }[] = [];
-  /** By sender, then receiver. */
-  readonly #sent: (Uint32Array | undefined)[];
+  readonly #machines: number;
+  /** By link. It has bytes for as long as they suffice, so that the links of a thousand machines fit into the processor's cache. */
+  #sent: Uint8Array | Uint32Array | undefined;
   #reply: MessageKind | undefined;
 
   constructor(name: string, number: number, machines: number) {
     this.name = name;
     this.number = number;
     this.hash = hashText(name);
-    this.#sent = new Array(machines);
+    this.#machines = machines;
   }
 
   /** The kind of the packets that reply to this one. */
   get reply(): MessageKind {
-    this.#reply ??= new MessageKind(`${this.name} answer`, -1, this.#sent.length);
+    this.#reply ??= new MessageKind(`${this.name} answer`, -1, this.#machines);
     return this.#reply;
   }
 
   /** How many packets of this kind `from` had sent to `to` before this one. */
   nextOrdinal(from: number, to: number): number {
-    let row = this.#sent[from];
-    if (row === undefined) {
-      row = new Uint32Array(this.#sent.length);
-      this.#sent[from] = row;
-    }
-    const ordinal = row[to]!;
-    row[to] = ordinal + 1;
+    this.#sent ??= new Uint8Array(this.#machines ** 2);
+    const link = from * this.#machines + to;
+    const ordinal = this.#sent[link]!;
+    if (ordinal === 255 && this.#sent instanceof Uint8Array) this.#sent = new Uint32Array(this.#sent);
+    this.#sent[link] = ordinal + 1;
     return ordinal;
   }
 }

@@ -1,6 +1,6 @@
 /** The minimum for any discrete-event simulator: take the next event, draw a delay, schedule another event. */
 import { EventQueue } from '../../sim/kernel/event-queue.ts';
-import type { Subject } from './measure.ts';
+import { processorMs, type Subject } from './measure.ts';
 
 const pending = 200;
 /** Events between two reads of the clock. */
@@ -14,16 +14,16 @@ export const baseline: Subject = {
     const queue = new EventQueue();
     const draw = xorshift(1);
     for (let i = 0; i < pending; i += 1) queue.push(draw() % 10_000, 0, 1, i, 0, undefined);
-    const startMs = performance.now();
+    const startMs = processorMs();
     let count = 0;
-    while (performance.now() - startMs < ms) {
+    while (processorMs() - startMs < ms) {
       for (let i = 0; i < batch; i += 1) {
         queue.pop();
         queue.push(queue.timeUs + 1 + (draw() % 10_000), 0, 1, queue.subject, i, undefined);
       }
       count += batch;
     }
-    return { count, ms: performance.now() - startMs };
+    return { count, ms: processorMs() - startMs };
   },
 };
 

@@ -1,10 +1,10 @@
 /**
- * `npm run bench`: simulated work per second, side by side with a minimal event loop and with other libraries.
+ * `npm run bench`: simulated work per second of processor time, side by side with a minimal event loop and with other libraries.
  * `npm run bench -- messages "call 5"` selects benchmarks whose names contain one of the words. `ROUNDS` and
  * `ROUND_MS` in the environment make it longer: Raft takes seconds to warm up.
  * `npm run bench -- check` checks histories of `OPERATIONS_MIN` to `OPERATIONS_MAX` operations, once each.
  * `npm run bench -- histories` writes histories of up to `OPERATIONS_MAX` operations to `.skerry/histories`, for other checkers.
- * `npm run bench -- processors` runs a sweep of `SEEDS` seeds with 1, 2, 4 … processors.
+ * `npm run bench -- processors` runs sweeps of short, dense runs and of `SEEDS` long ones in 1, 2, 4 … workers.
  * `npm run bench -- processes` measures ordinary Node programs on simulated machines.
  * `npm run bench -- services` measures what a fresh Postgres or Redis costs a seed.
  * `npm run bench -- start` measures only how long the program takes to start.
@@ -21,7 +21,7 @@ import { peers } from './peers.ts';
 import { placement } from './placement.ts';
 import { processes } from './processes.ts';
 import { processors } from './processors.ts';
-import { raft } from './raft.ts';
+import { scenarios } from './scenarios.ts';
 import { services } from './services.ts';
 import { startLines } from './start.ts';
 import { flatness, table } from './table.ts';
@@ -36,7 +36,7 @@ if (words.includes('check')) {
     exportHistories('.skerry/histories', Number(process.env.OPERATIONS_MAX ?? 1_000_000)).join('\n'),
   );
 } else if (words.includes('processors')) {
-  await processors(Number(process.env.SEEDS ?? 500));
+  await processors(Number(process.env.SEEDS ?? 200));
 } else if (words.includes('processes')) {
   await processes(Number(process.env.RUNS ?? 400));
 } else if (words.includes('services')) {
@@ -46,7 +46,14 @@ else if (words.includes('start')) console.log(startLines(9).join('\n'));
 else await others();
 
 async function others(): Promise<void> {
-  const subjects = [...timers, ...messages, ...raft, ...peers, ...placement, ...transactionJudging].filter(
+  const subjects = [
+    ...timers,
+    ...messages,
+    ...scenarios,
+    ...peers,
+    ...placement,
+    ...transactionJudging,
+  ].filter(
     ({ section, name }) => words.length === 0 || words.some((word) => `${section} ${name}`.includes(word)),
   );
   const results = await measure([baseline, ...subjects], {

@@ -15,6 +15,7 @@ export interface Subject {
 export interface Round {
   /** The amount of work, in the subject's unit. */
   readonly count: number;
+  /** Processor time. */
   readonly ms: number;
   /** Further results, by name. */
   readonly also?: Readonly<Record<string, number>>;
@@ -22,7 +23,7 @@ export interface Round {
 
 export interface Result {
   readonly subject: Subject;
-  /** Per second; the median over the rounds. */
+  /** Per second of processor time; the median over the rounds. */
   readonly rate: number;
   /** This rate divided by that of the baseline in the same round; the median over the rounds. */
   readonly ratio: number;
@@ -32,6 +33,12 @@ export interface Result {
 export interface Measuring {
   readonly rounds: number;
   readonly roundMs: number;
+}
+
+/** The processor time of this process so far, which includes its threads for garbage collection and compilation. */
+export function processorMs(): number {
+  const { user, system } = process.cpuUsage();
+  return (user + system) / 1000;
 }
 
 /** The first subject is the baseline. */

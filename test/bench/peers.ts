@@ -2,7 +2,7 @@
 import { createClock } from '@sinonjs/fake-timers';
 import fc from 'fast-check';
 import { xorshift } from './baseline.ts';
-import type { Subject } from './measure.ts';
+import { processorMs, type Subject } from './measure.ts';
 
 export const peers: readonly Subject[] = [fakeTimers(5, 1), fakeTimers(5, 40), scheduler(5), scheduler(200)];
 
@@ -32,9 +32,9 @@ function fakeTimers(hosts: number, underWay: number): Subject {
         }
       };
       for (let i = 0; i < hosts * underWay; i += 1) void keepCalling();
-      const startMs = performance.now();
-      while (performance.now() - startMs < ms) await clock.tickAsync(100);
-      return { count, ms: performance.now() - startMs };
+      const startMs = processorMs();
+      while (processorMs() - startMs < ms) await clock.tickAsync(100);
+      return { count, ms: processorMs() - startMs };
     },
   };
 }
@@ -53,9 +53,9 @@ function scheduler(pending: number): Subject {
         void own.schedule(Promise.resolve()).then(task);
       };
       for (let i = 0; i < pending; i += 1) void own.schedule(Promise.resolve()).then(task);
-      const startMs = performance.now();
-      while (performance.now() - startMs < ms) await own.waitNext(100);
-      return { count, ms: performance.now() - startMs };
+      const startMs = processorMs();
+      while (processorMs() - startMs < ms) await own.waitNext(100);
+      return { count, ms: processorMs() - startMs };
     },
   };
 }

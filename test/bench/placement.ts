@@ -2,7 +2,7 @@
 import { rendezvous } from '../../protocols/placement/rendezvous.ts';
 import { ring } from '../../protocols/placement/ring.ts';
 import type { Member, PlacementScheme } from '../../protocols/placement/view.ts';
-import type { Subject } from './measure.ts';
+import { processorMs, type Subject } from './measure.ts';
 
 const keys = Array.from({ length: 20_000 }, (_, at) => `user:${at}`);
 const membersTo = (count: number): Member[] =>
@@ -20,13 +20,13 @@ function subject(name: string, place: PlacementScheme, servers: number): Subject
     unit: 'lookups',
     async round(ms) {
       const placement = place(membersTo(servers));
-      const startMs = performance.now();
+      const startMs = processorMs();
       let count = 0;
       do {
         for (const key of keys) placement.owners(key, 1);
         count += keys.length;
-      } while (performance.now() - startMs < ms);
-      return { count, ms: performance.now() - startMs, also: quality(place, servers) };
+      } while (processorMs() - startMs < ms);
+      return { count, ms: processorMs() - startMs, also: quality(place, servers) };
     },
   };
 }

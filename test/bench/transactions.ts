@@ -3,7 +3,7 @@
 import { isolated, type MicroOperation, type Operation } from '../../sim/check/index.ts';
 import type { TransactionWorkload } from '../../sim/check/transactions/transaction.ts';
 import { xorshift } from './baseline.ts';
-import type { Subject } from './measure.ts';
+import { processorMs, type Subject } from './measure.ts';
 
 const transactions = 100_000;
 const clients = 10;
@@ -20,16 +20,16 @@ export const transactionJudging: readonly Subject[] = (['list-append', 'rw-regis
       unit: 'transactions',
       async round(ms) {
         history ??= serialHistory(workload);
-        const startMs = performance.now();
+        const startMs = processorMs();
         let count = 0;
         let edges = 0;
-        while (count === 0 || performance.now() - startMs < ms) {
+        while (count === 0 || processorMs() - startMs < ms) {
           const verdict = isolated(history, { workload });
           if (verdict.verdict !== 'passed') throw new Error(`a serial history was ${verdict.verdict}`);
           count += history.length;
           edges = Object.values(verdict.edges).reduce((left, right) => left + right, 0);
         }
-        return { count, ms: performance.now() - startMs, also: { edges } };
+        return { count, ms: processorMs() - startMs, also: { edges } };
       },
     };
   },

@@ -5,7 +5,7 @@ import { Choices } from '../../sim/kernel/choices.ts';
 import { limitsDefault } from '../../sim/kernel/loop.ts';
 import type { NetworkSpec } from '../../sim/world/spec.ts';
 import { World, type WorldMachine } from '../../sim/world/world.ts';
-import type { Round } from './measure.ts';
+import { processorMs, type Round } from './measure.ts';
 
 const instant = { dist: 'constant', valueUs: 100 } as const;
 
@@ -41,7 +41,7 @@ export async function runFor(
   );
   plan(world);
   const pump = await makePump();
-  const startMs = performance.now();
+  const startMs = processorMs();
   await world.run(pump);
-  return { count: count(world), ms: performance.now() - startMs };
+  return { count: count(world), ms: processorMs() - startMs };
 }

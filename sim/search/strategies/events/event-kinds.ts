@@ -160,7 +160,7 @@ export class EventKinds {
   }
 
   #turned(machine: Machine): void {
-    const state = machine.state();
+    const state = machine.incarnation?.ownState();
     if (state === undefined) return;
     let last = this.#states.get(machine);
     if (last === undefined) {

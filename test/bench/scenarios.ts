@@ -1,11 +1,9 @@
-/** Raft as in a scenario, with its checks. An RPC is two delivered messages. */
+/** Whole runs of scenarios, with their checks. */
 import { readFileSync } from 'node:fs';
 import { catalogue } from '../../scenarios/catalogue.ts';
 import { makePump } from '../../sim/guards/pump.ts';
 import { parseScenario, type Scenario, simulate } from '../../sim/index.ts';
-import type { Subject } from './measure.ts';
-
-const file = 'scenarios/raft/partition.yaml';
+import { processorMs, type Subject } from './measure.ts';
 
 const busyText = `
 schema: 1
@@ -20,38 +18,31 @@ workload: { type: kv, clients: 40, rate: 20000, keys: 40 }
 checks: [election-safety, leader-append-only, log-matching, leader-completeness, state-machine-safety]
 `;
 
-export const raft: readonly Subject[] = [
-  subject('partition.yaml', () => scenarioOf(readFileSync(file, 'utf8'), file)),
-  subject('busy, without faults', () => scenarioOf(busyText, 'busy.yaml')),
+export const scenarios: readonly Subject[] = [
+  subject('raft/partition', () => readFileSync('scenarios/raft/partition.yaml', 'utf8')),
+  subject('shards/swarm', () => readFileSync('scenarios/shards/swarm.yaml', 'utf8')),
+  subject('raft, busy without faults', () => busyText),
 ];
 
-function subject(name: string, load: () => Scenario): Subject {
+function subject(name: string, text: () => string): Subject {
   let seed = 0;
   return {
-    section: 'raft',
+    section: 'scenarios',
     name,
-    unit: 'RPCs',
+    unit: 'events',
     async round(ms) {
-      const scenario = load();
+      const scenario = scenarioOf(text(), name);
       const pump = await makePump();
-      const startMs = performance.now();
-      let [count, events, virtualUs] = [0, 0, 0];
+      const startMs = processorMs();
+      let [count, virtualUs] = [0, 0];
       do {
         seed += 1;
         const outcome = await simulate(scenario, String(seed), catalogue, pump);
-        count += outcome.messages.delivered / 2;
-        events += outcome.events;
+        count += outcome.events;
         virtualUs += outcome.virtualUs;
-      } while (performance.now() - startMs < ms);
-      const took = performance.now() - startMs;
-      return {
-        count,
-        ms: took,
-        also: {
-          'simulated seconds/s': virtualUs / 1000 / took,
-          'events/s': (events / took) * 1000,
-        },
-      };
+      } while (processorMs() - startMs < ms);
+      const took = processorMs() - startMs;
+      return { count, ms: took, also: { 'simulated seconds/s': virtualUs / 1000 / took } };
     },
   };
 }
