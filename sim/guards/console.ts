@@ -18,13 +18,15 @@ export function onPrint(next: Print | undefined): void {
 /** Outside the turns of machines, it is the real console. */
 export function createConsole(): object {
   const own = Object.create(globalThis.console);
-  for (const method of methods) {
-    own[method] = (...args: unknown[]) => {
-      const isTaken = print?.(() => unguarded(() => formatted(method, args)));
-      if (!isTaken) Reflect.apply(globalThis.console[method], globalThis.console, args);
-    };
-  }
+  for (const [method, replacement] of replacements) own[method] = replacement;
   return own;
+}
+
+const replacements = methods.map((method) => [method, (...args: unknown[]) => write(method, args)] as const);
+
+function write(method: Method, args: readonly unknown[]): void {
+  const isTaken = print?.(() => unguarded(() => formatted(method, args)));
+  if (!isTaken) Reflect.apply(globalThis.console[method], globalThis.console, args);
 }
 
 function formatted(method: Method, args: readonly unknown[]): string {

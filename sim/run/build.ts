@@ -112,7 +112,9 @@ export function buildRun(given: Scenario, seed: Seed, catalogue: Catalogue, opti
   const world: World = World.build(worldSpec(scenario), machines, choices, observer, membership);
   const faults = new Faults(world, new Set(scenario.without));
   faults.areHeld = clients?.setUpFailure !== undefined;
-  world.disturbances.untilUs = () => (faults.areHeld || conductor !== undefined ? 0 : scenario.durationUs);
+  // V8 creates a function in the old generation if it is assigned to a property right away, and there it would keep the whole run alive.
+  const disturbedUntilUs = () => (faults.areHeld || conductor !== undefined ? 0 : scenario.durationUs);
+  world.disturbances.untilUs = disturbedUntilUs;
   const nemesis = scenario.nemesis && new Nemesis(world, faults, scenario.nemesis, scenario.durationUs);
   const stage: Stage = { scenario, seed, world, faults, nemesis };
   const run: Run = {

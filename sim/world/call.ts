@@ -41,7 +41,7 @@ export class PendingCall implements Call {
   readonly #reject: (error: Error) => void;
   #isSettled = false;
   #timeout: EventHandle = 0;
-  #removeAbortListener: (() => void) | undefined;
+  #listening: { readonly signal: AbortSignal; readonly abort: () => void } | undefined;
 
   constructor(
     incarnation: Incarnation,
@@ -66,7 +66,7 @@ export class PendingCall implements Call {
       if (this.#settle()) this.#reject(new TimedOut(`${this.#kind} to ${this.#to} was aborted`));
     };
     signal.addEventListener('abort', abort, { once: true });
-    this.#removeAbortListener = () => signal.removeEventListener('abort', abort);
+    this.#listening = { signal, abort };
   }
 
   /** Takes a reply, refusal or reset. Like the methods below, returns false if the call was already settled. */
@@ -103,7 +103,7 @@ export class PendingCall implements Call {
     this.#isSettled = true;
     this.connection?.calls.delete(this);
     this.incarnation.machine.world.loop.queue.cancel(this.#timeout);
-    this.#removeAbortListener?.();
+    this.#listening?.signal.removeEventListener('abort', this.#listening.abort);
     return true;
   }
 }
