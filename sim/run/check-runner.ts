@@ -60,14 +60,11 @@ export class CheckRunner {
     state: undefined as unknown,
   };
   /** The same for invariants that have not judged anything yet, to learn whether they depend on the state. */
-  readonly #probe = Object.defineProperty({ ...this.#observation }, 'state', {
-    enumerable: true,
-    get: () => {
-      this.#isStateRead = true;
-      const { state } = this.#observation;
-      if (typeof state !== 'object' || state === null) return state;
-      return new Proxy(state, this.#fieldProbe);
-    },
+  readonly #probe = withStateFrom(this.#observation, () => {
+    this.#isStateRead = true;
+    const { state } = this.#observation;
+    if (typeof state !== 'object' || state === null) return state;
+    return new Proxy(state, this.#fieldProbe);
   });
   #isStateRead = false;
   /** Notices which fields an invariant looks at: one that looks only at misspelled fields judges nothing. */
@@ -272,6 +269,24 @@ function isAboutTime({ kind, options = {}, needsLoad = false }: Check): boolean 
   if (kind === 'always') return 'within' in options;
   return kind === 'history' ? needsLoad : kind !== 'sometimes';
 }
+
+const readState = Symbol('read state');
+
+/** The getter is the same for all runs: V8 keeps getters, and all that they refer to, until its next full collection. */
+const stateProperty = {
+  enumerable: true,
+  get(this: { [readState](): unknown }) {
+    return this[readState]();
+  },
+};
+
+/** A copy of an observation that calls `read` for its state. */
+const withStateFrom = ({ state: _, ...others }: Observation, read: () => unknown) =>
+  Object.defineProperty(
+    Object.assign(others, { [readState]: read }),
+    'state',
+    stateProperty,
+  ) as unknown as Observation;
 
 /** A check in plain JavaScript may leave out what its violation is about. */
 const withSubject = ({ about = {}, ...violation }: Violation): Violation => ({ ...violation, about });

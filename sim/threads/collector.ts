@@ -9,6 +9,8 @@ export function tuneCollector(): void {
   // V8 allocates objects in the old generation if others from the same line have survived a collection. There they keep their whole run
   // alive long after it has ended.
   setFlagsFromString('--no-allocation-site-pretenuring');
+  // A getter in an object literal of a protocol does the same. The heap is small, so it can grow to three times its size between collections.
+  setFlagsFromString('--heap-growing-percent=200');
   // So little survives a collection that helper threads would only wait for each other.
   setFlagsFromString('--no-parallel-scavenge');
 }
