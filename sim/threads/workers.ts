@@ -12,6 +12,7 @@
  * 3. When the promise of `close` settles, no worker and no timer is left.
  */
 import { existsSync } from 'node:fs';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { Worker } from 'node:worker_threads';
 import { runsFromSource } from '../installation.ts';
@@ -35,7 +36,7 @@ export interface Batch<Job, Result> {
   onResult(index: number, result: Result): void;
   /** Returns the result of a job that ended without one. If it throws, the batch fails. */
   onAborted(index: number, abort: AbortedJob): Result;
-  /** Ends the batch at once. Unfinished jobs are not reported. */
+  /** Ends the batch within a moment. Unfinished jobs are not reported. */
   readonly signal?: AbortSignal | undefined;
 }
 
@@ -81,6 +82,8 @@ const timeoutPartMin = 0.2;
 /** A message costs a tenth of a short run, so short jobs travel in parcels that take about this long. */
 const parcelMs = 50;
 const parcelJobsMax = 32;
+/** How long an aborted batch waits for the two parcels of each worker. */
+const idleWaitMs = 6 * parcelMs;
 
 interface Member {
   readonly worker: Worker;
@@ -106,8 +109,8 @@ interface Member {
 const nowhere: Member['seen'] = { job: -1, slice: 0, event: 0, processorMs: 0, residentBytes: 0 };
 
 /**
- * Threads that load a module once and are reused for further batches. A batch that fails or is aborted terminates
- * them. Batches run one at a time.
+ * Threads that load a module once and are reused for further batches. A batch that fails terminates them, and one that is
+ * aborted those that stay busy. Batches run one at a time.
  */
 export class Workers {
   readonly #module: URL;
@@ -143,7 +146,9 @@ export class Workers {
     } finally {
       this.#current = undefined;
       // A busy worker would report its job to the next batch.
-      if (end !== 'finished') await this.close();
+      for (const member of this.#members)
+        if (end === undefined || member.jobs.length > 0) this.#terminate(member);
+      if (end !== 'finished') await Promise.all(this.#endings.splice(0));
       this.#isBusy = false;
     }
   }
@@ -249,11 +254,18 @@ class Run<Job, Result> {
         this.#begin();
       });
       if (typeof end !== 'string') throw end.thrown;
+      if (end === 'aborted') await this.#untilIdle();
       return end;
     } finally {
       clearInterval(watchdog);
       signal?.removeEventListener('abort', abort);
     }
+  }
+
+  /** Gives workers a moment to finish their jobs. A new one would need seconds to become as fast, and failures are examined next. */
+  async #untilIdle(): Promise<void> {
+    const isBusy = () => [...this.#members].some(({ jobs }) => jobs.length > 0);
+    for (let waitedMs = 0; waitedMs < idleWaitMs && isBusy(); waitedMs += 10) await sleep(10);
   }
 
   #begin(): void {
@@ -272,7 +284,7 @@ class Run<Job, Result> {
   /** Sends a parcel of jobs, and a second one while there are many, so that the worker never waits. */
   #feed(member: Member): void {
     const { jobs, workers } = this.#batch;
-    while (true) {
+    while (!this.#hasEnded) {
       const left = jobs.length - this.#next + this.#returned.length;
       if (left === 0 || member.parcels >= (left > 2 * workers ? 2 : 1)) return;
       // Parcels get smaller towards the end, so that all workers finish together.
@@ -309,8 +321,9 @@ class Run<Job, Result> {
 
   exited(member: Member, error: ErrorData, cause: AbortedJob['cause']): void {
     const job = member.heartbeat.job;
+    if (this.#hasEnded) this.#threads.terminate(member);
     // It has not begun a job, and neither would its successor.
-    if (job < 0) this.#settle({ thrown: new WorkerError('crash', error) });
+    else if (job < 0) this.#settle({ thrown: new WorkerError('crash', error) });
     else if (error.code !== 'ERR_WORKER_OUT_OF_MEMORY') this.#replace(member, job, cause, error);
     else {
       const { event, stack = '' } = member.seen;
@@ -372,6 +385,7 @@ class Run<Job, Result> {
   #replace(member: Member, job: number, cause: AbortedJob['cause'], error: ErrorData): void {
     this.#threads.terminate(member);
     this.#returned.push(...member.jobs.filter((index) => index !== job));
+    if (this.#hasEnded) return;
     if (this.#returned.length > 0 || this.#next < this.#batch.jobs.length) {
       this.#feed(this.#threads.start(this.#batch.shared));
     }

@@ -259,6 +259,21 @@ describe('reused workers', () => {
     await workers.close();
   });
 
+  test('keep their threads after an aborted batch', async () => {
+    const workers = new Workers(module);
+    onTestFinished(() => workers.close());
+    const controller = new AbortController();
+    const threads: unknown[] = [];
+    const onResult = (_: number, thread: unknown) => {
+      threads.push(thread);
+      controller.abort();
+    };
+    const jobs = [{ thread: true }];
+    const { signal } = controller;
+    expect(await workers.run({ jobs, workers: 1, signal, onResult, onAborted: unexpected })).toBe('aborted');
+    expect(await batchOf(workers, [{ thread: true }])).toEqual(threads);
+  });
+
   test('run one batch at a time', async () => {
     const workers = new Workers(module);
     const first = batchOf(workers, [{ double: 1 }]);
