@@ -103,7 +103,7 @@ export class MessageKind {
 
   /** How many packets of this kind `from` had sent to `to` before this one. */
   nextOrdinal(from: number, to: number): number {
-    this.#sent ??= new Uint8Array(this.#machines ** 2);
+    this.#sent ??= new Uint8Array(this.#machines * this.#machines);
     const link = from * this.#machines + to;
     const ordinal = this.#sent[link]!;
     if (ordinal === 255 && this.#sent instanceof Uint8Array) this.#sent = new Uint32Array(this.#sent);
