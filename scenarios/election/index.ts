@@ -4,7 +4,7 @@ import { election, electionClients } from '../../protocols/election/main.ts';
 import { Refused } from '../../protocols/host.ts';
 import { variant } from '../general/variant.ts';
 import { asking, createWorkload, repeatedly } from '../general/workload.ts';
-import { leaderLasts, sameLeader, votesCount } from './invariants.ts';
+import { leaderLasts, votesCount } from './invariants.ts';
 
 const questions = createWorkload({
   name: 'leader',
@@ -41,4 +41,4 @@ export const protocols = [
 
 export const workloads = [questions];
 
-export const checks = [sameLeader, votesCount, leaderLasts];
+export const checks = [votesCount, leaderLasts];

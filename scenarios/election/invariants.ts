@@ -56,31 +56,3 @@ export const leaderLasts = sometimesOver(
     };
   },
 );
-
-/** Clients may ask any server. */
-export const sameLeader = always(
-  'same-leader',
-  'Servers that know the leader of a term know the same one.',
-  exposing<ElectionView>('term', 'leader'),
-  () => {
-    /** By term: the first server that knew a leader. */
-    const first = new Map<
-      number,
-      { readonly host: string; readonly sinceUs: number; readonly leader: string }
-    >();
-    return ({ host, state, atUs }) => {
-      const { term, leader } = state;
-      if (leader === null) return undefined;
-      const other = first.get(term);
-      if (other === undefined) first.set(term, { host, sinceUs: atUs, leader });
-      if (other === undefined || other.leader === leader) return undefined;
-      const message = `in term ${term} ${other.host} knew ${other.leader} as the leader, and ${host} knows ${leader}`;
-      const states = [
-        { host: other.host, sinceUs: other.sinceUs, shows: { term, leader: other.leader } },
-        { host, sinceUs: atUs, shows: { term, leader } },
-      ];
-      return { message, ...shownByStates(states, { epoch: term }) };
-    };
-  },
-  ({ leader }) => leader !== null,
-);

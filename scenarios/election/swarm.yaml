@@ -32,7 +32,7 @@ vary:
 checks:
   - election-safety
   - one-vote
-  - same-leader
+  - agrees: leader per term
   - votes-count
   - leader-lasts
   - leader-replaced

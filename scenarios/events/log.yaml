@@ -44,7 +44,7 @@ vary:
   network.partitions: [send]
 checks:
   - event-log
-  - commits-kept
+  - never-decreases-while-up: machine.committed.*.*
   - state-machine-safety
   - leader-completeness
   - progress: { within: 5s }

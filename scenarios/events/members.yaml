@@ -45,7 +45,7 @@ checks:
   - same-members
   - event-log
   - members-changed
-  - commits-kept
+  - never-decreases-while-up: machine.committed.*.*
   - state-machine-safety
   - leader-completeness
   - progress: { within: 5s }

@@ -36,7 +36,7 @@ checks:
   - orders-announced
   - orders-shipped-once
   - dead-letter
-  - commits-kept
+  - never-decreases-while-up: machine.committed.*.*
   - promises-kept
   - progress: { within: 4s }
 atLeast: { operations: 100, overlapping: 30%, faults: 3 }

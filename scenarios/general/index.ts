@@ -3,6 +3,7 @@ import { models as modelsByName } from '../../sim/check/index.ts';
 import { alerts } from './alerts.ts';
 import { generalChecks } from './checks.ts';
 import { consistencyChecks } from './consistency.ts';
+import { fieldChecks } from './fields.ts';
 import { fewValues, kv } from './kv.ts';
 import { replicatedLogChecks } from './log-invariants.ts';
 import { logChecks } from './logs.ts';
@@ -16,6 +17,7 @@ export const workloads = [kv, fewValues];
 
 export const checks = [
   ...generalChecks,
+  ...fieldChecks,
   alerts,
   promisesKept,
   ...consistencyChecks,

@@ -19,7 +19,7 @@ const primaryWords = { leader: 'primary', term: 'epoch' };
 export const leadership: Leadership<LogServer | ElectionView> = {
   view: either(logServer, exposing<ElectionView>('term', 'leader')),
   leads: ({ role }) => role === 'leader' || role === 'primary',
-  term: (view) => ('term' in view ? view.term : view.follows),
+  term: (view) => ('term' in view ? view.term : (view.follows ?? 0)),
   words: (view) => ('term' in view ? undefined : primaryWords),
 };
 

@@ -46,10 +46,10 @@ vary:
   workload.keys: [1, 20]
 checks:
   - deleted-stays-deleted
-  - entries-never-go-back
+  - never-decreases: entries.*.version
   - clock-ahead
   - writes-stored
-  - copies-converge
+  - converges: { fields: entries.*.value, settle: 0s }
   - convergence: { settle: 2500ms }
   - tombstone-forgotten
   - log-rewritten

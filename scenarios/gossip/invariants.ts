@@ -9,8 +9,6 @@ import {
   select,
   shownByStates,
   sometimes,
-  tableNeverGoesBack,
-  viewsConverge,
   where,
 } from '../../sim/check/index.ts';
 import type { Check } from '../../sim/index.ts';
@@ -34,21 +32,6 @@ const deleted = deletedStaysDeleted(
   revision,
 );
 
-/** What others may have read here is durable. */
-const kept = tableNeverGoesBack(
-  'entries-never-go-back',
-  'No server replaces an entry by an older version, not even in a restart.',
-  {
-    noun: 'version',
-    of: 'keys',
-    restarts: 'keep it',
-    numbers: select(gossiper, function* ({ entries }) {
-      for (const { key, version } of entries.values()) yield [key, version] as const;
-    }),
-    revision,
-  },
-);
-
 /** The clock condition (Lamport 1978). A write with too low a version is acknowledged and then ignored, until another one hides that. */
 const clockAhead = always(
   'clock-ahead',
@@ -67,7 +50,7 @@ const clockAhead = always(
     },
 );
 
-/** Entries are exposed only once they are durable, which `entries-never-go-back` checks. */
+/** Entries are exposed only once they are durable, which `never-decreases` checks. */
 const writesStored = always(
   'writes-stored',
   'When a server acknowledges a write, it has that entry or a newer one.',
@@ -88,18 +71,6 @@ const writesStored = always(
   },
 );
 
-const converge = viewsConverge(
-  'copies-converge',
-  'All copies of the map converge.',
-  'copy of the map',
-  select(gossiper, ({ entries }) =>
-    Object.fromEntries(
-      [...entries.values()].filter(({ value }) => value !== null).map(({ key, value }) => [key, value]),
-    ),
-  ),
-  revision,
-);
-
 const forgotten = sometimes(
   'tombstone-forgotten',
   'A tombstone is dropped.',
@@ -107,4 +78,4 @@ const forgotten = sometimes(
   ({ state }) => state.tombstonesDropped > 0,
 );
 
-export const gossipChecks: readonly Check[] = [deleted, kept, clockAhead, writesStored, converge, forgotten];
+export const gossipChecks: readonly Check[] = [deleted, clockAhead, writesStored, forgotten];

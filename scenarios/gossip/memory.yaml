@@ -33,6 +33,6 @@ vary:
   workload.keys: [6, 60]
 checks:
   - clock-ahead
-  - copies-converge
+  - converges: { fields: entries.*.value, settle: 0s }
   - progress: { within: 3s }
 atLeast: { operations: 100, faults: 3 }

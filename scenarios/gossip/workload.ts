@@ -14,7 +14,8 @@ export const entries = createWorkload({
     writesUntil: deadline(10000, 'After this time clients only read, so that the copies can converge.'),
   },
   operations: ['get', 'put', 'delete'],
-  checks: ['deleted-stays-deleted', 'copies-converge', 'progress'],
+  checks: ['deleted-stays-deleted', 'converges', 'progress'],
+  checkOptions: { converges: { fields: 'entries.*.value' } },
   readBack: readingKeys('get'),
   handlers: ({ client: map, operate }) => ({
     get: ({ f, key = '' }) => operate({ f, key }, async () => ({ value: await map.get(key) })),

@@ -25,6 +25,6 @@ workload:
 faults:
   - { at: 1s, for: 1s, partition: { isolate: primaries } }
   - { at: 1150ms, restartAfter: 2s, kill: { targets: primaries, storage: keep } }
-checks: [election-safety, epoch-fencing, followers-catch-up, linearizable]
+checks: [election-safety, { never-decreases: follows }, followers-catch-up, linearizable]
 seeds: [1]
 expect: { verdict: failed, by: linearizable }

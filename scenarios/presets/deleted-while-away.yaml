@@ -22,5 +22,5 @@ faults:
   - { at: 1500ms, kill: { targets: [n3], storage: keep }, restartAfter: 3s }
 checks:
   - deleted-stays-deleted
-  - copies-converge
+  - converges: { fields: entries.*.value, settle: 0s }
   - tombstone-forgotten

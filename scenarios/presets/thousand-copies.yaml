@@ -21,5 +21,5 @@ workload:
     - { client: c2, at: 2400ms, f: get, key: a }
     - { client: c3, at: 2700ms, f: get, key: a }
     - { client: c2, at: 3s, f: get, key: a }
-checks: [copies-converge]
+checks: [{ converges: { fields: entries.*.value, settle: 0s } }]
 seeds: [7]

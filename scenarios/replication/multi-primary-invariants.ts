@@ -1,6 +1,6 @@
 /** Invariants about stores in which every server accepts writes. */
 import type { MultiPrimaryView } from '../../protocols/replication/main.ts';
-import { exposing, sameUpdatesSameState, select, sometimes, sometimesOver } from '../../sim/check/index.ts';
+import { exposing, sometimes, sometimesOver } from '../../sim/check/index.ts';
 import type { Check } from '../../sim/index.ts';
 import { updatesKept } from './updates-kept.ts';
 
@@ -26,14 +26,6 @@ const replaced = sometimesOver(
 
 export const multiPrimaryChecks: readonly Check[] = [
   updatesKept,
-  sameUpdatesSameState(
-    'same-writes-same-state',
-    'Primaries that have received the same writes, in any order, have the same state.',
-    select(primary, ({ received, content }) => ({
-      delivered: String(received),
-      state: String(content),
-    })),
-  ),
   did('conflict-detected', 'A primary receives a version that is concurrent with its own.', 'conflicts'),
   did('primaries-exchanged', 'A comparison of primaries finds a missing write.', 'exchanged'),
   replaced,

@@ -37,7 +37,7 @@ nemesis:
   swarm: true
 checks:
   - updates-kept: { settle: 2s }
-  - same-writes-same-state
+  - agrees: content per received
   - replicas-agree
   - members-replaced
   - changes-confirmed

@@ -47,7 +47,7 @@ vary:
   workload.rate: [400]
 checks:
   - updates-kept: { settle: 2s }
-  - same-writes-same-state
+  - agrees: content per received
   - replicas-agree
   - conflict-detected
   - primaries-exchanged

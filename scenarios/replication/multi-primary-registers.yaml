@@ -28,7 +28,7 @@ vary:
   options.conflict: [first-write-wins]
 checks:
   - convergence: { settle: 2s }
-  - same-writes-same-state
+  - agrees: content per received
   - replicas-agree
   - conflict-detected
   - primaries-exchanged

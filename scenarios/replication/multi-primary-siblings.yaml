@@ -27,7 +27,7 @@ nemesis:
   swarm: true
 checks:
   - siblings-kept: { settle: 2s }
-  - same-writes-same-state
+  - agrees: content per received
   - conflict-detected
   - primaries-exchanged
   - progress: { within: 3s }

@@ -21,6 +21,6 @@ network:
 workload: { type: objects, clients: 6, rate: 200, keys: 1, writesUntil: 3s }
 checks:
   - updates-kept: { settle: 500ms }
-  - same-writes-same-state
+  - agrees: content per received
   - replicas-agree
 atLeast: { operations: 100 }

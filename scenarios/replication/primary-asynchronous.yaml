@@ -31,7 +31,7 @@ vary:
   network.partitions: [send]
 checks:
   - election-safety
-  - epoch-fencing
+  - never-decreases: follows
   - leader-append-only
   - log-matching
   - replicated-stays

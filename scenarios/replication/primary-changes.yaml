@@ -27,7 +27,7 @@ checks:
   - same-members
   - quorums-intersect
   - election-safety
-  - epoch-fencing
+  - never-decreases: follows
   - leader-append-only
   - log-matching
   - leader-completeness

@@ -23,7 +23,7 @@ nemesis:
 checks:
   - election-safety
   - one-vote
-  - epoch-fencing
+  - never-decreases: follows
   - leader-append-only
   - log-matching
   - leader-completeness

@@ -30,7 +30,7 @@ nemesis:
   swarm: true
 checks:
   - election-safety
-  - epoch-fencing
+  - never-decreases: follows
   - leader-append-only
   - log-matching
   - leader-completeness

@@ -1,26 +1,8 @@
 /** What is particular to a primary and its secondaries. The invariants of their log are in ../general/log-invariants.ts. */
-import {
-  always,
-  type Invariant,
-  neverGoesBack,
-  select,
-  shownByStates,
-  sometimes,
-} from '../../sim/check/index.ts';
+import { always, shownByStates, sometimes } from '../../sim/check/index.ts';
 import type { Check } from '../../sim/index.ts';
 import { entriesStay } from '../general/entries-stay.ts';
 import { primaryOrSecondary } from '../general/log-servers.ts';
-
-/** Promises survive restarts. After one, `follows` is 0 until the server hears a primary. */
-const epochFencing: Invariant = neverGoesBack(
-  'epoch-fencing',
-  'No server follows the primary of an epoch after it has followed a later one.',
-  {
-    noun: 'epoch followed',
-    restarts: 'keep it',
-    value: select(primaryOrSecondary, ({ follows }) => follows || undefined),
-  },
-);
 
 const replicatedStays = entriesStay(
   'replicated-stays',
@@ -36,7 +18,8 @@ const leaseRespected = always(
   () => {
     const latest = new Map<string, { promised: number; hearsPrimary: boolean; sinceUs: number }>();
     return ({ host, state: view, atUs }) => {
-      const { voted, follows, leasedFrom, hearsPrimary } = view;
+      const { voted, leasedFrom, hearsPrimary } = view;
+      const follows = view.follows ?? 0;
       latest.set(host, { promised: voted?.term ?? 0, hearsPrimary, sinceUs: atUs });
       for (const id of leasedFrom ?? []) {
         const { sinceUs, ...shows } = latest.get(id)!;
@@ -60,7 +43,6 @@ const leaseRespected = always(
 export const primaryChecks: readonly Check[] = [
   leaseRespected,
   replicatedStays,
-  epochFencing,
   sometimes(
     'tail-cut',
     'A server removes entries that a later primary does not have.',

@@ -32,7 +32,7 @@ vary:
   workload.promoteEvery: [1s]
 checks:
   - election-safety
-  - epoch-fencing
+  - never-decreases: follows
   - leader-append-only
   - log-matching
   - leader-completeness

@@ -24,7 +24,7 @@ vary:
   options.snapshotEntries: [2]
   workload.writesUntil: [9s]
 checks:
-  - epoch-fencing
+  - never-decreases: follows
   - leader-append-only
   - log-matching
   - leader-completeness

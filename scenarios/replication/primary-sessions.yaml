@@ -23,7 +23,7 @@ vary:
   workload.writesUntil: [9s]
 checks:
   - election-safety
-  - epoch-fencing
+  - never-decreases: follows
   - log-matching
   - leader-completeness
   - state-machine-safety

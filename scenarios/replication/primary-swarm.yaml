@@ -53,7 +53,7 @@ vary:
 checks:
   - election-safety
   - one-vote
-  - epoch-fencing
+  - never-decreases: follows
   - leader-append-only
   - log-matching
   - leader-completeness

@@ -33,7 +33,7 @@ vary:
   workload.readers: [40]
 checks:
   - election-safety
-  - epoch-fencing
+  - never-decreases: follows
   - leader-append-only
   - log-matching
   - leader-completeness

@@ -1,4 +1,4 @@
 extends: replication/multi-primary-registers
 protocol: zoo/multi-primary-last-received-wins
 seeds: [1]
-expect: { verdict: failed, by: same-writes-same-state }
+expect: { verdict: failed, by: agrees }

@@ -1,4 +1,4 @@
 extends: replication/multi-primary-objects
 protocol: zoo/multi-primary-reuses-slots
 seeds: [5]
-expect: { verdict: failed, by: same-writes-same-state }
+expect: { verdict: failed, by: agrees }

@@ -1,4 +1,4 @@
 extends: replication/primary-partition
 protocol: zoo/primary-unfenced
 seeds: [11]
-expect: { verdict: failed, by: epoch-fencing, within: 200 }
+expect: { verdict: failed, by: never-decreases, within: 200 }

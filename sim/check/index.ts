@@ -33,8 +33,6 @@ export {
 export {
   type CacheView,
   cacheCoherent,
-  type ReplicaView,
-  sameUpdatesSameState,
   sumConserved,
   viewsConverge,
 } from './invariants/agreement.ts';
@@ -55,11 +53,14 @@ export { atomicCommitment, type Ballot } from './invariants/commitment.ts';
 export { leaderCompleteness } from './invariants/completeness.ts';
 export { failuresDetected } from './invariants/detection.ts';
 export { atMostOneInFlight, type Holding, mutualExclusion } from './invariants/exclusion.ts';
+export { agrees, converges } from './invariants/fields/agreement.ts';
+export { durable } from './invariants/fields/durability.ts';
+export { fieldsPattern } from './invariants/fields/field.ts';
+export { neverDecreases } from './invariants/fields/order.ts';
 export {
   electionSafety,
   type Leadership,
   leaderReplaced,
-  neverGoesBack,
   wordsOf,
 } from './invariants/holders.ts';
 export {
@@ -76,6 +77,7 @@ export {
   type RecoveryUs,
   sometimes,
   sometimesOver,
+  type Watcher,
 } from './invariants/invariant.ts';
 export {
   leaderAppendOnly,

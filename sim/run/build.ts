@@ -110,6 +110,7 @@ export function buildRun(given: Scenario, seed: Seed, catalogue: Catalogue, opti
     return ids.map((id) => ({ id, program, role: 'client' }));
   });
   const world: World = World.build(worldSpec(scenario), machines, choices, observer, membership);
+  checks.watchMessages(world);
   const faults = new Faults(world, new Set(scenario.without));
   faults.areHeld = clients?.setUpFailure !== undefined;
   // V8 creates a function in the old generation if it is assigned to a property right away, and there it would keep the whole run alive.

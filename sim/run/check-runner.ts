@@ -57,6 +57,7 @@ export class CheckRunner {
     incarnation: 0,
     up: false,
     stalled: false,
+    activity: undefined as Observation['activity'],
     state: undefined as unknown,
   };
   /** The same for invariants that have not judged anything yet, to learn whether they depend on the state. */
@@ -101,14 +102,7 @@ export class CheckRunner {
   /** Shows a machine to the invariants after its turn. Returns whether one was violated. */
   observe(machine: Machine, world: World): boolean {
     if (this.#always.length + this.#sometimes.length + this.#finally.size === 0) return false;
-    const observation = this.#observation;
-    observation.seq = world.loop.event;
-    observation.atUs = world.nowUs;
-    observation.host = machine.id;
-    observation.incarnation = machine.boots;
-    observation.up = machine.up;
-    observation.stalled = machine.stalled;
-    observation.state = machine.state();
+    const observation = this.#observationOf(machine, world);
     const { state } = observation;
     const before = this.violations.length;
     for (const invariant of this.#always) {
@@ -126,6 +120,35 @@ export class CheckRunner {
     }
     for (const fold of this.#finally.values()) fold.observe(observation);
     return this.violations.length > before;
+  }
+
+  #observationOf(machine: Machine, world: World): Observation {
+    const observation = this.#observation;
+    observation.seq = world.loop.event;
+    observation.atUs = world.nowUs;
+    observation.host = machine.id;
+    observation.incarnation = machine.boots;
+    observation.up = machine.up;
+    observation.stalled = machine.stalled;
+    observation.activity = machine.incarnation;
+    observation.state = machine.state();
+    return observation;
+  }
+
+  /** Shows the messages of a world to the invariants that need them. */
+  watchMessages(world: World): void {
+    const folds = this.#always.map(({ fold }) => fold).filter(({ sending }) => sending !== undefined);
+    if (folds.length === 0) return;
+    world.subscribe({
+      arrival(packet) {
+        if (packet.role === 'call')
+          for (const fold of folds) fold.received?.(world.names[packet.to]!, packet);
+      },
+      send: (machine, request) => {
+        const observation = this.#observationOf(machine, world);
+        for (const fold of folds) fold.sending?.(observation, request);
+      },
+    });
   }
 
   /** The verdict of one check so far; undefined if the scenario does not apply it. */
@@ -147,16 +170,36 @@ export class CheckRunner {
 
   /**
    * Judges the checks that are about time or load, so that nothing that follows the recovery phase counts for them.
-   * Returns false if one has failed.
+   * Those that need quiet are left to `settle`.
    */
-  conclude(run: FinishedRun): boolean {
+  conclude(run: FinishedRun): void {
     for (const { name, options } of this.#scenario.checks) {
       const check = this.#check(name);
-      if (isAboutTime(check) && !this.#isWaived(check))
+      if (isAboutTime(check) && !check.needsQuiet && !this.#isWaived(check))
         this.#concluded.set(name, this.#verdict(name, run, options));
     }
     this.#always = this.#always.filter(({ name }) => !this.#concluded.has(name));
-    return [...this.#concluded.values()].every(({ verdict }) => verdict !== 'failed');
+  }
+
+  /** Whether there are checks for `settle`. */
+  get needsQuiet(): boolean {
+    return this.#scenario.checks.some(({ name }) => this.#check(name).needsQuiet);
+  }
+
+  /** Judges the checks that need quiet. Returns false while one fails that may still pass. */
+  settle(run: FinishedRun, quietUs: number): boolean {
+    return this.#scenario.checks.every(({ name, options }) => {
+      if (!this.#check(name).needsQuiet || this.#concluded.has(name)) return true;
+      const verdict = this.#final(name, run);
+      if (verdict.verdict === 'failed' && quietUs < Number(options.settle ?? 0) * 1000) return false;
+      this.#concluded.set(name, verdict);
+      return true;
+    });
+  }
+
+  /** Whether a check that `conclude` or `settle` has judged has failed. */
+  get hasFailed(): boolean {
+    return [...this.#concluded.values()].some(({ verdict }) => verdict === 'failed');
   }
 
   /** Applies the checks that need the finished run, and adds their violations. Returns why checks could not decide. */
@@ -208,6 +251,7 @@ export class CheckRunner {
     return this.#scenario.checks.flatMap(({ name, options: { grace = 0 } }) => {
       const check = this.#check(name);
       if ((check.kind !== 'eventually' && check.kind !== 'finally') || this.#isWaived(check)) return [];
+      if (check.needsQuiet) return [];
       return [{ name, kind: check.kind, graceUs: Number(grace) * 1000 }];
     });
   }
@@ -219,7 +263,14 @@ export class CheckRunner {
 
   /** Whether each coverage point was true, by name. */
   sometimes(): Record<string, boolean> {
-    return Object.fromEntries(this.#sometimes.map(({ name, isTrue }) => [name, isTrue]));
+    const points = Object.fromEntries(this.#sometimes.map(({ name, isTrue }) => [name, isTrue]));
+    // A saved failure need not show anything.
+    if (this.#scenario.regression !== undefined) return points;
+    for (const { name } of this.#scenario.checks) {
+      const fold = this.#finally.get(name) ?? this.#always.find((one) => one.name === name)?.fold;
+      for (const [what, isTrue] of fold?.coverage?.() ?? []) points[`${name}: "${what}"`] = isTrue;
+    }
+    return points;
   }
 
   /** What checks have measured, by name. */
@@ -246,6 +297,8 @@ export class CheckRunner {
   #unviolated(name: string): Verdict {
     const { workload, atLeast } = this.#scenario;
     const invariant = this.#always.find((one) => one.name === name);
+    const problem = invariant?.fold.problem?.();
+    if (problem !== undefined) return inconclusive(problem);
     // A script that says so may test that nothing happens.
     if (workload.script !== undefined && atLeast.operations === 0) return passed;
     const hasSeenNothing =

@@ -72,6 +72,9 @@ export async function runScenario(
 
 const noStrategy: Strategy = { name: 'none', about: 'No faults.', appliesTo: () => false, install() {} };
 
+/** How often copies that must converge are compared. */
+const settleStepUs = 50_000;
+
 interface Played {
   readonly outcome: Outcome;
   readonly finalState: Observed | undefined;
@@ -141,13 +144,25 @@ async function play(run: Run, pump: Pump, options: RunControls & RunHooks, start
     }
   }
 
-  // A client reads back what was promised, in some runs also after a restart of all servers.
-  const { readBack } = run;
+  // What follows does not count for checks of time and load, or for measurements.
+  const { readBack, checks } = run;
   let measured: ReturnType<typeof measure> | undefined;
-  if (stop.reason === 'paused' && readBack?.isWanted && run.checks.conclude(finishedRun(run))) {
+  if (stop.reason === 'paused' && driver === undefined && (readBack?.isWanted || checks.needsQuiet)) {
+    checks.conclude(finishedRun(run));
     measured = measure(run, options.operation);
-    stop = await world.loop.resume(checkedPump, () => readBack.start());
   }
+
+  // Copies that must converge get the time for it, without new operations.
+  const quietFromUs = world.nowUs;
+  while (stop.reason === 'paused' && measured !== undefined && checks.needsQuiet) {
+    if (checks.settle(finishedRun(run), world.nowUs - quietFromUs)) break;
+    run.recorder.close();
+    stop = await world.loop.resume(checkedPump, () => pauseAt(world.nowUs + settleStepUs));
+  }
+
+  // A client reads back what was promised, in some runs also after a restart of all servers.
+  if (stop.reason === 'paused' && readBack?.isWanted && !checks.hasFailed)
+    stop = await world.loop.resume(checkedPump, () => readBack.start());
 
   // A system that is its own model shows its final state.
   let finalState: Observed | undefined;

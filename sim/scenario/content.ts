@@ -146,6 +146,10 @@ interface CheckInfo {
   readonly options?: OptionTable;
   /** What options of any other name are. */
   readonly anyOption?: Option;
+  /** An option that must be given, and that scenarios may write in place of the map of options: `durable: [term, vote]`. */
+  readonly shorthand?: string;
+  /** For the kind `finally`: while it fails after the recovery phase, clients stop, and the run goes on for up to its option `settle`. */
+  readonly needsQuiet?: boolean;
   /** Applies to every run, even if the scenario does not list it. */
   readonly everywhere?: boolean;
   /** It judges rates or proportions, which say nothing about a few operations. Shrinking then removes only faults. */

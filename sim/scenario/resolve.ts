@@ -15,7 +15,7 @@ import { readOptions } from './options.ts';
 import { ownModel } from './own-model.ts';
 import type { Issue, Path, ProblemDetails } from './problem.ts';
 import { type CheckSpec, machinesProtocol, type Scenario, type WorkloadSpec } from './scenario.ts';
-import type { Sections } from './schema.ts';
+import type { Sections, WrittenCheck } from './schema.ts';
 import { type DataMap, isMap } from './source.ts';
 import { formatDuration } from './units.ts';
 import { workloadKeys } from './validation.ts';
@@ -297,7 +297,9 @@ class Resolver {
     for (const [index, { name }] of written.entries()) {
       if (written.findIndex((check) => check.name === name) === index) continue;
       const message = `check "${name}" is listed twice`;
-      this.#reject(['checks', index], { code: 'duplicate', name, message });
+      const isList = this.#catalogue.checks.get(name)?.shorthand !== undefined;
+      const hint = isList ? `write one list: ${name}: [one, another]` : undefined;
+      this.#reject(['checks', index], { code: 'duplicate', name, message, ...(hint && { hint }) });
     }
     return written.flatMap((check, index) => this.#check(check, index, info?.checkOptions, info));
   }
@@ -324,7 +326,7 @@ class Resolver {
 
   /** @param implied the options that checks without any get from the workload */
   #check(
-    check: { readonly name: string; readonly options: Record<string, unknown> },
+    check: WrittenCheck,
     index: number,
     implied: Workload['checkOptions'],
     workload?: Workload,
@@ -339,11 +341,34 @@ class Resolver {
     const path = ['checks', index, check.name];
     const { options: table = {}, anyOption } = found;
     const others = anyOption ? Object.keys(check.options).map((name) => [name, anyOption] as const) : [];
-    const own = this.#options(check.options, { ...Object.fromEntries(others), ...table }, path);
-    const options = { ...own, ...(Object.keys(check.options).length === 0 && implied?.[check.name]) };
+    const given = this.#withShorthand(check, found, path);
+    const own = this.#options(given, { ...Object.fromEntries(others), ...table }, path);
+    const options = { ...own, ...(Object.keys(given).length === 0 && implied?.[check.name]) };
+    const { shorthand } = found;
+    if (shorthand !== undefined && !(shorthand in given) && !options[shorthand]) {
+      const hint = `write ${check.name}: [term, slots.*.promised], with names from host.expose`;
+      this.#reject(path, { code: 'missing', message: `${check.name} needs ${shorthand}`, hint });
+    }
     if (workload !== undefined) this.#checkFit(found, workload, path);
     if (workload !== undefined) this.#checkBound(found, options, path);
     return [{ name: check.name, options }];
+  }
+
+  #withShorthand(
+    { name, options, shorthand }: WrittenCheck,
+    check: Check,
+    path: Path,
+  ): WrittenCheck['options'] {
+    if (shorthand === undefined) return options;
+    if (check.shorthand !== undefined) return { [check.shorthand]: shorthand };
+    const [first] = Object.keys(check.options ?? {});
+    this.#reject(path, {
+      code: 'invalid-value',
+      expected: ['map'],
+      message: `the options of ${name} must be a map`,
+      hint: first === undefined ? `it has none: write only ${name}` : `write ${name}: { ${first}: … }`,
+    });
+    return options;
   }
 
   #checkFit(check: Check, workload: Workload, path: Path): void {

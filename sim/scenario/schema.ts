@@ -161,13 +161,29 @@ const workload = z
   .catchall(optionValue)
   .describe('What the clients do. All other keys are options of the workload.');
 
+export interface WrittenCheck {
+  readonly name: string;
+  readonly options: Readonly<Record<string, unknown>>;
+  /** What it has in place of options. The entries of a list are separated by commas. */
+  readonly shorthand?: string;
+}
+
 const check = z
-  .union([text(100), z.record(z.string(), z.record(z.string(), optionValue))])
+  .union([
+    text(100),
+    z.record(z.string(), z.union([z.record(z.string(), optionValue), text(1_000), z.array(text(1_000))])),
+  ])
   .transform(
-    whenValid((value, context) => {
+    whenValid((value, context): WrittenCheck => {
       if (typeof value === 'string') return { name: value, options: {} };
       const [entry, another] = Object.entries(value);
-      if (entry !== undefined && another === undefined) return { name: entry[0], options: entry[1] };
+      if (entry !== undefined && another === undefined) {
+        const [name, given] = entry;
+        const isShort = typeof given === 'string' || Array.isArray(given);
+        return isShort
+          ? { name, options: {}, shorthand: [given].flat().join(', ') }
+          : { name, options: given };
+      }
       return reject(context, {
         code: 'invalid-value',
         expected: ['name', 'map'],
@@ -179,7 +195,7 @@ const check = z
   .meta({
     id: 'Check',
     description:
-      'The name of a check (see `skerry list`), or a name with options: `{ progress: { within: 5s } }`.',
+      'The name of a check (see `skerry list`), or a name with options: `{ progress: { within: 5s } }`. The checks `never-decreases`, `never-decreases-while-up`, `durable`, `agrees` and `converges` take fields of the exposed state: `{ durable: [term, slots.*.promised] }`.',
   });
 
 const seed = z.union([text(100), z.int().min(0)]).transform(whenValid((value) => String(value)));

@@ -122,7 +122,10 @@ class Reader {
       const target = this.#targets.get(node);
       if (target !== undefined) return this.#convert(target, path, key, aliases + 1);
       const message = `there is no anchor "&${node.source}" before this alias`;
-      this.#report(value, { code: 'syntax', message });
+      const hint = node.source.startsWith('.')
+        ? `if it is a path, put it in quotes: '*${node.source}'`
+        : undefined;
+      this.#report(value, { code: 'syntax', message, ...(hint && { hint }) });
       return null;
     }
     if (isSeq(node)) {

@@ -26,6 +26,7 @@ export class PendingDiskOperation<T = unknown> {
   /** Schedules its end. */
   wait(end: End<T>): Promise<T> {
     this.#end = end;
+    this.incarnation.diskOperationsBegun += 1;
     this.incarnation.machine.schedule(this.delayUs, eventKind.disk, this);
     return new Promise((resolve, reject) => {
       this.#resolve = resolve;
@@ -34,6 +35,7 @@ export class PendingDiskOperation<T = unknown> {
   }
 
   complete(): void {
+    this.incarnation.diskOperationsEnded += 1;
     try {
       this.#resolve(this.#end!(this.error));
     } catch (reason) {

@@ -18,6 +18,8 @@ export class Incarnation {
   /** The zero of `host.clock.elapsed()`, by the monotonic clock of the machine. */
   readonly bootedUs: number;
   alive = true;
+  diskOperationsBegun = 0;
+  diskOperationsEnded = 0;
   /** How many more effects it may have before it is killed; -1: it is not to be killed. */
   effectsUntilKill = -1;
   /** What that kill does to the disk. */

@@ -91,6 +91,8 @@ export interface Subscriber {
    * the packet that a message answers.
    */
   effect?(machine: Machine, kind: unknown, request: Packet | undefined): void;
+  /** Called when a program is certain to send a message, a call or a successful reply. */
+  send?(machine: Machine, request: Packet | undefined): void;
   /** Called when a `sometimes` condition is true, or a `buggify` site fires. */
   coveragePoint?(name: string): void;
 }
@@ -414,6 +416,8 @@ export class World implements WorldContext, NetworkContext, EventHandler {
     if (this.#subscribers.length === 0) return;
     const machine = this.machines[index]!;
     for (const subscriber of this.#subscribers) if (machine.up) subscriber.effect?.(machine, kind, request);
+    if (typeof kind !== 'object' || !machine.up || machine.incarnation?.effectsUntilKill === 0) return;
+    for (const subscriber of this.#subscribers) subscriber.send?.(machine, request);
   }
 
   /** Tells the subscribers that a coverage point was reached. */

@@ -22,16 +22,13 @@ import {
   logMatching,
   mutualExclusion,
   type NumberedConfiguration,
-  neverGoesBack,
   type Operation,
   pendingAtMost,
   progress,
   quorumSizesMeet,
   type ReplicatedLog,
-  type ReplicaView,
   sagaOrder,
   sagasEnd,
-  sameUpdatesSameState,
   serving,
   siblingsKept,
   stateMachineSafety,
@@ -215,12 +212,6 @@ export const violationsOfInvariants: Readonly<Record<string, () => Violation | u
       ['c1', [{ resource: 'orders', untilUs: 5 * second }]],
       ['c2', [{ resource: 'orders', untilUs: 9 * second }]],
     )[0],
-  neverGoesBack: () =>
-    violationsIn(
-      neverGoesBack('term', 'Terms never go back.', { noun: 'term', restarts: 'keep it', value: Number }),
-      ['n1', 3],
-      ['n1', 2],
-    )[0],
   pendingAtMost: () =>
     violationsIn(
       pendingAtMost(
@@ -264,12 +255,6 @@ export const violationsOfInvariants: Readonly<Record<string, () => Violation | u
         [{ saga: 's1', step: 1, kind: 'done' }],
       ]),
     ),
-  sameUpdatesSameState: () =>
-    violationsIn(
-      sameUpdatesSameState('convergent', 'Same updates, same state.', (state) => state as ReplicaView),
-      ['n1', { delivered: 'ab', state: '3' }],
-      ['n2', { delivered: 'ab', state: '4' }],
-    )[0],
   siblingsKept: () =>
     violationOf(
       siblingsKept([

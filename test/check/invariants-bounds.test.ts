@@ -9,9 +9,7 @@ import {
   needlessMove,
   type Operation,
   pendingAtMost,
-  type ReplicaView,
   type StampedEvent,
-  sameUpdatesSameState,
   sumConserved,
   vectorClockProblem,
   viewsConverge,
@@ -137,20 +135,6 @@ describe('when the system is quiet', () => {
     expect(endOf(invariant, ['a', 7], ['b', 0])).toEqual(['a', 'b']);
     expect(endOf(invariant, ['a', undefined])).toBe('inconclusive');
   });
-});
-
-test('strong eventual consistency: the same updates lead to the same state (Shapiro et al. 2011)', () => {
-  const invariant = sameUpdatesSameState('convergent', 'Same.', (state) => state as ReplicaView);
-  const at = (delivered: string, state: string): ReplicaView => ({ delivered, state });
-  const agreeing = hostsIn(
-    invariant,
-    ['n1', at('a', '1')],
-    ['n2', at('b', '2')],
-    ['n1', at('ab', '3')],
-    ['n2', at('ab', '3')],
-  );
-  expect(agreeing).toEqual([]);
-  expect(hostsIn(invariant, ['n1', at('ab', '3')], ['n2', at('ab', '4')])).toEqual([['n1', 'n2']]);
 });
 
 describe('placement (Karger et al. 1997, §4)', () => {

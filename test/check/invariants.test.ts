@@ -1,12 +1,10 @@
 import { describe, expect, test } from 'vitest';
 import {
-  neverGoesBack,
   type Observation,
   type Operation,
   progress,
   sometimes,
   type Verdict,
-  type Violation,
 } from '../../sim/check/index.ts';
 import { timeline } from './timeline.ts';
 import { violationOf } from './violations.ts';
@@ -21,40 +19,6 @@ const shown = ({ value, ...more }: Shown, seq: number): Observation => ({
   up: true,
   state: value === undefined ? undefined : { value },
   ...more,
-});
-
-describe('a number that never goes back', () => {
-  const read = (state: unknown): number => (state as { value: number }).value;
-  const applied = neverGoesBack('applied', 'The applied index never decreases.', {
-    noun: 'applied index',
-    restarts: 'may take it back',
-    value: read,
-  });
-  const term = neverGoesBack('term', 'The term never decreases.', {
-    noun: 'term',
-    restarts: 'keep it',
-    value: read,
-  });
-  const watched = (invariant: typeof applied, ...observations: Shown[]): Violation[] => {
-    const watcher = invariant.start();
-    return observations
-      .map((one, seq) => watcher.observe(shown(one, seq)))
-      .filter((violation) => violation !== undefined);
-  };
-  test('each machine has its own number', () => {
-    expect(watched(applied, { value: 1 }, { value: 1 }, { value: 3 }, { value: 2, host: 'n2' })).toEqual([]);
-  });
-  test('a number that goes back', () => {
-    expect(watched(applied, { value: 1 }, { value: 3 }, { value: 2 })).toMatchObject([
-      { check: 'applied', about: { hosts: ['n1'], sinceUs: [1_000_000, 2_000_000] }, atUs: 2_000_000 },
-    ]);
-  });
-  test('some numbers may go back with a restart', () => {
-    const restart: Shown[] = [{ value: 3 }, { up: false }, { incarnation: 2 }, { incarnation: 2, value: 2 }];
-    expect(watched(applied, ...restart)).toEqual([]);
-    expect(watched(term, ...restart)).toMatchObject([{ atUs: 3_000_000 }]);
-    expect(watched(applied, ...restart, { incarnation: 2, value: 1 })).toMatchObject([{ atUs: 4_000_000 }]);
-  });
 });
 
 test('a coverage point remains true, but only in its own run', () => {

@@ -25,7 +25,13 @@ const families: readonly (Plan & { readonly came?: readonly string[] })[] = [
     workload: 'kv',
     operations: 300,
     killed: 'n2',
-    checks: ['election-safety', 'epoch-fencing', 'log-matching', 'leader-completeness', 'linearizable'],
+    checks: [
+      'election-safety',
+      'never-decreases fields=follows',
+      'log-matching',
+      'leader-completeness',
+      'linearizable',
+    ],
   },
   {
     protocol: 'replication/leaderless',
@@ -150,7 +156,7 @@ const families: readonly (Plan & { readonly came?: readonly string[] })[] = [
     killed: 'n2',
     options: ['interval=30ms'],
     workloadOptions: ['writesUntil=1h'],
-    checks: ['deleted-stays-deleted', 'copies-converge'],
+    checks: ['deleted-stays-deleted', 'converges fields=entries.*.value'],
   },
   {
     protocol: 'placement/ring',

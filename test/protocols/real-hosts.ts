@@ -36,6 +36,7 @@ export interface Plan {
   readonly options?: readonly string[];
   readonly workload: string;
   readonly workloadOptions?: readonly string[];
+  /** Names, each followed by its options: `converges fields=entries`. */
   readonly checks: readonly string[];
   readonly operations: number;
   readonly clients?: number;
@@ -236,9 +237,9 @@ class Judges {
   readonly #violations: Violation[] = [];
 
   constructor(names: readonly string[]) {
-    this.#checks = names.map((name) => catalogue.checks.get(name)!);
-    for (const check of this.#checks) {
-      const options = valuesOf([], check.options ?? {});
+    this.#checks = names.map((name) => catalogue.checks.get(name.split(' ')[0]!)!);
+    for (const [at, check] of this.#checks.entries()) {
+      const options = valuesOf(names[at]!.split(' ').slice(1), check.options ?? {});
       if (check.kind === 'always') this.#always.push(check.start(options));
       else if (check.kind === 'finally') this.#finally.push(check.start(options));
       else if (check.kind === 'sometimes') this.#sometimes.set(check.name, check.start(options));

@@ -1,8 +1,7 @@
 import { expect, test } from 'vitest';
-import { checks as electionChecks } from '../../scenarios/election/index.ts';
 import { leaderLasts, votesCount } from '../../scenarios/election/invariants.ts';
 import { oneVote } from '../../scenarios/general/one-vote.ts';
-import { alwaysNamed, cameIn, hostsIn } from '../check/watched.ts';
+import { cameIn, hostsIn } from '../check/watched.ts';
 
 const voted = (term: number, candidate: string) => ({ voted: { term, candidate } });
 
@@ -19,15 +18,6 @@ test('a vote stays on disk until a later term', () => {
     hostsIn(oneVote, ['n1', voted(2, 'n2')], ['n1', { voted: null, durableVote: { term, votedFor } }]);
   expect([after(2, 'n2'), after(3, null)]).toEqual([[], []]);
   expect([after(2, null), after(1, 'n2')]).toEqual([[['n1']], [['n1']]]);
-});
-
-test('servers know one leader in each term', () => {
-  const sameLeader = alwaysNamed(electionChecks, 'same-leader');
-  const knows = (term: number, leader: string | null) => ({ term, leader });
-  expect(hostsIn(sameLeader, ['n1', knows(1, 'n1')], ['n2', knows(1, null)], ['n2', knows(2, 'n2')])).toEqual(
-    [],
-  );
-  expect(hostsIn(sameLeader, ['n1', knows(1, 'n1')], ['n2', knows(1, 'n2')])).toEqual([['n1', 'n2']]);
 });
 
 test('a leader needs the votes of a majority in its own term', () => {

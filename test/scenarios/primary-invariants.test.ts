@@ -41,25 +41,6 @@ function judged(name: string, ...shown: Shown[]): (readonly string[])[] {
   return violations.filter((one) => one !== undefined).map(({ about }) => about.hosts ?? []);
 }
 
-describe('epoch-fencing', () => {
-  test('a server follows primaries of increasing epochs', () => {
-    expect(
-      judged('epoch-fencing', [1, 'n1', server('secondary', 1, '')], [2, 'n1', server('secondary', 3, '')]),
-    ).toEqual([]);
-  });
-
-  test('after a restart a server follows no primary until it hears one', () => {
-    const fresh = { ...server('secondary', 3, ''), follows: 0 };
-    expect(judged('epoch-fencing', [1, 'n1', server('secondary', 3, '')], [2, 'n1', fresh])).toEqual([]);
-  });
-
-  test('a server that has followed the primary of epoch 3 must not follow that of epoch 2', () => {
-    expect(
-      judged('epoch-fencing', [1, 'n1', server('secondary', 3, '')], [2, 'n1', server('secondary', 2, '')]),
-    ).toEqual([['n1']]);
-  });
-});
-
 describe('election-safety', () => {
   test('two primaries of one epoch are a violation', () => {
     const shown = judged(

@@ -18,8 +18,8 @@ export interface PrimarySecondaryView extends ReplicaView {
   readonly incarnation: number;
   /** The latest promised epoch that survives a crash. */
   readonly epoch: number;
-  /** The epoch of the primary that it follows, or is; 0 until it has heard of one since its boot. */
-  readonly follows: number;
+  /** The epoch of the primary that it follows, or is; null until it has heard of one since its boot. */
+  readonly follows: number | null;
   readonly primary: HostId | null;
   /** Whether it would refuse a failover, because a primary may still be there. */
   readonly hearsPrimary: boolean;
@@ -70,7 +70,7 @@ export function exposeView(server: Seen): void {
     role: server.role,
     incarnation,
     epoch: 0,
-    follows: 0,
+    follows: null,
     primary: null,
     hearsPrimary: true,
     voted: null,
@@ -86,7 +86,7 @@ export function exposeView(server: Seen): void {
     updateReplicaView(view, replica);
     view.role = server.role;
     view.epoch = server.durableEpoch;
-    view.follows = server.follows;
+    view.follows = server.follows || null;
     view.primary = server.primaryId;
     view.hearsPrimary = server.hearsPrimary;
     view.voted = server.voted;

@@ -1,16 +1,9 @@
-/** What machines must agree on: at the end of a run, and whenever they have applied the same updates. */
+/** What machines must agree on at the end of a run. */
 
 import type { ShownState } from '../evidence.ts';
 import { canonical, show, showUs } from '../plain.ts';
 import { failed, inconclusive, passed, shownByStates, type Verdict } from '../verdict.ts';
-import {
-  always,
-  atTheEnd,
-  changes,
-  type FinalInvariant,
-  type Invariant,
-  type Revision,
-} from './invariant.ts';
+import { atTheEnd, changes, type FinalInvariant, type Revision } from './invariant.ts';
 import type { Selector } from './selector.ts';
 
 interface FinalView<View> {
@@ -143,37 +136,5 @@ export function sumConserved(
       const states = [...amounts].map(([host, one]) => ({ host, sinceUs: atUs, shows: { [noun]: one } }));
       return failed({ check: name, message, ...shownByStates(states), atUs });
     },
-  });
-}
-
-/** A replica of a data type whose updates may arrive in any order. */
-export interface ReplicaView {
-  /** Identifies the set of updates delivered: a version vector, or a hash of the set. */
-  readonly delivered: string;
-  /** Identifies the state that clients can see: its canonical text, or a hash of it. */
-  readonly state: string;
-}
-
-/**
- * Strong eventual consistency (Shapiro et al., *Conflict-free Replicated Data Types*, SSS 2011, definition 2.3):
- * replicas that have delivered the same updates, in any order, have the same state.
- */
-export function sameUpdatesSameState(name: string, about: string, replica: Selector<ReplicaView>): Invariant {
-  return always(name, about, replica, () => {
-    const known = new Map<string, { host: string; state: string; sinceUs: number }>();
-    return ({ host, state: own, atUs }) => {
-      const other = known.get(own.delivered);
-      if (other === undefined) known.set(own.delivered, { host, state: own.state, sinceUs: atUs });
-      if (other === undefined || other.state === own.state) return undefined;
-      const message =
-        `${other.host} and ${host} have delivered the same updates, ${show(own.delivered)}, but have ` +
-        `different states: ${show(other.state)} at ${showUs(other.sinceUs)}, and ${show(own.state)} at ` +
-        `${showUs(atUs)}`;
-      const states = [
-        { host: other.host, sinceUs: other.sinceUs, shows: { delivered: own.delivered, state: other.state } },
-        { host, sinceUs: atUs, shows: { ...own } },
-      ];
-      return { message, ...shownByStates(states) };
-    };
   });
 }

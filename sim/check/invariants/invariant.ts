@@ -21,6 +21,12 @@ export interface Observation<State = unknown> {
   readonly up: boolean;
   /** Whether the machine is paused or its processor is behind, so that it cannot react yet. Default: false. */
   readonly stalled?: boolean;
+  /** What the program is doing; undefined while the machine is down, and outside simulations. `alive` is false if it was just killed. */
+  readonly activity?: {
+    readonly alive: boolean;
+    readonly diskOperationsBegun: number;
+    readonly diskOperationsEnded: number;
+  };
   /** The exposed state. Without a selector it is `undefined` while the machine is down or boots, or if it exposes nothing. */
   readonly state: State;
 }
@@ -40,7 +46,22 @@ export interface Invariant extends Named {
    */
   reads?(state: unknown): boolean;
   /** A fresh watcher for one run. It should allocate nothing while nothing changes. */
-  start(): { observe(observation: Observation): Violation | undefined };
+  start(): Watcher;
+}
+
+/** What must happen in some run of a sweep, or a check cannot fail; and whether it has in this run. */
+type Coverage = () => (readonly [what: string, isTrue: boolean])[];
+
+/** Judges an `Invariant` during one run. */
+export interface Watcher {
+  observe(observation: Observation): Violation | undefined;
+  /** Called before a machine handles a call. `request` only identifies it. */
+  received?(host: string, request: object): void;
+  /** Called in the middle of a turn, when a machine sends a message. `answered` is the request if it is a reply. */
+  sending?(observation: Observation, answered: object | undefined): void;
+  /** Why it could not judge the run, if it could not. */
+  problem?(): string | undefined;
+  readonly coverage?: Coverage;
 }
 
 /** Becomes true in at least one run of a sweep; otherwise the sweep has not tested it. */
@@ -79,6 +100,7 @@ export interface FinalInvariant extends Named {
     observe(observation: Observation): void;
     judge(healed?: ReadonlySet<string>, ending?: Ending): Verdict;
     figures?(): Readonly<Record<string, number>>;
+    readonly coverage?: Coverage;
   };
 }
 

@@ -64,7 +64,7 @@ test.each(['deltas', 'states'])(
         options: { send, exchangeInterval: '100ms', exchangeTimeout: '100ms' },
         network: { checksums: false, links },
         workload: { rate: 40 },
-        checks: ['same-writes-same-state', 'replicas-agree'],
+        checks: [{ agrees: 'content per received' }, 'replicas-agree'],
       },
       { seeds: 2 },
     );

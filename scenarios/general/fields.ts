@@ -1,0 +1,66 @@
+/** Checks that one line of a scenario applies to fields of the exposed state: `never-decreases: term`. */
+import { duration, type Option } from '../../protocols/options.ts';
+import {
+  agrees,
+  converges,
+  durable,
+  fieldsPattern,
+  neverDecreases,
+  type Watcher,
+} from '../../sim/check/index.ts';
+import type { Check } from '../../sim/index.ts';
+
+const fields: Option = {
+  type: 'text',
+  default: '',
+  pattern: fieldsPattern,
+  example: 'term, slots.*.promised, leader per term',
+  about:
+    'Paths in what `host.expose` returns. `*` stands for every key of an object or a map, and every index of a list. With `leader per term`, only values with the same `term` next to them are compared.',
+};
+
+const always = (name: string, about: string, watch: (name: string, fields: string) => Watcher): Check => ({
+  name,
+  about,
+  kind: 'always',
+  reads: () => true,
+  options: { fields },
+  shorthand: 'fields',
+  start: (options) => watch(name, String(options.fields)),
+});
+
+export const fieldChecks: readonly Check[] = [
+  always(
+    'never-decreases',
+    'These exposed fields never decrease on any machine, not even in a restart.',
+    (name, text) => neverDecreases(name, text, 'count'),
+  ),
+  always(
+    'never-decreases-while-up',
+    'These exposed fields never decrease on any machine, except in a restart.',
+    (name, text) => neverDecreases(name, text, 'start afresh'),
+  ),
+  always(
+    'durable',
+    'Once a machine has sent a value of these exposed fields, no crash takes it back.',
+    durable,
+  ),
+  always('agrees', 'No two machines ever expose different values of these fields, except for null.', agrees),
+  {
+    name: 'converges',
+    about:
+      'Once faults are over and clients have stopped, all machines expose the same values of these fields.',
+    kind: 'finally',
+    needsQuiet: true,
+    options: {
+      fields,
+      settle: duration(
+        5000,
+        'How long the machines may take after the recovery phase, without new operations.',
+        { min: 0 },
+      ),
+    },
+    shorthand: 'fields',
+    start: (options) => converges('converges', String(options.fields)),
+  },
+];
