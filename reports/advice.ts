@@ -34,6 +34,10 @@ export function adviceFor(result: Result): string[] {
   if (unproven.size > 0) return [...unproven];
   const inconclusive = outcomes.filter(({ verdict }) => verdict === 'inconclusive');
   if (inconclusive.length * 10 > outcomes.length) {
+    const [reason] = inconclusive[0]!.reasons;
+    const check = scenario.checks.find(({ name }) => reason?.type === 'check' && name === reason.check);
+    if (check?.options.fields !== undefined)
+      return [`Correct the fields of ${check.name}, or what the protocol exposes.`];
     const look = `Look at one: skerry run ${sweep.file} --seed ${inconclusive[0]!.seed} --reporter verbose.`;
     const why =
       'A checker that gave up wants fewer operations or more keys; a run that did too little wants more time, more ' +
