@@ -29,7 +29,13 @@ export class Fingerprint {
 
   addBytes(bytes: Uint8Array): void {
     let hash = 0;
-    for (let i = 0; i < bytes.length; i += 1) hash = (Math.imul(hash, 31) + bytes[i]!) | 0;
+    let i = 0;
+    // Four bytes at a time give the same hash, and their products do not wait for each other.
+    for (; i + 4 <= bytes.length; i += 4) {
+      const four = bytes[i]! * 31 ** 3 + bytes[i + 1]! * 31 ** 2 + bytes[i + 2]! * 31 + bytes[i + 3]!;
+      hash = (Math.imul(hash, 31 ** 4) + four) | 0;
+    }
+    for (; i < bytes.length; i += 1) hash = (Math.imul(hash, 31) + bytes[i]!) | 0;
     this.add(hash);
     this.add(bytes.length);
   }

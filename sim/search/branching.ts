@@ -9,7 +9,8 @@ import type { Machine } from '../world/machine.ts';
 import { branchSeed } from './seed.ts';
 
 /** Roles and phases are words. Ids and values would make every state a new one. */
-const word = /^[a-z -]{1,20}$/i;
+const word = /^[a-z -]+$/i;
+const wordLengthMax = 20;
 
 /**
  * Notes when a run first reaches each coverage point: a combination of the states that the servers expose, two consecutive events of a
@@ -21,6 +22,8 @@ export const observeCoveragePoints: Observer = ({ world, scenario }) => {
   /** By server: the hashes of its state and of its last event. */
   const states = new Int32Array(world.serverMachines.length);
   const events = new Int32Array(world.serverMachines.length);
+  /** The hashes of exposed values; undefined for those that are no words. */
+  const words = new Map<string | boolean, number | undefined>();
   // A branch that begins after the safety phase would have no faults.
   const isOver = () => world.nowUs >= scenario.durationUs;
   const reach = (hash: number) => {
@@ -36,7 +39,7 @@ export const observeCoveragePoints: Observer = ({ world, scenario }) => {
     },
     turn(machine) {
       if (machine.index >= states.length || isOver()) return;
-      const state = hashState(machine);
+      const state = hashState(machine, words);
       if (state === states[machine.index]) return;
       states[machine.index] = state;
       // Which server has which state does not matter.
@@ -46,11 +49,15 @@ export const observeCoveragePoints: Observer = ({ world, scenario }) => {
   return () => [...firstUs];
 };
 
-function hashState(machine: Machine): number {
+function hashState(machine: Machine, words: Map<string | boolean, number | undefined>): number {
   let hash = Number(machine.up);
-  for (const value of Object.values(machine.incarnation?.ownState() ?? {})) {
-    const isTelling = typeof value === 'boolean' || (typeof value === 'string' && word.test(value));
-    if (isTelling) hash = combineHashes(hash, hashText(String(value)));
+  const state = machine.incarnation?.ownState() as Readonly<Record<string, unknown>> | undefined;
+  for (const field in state) {
+    const value = state[field];
+    if (typeof value !== 'boolean' && (typeof value !== 'string' || value.length > wordLengthMax)) continue;
+    if (!words.has(value)) words.set(value, word.test(String(value)) ? hashText(String(value)) : undefined);
+    const own = words.get(value);
+    if (own !== undefined) hash = combineHashes(hash, own);
   }
   return hash;
 }
