@@ -1,7 +1,7 @@
 /** The statements of a counterexample side by side, with a column for each connection. */
 import type { CounterexampleStep, TraceEventOf } from '../sim/index.ts';
 import type { Style } from './style.ts';
-import { sessionText, statementText } from './words/statements.ts';
+import { briefly, sessionText, statementText } from './words/statements.ts';
 
 type Statement = TraceEventOf<'statement'>;
 
@@ -40,7 +40,7 @@ export function sessionColumns(
   return {
     heading: row((session) => session),
     linesOf: (statement) =>
-      folded(statementText(withoutFolders(statement)), width).map((line) =>
+      folded(statementText(withoutFolders(briefly(statement))), width).map((line) =>
         row((session) => (session === sessionText(statement) ? line : '')),
       ),
   };

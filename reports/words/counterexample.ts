@@ -3,7 +3,7 @@ import type { CounterexampleStep, Operation, PacketEventType, TraceEventOf } fro
 import { counted, span } from '../numbers.ts';
 import { faultBegan, faultEnded, listed } from './faults.ts';
 import { bytesText, fieldsText, messageText } from './messages.ts';
-import { sessionText, statementText } from './statements.ts';
+import { briefly, sessionText, statementText } from './statements.ts';
 import { valueText } from './values.ts';
 
 /** @param isOverlapping of an operation: see `operationText` */
@@ -36,7 +36,7 @@ function eventText(event: Extract<CounterexampleStep, { type: 'event' }>['event'
     case 'boot':
       return `${event.host} restarted`;
     case 'statement':
-      return `${sessionText(event)}: ${statementText(event)}`;
+      return `${sessionText(event)}: ${statementText(briefly(event))}`;
     case 'log':
       return `${event.host}: ${logText(event)}`;
   }

@@ -24,7 +24,7 @@ export function reasonText(reason: RunReason | SweepReason): string {
     case 'stopped':
       return `the run was stopped at ${moment(reason.atUs)}`;
     case 'check':
-      return `${reason.check}: ${reason.text}`;
+      return `${reason.check}: ${reason.text}${reason.where === undefined ? '' : ` (${reason.where})`}`;
     case 'set-up': {
       const { message, hint } = reason.failure;
       return `the set-up failed: ${message}${hint === undefined ? '' : ` (${hint})`}`;

@@ -13,6 +13,28 @@ export function statementText({ stage, text, parameters, result, where }: TraceE
   return `${cut(text)}${values}${outcome}${where === undefined ? '' : `  (${where})`}`;
 }
 
+/** Longer statements were probably generated. */
+const briefMax = 100;
+const name = '"?\\w+"?';
+const column = `(?:${name}\\.){0,2}${name}(?: as "?[\\w.]+"?)?`;
+const columnList = new RegExp(`\\b(select|returning) ${column}(?:, ?${column}){3,}(?=;|$| from\\b)`, 'gi');
+
+/** Without what makes the SQL of an ORM long: lists of columns, quotes, and the usual schema. Long results are cut. */
+export function briefly(statement: TraceEventOf<'statement'>): TraceEventOf<'statement'> {
+  const { text, result } = statement;
+  const plain = (sql: string) =>
+    sql
+      .replace(columnList, '$1 …')
+      .replace(/'[^']*'|(?:"public"\.)?"(\w+)"/g, (whole, word) => word ?? whole);
+  const isGenerated = text.length > briefMax && /^(select|insert|update|delete|with) /i.test(text);
+  const isLong = result !== undefined && result.length > briefMax && statement.isError !== true;
+  return {
+    ...statement,
+    ...(isGenerated && { text: plain(text) }),
+    ...(isLong && { result: `${result.slice(0, briefMax)}…` }),
+  };
+}
+
 /** `api1 on db#3`: the client, the service, and the number of the connection. */
 export const sessionText = ({ client, host, connection }: TraceEventOf<'statement'>): string =>
   `${client} on ${host}#${connection}`;

@@ -107,6 +107,7 @@ export { casRegister, illegal, kv, type Model, modelNamed, models, register } fr
 export type { Call, Consistency, OperationTraits } from './self/calls.ts';
 export type { Answer as SerialAnswer } from './self/comparison.ts';
 export { serialEquivalenceCheck } from './self/explain.ts';
+export { isReadRequest } from './self/reads.ts';
 export {
   type ConcurrentRun,
   type RunSerially,

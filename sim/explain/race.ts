@@ -2,10 +2,9 @@
 import type { Operation, SerialEvidence, Violation } from '../check/index.ts';
 import type { TraceEvent, TraceEventOf } from '../world/events.ts';
 import type { Candidate } from './candidates.ts';
-import { withoutRepetitions } from './statements.ts';
+import { statementsOfRace } from './statements.ts';
 
 const operationsMax = 12;
-const statementsMax = 24;
 /** Statements say more than the lines that programs print. */
 const logsMax = { withStatements: 3, alone: 12 };
 
@@ -32,13 +31,17 @@ export function raceSteps(
   const wrongUs = finalRead === undefined ? Math.max(...all.map(({ returnUs }) => returnUs ?? 0)) : endUs;
   const recoveryUs = trace.find(({ type }) => type === 'recovery')?.atUs ?? endUs;
   const inside = trace.filter(({ atUs }) => atUs >= fromUs && atUs <= wrongUs);
-  const isDuring = ({ atUs }: TraceEvent) =>
-    suspects.some(
-      ({ callUs = 0, returnUs, type }) =>
-        callUs <= atUs && atUs <= (type === 'info' ? recoveryUs : returnUs!),
-    );
-  const statements = withoutRepetitions(
-    inside.filter((event) => event.type === 'statement').filter(isDuring),
+  const periods = joined(
+    suspects.map(({ callUs = 0, returnUs, type }) => ({
+      fromUs: callUs,
+      toUs: type === 'info' ? recoveryUs : returnUs!,
+    })),
+  );
+  const isDuring = (event: TraceEvent) => periods.some((period) => contains(period, event));
+  const sent = inside.filter((event) => event.type === 'statement');
+  const statements = statementsOfRace(
+    periods.map((period) => sent.filter((event) => contains(period, event))),
+    finalRead === undefined,
   );
   const logs = inside
     .filter((event) => event.type === 'log')
@@ -49,7 +52,7 @@ export function raceSteps(
 
   return [
     ...usual.filter(staysInRace),
-    ...statements.slice(-statementsMax).map(eventStep),
+    ...statements.map(eventStep),
     ...[...logs.filter(isDuring), ...logs.filter((event) => !isDuring(event))]
       .slice(0, mostLogs)
       .map(eventStep),
@@ -61,6 +64,24 @@ export function raceSteps(
       }),
     ),
   ];
+}
+
+interface Period {
+  readonly fromUs: number;
+  readonly toUs: number;
+}
+
+const contains = ({ fromUs, toUs }: Period, { atUs }: TraceEvent): boolean => fromUs <= atUs && atUs <= toUs;
+
+/** In the order of time, with those that overlap as one. */
+function joined(periods: readonly Period[]): Period[] {
+  const all: Period[] = [];
+  for (const period of periods.toSorted((one, other) => one.fromUs - other.fromUs)) {
+    const last = all.at(-1);
+    if (last === undefined || last.toUs < period.fromUs) all.push(period);
+    else all[all.length - 1] = { fromUs: last.fromUs, toUs: Math.max(last.toUs, period.toUs) };
+  }
+  return all;
 }
 
 const eventStep = (event: TraceEventOf<'log' | 'statement'>): Candidate => ({

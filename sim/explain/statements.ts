@@ -29,11 +29,74 @@ export function statementsAround(chosen: readonly Candidate[], scene: Scene): Ca
     .map(({ event }) => ({ step: { type: 'event', atUs: event.atUs, event }, seq: event.seq, score: 0 }));
 }
 
+/** Of one period of a race. */
+const periodMax = 24;
+/** So few statements are all shown, whatever they are about. */
+const fewMax = 10;
+
+/**
+ * The statements that explain a race. Further periods are added as a whole while there is room: first those in which several connections
+ * write the same table, and then the later ones.
+ * @param periods the statements during each group of overlapping operations, in the order of time
+ * @param endsWrongly whether the last period contains the wrong answer
+ */
+export function statementsOfRace(
+  periods: readonly (readonly StatementEvent[])[],
+  endsWrongly: boolean,
+): StatementEvent[] {
+  const all = periods.map(withoutRepetitions).reverse();
+  const written = new Set(all.flat().flatMap(({ text }) => tableWrittenBy(text) ?? []));
+  const own = all.flat().length <= fewMax ? all : all.map((period) => withoutBystanders(period, written));
+  const rank = (period: readonly StatementEvent[]) =>
+    endsWrongly && period === own[0] ? 0 : hasConflict(period) ? 1 : 2;
+  const [first = [], ...others] = own.toSorted((one, other) => rank(one) - rank(other));
+  const chosen = first.slice(-periodMax);
+  for (const period of others) {
+    const isRelevant = hasConflict(period) || !hasConflict(first);
+    if (isRelevant && chosen.length + period.length <= statementsMax) chosen.push(...period);
+  }
+  return chosen;
+}
+
+const tableWrittenBy = (sql: string): string | undefined =>
+  /\b(?:insert into|(?<!do |for |key )update|delete from|merge into) (?:"?\w+"?\.)?"?(\w+)/i
+    .exec(sql)?.[1]
+    ?.toLowerCase();
+
+function hasConflict(period: readonly StatementEvent[]): boolean {
+  const writers = period.flatMap(({ text, connection }) => {
+    const table = tableWrittenBy(text);
+    return table === undefined ? [] : [{ table, connection }];
+  });
+  return writers.some((one) =>
+    writers.some(({ table, connection }) => table === one.table && connection !== one.connection),
+  );
+}
+
+/** Leaves out the plain queries of tables that nobody writes, such as those that look up the user of a request. */
+function withoutBystanders(
+  period: readonly StatementEvent[],
+  writtenAtAll: ReadonlySet<string>,
+): StatementEvent[] {
+  const writtenHere = new Set(period.flatMap(({ text }) => tableWrittenBy(text) ?? []));
+  const written = writtenHere.size > 0 ? writtenHere : writtenAtAll;
+  const isBystander = ({ text, stage, isError }: StatementEvent) =>
+    /^select .* from /i.test(text) &&
+    !/ for (no key |key )?(update|share)\b|advisory|…$/i.test(text) &&
+    !text
+      .toLowerCase()
+      .split(/\W+/)
+      .some((word) => written.has(word)) &&
+    stage === 'done' &&
+    isError !== true;
+  return period.filter((statement) => written.size === 0 || !isBystander(statement));
+}
+
 const isFault = ({ step }: Candidate): boolean =>
   step.type === 'event' && (step.event.type === 'fault' || step.event.type === 'kill');
 
 /** Of a connection that polls, only the last time that it got the same answer. */
-export function withoutRepetitions(events: readonly StatementEvent[]): StatementEvent[] {
+function withoutRepetitions(events: readonly StatementEvent[]): StatementEvent[] {
   const following = new Map<string, string>();
   const isRepeated = ({ host, connection, stage, text, parameters, result, isError }: StatementEvent) => {
     const [key, own] = [`${host} ${connection} ${stage}`, JSON.stringify([text, parameters, result])];

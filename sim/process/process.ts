@@ -23,7 +23,7 @@ export interface LoadedProgram {
 export async function loadProgram(path: string, from: string): Promise<LoadedProgram> {
   const file = resolve(from, path);
   const entry = await realFile(file);
-  const project = new Project(entry);
+  const project = new Project(entry, from);
   const { sources, graph } = project;
   const { hash, modules } = survey(entry, sources, graph, isSkerry);
   const start: StartProcess = (host, options) => {

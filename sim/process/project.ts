@@ -27,13 +27,17 @@ export function nodeHostFile(): string {
 
 const hasManifest = (folder: string): boolean => existsSync(join(folder, 'package.json'));
 
-/** The project that has installed a program, from which `npx` would run it. skerry's examples are projects of their own. */
-function installerOf(program: string): string | undefined {
+/**
+ * The project that has installed a program, from which `npx` would run it: in a workspace, the package around `from`. skerry's examples
+ * are projects of their own.
+ */
+function installerOf(program: string, from: string): string | undefined {
   const at = program.indexOf(`${sep}node_modules${sep}`);
   if (at < 0) return undefined;
   const [own, folder] = [fileURLToPath(packageRoot), program.slice(0, at)];
   const isExample = program.startsWith(own) && folder.length < own.length - 1;
-  return !isExample && hasManifest(folder) ? folder : undefined;
+  if (isExample || !hasManifest(folder)) return undefined;
+  return foldersFrom(from).find((one) => one.startsWith(folder + sep) && hasManifest(one)) ?? folder;
 }
 
 export class Project {
@@ -46,10 +50,13 @@ export class Project {
   readonly #paths = new Map<string, string>();
   readonly #files = new Map<string, string>();
 
-  /** @param program a real absolute path */
-  constructor(program: string) {
+  /**
+   * @param program a real absolute path
+   * @param from the folder of the scenario
+   */
+  constructor(program: string, from: string = sep) {
     this.#package = foldersFrom(dirname(program)).find(hasManifest) ?? dirname(program);
-    this.#root = installerOf(program) ?? this.#package;
+    this.#root = installerOf(program, from) ?? this.#package;
   }
 
   /** The path by which the program knows a real file. It does not depend on where the project is. */

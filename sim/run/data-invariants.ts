@@ -89,7 +89,14 @@ export class DataInvariants {
     const violations = this.#all.flatMap(({ violation }) => violation ?? []);
     const undecided = this.#all.flatMap(({ name, hasHeld, obstacle }): UndecidedCheck[] =>
       obstacle !== undefined && (obstacle.isMistake || !hasHeld)
-        ? [{ type: 'check', check, text: `"${name}" cannot be evaluated: ${obstacle.text}` }]
+        ? [
+            {
+              type: 'check',
+              check,
+              text: `"${name}" cannot be evaluated: ${obstacle.text}`,
+              path: [check, name],
+            },
+          ]
         : [],
     );
     return { violations, undecided };

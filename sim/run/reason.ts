@@ -1,6 +1,7 @@
 /** Why a verdict is inconclusive, as data. `reports/words/reasons.ts` turns it into sentences. */
 import type { Budget } from '../check/verdict.ts';
 import type { SetUpFailure } from '../scenario/content.ts';
+import type { Path } from '../scenario/problem.ts';
 import type { IdleFault } from '../world/faults/script.ts';
 
 /** A check could not decide, and says why. */
@@ -10,6 +11,9 @@ export interface UndecidedCheck {
   readonly text: string;
   /** What the checker ran out of, if it gave up. */
   readonly budget?: Budget;
+  /** The entry of the scenario that is to blame, and its place as `file:line`. A sweep adds the place. */
+  readonly path?: Path;
+  readonly where?: string;
 }
 
 /** Why a run is inconclusive. */

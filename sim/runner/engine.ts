@@ -160,7 +160,7 @@ export async function sweep(loaded: Loaded, options: SweepOptions): Promise<Swee
           workers: options.jobs ?? availableParallelism(),
           onResult: (place, result) => {
             if (branches !== undefined) round[place] = result.outcome;
-            note(first + place, result);
+            note(first + place, { ...result, outcome: withPlaces(result.outcome, loaded) });
           },
           signal: ending.signal,
           watchdogMs: options.watchdogMs,
@@ -185,6 +185,17 @@ export async function sweep(loaded: Loaded, options: SweepOptions): Promise<Swee
       difference === undefined ? [] : [{ seed, ...difference }],
     ),
   };
+}
+
+/** Runs know the entries of a scenario, but not its file. */
+function withPlaces(outcome: Outcome, { locate }: Loaded): Outcome {
+  if (locate === undefined || outcome.reasons.length === 0) return outcome;
+  const reasons = outcome.reasons.map((reason) => {
+    if (reason.type !== 'check' || reason.path === undefined) return reason;
+    const { file, line } = locate({ path: reason.path, code: 'syntax', message: reason.text });
+    return { ...reason, where: [file, line ?? []].flat().join(':') };
+  });
+  return { ...outcome, reasons };
 }
 
 /** The first seed that fails: a pinned one, or one within the bound of the scenario's `expect`. Undefined if there is none. */

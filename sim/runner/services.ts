@@ -1,5 +1,6 @@
 /** The services among the entries of `machines`, as roles. Loading one runs its `init`. */
 import { resolve } from 'node:path';
+import { stripVTControlCharacters } from 'node:util';
 import type { Protocol, Role } from '../../protocols/protocol.ts';
 import { type Catalogue, type Outcome, readScenario } from '../index.ts';
 import { ModuleError, near } from '../loader/module-error.ts';
@@ -205,7 +206,10 @@ async function migrate(run: MigrationRun, image: Image, context: ServiceContext)
   }));
   const reason = failureOf(outcome);
   if (reason === undefined) return result;
-  const lines = (output?.stderr.length ? output.stderr : (output?.stdout ?? [])).slice(0, linesShown);
+  const lines = (output?.stderr.length ? output.stderr : (output?.stdout ?? []))
+    .map(stripVTControlCharacters)
+    .filter((line) => /\w/.test(line))
+    .slice(0, linesShown);
   const printed = lines.length === 0 ? '' : `. It printed: ${lines.map((line) => line.trim()).join(' | ')}`;
   const message = `"init" has failed: ${reason}${printed}`;
   throw new ModuleError([{ file: near(resolve(context.folder, step.run)), code: 'invalid-file', message }]);

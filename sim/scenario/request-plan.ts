@@ -22,6 +22,8 @@ export interface RequestTemplate {
   readonly retries: number;
   /** A status from 400 that counts as a success. */
   readonly status?: number;
+  /** Whether it changes nothing, if the scenario says so. */
+  readonly read?: boolean;
   /** The names of the variables that it uses. */
   readonly variables: readonly string[];
 }
@@ -88,6 +90,7 @@ function templateOf(
     capture = {},
     retries = 0,
     status,
+    read,
     ...own
   } = typeof written === 'string' ? { request: written } : written;
   const { request, json, form, headers: ownHeaders = {} } = withSingleBraces(own);
@@ -112,6 +115,7 @@ function templateOf(
     capture,
     retries,
     ...(status !== undefined && { status }),
+    ...(read !== undefined && { read }),
     variables: [...new Set(variablesIn([url, headers, body, json, form]))],
   };
 }

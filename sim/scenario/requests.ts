@@ -57,6 +57,12 @@ const stepKeys = {
       'How often the same request is sent again after a time-out, a lost connection or a status from 500. Clients then sometimes give up early on purpose. Default: 0.',
     ),
   status: whole(100, 599).optional().describe('A status from 400 that counts as a success.'),
+  read: z
+    .boolean()
+    .optional()
+    .describe(
+      'With `model: self`: whether it changes nothing, like a search by `POST`. Default: true for `GET`, `HEAD`, `OPTIONS` and GraphQL queries.',
+    ),
 };
 
 const step = z.union([line, map(stepKeys)]).meta({
@@ -116,7 +122,7 @@ export const requestKeys = {
     ),
   observe: steps
     .optional()
-    .describe('With `model: self`: reads of the final state, besides the `GET` requests among `requests`.'),
+    .describe('With `model: self`: reads of the final state, besides the reads among `requests`.'),
 };
 
 type Fields = Readonly<Record<string, string | number | boolean>>;
@@ -128,6 +134,7 @@ interface StepOptions {
   readonly capture?: Readonly<Record<string, string>>;
   readonly retries?: number;
   readonly status?: number;
+  readonly read?: boolean;
 }
 
 export interface FullStep extends StepOptions {

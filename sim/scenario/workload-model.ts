@@ -1,5 +1,5 @@
 /** Gives a workload the operations, model and checks that follow from the requests and the model in a scenario. */
-import { serialEquivalenceCheck } from '../check/index.ts';
+import { isReadRequest, serialEquivalenceCheck } from '../check/index.ts';
 import type { Catalogue } from './catalogue.ts';
 import type { Workload } from './content.ts';
 import { unknownName } from './issues.ts';
@@ -122,7 +122,7 @@ function withRequests(
   const plan = planRequests(given);
   const steps = plan.flows.flatMap((flow) => flow.steps);
   const issues = planIssues(plan, machines);
-  const hasReads = plan.observe.length > 0 || steps.some(({ method }) => method === 'GET');
+  const hasReads = plan.observe.length > 0 || steps.some(isReadRequest);
   if (given.consistency === 'eventual' && hasRequests && !hasReads) {
     const message = 'only the final state is compared, but no request reads it';
     issues.push({

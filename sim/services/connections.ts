@@ -3,6 +3,7 @@ import type { ServiceSpec } from '../scenario/services.ts';
 import type { ProcessHost } from '../world/process-host.ts';
 import type { Endpoint, StreamSocket } from '../world/sockets/api.ts';
 import type { World } from '../world/world.ts';
+import type { Causes } from './causes.ts';
 import type { Decoder, Dialect } from './dialect.ts';
 import { type Connection, EngineLimit, type Peer, type Server, ServiceError } from './engine.ts';
 import { type FindLine, Origins } from './origin.ts';
@@ -14,6 +15,7 @@ export interface Wiring {
   readonly spec: ServiceSpec;
   readonly dialect: Dialect;
   readonly findLine: FindLine | undefined;
+  readonly causes: Causes | undefined;
   /** Every call of the server happens in such a task. Afterwards its next deadline is scheduled; a `ServiceError` ends the run. */
   drive(task: () => void): void;
 }
@@ -25,7 +27,7 @@ const slow = { oneIn: 20, factor: 25 };
 export function acceptClient(wiring: Wiring, socket: StreamSocket, number: number): void {
   const { host, server, world, dialect, spec } = wiring;
   const client = host.sockets.nameOf(socket.remote.address) ?? socket.remote.address;
-  const origins = world.isTraced ? new Origins(socket) : undefined;
+  const origins = world.isTraced ? new Origins(socket, wiring.causes) : undefined;
   const decoder = origins && decoderOf(wiring, client, number);
   const peer = peerOf(socket);
   let connection: Connection | undefined;

@@ -8,6 +8,7 @@ import type { Service } from '../world/service.ts';
 import { addressOf } from '../world/sockets/addresses.ts';
 import type { Storage } from '../world/spec.ts';
 import type { ServiceProgram, World } from '../world/world.ts';
+import { Causes } from './causes.ts';
 import { acceptClient, dial, type Wiring } from './connections.ts';
 import { type Dialect, QueryError } from './dialect.ts';
 import { EngineLimit, type Environment, type Instance, type Server, ServiceError } from './engine.ts';
@@ -60,6 +61,8 @@ class ServiceMachine implements Service {
   readonly #machine: Machine;
   readonly #world: World;
   #instance: Instance | undefined;
+  /** Only in recorded runs. */
+  #causes: Causes | undefined;
   #running: { readonly host: ProcessHost; readonly server: Server } | undefined;
   #alarm: { readonly timer: Timer; readonly atUs: number } | undefined;
   /** How many calls of the server are under way. */
@@ -83,6 +86,7 @@ class ServiceMachine implements Service {
 
   boot(host: ProcessHost): void {
     const { spec, dialect, findLine, supervise } = this.#plan;
+    if (findLine !== undefined && this.#world.isTraced) this.#causes ??= new Causes();
     let stopped = () => {};
     this.#drive(() => {
       this.#instance ??= this.#plan.instantiate();
@@ -98,6 +102,7 @@ class ServiceMachine implements Service {
         spec,
         dialect,
         findLine,
+        causes: this.#causes,
         world: this.#world,
         drive: (task) => this.#drive(task),
         command: (text) => this.#session(server).requestNow({ text }),
@@ -178,6 +183,7 @@ class ServiceMachine implements Service {
   }
 
   release(): void {
+    this.#causes?.stop();
     this.#running = undefined;
     this.#instance?.release();
     this.#instance = undefined;

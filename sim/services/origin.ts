@@ -1,10 +1,10 @@
 /** Finds the line of a program that has sent a statement. Only recorded runs do this. */
 import { existsSync, readFileSync } from 'node:fs';
 import { unguarded } from '../guards/guards.ts';
-import { framesOf, stackHere, whereIn } from '../guards/nondeterminism.ts';
 import { near } from '../loader/module-error.ts';
 import type { ServiceSpec } from '../scenario/services.ts';
 import type { StreamSocket } from '../world/sockets/api.ts';
+import type { Causes } from './causes.ts';
 import type { Statement } from './dialect.ts';
 
 /** @returns `file:line`; undefined if it is not known */
@@ -59,15 +59,15 @@ function callPattern(command: string): string {
   return `${commonMethod.test(name) ? '(?:redis|cache|client)\\w*' : ''}\\.${name}\\(`;
 }
 
-/** Remembers the stack of each write to a connection, until its bytes arrive. */
+/** Remembers the line behind each write to a connection, until its bytes arrive. */
 export class Origins {
   /** By the position of their first byte in the stream. */
   readonly #writes: { readonly offset: number; readonly where: string | undefined }[] = [];
   #offset = 0;
   #where: string | undefined;
 
-  constructor(socket: StreamSocket) {
-    socket.onPeerWrite = (offset) => void this.#writes.push({ offset, where: unguarded(lineOnStack) });
+  constructor(socket: StreamSocket, causes: Causes | undefined) {
+    socket.onPeerWrite = (offset) => void this.#writes.push({ offset, where: causes?.line() });
   }
 
   /** The next bytes of the stream, cut where their origin changes. */
@@ -85,7 +85,3 @@ export class Origins {
     }
   }
 }
-
-/** The innermost line of the user's own code, including the functions that await the running one. */
-const lineOnStack = (): string | undefined =>
-  whereIn(framesOf(stackHere()).filter((frame) => !frame.includes('node_modules/')))?.replace(/:\d+$/, '');

@@ -1,4 +1,5 @@
 /** What clients do with the requests that a scenario lists. */
+import { isReadRequest } from '../../../sim/check/index.ts';
 import type {
   Flow,
   Question,
@@ -24,7 +25,7 @@ export async function runInRounds(context: WorkloadContext, user: User): Promise
     const imitates = lead !== undefined && host.random.below(2, 'same request') === 0;
     // Reads alone cannot collide.
     const candidates = usable(user, user.plan.flows);
-    const writes = candidates.filter(({ steps }) => steps.some(({ method }) => method !== 'GET'));
+    const writes = candidates.filter(({ steps }) => !steps.every(isReadRequest));
     const flow = imitates
       ? lead.flow
       : choose(user, isShared && lead === undefined && writes.length > 0 ? writes : candidates);
@@ -107,7 +108,7 @@ function choose({ host }: User, flows: readonly Flow[]): Flow | undefined {
 export function listedReads(context: WorkloadContext): ScriptedQuestion[] {
   const { flows, observe, login } = context.requests!;
   const variables = new Variables(context);
-  const reads = [...observe, ...flows.flatMap(({ steps }) => steps).filter(({ method }) => method === 'GET')];
+  const reads = [...observe, ...flows.flatMap(({ steps }) => steps).filter(isReadRequest)];
   const clients = Array.from({ length: context.clients }, (_, index) => `c${index + 1}`);
   return clients.flatMap((client, index) =>
     reads

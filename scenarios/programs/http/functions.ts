@@ -1,5 +1,7 @@
 /** Workloads that users write as plain functions with `fetch`. */
+
 import type { Random } from '../../../protocols/host.ts';
+import { isReadRequest } from '../../../sim/check/index.ts';
 import type { History, ScriptedQuestion, SetUpFailure, WorkloadContext } from '../../../sim/index.ts';
 import { think } from '../../general/workload.ts';
 import type { Outgoing, Received } from './exchange.ts';
@@ -140,7 +142,7 @@ const nameOf = ({ method, url }: Outgoing): string =>
 export function repeatedReads(history: History): ScriptedQuestion[] {
   const reads = history.flatMap(({ client = '', f, value }) => {
     const { label: _, ...rest } = value as Described;
-    return rest.request?.method === 'GET' ? [{ client, f, value: rest }] : [];
+    return rest.request !== undefined && isReadRequest(rest.request) ? [{ client, f, value: rest }] : [];
   });
   return [...new Map(reads.map((read) => [JSON.stringify(read), read])).values()];
 }

@@ -1,5 +1,6 @@
 /** The requests before a run, and a trial of the others. What goes wrong here is a mistake in the scenario. */
 import { isRefused } from '../../../protocols/host.ts';
+import { isReadRequest } from '../../../sim/check/index.ts';
 import type { RequestTemplate, SetUpFailure } from '../../../sim/index.ts';
 import { listens, type Outgoing, type Received, send } from './exchange.ts';
 import type { Bindings, Identity } from './memory.ts';
@@ -96,8 +97,7 @@ export async function sendInOrder(
 /** Tries each flow that captures something once, and those before it that it needs. */
 export async function tryCaptures(user: User): Promise<SetUpFailure | undefined> {
   // Writes come first, so that reads have something to return.
-  const reads = ({ steps }: (typeof user.plan.flows)[number]) =>
-    Number(steps.every(({ method }) => method === 'GET'));
+  const reads = ({ steps }: (typeof user.plan.flows)[number]) => Number(steps.every(isReadRequest));
   const waiting = user.plan.flows.filter(({ steps }) =>
     steps.some(({ capture }) => Object.keys(capture).length > 0),
   );

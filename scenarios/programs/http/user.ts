@@ -1,6 +1,7 @@
 /** One client, which sends requests and records them as operations. */
 import type { ProgramClient } from '../../../protocols/clients.ts';
 import type { Host } from '../../../protocols/host.ts';
+import { isReadRequest } from '../../../sim/check/index.ts';
 import type {
   Question,
   Reply,
@@ -40,8 +41,6 @@ export const isSuccess = (
   { status: expected }: Pick<RequestTemplate, 'status'>,
   { status }: Received,
 ): boolean => status < 400 || status === expected;
-
-export const isReadMethod = (method: string): boolean => ['GET', 'HEAD', 'OPTIONS'].includes(method);
 
 /** A request that the scenario does not list. */
 export const unlisted = (name: string, request: Template, variables: readonly string[]): RequestTemplate => ({
@@ -115,7 +114,7 @@ export class User {
     const { label = `${this.host.id}.${this.#identity.operations}` } = described;
     const note: Note = {
       text: textOf(request, outgoing, bindings, this.plan.target),
-      isRead: isReadMethod(request.method),
+      isRead: isReadRequest(request),
     };
     this.memory.notes.set(label, note);
     this.memory.noteUse(bindings);

@@ -39,7 +39,13 @@ export interface Obligation extends Interval {
 }
 
 export const isRefusal = ({ status = 0, output }: Pick<Operation, 'status' | 'output'>): boolean =>
-  status >= 400 || (status === 0 && output === false);
+  status >= 400 || (status === 0 ? output === false : hasErrors(output));
+
+/** GraphQL reports errors with the status 200, next to `data` that is missing or null. */
+function hasErrors(output: unknown): boolean {
+  const { errors, data } = (output ?? {}) as { readonly errors?: unknown; readonly data?: object };
+  return Array.isArray(errors) && errors.length > 0 && Object.values(data ?? {}).every((one) => one === null);
+}
 
 const isUnknown = ({ operation, wasRepeated = false }: Call): boolean =>
   operation.type === 'info' || (wasRepeated && isRefusal(operation));

@@ -1,6 +1,6 @@
 /** `skerry init`: writes a scenario for an existing service, or the files to start a new protocol with. */
 import { mkdir, stat, writeFile } from 'node:fs/promises';
-import { basename, dirname, join } from 'node:path';
+import { basename, dirname, join, relative } from 'node:path';
 import { quoted } from '../arguments.ts';
 import type { Command, ParsedArgs, Session } from '../command.ts';
 import { type ExitCode, exitCodes } from '../exit.ts';
@@ -8,6 +8,7 @@ import { defaultScenario } from '../targets.ts';
 import type { Terminal } from '../terminal.ts';
 import { fileTrouble, UsageError } from '../usage-error.ts';
 import { asRelative, type Invocation, isFile, startProgram } from './service/commands.ts';
+import { serviceFolders } from './service/workspaces.ts';
 import { starterProtocol, starterScenario, starterTest } from './starter.ts';
 
 const nameDefault = 'my-protocol';
@@ -29,10 +30,31 @@ but not .env. It then runs the service in a simulation, and tries each request o
 async function initCommand(given: ParsedArgs, { terminal }: Session): Promise<ExitCode> {
   given.atMost(1);
   const [path] = given.positional;
-  const program = path === undefined ? startProgram() : programAt(path);
-  if (program === undefined) return initProtocol(path ?? nameDefault, terminal);
+  const service = path === undefined ? findService() : { program: programAt(path), folder: '.' };
+  if (service.program === undefined) return initProtocol(path ?? nameDefault, terminal);
   const { initService } = await import('./service/service.ts');
-  return initService(program, terminal);
+  return initService(service.program, service.folder, terminal);
+}
+
+/**
+ * The service of the working directory, or else that of the only package in it that has one. That package becomes the working directory.
+ * @throws UsageError several packages have one
+ */
+function findService(): { readonly program: Invocation | undefined; readonly folder: string } {
+  const program = startProgram();
+  // A script may start the program of a package inside, whose files then say more.
+  const [folder, ...others] = serviceFolders().filter(
+    (own) => program === undefined || program.run.startsWith(`./${own}/`),
+  );
+  if (folder === undefined) return { program, folder: '.' };
+  const hint = 'Run skerry init in the folder of one, or name its program: skerry init src/main.ts';
+  if (others.length > 0)
+    throw new UsageError(`there are services in ${[folder, ...others].join(', ')}`, hint);
+  process.chdir(folder);
+  const own = startProgram() ?? (program && { ...program, run: asRelative(relative(folder, program.run)) });
+  if (own === undefined)
+    throw new UsageError(`no script in ${folder}/package.json starts a Node program`, hint);
+  return { program: own, folder };
 }
 
 /** Undefined if the path is the name of a new protocol. */

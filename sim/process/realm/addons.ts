@@ -8,6 +8,7 @@ import { unguarded } from '../../guards/guards.ts';
 import { framesOf, isOwnFrame, stackHere } from '../../guards/nondeterminism.ts';
 import { packageOf, type Refusal, refusalHere, refuse } from '../../guards/unsupported.ts';
 import { isInPackage } from '../../loader/resolver.ts';
+import { memoized } from '../crypto/memo.ts';
 import type { EventLoop } from '../loop/event-loop.ts';
 import type { Untyped } from '../node-library.ts';
 import type { Project } from '../project.ts';
@@ -15,10 +16,23 @@ import { callAndWait } from './blocking-call.ts';
 
 const load = (file: string): Untyped => unguarded(() => createRequire(file)(file));
 
+/** Hashing a password is meant to take long, and the serial runs of `model: self` hash the same ones again and again. */
+const once = <T>(call: readonly unknown[], compute: () => T): T => memoized(JSON.stringify(call), compute);
+
 /** By package. Their JavaScript draws the salts, so results depend on the arguments alone. */
 const computing: Readonly<Record<string, (file: string, loop: EventLoop) => object>> = {
   bcrypt(file, loop) {
-    const real = load(file);
+    const addon = load(file);
+    const slow =
+      (name: string) =>
+      (...all: Untyped[]) =>
+        once([file, name, all], () => addon[name](...all));
+    const real: Untyped = {
+      gen_salt_sync: addon.gen_salt_sync,
+      get_rounds: addon.get_rounds,
+      encrypt_sync: slow('encrypt_sync'),
+      compare_sync: slow('compare_sync'),
+    };
     const later =
       (name: string) =>
       (...all: Untyped[]) => {
@@ -29,21 +43,17 @@ const computing: Readonly<Record<string, (file: string, loop: EventLoop) => obje
           (error, result) => done(error ?? undefined, result),
         );
       };
-    const at = ['gen_salt_sync', 'encrypt_sync', 'compare_sync', 'get_rounds'].map((name) => [
-      name,
-      real[name],
-    ]);
-    return Object.fromEntries([
-      ...at,
-      ...['gen_salt', 'encrypt', 'compare'].map((name) => [name, later(name)]),
-    ]);
+    return { ...real, gen_salt: later('gen_salt'), encrypt: later('encrypt'), compare: later('compare') };
   },
   argon2: (file, loop) => ({
     hash: (...all: Untyped[]) =>
       new Promise((resolve, reject) => {
         // Versions before 0.40 take a callback.
         const done = typeof all.at(-1) === 'function' ? all.pop() : undefined;
-        const compute = () => Buffer.from(callAndWait(file, 'hash', all, done !== undefined) as Uint8Array);
+        const compute = () =>
+          Buffer.from(
+            once([file, all], () => callAndWait(file, 'hash', all, done !== undefined) as Uint8Array),
+          );
         loop.work('argon2', compute, done ?? ((error, hash) => (error ? reject(error) : resolve(hash))));
       }),
   }),

@@ -114,7 +114,8 @@ export const modules: Readonly<Record<string, Entry>> = {
   },
   buffer: { pure: 'Buffer SlowBuffer transcode isUtf8 isAscii btoa atob Blob File resolveObjectURL' },
   child_process: {
-    refused: '_forkChild ChildProcess exec execFile execFileSync execSync fork spawn spawnSync',
+    simulated: 'exec',
+    refused: '_forkChild ChildProcess execFile execFileSync execSync fork spawn spawnSync',
     instead: asMachine,
     isAvoided: true,
   },

@@ -1,9 +1,7 @@
 /** The modules of a program as syntax trees, and where their names lead. Scopes are ignored, so the answers are guesses. */
-import { readFileSync } from 'node:fs';
 import { dirname } from 'node:path';
-import { type AnyNode, parse } from 'acorn';
+import { type AnyNode, type CallExpression, parse } from 'acorn';
 import { full } from 'acorn-walk';
-import { transformSync } from 'esbuild';
 import { isInPackage } from '../../../loader/resolver.ts';
 import { Sources } from '../../../loader/sources.ts';
 
@@ -21,6 +19,9 @@ export interface Located {
   readonly node: AnyNode;
 }
 
+/** Constants are followed this far. */
+const depthMax = 4;
+
 export class Code {
   /** By their files; the entry comes first. */
   readonly modules = new Map<string, Module>();
@@ -28,7 +29,7 @@ export class Code {
   readonly packages = new Set<string>();
   /** Of all modules. */
   source = '';
-  readonly #resolver = new Sources().resolver;
+  readonly #sources = new Sources();
 
   /** @param entry an absolute path */
   constructor(entry: string) {
@@ -37,7 +38,32 @@ export class Code {
 
   /** The module from which the beginning of an expression is imported: that of `users` in `users.routes()`. */
   originOf({ module, node }: Located): Module | undefined {
-    return this.modules.get(module.imports.get(rootOf(node) ?? '') ?? '');
+    const origin = this.modules.get(module.imports.get(rootOf(node) ?? '') ?? '');
+    const whole = origin?.definitions.get('default');
+    // As in `module.exports = require('./routes')`.
+    const passed = whole && specifierOf(whole) && origin?.imports.get(rootOf(whole)!);
+    return this.modules.get(passed ?? '') ?? origin;
+  }
+
+  /** The expression behind the names of constants. */
+  valueOf(located: Located, depth = 0): Located {
+    const isName = located.node.type === 'Identifier' && depth < depthMax;
+    const definition = isName ? this.definitionOf(located) : undefined;
+    return definition === undefined ? located : this.valueOf(definition, depth + 1);
+  }
+
+  /** A text that may be put together from constants. */
+  textAt(module: Module, expression: AnyNode | undefined, depth = 0): string | undefined {
+    if (expression === undefined || depth > depthMax) return undefined;
+    const { module: home, node } = this.valueOf({ module, node: expression });
+    const inner = (part: AnyNode) => this.textAt(home, part, depth + 1);
+    const parts =
+      node.type === 'TemplateLiteral'
+        ? node.quasis.flatMap(({ value, tail }, at) => [value.raw, tail ? '' : inner(node.expressions[at]!)])
+        : node.type === 'BinaryExpression' && node.operator === '+'
+          ? [inner(node.left), inner(node.right)]
+          : [textOf(node)];
+    return parts.includes(undefined) ? undefined : parts.join('');
   }
 
   /** What a variable or a member stands for. It is looked for where it comes from, and then in what is imported there. */
@@ -58,10 +84,10 @@ export class Code {
 
   #add(file: string): void {
     if (this.modules.has(file)) return;
-    const text = readFileSync(file, 'utf8');
-    const module: Module = { file, tree: treeOf(file, text), imports: new Map(), definitions: new Map() };
+    const tree = treeOf(file, this.#sources);
+    const module: Module = { file, tree, imports: new Map(), definitions: new Map() };
     this.modules.set(file, module);
-    this.source += `${text}\n`;
+    this.source += `${this.#sources.text(file)}\n`;
     full(module.tree, (node) => this.#noteImport(module, node));
     full(module.tree, (node) => noteDefinition(module, node, this.modules));
   }
@@ -70,7 +96,7 @@ export class Code {
     const specifier = specifierOf(node);
     if (specifier === undefined) return;
     const file = (['import', 'require'] as const)
-      .map((way) => this.#resolver.resolve(specifier, dirname(module.file), way))
+      .map((way) => this.#sources.resolver.resolve(specifier, dirname(module.file), way))
       .find((found) => typeof found === 'string');
     if (!/^[./#]/.test(specifier)) this.packages.add(specifier);
     if (file === undefined || isInPackage(file) || !/\.([cm]?[jt]s|json)$/.test(file)) return;
@@ -87,7 +113,7 @@ function isOfPackage({ module, node }: Located): boolean {
   return value !== undefined && !module.imports.has(root) && specifierOf(value) !== undefined;
 }
 
-function treeOf(file: string, text: string): AnyNode {
+function treeOf(file: string, sources: Sources): AnyNode {
   const options = {
     ecmaVersion: 'latest',
     allowReturnOutsideFunction: true,
@@ -95,9 +121,8 @@ function treeOf(file: string, text: string): AnyNode {
     allowImportExportEverywhere: true,
   } as const;
   try {
-    const tsconfigRaw = { compilerOptions: { experimentalDecorators: true } };
-    const code = /\.[cm]?ts$/.test(file) ? transformSync(text, { loader: 'ts', tsconfigRaw }).code : text;
-    return parse(code, { ...options, sourceType: /^(import|export)\b/m.test(code) ? 'module' : 'script' });
+    const { code, interface: ofModule } = sources.get(file);
+    return parse(code, { ...options, sourceType: ofModule === undefined ? 'script' : 'module' });
   } catch {
     // Syntax errors are reported when the program is loaded.
     return parse('', options);
@@ -122,7 +147,8 @@ function noteDefinition({ imports, definitions }: Module, node: AnyNode, modules
           modules.get(file)?.imports.get(nameOf(node.init) ?? (nameOf(node.id) ? '' : name)) ?? file,
         );
     }
-  } else if (node.type === 'FunctionDeclaration') define(node.id?.name, node);
+  } else if (node.type === 'FunctionDeclaration' || node.type === 'ClassDeclaration')
+    define(node.id?.name, node);
   else if (node.type === 'ExportDefaultDeclaration') define('default', node.declaration);
   else if (node.type === 'MethodDefinition' || node.type === 'PropertyDefinition')
     define(nameOf(node.key), node.value);
@@ -139,8 +165,38 @@ const variablesOf = (pattern: AnyNode): string[] =>
 
 function specifierOf(node: AnyNode): string | undefined {
   if (node.type === 'CallExpression')
-    return nameOf(node.callee) === 'require' ? textOf(node.arguments[0]) : undefined;
+    return nameOf(node.callee) === 'require' ? pathOf(node.arguments[0]) : undefined;
   return 'source' in node ? textOf(node.source) : undefined;
+}
+
+/** A specifier, which may be written as `__dirname + '/config.json'` or with `join`. */
+function pathOf(node: AnyNode | undefined): string | undefined {
+  const [first, ...rest] =
+    node?.type === 'BinaryExpression'
+      ? [node.left, node.right]
+      : node?.type === 'CallExpression'
+        ? node.arguments
+        : [];
+  if (first === undefined || nameOf(first) !== '__dirname') return textOf(node);
+  const parts = rest.map(textOf);
+  return parts.includes(undefined) ? undefined : ['.', ...parts].join('/');
+}
+
+/** The value of a key in an object literal. */
+export function propertyOf(node: AnyNode | undefined, key: string | undefined): AnyNode | undefined {
+  const properties = node?.type === 'ObjectExpression' ? node.properties : [];
+  return properties.flatMap((one) =>
+    one.type === 'Property' && nameOf(one.key) === key ? one.value : [],
+  )[0];
+}
+
+/** The calls in all modules. */
+export function callsIn({ modules }: Code): { readonly module: Module; readonly node: CallExpression }[] {
+  return [...modules.values()].flatMap((module) => {
+    const calls: CallExpression[] = [];
+    full(module.tree, (node) => void (node.type === 'CallExpression' && calls.push(node)));
+    return calls.map((node) => ({ module, node }));
+  });
 }
 
 /** Of a string, or of a template without expressions. */

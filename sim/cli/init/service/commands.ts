@@ -41,6 +41,13 @@ export const isFile = (path: string): boolean => existsSync(path) && statSync(pa
 
 export const asRelative = (path: string): string => (/^\.{0,2}\//.test(path) ? path : `./${path}`);
 
+/** The working directory, and the folders above it in which a workspace may have its root. */
+export const enclosingFolders = ['.', '..', '../..'];
+
+/** The path of a file of a package, which a workspace may have installed at its root. */
+export const installed = (path: string): string | undefined =>
+  enclosingFolders.map((folder) => `${folder}/node_modules/${path}`).find(isFile);
+
 /**
  * The program that `npm start` or a similar script runs in the working directory. Undefined if there is none.
  * @throws UsageError package.json is invalid
@@ -102,8 +109,8 @@ function invocationOf(words: readonly string[], { main = 'index.js' }: Manifest)
   const names = words.map((word) => word.replace(/^.*node_modules\/\.bin\//, ''));
   const tool = names.findIndex((name) => Object.hasOwn(migrationTools, name));
   if (tool >= 0) {
-    const run = `./node_modules/${migrationTools[names[tool]!]}`;
-    return isFile(run) ? { run, args: words.slice(tool + 1), env } : undefined;
+    const run = installed(migrationTools[names[tool]!]!);
+    return run === undefined ? undefined : { run, args: words.slice(tool + 1), env };
   }
   if (names.includes('nest'))
     return isFile('src/main.ts') ? { run: './src/main.ts', args: [], env } : undefined;

@@ -1,9 +1,10 @@
 /** What a Compose file and the example of a `.env` say about a project. Its real `.env` is never opened. */
 import { readdirSync, readFileSync } from 'node:fs';
+import { basename, dirname, join, relative, resolve } from 'node:path';
 import { parseEnv } from 'node:util';
 import { parse } from 'yaml';
 import { UsageError } from '../../usage-error.ts';
-import { isFile, type Variables } from './commands.ts';
+import { enclosingFolders, isFile, type Variables } from './commands.ts';
 
 export interface Container {
   readonly name: string;
@@ -37,24 +38,38 @@ export function exampleVariables(): Variables {
  * @throws UsageError the file is no YAML
  */
 export function readContainers(known: Variables): Container[] {
-  return Object.entries(readServices()).map(([name, written]) => {
-    const { image = '', build, environment, volumes } = written ?? {};
-    const entries = Array.isArray(environment)
-      ? environment.map((line) => String(line).split(/=(.*)/s, 2) as [string, string?])
-      : Object.entries(environment ?? {});
-    const initScripts = (volumes ?? [])
-      .map((volume) => (typeof volume === 'string' ? volume.split(':') : [volume.source, volume.target]))
-      .flatMap(([source, target]) =>
-        source && target?.startsWith('/docker-entrypoint-initdb.d') ? source : [],
-      );
-    return { name, image: build === undefined ? image : '', env: interpolated(entries, known), initScripts };
-  });
+  const file = enclosingFolders
+    .filter((folder) => folder === '.' || isFile(`${folder}/package.json`))
+    .flatMap((folder) => composeFiles.map((name) => join(folder, name)))
+    .find(isFile);
+  if (file === undefined) return [];
+  const folder = dirname(file);
+  // The file of a workspace also builds its other packages.
+  const isOther = ({ build }: WrittenContainer) =>
+    build !== undefined && folder !== '.' && !JSON.stringify(build).includes(basename(process.cwd()));
+  return Object.entries(readServices(file)).flatMap(([name, written]) =>
+    isOther(written ?? {}) ? [] : containerOf(name, written ?? {}, folder, known),
+  );
 }
 
-function readServices(): Readonly<Record<string, WrittenContainer | null>> {
-  const file = composeFiles.find(isFile);
+function containerOf(name: string, written: WrittenContainer, folder: string, known: Variables): Container {
+  const { image = '', build, environment, volumes } = written;
+  const entries = Array.isArray(environment)
+    ? environment.map((line) => String(line).split(/=(.*)/s, 2) as [string, string?])
+    : Object.entries(environment ?? {});
+  const initScripts = (volumes ?? [])
+    .map((volume) => (typeof volume === 'string' ? volume.split(':') : [volume.source, volume.target]))
+    .flatMap(([source, target]) =>
+      source && target?.startsWith('/docker-entrypoint-initdb.d')
+        ? relative('.', resolve(folder, source))
+        : [],
+    );
+  return { name, image: build === undefined ? image : '', env: interpolated(entries, known), initScripts };
+}
+
+function readServices(file: string): Readonly<Record<string, WrittenContainer | null>> {
   try {
-    return (file && parse(readFileSync(file, 'utf8'), { merge: true, logLevel: 'error' })?.services) ?? {};
+    return parse(readFileSync(file, 'utf8'), { merge: true, logLevel: 'error' })?.services ?? {};
   } catch (error) {
     throw new UsageError(`${file} could not be read: ${(error as Error).message.split(':\n')[0]}`);
   }

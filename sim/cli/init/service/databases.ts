@@ -1,7 +1,7 @@
 /** Finds out which databases a project uses, and what prepares them. */
 import { existsSync, readdirSync, statSync } from 'node:fs';
 import type { Code } from './code.ts';
-import { asRelative, migrationProgram, type Variables } from './commands.ts';
+import { asRelative, installed, migrationProgram, type Variables } from './commands.ts';
 import type { Container } from './compose.ts';
 import { type Database, settingOf } from './environment.ts';
 
@@ -18,7 +18,7 @@ const signs = {
 /** These load their driver by themselves. */
 const mappers = ['knex', 'sequelize', 'sequelize-typescript', 'typeorm', '@prisma/client'];
 
-const schemaFolders = ['.', 'db', 'database', 'sql', 'prisma', 'src', 'src/db', 'src/database'];
+const schemaFolders = ['.', 'db', 'database', 'sql', 'prisma', 'config', 'src', 'src/db', 'src/database'];
 const schemaNames = [
   'migrations',
   'drizzle',
@@ -31,7 +31,8 @@ const schemaNames = [
 const seedNames = ['seed.sql', 'seeds.sql'];
 
 export function findDatabases(code: Code, containers: readonly Container[], env: Variables): Database[] {
-  const mapsToPostgres = mappers.some((name) => code.packages.has(name)) && existsSync('node_modules/pg');
+  const mapsToPostgres =
+    mappers.some((name) => code.packages.has(name)) && installed('pg/package.json') !== undefined;
   return (['postgres', 'redis'] as const).flatMap((service): Database[] => {
     const { image, client } = signs[service];
     const container = containers.find((one) => image.test(one.image));

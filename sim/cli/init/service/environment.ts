@@ -18,7 +18,8 @@ const parts = {
   user: /^USER(_?NAME)?$/,
   password: /^(PASS(WORD)?|PWD)$/,
   database: /^(NAME|DATABASE|DB|)$/,
-  dialect: /^(DIALECT|TYPE|CLIENT)$/,
+  dialect: /^(DIALECT|TYPE)$/,
+  client: /^CLIENT$/,
   ssl: /^(SSL|TLS)$/,
 };
 
@@ -49,6 +50,7 @@ const settingsOf = ({ name, service, user = '', database = '' }: Database): Vari
         'postgres password': 'unused',
         'postgres database': database,
         'postgres dialect': 'postgres',
+        'postgres client': 'pg',
       };
 
 const secretName = /SECRET|(^|_)(KEY|TOKEN|PASSWORD)$/;
@@ -80,6 +82,8 @@ export function environmentOf(given: Variables, code: string, databases: readonl
     if (value !== undefined) env[name] = value;
     else if (reads.get(name) === 'is needed' && name !== 'NODE_ENV') unset.push(name);
   }
+  // The simulated servers and clients do without TLS, on which programs tend to insist in production.
+  if (env.NODE_ENV === 'production' && /\b(ssl|secure)["']?:/.test(code)) env.NODE_ENV = 'development';
   const isNamed = Object.keys(env).some((name) =>
     /^postgres (url|user)$/.test(settingOf(name, env[name]) ?? ''),
   );
@@ -101,10 +105,14 @@ function variablesRead(code: string): Map<string, 'is needed' | 'has a default'>
   const listed = [...code.matchAll(/\{([^{}]*)\}\s*=\s*process\.env\b/g)].flatMap(([, names]) => [
     ...names!.matchAll(/(?:^|,)\s*([A-Z][A-Z\d_]*)\s*(=)?/g),
   ]);
+  // As in the schemas of envalid, zod and Joi, and in the configuration of NestJS.
+  const declared =
+    /^\s*([A-Z][A-Z\d_]+): *(?:(?:z|[Jj]oi|yup)\s*\.|(?:str|num|port|bool|url|host|email)\()(.*\b(?:default|optional)\b)?/gm;
+  const asked =
+    /onfig\w*\s*\.get(?:OrThrow)?(?:<\w+>)?\(\s*["']([A-Z][A-Z\d_]+)["']\s*(,|\)\s*(?:\|\||\?))?/g;
   return new Map(
-    [...code.matchAll(single), ...listed].map(([, name, other]) => [
-      name!,
-      other ? 'has a default' : 'is needed',
-    ]),
+    [...code.matchAll(single), ...listed, ...code.matchAll(declared), ...code.matchAll(asked)].map(
+      ([, name, other]) => [name!, other ? 'has a default' : 'is needed'],
+    ),
   );
 }

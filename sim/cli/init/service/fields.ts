@@ -1,14 +1,22 @@
 /** Finds the fields that a route expects in its body: those that its code reads, and those of its validation schemas. */
-import type { AnyNode, AssignmentExpression, CallExpression } from 'acorn';
+import type { AnyNode, CallExpression } from 'acorn';
 import { fullAncestor } from 'acorn-walk';
-import { type Code, type Located, type Module, nameOf, textOf } from './code.ts';
-import type { Route } from './routes.ts';
+import { type Code, type Located, type Module, nameOf, propertyOf, textOf } from './code.ts';
 
 /** Keys from the outside in. `*` stands for the elements of a list. */
 export type FieldPath = readonly string[];
 
 /** Ends the path of an object that has more fields than the code shows. */
 export const otherFields = '…';
+
+/** End the paths of fields whose type is declared. */
+export const typeMarks = { number: ':number', boolean: ':boolean', array: ':array' } as const;
+
+/** The end of the path of a field with a type such as `Number` or `z.array`. Empty for all others. */
+export const markOf = (type = ''): string[] =>
+  Object.entries(typeMarks).flatMap(([name, mark]) =>
+    type.toLowerCase().replace('integer', 'number') === name ? mark : [],
+  );
 
 /** The parts of the request that variables stand for. */
 type Aliases = Map<string, FieldPath>;
@@ -17,8 +25,8 @@ type Aliases = Map<string, FieldPath>;
 const depthMax = 4;
 const requestNames = ['req', 'request'];
 
-/** The empty path is among them if the route uses its body at all. */
-export function bodyFields(code: Code, { handlers }: Route): FieldPath[] {
+/** The empty path is among them if the handlers use the body at all. */
+export function bodyFields(code: Code, handlers: readonly Located[]): FieldPath[] {
   const reader = new Reader(code);
   for (const handler of handlers) reader.readArgument(handler, 0);
   const isFilledIn = (path: FieldPath) => reader.filledIn.some((own) => startsWith(path, own));
@@ -61,17 +69,18 @@ class Reader {
       const parent = ancestors.at(-2);
       const isMethod = parent?.type === 'CallExpression' && parent.callee === node;
       const isTarget = parent?.type === 'AssignmentExpression' && parent.left === node;
-      if (node.type === 'AssignmentExpression') this.#noteAssignment(node, aliases);
+      this.#noteFilledIn(node, aliases);
       const path = isMethod || isTarget ? undefined : (pathOf(node, aliases) ?? schemaPath(ancestors));
       if (path !== undefined) this.paths.push(path.at(-1) === 'length' ? path.slice(0, -1) : path);
       if (node.type === 'CallExpression' && depth < depthMax) this.#follow(module, node, aliases, depth);
     });
   }
 
-  #noteAssignment({ left }: AssignmentExpression, aliases: Aliases): void {
-    const field = left.type === 'MemberExpression' ? pathOf(left, aliases) : undefined;
-    if (field !== undefined && field.length > 1 && !this.paths.some((path) => startsWith(path, field)))
-      this.filledIn.push(field);
+  #noteFilledIn(node: AnyNode, aliases: Aliases): void {
+    for (const field of fieldsSetBy(node, aliases)) {
+      if (field !== undefined && field.length > 1 && !this.paths.some((path) => startsWith(path, field)))
+        this.filledIn.push(field);
+    }
   }
 
   #bindIn(node: AnyNode, aliases: Aliases): void {
@@ -129,6 +138,16 @@ const extended = (path: FieldPath | undefined, key: string | undefined): FieldPa
 
 const startsWith = (path: FieldPath, start: FieldPath): boolean => start.every((key, at) => path[at] === key);
 
+/** Of `user.id = …`, and of `{ ...user, id }`. */
+function fieldsSetBy(node: AnyNode, aliases: Aliases): (FieldPath | undefined)[] {
+  if (node.type === 'AssignmentExpression')
+    return node.left.type === 'MemberExpression' ? [pathOf(node.left, aliases)] : [];
+  if (node.type !== 'ObjectExpression') return [];
+  return node.properties.map((one) =>
+    one.type === 'Property' ? extended(pathOf(node, aliases), nameOf(one.key)) : undefined,
+  );
+}
+
 const isValidation = (callee: AnyNode): boolean =>
   /^(parse|safeParse|validate)(Async)?$/.test(nameOf(callee) ?? '');
 
@@ -158,6 +177,12 @@ function pathOf(node: AnyNode, aliases: Aliases): FieldPath | undefined {
       return pathOf(node.expression, aliases);
     case 'LogicalExpression':
       return pathOf(node.left, aliases);
+    case 'ObjectExpression':
+      return (
+        node.properties
+          .map((one) => one.type === 'SpreadElement' && pathOf(one.argument, aliases))
+          .find(Boolean) || undefined
+      );
     case 'CallExpression': {
       const [first] = node.arguments;
       if (pathOf(node.callee, aliases)?.join() === 'json') return ['body'];
@@ -177,5 +202,16 @@ function schemaPath(ancestors: readonly AnyNode[]): FieldPath | undefined {
   if (!/^(object|keys|shape|properties)$/.test(ownerName || '')) return undefined;
   const keys = ancestors.flatMap((one) => (one.type === 'Property' ? (nameOf(one.key) ?? []) : []));
   if (keys.some((key) => /^(params|query(string)?|headers|response)$/.test(key))) return undefined;
-  return ['body', ...keys.slice(keys.indexOf('body') + 1).filter((key) => key !== 'properties')];
+  const type = typeOf(node.value);
+  // A text may be called `body`, too.
+  const start = (type === 'string' ? keys.slice(0, -1) : keys).indexOf('body') + 1;
+  return ['body', ...keys.slice(start).filter((key) => key !== 'properties'), ...markOf(type)];
+}
+
+/** `number` for `z.number().min(1)` and for `{ type: 'number' }`; `array` for `z.number().array()`. */
+function typeOf(schema: AnyNode): string | undefined {
+  if (schema.type !== 'CallExpression' || schema.callee.type !== 'MemberExpression')
+    return textOf(propertyOf(schema, 'type'));
+  const [name, inner] = [nameOf(schema.callee), schema.callee.object];
+  return name === 'array' || inner.type !== 'CallExpression' ? name : typeOf(inner);
 }

@@ -2,7 +2,8 @@
 import { resourceOf, wantedBy } from '../../../runner/openapi/sources.ts';
 import type { FullStep } from '../../../scenario/requests.ts';
 import type { Code } from './code.ts';
-import { bodyFields, type FieldPath, otherFields } from './fields.ts';
+import { findControllerRoutes } from './controllers.ts';
+import { type FieldPath, otherFields, typeMarks } from './fields.ts';
 import { findRoutes, type Route } from './routes.ts';
 
 /** A column in the project's Postgres. */
@@ -26,9 +27,12 @@ export function guessRequests(code: Code, columns: readonly Column[]): Record<st
   const takesForms =
     /urlencoded\(/.test(code.source) && !/(express|parser)\.json\b|\bjson\(\)/i.test(code.source);
   const requests: Record<string, FullStep> = {};
-  for (const route of findRoutes(code).filter(({ path }) => !aboutTheService.test(path))) {
+  const routes = [...findRoutes(code), ...findControllerRoutes(code)]
+    .filter(({ path }) => !aboutTheService.test(path))
+    .map((route) => [`${route.method} ${route.path}`, route] as const);
+  for (const route of new Map(routes).values()) {
     const address = route.path.replace(/\{(\w+)\}/g, (_, name) => variableFor(route, name));
-    const body = route.method === 'GET' ? undefined : bodyOf(route, bodyFields(code, route), columns);
+    const body = route.method === 'GET' ? undefined : bodyOf(route, columns);
     const subject =
       withoutVerbs(route.path)
         .split('/')
@@ -49,23 +53,32 @@ function variableFor({ path }: Route, name: string): string {
   return `{${resource || 'item'}_${field === resource ? 'id' : field}}`;
 }
 
-function bodyOf(route: Route, paths: readonly FieldPath[], all: readonly Column[]): unknown {
-  if (paths.length === 0) return undefined;
+function bodyOf(route: Route, all: readonly Column[]): unknown {
+  if (route.body.length === 0) return undefined;
   const valueAt = (name: string, below: readonly FieldPath[], resource: string): unknown => {
     const named = new Set(below.flatMap((path) => path.slice(0, 1)));
     const hasOthers = named.delete(otherFields);
+    const mark = Object.values(typeMarks).find((one) => named.delete(one));
     const keys = [...named];
     const columns = all.filter(({ table }) => resourceOf(table) === resource);
     const under = (key: string) => below.filter(([first]) => first === key).map((path) => path.slice(1));
     if (keys.includes('*')) return [valueAt(resourceOf(name), under('*'), resource)];
+    if (mark === typeMarks.array && keys.length > 0)
+      return [
+        valueAt(
+          resourceOf(name),
+          below.filter(([first]) => first !== mark),
+          resource,
+        ),
+      ];
     const isWhole = name === '' || (name === resource && columns.length > 0);
-    if (keys.length === 0 && !isWhole) return valueFor(route, name, [...columns, ...all]);
+    if (keys.length === 0 && !isWhole) return valueFor(route, name, mark, [...columns, ...all]);
     // What is passed on as a whole probably becomes a row.
     const row = keys.length === 0 || (hasOthers && isWhole) ? columns.filter(isChosenByClients) : [];
     const fields = [...keys, ...row.map((column) => column.name)];
     return Object.fromEntries(fields.map((key) => [key, valueAt(key, under(key), resource)]));
   };
-  return valueAt('', paths, resourceOf(withoutVerbs(route.path)));
+  return valueAt('', route.body, resourceOf(withoutVerbs(route.path)));
 }
 
 const snakeCase = (name: string): string => name.replace(/([a-z\d])([A-Z])/g, '$1_$2').toLowerCase();
@@ -97,9 +110,11 @@ const byName: Guesses = [
   [/(^|_)(tags|list)$/, ['tag-{key}']],
 ];
 
-function valueFor(route: Route, name: string, columns: readonly Column[]): unknown {
+function valueFor(route: Route, name: string, mark: string | undefined, columns: readonly Column[]): unknown {
   const plain = snakeCase(name);
   if (/(^|_)id$/.test(plain)) return variableFor(route, name);
+  if (mark === typeMarks.array) return [valueFor(route, resourceOf(plain), undefined, [])];
+  if (mark !== undefined) return mark === typeMarks.boolean ? true : 1;
   const { type = '' } = columns.find((column) => snakeCase(column.name) === plain) ?? {};
   const among = (guesses: Guesses, word: string) => guesses.find(([pattern]) => pattern.test(word))?.[1];
   return among(byType, type) ?? among(byName, plain) ?? (/date|timestamp/.test(type) ? day : `${name}-{key}`);

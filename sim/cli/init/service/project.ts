@@ -36,14 +36,12 @@ export function readProject(start: Invocation): ServiceProject {
   const containers = readContainers(examples);
   const own = containers.find(({ image }) => image === '' || /^node(:|$)/.test(image));
   const given = { ...examples, ...own?.env, ...start.env };
-  const found = findDatabases(code, containers, given);
-  const { env, unset } = environmentOf(given, code.source, found);
-  const withEnvironment = (step: string | Invocation) =>
-    typeof step === 'string' ? step : { ...step, env: { ...env, ...step.env } };
+  const databases = findDatabases(code, containers, given);
+  const { env, unset } = environmentOf(given, code.source, databases);
   return {
     program: { ...start, env },
     code,
-    databases: found.map((database) => ({ ...database, init: database.init.map(withEnvironment) })),
+    databases,
     unset,
     otherImages: containers
       .filter(
@@ -54,10 +52,14 @@ export function readProject(start: Invocation): ServiceProject {
   };
 }
 
-/** How the code seems to expect a token. */
-export function credentialsOf({ source: text }: Code): Record<string, string> {
-  const header = /["'](x-(?:access|auth)-token|auth-token)["']/i.exec(text)?.[1];
-  if (header !== undefined) return { [header.toLowerCase()]: '{token}' };
-  const scheme = /Bearer/i.test(text) ? undefined : /["'`](Token|JWT) ?["'`]/.exec(text)?.[1];
-  return { authorization: `${scheme ?? 'Bearer'} {token}` };
+/** The headers in which the code may expect a token, the likeliest first. */
+export function credentialsOf({ source: text }: Code): Record<string, string>[] {
+  const own = /["'](x-(?:access|auth)-token|auth-token)["']/i.exec(text)?.[1];
+  const cookie = /cookies\??\.(\w*(?:token|jwt))\b/i.exec(text)?.[1];
+  const values = ['Bearer {token}', 'Token {token}', 'JWT {token}', '{token}'];
+  return [
+    ...(own === undefined ? [] : [{ [own.toLowerCase()]: '{token}' }]),
+    ...values.map((authorization) => ({ authorization })),
+    ...(cookie === undefined ? [] : [{ cookie: `${cookie}={token}` }]),
+  ];
 }

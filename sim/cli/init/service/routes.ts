@@ -1,14 +1,14 @@
 /** Finds routes in the style of Express, which Koa, Fastify and Hono share: `router.post('/shows/:id', handler)`. */
 import type { AnyNode, CallExpression } from 'acorn';
-import { full } from 'acorn-walk';
-import { type Code, type Located, type Module, nameOf, rootOf, textOf } from './code.ts';
+import { type Code, callsIn, type Module, nameOf, propertyOf, rootOf, textOf } from './code.ts';
+import { bodyFields, type FieldPath } from './fields.ts';
 
 export interface Route {
   readonly method: string;
   /** With its parameters in braces: `/api/shows/{id}`. */
   readonly path: string;
-  /** Its arguments after the path: options, middleware and the handler. */
-  readonly handlers: readonly Located[];
+  /** The fields of its body. The empty path is among them if it uses its body at all. */
+  readonly body: readonly FieldPath[];
 }
 
 /** A variable that has routes, or all such variables of a module. */
@@ -23,40 +23,50 @@ interface Mount {
   readonly prefix: string;
 }
 
-const methods = /^(get|post|put|patch|del(ete)?)$/;
+const methods = /^(get|post|put|patch|del(ete)?)$/i;
 /** These have the same methods, but send requests. */
 const clients = /axios|^(got|ky|https?|superagent)$|client/i;
 
 export function findRoutes(code: Code): Route[] {
-  const calls: { readonly module: Module; readonly node: CallExpression }[] = [];
-  for (const module of code.modules.values()) {
-    full(module.tree, (node) => {
-      if (node.type === 'CallExpression' && node.callee.type === 'MemberExpression')
-        calls.push({ module, node });
-    });
-  }
+  const calls = callsIn(code).filter(({ node }) => node.callee.type === 'MemberExpression');
   const mounts = calls.flatMap(({ module, node }) => mountsOf(code, module, node));
-  const routes = calls.flatMap(({ module, node }): Route[] => {
-    const [method = '', name] = [nameOf(node.callee), rootOf(node)];
-    const own = textOf(node.arguments[0]);
-    const path = own ?? chainedPath(node.callee);
-    const handlers = node.arguments.slice(own === undefined ? 0 : 1).map((one) => ({ module, node: one }));
+  return calls.flatMap(({ module, node }): Route[] => {
+    const name = rootOf(node);
+    const { method = '', path, handlers } = declaredBy(code, module, node);
     if (!methods.test(method) || path === undefined || !/^(\/[^*(]*)?$/.test(path)) return [];
     if (handlers.length === 0 || clients.test(name ?? '')) return [];
-    const [prefix = ''] = prefixesOf({ module, name }, mounts);
+    const [prefix = ''] = prefixesOf(code, { module, name }, mounts);
     return [
       {
-        method: method.replace(/^del$/, 'delete').toUpperCase(),
-        path: normalized(`${prefix}/${path}`),
-        handlers,
+        method: method.toUpperCase().replace(/^DEL$/, 'DELETE'),
+        path: routePath(prefix, path),
+        body: bodyFields(
+          code,
+          handlers.map((one) => ({ module, node: one })),
+        ),
       },
     ];
   });
-  return [...new Map(routes.map((route) => [`${route.method} ${route.path}`, route])).values()];
 }
 
-const normalized = (path: string): string =>
-  `/${path.split('/').filter(Boolean).join('/')}`.replace(/:(\w+)\??/g, '{$1}');
+/** What a call says if it declares a route. Its handlers include options and middleware. */
+function declaredBy(code: Code, module: Module, { callee, arguments: values }: CallExpression) {
+  const [first] = values;
+  if (nameOf(callee) === 'route') {
+    const option = (key: string) => code.textAt(module, propertyOf(first, key));
+    return { method: option('method'), path: option('url') ?? option('path'), handlers: values };
+  }
+  const own = code.textAt(module, first);
+  return {
+    method: nameOf(callee),
+    path: own ?? chainedPath(callee),
+    handlers: values.slice(own === undefined ? 0 : 1),
+  };
+}
+
+/** Joins the parts of a path, and puts its parameters in braces. */
+export const routePath = (...parts: readonly string[]): string =>
+  `/${parts.join('/').split('/').filter(Boolean).join('/')}`.replace(/:(\w+)\??/g, '{$1}');
 
 /** The path in `router.route('/shows').get(list).post`. */
 function chainedPath(node: AnyNode): string | undefined {
@@ -68,11 +78,14 @@ function chainedPath(node: AnyNode): string | undefined {
 /** Of `app.use('/api', routes)`, `app.route('/api', routes)` and `app.register(routes, { prefix: '/api' })`. */
 function mountsOf(code: Code, module: Module, call: CallExpression): Mount[] {
   if (!/^(use|route|register)$/.test(nameOf(call.callee) ?? '')) return [];
-  const prefix = textOf(call.arguments[0]) ?? prefixIn(call);
+  const prefix = code.textAt(module, call.arguments[0]) ?? prefixIn(code, module, call);
   const parent = { module, name: rootOf(call) };
   return call.arguments.flatMap((node): Mount[] => {
     const origin = code.originOf({ module, node });
     if (origin === undefined) return [{ parent, prefix, child: { module, name: rootOf(node) ?? '' } }];
+    const exported = propertyOf(origin.definitions.get('default'), nameOf(node));
+    if (exported?.type === 'Identifier' && !origin.imports.has(exported.name))
+      return [{ parent, prefix, child: { module: origin, name: exported.name } }];
     // An index module may only pass a router on.
     const passed = code.modules.get(origin.imports.get(nameOf(node) ?? '') ?? '');
     return [origin, ...(passed ? [passed] : [])].map((own) => ({ parent, prefix, child: { module: own } }));
@@ -80,22 +93,23 @@ function mountsOf(code: Code, module: Module, call: CallExpression): Mount[] {
 }
 
 /** The option `prefix` among the arguments of a call. */
-function prefixIn(call: AnyNode | undefined): string {
+function prefixIn(code: Code, module: Module, call: AnyNode | undefined): string {
   const options = call !== undefined && 'arguments' in call ? call.arguments : [];
-  const properties = options.flatMap((one) => (one.type === 'ObjectExpression' ? one.properties : []));
-  const found = properties.find((one) => one.type === 'Property' && nameOf(one.key) === 'prefix');
-  return (found?.type === 'Property' && textOf(found.value)) || '';
+  const prefixes = options
+    .map((node) => code.valueOf({ module, node }))
+    .map((own) => code.textAt(own.module, propertyOf(own.node, 'prefix')));
+  return prefixes.find(Boolean) ?? '';
 }
 
 /** Where the routes of a router begin, the longest way first. */
-function prefixesOf({ module, name }: Router, mounts: readonly Mount[]): string[] {
-  const own = prefixIn(module.definitions.get(name ?? ''));
+function prefixesOf(code: Code, { module, name }: Router, mounts: readonly Mount[]): string[] {
+  const own = prefixIn(code, module, module.definitions.get(name ?? ''));
   const of = (wanted: string | undefined) =>
     mounts.filter(({ child }) => child.module === module && child.name === wanted);
   const leading = of(name).length > 0 ? of(name) : of(undefined);
   const others = mounts.filter((mount) => !leading.includes(mount));
   const outer = leading.flatMap(({ parent, prefix }) =>
-    prefixesOf(parent, others).map((start) => `${start}/${prefix}`),
+    prefixesOf(code, parent, others).map((start) => `${start}/${prefix}`),
   );
   return (outer.length > 0 ? outer : [''])
     .map((start) => `${start}/${own}`)

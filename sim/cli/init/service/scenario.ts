@@ -1,6 +1,7 @@
 /** The text of the scenario for a service. */
 import { stringify } from 'yaml';
 import type { FullStep } from '../../../scenario/requests.ts';
+import type { Invocation, Variables } from './commands.ts';
 import type { Database } from './environment.ts';
 import { programName, type ServiceProject } from './project.ts';
 import type { Trial } from './trial.ts';
@@ -22,7 +23,10 @@ export function scenarioText(
     'schema: 1',
     'name: concurrent requests behave as if they came one at a time',
     ...(project.machines?.trimEnd().split('\n') ??
-      section('machines:', [...programLines(project), ...project.databases.flatMap(databaseLines)])),
+      section('machines:', [
+        ...programLines(project),
+        ...project.databases.flatMap((database) => databaseLines(database, project.program.env)),
+      ])),
     'workload:',
     ...indented([
       'model: self',
@@ -52,15 +56,31 @@ export function machinesOfDraft(text: string, project: ServiceProject): string |
   return drafts.includes(rest(text)) ? machinesSection.exec(text)?.[0] : undefined;
 }
 
-function programLines({ program: { run, args, env }, unset }: ServiceProject): string[] {
+function programLines({ program: { run, args, env }, databases, unset }: ServiceProject): string[] {
+  const isShared = databases.some(({ init }) => init.some((step) => sharesEnvironment(step, env)));
   const todo = unset.length === 0 ? [] : [`# TODO: if it needs them, set ${unset.join(', ')}`];
   const own = [entry('run', run), ...(args.length > 0 ? [entry('args', args)] : [])];
-  return section(`${programName}:`, [...own, 'restart: 1s', ...section('env:', entries(env)), ...todo]);
+  return section(`${programName}:`, [
+    ...own,
+    'restart: 1s',
+    ...section(isShared ? 'env: &env' : 'env:', entries(env)),
+    ...todo,
+  ]);
 }
 
-function databaseLines({ name, init, service, user, database }: Database): string[] {
+/** A migration gets the variables of the program by an alias, so that a correction applies to both. */
+const sharesEnvironment = (step: string | Invocation, env: Variables): boolean =>
+  typeof step !== 'string' && Object.keys(step.env).length === 0 && Object.keys(env).length > 0;
+
+function stepText(step: string | Invocation, env: Variables): string {
+  if (typeof step === 'string') return inLine(step);
+  const own = sharesEnvironment(step, env) ? '*env' : inLine({ ...env, ...step.env });
+  return inLine({ run: step.run, args: step.args }).replace(/ }$/, () => `, env: ${own} }`);
+}
+
+function databaseLines({ name, init, service, user, database }: Database, env: Variables): string[] {
   const login = Object.entries({ user, database }).filter(([, value]) => value && value !== 'postgres');
-  const steps = init.map((step) => `- ${inLine(step)}`);
+  const steps = init.map((step) => `- ${stepText(step, env)}`);
   return section(`${name}:`, [
     entry('service', service),
     ...entries(Object.fromEntries(login)),

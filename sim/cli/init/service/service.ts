@@ -1,14 +1,16 @@
 /** `skerry init` for an existing service: reads the project, tries the service, and writes a scenario with what works. */
 import { existsSync } from 'node:fs';
 import { readFile, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
 import { MissingPackageError } from '../../../loader/optional-packages.ts';
 import { type Loaded, loadScenario } from '../../../runner/load.ts';
+import { shellWord } from '../../../runner/shell.ts';
 import type { FullStep } from '../../../scenario/requests.ts';
 import { type ExitCode, exitCodes } from '../../exit.ts';
 import { defaultScenario } from '../../targets.ts';
 import type { Terminal } from '../../terminal.ts';
 import { badScenarios, fileTrouble, UsageError } from '../../usage-error.ts';
-import type { Invocation } from './commands.ts';
+import { asRelative, type Invocation } from './commands.ts';
 import { guessRequests } from './guesses.ts';
 import { credentialsOf, programName, readProject, type ServiceProject } from './project.ts';
 import { machinesOfDraft, scenarioText } from './scenario.ts';
@@ -19,10 +21,19 @@ import type { Pools } from './visit.ts';
 /** A request with a wrong guess in it may crash the program. The trial goes on. */
 const forTrial = [`machines.${programName}.mayCrash=true`, `machines.${programName}.restart=100ms`];
 
-/** @throws UsageError the project cannot be read, it has a scenario already, or the draft of its scenario cannot be loaded */
-export async function initService(start: Invocation, terminal: Terminal): Promise<ExitCode> {
+/**
+ * @param folder the working directory, as the user would name it
+ * @throws UsageError the project cannot be read, it has a scenario already, or the draft of its scenario cannot be loaded
+ */
+export async function initService(start: Invocation, folder: string, terminal: Terminal): Promise<ExitCode> {
   const { palette, print } = terminal;
-  const { project, loaded } = await loadDraft(await withCorrections(readProject(start)), terminal);
+  const file = join(folder, defaultScenario);
+  const run = folder === '.' ? 'skerry run' : `skerry run ${shellWord(file)}`;
+  const { project, loaded } = await loadDraft(
+    await withCorrections(readProject(start), file),
+    file,
+    terminal,
+  );
   const trial = await runTrial(loaded, planOf(project, loaded));
   await write(scenarioText(project, trial));
   for (const line of summaryOf(project, trial, palette)) print(line);
@@ -32,42 +43,48 @@ export async function initService(start: Invocation, terminal: Terminal): Promis
     const next =
       trial.findings === undefined
         ? `Correct its machines, then: ${palette.command('skerry init')}`
-        : `Complete it, then: ${palette.command('skerry run')}`;
-    print(`Wrote ${defaultScenario}, but no request works yet. ${next}`);
+        : `Complete it, then: ${palette.command(run)}`;
+    print(`Wrote ${file}, but no request works yet. ${next}`);
     return trial.unsupported ? exitCodes.unsupported : exitCodes.inconclusive;
   }
   const todo = roles.includes('broken') ? ' Requests that did not work are marked TODO.' : '';
-  print(`Wrote ${defaultScenario}.${todo} Next: ${palette.command('skerry run --bail')}`);
+  print(`Wrote ${file}.${todo} Next: ${palette.command(`${run} --bail`)}`);
   return exitCodes.ok;
 }
 
 /** Goes on from an earlier draft, whose machines the user may have corrected. Any other scenario is theirs. */
-async function withCorrections(project: ServiceProject): Promise<ServiceProject> {
+async function withCorrections(project: ServiceProject, file: string): Promise<ServiceProject> {
   if (!existsSync(defaultScenario)) return project;
   const machines = machinesOfDraft(await readFile(defaultScenario, 'utf8').catch(() => ''), project);
   if (machines !== undefined) return { ...project, machines };
-  throw new UsageError(`${defaultScenario} exists already, and is left alone`, 'Delete it to start again.');
+  throw new UsageError(`${file} exists already, and is left alone`, 'Delete it to start again.');
 }
 
+/** An OpenAPI document that cannot be used is reported, and the routes in the code take its place. */
 async function loadDraft(
   project: ServiceProject,
+  file: string,
   terminal: Terminal,
 ): Promise<{ readonly project: ServiceProject; readonly loaded: Loaded }> {
+  const { openapi } = project;
+  const withoutDocument = (reason: string) => {
+    terminal.print(`${terminal.palette.doubt('?')} ${openapi} is not used. ${reason}`);
+    return loadDraft({ ...project, openapi: undefined }, file, terminal);
+  };
   await write(scenarioText(project));
-  try {
-    const loading = await loadScenario(defaultScenario, { set: forTrial });
-    if (loading.ok) return { project, loaded: loading.loaded };
-    terminal.print(
-      `Wrote a draft of ${defaultScenario}. Fix what follows, in the project or under "machines", and try again.`,
-    );
-    throw badScenarios(loading.problems);
-  } catch (error) {
-    if (!(error instanceof MissingPackageError) || project.openapi === undefined) throw error;
-    terminal.print(
-      `${terminal.palette.doubt('?')} ${project.openapi} is not used. It needs: ${error.command}`,
-    );
-    return loadDraft({ ...project, openapi: undefined }, terminal);
-  }
+  const loading = await loadScenario(defaultScenario, { set: forTrial }).catch((error) => {
+    if (error instanceof MissingPackageError && openapi !== undefined) return error;
+    throw error;
+  });
+  if (loading instanceof MissingPackageError) return withoutDocument(`It needs: ${loading.command}`);
+  if (loading.ok) return { project, loaded: loading.loaded };
+  const invalid = loading.problems.find((problem) => asRelative(problem.file) === openapi);
+  if (invalid !== undefined)
+    return withoutDocument(`${[invalid.file, invalid.line ?? []].flat().join(':')}: ${invalid.message}`);
+  terminal.print(
+    `Wrote a draft of ${file}. Fix what follows, in the project or under "machines", and try again.`,
+  );
+  throw badScenarios(loading.problems);
 }
 
 function planOf({ code, program, openapi }: ServiceProject, { scenario }: Loaded): TrialPlan {

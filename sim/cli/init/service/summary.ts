@@ -1,4 +1,5 @@
 /** Tells the user what a trial has shown to work, and what they must fill in. */
+import { stripVTControlCharacters } from 'node:util';
 import type { Palette } from '../../../../reports/palette.ts';
 import type { Database } from './environment.ts';
 import { programName, type ServiceProject } from './project.ts';
@@ -71,7 +72,11 @@ function attemptLine({ step, role, result, detail = '' }: Attempt): string {
   return `${step.request} → ${result} ${said}`.trim();
 }
 
-const firstLines = (lines: readonly string[]): string[] =>
-  [...new Set(lines.filter((line) => !/^\s*(at .*)?$/.test(line)).map(cut))].slice(0, printedMax);
+/** Of a long log, those that mention errors. */
+function firstLines(printed: readonly string[]): string[] {
+  const all = printed.map(stripVTControlCharacters).filter((line) => !/^\s*(at .*)?$/.test(line));
+  const errors = all.length > printedMax ? all.filter((line) => /error/i.test(line)) : [];
+  return [...new Set((errors.length > 0 ? errors : all).map(cut))].slice(0, printedMax);
+}
 
 const cut = (line: string): string => (line.length > detailMax ? `${line.slice(0, detailMax)}…` : line);

@@ -45,16 +45,35 @@ const columnsQuery = `select table_name as table, column_name as name, data_type
   from information_schema.columns where table_schema not in ('pg_catalog', 'information_schema')
   order by table_name, ordinal_position`;
 
-export async function runTrial({ scenario, catalogue }: Loaded, plan: TrialPlan): Promise<Trial> {
+/** So many requests are left out because they need something that is not simulated. Each costs another run. */
+const excludedMax = 5;
+
+export async function runTrial(loaded: Loaded, plan: TrialPlan): Promise<Trial> {
+  const excluded = new Map<string, string>();
+  const candidates: TrialPlan['candidates'] = (columns) => ({ ...plan.candidates(columns), excluded });
+  for (;;) {
+    const { lastRequest, ...trial } = await tryOnce(loaded, { ...plan, candidates });
+    if (trial.unsupported === undefined || lastRequest === undefined || excluded.size === excludedMax)
+      return trial;
+    excluded.set(lastRequest, `it needs ${trial.unsupported.capability}, which is not simulated`);
+  }
+}
+
+async function tryOnce(
+  { scenario, catalogue }: Loaded,
+  plan: TrialPlan,
+): Promise<Trial & { readonly lastRequest?: string }> {
   // Of the last attempt: a run may start again.
   let machine: Machine | undefined;
-  let found: { port?: number; findings?: Findings } = {};
+  let found: { port?: number; findings?: Findings; lastRequest?: string } = {};
   const body = async (world: TestWorld) => {
     found = {};
     const port = await awaitPort(world, machine!, plan.port);
     if (port === undefined) return;
     found.port = port;
-    found.findings = await visit(world, plan, `http://${plan.program}:${port}`);
+    found.findings = await visit(world, plan, `http://${plan.program}:${port}`, (name) => {
+      found.lastRequest = name;
+    });
   };
   const createDriver = (): Driver => {
     const driver = new BodyDriver(body, () => {});
@@ -93,11 +112,13 @@ async function visit(
   world: TestWorld,
   { postgres, candidates }: TrialPlan,
   target: string,
+  onSend: (name: string) => void,
 ): Promise<Findings> {
   const columns = postgres === undefined ? [] : await world.query<Column[]>(postgres, columnsQuery);
   const [host, jar] = [await world.on('c1', (own) => own), new CookieJar()];
-  return new Visit(candidates(columns), target, async (request) => {
+  return new Visit(candidates(columns), target, async (request, name) => {
     await world.sleep(settleMs);
+    onSend(name);
     return world.use(programClients, (client) => send({ host, client, jar, timeoutMs }, request));
   }).run();
 }

@@ -14,8 +14,10 @@ export type Pools = Readonly<Record<string, readonly unknown[]>>;
 export interface Candidates {
   readonly requests: Readonly<Record<string, FullStep>>;
   readonly variables: Pools;
-  /** The header that would carry a token, and its value with `{token}`. */
-  readonly credentials: Readonly<Record<string, string>>;
+  /** Why some of the requests must not be sent, by their names. */
+  readonly excluded?: ReadonlyMap<string, string>;
+  /** The headers that could carry a token, with `{token}` in their values. The likeliest comes first. */
+  readonly credentials: readonly Findings['headers'][];
 }
 
 /** What became of a request. */
@@ -40,9 +42,13 @@ export interface Findings {
 }
 
 /** Rejects if there is no response. */
-export type Send = (request: Outgoing) => Promise<Received>;
+export type Send = (request: Outgoing, name: string) => Promise<Received>;
 
 const order = ['POST', 'GET', 'PUT', 'PATCH', 'DELETE'];
+/** A service that lets nobody sign up may let its first user become the administrator. */
+const firstAdmin = /(create-?admin|setup|install)$/i;
+/** The likeliest first. */
+const signUpPaths = [/sign-?up|regist/i, /users?(\/(create|new|add))?$/i, firstAdmin];
 const logIn = /log-?in|sign-?in|sessions?$|tokens?$|auth(enticate)?$/i;
 const logOut = /log-?out|sign-?out/i;
 /** The first rows of seed data. */
@@ -57,7 +63,10 @@ export class Visit {
   readonly #attempts: Attempt[] = [];
   readonly #setup: FullStep[] = [];
   readonly #guessed: Record<string, readonly unknown[]> = {};
+  #hasSession = false;
   #headers: Findings['headers'] = {};
+  /** Other ways to send the token, until one of them has helped. */
+  #otherHeaders: Findings['headers'][] = [];
 
   constructor(candidates: Candidates, target: string, send: Send) {
     const { requests, variables } = candidates;
@@ -92,38 +101,45 @@ export class Visit {
     const entrances = this.#waiting.filter(
       (one) => one.method === 'POST' && hasPassword(one) && this.#unknownIn(one).length === 0,
     );
-    const signUp = entrances.find(({ url }) => /sign-?up|regist|users?(\/(create|new|add))?$/i.test(url));
     const login = entrances.find(({ url }) => logIn.test(url));
-    let hasSession = false;
-    for (const request of new Set([signUp, login].filter((one) => one !== undefined))) {
-      this.#waiting.splice(this.#waiting.indexOf(request), 1);
-      if (hasSession) {
-        this.#note(request, 'left out', 'signing up has logged the clients in');
-        continue;
-      }
-      const owner = { ...this.#values, key: 'owner' };
-      const response = await this.#attempt(request, owner);
-      if (response === undefined) continue;
-      const token = leavesOf(request, response).find(({ field }) =>
-        /^(access|auth|id)?(token|jwt)$/.test(field),
-      );
-      const capture = { ...this.#learn(request, response), ...(token && { token: token.query }) };
-      this.#remember(capture, response);
-      this.#addToSetup(request, owner, capture);
-      if (token !== undefined) this.#headers = this.#candidates.credentials;
-      hasSession = token !== undefined || response.changesCookies;
-      // Two people may want the same name at once. But a cookie would make the client one of them.
-      const isRepeatable = request === signUp && !response.changesCookies;
-      this.#note(request, isRepeatable ? 'request' : 'login', String(response.status));
+    const signUps = signUpPaths.flatMap((path) =>
+      entrances.filter((one) => one !== login && path.test(one.url)),
+    );
+    for (const signUp of new Set(signUps)) if (await this.#enter(signUp, !firstAdmin.test(signUp.url))) break;
+    if (login !== undefined) await this.#enter(login, false);
+  }
+
+  /** Returns whether the request has succeeded. */
+  async #enter(request: RequestTemplate, isSignUp: boolean): Promise<boolean> {
+    this.#waiting.splice(this.#waiting.indexOf(request), 1);
+    if (this.#hasSession) {
+      this.#note(request, 'left out', 'signing up has logged the clients in');
+      return false;
     }
+    const owner = { ...this.#values, key: 'owner' };
+    const response = await this.#attempt(request, owner);
+    if (response === undefined) return false;
+    const token = leavesOf(request, response).find(({ field }) =>
+      /^(access|auth|id)?(token|jwt)$/.test(field),
+    );
+    const capture = { ...this.#learn(request, response), ...(token && { token: token.query }) };
+    this.#remember(capture, response);
+    this.#addToSetup(request, owner, capture);
+    if (token !== undefined) [this.#headers = {}, ...this.#otherHeaders] = this.#candidates.credentials;
+    this.#hasSession = token !== undefined || response.changesCookies;
+    // Two people may want the same name at once. But a cookie would make the client one of them.
+    const isRepeatable = isSignUp && !response.changesCookies;
+    this.#note(request, isRepeatable ? 'request' : 'login', String(response.status));
+    return true;
   }
 
   #endsSession(request: RequestTemplate): boolean {
     const isAboutAccount = /^(user|me|account|session|password)$/.test(resourceOf(withoutVerbs(request.url)));
-    const changesAccount = request.method !== 'GET' && (isAboutAccount || hasPassword(request));
-    return (
-      logOut.test(request.url) || (changesAccount && this.#attempts.some(({ step }) => hasPassword(step)))
-    );
+    // Other things than accounts may have passwords.
+    const hasOwnPassword =
+      hasPassword(request) && /auth|user|account|profile|password|\/me\b|sign|log-?in/i.test(request.url);
+    const changesAccount = request.method !== 'GET' && (isAboutAccount || hasOwnPassword);
+    return logOut.test(request.url) || (changesAccount && this.#hasSession);
   }
 
   async #tryRequest(request: RequestTemplate): Promise<void> {
@@ -151,16 +167,31 @@ export class Visit {
 
   /** Undefined unless it succeeds. */
   async #attempt(request: RequestTemplate, values: Record<string, unknown>): Promise<Received | undefined> {
+    const obstacle = this.#candidates.excluded?.get(request.name);
+    if (obstacle !== undefined) return void this.#note(request, 'left out', obstacle);
     const uuid = `00000000-0000-4000-8000-${String(this.#attempts.length).padStart(12, '0')}`;
-    const template = { ...request, headers: { ...this.#headers, ...request.headers } };
-    const response = await this.#send(fill(template, { ...values, uuid }, this.#target)).catch(
-      (error: Error) => error,
-    );
+    const response = await this.#sendWithToken(request, { ...values, uuid }).catch((error: Error) => error);
     if (!('status' in response)) this.#note(request, 'broken', 'no response', { detail: response.message });
     else if (response.status >= 400)
       this.#note(request, 'broken', String(response.status), { detail: response.text });
     else return response;
     return undefined;
+  }
+
+  async #sendWithToken(request: RequestTemplate, values: Record<string, unknown>): Promise<Received> {
+    const sendWith = (headers: Findings['headers']) =>
+      this.#send(
+        fill({ ...request, headers: { ...headers, ...request.headers } }, values, this.#target),
+        request.name,
+      );
+    const response = await sendWith(this.#headers);
+    for (const headers of [401, 403].includes(response.status) ? this.#otherHeaders : []) {
+      const other = await sendWith(headers);
+      if (other.status >= 400) continue;
+      [this.#headers, this.#otherHeaders] = [headers, []];
+      return other;
+    }
+    return response;
   }
 
   #unknownIn = ({ variables }: RequestTemplate): string[] =>

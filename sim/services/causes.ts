@@ -1,0 +1,59 @@
+/**
+ * Knows which line of a program has caused the code that is running. Query builders and ORMs send a statement many promises after the
+ * program has asked for it, when its line is no longer on the stack.
+ */
+import { createHook, executionAsyncResource } from 'node:async_hooks';
+import { unguarded } from '../guards/guards.ts';
+import { framesOf, stackHere, whereIn } from '../guards/nondeterminism.ts';
+
+/** Where a promise or a tick was created. Stacks are only formatted when somebody asks. */
+interface Cause {
+  readonly trace: Error;
+  readonly before: Cause | string | undefined;
+  /** How many causes are before it. */
+  readonly depth: number;
+}
+
+/** Sockets and timers outlast the request that has created them. */
+const followed = new Set(['PROMISE', 'TickObject']);
+/** A longer chain is replaced by its line, so that a loop does not keep all its past. */
+const depthMax = 100;
+/** The first few are those of the hook. */
+const framesMax = 12;
+
+export class Causes {
+  readonly #byResource = new WeakMap<object, Cause>();
+  readonly #hook = createHook({
+    init: (_id, type, _trigger, resource) => {
+      if (followed.has(type)) this.#byResource.set(resource, this.#causeHere());
+    },
+  }).enable();
+
+  /** `file:line` of the user's own code: the innermost on the stack, or else the last that has led here. */
+  line(): string | undefined {
+    return unguarded(() => ownLineIn(stackHere()) ?? lineOf(this.#byResource.get(executionAsyncResource())));
+  }
+
+  /** Following causes slows all promises of the thread down. */
+  stop(): void {
+    this.#hook.disable();
+  }
+
+  #causeHere(): Cause {
+    const limit = Error.stackTraceLimit;
+    Error.stackTraceLimit = framesMax;
+    const trace = new Error('here');
+    Error.stackTraceLimit = limit;
+    const before = this.#byResource.get(executionAsyncResource());
+    const depth = (before?.depth ?? 0) + 1;
+    return depth < depthMax
+      ? { trace, before, depth }
+      : { trace, before: unguarded(() => lineOf(before)), depth: 0 };
+  }
+}
+
+const lineOf = (cause: Cause['before']): string | undefined =>
+  typeof cause === 'object' ? (ownLineIn(cause.trace.stack ?? '') ?? lineOf(cause.before)) : cause;
+
+const ownLineIn = (stack: string): string | undefined =>
+  whereIn(framesOf(stack).filter((frame) => !frame.includes('node_modules/')))?.replace(/:\d+$/, '');
