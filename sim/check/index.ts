@@ -114,6 +114,7 @@ export {
   type SerialVariant,
   serialEquivalence,
 } from './self/serial-equivalence.ts';
+export { stablePartOf } from './self/volatile.ts';
 export { isolated } from './transactions/isolated.ts';
 export { isolationLevelNamed, isolationLevels } from './transactions/levels.ts';
 export type { MicroOperation } from './transactions/transaction.ts';

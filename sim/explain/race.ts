@@ -5,7 +5,7 @@ import type { Candidate } from './candidates.ts';
 import { statementsOfRace } from './statements.ts';
 
 const operationsMax = 12;
-/** Statements say more than the lines that programs print. */
+/** Statements say more than the lines that programs print. Next to them, standard output is left out: it is mostly an access log. */
 const logsMax = { withStatements: 3, alone: 12 };
 
 /** Of the usual steps, a race shows only faults and what they did. */
@@ -45,6 +45,7 @@ export function raceSteps(
   );
   const logs = inside
     .filter((event) => event.type === 'log')
+    .filter(({ name }) => statements.length === 0 || name !== 'stdout')
     .filter(
       ({ fields, atUs }) => !isOperation(fields, all) && (atUs <= recoveryUs || fields.method !== 'GET'),
     );

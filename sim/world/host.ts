@@ -32,6 +32,8 @@ import type { Sockets } from './sockets/api.ts';
 
 /** How much of a line the trace contains. */
 const lineMax = 1000;
+/** Many loggers use colours whether or not they write to a terminal. */
+const colour = new RegExp(`${String.fromCharCode(0x1b)}\\[[\\d;]*m`, 'g');
 
 class SimulatedHost<W extends Wire> implements Host<W>, Omit<ProcessHost, keyof Host> {
   readonly id: HostId;
@@ -194,7 +196,8 @@ class SimulatedHost<W extends Wire> implements Host<W>, Omit<ProcessHost, keyof 
     const { alive, machine } = this.#incarnation;
     if (!alive) return;
     machine.output[stream].push(line);
-    this.log(stream, { line: line.length > lineMax ? `${line.slice(0, lineMax)}…` : line });
+    const plain = line.replace(colour, '');
+    this.log(stream, { line: plain.length > lineMax ? `${plain.slice(0, lineMax)}…` : plain });
   }
 }
 

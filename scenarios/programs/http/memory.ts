@@ -2,7 +2,7 @@
 import type { HostId } from '../../../protocols/host.ts';
 import { CookieJar } from './cookies.ts';
 import type { Received } from './exchange.ts';
-import { find } from './queries.ts';
+import { findAgain, likenessAt } from './queries.ts';
 import type { Values } from './templates.ts';
 
 /**
@@ -14,10 +14,12 @@ export interface Reference {
   readonly from: string;
   /** A query. */
   readonly at: string;
+  /** See `likenessAt`. */
+  readonly like?: number;
 }
 
 export const isReference = (value: unknown): value is Reference =>
-  typeof value === 'object' && value !== null && Object.keys(value).sort().join() === 'at,from';
+  typeof value === 'object' && value !== null && /^at,from(,like)?$/.test(Object.keys(value).sort().join());
 
 /** The values of variables, or references to them. */
 export type Bindings = Readonly<Record<string, unknown>>;
@@ -54,6 +56,12 @@ export class Memory {
     return this.#identities.get(client)!;
   }
 
+  /** @param from the label of an operation that has a response */
+  referenceTo(from: string, at: string): Reference {
+    const like = likenessAt(at, this.notes.get(from)!.response!);
+    return { from, at, ...(like !== undefined && { like }) };
+  }
+
   capture(name: string, bindings: Bindings): void {
     const value = JSON.stringify(this.#valueOf(bindings[name]));
     const others = this.capturesOf(name).filter((old) => JSON.stringify(this.#valueOf(old[name])) !== value);
@@ -77,7 +85,7 @@ export class Memory {
   #valueOf(bound: unknown): unknown {
     if (!isReference(bound)) return bound;
     const response = this.notes.get(bound.from)?.response;
-    return response && find(bound.at, response)?.[0]?.value;
+    return response && findAgain(bound.at, bound.like, response);
   }
 }
 

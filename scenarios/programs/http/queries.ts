@@ -1,4 +1,6 @@
 /** Finds values in a response. The queries follow those of Hurl: `$.user.token`, `header Location`, `cookie sid`, `regex id=(\d+)`. */
+import { hashText } from '../../../protocols/hash.ts';
+import { stablePartOf } from '../../../sim/check/index.ts';
 import { partsOfCookie } from './cookies.ts';
 import type { Received } from './exchange.ts';
 
@@ -27,6 +29,24 @@ export function find(query: string, { headers, text, body }: Received): readonly
     default:
       return inJson(body, argument.replace(/^"?\$?|"$/g, '').match(/[^.[\]'"]+/g) ?? [], '$');
   }
+}
+
+/** The query of a list, the index of an element, and the rest of a query. */
+const inList = /^(\$.*)\.(\d+)((?:\.[^.]+)+)$/;
+
+/** A hash of the element of a list in which a query ends, without its ids and times. Undefined if it ends in none. */
+export function likenessAt(at: string, response: Received): number | undefined {
+  const [, list, index] = inList.exec(at) ?? [];
+  const [element] = (list !== undefined && find(`${list}.${index}`, response)) || [];
+  return element && hashText(stablePartOf(element.value));
+}
+
+/** The value at a query that another run has found. A list may have another order here, so an element that is alike is preferred. */
+export function findAgain(at: string, like: number | undefined, response: Received): unknown {
+  const [, list, , rest] = inList.exec(at) ?? [];
+  const isInPlace = like === undefined || likenessAt(at, response) === like;
+  const others = (!isInPlace && find(`${list}.*${rest}`, response)) || [];
+  return (others.find((one) => likenessAt(one.at, response) === like) ?? find(at, response)?.[0])?.value;
 }
 
 function inJson(

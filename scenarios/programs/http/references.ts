@@ -62,7 +62,7 @@ export function withReferences(
       : (fitting.findLast(isOwn) ?? fitting[0] ?? (kind === undefined ? undefined : same.findLast(isOwn)));
     if (source === undefined) return text;
     const name = `ref${Object.keys(bindings).length + 1}`;
-    bindings[name] = { from: source.from, at: source.at };
+    bindings[name] = memory.referenceTo(source.from, source.at);
     return `{${name}}`;
   };
   const inJson = (value: unknown, key: string): unknown => {

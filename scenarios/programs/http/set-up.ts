@@ -88,7 +88,8 @@ export async function sendInOrder(
     for (const [name, query] of Object.entries(capture)) {
       const all = find(query, response)!;
       identity.values[name] = all[0]!.value;
-      for (const { at } of isShared ? all : []) memory.capture(name, { [name]: { from: label, at } });
+      for (const { at } of isShared ? all : [])
+        memory.capture(name, { [name]: memory.referenceTo(label, at) });
     }
   }
   return undefined;

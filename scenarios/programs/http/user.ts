@@ -177,7 +177,7 @@ export class User {
       name,
       all: find(query, note.response!) ?? [],
     }));
-    const reference = (at: string) => ({ from: label, at });
+    const reference = (at: string) => this.memory.referenceTo(label, at);
     // Values from the same element of a list belong together.
     const together = (index: number) =>
       Object.fromEntries(

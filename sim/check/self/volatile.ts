@@ -50,6 +50,14 @@ export const areAdjacentDates = (one: string, other: string): boolean =>
 export const withoutDates = (text: string): string =>
   text.replace(date, '*').replace(/[A-Z][a-z]{2},? (\d\d [A-Z][a-z]{2}|[A-Z][a-z]{2} \d\d) \d{4}/g, '*');
 
+/** A value as JSON, without its ids, timestamps and tokens. What corresponds in two runs has the same. */
+export const stablePartOf = (value: unknown): string =>
+  withoutDates(
+    withoutVolatileParts(
+      JSON.stringify(value, (name, part) => (isIdName(name) || isTimeOrTokenName(name) ? undefined : part)),
+    ),
+  );
+
 /** Whether two values that one field had in two serial runs look like ids, timestamps or tokens. */
 export function looksVolatile(name: string, one: unknown, other: unknown): boolean {
   if (typeof one !== typeof other || (typeof one !== 'string' && typeof one !== 'number')) return false;
