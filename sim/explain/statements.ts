@@ -44,7 +44,8 @@ export function statementsOfRace(
   periods: readonly (readonly StatementEvent[])[],
   endsWrongly: boolean,
 ): StatementEvent[] {
-  const all = periods.map(withoutRepetitions).reverse();
+  // Two requests that ask the same on one connection are no repetition.
+  const all = periods.map((period) => (period.length > periodMax ? withoutRepetitions(period) : period)).reverse();
   const written = new Set(all.flat().flatMap(({ text }) => tableWrittenBy(text) ?? []));
   const own = all.flat().length <= fewMax ? all : all.map((period) => withoutBystanders(period, written));
   const rank = (period: readonly StatementEvent[]) =>
