@@ -1,5 +1,5 @@
 /** Advice for scenarios that proved nothing, or did not fail as expected. */
-import type { SweepReason } from '../sim/index.ts';
+import type { Outcome, SweepReason } from '../sim/index.ts';
 import type { Result } from './result.ts';
 
 /** With this many seeds, more seeds will not help. */
@@ -33,6 +33,10 @@ export function adviceFor(result: Result): string[] {
   const unproven = new Set(sweep.reasons.flatMap((reason) => adviceOn(reason) ?? []));
   if (unproven.size > 0) return [...unproven];
   const inconclusive = outcomes.filter(({ verdict }) => verdict === 'inconclusive');
+  const isMistake = (reason: Outcome['reasons'][number]) =>
+    reason.type === 'check' && reason.path !== undefined;
+  if (inconclusive.some(({ reasons }) => reasons.some(isMistake)))
+    return ['Correct that entry of the scenario.'];
   if (inconclusive.length * 10 > outcomes.length) {
     const [reason] = inconclusive[0]!.reasons;
     const check = scenario.checks.find(({ name }) => reason?.type === 'check' && name === reason.check);

@@ -22,15 +22,13 @@ const columnList = new RegExp(`\\b(select|returning) ${column}(?:, ?${column}){3
 /** Without what makes the SQL of an ORM long: lists of columns, quotes, and the usual schema. Long results are cut. */
 export function briefly(statement: TraceEventOf<'statement'>): TraceEventOf<'statement'> {
   const { text, result } = statement;
-  const plain = (sql: string) =>
-    sql
-      .replace(columnList, '$1 …')
-      .replace(/'[^']*'|(?:"public"\.)?"(\w+)"/g, (whole, word) => word ?? whole);
-  const isGenerated = text.length > briefMax && /^(select|insert|update|delete|with) /i.test(text);
+  const isSql = /^(select|insert|update|delete|with) /i.test(text);
+  const short = text.length > briefMax ? text.replace(columnList, '$1 …') : text;
+  const unquoted = short.replace(/'[^']*'|(?:"public"\.)?"(\w+)"/g, (whole, word) => word ?? whole);
   const isLong = result !== undefined && result.length > briefMax && statement.isError !== true;
   return {
     ...statement,
-    ...(isGenerated && { text: plain(text) }),
+    ...(isSql && { text: unquoted }),
     ...(isLong && { result: `${result.slice(0, briefMax)}…` }),
   };
 }

@@ -29,29 +29,33 @@ export function statementsAround(chosen: readonly Candidate[], scene: Scene): Ca
     .map(({ event }) => ({ step: { type: 'event', atUs: event.atUs, event }, seq: event.seq, score: 0 }));
 }
 
-/** Of one period of a race. */
-const periodMax = 24;
 /** So few statements are all shown, whatever they are about. */
 const fewMax = 10;
+/** Of a long period, so many statements are shown after its conflict. */
+const afterConflictMax = 4;
+
+type Period = readonly StatementEvent[];
 
 /**
- * The statements that explain a race. Further periods are added as a whole while there is room: first those in which several connections
- * write the same table, and then the later ones.
+ * The statements that explain a race. Further periods are added as a whole while there is room: first those with a conflict, and then
+ * the later ones.
  * @param periods the statements during each group of overlapping operations, in the order of time
  * @param endsWrongly whether the last period contains the wrong answer
  */
-export function statementsOfRace(
-  periods: readonly (readonly StatementEvent[])[],
-  endsWrongly: boolean,
-): StatementEvent[] {
-  // Two requests that ask the same on one connection are no repetition.
-  const all = periods.map((period) => (period.length > periodMax ? withoutRepetitions(period) : period)).reverse();
-  const written = new Set(all.flat().flatMap(({ text }) => tableWrittenBy(text) ?? []));
-  const own = all.flat().length <= fewMax ? all : all.map((period) => withoutBystanders(period, written));
-  const rank = (period: readonly StatementEvent[]) =>
-    endsWrongly && period === own[0] ? 0 : hasConflict(period) ? 1 : 2;
-  const [first = [], ...others] = own.toSorted((one, other) => rank(one) - rank(other));
-  const chosen = first.slice(-periodMax);
+export function statementsOfRace(periods: readonly Period[], endsWrongly: boolean): StatementEvent[] {
+  const written = tablesWrittenIn(periods.flat());
+  const isFew = periods.flat().length <= fewMax;
+  const all = periods
+    .map((period) => (isFew ? period : withoutBystanders(period, written)))
+    .map(withoutPolling)
+    .reverse();
+  const hasConflict = (period: Period) => conflictIn(period) >= 0;
+  const rank = (period: Period) => (endsWrongly && period === all[0] ? 0 : hasConflict(period) ? 1 : 2);
+  const [first = [], ...others] = all.toSorted((one, other) => rank(one) - rank(other));
+  const end = hasConflict(first)
+    ? Math.max(statementsMax, conflictIn(first) + 1 + afterConflictMax)
+    : first.length;
+  const chosen = first.slice(0, end).slice(-statementsMax);
   for (const period of others) {
     const isRelevant = hasConflict(period) || !hasConflict(first);
     if (isRelevant && chosen.length + period.length <= statementsMax) chosen.push(...period);
@@ -59,27 +63,37 @@ export function statementsOfRace(
   return chosen;
 }
 
-const tableWrittenBy = (sql: string): string | undefined =>
-  /\b(?:insert into|(?<!do |for |key )update|delete from|merge into) (?:"?\w+"?\.)?"?(\w+)/i
-    .exec(sql)?.[1]
-    ?.toLowerCase();
+/** Two requests that ask the same on one connection are no polling, so a few repetitions stay. */
+function withoutPolling(period: Period): Period {
+  const rest = withoutRepetitions(period);
+  return period.length > statementsMax && rest.length < period.length / 2 ? rest : period;
+}
 
-function hasConflict(period: readonly StatementEvent[]): boolean {
-  const writers = period.flatMap(({ text, connection }) => {
-    const table = tableWrittenBy(text);
-    return table === undefined ? [] : [{ table, connection }];
-  });
-  return writers.some((one) =>
-    writers.some(({ table, connection }) => table === one.table && connection !== one.connection),
+const writtenTable =
+  /\b(?:insert into|(?<!do |for |key )update|delete from|merge into) (?:"?\w+"?\.)?"?(\w+)/i;
+
+const tableWrittenBy = ({ text }: StatementEvent): string | undefined =>
+  writtenTable.exec(text)?.[1]?.toLowerCase();
+
+const tablesWrittenIn = (period: Period): Set<string> =>
+  new Set(period.flatMap((one) => tableWrittenBy(one) ?? []));
+
+/** The index of the first statement that writes a table which another connection has written; -1 if there is none. */
+function conflictIn(period: Period): number {
+  const tables = period.map(tableWrittenBy);
+  return period.findIndex(({ connection }, at) =>
+    tables
+      .slice(0, at)
+      .some(
+        (table, before) =>
+          table !== undefined && table === tables[at] && period[before]!.connection !== connection,
+      ),
   );
 }
 
 /** Leaves out the plain queries of tables that nobody writes, such as those that look up the user of a request. */
-function withoutBystanders(
-  period: readonly StatementEvent[],
-  writtenAtAll: ReadonlySet<string>,
-): StatementEvent[] {
-  const writtenHere = new Set(period.flatMap(({ text }) => tableWrittenBy(text) ?? []));
+function withoutBystanders(period: Period, writtenAtAll: ReadonlySet<string>): Period {
+  const writtenHere = tablesWrittenIn(period);
   const written = writtenHere.size > 0 ? writtenHere : writtenAtAll;
   const isBystander = ({ text, stage, isError }: StatementEvent) =>
     /^select .* from /i.test(text) &&

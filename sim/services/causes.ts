@@ -6,7 +6,7 @@ import { createHook, executionAsyncResource } from 'node:async_hooks';
 import { unguarded } from '../guards/guards.ts';
 import { framesOf, stackHere, whereIn } from '../guards/nondeterminism.ts';
 
-/** Where a promise or a tick was created. Stacks are only formatted when somebody asks. */
+/** Where a promise, a tick or another resource was created. Stacks are only formatted when somebody asks. */
 interface Cause {
   readonly trace: Error;
   readonly before: Cause | string | undefined;
@@ -14,8 +14,8 @@ interface Cause {
   readonly depth: number;
 }
 
-/** Sockets and timers outlast the request that has created them. */
-const followed = new Set(['PROMISE', 'TickObject']);
+/** The types of resources that may outlast the request which has created them: timers, and handles such as `TCPWRAP`. */
+const lasting = /^(Timeout|(?!PROMISE)[A-Z\d_]+)$/;
 /** A longer chain is replaced by its line, so that a loop does not keep all its past. */
 const depthMax = 100;
 /** The first few are those of the hook. */
@@ -25,7 +25,7 @@ export class Causes {
   readonly #byResource = new WeakMap<object, Cause>();
   readonly #hook = createHook({
     init: (_id, type, _trigger, resource) => {
-      if (followed.has(type)) this.#byResource.set(resource, this.#causeHere());
+      if (!lasting.test(type)) this.#byResource.set(resource, this.#causeHere());
     },
   }).enable();
 

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { Code } from '../../sim/cli/init/service/code.ts';
+import { findDatabases } from '../../sim/cli/init/service/databases.ts';
 import { environmentOf } from '../../sim/cli/init/service/environment.ts';
 import { guessRequests } from '../../sim/cli/init/service/guesses.ts';
 import { hasPackages, inPackages } from '../packages/installed.ts';
@@ -81,6 +82,49 @@ describe('requests are guessed', () => {
     });
     expect(requests).toEqual([{ request: 'POST /v1/users', json: { email: '{key}@example.com' } }]);
   });
+
+  test('from the options of a route, with constants and declared types', () => {
+    const requests = guessed('options', {
+      'app.ts': `import notes from './notes.js'; const root = 'api'; const options = { prefix: root }; app.register(notes, options);`,
+      'notes.ts': `
+        const base = '/notes';
+        const Note = z.object({ body: z.string(), pages: z.number().min(1), labels: z.string().array() });
+        const save = ({ size, owner }) => {};
+        export default (app: App) => app.route({
+          method: 'POST', url: \`\${base}/drafts\`, schema: { body: Note }, handler: (request) => save({ ...request.body, owner: 1 }),
+        });`,
+    });
+    const json = { body: 'body-{key}', pages: 1, labels: ['label-{key}'], size: 'size-{key}' };
+    expect(requests).toEqual([{ request: 'POST /api/notes/drafts', json }]);
+  });
+
+  test('from the decorators of NestJS, and the classes of bodies', () => {
+    const requests = guessed('nest', {
+      'main.ts': `import './orders'; app.setGlobalPrefix('shop'); app.enableVersioning();`,
+      'tsconfig.json':
+        '{ "compilerOptions": { "experimentalDecorators": true, "emitDecoratorMetadata": true } }',
+      'orders.ts': `
+        import { Change, Order } from './bodies';
+        @Controller({ path: 'orders', version: '2' })
+        export class Orders {
+          @Post() create(@Req() request: Request, @Body() order: Order) {}
+          @Patch(':id') change(@Body() change: Change) {}
+        }`,
+      'bodies.ts': `
+        class Line {
+          @IsInt() pieces: number;
+        }
+        export class Order {
+          @Type(() => Line) lines: Line[];
+          @IsOptional() gift?: boolean;
+        }
+        export class Change extends PartialType(Order) {}`,
+    });
+    expect(requests).toEqual([
+      { request: 'POST /shop/v2/orders', json: { lines: [{ pieces: 1 }] } },
+      { request: 'PATCH /shop/v2/orders/{order_id}', json: { lines: [{ pieces: 1 }], gift: true } },
+    ]);
+  });
 });
 
 test('variables lead to the simulated databases, and missing secrets are made up', () => {
@@ -91,6 +135,32 @@ test('variables lead to the simulated databases, and missing secrets are made up
     env: { STORE: 'postgres://me@db:5432/shop', MODE: 'fast', DB_HOST: 'db', JWT_SECRET: expect.any(String) },
     unset: ['REGION'],
   });
+});
+
+test('variables are also found in schemas, and a program that would want TLS runs as in development', () => {
+  const code = `cleanEnv(process.env, {
+    TOKEN_SECRET: str(),
+    REGION: z.string().default('eu'),
+  }); new Pool({ ssl: isProduction, host: config.get<string>('DB_HOST') })`;
+  const db = { name: 'db', service: 'postgres', user: 'me', database: 'shop', init: [] } as const;
+  const { env, unset } = environmentOf({ NODE_ENV: 'production', DB_CLIENT: 'sqlite3' }, code, [db]);
+  expect(env).toMatchObject({
+    NODE_ENV: 'development',
+    DB_CLIENT: 'pg',
+    DB_HOST: 'db',
+    TOKEN_SECRET: expect.any(String),
+  });
+  expect(unset).toEqual([]);
+});
+
+test('the user and the database are found in the configuration of Sequelize', () => {
+  const { path } = project('sequelize', {
+    'models.js': `require('pg'); require(__dirname + '/config/config.json')[env];`,
+    'config/config.json': '{ "development": { "username": "me", "database": "todos" } }',
+  });
+  expect(findDatabases(new Code(path('models.js')), [], {})).toMatchObject([
+    { user: 'me', database: 'todos' },
+  ]);
 });
 
 describe('skerry init', slow, () => {
@@ -118,6 +188,36 @@ describe('skerry init', slow, () => {
       error: expect.stringContaining('exists already'),
     });
   });
+
+  test.skipIf(!hasServers)(
+    'gets past a workspace, a broken document, another kind of token and a request that is unsupported',
+    async () => {
+      const { path, skerry } = project('workspace', {
+        'package.json': '{ "workspaces": ["api"] }',
+        'compose.yaml': 'services: { store: { image: postgres } }',
+        'node_modules/knex/bin/cli.js': `require('node:fs').readFileSync('knexfile.js'); process.exit(process.env.MODE ? 0 : 1);`,
+        'api/package.json':
+          '{ "scripts": { "start": "MODE=x node main.js" }, "dependencies": { "koa": "*" } }',
+        'api/knexfile.js': '',
+        'api/openapi.yaml': `{ openapi: 3.0.0, info: { title: t, version: '1' }, paths: { /a: { fetch: 1 } } }`,
+        'api/main.js': `
+        const routes = {};
+        const app = { post: (path, handler) => (routes[path] = handler) };
+        app.post('/users', (req) => req.body?.password ?? 403);
+        app.post('/auth/signup', (req) => req.body?.password ?? 201);
+        app.post('/thumbnails', () => require('node:child_process').spawn('convert'));
+        app.post('/notes', (req) => (req.headers.authorization === 'JWT t' ? 201 : 401));
+        require('node:http').createServer((req, res) => res.writeHead(routes[req.url](req)).end('{"token":"t"}')).listen(80);`,
+      });
+      const { out, error } = await skerry('init');
+      expect(out, error).toMatch(/openapi.yaml is not used. openapi.yaml:1: invalid/);
+      expect(out).toContain('✓ store: Postgres, prepared by ../node_modules/knex/bin/cli.js');
+      expect(out).toContain('- POST /thumbnails is left out: it needs child_process.spawn');
+      expect(out).toContain('✓ POST /notes → 201');
+      expect(out).toContain('Next: skerry run api/skerry.yaml --bail');
+      expect(readFileSync(path('api/skerry.yaml'), 'utf8')).toContain('env: *env');
+    },
+  );
 
   test('shows why a program does not start', async () => {
     const { skerry } = project('broken', { 'main.js': `throw new Error('no licence');` });

@@ -1,6 +1,7 @@
 /** The usual clients of Postgres and Redis, unchanged, against the real servers. Each program must also end by itself. */
+import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
-import { assertBody } from '../../sim/main.ts';
+import { assertBody, checkBody } from '../../sim/main.ts';
 import { hasServers, withoutServers } from '../services/servers.ts';
 import { hasPackages, hasPrisma, inPackages, withoutPackages, withoutPrisma } from './installed.ts';
 
@@ -35,4 +36,25 @@ describe.skipIf(!hasPackages || !hasServers)(`clients (${withoutPackages}; ${wit
       expect({ stdout, stderr, exitStatus }).toEqual({ stdout: printed, stderr: [], exitStatus: 0 });
     });
   });
+
+  test.for(['knex', 'prisma'])(
+    'the statements of %s have the lines that asked for them',
+    async (name, { skip }) => {
+      skip(name === 'prisma' && !hasPrisma, withoutPrisma);
+      const machines = { ...postgres, app: inPackages(`clients/${name}.js`) };
+      const { failure } = await checkBody(name, { machines, seeds: 1, shrink: false }, async (world) => {
+        await world.sleep('5s');
+        throw new Error('only failures are recorded');
+      });
+      const statements = failure!.run!.outcome.record!.trace.filter((event) => event.type === 'statement');
+      const lines = readFileSync(machines.app, 'utf8').split('\n');
+      const lineOf = (sql: RegExp) => {
+        const [, file, line] = /(\w+)\.js:(\d+)$/.exec(
+          statements.find(({ text }) => sql.test(text))!.where!,
+        )!;
+        return file === name ? lines[Number(line) - 1] : file;
+      };
+      expect(lineOf(/^update/i)).toMatch(/await tx/);
+    },
+  );
 });

@@ -34,6 +34,14 @@ test('looking at what is refused, or extending it, is no use of it', async () =>
   expect(await printedBy(join(projectOf({ 'main.mjs': main }), 'main.mjs'))).toEqual(['function function']);
 });
 
+test('the only command is the one with which clients ask for the name of the system', async () => {
+  const run = (command: string) => ({
+    'main.js': `require('node:child_process').exec('${command}', (_, name) => console.log(name.trim()));`,
+  });
+  expect(await printedBy(join(projectOf(run('uname -a')), 'main.js'))).toEqual(['Linux 6.1.0 x86_64']);
+  expect((await outcomeOf(run('ls'))).outcome.unsupported?.capability).toBe('child_process.exec');
+});
+
 // Node 20 has no such module, so that there is nothing to test.
 if (isBuiltin('node:sqlite'))
   test('node:sqlite does not reach the real disk', async () => {

@@ -2,8 +2,10 @@
 import { describe, expect, test } from 'vitest';
 import { catalogue } from '../../scenarios/catalogue.ts';
 import { CookieJar } from '../../scenarios/programs/http/cookies.ts';
+import { Memory } from '../../scenarios/programs/http/memory.ts';
 import { find } from '../../scenarios/programs/http/queries.ts';
 import { fill } from '../../scenarios/programs/http/templates.ts';
+import { isReadRequest } from '../../sim/check/index.ts';
 import { planRequests } from '../../sim/scenario/request-plan.ts';
 import type { WrittenFlow } from '../../sim/scenario/requests.ts';
 import { type ModelSettings, withModel } from '../../sim/scenario/workload-model.ts';
@@ -45,6 +47,52 @@ test.each([
   const headers = new Headers({ location: '/a/1', 'set-cookie': 'sid=x=y; Path=/' });
   const response = { status: 200, headers, body, text: JSON.stringify(body), changesCookies: false };
   expect(find(query, response)?.map(({ value }) => value)).toEqual(values);
+});
+
+test('a reference finds its element in a list that has another order, and other ids', () => {
+  const valueIn = (...lists: object[][]) => {
+    const memory = new Memory();
+    const answer = (body: object[]) => {
+      const response = { status: 200, headers: new Headers(), body, text: '', changesCookies: false };
+      memory.notes.set('list', { text: 'GET /', isRead: true, response });
+    };
+    answer(lists[0]!);
+    const item = memory.referenceTo('list', '$.0.id');
+    answer(lists[1]!);
+    return memory.valuesOf({ item })!.item;
+  };
+  const [tea, rice] = [{ name: 'tea' }, { name: 'rice' }];
+  const first = [
+    { id: 1, ...tea },
+    { id: 2, ...rice },
+  ];
+  expect(
+    valueIn(first, [
+      { id: 3, ...rice },
+      { id: 4, ...tea },
+    ]),
+  ).toBe(4);
+  expect(
+    valueIn(first, [
+      { id: 3, name: 'green tea' },
+      { id: 4, ...rice },
+    ]),
+  ).toBe(3);
+});
+
+test.each<[string | WrittenFlow, boolean]>([
+  ['HEAD /', true],
+  ['POST /', false],
+  [{ request: 'POST /search', read: true }, true],
+  [{ request: 'GET /next', read: false }, false],
+  [{ request: 'POST /', json: { query: '{ seats { id } }' } }, true],
+  [{ request: 'POST /', json: { query: '# all\nquery Q { posts(about: "} mutation") { id } }' } }, true],
+  ['POST / {"query": "query { seat(number: {value}) }", "variables": {"n": {value}}}', true],
+  [{ request: 'POST /', json: { query: 'mutation { book }' } }, false],
+  [{ request: 'POST /', json: { query: 'fragment F on Seat { id } mutation { book { ...F } }' } }, false],
+  [{ request: 'POST /searches', json: { query: '{key}' } }, false],
+])('whether %j only reads: %s', (request, isRead) => {
+  expect(isReadRequest(planRequests({ requests: { request } }).flows[0]!.steps[0]!)).toBe(isRead);
 });
 
 test('cookies are sent to their host and below their path, until they expire', () => {

@@ -1,8 +1,10 @@
 /** Services that are their own model, from the scenario to the verdict. */
+import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
 import { buildCounterexample, type SerialEvidence } from '../../sim/index.ts';
 import { check, type ScenarioError, type ScenarioValue } from '../../sim/main.ts';
+import { projectOf } from '../process/projects.ts';
 
 const path = (name: string) => fileURLToPath(new URL(name, import.meta.url));
 const [shop, visitor, generated] = ['shop', 'visitor', 'generated'].map((name) =>
@@ -33,6 +35,36 @@ describe.each(['double-charge', 'lost-update', 'webhook-order'])('%s', (name) =>
   test('is not found in the fixed twin', async () => {
     expect(await verdictOf(scenario('fixed'), 5)).toBe('passed');
   });
+});
+
+test('a GraphQL query may see a part of a write, and reads the final state', async () => {
+  const main = `
+    const { setTimeout: sleep } = require('node:timers/promises');
+    const accounts = [0, 0];
+    require('node:http').createServer(async (request, response) => {
+      if ((await require('node:stream/consumers').text(request)).includes('mutation')) {
+        const before = accounts[1];
+        accounts[0] -= 1;
+        await sleep(100);
+        accounts[1] = (process.env.BUG ? before : accounts[1]) + 1;
+        response.end('{}');
+      } else response.end(JSON.stringify({ data: { accounts } }));
+    }).listen(80);`;
+  const run = join(projectOf({ 'main.js': main }), 'main.js');
+  const scenario = (env: object) =>
+    ({
+      name: 'transfers',
+      machines: { api: { run, env } },
+      workload: {
+        model: 'self',
+        requests: {
+          move: 'POST http://api/ {"query": "mutation { move }"}',
+          look: 'POST http://api/ {"query": "{ accounts }"}',
+        },
+      },
+    }) as ScenarioValue;
+  expect(await verdictOf(scenario({}), 6)).toBe('passed');
+  expect((await found(scenario({ BUG: '1' }))).field).toContain('accounts');
 });
 
 describe('a service with logins, sequences that skip, tokens and reads of two statements', () => {

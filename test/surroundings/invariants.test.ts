@@ -1,6 +1,8 @@
 /** Invariants about the data of services and stand-ins. */
+import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { type BodyOptions, checkBody, type TestWorld } from '../../sim/main.ts';
+import { type BodyOptions, check, checkBody, type TestWorld } from '../../sim/main.ts';
+import { projectOf } from '../process/projects.ts';
 import { hasServers, withoutServers } from '../services/servers.ts';
 import { fixture, problemOf, sweepOf, violationOf } from './scenarios.ts';
 
@@ -63,6 +65,17 @@ describe.skipIf(!hasServers)(`about a database (${withoutServers})`, () => {
       verdict: 'inconclusive',
       reasons: [{ check: 'invariants', text: expect.stringMatching(/typo.*syntax error/) }],
     });
+  });
+
+  test('a mistake in a query is reported with its line', async () => {
+    const text = `schema: 1
+name: typo
+machines: { db: { service: postgres } }
+duration: 1s
+invariants:
+  typo: select * form account`;
+    const report = await check(join(projectOf({ 'typo.yaml': text }), 'typo.yaml'), { seeds: 1 });
+    expect(report.text).toMatch(/syntax error.*typo\.yaml:6\)/s);
   });
 });
 

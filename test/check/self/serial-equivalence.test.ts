@@ -105,6 +105,15 @@ test.each<Case>([
   expect(await verdictOf(history, sold, changes)).toBe('failed');
 });
 
+test.each([
+  [{ errors: [{ message: 'could not serialize' }], data: { book: null } }, 'passed'],
+  [{ errors: [{ message: 'no receipt' }], data: { book: { seat: 1 } } }, 'failed'],
+])('under contention, the GraphQL response %j has %s', async (output, verdict) => {
+  const [first, second] = ['book 1-4 201', 'book 2-3 200'].map(callOf) as [Call, Call];
+  const calls = [first, { ...second, operation: { ...second.operation, output } }];
+  expect(await verdictOf('book 1-2 201', 1, { calls })).toBe(verdict);
+});
+
 test('a run that was serial itself shows no race', async () => {
   expect(await verdictOf('book 1-2 201, book 3-4 201', 1)).toBe('inconclusive');
 });
