@@ -15,6 +15,7 @@ export const compactionOptions = {
   compactionRecords: integer(
     1000,
     'A log is rewritten once it has grown by this many records, and to twice the number that were live the last time.',
+    { varies: [5, 10] },
   ),
 } as const satisfies OptionTable;
 

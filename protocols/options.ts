@@ -1,6 +1,20 @@
 /** Options as data: scenario files, the command line, documentation and forms are all derived from one table. */
 
-export type Option =
+export type Option = OptionType & Varies;
+
+interface Varies {
+  /**
+   * Which other values the seeds of a simulation draw, unless the scenario sets the option. Declare only values with which the
+   * protocol keeps its guarantee.
+   *
+   * - A list: these values.
+   * - `true`, the default for numbers: small values if there is a `min`, and large ones if there is a `max`. For a flag or a choice: all values.
+   * - `false`, the default for all other options: none. Write this for a number on which the guarantee depends, such as the size of a quorum.
+   */
+  readonly varies?: boolean | readonly (number | boolean | string)[];
+}
+
+type OptionType =
   /** Milliseconds in programs; scenario files add a unit (`150ms`). */
   | {
       readonly type: 'duration';
@@ -39,13 +53,15 @@ export type Option =
       readonly about: string;
     };
 
-/** An option in milliseconds. Unless `min` is given, it may be 0 only if that is its default. */
-export const duration = (ms: number, about: string, bounds: { min?: number } = {}) =>
-  ({ type: 'duration', default: ms, min: Math.min(ms, 1), ...bounds, about }) as const;
+type Range = { readonly min?: number; readonly max?: number } & Varies;
 
-/** An option that is a whole number. Unless `min` is given, it may be 0 only if that is its default. */
-export const integer = (value: number, about: string, bounds: { min?: number; max?: number } = {}) =>
-  ({ type: 'integer', default: value, min: Math.min(value, 1), ...bounds, about }) as const;
+/** An option in milliseconds. Unless `min` is given, it may be 0 only if that is its default. It varies only if `varies` says so. */
+export const duration = (ms: number, about: string, range: Range = {}) =>
+  ({ type: 'duration', default: ms, min: Math.min(ms, 1), varies: false, ...range, about }) as const;
+
+/** An option that is a whole number, likewise. */
+export const integer = (value: number, about: string, range: Range = {}) =>
+  ({ type: 'integer', default: value, min: Math.min(value, 1), varies: false, ...range, about }) as const;
 
 export const flag = (isOn: boolean, about: string) => ({ type: 'flag', default: isOn, about }) as const;
 

@@ -33,6 +33,7 @@ export const cachingOptions = {
     10_000,
     'For how many keys a client remembers which version it has seen. For others it accepts only entries that are newer ' +
       'than all versions that it has forgotten.',
+    { varies: [1, 3] },
   ),
   copies: integer(1, 'How many caches may hold a key.', { max: 16 }),
   ...shareOptions,

@@ -7,6 +7,7 @@ export const coordinationOptions = {
     1000,
     'The number of revisions whose changes are kept. A watch that falls further behind must start again. Must be the ' +
       'same on all servers.',
+    { varies: [5, 10] },
   ),
   sessionTtl: duration(5000, 'Time after which a session ends unless its client renews it.', { min: 10 }),
   driftPpm: integer(

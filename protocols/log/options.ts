@@ -10,11 +10,13 @@ export const logOptions = {
     1000,
     'A server takes a snapshot after applying this many entries, and removes those before its previous snapshot from ' +
       'the log. Servers that lack one of them receive the latest snapshot.',
+    { varies: [1, 5, 20] },
   ),
-  batchEntriesMax: integer(64, 'The most entries in one message.'),
+  batchEntriesMax: integer(64, 'The most entries in one message.', { varies: [1] }),
   batchCharactersMax: integer(
     65_536,
     'The most characters of entries or of a snapshot in one message, unless a single entry is longer.',
+    { varies: [50] },
   ),
   requestTimeout: duration(
     2000,

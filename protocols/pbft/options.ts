@@ -18,6 +18,7 @@ export const pbftOptions = {
   checkpointInterval: integer(
     100,
     'A replica takes a checkpoint after this many requests. At most twice as many are in progress or kept in the log.',
+    { varies: [4] },
   ),
   sessionsMax: logOptions.sessionsMax,
   requestTimeout: logOptions.requestTimeout,

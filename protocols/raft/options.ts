@@ -17,7 +17,7 @@ export const raftOptions = {
     'A candidate first asks whether it could win, so that a server which was cut off does not disrupt the leader.',
   ),
   ...logOptions,
-  inflightMax: integer(4, 'The most unanswered messages with entries to one follower.'),
+  inflightMax: integer(4, 'The most unanswered messages with entries to one follower.', { varies: [1] }),
 } as const satisfies OptionTable;
 
 /** A value for every option of `raft`, with durations in milliseconds. `raft.options` has their meanings and defaults. */

@@ -54,8 +54,8 @@ function noun(fault: Fault): string {
 const onePacketText = ({ message = 'packet', from, targets }: FaultOf<'packet'>): string =>
   `${message}${from === undefined ? '' : ` from ${from}`} to ${targetsText(targets)}`;
 
-const onePacketFate = ({ loss, duplicate }: FaultOf<'packet'>) =>
-  loss[0] > 0 ? 'lost' : duplicate[0] > 0 ? 'duplicated' : 'delayed';
+const onePacketFate = ({ loss, duplicate, held }: FaultOf<'packet'>) =>
+  loss[0] > 0 ? 'lost' : duplicate[0] > 0 ? 'duplicated' : held ? 'held' : 'delayed';
 
 const diskNouns = {
   slow: 'slow disk',

@@ -22,8 +22,6 @@ nemesis:
   targets: [one, one-client, one-client]
   storage: [keep, lose-unsynced, torn]
   budget: { down: none, damage: none }
-vary:
-  options.sessionKeys: [1]
 checks:
   - cache-coherent
   - feed-durable

@@ -10,11 +10,9 @@ duration: 5s
 recovery: 3s
 core: all
 network:
-  latency: { dist: lognormal, median: 4ms, p99: 40ms, max: 300ms }
   loss: 2%
-  duplicate: 3%
 disk: { sync: { dist: lognormal, median: 5ms, p99: 40ms } }
-workload: { type: few-values, clients: 6, rate: 150, keys: 3 }
+workload: { type: few-values, clients: 6, rate: 150 }
 nemesis:
   faults: [{ kind: kill, weight: 3 }, { kind: disk, weight: 2 }, packet, pause, hold]
   every: { dist: exponential, mean: 300ms }
@@ -23,9 +21,5 @@ nemesis:
   storage: [keep, lose-unsynced, torn]
   # The store has the only copy of its data, so nothing could repair corruption.
   budget: { down: none, damage: none }
-vary:
-  network.duplicate: [20%]
-  network.latency: [{ dist: lognormal, median: 5ms, p99: 250ms, max: 1s }]
-  workload.keys: [1]
 checks: [linearizable, progress: { within: 2500ms }]
 atLeast: { operations: 100, overlapping: 30%, faults: 3 }

@@ -23,7 +23,6 @@ nemesis:
   storage: [keep, lose-unsynced, torn]
   budget: { down: none, damage: none }
 vary:
-  options.sessionKeys: [1]
   options.size: [100]
 checks:
   - cache-coherent

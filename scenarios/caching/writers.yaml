@@ -23,8 +23,6 @@ nemesis:
   targets: [one, one, [s1]]
   storage: [keep, lose-unsynced, torn]
   budget: { down: none, damage: none }
-vary:
-  options.sessionKeys: [1]
 checks:
   - cache-coherent
   - read-your-writes

@@ -19,7 +19,6 @@ recovery: 3500ms
 network:
   latency: { dist: lognormal, median: 2ms, p99: 20ms, max: 200ms }
   loss: 1%
-  duplicate: 1%
 clocks: { skew: 500ms, drift: 500ppm }
 buggify: true
 workload: { type: coordinate, clients: 5, rate: 80, keys: 3, sessionTtl: 400ms }
@@ -43,8 +42,6 @@ nemesis:
 vary:
   options.snapshotEntries: [5, 1000]
   options.historyMax: [10]
-  network.duplicate: [20%]
-  network.partitions: [send]
 checks:
   - watch-complete
   - transactions-linearizable

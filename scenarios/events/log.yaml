@@ -16,7 +16,6 @@ recovery: 5500ms
 network:
   latency: { dist: lognormal, median: 2ms, p99: 15ms, max: 100ms }
   loss: 1%
-  duplicate: 1%
 clocks: { skew: 100ms, drift: 500ppm }
 buggify: true
 workload: { type: events, clients: 6, rate: 120 }
@@ -40,8 +39,6 @@ nemesis:
   swarm: true
 vary:
   options.snapshotEntries: [5]
-  network.duplicate: [20%]
-  network.partitions: [send]
 checks:
   - event-log
   - never-decreases-while-up: machine.committed.*.*

@@ -30,8 +30,6 @@ nemesis:
   storage: [keep, lose-unsynced, lose-unsynced, torn]
   budget: { down: none, damage: none }
   swarm: true
-vary:
-  options.snapshotEntries: [20]
 checks:
   - orders-announced
   - orders-shipped-once

@@ -85,7 +85,11 @@ const makesProgress: Check = {
     within: duration(3000, 'The longest time for recovery and for one answer.'),
     grace,
   },
-  judge({ history, recoveryUs, faultTimeline: { faults = [] } }, { within, grace: graceMs = 0 }) {
+  judge(
+    { history, recoveryUs, hasRecovered, faultTimeline: { faults = [] } },
+    { within, grace: graceMs = 0 },
+  ) {
+    if (hasRecovered) return passed;
     if (recoveryUs === undefined) return inconclusive('the run ended before its recovery phase');
     const withinUs = Number(within) * 1000;
     const dueUs = Math.max(recoveryUs.from + withinUs, recoveryUs.to - lastPartUs);

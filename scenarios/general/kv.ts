@@ -11,13 +11,14 @@ export const kv = createWorkload({
   needs: kvClients,
   model: 'kv',
   options: {
-    gets: weight(4, 'get'),
+    gets: weight(4, 'get', [12]),
     puts: weight(3, 'put'),
     cas: weight(2, 'cas'),
-    deletes: weight(1, 'delete'),
+    deletes: weight(1, 'delete', [0]),
     readers: percentage(
       0,
       'clients that only read. Writes wait while a server is cut off, but it may still answer reads.',
+      [40],
     ),
     writesUntil,
     bursts: duration(

@@ -119,11 +119,11 @@ export const asking =
 /** The reply to an operation that returns no value. */
 export const nothing = (): Reply => ({});
 
-export const weight = (value: number, of: string) =>
-  integer(value, `Weight of ${of} among the operations.`, { min: 0 });
+export const weight = (value: number, of: string, varies: readonly number[] = []) =>
+  integer(value, `Weight of ${of} among the operations.`, { min: 0, varies });
 
-export const percentage = (value: number, of: string) =>
-  integer(value, `Percentage of ${of}`, { min: 0, max: 100 });
+export const percentage = (value: number, of: string, varies: readonly number[] = []) =>
+  integer(value, `Percentage of ${of}`, { min: 0, max: 100, varies });
 
 /** An option for a time in the run, from which on clients behave as `about` says. */
 export const deadline = (ms: number, about: string) => duration(ms, about, { min: 0 });

@@ -29,7 +29,6 @@ vary:
   options.tombstoneLifetime: [50ms]
   options.rumours: [0]
   options.fanout: [2]
-  network.partitions: [send]
   workload.keys: [6, 60]
 checks:
   - clock-ahead

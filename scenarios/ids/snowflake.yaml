@@ -18,8 +18,6 @@ nemesis:
   every: { dist: exponential, mean: 300ms }
   lasts: { dist: uniform, min: 50ms, max: 1s }
   targets: [one, minority]
-vary:
-  disk.sync: [{ dist: lognormal, median: 10ms, p99: 60ms }]
 checks:
   - unique-ids
   - progress: { within: 3s }

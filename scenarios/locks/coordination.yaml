@@ -25,7 +25,6 @@ core: [n1, n2, r1]
 network:
   latency: { dist: lognormal, median: 2ms, p99: 20ms, max: 200ms }
   loss: 1%
-  duplicate: 1%
 clocks: { skew: 500ms, drift: 500ppm }
 buggify: true
 workload: { type: lock, clients: 5, rate: 50, keys: 1, hold: 20ms, work: 20ms, readers: 30, fair: true }
@@ -40,11 +39,8 @@ nemesis:
   swarm: true
 vary:
   workload.ttlMax: [400ms]
-  options.snapshotEntries: [5]
   options.requestTimeout: [1s]
   options.historyMax: [5]
-  network.duplicate: [20%]
-  network.partitions: [send]
   workload.asking: [true]
   workload.hold: [300ms]
 checks:

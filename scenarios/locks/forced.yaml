@@ -12,7 +12,6 @@ core: all
 network:
   latency: { dist: lognormal, median: 2ms, p99: 30ms, max: 300ms }
   loss: 1%
-  duplicate: 1%
 clocks: { skew: 500ms, drift: 500ppm }
 workload: { type: lock, clients: 6, rate: 60, keys: 2, hold: 60ms, work: 40ms, autoRenew: true, fair: true, force: true }
 nemesis:
@@ -25,9 +24,6 @@ nemesis:
   swarm: true
 vary:
   workload.ttlMax: [250ms]
-  network.duplicate: [20%]
-  network.reorder: [{ odds: 10%, by: { dist: exponential, mean: 200ms } }]
-  disk.sync: [{ dist: lognormal, median: 10ms, p99: 60ms }]
   workload.autoRenew: [false]
   workload.fair: [false]
   workload.readers: [40]

@@ -11,11 +11,9 @@ duration: 10s
 recovery: 4500ms
 core: all
 network:
-  latency: { dist: lognormal, median: 2ms, p99: 30ms, max: 300ms }
   loss: 1%
-  duplicate: 1%
 clocks: { skew: 500ms, drift: 500ppm }
-workload: { type: lock, ttlMax: 250ms, clients: 6, rate: 60, keys: 2, hold: 30ms, work: 40ms, autoRenew: true }
+workload: { type: lock, ttlMax: 250ms, clients: 6, rate: 60, hold: 30ms, work: 40ms, autoRenew: true }
 faults:
   - { every: { dist: exponential, mean: 600ms }, for: 500ms, clock: { targets: all, offset: 5s } }
 nemesis:
@@ -41,11 +39,6 @@ vary:
   options.ttl: [100ms]
   nodes: [{ node: 3 }, { node: 4 }]
   options.acquireTimeout: [200ms]
-  network.latency: [{ dist: lognormal, median: 5ms, p99: 250ms, max: 1s }]
-  network.duplicate: [20%]
-  network.reorder: [{ odds: 10%, by: { dist: exponential, mean: 200ms } }]
-  network.partitions: [send]
-  workload.keys: [1, 5]
   workload.autoRenew: [false]
   workload.hold: [300ms]
   workload.asking: [true]

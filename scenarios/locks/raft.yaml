@@ -23,10 +23,9 @@ core: [n1, n2, r1]
 network:
   latency: { dist: lognormal, median: 2ms, p99: 20ms, max: 200ms }
   loss: 1%
-  duplicate: 1%
 clocks: { skew: 500ms, drift: 500ppm }
 buggify: true
-workload: { type: lock, clients: 5, rate: 50, keys: 2, hold: 30ms, work: 30ms, fair: true }
+workload: { type: lock, clients: 5, rate: 50, hold: 30ms, work: 30ms, fair: true }
 faults:
   - { every: { dist: exponential, mean: 600ms }, for: 500ms, clock: { targets: all, offset: 5s } }
   - { every: { dist: exponential, mean: 1s }, for: 1s, clock: { targets: [n1, n3], drift: 20000ppm } }
@@ -48,12 +47,8 @@ nemesis:
   swarm: true
 vary:
   workload.ttlMax: [400ms]
-  options.snapshotEntries: [5]
   options.requestTimeout: [1s]
-  network.duplicate: [20%]
-  network.partitions: [send]
   workload.asking: [true]
-  workload.keys: [1]
   workload.hold: [300ms]
 checks:
   - mutual-exclusion

@@ -17,11 +17,9 @@ duration: 10s
 recovery: 4500ms
 core: [n1, n2, s1, r1]
 network:
-  latency: { dist: lognormal, median: 2ms, p99: 20ms, max: 200ms }
   loss: 1%
-  duplicate: 1%
 clocks: { skew: 500ms, drift: 500ppm }
-workload: { type: lock, clients: 6, rate: 60, keys: 2, hold: 100ms, work: 30ms }
+workload: { type: lock, clients: 6, rate: 60, hold: 100ms, work: 30ms }
 nemesis:
   faults: [{ kind: partition, weight: 3 }, { kind: kill, weight: 3 }, pause, packet, disk]
   every: { dist: exponential, mean: 300ms }
@@ -30,10 +28,6 @@ nemesis:
   budget: { down: none, damage: none }
 vary:
   workload.ttlMax: [800ms]
-  network.latency: [{ dist: lognormal, median: 5ms, p99: 250ms, max: 1s }]
-  network.duplicate: [20%]
-  network.partitions: [send]
-  workload.keys: [1, 5]
   workload.fair: [true]
   workload.autoRenew: [true]
   workload.asking: [true]

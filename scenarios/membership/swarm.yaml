@@ -13,7 +13,6 @@ core: all
 network:
   latency: { dist: lognormal, median: 2ms, p99: 30ms, max: 300ms }
   loss: 2%
-  duplicate: 2%
   reorder: 2%
 workload: { type: membership, clients: 4, rate: 50 }
 nemesis:
@@ -37,9 +36,6 @@ vary:
   options.helpers: [1]
   options.updatesMax: [1]
   options.suspicion: [1s]
-  network.duplicate: [20%]
-  network.partitions: [send]
-  disk.sync: [{ dist: lognormal, median: 10ms, p99: 60ms }]
 checks:
   - standing-never-goes-back
   - returns-newer

@@ -12,10 +12,8 @@ duration: 5s
 recovery: 3s
 core: all
 network:
-  latency: { dist: lognormal, median: 8ms, p99: 30ms, max: 100ms }
   loss: 1%
-  duplicate: 1%
-workload: { type: kv, clients: 8, rate: 160, keys: 4 }
+workload: { type: kv, clients: 8, rate: 160 }
 faults:
   - { every: { dist: exponential, mean: 300ms }, members: { add: one-spare } }
   - { every: { dist: exponential, mean: 500ms }, members: { remove: [n1] } }
@@ -32,12 +30,6 @@ nemesis:
 vary:
   options.callTimeout: [30ms]
   options.compactionRecords: [10]
-  network.latency: [{ dist: lognormal, median: 5ms, p99: 250ms, max: 1s }]
-  network.duplicate: [20%]
-  network.reorder: [{ odds: 10%, by: { dist: exponential, mean: 200ms } }]
-  network.partitions: [send]
-  disk.sync: [{ dist: lognormal, median: 10ms, p99: 60ms }]
-  workload.keys: [1, 20]
 checks:
   - one-owner
   - moves-only-where-needed

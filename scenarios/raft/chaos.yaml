@@ -21,7 +21,6 @@ nemesis:
   lasts: { dist: exponential, mean: 800ms, min: 50ms }
   targets: [one, minority, leader, one-client]
 vary:
-  disk.sync: [{ dist: lognormal, median: 20ms, p99: 100ms }]
   workload.writesUntil: [16s]
 checks:
   - election-safety

@@ -20,7 +20,6 @@ nemesis:
   targets: [one, leader, minority]
   budget: { down: none }
 vary:
-  disk.sync: [{ dist: lognormal, median: 20ms, p99: 100ms }]
   nemesis.targets: [[majority, leader]]
   workload.writesUntil: [13s]
 checks:

@@ -4,7 +4,6 @@ about: >
   Clients give up soon, while leaders pause, crash and are replaced, and messages are late, lost and duplicated. What a client was told to have had
   no effect must never take effect.
 protocol: raft
-nodes: 3
 options: { electionTimeout: 80ms, heartbeatInterval: 25ms, attemptTimeout: 300ms, requestTimeout: 100ms }
 duration: 8s
 recovery: 1s
@@ -19,7 +18,6 @@ nemesis:
   lasts: { dist: lognormal, median: 20ms, p99: 1s, max: 2s }
   targets: [leader]
 vary:
-  nodes: [5]
   options.requestTimeout: [300ms]
 checks:
   - state-machine-safety

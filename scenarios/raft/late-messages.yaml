@@ -18,8 +18,6 @@ nemesis:
   every: { dist: exponential, mean: 150ms }
   lasts: { dist: exponential, mean: 60ms }
   targets: [leader, one]
-vary:
-  options.snapshotEntries: [5]
 checks:
   - election-safety
   - one-vote

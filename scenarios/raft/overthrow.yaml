@@ -24,7 +24,6 @@ nemesis:
   targets: [leader]
   budget: { down: none }
 vary:
-  disk.sync: [{ dist: lognormal, median: 20ms, p99: 100ms }]
   workload.writesUntil: [13s]
 checks:
   - election-safety

@@ -12,15 +12,13 @@ network:
   latency: { dist: lognormal, median: 2ms, p99: 15ms, max: 100ms }
   loss: 0.5%
 clocks: { skew: 50ms }
-workload: { type: kv, clients: 5, rate: 60, keys: 2 }
+workload: { type: kv, rate: 60, keys: 2 }
 nemesis:
   faults: [partition]
   every: { dist: exponential, mean: 1500ms }
   lasts: { dist: exponential, mean: 1500ms, min: 200ms }
   targets: [one, minority, leader]
 vary:
-  workload.clients: [12]
-  workload.readers: [40]
   nemesis.every: [{ dist: exponential, mean: 800ms }]
   workload.writesUntil: [13s]
 checks:

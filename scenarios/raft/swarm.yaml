@@ -10,11 +10,10 @@ options: { attemptTimeout: 100ms, snapshotEntries: 5 }
 duration: 12s
 recovery: 5500ms
 network:
-  latency: { dist: lognormal, median: 2ms, p99: 15ms, max: 100ms }
   loss: 0.5%
 clocks: { skew: 100ms, drift: 500ppm }
 buggify: true
-workload: { type: kv, clients: 6, rate: 60, keys: 2 }
+workload: { type: kv, rate: 60, keys: 2 }
 nemesis:
   faults:
     - partition
@@ -37,19 +36,10 @@ vary:
   nodes: [3, 4]
   options.electionTimeout: [60ms]
   options.snapshotEntries: [1, 1000]
-  options.batchEntriesMax: [1]
-  options.inflightMax: [1]
   # Clients must wait longer than a leader needs whose links are slow. It is only replaced when they are very slow.
   options.requestTimeout: [1s]
   options.sessionsMax: [6]
-  network.latency: [{ dist: lognormal, median: 5ms, p99: 250ms, max: 1s }]
-  network.duplicate: [20%]
-  network.reorder: [{ odds: 10%, by: { dist: exponential, mean: 200ms } }]
-  network.partitions: [send]
-  disk.sync: [{ dist: lognormal, median: 10ms, p99: 60ms }]
   workload.writesUntil: [6s]
-  workload.readers: [40]
-  workload.clients: [15]
 checks:
   - election-safety
   - one-vote

@@ -4,7 +4,6 @@ about: >
   Every server of an available store goes on alone when it is cut off. Clients may read old data, but once partitions are over and
   writing has stopped, all reads of a key return the same value.
 protocol: replication/cap
-nodes: 3
 options: { strategy: ap }
 duration: 5s
 recovery: 4s
@@ -25,7 +24,6 @@ nemesis:
   budget: { damage: none }
   swarm: true
 vary:
-  nodes: [5]
   options.conflict: [first-write-wins]
   options.detection: [ping, gossip]
 checks:

@@ -4,7 +4,6 @@ about: >
   The servers of a consistent store are cut off from each other, crash, pause and lose messages. Those that reach too few others
   refuse operations at once, and each key stays linearizable. Afterwards, all clients are served again.
 protocol: replication/cap
-nodes: 3
 options: { strategy: cp }
 duration: 6s
 recovery: 5s
@@ -22,7 +21,6 @@ nemesis:
   storage: [keep, lose-unsynced, torn]
   swarm: true
 vary:
-  nodes: [5]
   options.strategy: [ca]
   options.tooFew: [wait]
   options.detection: [ping, gossip]

@@ -13,7 +13,6 @@ core: all
 network:
   latency: { dist: lognormal, median: 2ms, p99: 20ms, max: 200ms }
   loss: 2%
-  duplicate: 1%
 clocks: { skew: 200ms, drift: 500ppm }
 workload: { type: kv, clients: 6, rate: 50, keys: 2, cas: 0, deletes: 1, writesUntil: 5s }
 nemesis:
@@ -32,8 +31,6 @@ vary:
   options.sloppyQuorum: [true]
   options.timestamps: [logical]
   options.compactionRecords: [10]
-  network.duplicate: [20%]
-  network.partitions: [send]
 checks:
   - convergence: { settle: 3s }
   - stored-never-goes-back

@@ -15,7 +15,7 @@ network:
   loss: 1%
   duplicate: 1%
 clocks: { skew: 300ms, drift: 500ppm }
-workload: { type: kv, clients: 15, rate: 100, keys: 12, gets: 5, cas: 0, writesUntil: 6s }
+workload: { type: kv, clients: 15, rate: 100, gets: 5, cas: 0, writesUntil: 6s }
 nemesis:
   faults:
     - { kind: members, weight: 5 }
@@ -33,9 +33,7 @@ nemesis:
   budget: { damage: recoverable }
 vary:
   nodes: [4]
-  workload.keys: [3]
   options.antiEntropyInterval: [300ms]
-  disk.sync: [{ dist: lognormal, median: 10ms, p99: 60ms }]
 checks:
   - linearizable
   - values-kept

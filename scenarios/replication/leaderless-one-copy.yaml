@@ -12,7 +12,6 @@ core: all
 network:
   latency: { dist: lognormal, median: 2ms, p99: 30ms, max: 200ms }
   loss: 1%
-  duplicate: 2%
 clocks: { skew: 200ms, drift: 500ppm }
 workload: { type: siblings, clients: 6, rate: 60, keys: 4, writesUntil: 5s }
 nemesis:
@@ -22,10 +21,6 @@ nemesis:
   targets: [one, minority, ring]
   storage: [keep, lose-unsynced, torn]
   budget: { down: none, damage: none }
-vary:
-  network.duplicate: [20%]
-  network.partitions: [send]
-  disk.sync: [{ dist: lognormal, median: 10ms, p99: 60ms }]
 checks:
   - siblings-kept: { settle: 2500ms }
   - hint-handed-over

@@ -11,12 +11,10 @@ options: { replicas: 5, compactionRecords: 60, antiEntropyInterval: 1s, handoffI
 duration: 6s
 recovery: 4s
 network:
-  latency: { dist: lognormal, median: 2ms, p99: 15ms, max: 100ms }
   loss: 0.5%
-  duplicate: 0.5%
 clocks: { skew: 200ms, drift: 500ppm }
 buggify: true
-workload: { type: kv, clients: 5, rate: 30, keys: 2, cas: 0 }
+workload: { type: kv, rate: 30, cas: 0 }
 nemesis:
   faults:
     - partition
@@ -40,14 +38,6 @@ vary:
   options.compactionRecords: [10]
   options.readRepair: [false]
   options.callTimeout: [30ms]
-  network.latency: [{ dist: lognormal, median: 5ms, p99: 250ms, max: 1s }]
-  network.duplicate: [20%]
-  network.reorder: [{ odds: 10%, by: { dist: exponential, mean: 200ms } }]
-  network.partitions: [send]
-  disk.sync: [{ dist: lognormal, median: 10ms, p99: 60ms }]
-  workload.keys: [1, 6]
-  workload.readers: [40]
-  workload.clients: [15]
 checks:
   - quorums-intersect
   - linearizable

@@ -17,7 +17,7 @@ network:
 clocks: { skew: 300ms, drift: 500ppm }
 disk:
   sync: { dist: lognormal, median: 3ms, p99: 40ms, max: 60ms }
-workload: { type: kv, clients: 12, rate: 140, keys: 16, gets: 10, puts: 3, cas: 0, deletes: 3 }
+workload: { type: kv, clients: 12, rate: 140, gets: 10, puts: 3, cas: 0, deletes: 3 }
 nemesis:
   faults: [{ kind: partition, weight: 3 }, { kind: kill, weight: 2 }, { kind: members, weight: 2 }]
   every: { dist: exponential, mean: 1s }
@@ -25,7 +25,6 @@ nemesis:
   targets: [one, minority]
 vary:
   network.loss: [4%]
-  workload.keys: [8]
 checks:
   - linearizable
   - stored-never-goes-back

@@ -5,19 +5,16 @@ about: >
   duplicate and delay messages. Primaries that have received the same writes must have the same state. Once writing has stopped,
   every acknowledged update must be everywhere.
 protocol: replication/multi-primary
-nodes: 4
 options: { exchangeInterval: 200ms, exchangeTimeout: 200ms, compactionRecords: 60 }
 duration: 5s
 recovery: 4s
 core: all
 network:
-  latency: { dist: lognormal, median: 2ms, p99: 30ms, max: 200ms }
   loss: 1%
-  duplicate: 2%
 clocks: { skew: 200ms, drift: 500ppm }
 disk:
   sync: { dist: lognormal, median: 2ms, p99: 50ms, max: 200ms }
-workload: { type: objects, clients: 6, rate: 60, keys: 2, writesUntil: 5s }
+workload: { type: objects, clients: 6, rate: 60, writesUntil: 5s }
 nemesis:
   faults:
     - { kind: partition, weight: 3 }
@@ -38,12 +35,8 @@ nemesis:
   budget: { damage: none }
   swarm: true
 vary:
-  nodes: [3, 5]
   options.send: [states]
   options.compactionRecords: [10]
-  network.latency: [{ dist: lognormal, median: 5ms, p99: 250ms, max: 1s }]
-  network.duplicate: [20%]
-  workload.keys: [1, 6]
   workload.rate: [400]
 checks:
   - updates-kept: { settle: 2s }

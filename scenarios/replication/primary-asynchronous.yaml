@@ -10,7 +10,6 @@ duration: 8s
 recovery: 5s
 core: all
 network:
-  latency: { dist: lognormal, median: 2ms, p99: 15ms, max: 100ms }
   loss: 0.5%
 clocks: { skew: 100ms, drift: 500ppm }
 workload: { type: kv, clients: 4, rate: 60, keys: 2 }
@@ -26,9 +25,6 @@ vary:
   workload.writesUntil: [4s, 7500ms]
   workload.bursts: [300ms]
   workload.rate: [300]
-  network.latency: [{ dist: lognormal, median: 5ms, p99: 250ms, max: 1s }]
-  network.duplicate: [20%]
-  network.partitions: [send]
 checks:
   - election-safety
   - never-decreases: follows

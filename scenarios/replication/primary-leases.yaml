@@ -10,7 +10,6 @@ duration: 8s
 recovery: 4s
 core: all
 network:
-  latency: { dist: lognormal, median: 2ms, p99: 15ms, max: 100ms }
   loss: 0.5%
 clocks: { skew: 100ms, drift: 400000ppm }
 workload: { type: kv, clients: 20, rate: 200, keys: 2, readers: 50, cas: 0 }
@@ -20,9 +19,6 @@ nemesis:
   lasts: { dist: lognormal, median: 100ms, p99: 3s, max: 3s }
   targets: [primaries, one]
   budget: { down: none }
-vary:
-  network.latency: [{ dist: lognormal, median: 5ms, p99: 250ms, max: 1s }]
-  network.partitions: [send]
 checks:
   - election-safety
   - lease-respected

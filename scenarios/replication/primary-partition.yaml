@@ -13,14 +13,13 @@ network:
   loss: 1%
   duplicate: 1%
 clocks: { skew: 50ms }
-workload: { type: kv, clients: 4, rate: 60, keys: 2 }
+workload: { type: kv, rate: 60, keys: 2 }
 nemesis:
   faults: [{ kind: partition, weight: 3 }, pause, kill]
   every: { dist: exponential, mean: 400ms }
   lasts: { dist: exponential, mean: 600ms, min: 100ms }
   targets: [one, minority, primaries]
 vary:
-  workload.clients: [20]
   options.snapshotEntries: [2]
   workload.writesUntil: [9s]
 checks:

@@ -4,16 +4,14 @@ about: >
   Each seed uses a random selection of all kinds of faults except membership changes. A write is acknowledged when two of
   four secondaries have it, and a failover needs three of five servers, so that the new primary has it, too.
 protocol: replication/primary-secondary
-nodes: 5
 options: { mode: semi-synchronous, failoverTimeout: 150ms, heartbeatInterval: 40ms, attemptTimeout: 100ms, snapshotEntries: 4, driftPpm: 400000 }
 duration: 8s
 recovery: 6s
 network:
-  latency: { dist: lognormal, median: 2ms, p99: 15ms, max: 100ms }
   loss: 0.5%
 clocks: { skew: 100ms, drift: 500ppm }
 buggify: true
-workload: { type: kv, clients: 4, rate: 50, keys: 2 }
+workload: { type: kv, rate: 50, keys: 2 }
 nemesis:
   faults:
     - partition
@@ -33,23 +31,13 @@ nemesis:
   budget: { damage: recoverable }
   swarm: true
 vary:
-  nodes: [3, 4]
   options.reads: [leased]
   options.failoverTimeout: [400ms]
   options.attemptTimeout: [30ms]
   options.snapshotEntries: [1000]
-  options.batchEntriesMax: [1]
-  options.batchCharactersMax: [50]
-  network.latency: [{ dist: lognormal, median: 5ms, p99: 250ms, max: 1s }]
-  network.duplicate: [20%]
-  network.reorder: [{ odds: 10%, by: { dist: exponential, mean: 200ms } }]
-  network.partitions: [send]
   clocks.drift: [200000ppm]
-  disk.sync: [{ dist: lognormal, median: 10ms, p99: 60ms }]
   workload.rate: [500]
   workload.writesUntil: [4s]
-  workload.readers: [40]
-  workload.clients: [15]
 checks:
   - election-safety
   - one-vote

@@ -16,10 +16,9 @@ options:
 duration: 10s
 recovery: 5s
 network:
-  latency: { dist: lognormal, median: 2ms, p99: 15ms, max: 100ms }
   loss: 0.5%
 clocks: { skew: 200ms, drift: 1000ppm }
-workload: { type: kv, clients: 4, rate: 60, keys: 2 }
+workload: { type: kv, rate: 60, keys: 2 }
 nemesis:
   faults: [partition, packet, hold, { kind: kill, weight: 2 }, restart, pause, slow, disk]
   every: { dist: exponential, mean: 900ms }
@@ -27,10 +26,6 @@ nemesis:
   targets: [one, primaries, one-client]
   budget: { damage: recoverable }
   swarm: true
-vary:
-  network.latency: [{ dist: lognormal, median: 5ms, p99: 250ms, max: 1s }]
-  workload.clients: [15]
-  workload.readers: [40]
 checks:
   - election-safety
   - never-decreases: follows

@@ -23,7 +23,7 @@ network:
   duplicate: 1%
 clocks: { skew: 100ms, drift: 500ppm }
 buggify: true
-workload: { type: moving-shards, clients: 5, rate: 80, keys: 4, moves: 5 }
+workload: { type: moving-shards, clients: 5, rate: 80, moves: 5 }
 nemesis:
   faults:
     - partition
@@ -40,7 +40,6 @@ nemesis:
   budget: { damage: none }
   swarm: true
 vary:
-  workload.keys: [2]
   workload.rate: [250]
 checks:
   - transactions-linearizable

@@ -9,9 +9,7 @@ duration: 10s
 recovery: 9s
 core: all
 network:
-  latency: { dist: lognormal, median: 6ms, p99: 50ms, max: 300ms }
   loss: 1%
-  duplicate: 2%
 disk: { sync: { dist: lognormal, median: 5ms, p99: 40ms } }
 buggify: true
 workload: { type: transfer, clients: 6, rate: 60, stopAfter: 14500ms }
@@ -30,10 +28,6 @@ vary:
   options.voteTimeout: [50ms]
   options.inquiryTimeout: [50ms]
   options.attemptTimeout: [100ms]
-  network.latency: [{ dist: lognormal, median: 5ms, p99: 250ms, max: 1s }]
-  network.duplicate: [20%]
-  network.reorder: [{ odds: 10%, by: { dist: exponential, mean: 200ms } }]
-  network.partitions: [send]
   disk.sync: [{ dist: lognormal, median: 10ms, p99: 60ms }]
   workload.rate: [300]
 checks:

@@ -9,9 +9,7 @@ duration: 10s
 recovery: 9s
 core: all
 network:
-  latency: { dist: lognormal, median: 6ms, p99: 60ms, max: 500ms }
   loss: 2%
-  duplicate: 3%
 disk: { sync: { dist: lognormal, median: 5ms, p99: 40ms } }
 buggify: true
 workload: { type: book, clients: 20, rate: 160, stopAfter: 12s }
@@ -29,10 +27,6 @@ vary:
   options.stepTimeout: [90ms]
   options.attempts: [2]
   options.attemptTimeout: [100ms]
-  network.latency: [{ dist: lognormal, median: 5ms, p99: 250ms, max: 1s }]
-  network.duplicate: [20%]
-  network.reorder: [{ odds: 10%, by: { dist: exponential, mean: 200ms } }]
-  network.partitions: [send]
   disk.sync: [{ dist: lognormal, median: 10ms, p99: 60ms }]
   workload.rate: [300]
 checks:

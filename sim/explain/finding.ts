@@ -5,7 +5,6 @@ import type { Moment } from '../run/probe.ts';
 import type { Catalogue } from '../scenario/catalogue.ts';
 import type { Scenario } from '../scenario/index.ts';
 import { type ChosenSetting, hasSetting } from '../scenario/settings.ts';
-import { settingsOf } from '../search/seed.ts';
 import { type Decision, decisionsOf } from '../search/shrink/decisions.ts';
 import type { Shrunk } from '../search/shrink/shrink.ts';
 import type { TraceEvent } from '../world/events.ts';
@@ -58,7 +57,7 @@ export function buildFinding(
     ...shrunk,
     ...(check !== undefined && { guarantee: check.about, isMissing: check.kind === 'eventually' }),
   });
-  const settings = settingsOf(scenario, outcome).filter(
+  const settings = (outcome.record?.settings ?? []).filter(
     (setting) => !shrunk || hasSetting(shrunk.scenario, setting),
   );
   return {

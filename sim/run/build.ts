@@ -6,10 +6,12 @@ import { Choices, type ChoicesOptions } from '../kernel/choices.ts';
 import { limitsDefault } from '../kernel/loop.ts';
 import { type Catalogue, entryOf } from '../scenario/catalogue.ts';
 import type { FinishedRun } from '../scenario/content.ts';
+import { drawSettings } from '../scenario/draws.ts';
 import { changesMembers, hostsOf, operatorId } from '../scenario/hosts.ts';
 import type { Scenario } from '../scenario/index.ts';
 import { ownModel } from '../scenario/own-model.ts';
 import { type ChosenSetting, chooseSettings, withSettings } from '../scenario/settings.ts';
+import type { Timescales } from '../scenario/timescales.ts';
 import type { TraceEvent } from '../world/events.ts';
 import { Faults } from '../world/faults/faults.ts';
 import { Nemesis } from '../world/faults/nemesis.ts';
@@ -21,6 +23,7 @@ import { createFaultTimeline } from './availability.ts';
 import { CheckRunner } from './check-runner.ts';
 import { Clients, type Conductor } from './client-program.ts';
 import { DataInvariants } from './data-invariants.ts';
+import { Phases } from './phases.ts';
 import { ReadBack } from './read-back.ts';
 import { Recorder } from './recorder.ts';
 import { Recording } from './recording.ts';
@@ -36,6 +39,8 @@ export interface BuildOptions {
   /** Controls the run in place of the workload. The run ends when the driver ends it, or after the safety phase. */
   readonly driver?: Driver;
   readonly conductor?: Conductor;
+  /** Without them, the times that the scenario leaves open keep their defaults. */
+  readonly timescales?: Timescales | undefined;
   /** Is called with each event of a recorded run when it happens. */
   readonly watchTrace?: (event: TraceEvent) => void;
 }
@@ -60,9 +65,13 @@ export interface Run extends Stage {
 
 /** Every machine is about to boot, and no fault is scheduled yet. */
 export function buildRun(given: Scenario, seed: Seed, catalogue: Catalogue, options: BuildOptions): Run {
-  const { record, replay, driver, conductor, watchTrace } = options;
+  const { record, replay, driver, conductor, watchTrace, timescales } = options;
   const choices = createChoices(seed, { record: record === 'full', ...(replay && { replay }) });
-  const settings = chooseSettings(given, choices);
+  const { contention = [1, 3] } = seed.strategy;
+  const drawn = drawsSettings(seed, options)
+    ? drawSettings(given, choices, { catalogue, timescales, contention })
+    : [];
+  const settings = [...drawn, ...chooseSettings(given, choices)];
   const scenario = withSettings(given, settings);
   const protocol = entryOf('protocol', catalogue.protocols, scenario.protocol);
 
@@ -117,7 +126,14 @@ export function buildRun(given: Scenario, seed: Seed, catalogue: Catalogue, opti
   const disturbedUntilUs = () => (faults.areHeld || conductor !== undefined ? 0 : scenario.durationUs);
   world.disturbances.untilUs = disturbedUntilUs;
   const nemesis = scenario.nemesis && new Nemesis(world, faults, scenario.nemesis, scenario.durationUs);
-  const stage: Stage = { scenario, seed, world, faults, nemesis };
+  const stage: Stage = {
+    scenario,
+    seed,
+    world,
+    faults,
+    nemesis,
+    phases: new Phases(world, nemesis, scenario),
+  };
   const run: Run = {
     catalogue,
     settings,
@@ -136,8 +152,12 @@ export function buildRun(given: Scenario, seed: Seed, catalogue: Catalogue, opti
   return run;
 }
 
+/** The body of a test counts on the machines and the timing that it has asked for. */
+export const drawsSettings = ({ strategy }: Seed, { driver }: BuildOptions): boolean =>
+  driver === undefined && strategy.keepsDefaults !== true;
+
 /** The random choices of a run. */
-export const createChoices = (seed: Seed, options?: ChoicesOptions): Choices =>
+const createChoices = (seed: Seed, options?: ChoicesOptions): Choices =>
   new Choices(seed.base, Object.assign({}, seed.strategy.choices?.(seed), options));
 
 /** The run so far, as checks see it. */
@@ -157,8 +177,9 @@ export function finishedRun(run: Run): FinishedRun {
     model: model === undefined || model === ownModel ? undefined : entryOf('model', models, model),
     ...(core && { healed: new Set(core.map(({ id }) => id)) }),
     recoveryUs: phaseUs,
+    hasRecovered: run.recovery.hasEndedEarly,
     restartUs: run.readBack?.restartUs,
-    plannedEndUs: (phaseUs?.from ?? durationUs) + recoveryUs,
+    plannedEndUs: Math.max((phaseUs?.from ?? 0) + recoveryUs, durationUs + recoveryUs),
   };
 }
 
@@ -182,12 +203,12 @@ const createRecorder = (world: () => World): Recorder =>
     () => world().nowUs,
     (host, { f, key, type, value }) => {
       world().fingerprint.addText(type);
-      world().trace('operation', world().indexOf(host), () => ({
+      world().operates(world().indexOf(host), {
         stage: type,
         f,
         ...(key !== undefined && { key }),
         ...(value !== undefined && { value }),
-      }));
+      });
     },
   );
 

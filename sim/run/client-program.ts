@@ -50,11 +50,14 @@ export class Clients {
   readonly #options: ClientsOptions;
   readonly #hosts = new Map<HostId, Host<never>>();
   #rounds: Rounds | undefined;
+  /** Operations per second, of all clients together. */
+  rate: number;
 
   /** @throws TypeError if the protocol does not support the workload, or the workload does not support scripts */
   constructor(options: ClientsOptions) {
     const { scenario, catalogue, conductor } = options;
     this.#options = options;
+    this.rate = scenario.workload.rate;
     this.workload = entryOf('workload', catalogue.workloads, scenario.workload.type);
     this.context = this.#createContext();
     const main = conductor === undefined ? this.#mainProgram() : () => {};
@@ -138,18 +141,21 @@ export class Clients {
 
   #createContext(): WorkloadContext {
     const { scenario, protocol, servers, recorder, conductor } = this.#options;
-    const { clients, rate, keys, options, model, script } = scenario.workload;
+    const { clients, keys, options, model, script } = scenario.workload;
     const { needs, takesRequests = false } = this.workload;
     const connect = needs.of(protocol);
     if (connect === undefined) throw new TypeError(`${protocol.name} has no ${needs.name} client`);
     const hasRounds = model === ownModel && script === undefined && conductor === undefined;
     const nextRound = ({ id }: Host<never>) => this.#rounds!.next(id);
     const shared = new Map<unknown, unknown>();
+    const thinkUs = () => (hasRounds ? 0 : Math.round((1_000_000 * clients) / this.rate));
     let values = 0;
     return {
       servers,
       clients,
-      thinkUs: hasRounds ? 0 : Math.round((1_000_000 * clients) / rate),
+      get thinkUs() {
+        return thinkUs();
+      },
       keys: Array.from({ length: keys }, (_, index) => keyName(index)),
       ...(takesRequests && { requests: planRequests(scenario.workload) }),
       options,

@@ -22,7 +22,7 @@ export class Extension {
   next(): number | undefined {
     const { world, recovery, checks, recorder, scenario } = this.#run;
     const { phaseUs, settledUs } = recovery;
-    if (phaseUs === undefined || !checks.judgesRecovery) return undefined;
+    if (phaseUs === undefined || !checks.judgesRecovery || recovery.hasEndedEarly) return undefined;
     // The faults were over earlier than their effects: the system gets its full time from then on.
     if (settledUs > phaseUs.from && !checks.isLive(finishedRun(this.#run))) {
       recovery.phaseUs = { from: settledUs, to: settledUs + scenario.recoveryUs };

@@ -3,7 +3,8 @@
 import type { HostId, Sketch } from '../../protocols/host.ts';
 import type { Availability, ClientGap, History, Violation } from '../check/index.ts';
 import type { Tape } from '../kernel/choices.ts';
-import type { ReadBackKind } from '../scenario/scenario.ts';
+import type { ReadBackKind, Scenario } from '../scenario/scenario.ts';
+import type { ChosenSetting } from '../scenario/settings.ts';
 import type { DamageTotals } from '../world/damage-ledger.ts';
 import type { FaultFacts, ScriptedFault, TraceEvent } from '../world/events.ts';
 import type { FaultKind } from '../world/spec.ts';
@@ -120,6 +121,10 @@ export interface RunRecord {
   readonly history: History;
   /** Absent if the run had no final reads. */
   readonly readBack?: ReadBackRecord;
+  /** What the seed has drawn or chosen in place of the scenario's values. */
+  readonly settings: readonly ChosenSetting[];
+  /** The lengths of the two phases, which may have ended before their time. */
+  readonly phases: Pick<Scenario, 'durationUs' | 'recoveryUs'>;
   /** Every random choice, by label and ordinal. */
   readonly tape: Tape;
   /** Every fault as an entry of a script, with its machines, times and label. */

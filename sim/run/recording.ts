@@ -1,13 +1,12 @@
 /** Collects `Outcome.record`: the trace, and how the exposed states and the files of machines change. */
 import type { HostId } from '../../protocols/host.ts';
-import type { History } from '../check/index.ts';
 import type { StoredFiles } from '../world/disk.ts';
 import type { TraceEvent } from '../world/events.ts';
 import type { Faults } from '../world/faults/faults.ts';
 import type { Machine } from '../world/machine.ts';
 import type { World } from '../world/world.ts';
 import { toJson } from './exposed.ts';
-import type { FileState, MachineState, ReadBackRecord, RunRecord, StateChange } from './outcome.ts';
+import type { FileState, MachineState, RunRecord, StateChange } from './outcome.ts';
 import { Sketchbook } from './sketchbook.ts';
 
 /** How many bytes at the end of a file are recorded. */
@@ -49,11 +48,14 @@ export class Recording {
     this.#changes.push({ ...position, fields: fields ?? {} });
   }
 
-  finish(world: World, { started }: Faults, history: History, readBack?: ReadBackRecord): RunRecord {
+  finish(
+    world: World,
+    { started }: Faults,
+    known: Pick<RunRecord, 'history' | 'readBack' | 'settings' | 'phases'>,
+  ): RunRecord {
     return {
       trace: this.trace,
-      history,
-      ...(readBack && { readBack }),
+      ...known,
       tape: world.choices.tape(),
       faults: started.map(({ line }) => line),
       hits: started.map(({ line, hosts, tookEffect }) => ({

@@ -14,6 +14,8 @@ export class Recovery {
   phaseUs: RecoveryUs | undefined;
   /** When the effects of the faults are over: every connection in the core has retransmitted what they made it lose. */
   settledUs = 0;
+  /** Whether the phase was cut short, because the system had recovered. */
+  hasEndedEarly = false;
   /** What was chosen, for reports. */
   readonly drawn: Record<string, string> = {};
   readonly #world: World;
@@ -60,6 +62,11 @@ export class Recovery {
     }
     this.settledUs = world.network.retransmitsAtUs(core.map(({ index }) => index)) ?? 0;
     world.traceWorld('recovery', () => ({ core: core.map(({ id }) => id) }));
+  }
+
+  endEarly(): void {
+    this.hasEndedEarly = true;
+    this.phaseUs &&= { ...this.phaseUs, to: this.#world.nowUs };
   }
 
   #chooseCore(): readonly Machine[] {

@@ -2,9 +2,13 @@
 import type { Pump } from '../kernel/loop.ts';
 import type { Catalogue } from '../scenario/catalogue.ts';
 import type { Scenario } from '../scenario/index.ts';
-import { type BuildOptions, buildRun, finishedRun, type Run } from './build.ts';
+import { recoverySettings } from '../scenario/temporary.ts';
+import { needsTimescales, type Timescales } from '../scenario/timescales.ts';
+import { type BuildOptions, buildRun, drawsSettings, finishedRun, type Run } from './build.ts';
 import type { Conductor } from './client-program.ts';
+import { endWhenRecovered } from './early-end.ts';
 import { Extension } from './extension.ts';
+import { faultFreeScenario, observeTimescales, type TimescalesCache } from './fault-free-run.ts';
 import { measure, measureExtent } from './measure.ts';
 import type { NondeterminismSource, Outcome, Unsupported } from './outcome.ts';
 import { attachProbe, type Probe } from './probe.ts';
@@ -21,7 +25,8 @@ import { troubledIn } from './troubled.ts';
 import { judge, refused } from './verdict.ts';
 
 /** How far a run goes, and what its outcome contains. */
-export interface RunControls extends Omit<BuildOptions, 'driver' | 'conductor' | 'watchTrace'> {
+export interface RunControls
+  extends Omit<BuildOptions, 'driver' | 'conductor' | 'watchTrace' | 'timescales'> {
   /** Leaves out the serial runs that `model: self` compares the run with. The verdict then says nothing about that check. */
   readonly isAlone?: boolean;
   /** Only sets the system up and tries the requests, without faults. A mistake becomes a reason of the type `set-up`. */
@@ -37,6 +42,8 @@ export interface RunHooks extends Pick<BuildOptions, 'driver' | 'watchTrace'> {
   readonly observer?: Observer;
   /** Saves serial runs. It must only be shared by runs of the same programs. */
   readonly serialCache?: SerialCache;
+  /** Saves the fault-free run that the settings of all seeds are scaled to, likewise. */
+  readonly timescalesCache?: TimescalesCache;
   /** Is called with everything that affects the run. */
   readonly probe?: Probe;
   /** Receives a function that reports code which uses real time, real randomness or the outside world. */
@@ -56,15 +63,23 @@ export async function runScenario(
   pump: Pump,
   options: RunControls & RunHooks,
 ): Promise<Outcome> {
-  const { watchNondeterminism, watchUnsupported, watchConsole, serialCache } = options;
-  const conduct = async (calm: Scenario, base: string, conductor: Conductor) => {
+  const { watchNondeterminism, watchUnsupported, watchConsole, serialCache, timescalesCache } = options;
+  const runCalmly = async (calm: Scenario, base: string, more: PlayOptions) => {
     const plain = { text: base, base, strategy: noStrategy, changes: new Map(), redraws: [] };
-    const hooks = { conductor, watchNondeterminism, watchUnsupported, watchConsole };
+    const hooks = { ...more, watchNondeterminism, watchUnsupported, watchConsole };
     return (await runOnce(calm, plain, catalogue, pump, hooks)).outcome;
   };
+  const conduct = (calm: Scenario, base: string, conductor: Conductor) =>
+    runCalmly(calm, base, { conductor });
   if (options.isTrial) return conduct(calmScenario(scenario), seed.base, conductTrial(scenario));
+  let timescales = timescalesCache?.get(scenario);
+  if (timescales === undefined && needsTimescales(scenario) && drawsSettings(seed, options)) {
+    const { observed } = await runCalmly(faultFreeScenario(scenario), '1', { observer: observeTimescales });
+    timescales = observed as Timescales;
+    timescalesCache?.set(scenario, timescales);
+  }
   const startMs = pump.nowMs();
-  const { outcome, finalState } = await runOnce(scenario, seed, catalogue, pump, options);
+  const { outcome, finalState } = await runOnce(scenario, seed, catalogue, pump, { ...options, timescales });
   if (finalState === undefined || outcome.verdict === 'failed' || options.isAlone) return outcome;
   const compared = await comparedSerially(outcome, finalState, seed.base, conduct, serialCache);
   return { ...compared, wallMs: pump.nowMs() - startMs };
@@ -74,6 +89,10 @@ const noStrategy: Strategy = { name: 'none', about: 'No faults.', appliesTo: () 
 
 /** How often copies that must converge are compared. */
 const settleStepUs = 50_000;
+
+type PlayOptions = RunControls &
+  BuildOptions &
+  Omit<RunHooks, 'observer'> & { readonly observer?: (run: Run) => () => unknown };
 
 interface Played {
   readonly outcome: Outcome;
@@ -85,7 +104,7 @@ async function runOnce(
   seed: Seed,
   catalogue: Catalogue,
   pump: Pump,
-  options: RunControls & RunHooks & BuildOptions,
+  options: PlayOptions,
 ): Promise<Played> {
   const startMs = pump.nowMs();
 
@@ -98,10 +117,9 @@ async function runOnce(
   }
 }
 
-async function play(run: Run, pump: Pump, options: RunControls & RunHooks, startMs: number): Promise<Played> {
+async function play(run: Run, pump: Pump, options: PlayOptions, startMs: number): Promise<Played> {
   const { driver, probe, untilUs } = options;
-  const { seed, world, recovery, nemesis } = run;
-  const { durationUs, recoveryUs } = run.scenario;
+  const { seed, world, recovery, nemesis, phases } = run;
   const checkedPump = run.assertions.watching(pump);
   const observed = options.observer?.(run);
   if (probe !== undefined) attachProbe(world, probe);
@@ -120,13 +138,11 @@ async function play(run: Run, pump: Pump, options: RunControls & RunHooks, start
   // Faults: those of the script, and those that the strategy adds.
   run.script.start();
   seed.strategy.install(run);
-  if (nemesis?.isStarted && driver === undefined)
-    world.at(durationUs - 1, () => recovery.isolateCore(nemesis.permissions));
 
   // All boundaries are scheduled now, so that they precede what programs schedule for the same instants.
   const pauseAt = (atUs: number) => world.at(atUs, () => world.loop.stop({ reason: 'paused' }));
-  pauseAt(durationUs);
-  pauseAt(durationUs + recoveryUs);
+  const isolates = nemesis?.isStarted && driver === undefined;
+  phases.schedule(isolates ? () => recovery.isolateCore(nemesis.permissions) : undefined);
   for (const redraw of seed.redraws) world.at(redraw.atUs, () => world.choices.reseed(redraw.seed));
   if (untilUs !== undefined) world.at(untilUs, () => world.loop.stop({ reason: 'interrupted' }));
 
@@ -135,7 +151,7 @@ async function play(run: Run, pump: Pump, options: RunControls & RunHooks, start
 
   // Recovery phase: the core is healed, and must make progress again.
   if (stop.reason === 'paused' && driver === undefined) {
-    stop = await world.loop.resume(checkedPump, () => recovery.healCore(recoveryUs));
+    stop = await world.loop.resume(checkedPump, () => beginRecovery(run));
     const extension = new Extension(run);
     while (stop.reason === 'paused') {
       const endUs = extension.next();
@@ -197,8 +213,24 @@ async function play(run: Run, pump: Pump, options: RunControls & RunHooks, start
     ...(unsupported ? { unsupported } : nondeterminismSource && { nondeterminismSource }),
     ...(observed && { observed: observed() }),
     ...(run.recording && {
-      record: run.recording.finish(world, run.faults, run.recorder.history(), readBack?.record),
+      record: run.recording.finish(world, run.faults, {
+        history: run.recorder.history(),
+        settings: run.settings,
+        phases: phases.lengths,
+        ...(readBack?.record && { readBack: readBack.record }),
+      }),
     }),
   };
   return { outcome, finalState };
+}
+
+function beginRecovery(run: Run): void {
+  const { scenario, world, phases, clients } = run;
+  if (scenario.temporary !== undefined) {
+    const settings = recoverySettings(scenario);
+    world.reconfigure(settings);
+    if (clients !== undefined) clients.rate = settings.workload.rate;
+  }
+  run.recovery.healCore(phases.recoveryEndUs - world.nowUs);
+  if (scenario.shortRunEvents !== undefined) endWhenRecovered(run);
 }

@@ -1,9 +1,10 @@
 /** What a search can change about a run. The strategies themselves are in `sim/search/strategies`. */
-import type { ChoicesOptions, Tape } from '../kernel/choices.ts';
+import type { ChoicesOptions, Odds, Tape } from '../kernel/choices.ts';
 import type { Scenario } from '../scenario/index.ts';
 import type { Faults } from '../world/faults/faults.ts';
 import type { Nemesis } from '../world/faults/nemesis.ts';
 import type { World } from '../world/world.ts';
+import type { Phases } from './phases.ts';
 
 /** A way to look for failures. A seed names the one that its run uses: `17+events`. */
 export interface Strategy {
@@ -13,6 +14,12 @@ export interface Strategy {
   readonly about: string;
   /** Whether a sweep gives it a turn. A seed can name it even if they do not. */
   appliesTo(subject: SearchSubject): boolean;
+  /** Whether the settings that a scenario leaves open keep their defaults. Default: the seed draws them. */
+  readonly keepsDefaults?: boolean;
+  /** The odds that its seeds draw a contended run: a few clients that keep using one key. Default: one in three. */
+  readonly contention?: Odds;
+  /** Whether it gets two turns for each one of the others, if the scenario leaves the length of runs open. It finds most in short ones. */
+  readonly isFavoured?: boolean;
   /** How random choices are made. Default: all are drawn from the seed. */
   choices?(seed: Seed): ChoicesOptions;
   /** Called before the first event. It may only cause what the scenario allows, or its failures would not be bugs. */
@@ -20,7 +27,7 @@ export interface Strategy {
 }
 
 /** What decides which strategies suit a sweep. */
-export interface SearchSubject extends Pick<Scenario, 'nemesis'> {
+export interface SearchSubject extends Pick<Scenario, 'nemesis' | 'machines' | 'open'> {
   /** Whether a test asks for priorities although there are no random faults. */
   readonly wantsPriorities?: boolean;
 }
@@ -34,6 +41,7 @@ export interface Stage {
   readonly faults: Faults;
   /** Does nothing until the strategy starts it. Undefined if the scenario has no random faults. */
   readonly nemesis: Nemesis | undefined;
+  readonly phases: Phases;
 }
 
 /** Watches a run without changing it. The function that it returns is called at the end, and gives `Outcome.observed`. */

@@ -10,7 +10,6 @@ import {
   withoutRecord,
 } from '../index.ts';
 import type { Heartbeat } from '../kernel/heartbeat.ts';
-import type { SerialCache } from '../run/self/own-model.ts';
 import { runTwice } from './difference.ts';
 import { runGuarded } from './guarded.ts';
 import type { Job, JobResult } from './job-data.ts';
@@ -27,28 +26,32 @@ interface Program extends Pick<Loaded, 'createDriver'> {
   readonly realTime?: RealTime | undefined;
 }
 
-/** The seeds of a sweep, and the attempts of shrinking, share their serial runs. */
-const serialCaches = new WeakMap<Catalogue, SerialCache>();
+/** The seeds of a sweep, and the attempts of shrinking, share their serial runs and their fault-free run. */
+const sharedCaches = new WeakMap<Catalogue, Caches>();
+
+type Caches = Required<Pick<RunOptions, 'serialCache' | 'timescalesCache'>>;
+
+const createCaches = (): Caches => ({ serialCache: new Map(), timescalesCache: new WeakMap() });
 
 export async function performJob(job: Job, program: Program, heartbeat?: Heartbeat): Promise<JobResult> {
   const { scenario, catalogue, realTime, createDriver } = program;
   if (job.recordsReplies) {
     const { collectingReplies } = await import('../services/replies.ts');
     // Without the cache of serial runs, so that those are recorded, too.
-    const run = () => runGuarded(scenario, job.seed, catalogue, { serialCache: new Map() }, heartbeat);
+    const run = () => runGuarded(scenario, job.seed, catalogue, createCaches(), heartbeat);
     const [outcome, replies] = await collectingReplies(run);
     return { outcome, replies };
   }
   const { seed, settings, twice } = job;
   // A mutant is another program in the same catalogue.
-  const serialCache = (job.mutant === undefined && serialCaches.get(catalogue)) || new Map();
-  if (job.mutant === undefined) serialCaches.set(catalogue, serialCache);
+  const caches = (job.mutant === undefined && sharedCaches.get(catalogue)) || createCaches();
+  if (job.mutant === undefined) sharedCaches.set(catalogue, caches);
   const simulate = (own: Scenario, ownSeed: string, options: () => RunOptions): Promise<Outcome> =>
     runGuarded(
       own,
       ownSeed,
       catalogue,
-      () => ({ serialCache, ...(createDriver && { driver: createDriver() }), ...options() }),
+      () => Object.assign({}, caches, createDriver && { driver: createDriver() }, options()),
       heartbeat,
       realTime,
     );

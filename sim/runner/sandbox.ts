@@ -15,6 +15,7 @@ export async function sandboxOf(protocol: string, set: readonly string[]): Promi
       recovery: '3s',
       core: 'all',
       network,
+      faults: [],
       ...more,
     };
     return readScenario(value, { file: protocol, catalogue, set });

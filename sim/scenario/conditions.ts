@@ -16,14 +16,16 @@ const withLinks = (scenario: Scenario, change: Partial<LinkSpec>): Scenario => (
   network: { ...scenario.network, ...change },
 });
 
-/** @param path what the condition is about; seeds no longer vary it, either */
+/** @param path what the condition is about; seeds no longer vary or draw it, either */
 const condition = (name: string, path: string, remove: Condition['remove']): Condition => ({
   name,
   remove: (scenario) => {
     const isAbout = (varied: string) => varied.startsWith(path) || path.startsWith(varied);
     const vary = scenario.vary?.filter((variation) => !isAbout(variation.path));
+    const open = scenario.open?.filter((drawn) => !isAbout(drawn));
     const removed = remove(scenario);
-    return vary?.length === scenario.vary?.length ? removed : { ...(removed ?? scenario), vary: vary! };
+    if (vary?.length === scenario.vary?.length && open?.length === scenario.open?.length) return removed;
+    return { ...(removed ?? scenario), ...(vary && { vary }), ...(open && { open }) };
   },
 });
 

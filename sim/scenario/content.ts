@@ -200,6 +200,8 @@ export interface FinishedRun {
   readonly plannedEndUs?: number;
   /** The operations come from a script or the body of a test, which may be too short to show anything. */
   readonly isScripted?: boolean;
+  /** The recovery phase was cut short, because each client and each kind of operation had succeeded again. */
+  readonly hasRecovered?: boolean;
   /** The run is compared with serial runs when it is over. */
   readonly isComparedSerially?: boolean;
 }

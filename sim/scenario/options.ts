@@ -79,10 +79,9 @@ function readOption(name: string, option: Option, value: unknown): Reading<numbe
       const reading = parseDuration(value);
       if (!reading.ok) return reading;
       const ms = reading.value / 1_000;
-      const { min = 0 } = option;
-      return ms < min
-        ? outOfRange('least', formatDuration(Math.round(min * 1_000)))
-        : { ok: true, value: ms };
+      const { min = 0, max = Number.POSITIVE_INFINITY } = option;
+      if (ms < min) return outOfRange('least', formatDuration(Math.round(min * 1_000)));
+      return ms > max ? outOfRange('most', formatDuration(Math.round(max * 1_000))) : { ok: true, value: ms };
     }
     case 'integer': {
       const { min = Number.MIN_SAFE_INTEGER, max = Number.MAX_SAFE_INTEGER } = option;

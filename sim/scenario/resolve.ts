@@ -6,11 +6,13 @@ import type { Protocol } from '../../protocols/protocol.ts';
 import { faultInjectors } from '../world/faults/injectors.ts';
 import { type Catalogue, isModulePath, lookUp } from './catalogue.ts';
 import type { Check, Workload } from './content.ts';
+import { nemesis as nemesisSection } from './faults/nemesis.ts';
 import { hostIssues } from './host-mentions.ts';
 import { hostsOf } from './hosts.ts';
 import { invariantIssues } from './invariants.ts';
 import { unknownName } from './issues.ts';
 import { listed } from './nearest.ts';
+import { impliesNemesis, openSettings } from './open.ts';
 import { readOptions } from './options.ts';
 import { ownModel } from './own-model.ts';
 import type { Issue, Path, ProblemDetails } from './problem.ts';
@@ -30,9 +32,23 @@ export function resolve(
   written: DataMap,
   catalogue: Catalogue,
 ): { scenario: Scenario | undefined; issues: readonly Issue[] } {
-  const resolver = new Resolver(withMachines(sections, written), catalogue);
-  const scenario = resolver.resolve(written);
-  return { scenario: resolver.issues.length > 0 ? undefined : scenario, issues: resolver.issues };
+  const implied = impliesNemesis(written) && { nemesis: nemesisSection.parse({}) };
+  const resolver = new Resolver(withMachines({ ...sections, ...implied }, written), catalogue);
+  const resolved = resolver.resolve(written);
+  const { issues } = resolver;
+  if (resolved === undefined || issues.length > 0) return { scenario: undefined, issues };
+  const scenario = withoutMajority(resolved, written);
+  const open = openSettings(scenario, written, catalogue);
+  return { scenario: { ...scenario, ...(open.length > 0 && { open }) }, issues };
+}
+
+/** One or two servers have no majority that could stay up. Unless the file says otherwise, the default kinds of faults still strike them. */
+function withoutMajority(scenario: Scenario, written: DataMap): Scenario {
+  const { nemesis, nodes } = scenario;
+  const given = isMap(written.nemesis) ? written.nemesis : {};
+  const servers = Object.values(nodes).reduce((sum, count) => sum + count, 0);
+  if (nemesis === undefined || servers > 2 || 'faults' in given || nemesis.keepsMajority) return scenario;
+  return { ...scenario, nemesis: { ...nemesis, down: 'none' } };
 }
 
 /** Fills in the sections of a scenario with machines: their programs are the protocol. */
@@ -102,7 +118,7 @@ class Resolver {
     const { schema, name, about, protocol, duration, recovery, network, clocks, disk } = this.#sections;
     const { faults, nemesis, seeds, expect, limits, ties, atLeast, core, buggify, without, spares } =
       this.#sections;
-    const { regression, machines, invariants, readBack } = this.#sections;
+    const { regression, machines, invariants, readBack, temporary } = this.#sections;
     if (schema === undefined || name === undefined || about === undefined || protocol === undefined)
       return undefined;
     if (nodes === undefined || options === undefined || workload === undefined || checks === undefined)
@@ -124,6 +140,7 @@ class Resolver {
       options,
       durationUs: duration,
       recoveryUs: recovery,
+      ...(temporary && { temporary: Object.fromEntries(temporary.map((path) => [path, true])) }),
       core,
       ...(readBack && { readBack }),
       network,

@@ -35,6 +35,10 @@ export interface Scenario {
   readonly durationUs: number;
   /** The length of the recovery phase after it, in which the core has no faults. */
   readonly recoveryUs: number;
+  /** The safety phase ends after so many events, and the recovery phase as soon as clients are served again. Only a seed sets this. */
+  readonly shortRunEvents?: number;
+  /** The settings that have their defaults again in the recovery phase. */
+  readonly temporary?: Readonly<Partial<Record<TemporarySetting, true>>>;
   readonly core: Core;
   /** What follows the recovery phase. By default the seed decides, within what the nemesis allows. */
   readonly readBack?: ReadBackKind;
@@ -49,7 +53,9 @@ export interface Scenario {
   readonly buggify?: BuggifySpec;
   /** Kinds of faults that have no effect. All other random choices stay the same. */
   readonly without?: readonly FaultKind[];
-  /** Settings that vary between seeds. */
+  /** The settings that each seed draws because the file leaves them out, as for `--set`. This object has their defaults. */
+  readonly open?: readonly string[];
+  /** Settings that vary between seeds because the file says so. */
   readonly vary?: readonly Variation[];
   readonly checks: readonly CheckSpec[];
   /** What must hold for the data of services, by name. */
@@ -72,6 +78,17 @@ export interface Scenario {
 export const readBackKinds = ['none', 'reads', 'restart', 'power-failure'] as const;
 
 export type ReadBackKind = (typeof readBackKinds)[number];
+
+export const temporarySettings = [
+  'network.latency',
+  'network.loss',
+  'network.duplicate',
+  'network.reorder',
+  'disk.sync',
+  'workload.rate',
+] as const;
+
+export type TemporarySetting = (typeof temporarySettings)[number];
 
 /** An entry of `machines`. */
 export type MachineSpec = ProgramSpec | ProtocolSpec | ServiceSpec | BalancerSpec | StandInSpec;
@@ -145,7 +162,9 @@ export const variedSections = [
   'nemesis',
 ] as const;
 
-export type Changes = { readonly [Section in (typeof variedSections)[number]]?: Partial<Scenario[Section]> };
+export type Changes = {
+  readonly [Section in (typeof variedSections)[number]]?: Partial<Scenario[Section]>;
+} & Partial<Pick<Scenario, 'durationUs' | 'shortRunEvents' | 'temporary'>>;
 
 export interface WorkloadSpec extends RequestSettings, OwnModelSettings {
   readonly type: string;

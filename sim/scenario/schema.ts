@@ -13,7 +13,13 @@ import { machines } from './machines.ts';
 import { network } from './network.ts';
 import { ownModelKeys } from './own-model.ts';
 import { requestKeys } from './requests.ts';
-import { type Expectation, failsWithinDefault, readBackKinds, type ScriptedOperation } from './scenario.ts';
+import {
+  type Expectation,
+  failsWithinDefault,
+  readBackKinds,
+  type ScriptedOperation,
+  temporarySettings,
+} from './scenario.ts';
 import type { workloadKeys } from './validation.ts';
 import {
   distribution,
@@ -280,6 +286,12 @@ export const scenarioFile = map({
   recovery: duration
     .prefault('5s')
     .describe('The length of the recovery phase after it, in which the system must make progress again.'),
+  temporary: z
+    .array(nameOf('setting', temporarySettings))
+    .optional()
+    .describe(
+      'Settings that apply to the safety phase only, and have their defaults in the recovery phase. Those that a seed has drawn always do.',
+    ),
   core: z
     .union([nameOf('core', ['majority', 'all'], 'a list of machines: [n1, n2]'), hostList])
     .prefault('majority')

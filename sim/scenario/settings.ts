@@ -28,13 +28,20 @@ export function chooseSettings({ vary = [] }: Scenario, choices: Choices): Chose
     const random = choices.stream(`vary ${path}`);
     if (others.length === 0 || random.below(sharesMax) < sharesMax - share) return [];
     const { value, changes } = random.pick(others);
-    return [{ path, value: written(value), changes }];
+    return [createSetting(path, value, changes)];
   });
 }
 
-/** The scenario with these settings, which no longer vary. */
+/** @param value as a scenario file writes it */
+export const createSetting = (path: string, value: unknown, changes: Changes): ChosenSetting => ({
+  path,
+  value: written(value),
+  changes,
+});
+
+/** The scenario with these settings. Nothing in it varies or is drawn any more. */
 export function withSettings(
-  { vary: _, ...scenario }: Scenario,
+  { vary: _, open: __, ...scenario }: Scenario,
   settings: readonly Pick<ChosenSetting, 'changes'>[],
 ): Scenario {
   return settings.reduce<object>((changed, { changes }) => merged(changed, changes), scenario) as Scenario;
@@ -44,8 +51,9 @@ export function withSettings(
 export const changesTo = (other: Scenario, scenario: Scenario): Changes =>
   difference(scenario, other, sections) as Changes;
 
-/** Whether the scenario has this setting. */
+/** Whether a shrunk scenario still has this setting. Its length is its own. */
 export const hasSetting = (scenario: Scenario, setting: ChosenSetting): boolean =>
+  setting.changes.durationUs === undefined &&
   fieldsOf(changesTo(withSettings(scenario, [setting]), scenario)).length === 0;
 
 /** `nodes.server`, `workload.options.fair` and so on. */
@@ -64,7 +72,7 @@ const merged = (before: object, changes: object): object => ({
   ...Object.fromEntries(
     Object.entries(changes).map(([key, value]) => [
       key,
-      sections.has(key) ? merged((before as Values)[key] as object, value) : value,
+      sections.has(key) || key === 'temporary' ? merged((before as Values)[key] as object, value) : value,
     ]),
   ),
 });

@@ -260,3 +260,10 @@ export function shown(value: unknown): string {
   if (value === null || value === undefined) return 'nothing';
   return typeof value === 'object' ? 'a map' : String(value);
 }
+
+/** A whole number with two significant digits at most. */
+export function rounded(value: number): number {
+  let unit = 1;
+  while (value / unit >= 100) unit *= 10;
+  return Math.round(value / unit) * unit;
+}

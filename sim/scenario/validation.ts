@@ -1,7 +1,9 @@
 /** What can be wrong with the entries of a module. Users may write them in plain JavaScript, so nothing is certain. */
+import type { Option } from '../../protocols/options.ts';
 import type { Protocol } from '../../protocols/protocol.ts';
 import { validatePrefixes } from './hosts.ts';
 import { listed } from './nearest.ts';
+import { readOptions, writeOption } from './options.ts';
 
 /** The keys of a scenario's `workload` section that are not options of the workload. */
 export const workloadKeys = [
@@ -106,9 +108,20 @@ function validateOptions(called: string, options: Properties): string | undefine
   const types: readonly unknown[] = ['duration', 'integer', 'share', 'flag', 'choice', 'text'];
   return firstOf(Object.entries(options), ([name, option]) =>
     types.includes((option as { readonly type?: unknown } | null)?.type)
-      ? undefined
+      ? validateVaries(`${called}: option "${name}"`, option as Option)
       : `${called}: option "${name}" has no known type; expected ${listed(types as string[], 'or')}`,
   );
+}
+
+function validateVaries(called: string, option: Option): string | undefined {
+  const { varies = false } = option;
+  if (typeof varies === 'boolean') return undefined;
+  if (!Array.isArray(varies))
+    return `${called} has an invalid "varies"; expected true, false or a list of values`;
+  return firstOf(varies, (value) => {
+    const { issues } = readOptions({ value: writeOption(option, value) }, { value: option }, []);
+    return issues[0] && `${called} has an invalid entry in "varies": ${issues[0].message}`;
+  });
 }
 
 /** What to write, where the type alone does not say it. */

@@ -7,8 +7,15 @@ import type { Catalogue } from './catalogue.ts';
 import { writeNemesis } from './faults/nemesis.ts';
 import { writeTimedFault } from './faults/timed-fault.ts';
 import { writeMachines } from './machines.ts';
+import { drawableSettings } from './open.ts';
 import { writeOption, writeOptions } from './options.ts';
-import type { CheckSpec, Scenario, ScriptedOperation, WorkloadSpec } from './scenario.ts';
+import {
+  type CheckSpec,
+  type Scenario,
+  type ScriptedOperation,
+  temporarySettings,
+  type WorkloadSpec,
+} from './scenario.ts';
 import type { ScenarioFile } from './schema.ts';
 import { formatDuration, formatOdds, formatPpm, formatSize } from './units.ts';
 import { writeBandwidth, writeDistribution, writeReorder } from './write-values.ts';
@@ -22,6 +29,27 @@ type WrittenLink = Pick<
 
 /** A scenario as a file writes it. `readScenario` turns it back into the same scenario. */
 export function writeScenario(scenario: Scenario, catalogue: Catalogue): ScenarioFile {
+  const file: Record<string, unknown> = writeSections(scenario, catalogue);
+  const { open = [], vary = [] } = scenario;
+  for (const path of drawableSettings(scenario, catalogue)) {
+    const [first = '', second] = path.split('.');
+    const [section, key] = second === undefined ? [file, first] : [file[first] as typeof file, second];
+    // Leaving a setting out is what lets seeds draw it, so all others are written even if they have their default.
+    if (open.includes(path)) delete section[key];
+    else if (!vary.some((varied) => varied.path === path))
+      section[key] ??= writeDefault(first, key, scenario, catalogue);
+  }
+  return file as ScenarioFile;
+}
+
+function writeDefault(section: string, key: string, scenario: Scenario, { protocols, workloads }: Catalogue) {
+  if (section === 'network') return 'delivery';
+  const { options } =
+    section === 'options' ? protocols.get(scenario.protocol)! : workloads.get(scenario.workload.type)!;
+  return writeOption(options[key], options[key]!.default);
+}
+
+function writeSections(scenario: Scenario, catalogue: Catalogue): ScenarioFile {
   const { name, about, protocol, network, workload, nemesis, buggify, expect, limits, ties } = scenario;
   return {
     schema: scenario.schema,
@@ -33,6 +61,7 @@ export function writeScenario(scenario: Scenario, catalogue: Catalogue): Scenari
     options: writeOptions(scenario.options, catalogue.protocols.get(protocol)?.options ?? {}),
     duration: formatDuration(scenario.durationUs),
     recovery: formatDuration(scenario.recoveryUs),
+    ...(scenario.temporary && { temporary: temporarySettings.filter((path) => scenario.temporary![path]) }),
     core: typeof scenario.core === 'string' ? scenario.core : [...scenario.core],
     ...(scenario.readBack && { readBack: scenario.readBack }),
     network: writeNetwork(network),

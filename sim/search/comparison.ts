@@ -38,8 +38,8 @@ type ClientShare = { readonly client: string } & Pick<
   'served' | 'latencyUsP50' | 'latencyUsP99'
 >;
 
-/** The scenario without faults, with each kind alone, and with all of them. */
-export function byFault(scenario: Scenario): Variant[] {
+/** The scenario without faults, with each kind alone, and with all of them. Its figures would mean nothing if seeds drew the settings. */
+export function byFault({ open: _, ...scenario }: Scenario): Variant[] {
   const kinds = kindsOf(scenario);
   const only = (name: string, kept: readonly string[]) =>
     createVariant(name, { ...scenario, without: kinds.filter((kind) => !kept.includes(kind)) });

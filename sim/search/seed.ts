@@ -8,11 +8,7 @@
  *
  * So a seed identifies one run, and a plain seed never changes its meaning because of these.
  */
-import { createChoices } from '../run/build.ts';
-import type { Outcome } from '../run/outcome.ts';
 import type { Seed, Strategy } from '../run/strategy.ts';
-import type { Scenario } from '../scenario/index.ts';
-import { type ChosenSetting, chooseSettings } from '../scenario/settings.ts';
 import { strategies } from './strategies/index.ts';
 import { random } from './strategies/random.ts';
 
@@ -51,10 +47,3 @@ export function describeUnknownStrategy(text: string): string | undefined {
 
 /** The seed of a run that is equal to that of `seed` before this time. */
 export const branchSeed = (seed: string, atUs: number, number: number): string => `${seed}~${atUs}.${number}`;
-
-/** The settings that the seed of a run has chosen. */
-export const settingsOf = (scenario: Scenario, { seed, record }: Outcome): ChosenSetting[] =>
-  chooseSettings(
-    scenario,
-    createChoices(parseSeed(seed), record && { replay: { tape: record.tape, fallback: 'seeded' } }),
-  );

@@ -25,7 +25,7 @@ export interface SeedRequest {
 }
 
 /** What the seeds of a scenario depend on. */
-type Subject = Pick<Scenario, 'seeds' | 'nemesis'>;
+type Subject = Pick<Scenario, 'seeds' | 'nemesis' | 'machines' | 'open'>;
 
 /** The seeds of one scenario in order, without duplicates. Every seed belongs to exactly one shard. */
 export function seedsOf(choice: SeedChoice, scenario: Subject, shard?: Shard): string[] {
@@ -43,7 +43,9 @@ function allSeeds(choice: SeedChoice, scenario: Subject): ReadonlySet<string> {
 
 /** The seeds of a range. They take turns with the strategies that apply to the scenario. */
 export function seedsBetween(from: number, to: number, scenario: SearchSubject): string[] {
-  const portfolio = listStrategies([scenario]).map(({ suffix }) => suffix);
+  const suitable = strategies.filter((strategy) => strategy.appliesTo(scenario));
+  const again = scenario.open?.includes('duration') ? suitable.filter(({ isFavoured }) => isFavoured) : [];
+  const portfolio = [...suitable, ...again].map(formatSuffix);
   return Array.from({ length: to - from + 1 }, (_, index) => {
     const number = from + index;
     return `${number}${portfolio[(number + portfolio.length - 1) % portfolio.length]}`;

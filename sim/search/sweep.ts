@@ -86,6 +86,8 @@ function inconclusiveReasons(
     overlapping: overlapping[0] / overlapping[1],
     faults,
   };
+  // Most such runs are short on purpose.
+  const hasOpenLength = scenario.open?.includes('duration') === true;
   const neverTrue = Object.keys(sometimes).filter((check) => sometimes[check] === 0);
   return [
     ...notShown,
@@ -93,7 +95,7 @@ function inconclusiveReasons(
       .filter(
         (of) =>
           medians[of] < required[of] &&
-          !(isFew && outcomes.some((one) => mediansOf([one])[of] >= required[of])),
+          !((isFew || hasOpenLength) && outcomes.some((one) => mediansOf([one])[of] >= required[of])),
       )
       .map((of): SweepReason => ({ type: 'too-few', of, median: medians[of], required: required[of] })),
     ...(isFew ? [] : neverTrue).map((check): SweepReason => ({ type: 'never-true', check, seeds })),

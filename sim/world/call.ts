@@ -35,6 +35,7 @@ function withoutStack<T extends Error>(make: () => T): T {
 export class PendingCall implements Call {
   readonly incarnation: Incarnation;
   connection: CallConnection | undefined = undefined;
+  timeoutAtUs = 0;
   readonly #kind: string;
   readonly #to: HostId;
   readonly #resolve: (reply: unknown) => void;
@@ -60,7 +61,10 @@ export class PendingCall implements Call {
   /** Starts the timeout and listens to the signal. */
   wait(timeoutMs: number, signal: AbortSignal | undefined): void {
     const { machine } = this.incarnation;
-    this.#timeout = machine.schedule(machine.clock.virtualUs(timeoutMs), eventKind.callTimeout, this);
+    const timeoutUs = machine.clock.virtualUs(timeoutMs);
+    this.timeoutAtUs = machine.world.loop.nowUs + timeoutUs;
+    this.#timeout = machine.schedule(timeoutUs, eventKind.callTimeout, this);
+    machine.world.waits(machine.index, timeoutMs, true);
     if (signal === undefined) return;
     const abort = () => {
       if (this.#settle()) this.#reject(new TimedOut(`${this.#kind} to ${this.#to} was aborted`));

@@ -73,6 +73,8 @@ export interface WorldContext extends Run {
   handleDeferred(index: number, kind: number, payload: unknown): void;
   /** Announces an effect to the subscribers, which may kill the program. */
   beforeEffect(index: number, kind: unknown, request: Packet | undefined): void;
+  /** A program has set a timer, or made a call with this timeout. */
+  waits(index: number, ms: number, isCall: boolean): void;
   /** Shows a machine to the observers after a change outside the turns of its program. */
   stateChanged(index: number): void;
   /** Shows a machine to the observers right before its program ends. Never throws. */

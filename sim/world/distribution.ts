@@ -22,6 +22,8 @@ export function createSampler(distribution: Distribution): Sampler {
   return sampler;
 }
 
+export const medianUs = (distribution: Distribution): number => createSampler(distribution).medianUs;
+
 /** Each quantile is computed when it is first needed: many faults end after a few samples. */
 class Table {
   #known: (number | undefined)[] | undefined;

@@ -3,7 +3,6 @@ import type { Disk } from '../../protocols/host.ts';
 import type { RandomStream } from '../kernel/choices.ts';
 import { eventKind } from './context.ts';
 import type { DiskOperation } from './disk-faults.ts';
-import type { Sampler } from './distribution.ts';
 import { ImmediateDisk } from './immediate-disk.ts';
 import { type Incarnation, neverSettles } from './incarnation.ts';
 
@@ -51,12 +50,6 @@ function throwIfFailed(error: unknown): void {
   if (error !== undefined) throw error;
 }
 
-/** How long one kind of operation takes. */
-interface Timing {
-  readonly delays: RandomStream;
-  readonly latency: Sampler;
-}
-
 export class SimulatedDisk implements Disk {
   /** The same files, under their full names. */
   readonly immediate: ImmediateDisk;
@@ -64,7 +57,7 @@ export class SimulatedDisk implements Disk {
   readonly #prefix: string;
   /** Full names by the names that the program uses. Saves checking them again. */
   readonly #names = new Map<string, string>();
-  readonly #timings = new Map<DiskOperation, Timing>();
+  readonly #delays = new Map<DiskOperation, RandomStream>();
 
   constructor(incarnation: Incarnation, prefix: string) {
     this.immediate = new ImmediateDisk(incarnation);
@@ -189,8 +182,8 @@ export class SimulatedDisk implements Disk {
    */
   #begin<T>(operation: DiskOperation, method: keyof Disk | undefined, file: string): PendingDiskOperation<T> {
     const { diskFaults, world, index } = this.#incarnation.machine;
-    const { delays, latency } = this.#timing(operation);
-    const drawn = delays.below(2 ** 32);
+    const latency = world.disk[operation];
+    const drawn = this.#delaysOf(operation).below(2 ** 32);
     let delayUs = world.order?.diskLatencyUs?.(latency, drawn, index) ?? latency.sample(drawn);
     let error: unknown;
     if (diskFaults.length > 0) {
@@ -200,14 +193,14 @@ export class SimulatedDisk implements Disk {
     return new PendingDiskOperation(this.#incarnation, delayUs, error);
   }
 
-  #timing(operation: DiskOperation): Timing {
-    let timing = this.#timings.get(operation);
-    if (timing === undefined) {
+  #delaysOf(operation: DiskOperation): RandomStream {
+    let delays = this.#delays.get(operation);
+    if (delays === undefined) {
       const { world, id } = this.#incarnation.machine;
-      timing = { delays: world.choices.stream(`${id} disk ${operation}`), latency: world.disk[operation] };
-      this.#timings.set(operation, timing);
+      delays = world.choices.stream(`${id} disk ${operation}`);
+      this.#delays.set(operation, delays);
     }
-    return timing;
+    return delays;
   }
 }
 

@@ -483,6 +483,7 @@ class SimulatedClock implements Clock {
     const timer = new SimulatedTimer(incarnation, task, dueUs);
     if (!incarnation.alive) return timer;
     timer.handle = machine.schedule(machine.clock.virtualUs(ms), eventKind.timer, timer);
+    machine.world.waits(machine.index, ms, false);
     return timer;
   }
 }

@@ -39,8 +39,9 @@ export interface PacketFault {
 export interface Interception {
   matches(packet: Packet): boolean;
   readonly fate: 'lost' | 'delayed' | 'duplicated';
-  /** Of the packet, or of its copy. */
-  readonly delayUs: number;
+  /** Of the packet, or of its copy. Undefined if that waits until the fault ends. */
+  readonly delayUs: number | undefined;
+  waiting?: StoredPacket | undefined;
   isDone: boolean;
 }
 

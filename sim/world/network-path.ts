@@ -20,7 +20,7 @@ import { aspects, PacketDraws } from './packet-draws.ts';
 import type { NetworkSpec } from './spec.ts';
 
 export class NetworkPath {
-  readonly links: Links;
+  links: Links;
   readonly draws: PacketDraws;
   // The faults in force. `sim/world/faults` adds and removes them.
   readonly partitions: Partition[] = [];

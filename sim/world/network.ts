@@ -4,7 +4,13 @@
  */
 import type { Ratio } from '../../protocols/host.ts';
 import type { Link } from './link.ts';
-import { type BandwidthLimit, type Hold, oddsFor, type QueuePassage } from './link-faults.ts';
+import {
+  type BandwidthLimit,
+  type Hold,
+  type Interception,
+  oddsFor,
+  type QueuePassage,
+} from './link-faults.ts';
 import type { NetworkPath } from './network-path.ts';
 import { MessageKind, MessageKinds, type Packet } from './packet.ts';
 import { aspects, type LabelSuffix } from './packet-draws.ts';
@@ -37,6 +43,8 @@ export class Network {
   readonly #streams: MessageTransport | undefined;
   /** By machine: those of the last incarnation that has used a socket. */
   readonly #ports = new Map<number, Ports>();
+  /** Packets that were held right in front of their machine. No other fault stands in their way. */
+  readonly #released = new Set<Packet>();
   readonly #publishers = new Map<number, ReadonlySet<number>>();
 
   constructor(spec: NetworkSpec, context: NetworkContext) {
@@ -105,6 +113,7 @@ export class Network {
       this.#context.deliverAfter(loopbackUs, 0, packet);
       return;
     }
+    this.#context.departs(packet);
     const { path } = this;
     const ordinal = packet.kind.nextOrdinal(from, to);
     const hash = path.draws.hashOf(packet);
@@ -115,8 +124,9 @@ export class Network {
   /** Called when a packet reaches its machine. Returns false if the machine does not receive it, at least not now. */
   arrive(packet: Packet): boolean {
     const { path } = this;
-    if (path.interceptions.length > 0 && this.#isIntercepted(packet)) return false;
-    if ((path.partitions.length > 0 || path.holds.length > 0) && packet.from !== packet.to) {
+    const hasPassed = this.#released.size > 0 && this.#released.delete(packet);
+    if (!hasPassed && path.interceptions.length > 0 && this.#isIntercepted(packet)) return false;
+    if (!hasPassed && (path.partitions.length > 0 || path.holds.length > 0) && packet.from !== packet.to) {
       if (!this.wire.partitionsAtSend && this.wire.isStopped(packet)) {
         this.wire.lose(packet, 'cut');
         return false;
@@ -163,6 +173,14 @@ export class Network {
       const tie = order === 'in-order' ? 0 : draws.raw(packet, hash, aspects.release, index, suffix);
       this.#context.deliverAfter(Math.floor(index / releasedAtOnceMax), tie, packet, cause);
     }
+  }
+
+  /** Delivers the packet that waits for the end of an interception, if there is one. */
+  releaseIntercepted({ waiting }: Interception): void {
+    if (waiting === undefined) return;
+    this.#released.add(waiting.packet);
+    this.wire.enterOutbox(waiting.packet);
+    this.#context.deliverAfter(0, 0, waiting.packet, waiting.cause);
   }
 
   /** Delivers some of the packets that wait for a bandwidth limit earlier. */
@@ -265,12 +283,24 @@ export class Network {
     if (fault === undefined) return false;
     fault.isDone = true;
     if (fault.fate === 'lost') this.wire.lose(packet, 'lost');
+    else if (fault.delayUs === undefined) this.#setAside(packet, fault);
     else if (fault.fate === 'duplicated') this.#duplicate(packet, fault.delayUs, 0, undefined);
     else {
       this.#context.trace('held', packet.from, () => this.wire.describe(packet));
       this.#context.deliverAfter(fault.delayUs, 0, packet, this.#context.cause);
     }
     return fault.fate !== 'duplicated';
+  }
+
+  /** Keeps a packet, or a copy of it, until `releaseIntercepted`. */
+  #setAside(packet: Packet, fault: Interception): void {
+    const isCopy = fault.fate === 'duplicated';
+    if (isCopy) {
+      packet.hasCopy = true;
+      this.counters.duplicated += 1;
+    } else this.wire.leaveOutbox(packet);
+    fault.waiting = { packet, cause: this.#context.cause };
+    this.#context.trace(isCopy ? 'duplicated' : 'held', packet.from, () => this.wire.describe(packet));
   }
 
   #hold(packet: Packet, hold: Hold): void {

@@ -49,6 +49,8 @@ export interface CallConnection {
 export interface Call {
   /** Undefined for datagrams. */
   connection: CallConnection | undefined;
+  /** When it times out, in virtual microseconds. */
+  readonly timeoutAtUs: number;
   /** Returns false if the call was already settled. */
   loseConnection(wasOpen: boolean): boolean;
   /** Takes a reply, refusal or reset. Returns false if the call was already settled. */

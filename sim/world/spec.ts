@@ -234,6 +234,8 @@ export type Fault =
        * drops a copy. Default: false.
        */
       readonly once?: boolean;
+      /** With `once`: the packet, or its copy, waits until the fault ends instead of for `delay`. Default: false. */
+      readonly held?: boolean;
       /** With `once`: the sender of that packet. Default: any machine. */
       readonly from?: HostId;
     }

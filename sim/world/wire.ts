@@ -61,6 +61,8 @@ export interface NetworkContext {
    */
   deliverAfter(delayUs: number, tie: number, packet: Packet, cause?: number): EventHandle;
   /** Also for `inStackAfter`. Returns false if it is too late. */
+  /** A datagram is sent to another machine. */
+  departs(packet: Packet): void;
   cancelDelivery(delivery: EventHandle): boolean;
   /** Schedules a task of a machine's network stack. It does not wait for the program. */
   inStackAfter(delayUs: number, machine: number, task: () => void): EventHandle;

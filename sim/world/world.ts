@@ -25,6 +25,7 @@ import type {
 } from './events.ts';
 import type { SimulatedTimer } from './host.ts';
 import type { PendingDiskOperation } from './host-disk.ts';
+import { Links } from './link.ts';
 import { Machine } from './machine.ts';
 import type { Membership } from './membership.ts';
 import { Network } from './network.ts';
@@ -84,6 +85,12 @@ export interface Subscriber {
   event?(name: string, index: number): void;
   /** Like `WorldObserver.turn`. */
   turn?(machine: Machine): void;
+  /** Called with every datagram that a machine sends to another one. */
+  departure?(packet: Packet): void;
+  /** Called with the timeout of every call, and the length of every timer of a server. Those of clients are mostly pauses. */
+  wait?(us: number, isCall: boolean): void;
+  /** Called when a client calls an operation or learns its outcome. `hasValue`: whether there is an argument, or a result. */
+  operation?(client: number, stage: HostEventFields<'operation'>['stage'], hasValue: boolean): void;
   /** Called with every packet that a machine receives, before the program handles it. */
   arrival?(packet: Packet): void;
   /**
@@ -102,6 +109,12 @@ const uncertaintyUsDefault = 7_000;
 /** Machines boot at random times up to this. */
 const bootUsMax = 10_000;
 const noFields = () => ({});
+
+const diskSamplers = ({ read, write, sync }: DiskSpec): DiskSamplers => ({
+  read: createSampler(read),
+  write: createSampler(write),
+  sync: createSampler(sync),
+});
 
 export class World implements WorldContext, NetworkContext, EventHandler {
   readonly loop: Loop;
@@ -124,7 +137,7 @@ export class World implements WorldContext, NetworkContext, EventHandler {
   readonly clientMachines: readonly Machine[];
   /** The members of the cluster, if they can change. */
   readonly membership: Membership | undefined;
-  readonly disk: DiskSamplers;
+  disk: DiskSamplers;
   readonly diskTraits: DiskTraits;
   readonly ledger: DamageLedger;
   readonly hasRandomTies: boolean;
@@ -171,11 +184,7 @@ export class World implements WorldContext, NetworkContext, EventHandler {
     this.buggify =
       spec.buggify === undefined ? undefined : new Buggify(spec.buggify, choices, (site) => this.reach(site));
     this.hasTimeService = spec.clocks.service !== undefined;
-    this.disk = {
-      read: createSampler(spec.disk.read),
-      write: createSampler(spec.disk.write),
-      sync: createSampler(spec.disk.sync),
-    };
+    this.disk = diskSamplers(spec.disk);
     this.diskTraits = {
       capacityBytes: spec.disk.capacityBytes ?? Number.POSITIVE_INFINITY,
       atomicRenames: spec.disk.renames !== 'torn',
@@ -234,6 +243,12 @@ export class World implements WorldContext, NetworkContext, EventHandler {
   /** Runs until `loop.stop` is called, a limit is reached, or nothing is left to happen. */
   run(pump: Pump): Promise<Stop> {
     return this.loop.run(pump);
+  }
+
+  /** Gives links and disks other properties from now on. What is under way is not affected. */
+  reconfigure({ network, disk }: Pick<WorldSpec, 'network' | 'disk'>): void {
+    this.network.path.links = new Links(network, this.names);
+    this.disk = diskSamplers(disk);
   }
 
   /** Ends the servers of services. The world cannot run afterwards. */
@@ -364,6 +379,22 @@ export class World implements WorldContext, NetworkContext, EventHandler {
   receive(packet: Packet): boolean {
     this.arrived(packet);
     return this.machines[packet.to]!.receive(packet);
+  }
+
+  /** Tells the subscribers and the trace about an operation of a client. */
+  operates(client: number, operation: HostEventFields<'operation'>): void {
+    const { stage, value } = operation;
+    for (const subscriber of this.#subscribers) subscriber.operation?.(client, stage, value !== undefined);
+    this.trace('operation', client, () => operation);
+  }
+
+  departs(packet: Packet): void {
+    for (const subscriber of this.#subscribers) subscriber.departure?.(packet);
+  }
+
+  waits(index: number, ms: number, isCall: boolean): void {
+    if (!isCall && index >= this.serverMachines.length) return;
+    for (const subscriber of this.#subscribers) subscriber.wait?.(1000 * ms, isCall);
   }
 
   arrived(packet: Packet): void {

@@ -9,12 +9,13 @@ import { among, notation, writeTargets } from './notation.ts';
 export const packet = notation({
   kind: 'packet',
   about: 'links that lose, duplicate, delay, reorder or corrupt packets',
-  text: 'Affects all links from and to the targets, in addition to what `network` says. A machine drops corrupt packets that it receives; with `network: { checksums: false }` the program gets them, with one value changed. With `rare: true`, all of this happens to the first message of each kind on a link, and less and less often to later ones: an election may suffer, but few heartbeats do. With `once: true`, only the next packet that reaches a target is affected, even if it is already under way: it is lost, or delayed, or followed by a copy after `delay`.',
+  text: 'Affects all links from and to the targets, in addition to what `network` says. A machine drops corrupt packets that it receives; with `network: { checksums: false }` the program gets them, with one value changed. With `rare: true`, all of this happens to the first message of each kind on a link, and less and less often to later ones: an election may suffer, but few heartbeats do. With `once: true`, only the next packet that reaches a target is affected, even if it is already under way: it is lost, or delayed, or followed by a copy after `delay`. With `held: true` as well, the packet or its copy arrives when the fault ends, even across a partition.',
   examples: [
     '{ at: 2s, for: 3s, packet: { targets: minority, loss: 20%, duplicate: 5%, delay: 50ms } }',
     '{ at: 2s, for: 3s, packet: { targets: one, reorder: { odds: 30%, by: 20ms } } }',
     '{ at: 2s, for: 3s, packet: { targets: leader, corrupt: 5% } }',
     '{ at: 2s, packet: { targets: [n2], from: n1, once: true, loss: 100% } }',
+    '{ at: 2s, for: 1s, packet: { targets: [n2], once: true, held: true } }',
   ],
   schema: map({
     targets,
@@ -35,23 +36,28 @@ export const packet = notation({
         'The only kind of message that is affected, named as in traces: `append`, or `append answer` for its replies.',
       ),
     once: z.boolean().optional().describe('Whether only the next packet that reaches a target is affected.'),
+    held: z
+      .boolean()
+      .optional()
+      .describe('With `once`: whether the packet, or its copy, waits until the fault ends.'),
     from: hostId.optional().describe('With `once`: the sender of that packet.'),
   })
     .transform(
       whenValid((value, context): FaultOf<'packet'> => {
         const { loss, duplicate, delay, reorder, corrupt, reset } = value;
-        if (value.from !== undefined && value.once !== true) {
-          return reject(context, { code: 'conflict', message: 'from requires once: true' }, ['from']);
+        const single = (['from', 'held'] as const).find((key) => value[key] !== undefined);
+        if (single !== undefined && value.once !== true) {
+          return reject(context, { code: 'conflict', message: `${single} requires once: true` }, [single]);
         }
         const chances = [loss, duplicate, reorder?.odds, corrupt, reset];
-        const isIdle = chances.every((odds) => odds === undefined || odds[0] === 0);
+        const isIdle = !value.held && chances.every((odds) => odds === undefined || odds[0] === 0);
         if (!isIdle || delay.dist !== 'constant' || delay.valueUs > 0) return { kind: 'packet', ...value };
         const hint = 'add loss, duplicate, delay, reorder, corrupt or reset';
         return reject(context, { code: 'no-effect', message: 'this packet fault has no effect', hint });
       }),
     )
     .describe('Makes all links from and to the targets unreliable.'),
-  write: ({ targets, loss, duplicate, delay, reorder, corrupt, reset, rare, message, once, from }) => ({
+  write: ({ targets, loss, duplicate, delay, reorder, corrupt, reset, rare, message, once, held, from }) => ({
     targets: writeTargets(targets),
     loss: formatOdds(loss),
     duplicate: formatOdds(duplicate),
@@ -62,6 +68,7 @@ export const packet = notation({
     ...(rare && { rare }),
     ...(message !== undefined && { message }),
     ...(once && { once }),
+    ...(held && { held }),
     ...(from !== undefined && { from }),
   }),
   mentions: ({ targets, from }, path) => [

@@ -6,6 +6,7 @@ import { clientIds } from '../../scenario/hosts.ts';
 import { hostsIn, restrictedTo, withExistingHosts } from '../../scenario/hosts-named.ts';
 import type { Scenario } from '../../scenario/index.ts';
 import { readBackKinds } from '../../scenario/scenario.ts';
+import { rounded } from '../../scenario/units.ts';
 import type { Distribution, Fault, TimedFault } from '../../world/spec.ts';
 
 export interface ReductionContext {
@@ -125,13 +126,6 @@ function constantFor(distribution: Distribution): Distribution | undefined {
     case 'pareto':
       return { dist: 'constant', valueUs: rounded(distribution.scaleUs) };
   }
-}
-
-/** To two significant digits. */
-function rounded(us: number): number {
-  let unit = 1;
-  while (us / unit >= 100) unit *= 10;
-  return Math.round(us / unit) * unit;
 }
 
 /** Faults that are shorter or affect fewer machines. */

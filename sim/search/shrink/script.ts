@@ -7,7 +7,6 @@ import type { Outcome } from '../../run/outcome.ts';
 import { finalRestartLabel } from '../../run/read-back.ts';
 import type { Scenario, ScriptedOperation } from '../../scenario/index.ts';
 import { type ChosenSetting, withSettings } from '../../scenario/settings.ts';
-import { settingsOf } from '../seed.ts';
 
 /**
  * @param includesOperations false if the workload does not support scripts; its operations then stay random
@@ -18,16 +17,17 @@ export function toScript(
   scenario: Scenario,
   outcome: Outcome,
   includesOperations: boolean,
-  settings: readonly ChosenSetting[] = settingsOf(scenario, outcome),
+  settings: readonly ChosenSetting[] = outcome.record?.settings ?? [],
 ): Scenario {
   const { record } = outcome;
   if (record === undefined) throw new TypeError('only a recorded run can be written as a script');
-  const { nemesis: _, ...rest } = withSettings(scenario, settings);
+  const { nemesis: _, shortRunEvents: __, ...rest } = withSettings(scenario, settings);
   const { workload } = rest;
   const { readBack } = record;
   const operations = record.history.slice(0, readBack?.operationsBefore);
   return {
     ...rest,
+    ...record.phases,
     faults: record.faults.filter(({ label }) => label !== finalRestartLabel),
     ...(readBack && { readBack: readBack.kind }),
     // The operations of an existing script may have started later than it says, so they are not replaced.

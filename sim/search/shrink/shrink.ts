@@ -11,7 +11,7 @@ import type { Scenario, ScriptedOperation } from '../../scenario/index.ts';
 import { asRegression } from '../../scenario/regression.ts';
 import type { ChosenSetting } from '../../scenario/settings.ts';
 import type { TimedFault } from '../../world/spec.ts';
-import { parseSeed, settingsOf } from '../seed.ts';
+import { parseSeed } from '../seed.ts';
 import { type ShrinkBudget, Spending, shrinkBudgetDefault } from './budget.ts';
 import { minimal } from './minimal.ts';
 import {
@@ -139,7 +139,7 @@ class Search {
   readonly #options: ShrinkOptions;
   readonly #spending: Spending;
   /** What the seed has chosen, and the scripted run with some of it. */
-  readonly #settings: ChosenSetting[];
+  readonly #settings: readonly ChosenSetting[];
   readonly #scripted: (settings: readonly ChosenSetting[]) => Scenario;
   /** The smallest failure so far. */
   #best: Scenario;
@@ -174,7 +174,7 @@ class Search {
       options.nowMs,
       options.isStopped,
     );
-    this.#settings = settingsOf(scenario, outcome);
+    this.#settings = outcome.record?.settings ?? [];
     this.#scripted = (settings) =>
       asRegression(toScript(scenario, outcome, scriptsOperations, settings), check, options.catalogue);
     this.#best = this.#scripted(this.#settings);

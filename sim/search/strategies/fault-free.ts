@@ -21,6 +21,7 @@ export const faultFree: Strategy = {
   about: 'There are no random faults, and the network and the disks are as fast as they can be.',
   // An exploration makes its own seeds.
   appliesTo: () => false,
+  keepsDefaults: true,
   choices: ({ changes }) => ({ replay: { tape: changes, fallback: 'seeded' }, isZero: isEnvironment }),
   install(stage) {
     stage.world.order = new Postponements(stage.world);

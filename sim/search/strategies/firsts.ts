@@ -16,14 +16,21 @@ export const firsts: Strategy = {
   name: 'firsts',
   about: 'Like events, and faults follow the first event of a kind.',
   appliesTo: events.appliesTo,
-  install({ world, faults, nemesis }) {
+  install(stage) {
+    const { world, nemesis, phases } = stage;
     if (nemesis === undefined) return;
-    const aimed = new AimedFaults({ world, faults }, nemesis);
+    const aimed = new AimedFaults(stage, nemesis);
     aimed.start();
     aimed.kinds.atEachFirst(({ machine }) => {
       if (!world.choices.chance(oddsOfFirsts, 'fault after a first event')) return;
       world.at(world.nowUs + 1, () => aimed.strike(machine));
     });
+    // A stall that the next fault would end is only judged if there is no next fault.
+    phases.finishShortRun = () => {
+      const random = world.choices.stream('recovery after an event');
+      const pauseUs = 2 + random.below(Math.ceil(nemesis.typicalGapUs / 8));
+      aimed.kinds.afterEvent(random, () => phases.endSafetyAt(world.nowUs + pauseUs));
+    };
     const kind = nemesis.spec.faults.find(({ kind }) => kind === 'kill');
     if (kind === undefined) return;
     crashWithUnsyncedData(world, aimed.kinds, (machine, storage, label, interrupts) => {

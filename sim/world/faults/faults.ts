@@ -13,7 +13,7 @@ export type { FaultOptions } from './context.ts';
 /** A fault that was started. It may have ended since. */
 export interface StartedFault {
   /** The fault as a line of a script, which repeats it with the same seed. */
-  readonly line: ScriptedFault;
+  line: ScriptedFault;
   /** The machines that it affects. */
   readonly hosts: readonly HostId[];
   /** The machines that it takes down, pauses or cuts off. */
@@ -98,6 +98,13 @@ export class Faults implements SharedFaultState {
     started.endedUs = this.#world.nowUs;
     injection.undo();
     this.#world.traceWorld('heal', () => factsOf(started));
+  }
+
+  /** Ends a fault that was started without a length, and notes that in its line. Does nothing if it is no longer in force. */
+  endNow(started: StartedFault): void {
+    if (!this.#inForce.has(started)) return;
+    started.line = { ...started.line, forUs: this.#world.nowUs - started.line.atUs };
+    this.end(started);
   }
 
   /** Ends all faults and boots every machine that is down. */

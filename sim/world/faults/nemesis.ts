@@ -25,7 +25,7 @@ export interface PlannedFault extends FaultDraft {
 export class Nemesis {
   isStarted = false;
   /** When the safety phase ends: by then every fault has ended. */
-  readonly untilUs: number;
+  untilUs: number;
   readonly permissions: Permissions;
   readonly #world: World;
   readonly #faults: Faults;
@@ -57,12 +57,18 @@ export class Nemesis {
     const atUs = this.#world.nowUs + this.drawGapUs('nemesis every');
     if (atUs >= this.untilUs) return;
     this.#world.at(atUs, () => {
+      if (atUs >= this.untilUs) return;
       strike(this.draft());
       this.start(strike);
     });
   }
 
-  /** A typical time between two faults. */
+  /** The median time between two faults; at least 1. */
+  get typicalGapUs(): number {
+    return Math.max(1, this.#prepare().every.medianUs);
+  }
+
+  /** A random time between two faults. */
   drawGapUs(label: string): number {
     return this.#prepare().every.next(this.#world.choices.stream(label));
   }
@@ -120,7 +126,8 @@ export class Nemesis {
     // The program reads its files while the fault lasts.
     const crash: Fault = { kind: 'kill', targets: started.hosts, storage: permissions.storage('keep') };
     this.#world.at(nowUs + Math.floor(forUs / 2), () => {
-      this.#faults.start(crash, { label: `${label} kill`, forUs: Math.floor(forUs / 4), ...options });
+      if (this.#world.nowUs < this.untilUs)
+        this.#faults.start(crash, { label: `${label} kill`, forUs: Math.floor(forUs / 4), ...options });
     });
   }
 

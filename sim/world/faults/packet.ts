@@ -85,12 +85,20 @@ function intercept(fault: FaultOf<'packet'>, targets: readonly Machine[], contex
       (fault.from === undefined || fault.from === world.names[from]) &&
       (fault.message === undefined || fault.message === kind.name),
     fate,
-    delayUs: createSampler(fault.delay).next(world.choices.stream(`${options.label} delay`)),
+    delayUs: fault.held
+      ? undefined
+      : createSampler(fault.delay).next(world.choices.stream(`${options.label} delay`)),
     isDone: false,
+  };
+  const remove = addTo(world.network.path.interceptions, interception);
+  const end = () => {
+    remove();
+    world.network.releaseIntercepted(interception);
   };
   return {
     ...aimedAt(fault, targets),
-    undo: addTo(world.network.path.interceptions, interception),
+    undo: end,
+    ...(fault.held && { heal: end }),
     tookEffect: () => interception.isDone,
   };
 }

@@ -11,6 +11,12 @@ import { storageChoices } from './kill.ts';
 const groups: readonly Targets[] = ['minority', 'majority', 'all'];
 const anyServer: readonly Targets[] = ['one', 'ring', ...groups];
 
+/** Whether a nemesis has faults of this kind, and does not restrict them to other variants. */
+export function allowsFault({ faults }: NemesisSpec, kind: FaultKind, variant?: string): boolean {
+  const allowed = faults.find((one) => one.kind === kind);
+  return allowed !== undefined && (variant === undefined || (allowed.variants?.includes(variant) ?? true));
+}
+
 export class Permissions {
   readonly #spec: NemesisSpec;
   readonly #world: World;
@@ -21,10 +27,8 @@ export class Permissions {
     this.#world = world;
   }
 
-  /** Whether the scenario has faults of this kind, and does not restrict them to other variants. */
   allows(kind: FaultKind, variant?: string): boolean {
-    const allowed = this.#spec.faults.find((one) => one.kind === kind);
-    return allowed !== undefined && (variant === undefined || (allowed.variants?.includes(variant) ?? true));
+    return allowsFault(this.#spec, kind, variant);
   }
 
   /** Whether a kill may do this to a disk. Losing all unsynced data is one of the outcomes of every power loss. */

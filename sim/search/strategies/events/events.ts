@@ -4,6 +4,8 @@ import type { TurnPoint } from '../../../world/faults/context.ts';
 import type { FaultDraft, Nemesis, PlannedFault } from '../../../world/faults/nemesis.ts';
 import type { Machine } from '../../../world/machine.ts';
 import type { Fault, FaultOf } from '../../../world/spec.ts';
+import type { Timeouts } from '../../../world/timeouts.ts';
+import { nearTimeout, watchTimeouts } from '../aim.ts';
 import { EventKinds } from './event-kinds.ts';
 import { awaitMoment } from './kill-moments.ts';
 
@@ -23,10 +25,12 @@ export const quickUsMax = 10_000;
 
 export class AimedFaults {
   readonly kinds: EventKinds;
-  readonly #stage: Pick<Stage, 'world' | 'faults'>;
+  readonly #timeouts: Timeouts;
+  readonly #stage: Stage;
   readonly #nemesis: Nemesis;
 
-  constructor(stage: Pick<Stage, 'world' | 'faults'>, nemesis: Nemesis) {
+  constructor(stage: Stage, nemesis: Nemesis) {
+    this.#timeouts = watchTimeouts(stage);
     this.kinds = new EventKinds(stage.world);
     this.#stage = stage;
     this.#nemesis = nemesis;
@@ -65,7 +69,7 @@ export class AimedFaults {
   }
 
   #plan(draft: FaultDraft): PlannedFault {
-    const planned = this.#nemesis.plan(draft);
+    const planned = nearTimeout(this.#nemesis.plan(draft), this.#timeouts, this.#stage.world);
     const { fault, label } = planned;
     // Heartbeats hide what a late copy of a rare message would do.
     const isRare = fault.kind === 'packet' && this.#stage.world.choices.below(2, `${label} how`) === 1;

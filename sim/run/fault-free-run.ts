@@ -1,0 +1,51 @@
+/** Learns from a fault-free run how fast a protocol is, so that what the seeds draw suits it. */
+
+import type { Scenario } from '../scenario/index.ts';
+import type { Timescales } from '../scenario/timescales.ts';
+import { Timeouts } from '../world/timeouts.ts';
+import type { Run } from './build.ts';
+import { calmScenario } from './self/serial-run.ts';
+
+/** By scenario. It must only be shared by runs of the same programs. */
+export type TimescalesCache = WeakMap<Scenario, Timescales>;
+
+/** The run is looked at this often, and ends once so many operations have succeeded. */
+const stepUs = 500_000;
+const operationsMin = 10;
+const durationUsMax = 60_000_000;
+
+/** The scenario with the values that it has before any seed has drawn others. */
+export const faultFreeScenario = (scenario: Scenario): Scenario => ({
+  ...calmScenario(scenario),
+  durationUs: durationUsMax,
+  readBack: 'none',
+});
+
+/** Watches the run of a `faultFreeScenario`, and ends it as soon as it has seen enough. */
+export function observeTimescales({ world, recorder }: Run): () => Timescales {
+  const [timers, calls] = [new Timeouts(), new Timeouts()];
+  let startEvents = 0;
+  world.subscribe({
+    wait: (us, isCall) => (isCall ? calls : timers).note(us),
+    operation(_, stage) {
+      if (stage === 'ok') startEvents ||= world.event;
+    },
+  });
+  const look = () => {
+    const hasClients = recorder.history().length > 0 || world.nowUs <= stepUs;
+    if (recorder.ok >= operationsMin || !hasClients) world.loop.stop({ reason: 'interrupted' });
+    else world.at(world.nowUs + stepUs, look);
+  };
+  world.at(stepUs, look);
+  return () => {
+    const succeeded = recorder.history().filter(({ type }) => type === 'ok');
+    const latencies = succeeded.map(({ callUs = 0, returnUs }) => (returnUs ?? callUs) - callUs);
+    return {
+      timersUs: timers.all,
+      callTimeoutsUs: calls.all,
+      operationUs: latencies.sort((left, right) => left - right)[latencies.length >> 1] ?? 0,
+      startEvents,
+      operationEvents: (world.event - startEvents) / Math.max(succeeded.length, operationsMin),
+    };
+  };
+}

@@ -1,0 +1,81 @@
+/** When the safety phase and the recovery phase end. The loop pauses at both. */
+import type { Scenario } from '../scenario/index.ts';
+import type { Nemesis } from '../world/faults/nemesis.ts';
+import type { World } from '../world/world.ts';
+
+export class Phases {
+  /** Both are virtual times in microseconds. They can move forward during the run, but never back. */
+  safetyEndUs: number;
+  recoveryEndUs: number;
+  /** Is called once a short run has had its events, and ends the safety phase. A strategy may wait for a better moment. */
+  finishShortRun = (): void => this.endSafetyAt(this.#world.nowUs + 2);
+  readonly #shortRunEvents: number | undefined;
+  /** Is called a microsecond before the safety phase ends. */
+  #atLastMoment: (() => void) | undefined;
+  readonly #world: World;
+  readonly #nemesis: Nemesis | undefined;
+
+  constructor(
+    world: World,
+    nemesis: Nemesis | undefined,
+    { durationUs, recoveryUs, shortRunEvents }: Scenario,
+  ) {
+    this.#shortRunEvents = shortRunEvents;
+    this.#world = world;
+    this.#nemesis = nemesis;
+    this.safetyEndUs = durationUs;
+    this.recoveryEndUs = durationUs + recoveryUs;
+  }
+
+  get lengths(): Pick<Scenario, 'durationUs' | 'recoveryUs'> {
+    return { durationUs: this.safetyEndUs, recoveryUs: this.recoveryEndUs - this.safetyEndUs };
+  }
+
+  /** To be called before the first event, so that the ends precede what programs schedule for the same instants. */
+  schedule(atLastMoment: (() => void) | undefined): void {
+    this.#atLastMoment = atLastMoment;
+    this.#scheduleSafetyEnd();
+    const events = this.#shortRunEvents;
+    if (events !== undefined) {
+      this.#afterEvents(events, () => this.finishShortRun());
+      this.#afterEvents(2 * events, () => this.endSafetyAt(this.#world.nowUs + 2));
+    }
+    const endUs = this.recoveryEndUs;
+    this.#world.at(endUs, () => endUs === this.recoveryEndUs && this.#pause());
+  }
+
+  /** Ends the safety phase at this time, unless it ends earlier anyway. The recovery phase becomes longer by as much. */
+  endSafetyAt(atUs: number): void {
+    if (atUs >= this.safetyEndUs - 1) return;
+    this.safetyEndUs = atUs;
+    if (this.#nemesis !== undefined) this.#nemesis.untilUs = atUs;
+    this.#scheduleSafetyEnd();
+  }
+
+  endRecoveryNow(): void {
+    this.recoveryEndUs = this.#world.nowUs;
+    this.#pause();
+  }
+
+  /** Looks about as often as faults occur. */
+  #afterEvents(events: number, task: () => void): void {
+    const world = this.#world;
+    if (world.nowUs >= this.safetyEndUs) return;
+    if (world.event >= events) task();
+    else world.at(world.nowUs + this.#nemesis!.typicalGapUs, () => this.#afterEvents(events, task));
+  }
+
+  #scheduleSafetyEnd(): void {
+    const [endUs, atLastMoment] = [this.safetyEndUs, this.#atLastMoment];
+    const unlessMoved = (task: () => void) => () => endUs === this.safetyEndUs && task();
+    if (atLastMoment !== undefined) this.#world.at(endUs - 1, unlessMoved(atLastMoment));
+    this.#world.at(
+      endUs,
+      unlessMoved(() => this.#pause()),
+    );
+  }
+
+  #pause(): void {
+    this.#world.loop.stop({ reason: 'paused' });
+  }
+}

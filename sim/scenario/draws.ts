@@ -1,0 +1,269 @@
+/**
+ * Draws the settings that a scenario leaves open. Most seeds get a short run in which much happens: few machines and keys, messages
+ * that take a good part of a timeout, and a fault every few operations. Such runs are cheap, and most bugs need no more. All times are
+ * multiples of the protocol's own.
+ *
+ * If all settings were drawn independently, hardly any seed would have all that a race needs. So some runs are *contended*: a few
+ * clients keep using one key on the smallest cluster.
+ */
+import type { OptionTable } from '../../protocols/options.ts';
+import type { Protocol } from '../../protocols/protocol.ts';
+import type { Choices, Odds } from '../kernel/choices.ts';
+import { medianUs } from '../world/distribution.ts';
+import { allowsFault } from '../world/faults/permissions.ts';
+import type { Distribution } from '../world/spec.ts';
+import { alternativesOf, countsOf } from './alternatives.ts';
+import { type Catalogue, entryOf } from './catalogue.ts';
+import { writeOption } from './options.ts';
+import type { Changes, Scenario, TemporarySetting } from './scenario.ts';
+import { type ChosenSetting, createSetting } from './settings.ts';
+import { type Timescales, weightedTimeouts } from './timescales.ts';
+import { formatOdds, rounded } from './units.ts';
+import { writeDistribution, writeReorder } from './write-values.ts';
+
+interface DrawOptions {
+  readonly catalogue: Catalogue;
+  /** Without them, all times keep their defaults. */
+  readonly timescales: Timescales | undefined;
+  /** The odds of a contended run. */
+  readonly contention: Odds;
+}
+
+/** The settings of one seed that differ from the defaults. */
+export function drawSettings(scenario: Scenario, choices: Choices, options: DrawOptions): ChosenSetting[] {
+  return scenario.open === undefined ? [] : new Draws(scenario, choices, options).all();
+}
+
+/** The scale of a run, in microseconds. */
+interface Pace {
+  /** The timeout to which faults are related. */
+  readonly timeoutUs: number;
+  /** The time into which a few round trips and syncs must fit, or nothing would ever succeed. */
+  readonly patienceUs: number;
+  /** How long a typical message takes, and a typical operation. */
+  readonly latencyUs: number;
+  readonly operationUs: number;
+}
+
+/** One seed in so many keeps the default of all times, which makes a long, quiet run. */
+const longSeeds = 32;
+/** About the most operations and faults of a run whose length the scenario has fixed. */
+const operationsMax = 1000;
+const faultsMax = 100;
+/** A scenario may have no latency at all. */
+const operationUsMin = 1000;
+
+/** The first value of each list is the default, or the mildest one. */
+class Draws {
+  readonly #scenario: Scenario;
+  readonly #choices: Choices;
+  readonly #options: DrawOptions;
+  readonly #protocol: Protocol;
+  readonly #isContended: boolean;
+  readonly #settings: ChosenSetting[] = [];
+
+  constructor(scenario: Scenario, choices: Choices, options: DrawOptions) {
+    this.#scenario = scenario;
+    this.#choices = choices;
+    this.#options = options;
+    this.#protocol = entryOf('protocol', options.catalogue.protocols, scenario.protocol);
+    this.#isContended = choices.chance(options.contention, 'draw contention');
+  }
+
+  all(): ChosenSetting[] {
+    const { timescales } = this.#options;
+    this.#drawSystem();
+    const clients = this.#drawWorkload();
+    this.#drawKinds();
+    const isShort = timescales !== undefined && this.#below('length', longSeeds) > 0;
+    const pace = isShort ? this.#drawPace(timescales) : this.#usualPace();
+    if (isShort) {
+      this.#drawRate(pace, this.#drawDensity(pace), clients);
+      this.#drawLength(pace, timescales);
+    }
+    this.#drawDisks(pace);
+    this.#drawLinks(pace);
+    return this.#settings;
+  }
+
+  #drawSystem(): void {
+    const { roles, options } = this.#protocol;
+    for (const [name, role] of Object.entries(roles)) {
+      const counts = [role.count, ...countsOf(role)];
+      const count = this.#isContended
+        ? Math.min(...counts.filter((one) => one >= Math.min(3, role.count)))
+        : this.#pick(`nodes.${name}`, counts);
+      if (count !== role.count) this.#set(`nodes.${name}`, count, { nodes: { [name]: count } });
+    }
+    // Some seeds combine many changes, and some have none.
+    this.#drawOptions('options', options, this.#below('options', 5), (values) => ({ options: values }));
+  }
+
+  /** Returns the number of clients. */
+  #drawWorkload(): number {
+    const { workload } = this.#scenario;
+    const clients = this.#pick(
+      'workload.clients',
+      this.#isContended ? [3, 4] : [workload.clients, 1, 2, 3, 3, 4, 8],
+    );
+    if (clients !== workload.clients) this.#set('workload.clients', clients, { workload: { clients } });
+    const keys = this.#isContended ? 1 : this.#pick('workload.keys', [workload.keys, 1, 1, 2, 2, 3, 12]);
+    if (keys !== workload.keys) this.#set('workload.keys', keys, { workload: { keys } });
+    const { options } = entryOf('workload', this.#options.catalogue.workloads, workload.type);
+    const quarters = this.#pick('workload', [0, 1, 3]);
+    this.#drawOptions('workload', options, quarters, (values) => ({ workload: { options: values } }));
+    return this.#isOpen('workload.clients') ? clients : workload.clients;
+  }
+
+  /** @param quarters the share of the options that change */
+  #drawOptions(
+    section: string,
+    table: OptionTable,
+    quarters: number,
+    changesFor: (values: Scenario['options']) => Changes,
+  ): void {
+    for (const [name, option] of Object.entries(table)) {
+      const path = `${section}.${name}`;
+      if (!this.#isOpen(path) || this.#below(path, 4) < 4 - quarters) continue;
+      const value = this.#pick(path, alternativesOf(option));
+      this.#set(path, writeOption(option, value), changesFor({ [name]: value }));
+    }
+  }
+
+  /** Swarm testing (Groce et al., ISSTA 2012). A kind of weight 0 is still allowed, so that strategies may aim it at rare moments. */
+  #drawKinds(): void {
+    if (!this.#isOpen('nemesis.swarm')) return;
+    const faults = this.#scenario.nemesis!.faults.map((kind) => {
+      // Many protocols never read a clock.
+      const factor = this.#pick(`weight of ${kind.kind}`, [1, 0, 0, kind.kind === 'clock' ? 0 : 3]);
+      return { ...kind, weight: kind.weight * factor };
+    });
+    const kinds = faults.filter(({ weight }) => weight > 0).map(({ kind }) => kind);
+    if (kinds.length > 0)
+      this.#settings.push(createSetting('nemesis.faults', kinds, { nemesis: { faults } }));
+  }
+
+  #usualPace(): Pace {
+    const latencyUs = medianUs(this.#scenario.network.latency);
+    return { timeoutUs: 200_000, patienceUs: 100_000, latencyUs, operationUs: 10 * latencyUs };
+  }
+
+  #drawPace(timescales: Timescales): Pace {
+    const usualUs = Math.max(1, medianUs(this.#scenario.network.latency));
+    const timeoutUs = this.#pick(
+      'timeout',
+      weightedTimeouts(timescales, this.#scenario, this.#protocol.options),
+    );
+    const patienceUs = Math.min(timeoutUs, timescales.callTimeoutsUs[0] ?? timeoutUs);
+    const latencyUs = this.#isOpen('network.latency') ? this.#drawLatency(timeoutUs, patienceUs) : usualUs;
+    // About half of the time of an operation was spent on the network.
+    const operationUs = Math.max(
+      operationUsMin,
+      latencyUs,
+      (timescales.operationUs * (1 + latencyUs / usualUs)) / 2,
+    );
+    return { timeoutUs, patienceUs, latencyUs, operationUs };
+  }
+
+  /** Returns the typical latency. */
+  #drawLatency(timeoutUs: number, patienceUs: number): number {
+    const meanUs = rounded(patienceUs / this.#pick('network.latency', [100, 30, 30, 16, 16, 8]));
+    const latency = this.#pick<Distribution>('network.latency', [
+      { dist: 'uniform', minUs: Math.round(meanUs / 2), maxUs: Math.round((3 * meanUs) / 2) },
+      { dist: 'exponential', meanUs },
+      { dist: 'exponential', meanUs },
+      // One message in a hundred is later than a timeout.
+      { dist: 'lognormal', medianUs: Math.round(meanUs / 2), p99Us: timeoutUs, maxUs: 4 * timeoutUs },
+    ]);
+    this.#setTemporarily('network.latency', writeDistribution(latency), { network: { latency } });
+    return meanUs;
+  }
+
+  /** Returns the typical time between two faults. */
+  #drawDensity({ timeoutUs, operationUs }: Pace): number {
+    const unitUs = this.#isContended ? Math.min(timeoutUs, 4 * operationUs) : timeoutUs;
+    const leastUs = this.#isOpen('duration') ? 0 : this.#scenario.durationUs / faultsMax;
+    const meanUs = rounded(
+      Math.max(leastUs, unitUs * this.#pick('nemesis.every', [2, 1, 1, 0.5, 0.5, 0.25])),
+    );
+    const every = { dist: 'exponential', meanUs } as const;
+    this.#set('nemesis.every', writeDistribution(every), { nemesis: { every } });
+    const gapUs = this.#isOpen('nemesis.every') ? meanUs : medianUs(this.#scenario.nemesis!.every);
+    const lasts = {
+      dist: 'exponential',
+      meanUs: rounded(gapUs * this.#pick('nemesis.lasts', [1, 0.5, 1, 2])),
+    } as const;
+    this.#set('nemesis.lasts', writeDistribution(lasts), { nemesis: { lasts } });
+    return gapUs;
+  }
+
+  #drawRate({ operationUs }: Pace, gapUs: number, clients: number): void {
+    const perUs = this.#isContended
+      ? (clients * this.#pick('workload.rate', [0.5, 1, 2])) / operationUs
+      : this.#pick('workload.rate', [2, 4, 8, 8, 16]) / Math.max(1, gapUs);
+    const perUsMax = this.#isOpen('duration') ? 1 : operationsMax / this.#scenario.durationUs;
+    const rate = Math.max(1, rounded(1_000_000 * Math.min(perUs, perUsMax)));
+    this.#setTemporarily('workload.rate', rate, { workload: { rate } });
+  }
+
+  /** Counting events instead of time gives all runs a similar cost, whether they are busy or wait for timeouts. */
+  #drawLength({ timeoutUs }: Pace, { startEvents, operationEvents }: Timescales): void {
+    const shortRunEvents = rounded(
+      startEvents + operationEvents * this.#pick('duration', [32, 32, 64, 64, 128]),
+    );
+    const durationUs = Math.max(this.#scenario.durationUs, 16 * timeoutUs);
+    this.#set('duration', `${shortRunEvents} events`, { durationUs, shortRunEvents });
+  }
+
+  /** A restart is only instant if the disk is much faster than the network. An early answer only matters if it is slower. */
+  #drawDisks({ patienceUs, latencyUs }: Pace): void {
+    const factor = this.#pick('disk.sync', [0, 0, 0, 0.05, 0.05, 0.05, 1, 4]);
+    if (factor === 0) return;
+    const sync = {
+      dist: 'exponential',
+      meanUs: rounded(Math.min(factor * latencyUs, patienceUs / 8)),
+    } as const;
+    this.#setTemporarily('disk.sync', writeDistribution(sync), { disk: { sync } });
+  }
+
+  /** Links only do all the time what the nemesis may make them do for a while. */
+  #drawLinks({ timeoutUs, operationUs }: Pace): void {
+    if (this.#below('network.partitions', 3) === 2)
+      this.#set('network.partitions', 'send', { network: { partitions: 'send' } });
+    const oddsOf = (path: string, variant: string, tenths: readonly number[]): Odds | undefined => {
+      const hits = allowsFault(this.#scenario.nemesis!, 'packet', variant) ? this.#pick(path, tenths) : 0;
+      return hits === 0 ? undefined : [hits, 10];
+    };
+    const loss = oddsOf('network.loss', 'loss', [0, 0, 0, 0, 0, 0, 1, 2]);
+    if (loss) this.#setTemporarily('network.loss', formatOdds(loss), { network: { loss } });
+    const duplicate = oddsOf('network.duplicate', 'duplicate', [0, 0, 0, 0, 0, 0, 2, 6]);
+    if (duplicate)
+      this.#setTemporarily('network.duplicate', formatOdds(duplicate), { network: { duplicate } });
+    const odds = oddsOf('network.reorder', 'delay', this.#isContended ? [0, 0, 1, 3, 3] : [0, 0, 0, 0, 1, 3]);
+    if (odds === undefined) return;
+    const meanUs = rounded(this.#pick('network.reorder', [timeoutUs, 2 * operationUs, 2 * operationUs]));
+    const reorder = { odds, by: { dist: 'exponential', meanUs } } as const;
+    this.#setTemporarily('network.reorder', writeReorder(reorder), { network: { reorder } });
+  }
+
+  #isOpen(path: string): boolean {
+    return this.#scenario.open!.includes(path);
+  }
+
+  #below(label: string, limit: number): number {
+    return this.#choices.below(limit, `draw ${label}`);
+  }
+
+  #pick<T>(label: string, values: readonly T[]): T {
+    return values[this.#below(label, values.length)]!;
+  }
+
+  /** Does nothing unless the setting is open. */
+  #set(path: string, written: unknown, changes: Changes): void {
+    if (this.#isOpen(path)) this.#settings.push(createSetting(path, written, changes));
+  }
+
+  #setTemporarily(path: TemporarySetting, written: unknown, changes: Changes): void {
+    this.#set(path, written, { temporary: { [path]: true }, ...changes });
+  }
+}

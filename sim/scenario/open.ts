@@ -1,0 +1,83 @@
+/** Which settings a scenario leaves open, for each seed to draw. `draws.ts` has their values. */
+import type { OptionTable } from '../../protocols/options.ts';
+import { alternativesOf, countsOf } from './alternatives.ts';
+import type { Catalogue } from './catalogue.ts';
+import { ownModel } from './own-model.ts';
+import type { Scenario } from './scenario.ts';
+import { type DataMap, isMap } from './source.ts';
+
+/** Whether a scenario gets random faults without asking for them: it does not say what happens in any other way. */
+export function impliesNemesis(written: DataMap): boolean {
+  const hasScript = isMap(written.workload) && 'script' in written.workload;
+  return !hasScript && !['nemesis', 'machines', 'faults', 'regression'].some((key) => key in written);
+}
+
+/** The paths, as for `--set`, of the settings that could be drawn and that the file neither gives nor varies. */
+export function openSettings(scenario: Scenario, written: DataMap, catalogue: Catalogue): string[] {
+  const varied = Object.keys(isMap(written.vary) ? written.vary : {});
+  const isGiven = (path: string) =>
+    isWritten(written, path.split('.')) || varied.some((own) => `${path}.`.startsWith(`${own}.`));
+  // A list of kinds says what is allowed. Only together with `every` does it describe each run.
+  const isKindsGiven = isGiven('nemesis.swarm') || (isGiven('nemesis.faults') && isGiven('nemesis.every'));
+  return drawableSettings(scenario, catalogue).filter((path) =>
+    path === 'nemesis.swarm' ? !isKindsGiven : !isGiven(path),
+  );
+}
+
+/** A value that is not a map gives everything below it: `nodes: 3`. */
+function isWritten(data: unknown, [key, ...rest]: readonly string[]): boolean {
+  if (key === undefined || !isMap(data)) return data !== undefined;
+  return isWritten(data[key], rest);
+}
+
+/** The paths of the settings that seeds would draw if the scenario gave none of them. */
+export function drawableSettings(scenario: Scenario, catalogue: Catalogue): string[] {
+  if (!isSearch(scenario, catalogue)) return [];
+  const { network, workload } = scenario;
+  const { roles, options } = catalogue.protocols.get(scenario.protocol)!;
+  const sizes = Object.keys(roles).filter((name) => countsOf(roles[name]!).length > 0);
+  const names = (section: string, own: readonly string[]) => own.map((name) => `${section}.${name}`);
+  const varying = (table: OptionTable) =>
+    Object.keys(table).filter((name) => alternativesOf(table[name]!).length > 0);
+  const hasOneLatency = network.links.length === 0 && network.between === undefined;
+  const hasClients = workload.clients > 0;
+  return [
+    ...(namesMachines(scenario)
+      ? []
+      : [...names('nodes', sizes), ...(hasClients ? ['workload.clients'] : [])]),
+    ...names('options', varying(options)),
+    ...(scenario.faults.length > 0 ? [] : ['duration']),
+    ...names('network', [
+      ...(hasOneLatency ? ['latency'] : []),
+      'loss',
+      'duplicate',
+      'reorder',
+      'partitions',
+    ]),
+    'disk.sync',
+    ...(hasClients ? ['workload.rate', 'workload.keys'] : []),
+    ...names('workload', varying(catalogue.workloads.get(workload.type)!.options)),
+    ...names('nemesis', ['swarm', 'every', 'lasts']),
+  ];
+}
+
+/**
+ * Whether a scenario is a random search for failures of a protocol. Others describe one system, one course of events or one
+ * measurement, and the settings that they leave out have their defaults.
+ */
+function isSearch(scenario: Scenario, { checks }: Catalogue): boolean {
+  const { nemesis, machines, workload, regression, protocol } = scenario;
+  const measuresTime = scenario.checks.some(({ name }) => checks.get(name)!.needsLoad);
+  const isScripted = workload.script !== undefined || regression !== undefined;
+  const runsPrograms = machines !== undefined || protocol.endsWith('#maelstrom');
+  return (
+    nemesis !== undefined && !measuresTime && !isScripted && !runsPrograms && workload.model !== ownModel
+  );
+}
+
+/** Timed faults count as naming them: they are written for a cluster of one size. */
+const namesMachines = ({ network, core, faults, nemesis }: Scenario): boolean =>
+  faults.length > 0 ||
+  network.links.length > 0 ||
+  network.regions !== undefined ||
+  [core, ...(nemesis?.targets ?? [])].some((targets) => typeof targets !== 'string');

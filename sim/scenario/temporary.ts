@@ -1,0 +1,29 @@
+/**
+ * Settings that only apply to the safety phase. A protocol must be safe under any latency and load, but it can only be expected to make
+ * progress once they are moderate (Dwork, Lynch and Stockmeyer, *Consensus in the Presence of Partial Synchrony*, JACM 1988).
+ */
+import type { Scenario } from './scenario.ts';
+import { scenarioFile } from './schema.ts';
+
+const { shape } = scenarioFile;
+const defaults = {
+  network: shape.network.parse({}),
+  disk: shape.disk.parse({}),
+  workload: shape.workload.parse({}),
+};
+
+/** What links, disks and clients do in the recovery phase. */
+export function recoverySettings(scenario: Scenario): Pick<Scenario, 'network' | 'disk' | 'workload'> {
+  const { temporary = {}, network, disk, workload } = scenario;
+  return {
+    network: {
+      ...network,
+      ...(temporary['network.latency'] && { latency: defaults.network.latency }),
+      ...(temporary['network.loss'] && { loss: defaults.network.loss }),
+      ...(temporary['network.duplicate'] && { duplicate: defaults.network.duplicate }),
+      ...(temporary['network.reorder'] && { reorder: defaults.network.reorder }),
+    },
+    disk: { ...disk, ...(temporary['disk.sync'] && { sync: defaults.disk.sync }) },
+    workload: { ...workload, ...(temporary['workload.rate'] && { rate: defaults.workload.rate }) },
+  };
+}

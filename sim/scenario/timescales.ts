@@ -1,0 +1,41 @@
+/** How fast a protocol is. What seeds draw is scaled to it. */
+import type { OptionTable } from '../../protocols/options.ts';
+import { medianUs } from '../world/distribution.ts';
+import type { Scenario } from './scenario.ts';
+import { rounded } from './units.ts';
+
+/** What a fault-free run has shown. All times are in microseconds, and lists begin with the shortest. */
+export interface Timescales {
+  /** The timers that servers have set: heartbeats, elections, leases. */
+  readonly timersUs: readonly number[];
+  /** How long servers and clients were willing to wait for replies. */
+  readonly callTimeoutsUs: readonly number[];
+  /** The median latency of an operation, which is a few round trips. */
+  readonly operationUs: number;
+  /** The number of events until the first operation succeeded, and for each further one. */
+  readonly startEvents: number;
+  readonly operationEvents: number;
+}
+
+const timedSettings = ['duration', 'network.latency', 'workload.rate', 'nemesis.every', 'nemesis.lasts'];
+
+/** Whether the scenario leaves a setting open that depends on them. */
+export const needsTimescales = ({ open = [] }: Scenario): boolean =>
+  open.some((path) => timedSettings.includes(path));
+
+/** The timeouts of a protocol, each as often as it should be drawn: long ones make dull runs. Never empty. */
+export function weightedTimeouts(timescales: Timescales, scenario: Scenario, table: OptionTable): number[] {
+  const { timersUs, callTimeoutsUs, operationUs } = timescales;
+  // A server that polls its clock sets no timer for its timeouts, but they may be options.
+  const optionsUs = Object.keys(table)
+    .filter((name) => table[name]!.type === 'duration')
+    .map((name) => 1000 * Number(scenario.options[name]));
+  // The shortest timer is the heartbeat, and nothing is decided when one is missed.
+  const heartbeatUs = timersUs.length > 1 ? timersUs[0]! : 0;
+  const lowestUs = Math.max(heartbeatUs, 8 * medianUs(scenario.network.latency));
+  const all = [...timersUs, ...callTimeoutsUs, ...optionsUs].filter((us) => us > lowestUs);
+  const distinct = [...new Set(all.map(rounded))].sort((left, right) => left - right);
+  const [shortestUs = rounded(10 * Math.max(10_000, operationUs))] = distinct;
+  const weightOf = (us: number) => (us <= 4 * shortestUs ? 4 : us <= 16 * shortestUs ? 1 : 0);
+  return [shortestUs, ...distinct.flatMap((us) => Array.from({ length: weightOf(us) }, () => us))];
+}

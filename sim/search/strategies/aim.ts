@@ -1,0 +1,57 @@
+/** What several strategies use to aim faults: the timeouts of the protocol, its acknowledgments, and restarts that take no time. */
+import type { Stage } from '../../run/strategy.ts';
+import type { Nemesis, PlannedFault } from '../../world/faults/nemesis.ts';
+import type { Machine } from '../../world/machine.ts';
+import type { FaultOf } from '../../world/spec.ts';
+import { Timeouts } from '../../world/timeouts.ts';
+import type { World } from '../../world/world.ts';
+import { killOf } from './events/kill-moments.ts';
+
+/** Learns timeouts while the run goes on, so that they include those which a seed has drawn, and those which only follow a fault. */
+export function watchTimeouts({ world, scenario }: Pick<Stage, 'world' | 'scenario'>): Timeouts {
+  const timeouts = new Timeouts();
+  // The timers of ordinary programs are mostly those of their libraries.
+  if (scenario.machines === undefined) world.subscribe({ wait: (us) => timeouts.note(us) });
+  return timeouts;
+}
+
+/** Makes every other fault end, or delay its packets, just before or after a timeout. */
+export function nearTimeout(planned: PlannedFault, timeouts: Timeouts, { choices }: World): PlannedFault {
+  const random = choices.stream(`${planned.label} aim`);
+  if (random.below(2) === 0) return planned;
+  const { fault } = planned;
+  const lastsUs = timeouts.near(planned.lastsUs, random);
+  const delays = fault.kind === 'packet' && fault.delay.dist !== 'constant' && lastsUs !== planned.lastsUs;
+  if (!delays) return { ...planned, lastsUs };
+  // A round trip is delayed twice.
+  const delay = { dist: 'uniform', minUs: Math.round(lastsUs / 4), maxUs: lastsUs } as const;
+  return { ...planned, lastsUs, fault: { ...fault, delay } };
+}
+
+/**
+ * Kills a machine after the current turn and boots it at once, if the nemesis may. No timeout expires and no message is lost, so the
+ * others go on as if it still knew everything.
+ */
+export function restartInstantly(machine: Machine, label: string, nemesis: Nemesis, world: World): void {
+  const { permissions } = nemesis;
+  if (!permissions.allows('kill') || !permissions.mayStrike(machine)) return;
+  const kind = { kind: 'kill', weight: 1 } as const;
+  const kill = nemesis.drawFault({ label, kind }) as FaultOf<'kill'>;
+  const storage = kill.storage === 'lose-unsynced' ? 'lose-all' : kill.storage;
+  world.at(world.nowUs + 1, () => {
+    if (machine.up) nemesis.begin({ label, kind, fault: killOf(kill, [machine], storage), lastsUs: 1 });
+  });
+}
+
+/** Calls `task` whenever a client learns that an operation with an argument has succeeded; or any operation, if none has one. */
+export function onAcknowledgedWrite(world: World, task: () => void): void {
+  const isWriting = new Map<number, boolean>();
+  let hasWrites = false;
+  world.subscribe({
+    operation(client, stage, hasValue) {
+      if (stage === 'invoke') isWriting.set(client, hasValue);
+      hasWrites ||= stage === 'invoke' && hasValue;
+      if (stage === 'ok' && (isWriting.get(client) || !hasWrites)) task();
+    },
+  });
+}

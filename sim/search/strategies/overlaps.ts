@@ -1,0 +1,72 @@
+/**
+ * Leaves two quorums at a time that overlap in one machine, and keeps restarting that one. Usually several machines know of each promise
+ * and each write, so it hardly matters if one of them forgets. Here everything depends on it.
+ */
+import type { HostId } from '../../../protocols/host.ts';
+import type { Stage, Strategy } from '../../run/strategy.ts';
+import { createSampler } from '../../world/distribution.ts';
+import type { Nemesis } from '../../world/faults/nemesis.ts';
+import { allowsFault } from '../../world/faults/permissions.ts';
+import { restartInstantly } from './aim.ts';
+import { replicasAmong } from './majorities.ts';
+
+export const overlaps: Strategy = {
+  name: 'overlaps',
+  about: 'Two quorums overlap in one machine, which keeps restarting.',
+  appliesTo: ({ nemesis, machines }) =>
+    machines === undefined &&
+    nemesis !== undefined &&
+    allowsFault(nemesis, 'kill') &&
+    allowsFault(nemesis, 'partition', 'bridge'),
+  contention: [3, 4],
+  isFavoured: true,
+  install(stage) {
+    const { world, scenario, nemesis } = stage;
+    if (nemesis === undefined) return;
+    const replicas = replicasAmong(world.servers);
+    if (!overlaps.appliesTo(scenario) || replicas.length < 3) return nemesis.start();
+    keepBridging(stage, nemesis, replicas);
+    // Other faults mostly keep both quorums from working, or use up the budget for the restarts.
+    const quarters = world.choices.below(2, 'overlaps with other faults');
+    nemesis.start((draft) => {
+      const isSuitable =
+        draft.kind.kind !== 'partition' && world.choices.below(4, `${draft.label} skipped`) < quarters;
+      if (isSuitable) nemesis.begin(nemesis.plan(draft));
+    });
+  },
+};
+
+/** A bridge lasts as long as so many faults of the nemesis. */
+const faultsPerBridge = 4;
+
+/** Splits the replicas again and again into two sides that only reach the machine in the middle; or two, if their number is even. */
+function keepBridging({ world, faults }: Stage, nemesis: Nemesis, replicas: readonly HostId[]): void {
+  const random = world.choices.stream('overlaps');
+  const splitsClients = random.below(2) === 1;
+  const size = Math.floor((replicas.length - 1) / 2);
+  let middle: readonly HostId[] = [];
+  const bridge = (count: number) => {
+    const label = `overlap ${count}`;
+    const how = world.choices.stream(`${label} how`);
+    const order = how.shuffled(replicas);
+    const groups = [order.slice(0, size), order.slice(size, 2 * size)];
+    middle = order.slice(2 * size);
+    if (splitsClients) for (const { id } of world.clientMachines) how.pick(groups).push(id);
+    const lastsUs = 1 + faultsPerBridge * createSampler(nemesis.spec.lasts).next(how);
+    faults.start({ kind: 'partition', shape: 'groups', groups }, { label, forUs: lastsUs });
+    world.at(world.nowUs + lastsUs, () => world.nowUs < nemesis.untilUs && bridge(count + 1));
+  };
+  world.at(1, () => bridge(1));
+
+  // Right after it has told somebody something.
+  const odds = [1, random.pick([3, 8, 24])] as const;
+  let restarts = 0;
+  world.subscribe({
+    departure({ from }) {
+      const machine = world.machines[from]!;
+      if (!middle.includes(machine.id) || !random.chance(odds)) return;
+      restarts += 1;
+      restartInstantly(machine, `overlap restart ${restarts}`, nemesis, world);
+    },
+  });
+}
