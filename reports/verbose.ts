@@ -46,10 +46,17 @@ function details(result: Result, style: Style): string[] {
 }
 
 function about({ scenario, sweep }: Result): string {
-  const servers = Object.values(scenario.nodes).reduce((sum, count) => sum + count, 0);
-  const { workload } = scenario;
-  const clients = `${counted(workload.clients, 'client')} of ${workload.type} at ${workload.rate}/s`;
-  return `${sweep.file}: ${scenario.protocol} on ${counted(servers, 'server')}, ${clients}, ${expectation(scenario.expect)}`;
+  const { nodes, workload, open = [] } = scenario;
+  const countText = (path: string, count: number, noun: string) =>
+    open.some((drawn) => drawn.startsWith(path)) ? `a varying number of ${noun}s` : counted(count, noun);
+  const servers = countText(
+    'nodes.',
+    Object.values(nodes).reduce((sum, count) => sum + count, 0),
+    'server',
+  );
+  const rate = open.includes('workload.rate') ? '' : ` at ${workload.rate}/s`;
+  const clients = `${countText('workload.clients', workload.clients, 'client')} of ${workload.type}${rate}`;
+  return `${sweep.file}: ${scenario.protocol} on ${servers}, ${clients}, ${expectation(scenario.expect)}`;
 }
 
 function expectation(expect: Result['scenario']['expect']): string {

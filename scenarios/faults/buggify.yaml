@@ -8,6 +8,7 @@ duration: 20s
 recovery: 0s
 network: { latency: { dist: uniform, min: 1ms, max: 10ms } }
 workload: { type: kv, clients: 4, rate: 80, keys: 2 }
+faults: []
 buggify: true
 checks: [linearizable]
 seeds: [2]

@@ -19,6 +19,7 @@ network:
     - { from: n3, to: n1, bandwidth: { rate: 30KB/s } }
     - { from: n3, to: n2, bandwidth: { rate: 30KB/s } }
 workload: { type: objects, clients: 6, rate: 200, keys: 1, writesUntil: 3s }
+faults: []
 checks:
   - updates-kept: { settle: 500ms }
   - agrees: content per received

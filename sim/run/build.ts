@@ -65,13 +65,9 @@ export interface Run extends Stage {
 
 /** Every machine is about to boot, and no fault is scheduled yet. */
 export function buildRun(given: Scenario, seed: Seed, catalogue: Catalogue, options: BuildOptions): Run {
-  const { record, replay, driver, conductor, watchTrace, timescales } = options;
+  const { record, replay, driver, conductor, watchTrace } = options;
   const choices = createChoices(seed, { record: record === 'full', ...(replay && { replay }) });
-  const { contention = [1, 3] } = seed.strategy;
-  const drawn = drawsSettings(seed, options)
-    ? drawSettings(given, choices, { catalogue, timescales, contention })
-    : [];
-  const settings = [...drawn, ...chooseSettings(given, choices)];
+  const settings = settingsOf(given, seed, catalogue, options, choices);
   const scenario = withSettings(given, settings);
   const protocol = entryOf('protocol', catalogue.protocols, scenario.protocol);
 
@@ -150,6 +146,21 @@ export function buildRun(given: Scenario, seed: Seed, catalogue: Catalogue, opti
     ...stage,
   };
   return run;
+}
+
+/** What a seed draws or chooses in place of the scenario's values. The numbers of machines do not depend on `options.timescales`. */
+export function settingsOf(
+  scenario: Scenario,
+  seed: Seed,
+  catalogue: Catalogue,
+  options: BuildOptions,
+  choices = createChoices(seed),
+): ChosenSetting[] {
+  const { contention = [1, 3] } = seed.strategy;
+  const drawn = drawsSettings(seed, options)
+    ? drawSettings(scenario, choices, { catalogue, timescales: options.timescales, contention })
+    : [];
+  return [...drawn, ...chooseSettings(scenario, choices)];
 }
 
 /** The body of a test counts on the machines and the timing that it has asked for. */

@@ -20,15 +20,16 @@ export class Extension {
 
   /** To be called at the end of the recovery phase. Returns when the run should pause next, or undefined if it is over. */
   next(): number | undefined {
-    const { world, recovery, checks, recorder, scenario } = this.#run;
+    const { world, recovery, checks, recorder, phases } = this.#run;
+    const { recoveryUs } = phases.lengths;
     const { phaseUs, settledUs } = recovery;
     if (phaseUs === undefined || !checks.judgesRecovery || recovery.hasEndedEarly) return undefined;
     // The faults were over earlier than their effects: the system gets its full time from then on.
     if (settledUs > phaseUs.from && !checks.isLive(finishedRun(this.#run))) {
-      recovery.phaseUs = { from: settledUs, to: settledUs + scenario.recoveryUs };
+      recovery.phaseUs = { from: settledUs, to: settledUs + recoveryUs };
       return recovery.phaseUs.to;
     }
-    const graceFromUs = phaseUs.from + scenario.recoveryUs;
+    const graceFromUs = phaseUs.from + recoveryUs;
     const waiting = checks
       .waiting(finishedRun(this.#run))
       .filter(({ graceUs }) => graceFromUs + graceUs > world.nowUs);

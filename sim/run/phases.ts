@@ -10,8 +10,7 @@ export class Phases {
   /** Is called once a short run has had its events, and ends the safety phase. A strategy may wait for a better moment. */
   finishShortRun = (): void => this.endSafetyAt(this.#world.nowUs + 2);
   readonly #shortRunEvents: number | undefined;
-  /** Is called a microsecond before the safety phase ends. */
-  #atLastMoment: (() => void) | undefined;
+  readonly #lastTasks: (() => void)[] = [];
   readonly #world: World;
   readonly #nemesis: Nemesis | undefined;
 
@@ -31,9 +30,13 @@ export class Phases {
     return { durationUs: this.safetyEndUs, recoveryUs: this.recoveryEndUs - this.safetyEndUs };
   }
 
+  /** Runs a task a microsecond before the safety phase ends. To be called before `schedule`. */
+  atLastMoment(task: () => void): void {
+    this.#lastTasks.push(task);
+  }
+
   /** To be called before the first event, so that the ends precede what programs schedule for the same instants. */
-  schedule(atLastMoment: (() => void) | undefined): void {
-    this.#atLastMoment = atLastMoment;
+  schedule(): void {
     this.#scheduleSafetyEnd();
     const events = this.#shortRunEvents;
     if (events !== undefined) {
@@ -66,9 +69,9 @@ export class Phases {
   }
 
   #scheduleSafetyEnd(): void {
-    const [endUs, atLastMoment] = [this.safetyEndUs, this.#atLastMoment];
+    const endUs = this.safetyEndUs;
     const unlessMoved = (task: () => void) => () => endUs === this.safetyEndUs && task();
-    if (atLastMoment !== undefined) this.#world.at(endUs - 1, unlessMoved(atLastMoment));
+    for (const task of this.#lastTasks) this.#world.at(endUs - 1, unlessMoved(task));
     this.#world.at(
       endUs,
       unlessMoved(() => this.#pause()),

@@ -138,11 +138,12 @@ async function play(run: Run, pump: Pump, options: PlayOptions, startMs: number)
   // Faults: those of the script, and those that the strategy adds.
   run.script.start();
   seed.strategy.install(run);
+  if (nemesis?.isStarted && driver === undefined)
+    phases.atLastMoment(() => recovery.isolateCore(nemesis.permissions));
 
   // All boundaries are scheduled now, so that they precede what programs schedule for the same instants.
   const pauseAt = (atUs: number) => world.at(atUs, () => world.loop.stop({ reason: 'paused' }));
-  const isolates = nemesis?.isStarted && driver === undefined;
-  phases.schedule(isolates ? () => recovery.isolateCore(nemesis.permissions) : undefined);
+  phases.schedule();
   for (const redraw of seed.redraws) world.at(redraw.atUs, () => world.choices.reseed(redraw.seed));
   if (untilUs !== undefined) world.at(untilUs, () => world.loop.stop({ reason: 'interrupted' }));
 

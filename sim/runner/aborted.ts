@@ -2,7 +2,10 @@
 import type { HostId } from '../../protocols/host.ts';
 import { framesOf, whereIn } from '../guards/nondeterminism.ts';
 import type { Outcome, RunReason, Violation } from '../index.ts';
+import { settingsOf } from '../run/build.ts';
 import { hostsOf } from '../scenario/hosts.ts';
+import { withSettings } from '../scenario/settings.ts';
+import { parseSeed } from '../search/seed.ts';
 import type { AbortedJob } from '../threads/workers.ts';
 import type { Loaded } from './load.ts';
 
@@ -11,7 +14,9 @@ import type { Loaded } from './load.ts';
  * could not be prepared or judged.
  */
 export function abortedOutcome(seed: string, abort: AbortedJob, loaded: Loaded): Outcome {
-  const violation = abort.isInProgram ? buildViolation(abort, hostIn(loaded, abort.machine)) : undefined;
+  const violation = abort.isInProgram
+    ? buildViolation(abort, hostIn(loaded, seed, abort.machine))
+    : undefined;
   return {
     seed,
     verdict: violation === undefined ? 'inconclusive' : 'failed',
@@ -29,10 +34,11 @@ export function abortedOutcome(seed: string, abort: AbortedJob, loaded: Loaded):
   };
 }
 
-/** The name of a server or client. */
-function hostIn({ scenario, catalogue }: Loaded, index: number): HostId | undefined {
-  const protocol = catalogue.protocols.get(scenario.protocol);
+/** The name of a server or client. Their numbers may depend on the seed. */
+function hostIn({ scenario: given, catalogue }: Loaded, seed: string, index: number): HostId | undefined {
+  const protocol = catalogue.protocols.get(given.protocol);
   if (protocol === undefined) return undefined;
+  const scenario = withSettings(given, settingsOf(given, parseSeed(seed), catalogue, {}));
   const { servers, clients } = hostsOf(protocol, { ...scenario, clients: scenario.workload.clients });
   return [...servers.map(({ id }) => id), ...clients][index];
 }

@@ -45,8 +45,8 @@ export async function explore(
     });
   }
   const outcomes = rounds.flatMap((round) => round.outcomes);
-  // The changes replace the nemesis, so its faults need not have had an effect.
-  const { nemesis: _, ...scenario } = loaded.scenario;
+  // The changes replace the nemesis, so its faults need not have had an effect. Nor does an exploration draw any settings.
+  const { nemesis: _, open: __, ...scenario } = loaded.scenario;
   return {
     ...rounds[0]!,
     outcomes,

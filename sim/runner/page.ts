@@ -1,4 +1,5 @@
 /** Makes HTML pages of results. */
+
 import {
   adviceFor,
   type CheckReport,
@@ -24,6 +25,7 @@ import {
   splitModulePath,
 } from '../index.ts';
 import { version } from '../installation.ts';
+import { countsOf } from '../scenario/alternatives.ts';
 import type { Loaded } from './load.ts';
 import { bundleSimulator, type PageSimulator, pageText } from './page-simulator.ts';
 
@@ -132,9 +134,19 @@ export function setupOf({
   };
 }
 
-function rolesIn({ nodes, machines }: Scenario, protocol: Protocol | undefined): PageSetup['roles'] {
+/** Includes the servers that only some seeds have. */
+function rolesIn(
+  { nodes: given, machines, open = [] }: Scenario,
+  protocol: Protocol | undefined,
+): PageSetup['roles'] {
   const roles = Object.entries(protocol?.roles ?? {});
   if (protocol === undefined || roles.length < 2 || machines !== undefined) return {};
+  const nodes = Object.fromEntries(
+    roles.map(([name, role]) => [
+      name,
+      Math.max(given[name] ?? role.count, ...(open.includes(`nodes.${name}`) ? countsOf(role) : [])),
+    ]),
+  );
   const named = hostsOf(protocol, { nodes }).servers.map(({ id, role }) => [
     id,
     roles.find(([, own]) => own === role)![0],

@@ -64,6 +64,6 @@ export const conditions: readonly Condition[] = [
   },
   {
     name: 'varied settings',
-    remove: ({ vary, ...scenario }) => (vary === undefined ? undefined : scenario),
+    remove: ({ vary, open, ...scenario }) => ((vary ?? open) === undefined ? undefined : scenario),
   },
 ];

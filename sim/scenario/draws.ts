@@ -231,7 +231,9 @@ class Draws {
     if (this.#below('network.partitions', 3) === 2)
       this.#set('network.partitions', 'send', { network: { partitions: 'send' } });
     const oddsOf = (path: string, variant: string, tenths: readonly number[]): Odds | undefined => {
-      const hits = allowsFault(this.#scenario.nemesis!, 'packet', variant) ? this.#pick(path, tenths) : 0;
+      const { nemesis, without = [] } = this.#scenario;
+      const isAllowed = allowsFault(nemesis!, 'packet', variant) && !without.includes('packet');
+      const hits = isAllowed ? this.#pick(path, tenths) : 0;
       return hits === 0 ? undefined : [hits, 10];
     };
     const loss = oddsOf('network.loss', 'loss', [0, 0, 0, 0, 0, 0, 1, 2]);

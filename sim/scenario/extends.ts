@@ -24,6 +24,8 @@ export function extend(draft: Draft, base: Draft, relocate: (path: string) => st
   const { extends: _, ...changes } = draft.source.root as DataMap;
   const inherited = structuredClone(base.source.root) as DataMap;
   for (const key of notInherited) delete inherited[key];
+  // Whoever removes the nemesis does not want the default one in its place.
+  if (changes.nemesis === null) inherited.faults ??= [];
   relocatePrograms(inherited, relocate);
   return {
     source: draft.source.over(base.source, mergePatch(inherited, structuredClone(changes))),

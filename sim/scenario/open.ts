@@ -9,8 +9,12 @@ import { type DataMap, isMap } from './source.ts';
 /** Whether a scenario gets random faults without asking for them: it does not say what happens in any other way. */
 export function impliesNemesis(written: DataMap): boolean {
   const hasScript = isMap(written.workload) && 'script' in written.workload;
-  return !hasScript && !['nemesis', 'machines', 'faults', 'regression'].some((key) => key in written);
+  const isDescribed = ['nemesis', 'machines', 'faults', 'regression'].some((key) => key in written);
+  return !hasScript && !isDescribed && !isMaelstromNode(String(written.protocol));
 }
+
+/** Like the programs of `machines`, it is not expected to survive faults unless the scenario says so. */
+const isMaelstromNode = (protocol: string): boolean => protocol.endsWith('#maelstrom');
 
 /** The paths, as for `--set`, of the settings that could be drawn and that the file neither gives nor varies. */
 export function openSettings(scenario: Scenario, written: DataMap, catalogue: Catalogue): string[] {
@@ -66,10 +70,10 @@ export function drawableSettings(scenario: Scenario, catalogue: Catalogue): stri
  * measurement, and the settings that they leave out have their defaults.
  */
 function isSearch(scenario: Scenario, { checks }: Catalogue): boolean {
-  const { nemesis, machines, workload, regression, protocol } = scenario;
+  const { nemesis, machines, workload, protocol } = scenario;
   const measuresTime = scenario.checks.some(({ name }) => checks.get(name)!.needsLoad);
-  const isScripted = workload.script !== undefined || regression !== undefined;
-  const runsPrograms = machines !== undefined || protocol.endsWith('#maelstrom');
+  const isScripted = workload.script !== undefined;
+  const runsPrograms = machines !== undefined || isMaelstromNode(protocol);
   return (
     nemesis !== undefined && !measuresTime && !isScripted && !runsPrograms && workload.model !== ownModel
   );

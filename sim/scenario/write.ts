@@ -39,6 +39,9 @@ export function writeScenario(scenario: Scenario, catalogue: Catalogue): Scenari
     else if (!vary.some((varied) => varied.path === path))
       section[key] ??= writeDefault(first, key, scenario, catalogue);
   }
+  // Together with `every`, a list of kinds would describe each run. So the original had none, and these are the default ones.
+  if (open.includes('nemesis.swarm') && !open.includes('nemesis.every'))
+    delete (file.nemesis as typeof file).faults;
   return file as ScenarioFile;
 }
 

@@ -16,7 +16,7 @@ const wordLengthMax = 20;
  * Notes when a run first reaches each coverage point: a combination of the states that the servers expose, two consecutive events of a
  * server, a `sometimes` condition that is true, or a `buggify` site that fires. It does not change the run.
  */
-export const observeCoveragePoints: Observer = ({ world, scenario }) => {
+export const observeCoveragePoints: Observer = ({ world, phases }) => {
   /** By the hash of the coverage point. */
   const firstUs = new Map<number, number>();
   /** By server: the hashes of its state and of its last event. */
@@ -25,7 +25,7 @@ export const observeCoveragePoints: Observer = ({ world, scenario }) => {
   /** The hashes of exposed values; undefined for those that are no words. */
   const words = new Map<string | boolean, number | undefined>();
   // A branch that begins after the safety phase would have no faults.
-  const isOver = () => world.nowUs >= scenario.durationUs;
+  const isOver = () => world.nowUs >= phases.safetyEndUs;
   const reach = (hash: number) => {
     if (!isOver() && !firstUs.has(hash)) firstUs.set(hash, world.nowUs);
   };

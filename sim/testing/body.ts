@@ -148,7 +148,7 @@ async function loadWorld(name: string, options: BodyOptions): Promise<Loaded> {
       duration: '10m',
       checks: [],
       // The body injects its own faults, so there are no random ones unless it asks for a nemesis.
-      faults: [],
+      ...(file.extends === undefined && { faults: [] }),
       ...file,
       // The limit of a scenario's name.
       name: name.slice(0, 200),

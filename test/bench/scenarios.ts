@@ -15,6 +15,7 @@ duration: 2s
 recovery: 1s
 network: { latency: { dist: uniform, min: 1ms, max: 10ms } }
 workload: { type: kv, clients: 40, rate: 20000, keys: 40 }
+faults: []
 checks: [election-safety, leader-append-only, log-matching, leader-completeness, state-machine-safety]
 `;
 
@@ -32,12 +33,13 @@ function subject(name: string, text: () => string): Subject {
     unit: 'events',
     async round(ms) {
       const scenario = scenarioOf(text(), name);
+      const timescalesCache = new WeakMap();
       const pump = await makePump();
       const startMs = processorMs();
       let [count, virtualUs] = [0, 0];
       do {
         seed += 1;
-        const outcome = await simulate(scenario, String(seed), catalogue, pump);
+        const outcome = await simulate(scenario, String(seed), catalogue, pump, { timescalesCache });
         count += outcome.events;
         virtualUs += outcome.virtualUs;
       } while (processorMs() - startMs < ms);

@@ -23,6 +23,8 @@ export const shortened = (scenario: Scenario): Scenario => ({
   durationUs: 3_000_000,
 });
 
+const timescalesCache = new WeakMap();
+
 /** Runs a scenario in this thread. */
 export async function outcomeOf(
   scenario: Scenario,
@@ -30,7 +32,10 @@ export async function outcomeOf(
   options: RunOptions & { readonly way?: 'drain' | 'hop' } = {},
 ): Promise<Outcome> {
   const { way, ...rest } = options;
-  return simulate(scenario, seed, catalogue, await makePump(way === undefined ? {} : { way }), rest);
+  return simulate(scenario, seed, catalogue, await makePump(way === undefined ? {} : { way }), {
+    timescalesCache,
+    ...rest,
+  });
 }
 
 /** One run in this thread, with its full record. */

@@ -31,6 +31,7 @@ export async function requestsOf(protocol: Protocol): Promise<Seen> {
     ...['schema: 1', 'name: requests', `protocol: ${protocol.name}`, 'duration: 4s', 'recovery: 1s'],
     `workload: { type: ${workload.name}, clients: 4, rate: 100 }`,
     'network: { loss: 5% }',
+    'faults: []',
     '',
   ].join('\n');
   const parsed = parseScenario(text, { file: 'requests.yaml', catalogue });

@@ -52,6 +52,7 @@ export function scenarioOf(setup: Setup, catalogue: Catalogue = catalogueFor(set
     ...['schema: 1', 'name: store', 'protocol: store', 'duration: 2s', 'recovery: 1s'],
     'workload: { type: clients, clients: 2, rate: 20, keys: 1 }',
     `checks: [${checks.join(', ')}]`,
+    ...(setup.lines?.some((line) => line.startsWith('faults:')) ? [] : ['faults: []']),
     ...(setup.lines ?? []),
     '',
   ].join('\n');

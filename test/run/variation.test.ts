@@ -3,11 +3,10 @@ import { catalogue } from '../../scenarios/catalogue.ts';
 import { parseScenario, type Scenario, shrink, type Trial, writeScenario } from '../../sim/index.ts';
 import { Choices } from '../../sim/kernel/choices.ts';
 import { chooseSettings, hasSetting, withSettings } from '../../sim/scenario/settings.ts';
-import { settingsOf } from '../../sim/search/seed.ts';
 import { outcomeOf } from '../determinism/runs.ts';
 
 function scenarioOf(lines: string): Scenario {
-  const parsed = parseScenario(`schema: 1\nname: varied${lines}`, { file: 'x.yaml', catalogue });
+  const parsed = parseScenario(`schema: 1\nname: varied\nfaults: []${lines}`, { file: 'x.yaml', catalogue });
   if (!parsed.ok) throw new Error(JSON.stringify(parsed.problems));
   return parsed.scenario;
 }
@@ -66,7 +65,7 @@ test('many seeds change nothing, and as many change everything', () => {
 test('a run is the same if the file gives the values that its seed has chosen', async () => {
   for (const seed of seedsTo(5)) {
     const outcome = await outcomeOf(varied, seed, { record: 'full' });
-    const settings = settingsOf(varied, outcome);
+    const settings = outcome.record!.settings;
     const fixed = await outcomeOf(withSettings(varied, settings), seed);
     expect(fixed.fingerprint).toBe(outcome.fingerprint);
     expect(outcome.record!.hosts.filter(({ isServer }) => isServer)).toHaveLength(
@@ -88,7 +87,7 @@ checks: [{ progress: { within: 1s } }]
 `);
   const isAllChanged = (seed: string) =>
     outcomeOf(impatient, seed, { record: 'full' }).then((outcome) =>
-      settingsOf(impatient, outcome).length === 3 ? outcome : undefined,
+      outcome.record!.settings.length === 3 ? outcome : undefined,
     );
   let found: Awaited<ReturnType<typeof isAllChanged>>;
   for (const seed of seedsTo(50)) found ??= await isAllChanged(seed);
@@ -99,7 +98,7 @@ checks: [{ progress: { within: 1s } }]
     nowMs: () => 0,
     budget: { events: 100_000 },
   }))!;
-  const needed = settingsOf(impatient, found!).filter((setting) => hasSetting(scenario, setting));
+  const needed = found!.record!.settings.filter((setting) => hasSetting(scenario, setting));
   expect(needed.map(({ path }) => path)).toEqual(['network.loss']);
   expect(writeScenario(scenario, catalogue)).toMatchObject({ network: { loss: '100%' } });
   expect(scenario).not.toHaveProperty('vary');

@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest';
+import type { Stage } from '../../sim/run/strategy.ts';
 import { EventKinds } from '../../sim/search/strategies/events/event-kinds.ts';
 import { AimedFaults } from '../../sim/search/strategies/events/events.ts';
 import { Faults } from '../../sim/world/faults/faults.ts';
@@ -255,7 +256,10 @@ describe('a nemesis that waits for events', () => {
 
   test('kills hosts between two effects of a turn, and a script repeats that', async () => {
     const { arrived, lines } = await arrivals((world, faults) =>
-      new AimedFaults({ world, faults }, new Nemesis(world, faults, kills, 3 * seconds)).start(),
+      new AimedFaults(
+        { world, faults, scenario: {} } as Stage,
+        new Nemesis(world, faults, kills, 3 * seconds),
+      ).start(),
     );
     const interrupted = lines.filter(
       ({ fault }) => fault.kind === 'kill' && fault.afterEffects?.some((n) => n > 0),

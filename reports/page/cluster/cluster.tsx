@@ -125,7 +125,7 @@ function handsOf(
   player: Player,
   onAct: () => void,
 ): Hands | undefined {
-  if (nowUs + 1 >= Math.min(setup.scenario.durationUs, playback.endUs)) return undefined;
+  if (nowUs + 1 >= playback.safetyEndUs) return undefined;
   return {
     tools: editing.tools,
     operations: setup.operations,

@@ -67,6 +67,8 @@ export class Playback {
   readonly servers: readonly string[];
   readonly clients: readonly string[];
   readonly endUs: number;
+  /** From then on, no fault begins. A seed may have drawn another length than its scenario has. */
+  readonly safetyEndUs: number;
   /** When the last of the machines that start with the run has started. */
   readonly startUs: number;
   readonly flights: Flights;
@@ -95,6 +97,7 @@ export class Playback {
     this.#isServer = new Set(this.servers);
     this.#tracks = new Map(hosts.map(({ host }) => [host, new MachineTracks()]));
     this.endUs = Math.max(outcome.virtualUs, trace.at(-1)?.atUs ?? 0);
+    this.safetyEndUs = trace.find(({ type }) => type === 'recovery')?.atUs ?? this.endUs;
     const bootedUs = trace.findLast((event) => event.type === 'boot' && event.incarnation === 1)?.atUs ?? 0;
     this.startUs = Math.min(this.endUs, bootedUs + settlingUs);
     this.faults = this.#followTrace();

@@ -54,17 +54,23 @@ export class Branches {
 
   async #sameAsScript(scenario: Scenario, seed: string, canScript: boolean): Promise<Scenario> {
     const original = await this.#simulate(scenario, seed);
+    const { durationUs, recoveryUs } = original.record!.phases;
+    const story = (outcome: Outcome) => storyOf(outcome, durationUs + recoveryUs);
     for (const includesOperations of new Set([canScript, false])) {
       const script = toScript(scenario, original, includesOperations);
-      if (storyOf(await this.#simulate(script, seed)) === storyOf(original)) return script;
+      // The run may have ended as soon as it had recovered. After other faults, that may take longer.
+      if (story(await this.#simulate(script, seed)) === story(original))
+        return { ...script, recoveryUs: Math.max(recoveryUs, scenario.recoveryUs) };
     }
     return scenario;
   }
 }
 
-/** What a viewer can tell of a run. */
-const storyOf = ({ record }: Outcome): string =>
+/** What a viewer can tell of a run before this time. */
+const storyOf = ({ record }: Outcome, untilUs: number): string =>
   record!.trace
-    .filter(({ type }) => ['deliver', 'log', 'operation', 'kill', 'boot'].includes(type))
+    .filter(
+      ({ type, atUs }) => atUs < untilUs && ['deliver', 'log', 'operation', 'kill', 'boot'].includes(type),
+    )
     .map(({ atUs, type, host }) => `${atUs} ${type} ${host}`)
     .join();

@@ -97,8 +97,7 @@ export function formatScenario(workload: string, bin: string, file: string, give
     `checks: [${checksOf(type, timeoutMs, given).join(', ')}]`,
   ];
   const nemesis = given.text('nemesis');
-  if (nemesis === undefined) lines.push('faults: []');
-  else {
+  if (nemesis !== undefined) {
     const kinds = nemesis.split(',').map((kind) => nameOf('nemesis', kind.trim(), faultKinds));
     const interval = number('nemesis-interval', 10);
     lines.push(

@@ -6,10 +6,11 @@
  * An activity is the disk of a machine, or a group of messages. The lower its priority, the longer each of its steps takes. Timers
  * still fire on time, so the paper's bound on the probability of finding a bug does not apply.
  */
-import type { Strategy } from '../../run/strategy.ts';
+import type { Phases } from '../../run/phases.ts';
+import type { Stage, Strategy } from '../../run/strategy.ts';
 import { createSampler, type Sampler } from '../../world/distribution.ts';
 import { type EventOrder, longest } from '../../world/event-order.ts';
-import type { Faults } from '../../world/faults/faults.ts';
+import type { StartedFault } from '../../world/faults/faults.ts';
 import { Permissions } from '../../world/faults/permissions.ts';
 import type { MessageKind, Packet } from '../../world/packet.ts';
 import type { NemesisSpec } from '../../world/spec.ts';
@@ -20,10 +21,11 @@ export const priorities: Strategy = {
   about: 'A few activities fall far behind the others.',
   // A scenario without random faults shows one course of events and may rely on its timing.
   appliesTo: ({ nemesis, wantsPriorities = false }) => nemesis !== undefined || wantsPriorities,
-  install({ scenario, world, faults, nemesis }) {
-    world.order = new Priorities(world, scenario.durationUs);
+  install(stage) {
+    const { scenario, world, nemesis, phases } = stage;
+    world.order = new Priorities(world, phases);
     nemesis?.start();
-    if (scenario.nemesis !== undefined) starveMessages(world, faults, scenario.nemesis, scenario.durationUs);
+    if (scenario.nemesis !== undefined) starveMessages(stage, scenario.nemesis);
   },
 };
 
@@ -44,7 +46,7 @@ const gapUsMax = 2_000_000;
 
 export class Priorities implements EventOrder {
   readonly #world: World;
-  readonly #untilUs: number;
+  readonly #phases: Pick<Phases, 'safetyEndUs'>;
   readonly #groupOf: (typeof groupings)[number];
   readonly #byName = new Map<string, Activity>();
   /** Saves making a name for each packet. */
@@ -53,10 +55,10 @@ export class Priorities implements EventOrder {
   readonly #disks: Activity[] = [];
   #lowest: Activity | undefined;
 
-  /** @param untilUs the end of the safety phase. A system need not recover while a part of it is kept slow. */
-  constructor(world: World, untilUs: number) {
+  /** Priorities only apply to steps that begin in the safety phase. A system need not recover while a part of it is kept slow. */
+  constructor(world: World, phases: Pick<Phases, 'safetyEndUs'>) {
     this.#world = world;
-    this.#untilUs = untilUs;
+    this.#phases = phases;
     this.#groupOf = world.choices.stream('priority groups').pick(groupings);
     this.#scheduleChange();
   }
@@ -77,9 +79,10 @@ export class Priorities implements EventOrder {
   }
 
   #latencyUs(latency: Sampler, drawn: number, activity: Activity): number {
+    if (this.#world.nowUs >= this.#phases.safetyEndUs) return latency.sample(drawn);
     const leastUs = latency.sample(activity === this.#lowest ? longest : activity.latency);
     // Steps that are late by chance stay late, or the messages of one activity would never overtake each other.
-    return Math.max(latency.sample(drawn), Math.min(leastUs, this.#untilUs - this.#world.nowUs));
+    return Math.max(latency.sample(drawn), leastUs);
   }
 
   #activity(name: string): Activity {
@@ -94,7 +97,7 @@ export class Priorities implements EventOrder {
   #scheduleChange(): void {
     const world = this.#world;
     const atUs = world.nowUs + gapUsMax - world.choices.below(gapUsMax, 'priority change');
-    if (atUs >= this.#untilUs) return;
+    if (atUs >= this.#phases.safetyEndUs) return;
     world.at(atUs, () => {
       this.#lowest = world.choices.stream('lowest priority').pick([undefined, ...this.#byName.values()]);
       this.#scheduleChange();
@@ -113,26 +116,27 @@ const delayUsChoices = [10_000, 20_000, 40_000, 80_000, 160_000, 320_000];
  * similar gaps in between. None persists into the recovery phase: no protocol can replace a leader that loses nothing but its
  * replies to clients.
  */
-function starveMessages(world: World, faults: Faults, spec: NemesisSpec, durationUs: number): void {
-  const untilUs = durationUs - 1;
+function starveMessages({ world, faults, phases }: Stage, spec: NemesisSpec): void {
   const permissions = new Permissions(spec, world);
   const ways = (['delay', 'delay', 'loss'] as const).filter((way) => permissions.allows('packet', way));
   if (ways.length === 0) return;
   const kinds = new Set<MessageKind>();
   world.subscribe({ arrival: ({ kind }) => void kinds.add(kind) });
+  let latest: StartedFault | undefined;
+  phases.atLastMoment(() => latest && faults.endNow(latest));
   const schedule = (count: number, afterUs: number) => {
     const label = `starvation ${count}`;
     const random = world.choices.stream(`${label} how`);
     const atUs = afterUs + 1 + createSampler(spec.every).next(random);
-    if (atUs >= untilUs) return;
-    const forUs = Math.min(createSampler(spec.lasts).next(random), untilUs - atUs);
+    const forUs = createSampler(spec.lasts).next(random);
     world.at(atUs, () => {
+      if (atUs >= phases.safetyEndUs - 1) return;
       schedule(count + 1, atUs + forUs);
       if (kinds.size === 0) return;
       const isLost = random.pick(ways) === 'loss';
       const minUs = random.pick(delayUsChoices);
       const some = random.pick(spec.targets);
-      faults.start(
+      latest = faults.start(
         {
           kind: 'packet',
           targets: random.pick([some, permissions.mayStrikeAll ? 'all' : some] as const),
