@@ -16,6 +16,7 @@ import type { TraceEvent } from '../world/events.ts';
 import { Faults } from '../world/faults/faults.ts';
 import { Nemesis } from '../world/faults/nemesis.ts';
 import { Script } from '../world/faults/script.ts';
+import { HandlerSites } from '../world/handler-sites.ts';
 import { Membership } from '../world/membership.ts';
 import { World, type WorldMachine, type WorldObserver, type WorldSpec } from '../world/world.ts';
 import { Assertions, uncaughtViolation } from './assertions.ts';
@@ -114,7 +115,7 @@ export function buildRun(given: Scenario, seed: Seed, catalogue: Catalogue, opti
     const { program } = clients;
     return ids.map((id) => ({ id, program, role: 'client' }));
   });
-  const world: World = World.build(worldSpec(scenario), machines, choices, observer, membership);
+  const world: World = World.build(worldSpec(scenario, protocol), machines, choices, observer, membership);
   checks.watchMessages(world);
   const faults = new Faults(world, new Set(scenario.without));
   faults.areHeld = clients?.setUpFailure !== undefined;
@@ -253,7 +254,21 @@ function createMachines(
   return { machines: [...machines, { id: operatorId, program, role: 'operator' }], membership };
 }
 
-function worldSpec({ network, clocks, disk, ties, buggify, limits }: Scenario): WorldSpec {
-  const spec = { network, clocks, disk, ties, limits: Object.assign({}, limitsDefault, limits) };
+const sitesByProtocol = new WeakMap<Protocol, HandlerSites>();
+
+function worldSpec(
+  { network, clocks, disk, ties, buggify, limits }: Scenario,
+  protocol: Protocol,
+): WorldSpec {
+  const handlerSites = sitesByProtocol.get(protocol) ?? new HandlerSites();
+  sitesByProtocol.set(protocol, handlerSites);
+  const spec = {
+    network,
+    clocks,
+    disk,
+    ties,
+    handlerSites,
+    limits: Object.assign({}, limitsDefault, limits),
+  };
   return buggify === undefined ? spec : { buggify, ...spec };
 }

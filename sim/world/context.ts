@@ -13,6 +13,7 @@ import type { DiskFaultHooks } from './disk-faults.ts';
 import type { Sampler } from './distribution.ts';
 import type { EventOrder } from './event-order.ts';
 import type { HostEventFields, HostEventType } from './events.ts';
+import type { HandlerSites } from './handler-sites.ts';
 import type { Network } from './network.ts';
 import type { Packet } from './packet.ts';
 import type { Output, Run } from './process-host.ts';
@@ -49,6 +50,7 @@ export interface WorldContext extends Run {
   /** How often programs have forced data to disk. */
   syncs: number;
   readonly freezer: MessageFreezer;
+  readonly handlerSites: HandlerSites;
   /** Whether the order of events at one instant is random, rather than first in, first out. */
   readonly hasRandomTies: boolean;
   readonly names: readonly HostId[];

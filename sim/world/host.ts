@@ -114,15 +114,11 @@ class SimulatedHost<W extends Wire> implements Host<W>, Omit<ProcessHost, keyof 
     kind: K,
     handler: (request: RequestOf<W, K>, from: HostId) => ReplyOf<W, K> | Promise<ReplyOf<W, K>>,
   ): void {
-    const handled = this.#kinds.of(kind);
-    const { name, number } = handled;
-    const { handlers } = this.#incarnation;
+    const { name, number } = this.#kinds.of(kind);
+    const { handlers, machine } = this.#incarnation;
     if (handlers[number] !== undefined) throw new Error(`${this.id} already has a handler for '${name}'`);
     handlers[number] = handler as Handler;
-    // Capturing a stack takes as long as ten events, so it is done once for all machines and incarnations with this code.
-    const code = String(handler);
-    if (!handled.registrations.some((one) => one.code === code))
-      handled.registrations.push({ code, error: new Error() });
+    machine.world.handlerSites.note(name, handler);
   }
 
   accept(shapes: Shapes<W>): void {
@@ -273,12 +269,8 @@ function succeeded(incarnation: Incarnation, packet: Packet, value: unknown): vo
   } catch (error) {
     const invalid = invalidReply(packet.kind.name, error);
     // The handler has returned, so the stack has no line of the program. The caller of `host.on` is the closest one.
-    const code = String(incarnation.handlers[packet.kind.number]);
-    const callers =
-      packet.kind.registrations
-        .find((one) => one.code === code)
-        ?.error.stack?.split('\n')
-        .slice(2) ?? [];
+    const { name, number } = packet.kind;
+    const callers = incarnation.machine.world.handlerSites.callersOf(name, incarnation.handlers[number]);
     invalid.stack = [String(invalid), ...callers].join('\n');
     failed(incarnation, packet, invalid);
   }

@@ -83,8 +83,6 @@ export class MessageKind {
   /** Numbers the kinds of a network from 0, as an index for handlers; -1 for replies, which have none. */
   readonly number: number;
   readonly hash: number;
-  /** The source code of each of its handlers, and an error whose stack shows where it was registered. */
-  readonly registrations: { readonly code: string; readonly error: Error }[] = [];
   readonly #machines: number;
   /** By link. It has bytes for as long as they suffice, so that the links of a thousand machines fit into the processor's cache. */
   #sent: Uint8Array | Uint32Array | undefined;

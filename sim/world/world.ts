@@ -23,6 +23,7 @@ import type {
   WorldEventFields,
   WorldEventType,
 } from './events.ts';
+import { HandlerSites } from './handler-sites.ts';
 import type { SimulatedTimer } from './host.ts';
 import type { PendingDiskOperation } from './host-disk.ts';
 import { Links } from './link.ts';
@@ -43,6 +44,8 @@ export interface WorldSpec {
   readonly ties: 'random' | 'fifo';
   readonly buggify?: BuggifySpec;
   readonly limits: Limits;
+  /** Those of earlier runs of the same programs. */
+  readonly handlerSites?: HandlerSites;
 }
 
 export interface WorldMachine {
@@ -128,6 +131,7 @@ export class World implements WorldContext, NetworkContext, EventHandler {
   readonly cleanUps: (() => void)[] = [];
   readonly disturbances = new Disturbances(() => this.nowUs);
   readonly freezer = new MessageFreezer();
+  readonly handlerSites: HandlerSites;
   readonly names: readonly HostId[];
   readonly servers: readonly HostId[];
   /** By index, as everything that refers to a machine by a number. */
@@ -180,6 +184,7 @@ export class World implements WorldContext, NetworkContext, EventHandler {
       this.#indices.set(id, index);
     }
     this.loop = new Loop(this, spec.limits);
+    this.handlerSites = spec.handlerSites ?? new HandlerSites();
     this.hasRandomTies = spec.ties === 'random';
     this.buggify =
       spec.buggify === undefined ? undefined : new Buggify(spec.buggify, choices, (site) => this.reach(site));
