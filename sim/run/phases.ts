@@ -71,7 +71,10 @@ export class Phases {
   #scheduleSafetyEnd(): void {
     const endUs = this.safetyEndUs;
     const unlessMoved = (task: () => void) => () => endUs === this.safetyEndUs && task();
-    for (const task of this.#lastTasks) this.#world.at(endUs - 1, unlessMoved(task));
+    const runLastTasks = () => {
+      for (const task of this.#lastTasks) task();
+    };
+    if (this.#nemesis !== undefined) this.#world.at(endUs - 1, unlessMoved(runLastTasks));
     this.#world.at(
       endUs,
       unlessMoved(() => this.#pause()),

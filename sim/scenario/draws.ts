@@ -104,13 +104,13 @@ class Draws {
     const { workload } = this.#scenario;
     const clients = this.#pick(
       'workload.clients',
-      this.#isContended ? [3, 4] : [workload.clients, 1, 2, 3, 3, 4, 8],
+      this.#isContended ? [3, 4, 4, 5] : [workload.clients, 1, 2, 3, 3, 4, 8],
     );
     if (clients !== workload.clients) this.#set('workload.clients', clients, { workload: { clients } });
     const keys = this.#isContended ? 1 : this.#pick('workload.keys', [workload.keys, 1, 1, 2, 2, 3, 12]);
     if (keys !== workload.keys) this.#set('workload.keys', keys, { workload: { keys } });
     const { options } = entryOf('workload', this.#options.catalogue.workloads, workload.type);
-    const quarters = this.#pick('workload', [0, 1, 3]);
+    const quarters = this.#pick('workload', this.#isContended ? [0, 0, 2] : [0, 2, 3]);
     this.#drawOptions('workload', options, quarters, (values) => ({ workload: { options: values } }));
     return this.#isOpen('workload.clients') ? clients : workload.clients;
   }

@@ -1,8 +1,10 @@
 /** What several strategies use to aim faults: the timeouts of the protocol, its acknowledgments, and restarts that take no time. */
+import type { HostId } from '../../../protocols/host.ts';
+import type { RandomStream } from '../../kernel/choices.ts';
 import type { Stage } from '../../run/strategy.ts';
 import type { Nemesis, PlannedFault } from '../../world/faults/nemesis.ts';
 import type { Machine } from '../../world/machine.ts';
-import type { FaultOf } from '../../world/spec.ts';
+import type { FaultKind, FaultOf } from '../../world/spec.ts';
 import { Timeouts } from '../../world/timeouts.ts';
 import type { World } from '../../world/world.ts';
 import { killOf } from './events/kill-moments.ts';
@@ -54,4 +56,55 @@ export function onAcknowledgedWrite(world: World, task: () => void): void {
       if (stage === 'ok' && (isWriting.get(client) || !hasWrites)) task();
     },
   });
+}
+
+/** Restarts some machines right after they have told somebody something: after one in so many of their messages. */
+export function restartAfterSending(
+  world: World,
+  nemesis: Nemesis,
+  every: number,
+  isTarget: (machine: Machine) => boolean,
+): void {
+  const random = world.choices.stream('restarts after sending');
+  let count = 0;
+  world.subscribe({
+    departure({ from }) {
+      const machine = world.machines[from]!;
+      if (!isTarget(machine) || !random.chance([1, every])) return;
+      count += 1;
+      restartInstantly(machine, `restart after sending ${count}`, nemesis, world);
+    },
+  });
+}
+
+/**
+ * Starts the nemesis with only a share of its faults, for a strategy that adds many of its own. Members change as often as ever.
+ * @param replaced a kind that the strategy takes over
+ */
+export function startThinned(
+  nemesis: Nemesis,
+  { choices }: World,
+  quarters: number,
+  replaced?: FaultKind,
+): void {
+  nemesis.start((draft) => {
+    const { kind } = draft.kind;
+    const isKept =
+      kind === 'members' || (kind !== replaced && choices.below(4, `${draft.label} skipped`) < quarters);
+    if (isKept) nemesis.begin(nemesis.plan(draft));
+  });
+}
+
+/** Each item with odds of one half, or all of them if that leaves none. */
+export function someOf<T>(items: readonly T[], random: RandomStream): readonly T[] {
+  const some = items.filter(() => random.below(2) === 0);
+  return some.length > 0 ? some : items;
+}
+
+/** The servers of the role that has most of them. Their names differ only in the number. */
+export function replicasAmong(servers: readonly HostId[]): readonly HostId[] {
+  const roleOf = (id: HostId) => id.replace(/\d+$/, '');
+  return [...new Set(servers.map(roleOf))]
+    .map((role) => servers.filter((id) => roleOf(id) === role))
+    .reduce((most, some) => (some.length > most.length ? some : most), []);
 }

@@ -6,6 +6,7 @@ import { majorities } from './majorities.ts';
 import { messages } from './messages.ts';
 import { overlaps } from './overlaps.ts';
 import { priorities } from './priorities.ts';
+import { quorums } from './quorums.ts';
 import { random } from './random.ts';
 
 /** All search strategies. A sweep takes turns with those that apply to its scenario, in this order. */
@@ -17,5 +18,6 @@ export const strategies: readonly Strategy[] = [
   majorities,
   messages,
   overlaps,
+  quorums,
   faultFree,
 ];

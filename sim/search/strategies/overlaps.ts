@@ -7,8 +7,8 @@ import type { Stage, Strategy } from '../../run/strategy.ts';
 import { createSampler } from '../../world/distribution.ts';
 import type { Nemesis } from '../../world/faults/nemesis.ts';
 import { allowsFault } from '../../world/faults/permissions.ts';
-import { restartInstantly } from './aim.ts';
-import { replicasAmong } from './majorities.ts';
+import { replicasAmong, restartAfterSending, startThinned } from './aim.ts';
+import { allowedFates, isReply, MessageFaults } from './message-faults.ts';
 
 export const overlaps: Strategy = {
   name: 'overlaps',
@@ -27,12 +27,7 @@ export const overlaps: Strategy = {
     if (!overlaps.appliesTo(scenario) || replicas.length < 3) return nemesis.start();
     keepBridging(stage, nemesis, replicas);
     // Other faults mostly keep both quorums from working, or use up the budget for the restarts.
-    const quarters = world.choices.below(2, 'overlaps with other faults');
-    nemesis.start((draft) => {
-      const isSuitable =
-        draft.kind.kind !== 'partition' && world.choices.below(4, `${draft.label} skipped`) < quarters;
-      if (isSuitable) nemesis.begin(nemesis.plan(draft));
-    });
+    startThinned(nemesis, world, world.choices.below(2, 'overlaps with other faults'), 'partition');
   },
 };
 
@@ -40,7 +35,8 @@ export const overlaps: Strategy = {
 const faultsPerBridge = 4;
 
 /** Splits the replicas again and again into two sides that only reach the machine in the middle; or two, if their number is even. */
-function keepBridging({ world, faults }: Stage, nemesis: Nemesis, replicas: readonly HostId[]): void {
+function keepBridging(stage: Stage, nemesis: Nemesis, replicas: readonly HostId[]): void {
+  const { world, faults } = stage;
   const random = world.choices.stream('overlaps');
   const splitsClients = random.below(2) === 1;
   const size = Math.floor((replicas.length - 1) / 2);
@@ -58,15 +54,17 @@ function keepBridging({ world, faults }: Stage, nemesis: Nemesis, replicas: read
   };
   world.at(1, () => bridge(1));
 
-  // Right after it has told somebody something.
-  const odds = [1, random.pick([3, 8, 24])] as const;
-  let restarts = 0;
+  if (!allowedFates(nemesis).includes('held') || random.below(3) === 0) {
+    restartAfterSending(world, nemesis, random.pick([3, 8, 24]), ({ id }) => middle.includes(id));
+    return;
+  }
+  // A request of one side waits until the machine in the middle has answered the other side, and has been restarted.
+  const late = new MessageFaults(stage, nemesis, { fates: ['held'], spans: ['restart'], isolates: false });
+  const odds = [1, random.pick([3, 6])] as const;
   world.subscribe({
-    departure({ from }) {
-      const machine = world.machines[from]!;
-      if (!middle.includes(machine.id) || !random.chance(odds)) return;
-      restarts += 1;
-      restartInstantly(machine, `overlap restart ${restarts}`, nemesis, world);
+    departure(packet) {
+      if (middle.includes(world.names[packet.to]!) && !isReply(packet) && random.chance(odds))
+        late.hit(packet);
     },
   });
 }

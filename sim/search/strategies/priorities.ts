@@ -7,14 +7,12 @@
  * still fire on time, so the paper's bound on the probability of finding a bug does not apply.
  */
 import type { Phases } from '../../run/phases.ts';
-import type { Stage, Strategy } from '../../run/strategy.ts';
-import { createSampler, type Sampler } from '../../world/distribution.ts';
+import type { Strategy } from '../../run/strategy.ts';
+import type { Sampler } from '../../world/distribution.ts';
 import { type EventOrder, longest } from '../../world/event-order.ts';
-import type { StartedFault } from '../../world/faults/faults.ts';
-import { Permissions } from '../../world/faults/permissions.ts';
-import type { MessageKind, Packet } from '../../world/packet.ts';
-import type { NemesisSpec } from '../../world/spec.ts';
+import type { Packet } from '../../world/packet.ts';
 import type { World } from '../../world/world.ts';
+import { starveMessages } from './starvation.ts';
 
 export const priorities: Strategy = {
   name: 'priorities',
@@ -22,10 +20,10 @@ export const priorities: Strategy = {
   // A scenario without random faults shows one course of events and may rely on its timing.
   appliesTo: ({ nemesis, wantsPriorities = false }) => nemesis !== undefined || wantsPriorities,
   install(stage) {
-    const { scenario, world, nemesis, phases } = stage;
-    world.order = new Priorities(world, phases);
+    const { world, nemesis } = stage;
+    world.order = new Priorities(world, stage.phases);
     nemesis?.start();
-    if (scenario.nemesis !== undefined) starveMessages(stage, scenario.nemesis);
+    if (nemesis !== undefined) starveMessages(stage, nemesis);
   },
 };
 
@@ -41,6 +39,8 @@ const groupings: readonly ((from: string, to: string, kind: string) => string)[]
   (_, __, kind) => kind,
   (_, to, kind) => `${kind} to ${to}`,
 ];
+/** A step that begins at the end of the safety phase must leave the system its time to recover. */
+const slowestUs = 500_000;
 /** The longest time between two changes of priorities. */
 const gapUsMax = 2_000_000;
 
@@ -82,7 +82,7 @@ export class Priorities implements EventOrder {
     if (this.#world.nowUs >= this.#phases.safetyEndUs) return latency.sample(drawn);
     const leastUs = latency.sample(activity === this.#lowest ? longest : activity.latency);
     // Steps that are late by chance stay late, or the messages of one activity would never overtake each other.
-    return Math.max(latency.sample(drawn), leastUs);
+    return Math.max(latency.sample(drawn), Math.min(leastUs, slowestUs));
   }
 
   #activity(name: string): Activity {
@@ -103,51 +103,4 @@ export class Priorities implements EventOrder {
       this.#scheduleChange();
     });
   }
-}
-
-/** The delays reach from 10 to 640 ms, so that one of them is close to each timeout. */
-const delayUsChoices = [10_000, 20_000, 40_000, 80_000, 160_000, 320_000];
-
-/**
- * Delays or loses one kind of message at a time, while all others get through. A fault of a whole link hardly ever does that: it
- * also stops the heartbeats, and then the system no longer relies on the link.
- *
- * Starts such faults during the safety phase, as far as the nemesis may delay or lose packets. They last as long as its own faults, with
- * similar gaps in between. None persists into the recovery phase: no protocol can replace a leader that loses nothing but its
- * replies to clients.
- */
-function starveMessages({ world, faults, phases }: Stage, spec: NemesisSpec): void {
-  const permissions = new Permissions(spec, world);
-  const ways = (['delay', 'delay', 'loss'] as const).filter((way) => permissions.allows('packet', way));
-  if (ways.length === 0) return;
-  const kinds = new Set<MessageKind>();
-  world.subscribe({ arrival: ({ kind }) => void kinds.add(kind) });
-  let latest: StartedFault | undefined;
-  phases.atLastMoment(() => latest && faults.endNow(latest));
-  const schedule = (count: number, afterUs: number) => {
-    const label = `starvation ${count}`;
-    const random = world.choices.stream(`${label} how`);
-    const atUs = afterUs + 1 + createSampler(spec.every).next(random);
-    const forUs = createSampler(spec.lasts).next(random);
-    world.at(atUs, () => {
-      if (atUs >= phases.safetyEndUs - 1) return;
-      schedule(count + 1, atUs + forUs);
-      if (kinds.size === 0) return;
-      const isLost = random.pick(ways) === 'loss';
-      const minUs = random.pick(delayUsChoices);
-      const some = random.pick(spec.targets);
-      latest = faults.start(
-        {
-          kind: 'packet',
-          targets: random.pick([some, permissions.mayStrikeAll ? 'all' : some] as const),
-          message: random.pick([...kinds]).name,
-          loss: [isLost ? 1 : 0, 1],
-          duplicate: [0, 1],
-          delay: isLost ? { dist: 'constant', valueUs: 0 } : { dist: 'uniform', minUs, maxUs: 2 * minUs },
-        },
-        { label, forUs },
-      );
-    });
-  };
-  schedule(1, 0);
 }

@@ -1,0 +1,242 @@
+/** Loses single messages, or holds them back until something has happened. The strategies choose which. */
+import type { RandomStream } from '../../kernel/choices.ts';
+import type { Stage } from '../../run/strategy.ts';
+import type { Nemesis } from '../../world/faults/nemesis.ts';
+import type { Machine } from '../../world/machine.ts';
+import type { MessageKind, Packet } from '../../world/packet.ts';
+import type { FaultOf } from '../../world/spec.ts';
+import type { Timeouts } from '../../world/timeouts.ts';
+import { onAcknowledgedWrite, restartInstantly, watchTimeouts } from './aim.ts';
+
+export type Fate = 'lost' | 'held' | 'copied' | 'sender restarts';
+
+/** What a message, or its copy, is held across. */
+export const spans = ['timeout', 'retry', 'restart', 'election', 'write'] as const;
+
+export type Span = (typeof spans)[number];
+
+/** What a nemesis may do to a message. */
+export function allowedFates({ permissions }: Nemesis): Fate[] {
+  const isLate = permissions.allows('packet', 'delay');
+  const isAllowed: Record<Fate, boolean> = {
+    lost: permissions.allows('packet', 'loss'),
+    held: isLate,
+    copied: isLate && permissions.allows('packet', 'duplicate'),
+    'sender restarts': permissions.allows('kill'),
+  };
+  return (Object.keys(isAllowed) as Fate[]).filter((fate) => isAllowed[fate]);
+}
+
+/** What happens to the messages of one run that are hit. One entry of each list is drawn for each of them. */
+interface Style {
+  /** They must be allowed. If there are none, nothing happens. */
+  readonly fates: readonly Fate[];
+  /** If there are none, messages are held until `releaseAll`. */
+  readonly spans: readonly Span[];
+  /** Whether servers may be isolated to bring about what a message waits for. */
+  readonly isolates: boolean;
+}
+
+/** A message that is being held. */
+interface Held {
+  readonly packet: Packet;
+  readonly label: string;
+  readonly random: RandomStream;
+  /** Lets it arrive after this time, unless it has by then. */
+  release(afterUs?: number): void;
+}
+
+/** A message is held for at most so many of the longest timeouts. */
+const heldTimeoutsMax = 8;
+
+export class MessageFaults {
+  readonly #stage: Stage;
+  readonly #nemesis: Nemesis;
+  readonly #timeouts: Timeouts;
+  readonly #style: Style;
+  /** What waits for a packet to arrive, or for a write to be acknowledged. It returns true when it is done. */
+  #onArrival: ((packet: Packet) => boolean)[] = [];
+  #onWrite: (() => boolean)[] = [];
+  /** Releases the messages that wait for `releaseAll`. */
+  readonly #unassigned: (() => void)[] = [];
+  #count = 0;
+
+  constructor(stage: Stage, nemesis: Nemesis, style: Style) {
+    this.#stage = stage;
+    this.#nemesis = nemesis;
+    this.#style = style;
+    this.#timeouts = watchTimeouts(stage);
+    stage.world.subscribe({
+      arrival: (packet) => {
+        if (this.#onArrival.length > 0) this.#onArrival = this.#onArrival.filter((hears) => !hears(packet));
+      },
+    });
+    onAcknowledgedWrite(stage.world, () => {
+      this.#onWrite = this.#onWrite.filter((hears) => !hears());
+    });
+  }
+
+  /** Hits many of the first messages of each kind, and fewer and fewer of the later ones: most votes, but hardly any heartbeat. */
+  hitRareKinds(): void {
+    const { world } = this.#stage;
+    const random = world.choices.stream('rare kinds');
+    const sent = new Map<MessageKind, number>();
+    const [atFirst, inTheEnd] = [random.pick([2, 4]), random.pick([4, 12, 40])];
+    world.subscribe({
+      departure: (packet) => {
+        const count = sent.get(packet.kind) ?? 0;
+        sent.set(packet.kind, count + 1);
+        if (random.chance([1, Math.min(inTheEnd, atFirst + (count >> 2))])) this.hit(packet);
+      },
+    });
+  }
+
+  /** To be called when a packet is sent. */
+  hit(packet: Packet): void {
+    const { world, faults } = this.#stage;
+    const nemesis = this.#nemesis;
+    const { fates, spans } = this.#style;
+    if (fates.length === 0 || world.nowUs >= nemesis.untilUs) return;
+    this.#count += 1;
+    const label = `message ${this.#count}`;
+    const random = world.choices.stream(`${label} fate`);
+    const fate = random.pick(fates);
+    const [sender, receiver] = [world.machines[packet.from]!, world.machines[packet.to]!];
+    if (fate === 'sender restarts') {
+      restartInstantly(sender, label, nemesis, world);
+      return;
+    }
+    // A call takes the first reply, and ignores all others.
+    if (
+      (isReply(packet) && fate === 'copied') ||
+      ![sender, receiver].some((one) => nemesis.permissions.mayStrike(one))
+    )
+      return;
+    world.at(world.nowUs + 1, () => {
+      const fault = faultFor(fate, sender, receiver, packet.kind);
+      const started = world.nowUs < nemesis.untilUs ? faults.start(fault, { label }) : undefined;
+      if (started === undefined) return;
+      const release = (afterUs = 0) =>
+        world.at(Math.min(nemesis.untilUs, world.nowUs + 1 + afterUs), () => faults.endNow(started));
+      // A reply that comes later would be ignored.
+      const usefulUs = isReply(packet)
+        ? packet.call!.timeoutAtUs - world.nowUs
+        : heldTimeoutsMax * this.#longestUs;
+      release(Math.max(0, Math.floor((usefulUs * 15) / 16)));
+      if (fate === 'lost') return;
+      if (spans.length === 0) this.#unassigned.push(release);
+      else this.#holdAcross(random.pick(spans), { packet, label, random, release });
+    });
+  }
+
+  releaseAll(): void {
+    for (const release of this.#unassigned.splice(0)) release();
+  }
+
+  get #longestUs(): number {
+    return this.#timeouts.all.at(-1) ?? this.#nemesis.typicalGapUs;
+  }
+
+  #holdAcross(span: Span, held: Held): void {
+    const { world } = this.#stage;
+    const { packet, random, release } = held;
+    switch (span) {
+      case 'timeout':
+        // A reply arrives just before its call times out in any case.
+        if (!isReply(packet)) release(this.#timeouts.near(random.below(this.#longestUs), random));
+        break;
+      case 'retry':
+        this.#awaitSuccessors(held, () => true);
+        break;
+      case 'restart':
+        this.#awaitRestart(held);
+        break;
+      case 'election':
+        this.#isolate(
+          world.machines[isReply(packet) ? packet.to : random.pick([packet.to, packet.from])]!,
+          held,
+        );
+        this.#awaitSuccessors(held, ({ from }) => from !== packet.from);
+        break;
+      case 'write':
+        this.#awaitWrites(held, world.machines[packet.from]!);
+    }
+  }
+
+  /** Restarts the receiver between two messages: once it has reacted to another one. Or restarts the sender, which forgets this one. */
+  #awaitRestart({ packet, label, random, release }: Held): void {
+    const { world } = this.#stage;
+    const isSender = isReply(packet) || random.below(4) === 0;
+    const machine = world.machines[isSender ? packet.from : packet.to]!;
+    const { boots } = machine;
+    let left = 1 + random.below(2);
+    const unsubscribe = world.subscribe({
+      departure: ({ from }) => {
+        if (from === machine.index && --left === 0)
+          restartInstantly(machine, `${label} restart`, this.#nemesis, world);
+      },
+      turn: ({ index, incarnation }) => {
+        const isBack = index === machine.index && machine.boots > boots && incarnation !== undefined;
+        // A program reads its disk before it listens.
+        if (!isBack || !(isSender || incarnation.handlers[packet.kind.number] !== undefined)) return;
+        unsubscribe();
+        release(isSender ? random.below(this.#nemesis.typicalGapUs) : 0);
+      },
+    });
+    world.at(world.nowUs + this.#longestUs, unsubscribe);
+  }
+
+  /** Releases a message after a few later ones of its kind have reached the same machine. */
+  #awaitSuccessors({ packet: own, random, release }: Held, counts: (packet: Packet) => boolean): void {
+    let left = random.pick([1, 1, 2, 3]);
+    this.#onArrival.push((packet) => {
+      if (packet !== own && packet.kind === own.kind && packet.to === own.to && counts(packet)) left -= 1;
+      if (left === 0) release();
+      return left === 0;
+    });
+  }
+
+  /** Releases a message after a few writes. Its sender may then be cut off, so that it cannot repair what the message has done. */
+  #awaitWrites(held: Held, sender: Machine): void {
+    let left = held.random.pick([1, 1, 2, 3]);
+    this.#onWrite.push(() => {
+      left -= 1;
+      if (left > 0) return false;
+      held.release();
+      if (held.random.below(4) === 0) this.#isolate(sender, held);
+      return true;
+    });
+  }
+
+  /** Cuts a server off from the others until they have replaced it. Clients still reach it. */
+  #isolate(machine: Machine, { label, random }: Held): void {
+    const { world } = this.#stage;
+    const nemesis = this.#nemesis;
+    const { permissions } = nemesis;
+    const isAllowed = permissions.allows('partition', 'isolate') && permissions.mayStrike(machine);
+    if (!this.#style.isolates || !isAllowed || !world.serverMachines.includes(machine)) return;
+    const lastsUs = this.#longestUs * random.pick([1, 2, 3]);
+    const fault = { kind: 'partition', shape: 'isolate', targets: [machine.id] } as const;
+    const kind = { kind: 'partition', weight: 1 } as const;
+    world.at(world.nowUs + 1, () => nemesis.begin({ label: `${label} isolation`, kind, fault, lastsUs }));
+  }
+}
+
+export const isReply = ({ role }: Packet): boolean => role !== 'send' && role !== 'call';
+
+const faultFor = (
+  fate: Fate,
+  sender: Machine,
+  receiver: Machine,
+  { name }: MessageKind,
+): FaultOf<'packet'> => ({
+  kind: 'packet',
+  targets: [receiver.id],
+  from: sender.id,
+  message: name,
+  once: true,
+  loss: [Number(fate === 'lost'), 1],
+  duplicate: [Number(fate === 'copied'), 1],
+  delay: { dist: 'constant', valueUs: 0 },
+  ...(fate !== 'lost' && { held: true }),
+});

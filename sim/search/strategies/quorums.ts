@@ -1,0 +1,73 @@
+/**
+ * Lets each broadcast reach only a bare majority, and another one each time. A protocol that waits for quorums runs at full speed, but
+ * any two of its steps may have a single machine in common, which is then likely to be restarted. The other machines get their message
+ * much later, or never.
+ */
+import type { Strategy } from '../../run/strategy.ts';
+import { allowsFault } from '../../world/faults/permissions.ts';
+import type { Packet } from '../../world/packet.ts';
+import type { World } from '../../world/world.ts';
+import { replicasAmong, restartAfterSending, startThinned } from './aim.ts';
+import { allowedFates, type Fate, MessageFaults, type Span } from './message-faults.ts';
+import { starveMessages } from './starvation.ts';
+
+export const quorums: Strategy = {
+  name: 'quorums',
+  about: 'Each broadcast reaches only a bare majority in time.',
+  appliesTo: ({ nemesis, machines }) =>
+    machines === undefined &&
+    nemesis !== undefined &&
+    (allowsFault(nemesis, 'packet', 'loss') || allowsFault(nemesis, 'packet', 'delay')),
+  contention: [1, 2],
+  isFavoured: true,
+  install(stage) {
+    const { world, nemesis } = stage;
+    if (nemesis === undefined) return;
+    const random = world.choices.stream('quorums');
+    const replicas = new Set(replicasAmong(world.servers).map((id) => world.indexOf(id)));
+    const spare = Math.floor((replicas.size - 1) / 2);
+    startThinned(nemesis, world, spare === 0 ? 4 : random.pick([0, 1, 2]));
+    const allowed = allowedFates(nemesis);
+    const fates = random.pick(fateMixes).filter((fate) => allowed.includes(fate));
+    const faults = new MessageFaults(stage, nemesis, {
+      fates,
+      spans: random.pick(spanMixes),
+      isolates: false,
+    });
+    onBroadcast(world, replicas, (packets) => {
+      for (const packet of random.shuffled(packets).slice(0, spare)) faults.hit(packet);
+    });
+    if (random.below(3) === 2) starveMessages(stage, nemesis);
+    const every = random.pick([0, 0, 8, 24]);
+    if (every > 0) restartAfterSending(world, nemesis, every, ({ index }) => replicas.has(index));
+  },
+};
+
+const fateMixes: readonly (readonly Fate[])[] = [
+  ['lost', 'lost', 'lost', 'held'],
+  ['lost', 'held'],
+  ['lost', 'held', 'held', 'held'],
+];
+
+const spanMixes: readonly (readonly Span[])[] = [['retry'], ['write'], ['retry', 'write', 'timeout']];
+
+/** Calls `task` when a machine has sent requests of one kind to all other replicas at the same instant. */
+function onBroadcast(
+  world: World,
+  replicas: ReadonlySet<number>,
+  task: (packets: readonly Packet[]) => void,
+): void {
+  let packets: Packet[] = [];
+  let sentUs = -1;
+  world.subscribe({
+    departure(packet) {
+      const { role, kind, from, to } = packet;
+      if ((role !== 'send' && role !== 'call') || !replicas.has(to)) return;
+      const [first] = packets;
+      if (sentUs !== world.nowUs || first?.kind !== kind || first.from !== from) packets = [];
+      sentUs = world.nowUs;
+      packets.push(packet);
+      if (packets.length === replicas.size - Number(replicas.has(from))) task(packets);
+    },
+  });
+}
