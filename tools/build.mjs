@@ -47,6 +47,8 @@ async function bundlePackage() {
       worker: 'sim/threads/worker.ts',
       job: 'sim/runner/job.ts',
       'embedded-worker': 'sim/services/embedded/worker.ts',
+      'migration-job': 'sim/runner/migration-job.ts',
+      'trial-job': 'sim/cli/init/service/trial-job.ts',
       'judging-job': 'sim/runner/histories/judging-job.ts',
     },
     outdir: 'dist',

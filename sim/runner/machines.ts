@@ -114,7 +114,7 @@ function createPart(name: string, { count = {}, options }: ProtocolSpec, protoco
   return { name, protocol, counts, options: readOptions(options, protocol.options, []).values };
 }
 
-async function loadRole(name: string, spec: ProgramSpec, folder: string) {
+export async function loadRole(name: string, spec: ProgramSpec, folder: string) {
   const { start, module } = await loadProgram(spec.run, folder);
   const program = () => (host: Host<never>) =>
     void start(host as ProcessHost, { argv: spec.args, env: spec.env, ...endingOf(spec) });

@@ -1,11 +1,14 @@
 /** The services among the entries of `machines`, as roles. Loading one runs its `init`. */
 import { resolve } from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
+import { isMainThread } from 'node:worker_threads';
 import type { Protocol, Role } from '../../protocols/protocol.ts';
 import { type Catalogue, type Outcome, readScenario } from '../index.ts';
+import type { Heartbeat } from '../kernel/heartbeat.ts';
 import { ModuleError, near } from '../loader/module-error.ts';
 import type { LoadedModule } from '../loader/modules.ts';
 import type { Driver } from '../run/test-body/driver.ts';
+import type { Problem } from '../scenario/problem.ts';
 import { type Machines, machinesProtocol, type ProgramSpec } from '../scenario/scenario.ts';
 import type { InitProgram, ServiceSpec } from '../scenario/services.ts';
 import { embeddedEngine } from '../services/embedded/engine.ts';
@@ -19,6 +22,7 @@ import type { Output } from '../world/process-host.ts';
 import { runGuarded } from './guarded.ts';
 import type { ServerFacts } from './job-data.ts';
 import { sha256 } from './program.ts';
+import { performWatched } from './watched.ts';
 
 type Sources = Pick<LoadedModule, 'file' | 'sources' | 'hash' | 'modules'>;
 
@@ -33,6 +37,11 @@ export interface ServiceContext {
   files(): readonly string[];
   loadProgram(name: string, spec: ProgramSpec): Promise<{ readonly role: Role; readonly module: Sources }>;
 }
+
+/** What the steps of `init` need. */
+type InitContext = Pick<ServiceContext, 'folder' | 'catalogue' | 'loadProgram'> & {
+  readonly heartbeat?: Heartbeat;
+};
 
 /** The machine of a migration program. */
 const migrator = 'skerry-init';
@@ -51,7 +60,7 @@ export async function loadService(
   try {
     const steps = await loadSteps(primaryName, primary, context);
     const hash = sha256(JSON.stringify([primary, steps.map((step) => step.hash)]));
-    const { server, instantiate } = await findServer({ spec, primary, steps, hash }, context);
+    const { server, instantiate } = await findServer({ spec, primaryName, primary, steps, hash }, context);
     const role = roleOf(name, {
       ...kinds[spec.service],
       spec,
@@ -79,6 +88,7 @@ interface Step {
 
 interface Wanted {
   readonly spec: ServiceSpec;
+  readonly primaryName: string;
   readonly primary: ServiceSpec;
   readonly steps: readonly Step[];
   /** See `ServerFacts`. */
@@ -87,7 +97,7 @@ interface Wanted {
 
 /** The engine that the scenario names; or the replies of a failure file, if that engine is not the one that gave them. */
 async function findServer(
-  { spec, primary, steps, hash }: Wanted,
+  { spec, primaryName, primary, steps, hash }: Wanted,
   { folder, recorded: then }: ServiceContext,
 ): Promise<{ readonly server: ServerFacts; instantiate(): Instance }> {
   const engine = await findEngine(spec, folder).catch((error) => {
@@ -104,12 +114,45 @@ async function findServer(
   const tasks = steps.map(({ task }) => task(engine));
   // The files that a migration program reads are not known, so another project must not get its image.
   const project = tasks.some((task) => typeof task === 'function') ? folder : '';
-  const build = () => buildImage(engine, kinds[spec.service].dialect, primary, tasks);
+  // Workers are watched already.
+  const build = () =>
+    project !== '' && isMainThread
+      ? prepareInWorker({ name: primaryName, spec: primary, folder })
+      : buildImage(engine, kinds[spec.service].dialect, primary, tasks);
   const image = await sharedImage(sha256(engine.title + hash + project), build, spec.engine === 'embedded');
   return {
     server: { engine: spec.engine ?? 'installed', version: engine.title, hash },
     instantiate: () => engine.instantiate(image, spec),
   };
+}
+
+export interface MigrationJob {
+  readonly name: string;
+  readonly spec: ServiceSpec;
+  readonly folder: string;
+}
+
+/** The image, or what a `ModuleError` or a `ServiceError` says. */
+export type MigrationResult =
+  | { readonly image: Image }
+  | { readonly problems: readonly Problem[] }
+  | { readonly message: string; readonly hint: string | undefined };
+
+async function prepareInWorker(job: MigrationJob): Promise<Image> {
+  const watched = await performWatched<MigrationResult>('migration-job', import.meta.url, job);
+  if ('obstacle' in watched) throw new ServiceError(`"init" has failed: ${watched.obstacle}`);
+  const { result } = watched;
+  if ('image' in result) return result.image;
+  throw 'problems' in result
+    ? new ModuleError(result.problems)
+    : new ServiceError(result.message, result.hint);
+}
+
+/** Runs the `init` of a primary in this thread. */
+export async function prepareImage(name: string, spec: ServiceSpec, context: InitContext): Promise<Image> {
+  const engine = await findEngine(spec, context.folder);
+  const tasks = (await loadSteps(name, spec, context)).map(({ task }) => task(engine));
+  return buildImage(engine, kinds[spec.service].dialect, spec, tasks);
 }
 
 async function findEngine(spec: ServiceSpec, folder: string): Promise<Engine> {
@@ -133,7 +176,7 @@ const roleOf = (name: string, plan: ServicePlan): Role => ({
   program: () => serviceProgram(plan),
 });
 
-async function loadSteps(name: string, spec: ServiceSpec, context: ServiceContext) {
+async function loadSteps(name: string, spec: ServiceSpec, context: InitContext) {
   const { dialect } = kinds[spec.service];
   const steps: Step[] = [];
   for (const step of readSteps(spec, dialect, context.folder)) {
@@ -163,7 +206,7 @@ interface MigrationRun {
 }
 
 /** Runs the program in a small simulation without faults. So its result is the same each time, and it can reach no real database. */
-async function migrate(run: MigrationRun, image: Image, context: ServiceContext): Promise<Image> {
+async function migrate(run: MigrationRun, image: Image, context: InitContext): Promise<Image> {
   const { name, engine, spec, step, role, seed } = run;
   const { dialect } = kinds[spec.service];
   // Of the last attempt: a run may start again.
@@ -200,10 +243,16 @@ async function migrate(run: MigrationRun, image: Image, context: ServiceContext)
       (own) => (output = own),
       () => (result = instance!.snapshot()),
     );
-  const outcome = await runGuarded(parsed.scenario, seed, catalogue, () => ({
-    driver: driver(),
-    record: 'full',
-  }));
+  const outcome = await runGuarded(
+    parsed.scenario,
+    seed,
+    catalogue,
+    () => ({
+      driver: driver(),
+      record: 'full',
+    }),
+    context.heartbeat,
+  );
   const reason = failureOf(outcome);
   if (reason === undefined) return result;
   const lines = (output?.stderr.length ? output.stderr : (output?.stdout ?? []))

@@ -226,6 +226,26 @@ describe('skerry init', slow, () => {
     expect(code).toBe(2);
   });
 
+  const endless = 'setTimeout(() => {\n  for (;;);\n});';
+
+  test('gives up on a program with an endless loop', async () => {
+    const { code, out } = await project('endless', { 'main.js': endless }).skerry('init', 'main.js');
+    expect(out).toMatch(/loops without an end \(at main.js:\d/);
+    expect(code).toBe(2);
+  });
+
+  test.skipIf(!hasServers)('gives up on a migration with an endless loop', async () => {
+    const { skerry } = project('endless-migration', {
+      'package.json': '{ "scripts": { "start": "node main.js", "migrate": "node migrate.js" } }',
+      'compose.yaml': 'services: { db: { image: postgres } }',
+      'main.js': '',
+      'migrate.js': endless,
+    });
+    expect((await skerry('init')).error).toMatch(
+      /"init" has failed: it loops without an end \(at migrate.js:\d/,
+    );
+  });
+
   test('goes on from a draft whose machines were corrected, but leaves any other change alone', async () => {
     const { skerry, scenario } = project('draft', {
       'main.js': `

@@ -3,20 +3,19 @@ import { existsSync } from 'node:fs';
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { MissingPackageError } from '../../../loader/optional-packages.ts';
-import { type Loaded, loadScenario } from '../../../runner/load.ts';
+import { loadScenario } from '../../../runner/load.ts';
 import { shellWord } from '../../../runner/shell.ts';
-import type { FullStep } from '../../../scenario/requests.ts';
+import { performWatched } from '../../../runner/watched.ts';
 import { type ExitCode, exitCodes } from '../../exit.ts';
 import { defaultScenario } from '../../targets.ts';
 import type { Terminal } from '../../terminal.ts';
 import { badScenarios, fileTrouble, UsageError } from '../../usage-error.ts';
 import { asRelative, type Invocation } from './commands.ts';
-import { guessRequests } from './guesses.ts';
-import { credentialsOf, programName, readProject, type ServiceProject } from './project.ts';
+import { programName, readProject, type ServiceProject } from './project.ts';
 import { machinesOfDraft, scenarioText } from './scenario.ts';
 import { summaryOf } from './summary.ts';
-import { runTrial, type TrialPlan } from './trial.ts';
-import type { Pools } from './visit.ts';
+import type { Trial } from './trial.ts';
+import type { TrialJob } from './trial-job.ts';
 
 /** A request with a wrong guess in it may crash the program. The trial goes on. */
 const forTrial = [`machines.${programName}.mayCrash=true`, `machines.${programName}.restart=100ms`];
@@ -29,12 +28,8 @@ export async function initService(start: Invocation, folder: string, terminal: T
   const { palette, print } = terminal;
   const file = join(folder, defaultScenario);
   const run = folder === '.' ? 'skerry run' : `skerry run ${shellWord(file)}`;
-  const { project, loaded } = await loadDraft(
-    await withCorrections(readProject(start), file),
-    file,
-    terminal,
-  );
-  const trial = await runTrial(loaded, planOf(project, loaded));
+  const project = await loadDraft(await withCorrections(readProject(start), file), file, terminal);
+  const trial = await tryInWorker(project);
   await write(scenarioText(project, trial));
   for (const line of summaryOf(project, trial, palette)) print(line);
   print('');
@@ -61,11 +56,7 @@ async function withCorrections(project: ServiceProject, file: string): Promise<S
 }
 
 /** An OpenAPI document that cannot be used is reported, and the routes in the code take its place. */
-async function loadDraft(
-  project: ServiceProject,
-  file: string,
-  terminal: Terminal,
-): Promise<{ readonly project: ServiceProject; readonly loaded: Loaded }> {
+async function loadDraft(project: ServiceProject, file: string, terminal: Terminal): Promise<ServiceProject> {
   const { openapi } = project;
   const withoutDocument = (reason: string) => {
     terminal.print(`${terminal.palette.doubt('?')} ${openapi} is not used. ${reason}`);
@@ -77,7 +68,7 @@ async function loadDraft(
     throw error;
   });
   if (loading instanceof MissingPackageError) return withoutDocument(`It needs: ${loading.command}`);
-  if (loading.ok) return { project, loaded: loading.loaded };
+  if (loading.ok) return project;
   const invalid = loading.problems.find((problem) => asRelative(problem.file) === openapi);
   if (invalid !== undefined)
     return withoutDocument(`${[invalid.file, invalid.line ?? []].flat().join(':')}: ${invalid.message}`);
@@ -87,24 +78,11 @@ async function loadDraft(
   throw badScenarios(loading.problems);
 }
 
-function planOf({ code, program, openapi }: ServiceProject, { scenario }: Loaded): TrialPlan {
-  const credentials = credentialsOf(code);
-  // Loading has replaced the document by single requests and lists of values.
-  const generated = {
-    requests: scenario.workload.requests as Record<string, FullStep>,
-    variables: (scenario.workload.variables ?? {}) as Pools,
-  };
-  return {
-    program: programName,
-    postgres: Object.entries(scenario.machines ?? {}).find(
-      ([, machine]) => 'service' in machine && machine.service === 'postgres',
-    )?.[0],
-    port: Number(program.env.PORT) || undefined,
-    candidates: (columns) => ({
-      credentials,
-      ...(openapi === undefined ? { requests: guessRequests(code, columns), variables: {} } : generated),
-    }),
-  };
+/** @throws WorkerError */
+async function tryInWorker({ program, openapi }: ServiceProject): Promise<Trial> {
+  const job: TrialJob = { program, openapi, file: defaultScenario, set: forTrial };
+  const watched = await performWatched<Trial>('trial-job', import.meta.url, job);
+  return 'result' in watched ? watched.result : { listened: [], printed: [], failure: watched.obstacle };
 }
 
 const write = (text: string): Promise<void> =>

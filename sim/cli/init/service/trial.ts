@@ -2,6 +2,7 @@
 import { programClients } from '../../../../protocols/clients.ts';
 import { CookieJar } from '../../../../scenarios/programs/http/cookies.ts';
 import { send } from '../../../../scenarios/programs/http/exchange.ts';
+import type { Heartbeat } from '../../../kernel/heartbeat.ts';
 import type { Unsupported } from '../../../run/outcome.ts';
 import { calmScenario } from '../../../run/self/serial-run.ts';
 import { BodyDriver } from '../../../run/test-body/body-driver.ts';
@@ -48,11 +49,11 @@ const columnsQuery = `select table_name as table, column_name as name, data_type
 /** So many requests are left out because they need something that is not simulated. Each costs another run. */
 const excludedMax = 5;
 
-export async function runTrial(loaded: Loaded, plan: TrialPlan): Promise<Trial> {
+export async function runTrial(loaded: Loaded, plan: TrialPlan, heartbeat: Heartbeat): Promise<Trial> {
   const excluded = new Map<string, string>();
   const candidates: TrialPlan['candidates'] = (columns) => ({ ...plan.candidates(columns), excluded });
   for (;;) {
-    const { lastRequest, ...trial } = await tryOnce(loaded, { ...plan, candidates });
+    const { lastRequest, ...trial } = await tryOnce(loaded, { ...plan, candidates }, heartbeat);
     if (trial.unsupported === undefined || lastRequest === undefined || excluded.size === excludedMax)
       return trial;
     excluded.set(lastRequest, `it needs ${trial.unsupported.capability}, which is not simulated`);
@@ -62,6 +63,7 @@ export async function runTrial(loaded: Loaded, plan: TrialPlan): Promise<Trial> 
 async function tryOnce(
   { scenario, catalogue }: Loaded,
   plan: TrialPlan,
+  heartbeat: Heartbeat,
 ): Promise<Trial & { readonly lastRequest?: string }> {
   // Of the last attempt: a run may start again.
   let machine: Machine | undefined;
@@ -86,9 +88,15 @@ async function tryOnce(
       unfinished: () => driver.unfinished(),
     };
   };
-  const { unsupported, violations } = await runGuarded(calmScenario(scenario), '1', catalogue, () => ({
-    driver: createDriver(),
-  }));
+  const { unsupported, violations } = await runGuarded(
+    calmScenario(scenario),
+    '1',
+    catalogue,
+    () => ({
+      driver: createDriver(),
+    }),
+    heartbeat,
+  );
   const { stdout = [], stderr = [] } = machine?.output ?? {};
   return {
     ...found,

@@ -1,0 +1,44 @@
+/** The job of the worker in which `skerry init` tries the service of a draft. */
+import { realpathSync } from 'node:fs';
+import { ModuleError } from '../../../loader/module-error.ts';
+import { type Loaded, loadScenario } from '../../../runner/load.ts';
+import type { FullStep } from '../../../scenario/requests.ts';
+import type { JobContext } from '../../../threads/job.ts';
+import { Code } from './code.ts';
+import { guessRequests } from './guesses.ts';
+import { credentialsOf, programName, type ServiceProject } from './project.ts';
+import { runTrial, type Trial, type TrialPlan } from './trial.ts';
+import type { Pools } from './visit.ts';
+
+export interface TrialJob extends Pick<ServiceProject, 'program' | 'openapi'> {
+  /** The draft, and the values that are set in it. */
+  readonly file: string;
+  readonly set: readonly string[];
+}
+
+export async function work(job: TrialJob, { heartbeat }: JobContext): Promise<Trial> {
+  const loading = await loadScenario(job.file, { set: job.set });
+  if (!loading.ok) throw new ModuleError(loading.problems);
+  return runTrial(loading.loaded, planOf(job, loading.loaded), heartbeat);
+}
+
+function planOf({ program, openapi }: TrialJob, { scenario }: Loaded): TrialPlan {
+  const code = new Code(realpathSync(program.run));
+  const credentials = credentialsOf(code);
+  // Loading has replaced the document by single requests and lists of values.
+  const generated = {
+    requests: scenario.workload.requests as Record<string, FullStep>,
+    variables: (scenario.workload.variables ?? {}) as Pools,
+  };
+  return {
+    program: programName,
+    postgres: Object.entries(scenario.machines ?? {}).find(
+      ([, machine]) => 'service' in machine && machine.service === 'postgres',
+    )?.[0],
+    port: Number(program.env.PORT) || undefined,
+    candidates: (columns) => ({
+      credentials,
+      ...(openapi === undefined ? { requests: guessRequests(code, columns), variables: {} } : generated),
+    }),
+  };
+}

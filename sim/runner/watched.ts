@@ -1,0 +1,44 @@
+/** Performs a single job in a worker of its own, so that a program which never returns cannot block the calling thread. */
+import { framesOf, whereIn } from '../guards/nondeterminism.ts';
+import { runsFromSource } from '../installation.ts';
+import { type AbortedJob, WorkerError, Workers } from '../threads/workers.ts';
+
+/** `obstacle` says in words why there is no result. */
+export type Watched<Result> = { readonly result: Result } | { readonly obstacle: string };
+
+/**
+ * @param name of the module that exports `work`, without its ending
+ * @param base the URL of a module in the same folder
+ * @throws WorkerError the job has thrown an error
+ */
+export async function performWatched<Result>(
+  name: string,
+  base: string,
+  job: unknown,
+): Promise<Watched<Result>> {
+  const workers = new Workers(new URL(`./${name}.${runsFromSource ? 'ts' : 'js'}`, base));
+  let watched: Watched<Result> | undefined;
+  try {
+    await workers.run<unknown, Result | undefined>({
+      jobs: [job],
+      workers: 1,
+      onResult(_, result) {
+        watched ??= { result: result! };
+      },
+      onAborted(_, abort) {
+        watched = { obstacle: obstacleOf(abort) };
+        return undefined;
+      },
+    });
+  } finally {
+    await workers.close();
+  }
+  return watched!;
+}
+
+function obstacleOf({ cause, error }: AbortedJob): string {
+  if (cause === 'error' || cause === 'exit')
+    throw new WorkerError(cause === 'error' ? 'work' : 'crash', error);
+  const where = whereIn(framesOf(error.stack ?? ''));
+  return `${cause === 'hang' ? 'it loops without an end' : 'it uses up the memory'}${where === undefined ? '' : ` (at ${where})`}`;
+}
