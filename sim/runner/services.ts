@@ -303,12 +303,12 @@ function failureOf({
     return `it needs ${unsupported.capability}, which is not simulated; ${unsupported.instead}`;
   if (nondeterminismSource !== undefined)
     return `it used ${nondeterminismSource.what}, which the simulator does not control`;
-  const [reason] = reasons;
-  if (verdict !== 'passed')
-    return (
-      violations[0]?.message ??
-      (reason && 'text' in reason ? reason.text : 'it has exceeded the limits of a run')
-    );
   const exit = record?.trace.find((event) => event.type === 'halt');
-  return exit?.type === 'halt' && exit.code !== 0 ? `it exited with status ${exit.code}` : undefined;
+  if (exit?.type === 'halt' && exit.code !== 0) return `it exited with status ${exit.code}`;
+  const [reason] = reasons;
+  if (verdict === 'passed') return undefined;
+  return (
+    violations[0]?.message ??
+    (reason && 'text' in reason ? reason.text : 'it has exceeded the limits of a run')
+  );
 }

@@ -168,7 +168,7 @@ describe('skerry init', slow, () => {
     const answer = `{ responses: { '200': { description: fine } } }`;
     const { skerry, scenario } = project('plain', {
       'package.json':
-        '{ "scripts": { "start": "npm run serve", "serve": "tsc && MODE=x node dist/main.js" } }',
+        '{ "scripts": { "start": "npm run serve -- --fast", "serve": "tsc && MODE=x node dist/main.js" } }',
       'src/main.ts': `
         import { createServer } from 'node:http';
         createServer(({ url }, response) => response.writeHead(url === '/items' ? 200 : 400).end('no'))
@@ -182,6 +182,7 @@ describe('skerry init', slow, () => {
     expect(code).toBe(0);
     expect(scenario()).not.toContain('very-secret');
     expect(parse(scenario()).machines.app.env).toMatchObject({ BASE: '4000', MODE: 'x' });
+    expect(parse(scenario()).machines.app.args).toEqual(['--fast']);
     expect(await skerry('run', '--dry-run')).toMatchObject({ code: 0, error: '' });
     expect(await skerry('init')).toMatchObject({
       code: 64,

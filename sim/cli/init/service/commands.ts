@@ -92,11 +92,11 @@ function commandsOf(line: string, manifest: Manifest, callers: readonly string[]
     const words = command.replace(/["']/g, '').trim().split(/\s+/);
     const at = words.findIndex((word) => /^(npm|yarn|pnpm)$/.test(word));
     if (at < 0) return [words];
-    const name = words[words[at + 1] === 'run' ? at + 2 : at + 1] ?? '';
+    const [name = '', ...more] = words.slice(words[at + 1] === 'run' ? at + 2 : at + 1);
     const script = callers.includes(name) ? undefined : manifest.scripts?.[name];
-    const inner =
-      script === undefined ? [words.slice(at + 1)] : commandsOf(script, manifest, [...callers, name]);
-    return inner.map((own) => [...words.slice(0, at), ...own]);
+    if (script === undefined) return [words.toSpliced(at, 1)];
+    const whole = [script, ...more.filter((word) => word !== '--')].join(' ');
+    return commandsOf(whole, manifest, [...callers, name]).map((own) => [...words.slice(0, at), ...own]);
   });
 }
 

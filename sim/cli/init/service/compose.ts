@@ -23,7 +23,8 @@ interface WrittenContainer {
 }
 
 const composeFiles = ['compose.yaml', 'compose.yml', 'docker-compose.yaml', 'docker-compose.yml'];
-const exampleFile = /^\.?(env[._-](example|sample|template|dist)|(example|sample)[._-]env)$/;
+const exampleFile =
+  /^\.?(env[._-](example|sample|template|dist)([._-](relational|postgres\w*|dev\w*|local))?|(example|sample)[._-]env)$/;
 
 export function exampleVariables(): Variables {
   const file = readdirSync('.')
