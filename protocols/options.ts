@@ -8,8 +8,9 @@ interface Varies {
    * protocol keeps its guarantee.
    *
    * - A list: these values.
-   * - `true`, the default for numbers: small values if there is a `min`, and large ones if there is a `max`. For a flag or a choice: all values.
-   * - `false`, the default for all other options: none. Write this for a number on which the guarantee depends, such as the size of a quorum.
+   * - `true`: small and large values within `min` and `max`, or all values of a flag or a choice. This is the default for a number that has
+   *   both bounds.
+   * - `false`: none. Write this if the guarantee depends on a number that has both bounds, such as the size of a quorum.
    */
   readonly varies?: boolean | readonly (number | boolean | string)[];
 }

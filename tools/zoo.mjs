@@ -24,6 +24,8 @@ const seedsMax = 128;
 /** Branches are tried on the bugs that take most seeds. */
 const branching = { bugs: 6, seeds: 320, from: 1001 };
 const minuteMs = 60_000;
+/** What precedes it on the page is written by hand. */
+const marker = '## Built-in protocols';
 const memory = '.skerry/zoo.json';
 
 const known = existsSync(memory) ? JSON.parse(readFileSync(memory, 'utf8')) : {};
@@ -55,7 +57,7 @@ const planted = await Promise.all(
     return remembered([bug.name, bug.edits, hashes, search], () => searchFor(bug, search));
   }),
 );
-writeFileSync('docs/zoo.md', page());
+writeFileSync('docs/zoo.md', readFileSync('docs/zoo.md', 'utf8').split(marker)[0] + page());
 
 async function load(file) {
   const loading = await loadScenario(file);
@@ -185,9 +187,9 @@ function page() {
   const masked = plantedBugs.flatMap(({ about, source, masked }) =>
     masked === undefined ? [] : [[about, source, masked]],
   );
-  return `# The zoo: how fast known bugs are found
+  return `${marker}
 
-This page measures skerry with two collections of bugs:
+The rest of this page measures skerry with two collections of bugs in its own protocols:
 
 - ${rows.length} [known-bad protocols](#known-bad-protocols). Each is a correct protocol with one rule broken, and runs in one scenario of the correct version.
 - ${plantedBugs.length} [planted bugs](#planted-bugs). Each changes a few lines of a correct protocol, and the search is not told which scenario to use.

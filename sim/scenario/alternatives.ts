@@ -14,36 +14,20 @@ export function countsOf({ count, countMin = 1, countMax = count < 3 ? count : I
 
 /** Empty if the option does not vary. */
 export function alternativesOf(option: Option): OptionValues[string][] {
-  const { varies = option.type === 'duration' || option.type === 'integer' } = option;
-  const values = typeof varies === 'object' ? varies : varies ? declaredValues(option) : [];
+  // A single bound only says which values make sense. `min: 1` is no promise that a quorum of one is safe.
+  const { varies = 'min' in option && 'max' in option } = option;
+  const values = typeof varies === 'object' ? varies : varies ? extremesOf(option) : [];
   return [...new Set<OptionValues[string]>(values)].filter((value) => value !== option.default);
 }
 
-function declaredValues(option: Option): readonly OptionValues[string][] {
-  switch (option.type) {
-    case 'flag':
-      return [true, false];
-    case 'choice':
-      return option.of;
-    case 'duration':
-      // Bounds are often generous, and with timeouts that far from their defaults no protocol would work.
-      return withinBounds(option, [option.default / 4], [2 * option.default]);
-    case 'integer': {
-      // Limits such as "a snapshot every 1,000 entries" must be reached several times by a run of a few dozen operations.
-      const { min = 0 } = option;
-      return withinBounds(option, [min, Math.min(option.default, min + 3)], [4 * option.default]);
-    }
-    default:
-      return [];
-  }
+function extremesOf(option: Option): readonly OptionValues[string][] {
+  if (option.type === 'flag') return [true, false];
+  if (option.type === 'choice') return option.of;
+  if (option.type !== 'duration' && option.type !== 'integer') return [];
+  const { default: usual, min = Math.min(usual, 1), max = Infinity } = option;
+  // Bounds are often generous, and no protocol would work with timeouts that far from their defaults. But a limit such as "a snapshot
+  // every 1,000 entries" must be reached several times within a few dozen operations.
+  const values =
+    option.type === 'duration' ? [usual / 4, 2 * usual] : [min, Math.min(usual, min + 3), 4 * usual];
+  return values.map((value) => Math.min(max, Math.max(min, value)));
 }
-
-/** Small values only if there is a lower bound, and large ones only if there is an upper one. */
-const withinBounds = (
-  { min, max }: { readonly min?: number; readonly max?: number },
-  small: readonly number[],
-  large: readonly number[],
-): number[] => [
-  ...(min === undefined ? [] : small.map((value) => Math.max(min, value))),
-  ...(max === undefined ? [] : large.map((value) => Math.min(max, value))),
-];
