@@ -17,7 +17,7 @@ const server = (async (host: Host<Wire>) => {
 }) as Setup['server'];
 
 async function recordsOf(strategy: string, nemesis: string, count = 12, more: Partial<Setup> = {}) {
-  const lines = ['nodes: 3', 'readBack: none', `nemesis: { ${nemesis} }`];
+  const lines = ['nodes: 3', 'readBack: none', 'network: { latency: 2ms }', `nemesis: { ${nemesis} }`];
   const records: NonNullable<Outcome['record']>[] = [];
   for (let seed = 1; seed <= count; seed += 1) {
     const options = { record: 'full' } as const;
@@ -30,7 +30,7 @@ const usual = 'every: 300ms, lasts: 150ms';
 
 test('a held packet arrives when its fault ends, even across a partition', async () => {
   const faults = [
-    '{ at: 10ms, for: 500ms, packet: { targets: [n2], from: n1, once: true, held: true } }',
+    '{ at: 10ms, for: 500ms, packet: { targets: [n2], from: n1, message: round, once: true, held: true } }',
     '{ at: 200ms, for: 1s, partition: { isolate: [n2] } }',
   ];
   const lines = ['nodes: 3', `faults: [${faults.join(', ')}]`];
@@ -144,7 +144,7 @@ describe('majorities change', () => {
 });
 
 test('with firsts, the recovery phase of a short run begins right after an event', async () => {
-  const change: Setup['change'] = (scenario) => ({
+  const change: Setup['change'] = ({ open: _, ...scenario }) => ({
     ...scenario,
     durationUs: 60_000_000,
     shortRunEvents: 500,
