@@ -253,7 +253,7 @@ async function migrate(run: MigrationRun, image: Image, context: InitContext): P
     }),
     context.heartbeat,
   );
-  const reason = failureOf(outcome);
+  const reason = failureOf(outcome, (output?.stderr.length ?? 0) > 0);
   if (reason === undefined) return result;
   const lines = (output?.stderr.length ? output.stderr : (output?.stdout ?? []))
     .map(stripVTControlCharacters)
@@ -291,22 +291,19 @@ function untilExit(service: string, onOutput: (output: Output) => unknown, onSto
   };
 }
 
-function failureOf({
-  verdict,
-  violations,
-  reasons,
-  unsupported,
-  nondeterminismSource,
-  record,
-}: Outcome): string | undefined {
+/** @param hasExplained whether the program has printed an error. Its status then says the rest */
+function failureOf(
+  { verdict, violations, reasons, unsupported, nondeterminismSource, record }: Outcome,
+  hasExplained: boolean,
+): string | undefined {
   if (unsupported !== undefined)
     return `it needs ${unsupported.capability}, which is not simulated; ${unsupported.instead}`;
   if (nondeterminismSource !== undefined)
     return `it used ${nondeterminismSource.what}, which the simulator does not control`;
   const exit = record?.trace.find((event) => event.type === 'halt');
-  if (exit?.type === 'halt' && exit.code !== 0) return `it exited with status ${exit.code}`;
+  const status = exit?.type === 'halt' && exit.code !== 0 ? `it exited with status ${exit.code}` : undefined;
   const [reason] = reasons;
-  if (verdict === 'passed') return undefined;
+  if (verdict === 'passed' || (hasExplained && status !== undefined)) return status;
   return (
     violations[0]?.message ??
     (reason && 'text' in reason ? reason.text : 'it has exceeded the limits of a run')
