@@ -127,6 +127,7 @@ export function scenario(protocol: string, change: Readonly<Record<string, strin
     recovery: '1s',
     workload: '{ type: kv, clients: 2, rate: 20, keys: 1 }',
     checks: '[linearizable]',
+    faults: '[]',
     ...change,
   };
   return Object.entries(lines)

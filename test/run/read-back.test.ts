@@ -20,6 +20,7 @@ const quiet = (protocol: string, ...lines: string[]) =>
       'network: { latency: 1ms }',
       'workload: { type: kv, clients: 2, keys: 2, rate: 100, gets: 0, cas: 0, deletes: 0 }',
       'checks: [linearizable]',
+      ...(lines.some((line) => line.startsWith('faults:')) ? [] : ['faults: []']),
       ...lines,
     ].join('\n'),
   );
@@ -118,7 +119,7 @@ test.each([
   ['events/shipping', 'orders'],
   ['events/log', 'poll'],
 ])('the clients of %s read with %s during the run, and after the restart', async (name, f) => {
-  const { nemesis: _, ...calm } = shortened((await loadedNamed(name)).scenario);
+  const { nemesis: _, open: __, ...calm } = shortened((await loadedNamed(name)).scenario);
   const checks = calm.checks.filter((check) => ['promises-kept', 'event-log'].includes(check.name));
   const scenario: Scenario = { ...calm, checks, recoveryUs: 0, readBack: 'power-failure' };
   const { record, verdict } = await outcomeOf(scenario, '1', { record: 'full' });

@@ -11,7 +11,7 @@ const text = (protocol: string, lines: string): string =>
   `schema: 1\nname: x\nprotocol: ${protocol}\nduration: 2s\nrecovery: 12s\n${lines}\n`;
 
 async function outcomeOf(protocol: string, lines: string): Promise<Outcome> {
-  const parsed = parseScenario(text(protocol, lines), { file: 'x.yaml', catalogue });
+  const parsed = parseScenario(text(protocol, `${lines}\nfaults: []`), { file: 'x.yaml', catalogue });
   if (!parsed.ok) throw new Error(JSON.stringify(parsed.problems));
   const scenario = { ...parsed.scenario, recoveryUs: 1_000_000 };
   return simulate(scenario, '1', catalogue, await makePump());

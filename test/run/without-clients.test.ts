@@ -19,7 +19,7 @@ test.each([
   'a protocol without clients needs no workload, and its invariants decide: %s',
   async (verdict, violation) => {
     const checks = [always('own', 'Nothing is wrong.', () => () => violation)];
-    const scenario = { protocol, duration: '1s', checks: ['own'] };
+    const scenario = { protocol, duration: '1s', faults: [], checks: ['own'] };
     expect(await check(scenario, { seeds: 1, checks })).toMatchObject({ verdict });
   },
 );

@@ -100,6 +100,7 @@ describe('a scenario', () => {
       limits: { events: 5_000_000, instantEvents: 100_000 },
       ties: 'random',
       atLeast: { operations: 1, overlapping: [0, 1], faults: 0 },
+      open: ['network.duplicate', 'network.reorder', 'network.partitions', 'disk.sync', 'nemesis.lasts'],
     });
   });
 
@@ -119,7 +120,23 @@ describe('a scenario', () => {
       seeds: [],
       expect: { verdict: 'passed' },
     });
-    expect('nemesis' in scenario).toBe(false);
+    expect(scenario.nemesis).toEqual(withLines('nemesis: {}').nemesis);
+  });
+
+  it('has no nemesis if it lists its faults, even none', () => {
+    expect(withLines('faults: []')).not.toHaveProperty('nemesis');
+  });
+
+  it.each([
+    '',
+    'regression: linearizable\nnemesis: {}',
+    'nemesis: { every: 1s }',
+    'nemesis: { every: 1s, faults: [kill] }',
+    'temporary: [network.loss]\nnetwork: { loss: 5% }',
+  ])('leaves the same settings open after it was written to a file: %j', (lines) => {
+    const scenario = withLines(lines);
+    expect(scenario.open).toContain('duration');
+    expect(read(writeScenario(scenario, catalogue))).toStrictEqual(scenario);
   });
 
   it('can use short forms', () => {

@@ -4,7 +4,7 @@ import { parseScenario } from '../../sim/index.ts';
 import { outcomeOf } from '../determinism/runs.ts';
 
 test('clients of few-values write the same values again', async () => {
-  const text = `{ schema: 1, name: repeated, protocol: raft, duration: 1s, recovery: 1s,
+  const text = `{ schema: 1, name: repeated, protocol: raft, duration: 1s, recovery: 1s, faults: [],
     workload: { type: few-values, clients: 5, rate: 400, values: 3 } }`;
   const parsed = parseScenario(text, { file: 'x.yaml', catalogue });
   if (!parsed.ok) throw new Error(JSON.stringify(parsed.problems));
@@ -14,7 +14,7 @@ test('clients of few-values write the same values again', async () => {
 });
 
 test('some kv clients only read, if a scenario wants that', async () => {
-  const text = `{ schema: 1, name: readers, protocol: raft, duration: 1s, recovery: 1s,
+  const text = `{ schema: 1, name: readers, protocol: raft, duration: 1s, recovery: 1s, faults: [],
     workload: { type: kv, clients: 30, rate: 400, readers: 50 } }`;
   const parsed = parseScenario(text, { file: 'x.yaml', catalogue });
   if (!parsed.ok) throw new Error(JSON.stringify(parsed.problems));

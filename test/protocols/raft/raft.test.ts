@@ -173,7 +173,7 @@ test('thesis §6.3 with too few sessions outcomes are unknown, but the map is co
   const { nemesis: _, ...faultFree } = rough;
   const workload = { type: 'kv', clients: 5, rate: 120, keys: 3 };
   const { ok, outcomes } = await check(
-    { ...faultFree, workload, options: { sessionsMax: 2 }, checks: ['linearizable'] },
+    { ...faultFree, faults: [], workload, options: { sessionsMax: 2 }, checks: ['linearizable'] },
     { seeds: 1 },
   );
   expect(ok).toBe(true);
