@@ -49,7 +49,6 @@ export interface BuildOptions {
 /** The parts of a run. */
 export interface Run extends Stage {
   readonly catalogue: Catalogue;
-  readonly settings: readonly ChosenSetting[];
   readonly driver: Driver | undefined;
   /** Undefined if there is a driver. */
   readonly clients: Clients | undefined;
@@ -125,6 +124,7 @@ export function buildRun(given: Scenario, seed: Seed, catalogue: Catalogue, opti
   const nemesis = scenario.nemesis && new Nemesis(world, faults, scenario.nemesis, scenario.durationUs);
   const stage: Stage = {
     scenario,
+    settings,
     seed,
     world,
     faults,
@@ -133,7 +133,6 @@ export function buildRun(given: Scenario, seed: Seed, catalogue: Catalogue, opti
   };
   const run: Run = {
     catalogue,
-    settings,
     driver,
     clients,
     script: new Script(world, faults, scenario.faults, scenario.durationUs),

@@ -7,6 +7,8 @@ export class Phases {
   /** Both are virtual times in microseconds. They can move forward during the run, but never back. */
   safetyEndUs: number;
   recoveryEndUs: number;
+  /** A strategy raises it if the safety phase must not end while something that it has begun is under way. */
+  safetyEndUsMin = 0;
   /** Is called once a short run has had its events, and ends the safety phase. A strategy may wait for a better moment. */
   finishShortRun = (): void => this.endSafetyAt(this.#world.nowUs + 2);
   readonly #shortRunEvents: number | undefined;
@@ -48,7 +50,8 @@ export class Phases {
   }
 
   /** Ends the safety phase at this time, unless it ends earlier anyway. The recovery phase becomes longer by as much. */
-  endSafetyAt(atUs: number): void {
+  endSafetyAt(wantedUs: number): void {
+    const atUs = Math.max(wantedUs, this.safetyEndUsMin);
     if (atUs >= this.safetyEndUs - 1) return;
     this.safetyEndUs = atUs;
     if (this.#nemesis !== undefined) this.#nemesis.untilUs = atUs;

@@ -1,6 +1,7 @@
 /** What a search can change about a run. The strategies themselves are in `sim/search/strategies`. */
 import type { ChoicesOptions, Odds, Tape } from '../kernel/choices.ts';
 import type { Scenario } from '../scenario/index.ts';
+import type { ChosenSetting } from '../scenario/settings.ts';
 import type { Faults } from '../world/faults/faults.ts';
 import type { Nemesis } from '../world/faults/nemesis.ts';
 import type { World } from '../world/world.ts';
@@ -42,6 +43,8 @@ export interface Stage {
   /** Does nothing until the strategy starts it. Undefined if the scenario has no random faults. */
   readonly nemesis: Nemesis | undefined;
   readonly phases: Phases;
+  /** What the seed has drawn or chosen. `scenario` has these values. */
+  readonly settings: readonly ChosenSetting[];
 }
 
 /** Watches a run without changing it. The function that it returns is called at the end, and gives `Outcome.observed`. */

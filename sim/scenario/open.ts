@@ -1,5 +1,6 @@
 /** Which settings a scenario leaves open, for each seed to draw. `draws.ts` has their values. */
 import type { OptionTable } from '../../protocols/options.ts';
+import { allowsFault } from '../world/faults/permissions.ts';
 import { alternativesOf, countsOf } from './alternatives.ts';
 import type { Catalogue } from './catalogue.ts';
 import { ownModel } from './own-model.ts';
@@ -44,6 +45,7 @@ export function drawableSettings(scenario: Scenario, catalogue: Catalogue): stri
   const varying = (table: OptionTable) =>
     Object.keys(table).filter((name) => alternativesOf(table[name]!).length > 0);
   const hasOneLatency = network.links.length === 0 && network.between === undefined;
+  const allowsPackets = (variant: string) => allowsFault(scenario.nemesis!, 'packet', variant);
   const hasClients = workload.clients > 0;
   return [
     ...(namesMachines(scenario)
@@ -53,9 +55,9 @@ export function drawableSettings(scenario: Scenario, catalogue: Catalogue): stri
     ...(scenario.faults.length > 0 ? [] : ['duration']),
     ...names('network', [
       ...(hasOneLatency ? ['latency'] : []),
-      'loss',
-      'duplicate',
-      'reorder',
+      ...(allowsPackets('loss') ? ['loss'] : []),
+      ...(allowsPackets('duplicate') ? ['duplicate'] : []),
+      ...(allowsPackets('delay') ? ['reorder'] : []),
       'partitions',
     ]),
     'disk.sync',

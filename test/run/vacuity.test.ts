@@ -1,6 +1,7 @@
 /** Checks that see nothing relevant are inconclusive, and those that cannot judge a scenario are rejected. */
 import { describe, expect, test } from 'vitest';
 import { catalogue } from '../../scenarios/catalogue.ts';
+import { fieldChecks } from '../../scenarios/general/fields.ts';
 import type { Observation } from '../../sim/check/index.ts';
 import { makePump } from '../../sim/guards/pump.ts';
 import type { Check, Outcome, Protocol, Workload } from '../../sim/index.ts';
@@ -23,7 +24,8 @@ const problemsOf = (protocol: string, lines: string): unknown[] => {
 };
 
 const checks = [...catalogue.checks.values()];
-const always = checks.filter((check) => check.kind === 'always');
+// Checks of fields judge any state that has the fields which a scenario names.
+const always = checks.filter((check) => check.kind === 'always').filter((one) => !fieldChecks.includes(one));
 
 describe('invariants about exposed state', () => {
   test.each(always)('$name judges nothing in the state of another protocol', ({ reads }) => {
@@ -128,7 +130,8 @@ describe.each(supported)('with the workload $name', (workload) => {
 
   test('each check runs, or is rejected with its place', async () => {
     for (const check of checks.filter((one) => !fitting.includes(one))) {
-      expect(problemsOf(protocol.name, lines([check.name]))).toEqual(['7:10 unsupported']);
+      const code = fieldChecks.includes(check) ? 'missing' : 'unsupported';
+      expect(problemsOf(protocol.name, lines([check.name]))).toEqual([`7:10 ${code}`]);
     }
     expect(fitting.map(({ name }) => name)).toEqual(expect.arrayContaining([...workload.checks]));
     // A violation would end the run before the others are judged.
@@ -137,10 +140,13 @@ describe.each(supported)('with the workload $name', (workload) => {
       ...catalogue,
       checks: new Map(fitting.map((check) => [check.name, harmless(check, errors)])),
     };
-    const parsed = parseScenario(text(protocol.name, lines(fitting.map(({ name }) => name))), {
-      file: 'x.yaml',
-      catalogue: everything,
-    });
+    const parsed = parseScenario(
+      text(protocol.name, `${lines(fitting.map(({ name }) => name))}\nfaults: []`),
+      {
+        file: 'x.yaml',
+        catalogue: everything,
+      },
+    );
     if (!parsed.ok) throw new Error(JSON.stringify(parsed.problems));
     const scenario = { ...parsed.scenario, recoveryUs: 1_000_000 };
     const { operations } = await simulate(scenario, '1', everything, await makePump());

@@ -33,9 +33,10 @@ describe('the variants of a scenario', () => {
       'clock skew',
       'clock drift',
       'buggify',
+      'varied settings',
       'everything',
     ]);
-    expect(withoutEach(scenario('')).map(({ name }) => name)).toEqual(['nothing']);
+    expect(withoutEach(scenario('faults: []')).map(({ name }) => name)).toEqual(['nothing']);
   });
 
   test('keep the nemesis, so that its other random choices do not change', () => {

@@ -27,7 +27,7 @@ describe('priorities', () => {
     };
     const n2 = (host: LooseHost) => host.on('ping', (sentUs) => void messages.push(world.nowUs - sentUs));
     const world = worldOf({ seed, servers: { n1, n2 }, limits: { virtualUs: untilUs + 2 * seconds } });
-    if (hasPriorities) world.order = new Priorities(world, { safetyEndUs: untilUs });
+    if (hasPriorities) world.order = new Priorities(world, { safetyEndUs: untilUs, safetyEndUsMin: 0 });
     await run(world);
     return { messages, syncs };
   }
@@ -56,8 +56,10 @@ describe('priorities', () => {
 
   test('keep nothing waiting beyond the safety phase, however long a latency may be', () => {
     const latency = createSampler({ dist: 'uniform', minUs: ms, maxUs: 1_000_000 * seconds });
-    const priorities = new Priorities(worldOf({ servers: { n1: () => {} } }), { safetyEndUs: seconds });
-    expect(priorities.diskLatencyUs(latency, 0, 0)).toBe(seconds);
+    const phases = { safetyEndUs: 100 * ms, safetyEndUsMin: 0 };
+    const priorities = new Priorities(worldOf({ servers: { n1: () => {} } }), phases);
+    expect(priorities.diskLatencyUs(latency, 0, 0)).toBe(100 * ms);
+    expect(phases.safetyEndUsMin).toBe(100 * ms);
     expect(priorities.diskLatencyUs(latency, longest, 0)).toBe(latency.sample(longest));
   });
 });

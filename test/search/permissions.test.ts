@@ -83,7 +83,7 @@ function variantsOf(fault: Fault): string[] {
   const odds = { loss, duplicate, corrupt, reorder: reorder?.odds };
   return [
     ...Object.entries(odds).flatMap(([name, ratio]) => ((ratio?.[0] ?? 0) > 0 ? [name] : [])),
-    ...(delay.dist === 'constant' && delay.valueUs === 0 ? [] : ['delay']),
+    ...(delay.dist === 'constant' && delay.valueUs === 0 && !fault.held ? [] : ['delay']),
   ];
 }
 
@@ -106,9 +106,13 @@ function problemsOf({ fault }: ScriptedFault, nemesis: NemesisSpec): string[] {
   const allowed = nemesis.faults.find(({ kind }) => kind === fault.kind);
   if (allowed === undefined) return ['kind'];
   const isDamage = fault.kind === 'disk' && ['corrupt', 'misdirect', 'lie'].includes(fault.shape);
+  // A fault of a machine's links also affects what it sends.
+  const isSenderTarget =
+    fault.kind === 'packet' && fault.from !== undefined && isAimedWell([fault.from], nemesis);
   return Object.entries({
     variant: variantsOf(fault).some((variant) => allowed.variants?.includes(variant) === false),
-    targets: 'targets' in fault && !isAimedWell(fault.targets as readonly string[], nemesis),
+    targets:
+      'targets' in fault && !isSenderTarget && !isAimedWell(fault.targets as readonly string[], nemesis),
     storage: fault.kind === 'kill' && !allowsStorage(fault.storage, nemesis),
     damage: isDamage && nemesis.damage === 'none',
   }).flatMap(([what, isWrong]) => (isWrong ? [what] : []));

@@ -62,7 +62,7 @@ describe('the seeds of a sweep', () => {
   test('use every strategy if there are random faults', () => {
     const seeds = seedsBetween(1, 20, { nemesis });
     expect(new Set(seeds).size).toBe(20);
-    expect(seeds.slice(0, 5)).toEqual(['1', '2+events', '3+priorities', '4+firsts', '5']);
+    expect(seeds.slice(0, 5)).toEqual(['1', '2+events', '3+priorities', '4+firsts', '5+messages']);
     expect(seedsBetween(7, 9, { nemesis })).toEqual(seeds.slice(6, 9));
   });
 

@@ -122,7 +122,8 @@ describe('majorities', () => {
       expect(rounds.map(({ atUs }) => atUs).slice(1)).toEqual(
         rounds.map(({ atUs, forUs }) => atUs + forUs!).slice(0, -1),
       );
-      expect(rounds.reduce((endUs, { forUs }) => endUs + forUs!, rounds[0]!.atUs)).toBe(2_000_000);
+      // A fault without a length lasts until the recovery phase.
+      expect(rounds.at(-1)).not.toHaveProperty('forUs');
       for (const { fault } of rounds) {
         if ('groups' in fault) minorities.add(fault.groups[1]!.filter((id) => id.startsWith('n')).join());
       }

@@ -28,10 +28,12 @@ export const majorities: Strategy = {
   contention: [1, 6],
   isFavoured: true,
   install(stage) {
-    const { world, nemesis } = stage;
+    const { world, nemesis, settings } = stage;
     if (nemesis === undefined) return;
     const replicas = replicasAmong(world.servers);
-    if (replicas.length < 3 || !allowsFault(nemesis.spec, 'partition', 'halves')) return nemesis.start();
+    const subject = { nemesis: stage.scenario.nemesis!, open: settings.map(({ path }) => path) };
+    const splits = majorities.appliesTo(subject) && allowsFault(nemesis.spec, 'partition', 'halves');
+    if (replicas.length < 3 || !splits) return nemesis.start();
     new Rounds(stage, nemesis, replicas).start();
     // A bare majority gets nothing done if its servers keep failing.
     startThinned(nemesis, world, 1, 'partition');

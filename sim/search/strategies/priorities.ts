@@ -44,9 +44,11 @@ const slowestUs = 500_000;
 /** The longest time between two changes of priorities. */
 const gapUsMax = 2_000_000;
 
+type SafetyPhase = Pick<Phases, 'safetyEndUs' | 'safetyEndUsMin'>;
+
 export class Priorities implements EventOrder {
   readonly #world: World;
-  readonly #phases: Pick<Phases, 'safetyEndUs'>;
+  readonly #phases: SafetyPhase;
   readonly #groupOf: (typeof groupings)[number];
   readonly #byName = new Map<string, Activity>();
   /** Saves making a name for each packet. */
@@ -55,8 +57,8 @@ export class Priorities implements EventOrder {
   readonly #disks: Activity[] = [];
   #lowest: Activity | undefined;
 
-  /** Priorities only apply to steps that begin in the safety phase. A system need not recover while a part of it is kept slow. */
-  constructor(world: World, phases: Pick<Phases, 'safetyEndUs'>) {
+  /** Priorities only apply to the safety phase. A system need not recover while a part of it is kept slow. */
+  constructor(world: World, phases: SafetyPhase) {
     this.#world = world;
     this.#phases = phases;
     this.#groupOf = world.choices.stream('priority groups').pick(groupings);
@@ -79,10 +81,12 @@ export class Priorities implements EventOrder {
   }
 
   #latencyUs(latency: Sampler, drawn: number, activity: Activity): number {
-    if (this.#world.nowUs >= this.#phases.safetyEndUs) return latency.sample(drawn);
+    const [{ nowUs }, phases] = [this.#world, this.#phases];
     const leastUs = latency.sample(activity === this.#lowest ? longest : activity.latency);
+    const dueUs = Math.min(nowUs + Math.min(leastUs, slowestUs), phases.safetyEndUs);
+    phases.safetyEndUsMin = Math.max(phases.safetyEndUsMin, dueUs);
     // Steps that are late by chance stay late, or the messages of one activity would never overtake each other.
-    return Math.max(latency.sample(drawn), Math.min(leastUs, slowestUs));
+    return Math.max(latency.sample(drawn), dueUs - nowUs);
   }
 
   #activity(name: string): Activity {
