@@ -37,9 +37,24 @@ export interface Protocol {
   readonly about: string;
   /** What it guarantees, and the source (paper and section). */
   readonly guarantee?: string;
+  readonly assumes?: Assumptions;
   readonly options: OptionTable;
   readonly roles: Readonly<Record<string, Role>>;
   readonly clients: Clients;
+}
+
+/**
+ * What a protocol needs in order to keep its guarantee. Without any, it must tolerate partitions, lost, late and repeated messages,
+ * crashes, pauses and wrong clocks, and make progress with any majority of its servers. They only change the defaults of a scenario:
+ * one that gives `core` or `nemesis.faults` gets what it asks for.
+ */
+export interface Assumptions {
+  /** A majority of the servers may not be enough for progress, so all of them recover. Default: true if there are several roles. */
+  readonly allServers?: boolean;
+  /** Clocks do not drift, so that leases end on time. Wall clocks may still jump or stop. */
+  readonly steadyClocks?: boolean;
+  /** Machines only fail by crashing. No message is lost, and networks and disks are much faster than the timeouts. */
+  readonly synchrony?: boolean;
 }
 
 /**

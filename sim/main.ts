@@ -20,7 +20,7 @@ export {
   memberClients,
 } from '../protocols/clients.ts';
 export type { OptionsOf, OptionTable, OptionValues } from '../protocols/options.ts';
-export type { Protocol, Role } from '../protocols/protocol.ts';
+export type { Assumptions, Protocol, Role } from '../protocols/protocol.ts';
 export type { HttpClient } from '../scenarios/programs/http/functions.ts';
 export type { History, Operation } from './check/history.ts';
 export { always, atTheEnd, type Observation, sometimes } from './check/invariants/invariant.ts';

@@ -48,6 +48,7 @@ export function coordinationWith(
       'leader, after the election. Available while a majority of the servers is up and connected. etcd API guarantees ' +
       '(etcd.io); Hunt et al., ZooKeeper: Wait-free coordination for Internet-scale systems (USENIX ATC 2010), §2; Ongaro, ' +
       'Consensus: Bridging Theory and Practice, §6.3.',
+    assumes: { steadyClocks: true },
     options: coordinationOptions,
     roles: {
       node: {

@@ -1,4 +1,5 @@
 import type { Coordination } from '../coordination/client.ts';
+import { Compacted } from '../coordination/watch.ts';
 import type { Backend } from './backend.ts';
 import type { ListedInstance } from './registry.ts';
 
@@ -29,5 +30,12 @@ export const coordinationBackend = (store: Coordination, ttlMs: number): Backend
       return { entry: { ...instance, revision, isGone: false }, leftMs: ttlMs };
     });
   },
-  changed: async (service, ms) => void (await store.watch(folderOf(service)).next(ms)),
+  async changed(service, ms) {
+    try {
+      await store.watch(folderOf(service)).next(ms);
+    } catch (error) {
+      // Changes were missed, and the caller lists the instances again anyway.
+      if (!(error instanceof Compacted)) throw error;
+    }
+  },
 });

@@ -58,6 +58,7 @@ export function gossipDiscoveryWith(replaced: Partial<DiscoveryRules>) {
       'longer. This holds however long messages take, and also for clients that cannot reach the registry. Available as ' +
       'long as one server can be reached. Once machines can reach each other, all clients find all healthy instances. Leases: ' +
       'Gray & Cheriton, SOSP 1989; gossip: Demers et al., PODC 1987, §1.3 (pull).',
+    assumes: { steadyClocks: true },
     options: gossipDiscoveryOptions,
     roles: {
       node: {
@@ -104,6 +105,7 @@ export const coordinationDiscovery = (() => {
       'there is a new leader, after the election. A client that loses the registry stops using what it has found after ' +
       'another ttl. Available while a majority of the servers is up and connected. Service registration in ZooKeeper: Hunt et ' +
       'al., USENIX ATC 2010, §2.4 (group membership).',
+    assumes: { steadyClocks: true },
     options: coordinationDiscoveryOptions,
     roles: {
       node: {

@@ -55,6 +55,7 @@ export function leasedSnowflakeWith(replaced: Partial<LeasedRules>) {
       'and their wall clocks. This requires that the disk of the allocator keeps what was synced, and that no clock runs ' +
       'faster than another by more than driftPpm. Workers need the allocator only to renew their leases and to reserve ' +
       'more time for ids. Twitter, Announcing Snowflake, 2010; Gray & Cheriton, Leases, SOSP 1989.',
+    assumes: { steadyClocks: true },
     options: leasedIdOptions,
     roles: {
       node: {

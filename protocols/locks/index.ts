@@ -41,6 +41,7 @@ export function singleServerLockWith(replaced: Partial<LockRules>) {
       'synced data. A lock expires after its ttl, which starts again when the server restarts. No locks are ' +
       'granted while the server is down. Distributed Locks with Redis (redis.io), "Correct implementation ' +
       'with a single instance"; Kleppmann, How to do distributed locking (2016).',
+    assumes: { steadyClocks: true },
     options: singleServerOptions,
     roles: createRoles(1, 1, rules),
     clients: {
@@ -77,6 +78,7 @@ export function redlockWith(replaced: Partial<LockRules>) {
       'while a majority of the servers is up; a restarted server only counts after ttlMax, unless it writes ' +
       'every change to disk. Distributed Locks with Redis (redis.io), "The Redlock algorithm"; Kleppmann, ' +
       'How to do distributed locking (2016); antirez, Is Redlock safe? (2016).',
+    assumes: { steadyClocks: true },
     options: redlockOptions,
     roles: { ...roles, node: { ...roles.node, program } },
     clients: {

@@ -30,6 +30,7 @@ export function swimWith(rules: Partial<Rules>) {
       'even if it is cut off. Members that respond are eventually ' +
       'considered alive, and all members learn who joins, leaves or returns. Servers that are gone are remembered and ' +
       'probed forever, so names should be reused. Das, Gupta & Motivala, SWIM, DSN 2002, §3-4.',
+    assumes: { allServers: true },
     options: swimOptions,
     roles: {
       node: {

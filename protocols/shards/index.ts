@@ -63,6 +63,7 @@ export function shardsWith(replaced: Partial<ShardRules>, replacedOfRaft: Partia
       'its shard moves or a transaction has locked it, majorities of the other groups concerned. No single machine can block a ' +
       'transaction: others end it if its client crashes. Gray & Lamport, Consensus on Transaction Commit, 2006, §3; Corbett et ' +
       'al., Spanner (OSDI 2012), §4.2.1; Peng & Dabek, Percolator (OSDI 2010), §2.2.',
+    assumes: { allServers: true },
     options: shardOptions,
     roles: {
       node: {

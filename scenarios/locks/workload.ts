@@ -66,6 +66,8 @@ export const lock = createWorkload({
   },
   operations: ['acquire', 'write', 'renew', 'release', 'unlock', 'use', 'info'],
   checks: ['mutual-exclusion', 'lock-usable', 'lock-freed', 'progress'],
+  // Waiting for a lock that others keep taking is no stall. The built-in services give up after 5 s.
+  checkOptions: { progress: { within: 6000 } },
   // A client checks its lock before it writes, and skips the write if it knows that the lock is lost. Then it works for a
   // while, in which the lock may expire.
   // The other clients keep what they hold, so one attempt has to do.

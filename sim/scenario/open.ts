@@ -39,13 +39,14 @@ function isWritten(data: unknown, [key, ...rest]: readonly string[]): boolean {
 export function drawableSettings(scenario: Scenario, catalogue: Catalogue): string[] {
   if (!isSearch(scenario, catalogue)) return [];
   const { network, workload } = scenario;
-  const { roles, options } = catalogue.protocols.get(scenario.protocol)!;
+  const { roles, options, assumes } = catalogue.protocols.get(scenario.protocol)!;
   const sizes = Object.keys(roles).filter((name) => countsOf(roles[name]!).length > 0);
   const names = (section: string, own: readonly string[]) => own.map((name) => `${section}.${name}`);
   const varying = (table: OptionTable) =>
     Object.keys(table).filter((name) => alternativesOf(table[name]!).length > 0);
   const hasOneLatency = network.links.length === 0 && network.between === undefined;
   const allowsPackets = (variant: string) => allowsFault(scenario.nemesis!, 'packet', variant);
+  const mayBeSlow = !assumes?.synchrony;
   const hasClients = workload.clients > 0;
   return [
     ...(namesMachines(scenario)
@@ -54,13 +55,13 @@ export function drawableSettings(scenario: Scenario, catalogue: Catalogue): stri
     ...names('options', varying(options)),
     ...(scenario.faults.length > 0 ? [] : ['duration']),
     ...names('network', [
-      ...(hasOneLatency ? ['latency'] : []),
+      ...(hasOneLatency && mayBeSlow ? ['latency'] : []),
       ...(allowsPackets('loss') ? ['loss'] : []),
       ...(allowsPackets('duplicate') ? ['duplicate'] : []),
       ...(allowsPackets('delay') ? ['reorder'] : []),
       'partitions',
     ]),
-    'disk.sync',
+    ...(mayBeSlow ? ['disk.sync'] : []),
     ...(hasClients ? ['workload.rate', 'workload.keys'] : []),
     ...names('workload', varying(catalogue.workloads.get(workload.type)!.options)),
     ...names('nemesis', ['swarm', 'every', 'lasts']),

@@ -4,6 +4,7 @@
 import type { OptionValues } from '../../protocols/options.ts';
 import type { Protocol } from '../../protocols/protocol.ts';
 import { faultInjectors } from '../world/faults/injectors.ts';
+import { withAssumptions } from './assumptions.ts';
 import { type Catalogue, isModulePath, lookUp } from './catalogue.ts';
 import type { Check, Workload } from './content.ts';
 import { nemesis as nemesisSection } from './faults/nemesis.ts';
@@ -33,7 +34,9 @@ export function resolve(
   catalogue: Catalogue,
 ): { scenario: Scenario | undefined; issues: readonly Issue[] } {
   const implied = impliesNemesis(written) && { nemesis: nemesisSection.parse({}) };
-  const resolver = new Resolver(withMachines({ ...sections, ...implied }, written), catalogue);
+  const given = withMachines({ ...sections, ...implied }, written);
+  const protocol = lookUp(catalogue.protocols, given.protocol ?? '').found;
+  const resolver = new Resolver(protocol ? withAssumptions(given, written, protocol) : given, catalogue);
   const resolved = resolver.resolve(written);
   const { issues } = resolver;
   if (resolved === undefined || issues.length > 0) return { scenario: undefined, issues };
@@ -70,7 +73,7 @@ function withMachines(sections: Sections, written: DataMap): Sections {
 
 class Resolver {
   readonly issues: Issue[] = [];
-  readonly #sections: Sections;
+  #sections: Sections;
   readonly #catalogue: Catalogue;
 
   constructor(sections: Sections, catalogue: Catalogue) {
@@ -84,6 +87,7 @@ class Resolver {
     const nodes = protocol && this.#nodes(protocol, this.#sections.nodes, ['nodes']);
     const options = protocol && this.#options(this.#sections.options, protocol.options, ['options']);
     const workload = this.#workload(protocol, isMap(written.workload) ? written.workload : {});
+    if (workload !== undefined && !('recovery' in written)) this.#fitRecovery(workload.info);
     const checks = this.#checks(workload);
     this.#checkModel(checks, workload?.info);
     this.#checkExpectation(checks, 'checks' in written);
@@ -300,6 +304,12 @@ class Resolver {
       message: `"${type}" needs ${found.needs.name} clients, which "${protocol.name}" does not have`,
       hint: served.length === 0 ? undefined : `it supports ${listed(served.map(({ name }) => name))}`,
     });
+  }
+
+  /** If the operations of a workload may take long, the default recovery phase has room for two of them. */
+  #fitRecovery({ checkOptions }: Workload): void {
+    const withinUs = 1000 * Number(checkOptions?.progress?.within ?? 0);
+    this.#sections = { ...this.#sections, recovery: Math.max(this.#sections.recovery!, 2 * withinUs) };
   }
 
   #checks(workload: { readonly info: Workload } | undefined): CheckSpec[] | undefined {

@@ -285,7 +285,7 @@ export const scenarioFile = map({
     .describe('The length of the safety phase, in virtual time. Faults occur only in this phase.'),
   recovery: duration
     .prefault('5s')
-    .describe('The length of the recovery phase after it, in which the system must make progress again.'),
+    .describe('The length of the recovery phase after it, in which the system must make progress again. The default is longer for a workload whose operations may wait, such as `lock`.'),
   temporary: z
     .array(nameOf('setting', temporarySettings))
     .optional()
@@ -296,7 +296,7 @@ export const scenarioFile = map({
     .union([nameOf('core', ['majority', 'all'], 'a list of machines: [n1, n2]'), hostList])
     .prefault('majority')
     .describe(
-      'The servers that are healed for the recovery phase: a random majority, all, or a list of machines. Clients are always healed. Faults of all other servers persist, and in half of the runs with a nemesis these servers are down.',
+      'The servers that are healed for the recovery phase: a random majority, all, or a list of machines. Clients are always healed. Faults of all other servers persist, and in half of the runs with a nemesis these servers are down. The default is `all` for a protocol that has several roles or assumes `allServers`.',
     ),
   readBack: nameOf('ending', readBackKinds)
     .optional()

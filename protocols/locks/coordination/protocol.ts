@@ -32,6 +32,7 @@ export function coordinationLockWith(replaced: Partial<LockRules & QueueRules>) 
       'holder. Fair clients are served in the order of their requests, and a release wakes only the next one. Locks are ' +
       'granted while a majority of the servers is up and connected. Hunt et al., ZooKeeper (USENIX ATC 2010), §2.4: simple locks ' +
       'without herd effect, read/write locks; Burrows, The Chubby lock service (OSDI 2006), §2.4.',
+    assumes: { steadyClocks: true },
     options: coordinationLockOptions,
     roles: {
       node: {

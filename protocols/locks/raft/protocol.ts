@@ -35,6 +35,7 @@ export function raftLockWith(replaced: Partial<LockRules>, replacedOfRaft: Parti
       'granted while a majority of the servers is up and connected. A lock expires after its ttl, not ' +
       'counting the time without a leader. Ongaro, Consensus: Bridging Theory and Practice, §6.3; Burrows, ' +
       'The Chubby lock service (OSDI 2006), §2.4.',
+    assumes: { steadyClocks: true },
     options: raftLockOptions,
     roles: {
       node: {

@@ -35,6 +35,7 @@ export function replicatedLockWith(replaced: Partial<LockRules>) {
       'down, and the sentinel, if it is up, soon promotes another server. A lock expires after its ttl, which ' +
       'starts again with every failover. Distributed Locks with Redis (redis.io), "Why Failover-based ' +
       'Implementations Are Not Enough"; Oki and Liskov, Viewstamped Replication (PODC 1988).',
+    assumes: { steadyClocks: true },
     options: replicatedOptions,
     roles: {
       node: {

@@ -61,6 +61,7 @@ export function leaderlessWith({
       'old and of the new replicas of each key is up. DeCandia et al., Dynamo (SOSP 2007); ' +
       'Attiya, Bar-Noy & Dolev, Sharing Memory Robustly in Message-Passing Systems (JACM 1995); Lynch & ' +
       'Shvartsman (FTCS 1997), and RAMBO (DISC 2002); Apache Cassandra.',
+    assumes: { allServers: true },
     options: leaderlessOptions,
     roles: {
       node: {

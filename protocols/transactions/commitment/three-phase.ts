@@ -26,7 +26,10 @@ const guarantee =
 export const createThreePhaseCommit = <Table extends OptionTable, Name extends string, Kinds extends Clients>(
   definition: TransactionsDefinition<Table, Name, Kinds>,
   replaced: Partial<Rules> = {},
-) => createTransactions(definition, guarantee, { announces: true, isInCharge, ...replaced });
+) => ({
+  ...createTransactions(definition, guarantee, { announces: true, isInCharge, ...replaced }),
+  assumes: { synchrony: true },
+});
 
 /**
  * Whether a participant in doubt has to end the transaction: the coordinator is not at work, and neither is any participant
