@@ -17,6 +17,8 @@ export const raftOptions = {
     'A candidate first asks whether it could win, so that a server which was cut off does not disrupt the leader.',
   ),
   ...logOptions,
+  // The snapshots of most services are large. In tiny parts, they would take longer than any timeout.
+  batchCharactersMax: { ...logOptions.batchCharactersMax, varies: [2000] },
   inflightMax: integer(4, 'The most unanswered messages with entries to one follower.', { varies: [1] }),
 } as const satisfies OptionTable;
 
@@ -41,4 +43,5 @@ export const raftMapOptions = {
       'the leader only if it may be older. 0: any age.',
   ),
   ...raftOptions,
+  batchCharactersMax: logOptions.batchCharactersMax,
 } as const satisfies OptionTable;

@@ -8,6 +8,7 @@ nodes: { node: 3, resource: 1 }
 options: { ttl: 200ms, ttlMax: 200ms, acquireTimeout: 2s, retryDelay: 20ms, callTimeout: 60ms }
 duration: 8s
 recovery: 0s
+core: majority
 network:
   latency: { dist: lognormal, median: 2ms, p99: 30ms, max: 300ms }
   loss: 1%

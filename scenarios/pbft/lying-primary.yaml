@@ -7,6 +7,7 @@ protocol: pbft
 options: { viewTimeout: 150ms, statusInterval: 50ms, attemptTimeout: 100ms, checkpointInterval: 10 }
 duration: 4s
 recovery: 0s
+core: majority
 network:
   latency: { dist: lognormal, median: 2ms, p99: 15ms, max: 100ms }
   loss: 0.5%

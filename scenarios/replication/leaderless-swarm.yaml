@@ -10,6 +10,7 @@ nodes: 5
 options: { replicas: 5, compactionRecords: 60, antiEntropyInterval: 1s, handoffInterval: 300ms }
 duration: 6s
 recovery: 4s
+core: majority
 network:
   loss: 0.5%
 clocks: { skew: 200ms, drift: 500ppm }

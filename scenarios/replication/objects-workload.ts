@@ -9,6 +9,7 @@ import {
   repeatedly,
   writesUntil,
 } from '../general/workload.ts';
+import { settleMsDefault } from './updates-kept.ts';
 
 export const objects = createWorkload({
   name: 'objects',
@@ -21,7 +22,11 @@ export const objects = createWorkload({
   },
   operations: ['add', 'sum', 'insert', 'remove', 'elements', 'put', 'fields'],
   checks: ['updates-kept', 'progress'],
-  readBack: readingKeys('sum', 'elements', 'fields'),
+  async readBack(reads, { host, options }) {
+    // Clients have been writing until now, and only reads of copies that have had time to converge are judged.
+    if (options.writesUntil === 0) await host.clock.sleep(settleMsDefault + 100);
+    await readingKeys('sum', 'elements', 'fields')(reads);
+  },
   handlers({ client, operate }) {
     const recorded = (answer: (key: string, value: unknown) => Promise<Reply>) => (question: Question) =>
       operate(question, () => answer(question.key ?? '', question.value));

@@ -14,12 +14,14 @@ import { settleOption, withQuietReads } from '../general/quiet-reads.ts';
 const reads = ['sum', 'elements', 'fields'];
 const isRead = ({ f }: Operation): boolean => reads.includes(f);
 
+export const settleMsDefault = 2000;
+
 export const updatesKept: Check = {
   name: 'updates-kept',
   about:
     'Once copies have converged, counters, sets and maps contain every acknowledged update, and nothing that was never written.',
   kind: 'history',
-  options: { settle: { ...settleOption, default: 2000 } },
+  options: { settle: { ...settleOption, default: settleMsDefault } },
   fits: ({ name }) => name === 'objects',
   judge: ({ history }, { settle }) => judged(withQuietReads(history, isRead, Number(settle))),
 };

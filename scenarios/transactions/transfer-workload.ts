@@ -29,7 +29,8 @@ export const transfer = createWorkload({
   },
   operations: ['transfer', 'gained'],
   ledger,
-  checks: ['atomic-commitment', 'in-doubt', 'money-conserved', 'promises-kept', 'progress'],
+  // Without in-doubt: participants may block for as long as faults last, so only a scenario can give it a bound.
+  checks: ['atomic-commitment', 'money-conserved', 'promises-kept', 'progress'],
   async readBack({ ask }, { client }) {
     for (const key of client.accounts) await ask({ f: 'gained', key });
   },

@@ -20,5 +20,7 @@ export function withAssumptions(sections: Sections, written: DataMap, protocol: 
 
 function tolerated(kinds: readonly NemesisKind[], { steadyClocks, synchrony }: Assumptions): NemesisKind[] {
   if (synchrony) return kinds.filter(({ kind }) => kind === 'kill');
-  return kinds.map((one) => (steadyClocks && one.kind === 'clock' ? { ...one, variants: ['offset', 'freeze'] } : one));
+  return kinds.map((one) =>
+    steadyClocks && one.kind === 'clock' ? { ...one, variants: ['offset', 'freeze'] } : one,
+  );
 }

@@ -285,7 +285,9 @@ export const scenarioFile = map({
     .describe('The length of the safety phase, in virtual time. Faults occur only in this phase.'),
   recovery: duration
     .prefault('5s')
-    .describe('The length of the recovery phase after it, in which the system must make progress again. The default is longer for a workload whose operations may wait, such as `lock`.'),
+    .describe(
+      'The length of the recovery phase after it, in which the system must make progress again. The default is longer for a workload whose operations may wait, such as `lock`.',
+    ),
   temporary: z
     .array(nameOf('setting', temporarySettings))
     .optional()

@@ -39,6 +39,8 @@ export function multiPrimaryWith({
       'Deleted keys, elements and fields leave a version vector behind. ' +
       'Shapiro et al., Conflict-free Replicated Data Types (SSS 2011); Almeida, Shoker & Baquero, Delta State Replicated ' +
       'Data Types (JPDC 2018); Preguiça et al., Dotted Version Vectors (2010).',
+    // One server is enough to answer, but it takes all of them to converge.
+    assumes: { allServers: true },
     options: multiPrimaryOptions,
     roles: {
       node: {

@@ -98,7 +98,9 @@ export const nemesis = map({
         report(context, { code: 'duplicate', name: kind, message, hint }, [index]);
       }
     })
-    .describe('The kinds of faults to choose from. The default leaves out what the protocol `assumes` not to happen.'),
+    .describe(
+      'The kinds of faults to choose from. The default leaves out what the protocol `assumes` not to happen.',
+    ),
   every: distribution
     .prefault({ dist: 'exponential', mean: '2s' })
     .describe('The time between the starts of two faults.'),

@@ -156,7 +156,8 @@ class Rounds {
     };
     const forUs =
       ending === 'time' ? this.#timeouts.near(lastsUs, random) : Math.max(lastsUs, patience * longestUs);
-    world.at(Math.min(this.#nemesis.untilUs, world.nowUs + forUs), end);
+    const { untilUs, lastsUsMax } = this.#nemesis;
+    world.at(Math.min(untilUs, world.nowUs + Math.min(forUs, 1 + lastsUsMax)), end);
   }
 
   /** Chooses the next minority: mostly from the previous majority. */

@@ -31,7 +31,7 @@ export function starveMessages(stage: Stage, nemesis: Nemesis): void {
     const random = world.choices.stream(`${label} how`);
     world.at(world.nowUs + 1 + createSampler(every).next(random), () => {
       if (world.nowUs >= nemesis.untilUs - 1) return;
-      const forUs = timeouts.near(createSampler(lasts).next(random), random);
+      const forUs = Math.min(timeouts.near(createSampler(lasts).next(random), random), nemesis.lastsUsMax);
       world.at(world.nowUs + forUs, () => schedule(count + 1));
       if (kinds.size === 0) return;
       const isLost = random.pick(ways) === 'loss';

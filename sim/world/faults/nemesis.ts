@@ -68,6 +68,12 @@ export class Nemesis {
     return Math.max(1, this.#prepare().every.medianUs);
   }
 
+  /** No fault may last longer, however it is aimed: the bounds of a scenario's checks may rely on that. */
+  get lastsUsMax(): number {
+    const { lasts } = this.spec;
+    return lasts.dist === 'constant' ? lasts.valueUs : (lasts.maxUs ?? Infinity);
+  }
+
   /** A random time between two faults. */
   drawGapUs(label: string): number {
     return this.#prepare().every.next(this.#world.choices.stream(label));
@@ -109,7 +115,7 @@ export class Nemesis {
       this.#world.at(nowUs + 1, () => this.begin({ label, kind, fault, lastsUs }));
       return;
     }
-    const forUs = Math.min(lastsUs, this.untilUs - nowUs);
+    const forUs = Math.min(lastsUs, this.lastsUsMax, this.untilUs - nowUs);
     const options = {
       midTurn: true,
       damage: this.spec.damage ?? 'recoverable',

@@ -1,0 +1,75 @@
+/** A scenario needs only a protocol and a workload: the defaults ask of each protocol what it can deliver. */
+import { expect, test } from 'vitest';
+import { catalogue, families } from '../../scenarios/catalogue.ts';
+import { makePump } from '../../sim/guards/pump.ts';
+import { type Outcome, parseScenario, type Scenario, simulate } from '../../sim/index.ts';
+
+function minimal(protocol: string, more = ''): Scenario {
+  const text = `schema: 1\nname: minimal\nprotocol: ${protocol}\n${more}`;
+  const parsed = parseScenario(text, { file: 'minimal.yaml', catalogue });
+  if (!parsed.ok) throw new Error(JSON.stringify(parsed.problems));
+  return parsed.scenario;
+}
+
+const withoutSagas =
+  'checks: [orders-whole, no-double-order, stock-and-money-conserved, promises-kept, progress]';
+
+/** For protocols that are not meant for the first workload that they support, or for all of its checks. */
+const lines: Readonly<Record<string, string>> = {
+  'replication/leaderless': 'workload: { type: kv, cas: 0 }',
+  'replication/multi-primary': 'workload: { type: objects }',
+  caching: 'workload: { type: cache }',
+  coordination: 'workload: { type: coordinate }',
+  'locks/database': 'checks: [no-deadlock, money-conserved, promises-kept, progress]',
+  'transactions/order-2pc': withoutSagas,
+  'transactions/order-tcc': withoutSagas,
+};
+
+const { faults: _, ...correctFamilies } = families;
+const protocols = Object.values(correctFamilies)
+  .flatMap(({ protocols = [] }) => protocols.map(({ name }) => name))
+  // The naive way to place an order guarantees nothing.
+  .filter((name) => !name.startsWith('zoo/') && name !== 'transactions/order-naive');
+
+test.each(protocols)('%s passes a minimal scenario', async (protocol) => {
+  const scenario = minimal(protocol, lines[protocol]);
+  const pump = await makePump({});
+  let outcome: Outcome | undefined;
+  // A single run may be too short for one of the checks.
+  for (const seed of ['2', '3', '4', '5']) {
+    outcome = await simulate(scenario, seed, catalogue, pump);
+    if (outcome.verdict !== 'inconclusive') break;
+  }
+  expect(outcome).toMatchObject({ verdict: 'passed', violations: [] });
+});
+
+test('all servers recover if there are several roles, or if the protocol assumes so', () => {
+  const cores = ['raft', 'ids/ranges', 'pbft'].map((protocol) => minimal(protocol).core);
+  expect(cores).toEqual(['majority', 'all', 'all']);
+});
+
+const clockFaults = ({ nemesis }: Scenario) => nemesis!.faults.find(({ kind }) => kind === 'clock')!;
+
+test('clocks do not drift if the protocol assumes steady ones', () => {
+  expect(clockFaults(minimal('locks/raft')).variants).toEqual(['offset', 'freeze']);
+  expect(clockFaults(minimal('raft')).variants).toBeUndefined();
+});
+
+test('machines only crash, and nothing is slow, if the protocol assumes synchrony', () => {
+  const { nemesis, open } = minimal('transactions/three-phase-commit');
+  expect(nemesis!.faults.map(({ kind }) => kind)).toEqual(['kill']);
+  expect(open).not.toContain('network.latency');
+  expect(open).not.toContain('disk.sync');
+});
+
+test('what a scenario says overrides what its protocol assumes', () => {
+  const scenario = minimal('locks/raft', 'core: majority\nnemesis: { faults: [clock] }\nrecovery: 7s');
+  expect(scenario).toMatchObject({ core: 'majority', recoveryUs: 7_000_000 });
+  expect(clockFaults(scenario).variants).toBeUndefined();
+});
+
+test('the default recovery phase is long enough to judge clients that wait for locks', () => {
+  const scenario = minimal('locks/raft');
+  expect(scenario.checks).toContainEqual({ name: 'progress', options: { within: 6000, grace: 0 } });
+  expect(scenario.recoveryUs).toBe(12_000_000);
+});
