@@ -47,6 +47,20 @@ test('faults end just before and just after the timeouts that the run has shown'
   expect(lengths).toEqual(expect.arrayContaining([150_000, 187_500, 212_500]));
 });
 
+test.each(['events', 'majorities', 'priorities'])(
+  'with %s, no fault is longer than the max of lasts',
+  async (strategy) => {
+    const nemesis =
+      'faults: [partition, pause, packet], every: 300ms, lasts: { dist: uniform, min: 100ms, max: 150ms }';
+    const records = await recordsOf(strategy, nemesis, 6);
+    const aimed = records.flatMap(({ faults }) =>
+      faults.filter(({ label }) => /^(nemesis|majority|starvation)/.test(label)),
+    );
+    expect(aimed.length).toBeGreaterThan(10);
+    expect(aimed.filter(({ forUs = 0 }) => forUs > 150_000)).toEqual([]);
+  },
+);
+
 describe('messages', () => {
   test('are held across a restart of their receiver that takes no time', async () => {
     const records = await recordsOf('messages', `faults: [packet, kill], ${usual}`, 20);

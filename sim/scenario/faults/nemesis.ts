@@ -106,7 +106,9 @@ export const nemesis = map({
     .describe('The time between the starts of two faults.'),
   lasts: distribution
     .prefault({ dist: 'uniform', min: '500ms', max: '3s' })
-    .describe('The duration of a fault.'),
+    .describe(
+      'The duration of a fault. Search strategies may choose another one, but none beyond its `max`.',
+    ),
   targets: z
     .array(targets)
     .min(1)

@@ -157,7 +157,7 @@ class Rounds {
     const forUs =
       ending === 'time' ? this.#timeouts.near(lastsUs, random) : Math.max(lastsUs, patience * longestUs);
     const { untilUs, lastsUsMax } = this.#nemesis;
-    world.at(Math.min(untilUs, world.nowUs + Math.min(forUs, 1 + lastsUsMax)), end);
+    world.at(Math.min(untilUs, world.nowUs + Math.max(1, Math.min(forUs, lastsUsMax))), end);
   }
 
   /** Chooses the next minority: mostly from the previous majority. */

@@ -68,10 +68,10 @@ export class Nemesis {
     return Math.max(1, this.#prepare().every.medianUs);
   }
 
-  /** No fault may last longer, however it is aimed: the bounds of a scenario's checks may rely on that. */
+  /** The `max` of `lasts`, which holds however a fault is aimed: the bounds of a scenario's checks may rely on it. */
   get lastsUsMax(): number {
     const { lasts } = this.spec;
-    return lasts.dist === 'constant' ? lasts.valueUs : (lasts.maxUs ?? Infinity);
+    return ('maxUs' in lasts ? lasts.maxUs : undefined) ?? Infinity;
   }
 
   /** A random time between two faults. */
