@@ -1,5 +1,6 @@
 import { type RetryOptions, retryUntilAnswered } from '../calls.ts';
-import { type Clock, isTimedOut, Refused, TimedOut } from '../host.ts';
+import { type Clock, type Host, type HostId, isTimedOut, Refused, TimedOut } from '../host.ts';
+import type { ReadWire } from './read.ts';
 
 /**
  * Obtains an id for a transaction, then submits it under this id until the coordinator answers. The id makes repeated
@@ -23,4 +24,19 @@ export async function execute<Outcome>(
   const { outcome } = await retryUntilAnswered(clock, options, attempt, failure);
   if (outcome === null) throw new TimedOut(`the coordinator has forgotten the outcome of ${id}`);
   return { id, outcome };
+}
+
+/**
+ * Reads from a participant or service. Repeats the request, or one lost message would cost the whole `requestTimeout`.
+ * @throws TimedOut no answer in that time
+ */
+export async function read(
+  host: Host<never>,
+  server: HostId,
+  key: string,
+  options: RetryOptions,
+): Promise<unknown> {
+  const attempt = (timeoutMs: number) =>
+    (host as unknown as Host<ReadWire>).call(server, 'read', { key }, { timeoutMs });
+  return (await retryUntilAnswered(host.clock, options, attempt, `${server} did not answer in time`)).data;
 }

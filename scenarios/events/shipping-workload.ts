@@ -20,6 +20,7 @@ export const shippedOrders = createWorkload({
       'No order is placed after this time, so that all have been shipped when the run ends.',
     ),
   },
+  isTimed: true,
   operations: ['place', 'orders'],
   ledger,
   checks: ['orders-announced', 'orders-shipped-once', 'promises-kept', 'progress'],

@@ -21,7 +21,10 @@ type ClientContext<Client, Table extends OptionTable> = Omit<WorkloadContext<Cli
 };
 
 interface Definition<Client, Table extends OptionTable, Name extends string>
-  extends Pick<Workload<Client>, 'name' | 'about' | 'needs' | 'model' | 'checks' | 'checkOptions'> {
+  extends Pick<
+    Workload<Client>,
+    'name' | 'about' | 'needs' | 'model' | 'checks' | 'checkOptions' | 'isTimed'
+  > {
   readonly options: Table;
   readonly operations: readonly Name[];
   /** For the check `promises-kept`. */

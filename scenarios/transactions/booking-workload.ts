@@ -22,6 +22,7 @@ export const book = createWorkload({
       'No booking starts after this time, so that all have ended when the run ends.',
     ),
   },
+  isTimed: true,
   operations: ['book', 'booked'],
   ledger,
   checks: ['saga-order', 'sagas-end', 'promises-kept', 'progress'],

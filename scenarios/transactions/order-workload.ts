@@ -32,6 +32,7 @@ export const order = createWorkload({
       'No order is placed after this time, so that all have ended when the run ends.',
     ),
   },
+  isTimed: true,
   operations: ['place', 'orders', 'look', 'mend'],
   ledger,
   checks: [

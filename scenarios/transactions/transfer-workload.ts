@@ -27,6 +27,7 @@ export const transfer = createWorkload({
       'No transfer starts after this time, so that all have ended when the run ends.',
     ),
   },
+  isTimed: true,
   operations: ['transfer', 'gained'],
   ledger,
   // Without in-doubt: participants may block for as long as faults last, so only a scenario can give it a bound.

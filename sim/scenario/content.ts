@@ -46,6 +46,8 @@ export interface Workload<Client = unknown> {
   readonly checks: readonly string[];
   /** The options of checks that a scenario does not list, or lists without any, by the name of the check. */
   readonly checkOptions?: Readonly<Record<string, OptionValues>>;
+  /** Its clients stop at a time that suits the default `duration`, so no seed draws a longer one. */
+  readonly isTimed?: boolean;
   /** Its operations and model are those that the scenario gives as `requests` and `model`. */
   readonly takesRequests?: boolean;
   /** The program of each client. */

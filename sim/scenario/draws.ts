@@ -211,7 +211,8 @@ class Draws {
     const shortRunEvents = rounded(
       startEvents + operationEvents * this.#pick('duration', [32, 32, 64, 64, 128]),
     );
-    const durationUs = Math.max(this.#scenario.durationUs, 16 * timeoutUs);
+    const { isTimed } = entryOf('workload', this.#options.catalogue.workloads, this.#scenario.workload.type);
+    const durationUs = Math.max(this.#scenario.durationUs, isTimed ? 0 : 16 * timeoutUs);
     this.#set('duration', `${shortRunEvents} events`, { durationUs, shortRunEvents });
   }
 

@@ -70,7 +70,7 @@ function inconclusiveReasons(
   const isFew = seeds < rareSeedsMin;
   // A few runs do not show how often one is uneventful. It is enough that one of them is not.
   const isUnlucky = isFew && inconclusive.length < seeds && inconclusive.every(isUneventful);
-  if (refused !== undefined || (inconclusive.length * 10 > seeds && !isUnlucky)) {
+  if (refused !== undefined || (areTooMany(inconclusive, seeds, scenario) && !isUnlucky)) {
     const { seed, reasons } = refused ?? inconclusive[0]!;
     return [
       { type: 'inconclusive-seeds', inconclusive: inconclusive.length, seeds, first: { seed, reasons } },
@@ -103,6 +103,17 @@ function inconclusiveReasons(
       (kind): SweepReason => ({ type: 'idle-nemesis', kind, seeds }),
     ),
   ];
+}
+
+/**
+ * A tenth of the runs may be inconclusive. Drawn settings are extreme on purpose, so they excuse up to half: a system may be too slow
+ * for a timed fault to take effect, and a run of a drawn length too short for a check to see anything.
+ */
+function areTooMany(inconclusive: readonly Outcome[], seeds: number, { open }: Scenario): boolean {
+  const isExcused = (outcome: Outcome) =>
+    open !== undefined && (open.includes('duration') || isUneventful(outcome));
+  const unexcused = inconclusive.filter((outcome) => !isExcused(outcome));
+  return inconclusive.length * 2 > seeds || unexcused.length * 10 > seeds;
 }
 
 const isUneventful = ({ reasons }: Outcome): boolean =>

@@ -89,6 +89,21 @@ describe('a sweep is inconclusive', () => {
     });
   });
 
+  test('if more than half of the runs are, when seeds draw their length', () => {
+    const drawing = { ...scenario, open: ['duration'] };
+    const half = [...held(10), ...Array.from({ length: 10 }, (_, index) => unknown(11 + index))];
+    expect(judgeSweep(drawing, half).verdict).toBe('passed');
+    expect(judgeSweep(drawing, [...half, unknown(21)]).verdict).toBe('inconclusive');
+  });
+
+  test('if a checker gives up in more than a tenth of the runs, although other settings are drawn', () => {
+    const drawing = { ...scenario, open: ['disk.sync'] };
+    const reasons = [{ type: 'check', check: 'linearizable', text: 'gave up' }] as const;
+    const five = (change: Partial<Outcome>) => [...held(15), ...held(5, change)];
+    expect(judgeSweep(drawing, five(unknown(1))).verdict).toBe('passed');
+    expect(judgeSweep(drawing, five({ verdict: 'inconclusive', reasons })).verdict).toBe('inconclusive');
+  });
+
   test('if more than a tenth of the runs are', () => {
     const tenth = [...held(18), unknown(19), unknown(20)];
     expect(judgeSweep(scenario, tenth)).toMatchObject({ verdict: 'passed', reasons: [] });

@@ -3,6 +3,8 @@ import { expect, test } from 'vitest';
 import { catalogue, families } from '../../scenarios/catalogue.ts';
 import { makePump } from '../../sim/guards/pump.ts';
 import { type Outcome, parseScenario, type Scenario, simulate } from '../../sim/index.ts';
+import { Choices } from '../../sim/kernel/choices.ts';
+import { drawSettings } from '../../sim/scenario/draws.ts';
 
 function minimal(protocol: string, more = ''): Scenario {
   const text = `schema: 1\nname: minimal\nprotocol: ${protocol}\n${more}`;
@@ -66,6 +68,21 @@ test('what a scenario says overrides what its protocol assumes', () => {
   const scenario = minimal('locks/raft', 'core: majority\nnemesis: { faults: [clock] }\nrecovery: 7s');
   expect(scenario).toMatchObject({ core: 'majority', recoveryUs: 7_000_000 });
   expect(clockFaults(scenario).variants).toBeUndefined();
+});
+
+test('no seed draws a duration beyond the time at which the clients stop', () => {
+  const scenario = minimal('transactions/order-2pc');
+  const timescales = {
+    timersUs: [],
+    callTimeoutsUs: [3_000_000],
+    operationUs: 1000,
+    startEvents: 10,
+    operationEvents: 10,
+  };
+  const durations = Array.from({ length: 50 }, (_, seed) =>
+    drawSettings(scenario, new Choices(String(seed)), { catalogue, timescales, contention: [0, 1] }),
+  ).flatMap((settings) => settings.flatMap(({ changes }) => changes.durationUs ?? []));
+  expect(new Set(durations)).toEqual(new Set([scenario.durationUs]));
 });
 
 test('the default recovery phase is long enough to judge clients that wait for locks', () => {

@@ -1,5 +1,6 @@
 import { clientKind } from '../../clients.ts';
 import { type Host, type HostId, Refused } from '../../host.ts';
+import { read } from '../client.ts';
 import { transactionClient } from '../commitment/client.ts';
 import type { CommitWire } from '../commitment/messages.ts';
 import { accountsOf, type Change } from './accounts.ts';
@@ -43,9 +44,7 @@ export function bankClient(
   return {
     accounts: [...participantOf.keys()],
     openingBalance: options.openingBalance,
-    balance: async (account) =>
-      (await host.call(holderOf(account), 'read', { key: account }, { timeoutMs: options.requestTimeout }))
-        .data as number,
+    balance: async (account) => (await read(host, holderOf(account), account, options)) as number,
     async transfer(from, to, amount) {
       const requests: Record<HostId, Change[]> = {};
       for (const change of [

@@ -1,5 +1,6 @@
 import { clientKind } from '../../clients.ts';
 import type { Host, HostId } from '../../host.ts';
+import { read } from '../client.ts';
 import { sagaClient } from '../saga/client.ts';
 import type { SagaWire, Step } from '../saga/messages.ts';
 import type { SagaOptions } from '../saga/options.ts';
@@ -30,9 +31,7 @@ export function bookingClient(
   return {
     services,
     items: options.items,
-    booked: async (service) =>
-      (await host.call(service, 'read', { key: '' }, { timeoutMs: options.requestTimeout }))
-        .data as readonly number[],
+    booked: async (service) => (await read(host, service, '', options)) as readonly number[],
     async book(bookings) {
       const names = bookings.map((_, at) => `booking ${at + 1}`);
       const stepOf = ([service, item]: readonly [HostId, number], at: number): Step => ({

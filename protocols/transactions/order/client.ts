@@ -1,9 +1,10 @@
+import type { RetryOptions } from '../../calls.ts';
 import { clientKind } from '../../clients.ts';
 import { type Host, type HostId, Refused } from '../../host.ts';
 import { singleServerLock } from '../../locks/index.ts';
 import type { LockClients } from '../../locks/lock.ts';
 import { defaultsOf } from '../../options.ts';
-import type { ReadWire } from '../read.ts';
+import { read } from '../client.ts';
 import type { ShopOptions } from './options.ts';
 import { identityOf, type Order, type Services } from './order.ts';
 
@@ -70,7 +71,7 @@ export const servicesAmong = (servers: readonly HostId[]): Services => {
 export function shopClient(
   host: Host<never>,
   servers: readonly HostId[],
-  options: LockTimes,
+  options: LockTimes & RetryOptions,
   { execute, mend = async () => 0 }: { execute(order: Order): Promise<unknown>; mend?(): Promise<number> },
 ): ShopClient {
   const nodes = servers.filter((id) => id.replace(/\d+$/, '') === lockPrefix);
@@ -92,12 +93,7 @@ export function shopClient(
         await locks.release(lock).catch(() => {});
       }
     },
-    async orders() {
-      const asking = host as unknown as Host<ReadWire>;
-      const within = { timeoutMs: options.requestTimeout };
-      return (await asking.call(servicesAmong(servers).orders, 'read', { key: '' }, within))
-        .data as readonly string[];
-    },
+    orders: async () => (await read(host, servicesAmong(servers).orders, '', options)) as readonly string[],
     mend,
   };
 }
