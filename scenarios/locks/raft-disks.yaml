@@ -27,7 +27,8 @@ workload: { type: lock, clients: 5, rate: 40, keys: 2, hold: 20ms, writes: 1, au
 nemesis:
   faults: [{ kind: disk, weight: 3 }, { kind: kill, weight: 2 }, restart, pause, partition]
   every: { dist: exponential, mean: 250ms }
-  lasts: { dist: exponential, mean: 400ms, min: 20ms }
+  # A bare majority frees no lock while one of its disks is slow, so lock-freed relies on this limit.
+  lasts: { dist: exponential, mean: 400ms, min: 20ms, max: 700ms }
   targets: [one, minority, leader]
   storage: [keep, lose-unsynced, lose-all, torn]
   budget: { damage: recoverable }

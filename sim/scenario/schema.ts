@@ -249,7 +249,7 @@ const atLeast = map({
     .describe('The proportion of operations that overlap another one on the same key.'),
   faults: whole(0, 1_000_000).prefault(0).describe('Faults that had an effect.'),
 }).describe(
-  'What must happen in a typical run (the median over all seeds; with fewer than 20, any one of them). Otherwise the verdict is inconclusive.',
+  'What must happen in a typical run (the median over all seeds; a tenth of them if they draw settings; any one if they draw their length, or are fewer than 20). Otherwise the verdict is inconclusive.',
 );
 
 const hostCount = whole(1, 1_000);

@@ -12,9 +12,9 @@ import { unproven } from './unproven.ts';
 const rareSeedsMin = 20;
 
 /**
- * A sweep has failed if any run has. Otherwise it is inconclusive if a run was aborted, if more than a tenth of the runs are
+ * A sweep has failed if any run has. Otherwise it is inconclusive if a run was aborted, if too many runs are
  * inconclusive, if together they do not show that the system works (see `unproven`), or if the median run did less than the scenario
- * requires. With fewer seeds than a default run has, one run that did enough will do. With that many, it is also inconclusive if a
+ * requires. See `busyRunsMin` for exceptions. With as many seeds as a default run has, it is also inconclusive if a
  * coverage point was never true or a kind of fault never had an effect. Otherwise it has passed.
  * @param isPart whether other machines run the rest of the seeds: what all of them together must show is then not required
  */
@@ -86,8 +86,7 @@ function inconclusiveReasons(
     overlapping: overlapping[0] / overlapping[1],
     faults,
   };
-  // Most such runs are short on purpose.
-  const hasOpenLength = scenario.open?.includes('duration') === true;
+  const busyMin = busyRunsMin(scenario, seeds);
   const neverTrue = Object.keys(sometimes).filter((check) => sometimes[check] === 0);
   return [
     ...notShown,
@@ -95,7 +94,7 @@ function inconclusiveReasons(
       .filter(
         (of) =>
           medians[of] < required[of] &&
-          !((isFew || hasOpenLength) && outcomes.some((one) => mediansOf([one])[of] >= required[of])),
+          outcomes.filter((one) => mediansOf([one])[of] >= required[of]).length < busyMin,
       )
       .map((of): SweepReason => ({ type: 'too-few', of, median: medians[of], required: required[of] })),
     ...(isFew ? [] : neverTrue).map((check): SweepReason => ({ type: 'never-true', check, seeds })),
@@ -103,6 +102,14 @@ function inconclusiveReasons(
       (kind): SweepReason => ({ type: 'idle-nemesis', kind, seeds }),
     ),
   ];
+}
+
+/** How many runs that meet `atLeast` make up for a median that does not. */
+function busyRunsMin({ open }: Scenario, seeds: number): number {
+  // Most runs of a drawn length are short on purpose.
+  if (seeds < rareSeedsMin || open?.includes('duration')) return 1;
+  // Drawn settings and aimed faults starve the system in most runs, also on purpose.
+  return open === undefined ? Infinity : seeds / 10;
 }
 
 /**

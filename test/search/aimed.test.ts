@@ -61,6 +61,18 @@ test.each(['events', 'majorities', 'priorities'])(
   },
 );
 
+test('a server that sends many messages whenever it boots is not restarted without end', async () => {
+  const chatty = ((host: Host<Wire>) => {
+    host.on('round', () => null);
+    for (let number = 0; number < 40; number += 1)
+      host.send(host.peers.find((id) => id !== host.id)!, 'round', { number });
+  }) as Setup['server'];
+  const records = await recordsOf('messages', `faults: [kill], ${usual}`, 2, { server: chatty });
+  const kills = Math.max(...records.map(({ faults }) => faults.length));
+  expect(kills).toBeGreaterThan(100);
+  expect(kills).toBeLessThan(700);
+});
+
 describe('messages', () => {
   test('are held across a restart of their receiver that takes no time', async () => {
     const records = await recordsOf('messages', `faults: [packet, kill], ${usual}`, 20);

@@ -104,6 +104,13 @@ describe('a sweep is inconclusive', () => {
     expect(judgeSweep(drawing, five({ verdict: 'inconclusive', reasons })).verdict).toBe('inconclusive');
   });
 
+  test('if less than a tenth of the runs do enough, when seeds draw settings', () => {
+    const drawing = { ...expecting({ verdict: 'passed' }, { operations: 100 }), open: ['disk.sync'] };
+    const busy = { operations: { invoked: 100, ok: 100, fail: 0, info: 0, overlapping: 50 } };
+    expect(judgeSweep(drawing, [...held(18), ...held(2, busy)]).verdict).toBe('passed');
+    expect(judgeSweep(drawing, [...held(19), ...held(1, busy)]).verdict).toBe('inconclusive');
+  });
+
   test('if more than a tenth of the runs are', () => {
     const tenth = [...held(18), unknown(19), unknown(20)];
     expect(judgeSweep(scenario, tenth)).toMatchObject({ verdict: 'passed', reasons: [] });

@@ -30,13 +30,16 @@ export function nearTimeout(planned: PlannedFault, timeouts: Timeouts, { choices
   return { ...planned, lastsUs, fault: { ...fault, delay } };
 }
 
+/** A program that sends messages when it boots would otherwise be restarted for them again and again, and no time would pass. */
+const bootsMax = 200;
+
 /**
  * Kills a machine after the current turn and boots it at once, if the nemesis may. No timeout expires and no message is lost, so the
  * others go on as if it still knew everything.
  */
 export function restartInstantly(machine: Machine, label: string, nemesis: Nemesis, world: World): void {
   const { permissions } = nemesis;
-  if (!permissions.allows('kill') || !permissions.mayStrike(machine)) return;
+  if (!permissions.allows('kill') || !permissions.mayStrike(machine) || machine.boots >= bootsMax) return;
   const kind = { kind: 'kill', weight: 1 } as const;
   const kill = nemesis.drawFault({ label, kind }) as FaultOf<'kill'>;
   const storage = kill.storage === 'lose-unsynced' ? 'lose-all' : kill.storage;
