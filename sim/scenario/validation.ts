@@ -108,9 +108,17 @@ function validateOptions(called: string, options: Properties): string | undefine
   const types: readonly unknown[] = ['duration', 'integer', 'share', 'flag', 'choice', 'text'];
   return firstOf(Object.entries(options), ([name, option]) =>
     types.includes((option as { readonly type?: unknown } | null)?.type)
-      ? validateVaries(`${called}: option "${name}"`, option as Option)
+      ? validateOption(`${called}: option "${name}"`, option as Option)
       : `${called}: option "${name}" has no known type; expected ${listed(types as string[], 'or')}`,
   );
+}
+
+function validateOption(called: string, option: Option): string | undefined {
+  if (option.type === 'choice' && !Array.isArray(option.of))
+    return `${called} does not list its values; write of: ['first', 'second']`;
+  if ('min' in option && 'max' in option && option.min! > option.max!)
+    return `${called} has a "min" of ${option.min}, which is above its "max" of ${option.max}`;
+  return validateVaries(called, option);
 }
 
 function validateVaries(called: string, option: Option): string | undefined {

@@ -188,6 +188,16 @@ test('an entry of varies that the option does not accept is an error of the modu
   });
 });
 
+test.each([
+  [{ type: 'choice', default: 'a', values: ['a', 'b'] }, 'does not list its values; write of: ['],
+  [{ type: 'integer', default: 5, min: 9, max: 1 }, 'has a "min" of 9, which is above its "max" of 1'],
+])('an option without possible values is an error of the module: %j', (option, message) => {
+  expect(catalogueOf({ options: { mode: { ...option, about: 'An option.' } as never } })).toMatchObject({
+    ok: false,
+    message: expect.stringContaining(`option "mode" ${message}`),
+  });
+});
+
 test('a system that does not recover gets the whole recovery phase, and fails', async () => {
   const { outcomes } = await runsOf('checks: [progress]\nnemesis: { faults: [kill] }', { stalls: true }, 12);
   const failed = outcomes.filter(({ verdict }) => verdict === 'failed');
