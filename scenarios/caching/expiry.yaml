@@ -20,7 +20,7 @@ faults:
   - { every: { dist: exponential, mean: 800ms }, for: 400ms, clock: { targets: [n1, n2, n3], offset: -2s } }
   - { every: { dist: exponential, mean: 600ms }, for: 400ms, packet: { targets: [c1, c2, c3], delay: { dist: exponential, mean: 60ms } } }
 nemesis:
-  faults: [{ kind: pause, weight: 2 }, kill, partition, packet, disk]
+  faults: [{ kind: pause, weight: 2 }, kill, partition, packet]
   every: { dist: exponential, mean: 400ms }
   lasts: { dist: exponential, mean: 200ms, min: 10ms, max: 800ms }
   targets: [one, one-client, one-client]

@@ -23,6 +23,9 @@ const lines: Readonly<Record<string, string>> = {
   caching: 'workload: { type: cache }',
   coordination: 'workload: { type: coordinate }',
   'locks/database': 'checks: [no-deadlock, money-conserved, promises-kept, progress]',
+  // A reservation may expire before its confirmation arrives, which is no atomic commitment.
+  'transactions/tcc':
+    'checks: [transactions-whole, cancelled-for-good, confirmed-once, promises-kept, progress]',
   'transactions/order-2pc': withoutSagas,
   'transactions/order-tcc': withoutSagas,
 };
