@@ -7,7 +7,11 @@ const kept: Check = {
   about: 'Every acknowledged event is kept once and in order, and consumers skip none.',
   kind: 'history',
   fits: ({ operations = [] }) => operations.includes('poll'),
-  judge: ({ history }) => eventLog(history),
+  judge({ history }) {
+    // The final reads, which name a partition, receive everything. They would hide the events that the consumers have skipped.
+    const ofConsumers = eventLog(history.filter(({ f, key }) => f !== 'poll' || key === undefined));
+    return ofConsumers.verdict === 'failed' ? ofConsumers : eventLog(history);
+  },
 };
 
 export const eventChecks: readonly Check[] = [kept];

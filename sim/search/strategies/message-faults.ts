@@ -46,6 +46,9 @@ interface Held {
   release(afterUs?: number): void;
 }
 
+/** Enough for a short run. A long one would be slow, and slow to shrink, if it went on at that rate. */
+const hitsAtFirst = 150;
+const eventsPerHit = 100;
 /** A message is held for at most so many of the longest timeouts. */
 const heldTimeoutsMax = 8;
 
@@ -96,7 +99,8 @@ export class MessageFaults {
     const { world, faults } = this.#stage;
     const nemesis = this.#nemesis;
     const { fates, spans } = this.#style;
-    if (fates.length === 0 || world.nowUs >= nemesis.untilUs) return;
+    const isSpent = this.#count >= hitsAtFirst + world.event / eventsPerHit;
+    if (fates.length === 0 || isSpent || world.nowUs >= nemesis.untilUs) return;
     this.#count += 1;
     const label = `message ${this.#count}`;
     const random = world.choices.stream(`${label} fate`);
