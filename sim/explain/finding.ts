@@ -57,8 +57,8 @@ export function buildFinding(
     ...shrunk,
     ...(check !== undefined && { guarantee: check.about, isMissing: check.kind === 'eventually' }),
   });
-  const settings = (outcome.record?.settings ?? []).filter(
-    (setting) => !shrunk || hasSetting(shrunk.scenario, setting),
+  const settings = (outcome.record?.settings ?? []).filter((setting) =>
+    shrunk ? hasSetting(shrunk.scenario, setting) : !isShownAnyway(setting),
   );
   return {
     outcome: withoutRecord(outcome),
@@ -68,6 +68,10 @@ export function buildFinding(
     ...(counterexample !== undefined && { counterexample }),
   };
 }
+
+/** A counterexample has the faults and their times. */
+const isShownAnyway = ({ path, changes }: ChosenSetting): boolean =>
+  changes.durationUs !== undefined || path.startsWith('nemesis.');
 
 export function withoutRecord({ record: _, ...outcome }: Outcome): Outcome {
   return outcome;

@@ -11,7 +11,7 @@ import { changesMembers, hostsOf, operatorId } from '../scenario/hosts.ts';
 import type { Scenario } from '../scenario/index.ts';
 import { ownModel } from '../scenario/own-model.ts';
 import { type ChosenSetting, chooseSettings, withSettings } from '../scenario/settings.ts';
-import type { Timescales } from '../scenario/timescales.ts';
+import { type Timescales, withTimeToRecover } from '../scenario/timescales.ts';
 import type { TraceEvent } from '../world/events.ts';
 import { Faults } from '../world/faults/faults.ts';
 import { Nemesis } from '../world/faults/nemesis.ts';
@@ -68,8 +68,11 @@ export function buildRun(given: Scenario, seed: Seed, catalogue: Catalogue, opti
   const { record, replay, driver, conductor, watchTrace } = options;
   const choices = createChoices(seed, { record: record === 'full', ...(replay && { replay }) });
   const settings = settingsOf(given, seed, catalogue, options, choices);
-  const scenario = withSettings(given, settings);
-  const protocol = entryOf('protocol', catalogue.protocols, scenario.protocol);
+  const protocol = entryOf('protocol', catalogue.protocols, given.protocol);
+  const drawn = withSettings(given, settings);
+  const scenario = options.timescales
+    ? withTimeToRecover(drawn, given, options.timescales, protocol.options)
+    : drawn;
 
   const checks = new CheckRunner(scenario, catalogue);
   const recorder = createRecorder(() => world);

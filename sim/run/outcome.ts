@@ -125,6 +125,8 @@ export interface RunRecord {
   readonly settings: readonly ChosenSetting[];
   /** The lengths of the two phases, which may have ended before their time. */
   readonly phases: Pick<Scenario, 'durationUs' | 'recoveryUs'>;
+  /** With the bounds that they had, which may have been scaled to the protocol. */
+  readonly checks: Scenario['checks'];
   /** Every random choice, by label and ordinal. */
   readonly tape: Tape;
   /** Every fault as an entry of a script, with its machines, times and label. */

@@ -51,7 +51,7 @@ export class Recording {
   finish(
     world: World,
     { started }: Faults,
-    known: Pick<RunRecord, 'history' | 'readBack' | 'settings' | 'phases'>,
+    known: Pick<RunRecord, 'history' | 'readBack' | 'settings' | 'phases' | 'checks'>,
   ): RunRecord {
     return {
       trace: this.trace,

@@ -217,6 +217,7 @@ async function play(run: Run, pump: Pump, options: PlayOptions, startMs: number)
       record: run.recording.finish(world, run.faults, {
         history: run.recorder.history(),
         settings: run.settings,
+        checks: run.scenario.checks,
         phases: phases.lengths,
         ...(readBack?.record && { readBack: readBack.record }),
       }),

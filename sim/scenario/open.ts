@@ -24,8 +24,11 @@ export function openSettings(scenario: Scenario, written: DataMap, catalogue: Ca
     isWritten(written, path.split('.')) || varied.some((own) => `${path}.`.startsWith(`${own}.`));
   // A list of kinds says what is allowed. Only together with `every` does it describe each run.
   const isKindsGiven = isGiven('nemesis.swarm') || (isGiven('nemesis.faults') && isGiven('nemesis.every'));
+  // The recovery phase must suit the bound of `progress`, so both are scaled or neither is.
+  const isBoundGiven =
+    Array.isArray(written.checks) && written.checks.some((check) => isMap(check) && 'progress' in check);
   return drawableSettings(scenario, catalogue).filter((path) =>
-    path === 'nemesis.swarm' ? !isKindsGiven : !isGiven(path),
+    path === 'nemesis.swarm' ? !isKindsGiven : !isGiven(path) && !(path === 'recovery' && isBoundGiven),
   );
 }
 
@@ -47,13 +50,14 @@ export function drawableSettings(scenario: Scenario, catalogue: Catalogue): stri
   const hasOneLatency = network.links.length === 0 && network.between === undefined;
   const allowsPackets = (variant: string) => allowsFault(scenario.nemesis!, 'packet', variant);
   const mayBeSlow = !assumes?.synchrony;
-  const hasClients = workload.clients > 0;
+  const hasClients = workload.clients > 0 && catalogue.workloads.get(workload.type)!.operations?.length !== 0;
   return [
     ...(namesMachines(scenario)
       ? []
       : [...names('nodes', sizes), ...(hasClients ? ['workload.clients'] : [])]),
     ...names('options', varying(options)),
     ...(scenario.faults.length > 0 ? [] : ['duration']),
+    'recovery',
     ...names('network', [
       ...(hasOneLatency && mayBeSlow ? ['latency'] : []),
       ...(allowsPackets('loss') ? ['loss'] : []),

@@ -39,3 +39,31 @@ export function weightedTimeouts(timescales: Timescales, scenario: Scenario, tab
   const weightOf = (us: number) => (us <= 4 * shortestUs ? 4 : us <= 16 * shortestUs ? 1 : 0);
   return [shortestUs, ...distinct.flatMap((us) => Array.from({ length: weightOf(us) }, () => us))];
 }
+
+/**
+ * Gives a slow protocol the time to recover that it needs: three of its longest timeouts, if that is more than `progress` allows by
+ * default. Does nothing if the scenario gives `recovery` or options of `progress`.
+ * @param given the scenario as it was parsed
+ * @param drawn the same with the settings of a seed
+ */
+export function withTimeToRecover(
+  drawn: Scenario,
+  given: Scenario,
+  timescales: Timescales,
+  table: OptionTable,
+): Scenario {
+  const progress = drawn.checks.find(({ name }) => name === 'progress');
+  if (progress === undefined || !given.open?.includes('recovery')) return drawn;
+  const longestUs = Math.max(...timescales.callTimeoutsUs, ...weightedTimeouts(timescales, given, table));
+  const factor = (3 * longestUs) / 1000 / Number(progress.options.within);
+  if (factor <= 1) return drawn;
+  const patient = {
+    ...progress,
+    options: { ...progress.options, within: Math.round((3 * longestUs) / 1000) },
+  };
+  return {
+    ...drawn,
+    recoveryUs: rounded(factor * drawn.recoveryUs),
+    checks: drawn.checks.map((check) => (check === progress ? patient : check)),
+  };
+}

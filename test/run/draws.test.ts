@@ -205,6 +205,15 @@ test('a system that does not recover gets the whole recovery phase, and fails', 
   expect(new Set(failed.map(({ virtualUs }) => virtualUs))).toEqual(new Set([15_000_000]));
 });
 
+test('a protocol with long timeouts gets more time to recover, unless the scenario says how much', async () => {
+  const failuresOf = async (checks: string) => {
+    const { outcomes } = await runsOf(`checks: [${checks}]`, { timeoutMs: 20_000 }, 24);
+    return outcomes.filter(({ verdict }) => verdict === 'failed').length;
+  };
+  expect(await failuresOf('progress')).toBe(0);
+  expect(await failuresOf('{ progress: { within: 3s } }')).toBeGreaterThan(0);
+});
+
 test('temporary settings have their defaults again in the recovery phase', async () => {
   const settings = 'faults: []\nduration: 1s\nnetwork: { latency: 80ms }\nchecks: [progress]';
   const verdictOf = async (more: string) =>

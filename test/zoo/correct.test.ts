@@ -11,7 +11,7 @@ const turnovers = ['leader-replaced', 'lock-passed-on', 'leader-replaced'];
 
 describe.each(correct.map((loaded, at) => [loaded.name, loaded, at] as const))('%s', (_, loaded, at) => {
   /** In a sample, the scenarios take turns with the strategies. */
-  const from = isLong ? 1 : 1 + (at % 5);
+  const from = isLong ? 1 : 1 + (at % 8);
 
   test(`passes ${seeds} seeds and those pinned, with enough operations, concurrency and faults at the median`, async () => {
     const { medians, sometimes, outcomes, verdict, reasons } = await sweepOver(

@@ -60,7 +60,7 @@ test.each([...faultFree.values()])(`without faults, $name passes ${seedsWithout}
 });
 
 function withoutFaults(scenario: Scenario): Scenario {
-  const { nemesis: _, buggify: __, ...rest } = scenario;
+  const { nemesis: _, buggify: __, open: ____, ...rest } = scenario;
   const { faults: ___, ...least } = scenario.atLeast;
   return {
     ...rest,

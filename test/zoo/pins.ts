@@ -19,10 +19,12 @@ export async function failingRun(
   isWanted: (outcome: Outcome) => boolean = () => true,
 ): Promise<Outcome> {
   const seeds = seedsToFailure(scenario);
+  const timescalesCache = new WeakMap();
   for (const seed of seeds) {
     const isPinned = scenario.seeds.includes(seed);
-    if (!isPinned && (await runGuarded(scenario, seed, catalogue)).verdict !== 'failed') continue;
-    const outcome = await runGuarded(scenario, seed, catalogue, { record: 'full' });
+    if (!isPinned && (await runGuarded(scenario, seed, catalogue, { timescalesCache })).verdict !== 'failed')
+      continue;
+    const outcome = await runGuarded(scenario, seed, catalogue, { record: 'full', timescalesCache });
     if (outcome.verdict === 'failed' && isWanted(outcome)) return outcome;
   }
   throw new Error(`the bug of ${name} was not found within ${seeds.length} seeds`);

@@ -52,7 +52,9 @@ export async function sweepOver(loaded: Loaded, seeds: readonly string[]): Promi
   if (isLong || seeds.length > fewSeeds) return sweep(loaded, { seeds, pool });
   const pump = await makePump({});
   const outcomes: Outcome[] = [];
-  for (const seed of seeds) outcomes.push(await simulate(loaded.scenario, seed, loaded.catalogue, pump));
+  const options = { timescalesCache: new WeakMap() };
+  for (const seed of seeds)
+    outcomes.push(await simulate(loaded.scenario, seed, loaded.catalogue, pump, options));
   return judged(loaded, outcomes);
 }
 

@@ -28,6 +28,7 @@ export function toScript(
   return {
     ...rest,
     ...record.phases,
+    checks: record.checks,
     faults: record.faults.filter(({ label }) => label !== finalRestartLabel),
     ...(readBack && { readBack: readBack.kind }),
     // The operations of an existing script may have started later than it says, so they are not replaced.

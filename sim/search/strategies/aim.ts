@@ -30,8 +30,9 @@ export function nearTimeout(planned: PlannedFault, timeouts: Timeouts, { choices
   return { ...planned, lastsUs, fault: { ...fault, delay } };
 }
 
-/** A program that sends messages when it boots would otherwise be restarted for them again and again, and no time would pass. */
-const bootsMax = 200;
+/** A program with many messages would otherwise do nothing but boot, above all if it sends some when it does. */
+const bootsAtFirst = 20;
+const eventsPerBoot = 2000;
 
 /**
  * Kills a machine after the current turn and boots it at once, if the nemesis may. No timeout expires and no message is lost, so the
@@ -39,7 +40,8 @@ const bootsMax = 200;
  */
 export function restartInstantly(machine: Machine, label: string, nemesis: Nemesis, world: World): void {
   const { permissions } = nemesis;
-  if (!permissions.allows('kill') || !permissions.mayStrike(machine) || machine.boots >= bootsMax) return;
+  const isWornOut = machine.boots > bootsAtFirst + world.event / eventsPerBoot;
+  if (isWornOut || !permissions.allows('kill') || !permissions.mayStrike(machine)) return;
   const kind = { kind: 'kill', weight: 1 } as const;
   const kill = nemesis.drawFault({ label, kind }) as FaultOf<'kill'>;
   const storage = kill.storage === 'lose-unsynced' ? 'lose-all' : kill.storage;
