@@ -33,10 +33,12 @@ export function necessityLines({ necessity, scenario }: Shrunk, style: Style): s
   );
   if (scenario.readBack !== 'restart' && scenario.readBack !== 'power-failure') return lines;
   const excuse = 'if the protocol need not survive that, give the nemesis budget: { down: minority }';
+  // A single server has no majority that could keep its data.
+  const hasMajority = Object.values(scenario.nodes).some((count) => count > 2);
   return [
     ...lines,
     indented('without the restart of all servers at the end, the check passes', style),
-    indented(excuse, style, style.palette.faint),
+    ...(hasMajority ? [indented(excuse, style, style.palette.faint)] : []),
   ];
 }
 

@@ -206,12 +206,14 @@ test('a system that does not recover gets the whole recovery phase, and fails', 
 });
 
 test('a protocol with long timeouts gets more time to recover, unless the scenario says how much', async () => {
-  const failuresOf = async (checks: string) => {
-    const { outcomes } = await runsOf(`checks: [${checks}]`, { timeoutMs: 20_000 }, 24);
-    return outcomes.filter(({ verdict }) => verdict === 'failed').length;
-  };
-  expect(await failuresOf('progress')).toBe(0);
-  expect(await failuresOf('{ progress: { within: 3s } }')).toBeGreaterThan(0);
+  const { outcomes } = await runsOf('checks: [progress]', { timeoutMs: 20_000 }, 100);
+  expect(outcomes.filter(({ verdict }) => verdict === 'failed')).toEqual([]);
+  const boundOf = async (check: string, timeoutMs: number) =>
+    (await runsOf(`checks: [${check}]`, { timeoutMs }, 1, 'full')).outcomes[0]!.record!.checks[0]!.options
+      .within;
+  expect(await boundOf('progress', 20_000)).toBe(60_000);
+  expect(await boundOf('progress', 500)).toBe(3000);
+  expect(await boundOf('{ progress: { within: 3s } }', 20_000)).toBe(3000);
 });
 
 test('temporary settings have their defaults again in the recovery phase', async () => {

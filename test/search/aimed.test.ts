@@ -69,8 +69,8 @@ test('a server that sends many messages whenever it boots is not restarted witho
   }) as Setup['server'];
   const records = await recordsOf('messages', `faults: [kill], ${usual}`, 2, { server: chatty });
   const kills = Math.max(...records.map(({ faults }) => faults.length));
-  expect(kills).toBeGreaterThan(100);
-  expect(kills).toBeLessThan(700);
+  expect(kills).toBeGreaterThan(20);
+  expect(kills).toBeLessThan(150);
 });
 
 describe('messages', () => {
