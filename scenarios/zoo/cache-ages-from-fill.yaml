@@ -1,4 +1,4 @@
 extends: caching/expiry
 protocol: zoo/cache-ages-from-fill
-seeds: [26]
+seeds: [19+messages]
 expect: { verdict: failed, by: bounded-staleness, within: 500 }

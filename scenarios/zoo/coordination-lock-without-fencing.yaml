@@ -1,4 +1,4 @@
 extends: locks/paused-holders
 protocol: zoo/coordination-lock-without-fencing
-seeds: [3]
+seeds: [1]
 expect: { verdict: failed, by: fencing }

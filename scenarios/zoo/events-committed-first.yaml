@@ -1,4 +1,4 @@
 extends: events/log
 protocol: zoo/events-committed-first
-seeds: [4]
+seeds: [4+firsts]
 expect: { verdict: failed, by: event-log, within: 200 }

@@ -1,4 +1,4 @@
 extends: replication/leaderless-tombstones
 protocol: zoo/leaderless-forgets-early
-seeds: [1]
+seeds: [10+priorities]
 expect: { verdict: failed }

@@ -1,4 +1,4 @@
 extends: replication/leaderless-convergence
 protocol: zoo/leaderless-never-repairs
-seeds: [1]
+seeds: [2+events]
 expect: failed

@@ -1,4 +1,4 @@
 extends: replication/multi-primary-members
 protocol: zoo/multi-primary-forgets-former-members
-seeds: [119]
+seeds: [58+events]
 expect: { verdict: failed, by: updates-kept, within: 2000 }

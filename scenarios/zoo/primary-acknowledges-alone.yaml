@@ -1,4 +1,4 @@
 extends: replication/primary-swarm
 protocol: zoo/primary-acknowledges-alone
-seeds: [6]
+seeds: [5+majorities]
 expect: { verdict: failed, within: 200 }

@@ -1,4 +1,4 @@
 extends: replication/primary-changes
 protocol: zoo/primary-forgets-former-members
-seeds: [67]
+seeds: [33+majorities]
 expect: { verdict: failed, within: 500 }

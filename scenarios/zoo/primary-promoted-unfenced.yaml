@@ -1,4 +1,4 @@
 extends: replication/primary-manual
 protocol: zoo/primary-promoted-unfenced
-seeds: [3+priorities]
+seeds: [2+events]
 expect: failed

@@ -1,4 +1,4 @@
 extends: replication/primary-swarm
 protocol: zoo/primary-promotes-stale-log
-seeds: [9]
+seeds: [3+priorities]
 expect: { verdict: failed, by: leader-completeness, within: 200 }

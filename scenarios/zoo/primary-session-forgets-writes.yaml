@@ -1,4 +1,4 @@
 extends: replication/primary-sessions
 protocol: zoo/primary-session-forgets-writes
-seeds: [5]
+seeds: [1]
 expect: { verdict: failed, by: read-your-writes }

@@ -1,4 +1,4 @@
 extends: replication/primary-partition
 protocol: zoo/primary-unfenced
-seeds: [11]
+seeds: [2+events]
 expect: { verdict: failed, by: never-decreases, within: 200 }

@@ -1,4 +1,4 @@
 extends: raft/follower-reads
 protocol: zoo/raft-ages-from-reply
-seeds: [27]
+seeds: [85+majorities]
 expect: { verdict: failed, by: bounded-staleness, within: 2000 }

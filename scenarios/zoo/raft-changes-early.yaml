@@ -1,4 +1,4 @@
 extends: raft/handover
 protocol: zoo/raft-changes-early
-seeds: [4]
+seeds: [345]
 expect: { verdict: failed, by: quorums-intersect, within: 5000 }

@@ -1,4 +1,4 @@
 extends: raft/overthrow
 protocol: zoo/raft-counts-older-terms
-seeds: [33+priorities]
+seeds: [29]
 expect: { verdict: failed, by: leader-completeness, within: 1000 }

@@ -1,4 +1,4 @@
 extends: raft/snapshots
 protocol: zoo/raft-installs-old-snapshots
-seeds: [2]
+seeds: [1]
 expect: { verdict: failed, by: entries-stay }

@@ -1,4 +1,4 @@
 extends: raft/partition
 protocol: zoo/raft-leads-unheard
-seeds: [52+firsts]
+seeds: [17+events]
 expect: { verdict: failed, by: progress, within: 1000 }

@@ -1,4 +1,4 @@
 extends: raft/partition
 protocol: zoo/raft-reads-unconfirmed
-seeds: [53]
+seeds: [40+majorities]
 expect: { verdict: failed, by: linearizable, within: 500 }

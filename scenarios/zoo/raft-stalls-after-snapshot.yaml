@@ -1,4 +1,4 @@
 extends: raft/power
 protocol: zoo/raft-stalls-after-snapshot
-seeds: [11]
+seeds: [7+events]
 expect: { verdict: failed, by: progress, within: 500 }

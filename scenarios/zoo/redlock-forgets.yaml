@@ -1,4 +1,4 @@
 extends: locks/majority
 protocol: zoo/redlock-forgets
-seeds: [5]
+seeds: [2+events]
 expect: { verdict: failed, by: mutual-exclusion, within: 200 }

@@ -1,4 +1,4 @@
 extends: shards/swarm
 protocol: zoo/shards-decide-in-memory
-seeds: [12]
+seeds: [61+majorities]
 expect: { verdict: failed, by: transactions-linearizable, within: 500 }

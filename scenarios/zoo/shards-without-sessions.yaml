@@ -1,4 +1,4 @@
 extends: shards/swarm
 protocol: zoo/shards-without-sessions
-seeds: [13+priorities]
+seeds: [7+overlaps]
 expect: { verdict: failed, by: transactions-linearizable, within: 200 }

@@ -1,4 +1,4 @@
 extends: transactions/partitions
 protocol: zoo/three-phase-commit-splits
-seeds: [1]
+seeds: [2+events]
 expect: { verdict: failed, by: atomic-commitment }

@@ -1,4 +1,4 @@
 extends: transactions/crashes
 protocol: zoo/two-phase-commit-forgets-vote
-seeds: [28]
+seeds: [2+events]
 expect: { verdict: failed, by: atomic-commitment }
