@@ -118,10 +118,14 @@ function busyRunsMin({ open }: Scenario, seeds: number): number {
  */
 function areTooMany(inconclusive: readonly Outcome[], seeds: number, { open }: Scenario): boolean {
   const isExcused = (outcome: Outcome) =>
-    open !== undefined && (open.includes('duration') || isUneventful(outcome));
+    open !== undefined && (isUneventful(outcome) || (open.includes('duration') && hasSeenTooLittle(outcome)));
   const unexcused = inconclusive.filter((outcome) => !isExcused(outcome));
   return inconclusive.length * 2 > seeds || unexcused.length * 10 > seeds;
 }
+
+/** Unlike a checker that gave up, or a run that exceeded a limit, it cannot have hidden a violation. */
+const hasSeenTooLittle = ({ reasons }: Outcome): boolean =>
+  reasons.every((reason) => reason.type === 'check' && reason.budget === undefined);
 
 const isUneventful = ({ reasons }: Outcome): boolean =>
   reasons.every(({ type }) => type === 'idle-fault' || type === 'no-operations');
