@@ -4,7 +4,7 @@ import type { Outcome } from '../run/outcome.ts';
 import type { Moment } from '../run/probe.ts';
 import type { Catalogue } from '../scenario/catalogue.ts';
 import type { Scenario } from '../scenario/index.ts';
-import { type ChosenSetting, hasSetting } from '../scenario/settings.ts';
+import { type ChosenSetting, hasSetting, isAboutPhases } from '../scenario/settings.ts';
 import { type Decision, decisionsOf } from '../search/shrink/decisions.ts';
 import type { Shrunk } from '../search/shrink/shrink.ts';
 import type { TraceEvent } from '../world/events.ts';
@@ -70,8 +70,8 @@ export function buildFinding(
 }
 
 /** A counterexample has the faults and their times. */
-const isShownAnyway = ({ path, changes }: ChosenSetting): boolean =>
-  changes.durationUs !== undefined || path.startsWith('nemesis.');
+const isShownAnyway = (setting: ChosenSetting): boolean =>
+  isAboutPhases(setting) || setting.path.startsWith('nemesis.');
 
 export function withoutRecord({ record: _, ...outcome }: Outcome): Outcome {
   return outcome;

@@ -127,6 +127,7 @@ export interface RunRecord {
   readonly phases: Pick<Scenario, 'durationUs' | 'recoveryUs'>;
   /** With the bounds that they had, which may have been scaled to the protocol. */
   readonly checks: Scenario['checks'];
+  readonly core: Scenario['core'];
   /** Every random choice, by label and ordinal. */
   readonly tape: Tape;
   /** Every fault as an entry of a script, with its machines, times and label. */

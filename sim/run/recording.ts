@@ -51,7 +51,7 @@ export class Recording {
   finish(
     world: World,
     { started }: Faults,
-    known: Pick<RunRecord, 'history' | 'readBack' | 'settings' | 'phases' | 'checks'>,
+    known: Pick<RunRecord, 'history' | 'readBack' | 'settings' | 'phases' | 'checks' | 'core'>,
   ): RunRecord {
     return {
       trace: this.trace,

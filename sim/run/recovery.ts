@@ -29,7 +29,7 @@ export class Recovery {
   }
 
   /** Kills the servers outside the core in half of the runs, as far as the nemesis may. Otherwise they might help it, although it must suffice. */
-  isolateCore(permissions: Permissions): void {
+  isolateCore(permissions: Permissions, isCertain = false): void {
     const { serverMachines, choices } = this.#world;
     const core = this.#chooseCore();
     const others = serverMachines.filter(
@@ -38,7 +38,7 @@ export class Recovery {
     if (
       !permissions.allows('kill') ||
       others.length === 0 ||
-      choices.below(2, 'recovery without the others') === 0
+      (!isCertain && choices.below(2, 'recovery without the others') === 0)
     )
       return;
     const targets = others.map(({ id }) => id);

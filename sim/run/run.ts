@@ -139,7 +139,7 @@ async function play(run: Run, pump: Pump, options: PlayOptions, startMs: number)
   run.script.start();
   seed.strategy.install(run);
   if (nemesis?.isStarted && driver === undefined)
-    phases.atLastMoment(() => recovery.isolateCore(nemesis.permissions));
+    phases.atLastMoment(() => recovery.isolateCore(nemesis.permissions, run.scenario.killsOutsideCore));
 
   // All boundaries are scheduled now, so that they precede what programs schedule for the same instants.
   const pauseAt = (atUs: number) => world.at(atUs, () => world.loop.stop({ reason: 'paused' }));
@@ -218,6 +218,7 @@ async function play(run: Run, pump: Pump, options: PlayOptions, startMs: number)
         history: run.recorder.history(),
         settings: run.settings,
         checks: run.scenario.checks,
+        core: run.scenario.core,
         phases: phases.lengths,
         ...(readBack?.record && { readBack: readBack.record }),
       }),

@@ -75,6 +75,7 @@ class Draws {
     this.#drawSystem();
     const clients = this.#drawWorkload();
     this.#drawKinds();
+    this.#drawCore();
     const isShort = timescales !== undefined && this.#below('length', longSeeds) > 0;
     const pace = isShort ? this.#drawPace(timescales) : this.#usualPace();
     if (isShort) {
@@ -141,6 +142,15 @@ class Draws {
     const kinds = faults.filter(({ weight }) => weight > 0).map(({ kind }) => kind);
     if (kinds.length > 0)
       this.#settings.push(createSetting('nemesis.faults', kinds, { nemesis: { faults } }));
+  }
+
+  /** Few protocols promise progress while a server is half connected. Unless the scenario asks for that, each one is either healed or down. */
+  #drawCore(): void {
+    const { nemesis } = this.#scenario;
+    const mayKill =
+      allowsFault(nemesis!, 'kill') && nemesis!.targets.some((one) => one === 'one' || one === 'minority');
+    if (mayKill && this.#below('core', 2) === 1) this.#set('core', 'majority', { killsOutsideCore: true });
+    else this.#set('core', 'all', { core: 'all' });
   }
 
   #usualPace(): Pace {

@@ -27,9 +27,12 @@ export function openSettings(scenario: Scenario, written: DataMap, catalogue: Ca
   // The recovery phase must suit the bound of `progress`, so both are scaled or neither is.
   const isBoundGiven =
     Array.isArray(written.checks) && written.checks.some((check) => isMap(check) && 'progress' in check);
-  return drawableSettings(scenario, catalogue).filter((path) =>
-    path === 'nemesis.swarm' ? !isKindsGiven : !isGiven(path) && !(path === 'recovery' && isBoundGiven),
-  );
+  const isImplied: Readonly<Record<string, boolean>> = {
+    'nemesis.swarm': isKindsGiven,
+    recovery: isBoundGiven,
+    core: isGiven('duration') || scenario.faults.length > 0,
+  };
+  return drawableSettings(scenario, catalogue).filter((path) => !isGiven(path) && !isImplied[path]);
 }
 
 /** A value that is not a map gives everything below it: `nodes: 3`. */
@@ -58,6 +61,7 @@ export function drawableSettings(scenario: Scenario, catalogue: Catalogue): stri
     ...names('options', varying(options)),
     ...(scenario.faults.length > 0 ? [] : ['duration']),
     'recovery',
+    ...(scenario.core === 'majority' ? ['core'] : []),
     ...names('network', [
       ...(hasOneLatency && mayBeSlow ? ['latency'] : []),
       ...(allowsPackets('loss') ? ['loss'] : []),

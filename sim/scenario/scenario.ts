@@ -40,6 +40,8 @@ export interface Scenario {
   /** The settings that have their defaults again in the recovery phase. */
   readonly temporary?: Readonly<Partial<Record<TemporarySetting, true>>>;
   readonly core: Core;
+  /** The other servers are down in the recovery phase, and not only in half of the runs. Only a seed sets this. */
+  readonly killsOutsideCore?: boolean;
   /** What follows the recovery phase. By default the seed decides, within what the nemesis allows. */
   readonly readBack?: ReadBackKind;
   readonly network: NetworkSpec;
@@ -164,7 +166,7 @@ export const variedSections = [
 
 export type Changes = {
   readonly [Section in (typeof variedSections)[number]]?: Partial<Scenario[Section]>;
-} & Partial<Pick<Scenario, 'durationUs' | 'shortRunEvents' | 'temporary'>>;
+} & Partial<Pick<Scenario, 'durationUs' | 'shortRunEvents' | 'temporary' | 'core' | 'killsOutsideCore'>>;
 
 export interface WorkloadSpec extends RequestSettings, OwnModelSettings {
   readonly type: string;

@@ -51,10 +51,12 @@ export function withSettings(
 export const changesTo = (other: Scenario, scenario: Scenario): Changes =>
   difference(scenario, other, sections) as Changes;
 
-/** Whether a shrunk scenario still has this setting. Its length is its own. */
+/** Whether a shrunk scenario still has this setting. */
 export const hasSetting = (scenario: Scenario, setting: ChosenSetting): boolean =>
-  setting.changes.durationUs === undefined &&
-  fieldsOf(changesTo(withSettings(scenario, [setting]), scenario)).length === 0;
+  !isAboutPhases(setting) && fieldsOf(changesTo(withSettings(scenario, [setting]), scenario)).length === 0;
+
+/** A script has the phases that its run really had, so shrinking does not take such a setting back. */
+export const isAboutPhases = ({ path }: ChosenSetting): boolean => path === 'duration' || path === 'core';
 
 /** `nodes.server`, `workload.options.fair` and so on. */
 export const fieldsOf = (changes: object, path = ''): string[] =>

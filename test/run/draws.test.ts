@@ -52,8 +52,9 @@ function setUp(lines: string, design: Design = {}) {
   if (!added.ok) throw new Error(added.message);
   const { catalogue } = added;
   const workload = lines.includes('workload:') ? '' : 'workload: { type: kv, cas: 0, deletes: 0 }';
+  const core = lines.includes('core:') ? '' : 'core: all';
   const checks = lines.includes('checks:') ? '' : 'checks: []';
-  const text = ['schema: 1', 'name: map', 'protocol: map', 'core: all', workload, checks, lines].join('\n');
+  const text = ['schema: 1', 'name: map', 'protocol: map', core, workload, checks, lines].join('\n');
   const parsed = parseScenario(text, { file: 'map.yaml', catalogue });
   if (!parsed.ok) throw new Error(JSON.stringify(parsed.problems));
   return { scenario: parsed.scenario, catalogue };
@@ -214,6 +215,16 @@ test('a protocol with long timeouts gets more time to recover, unless the scenar
   expect(await boundOf('progress', 20_000)).toBe(60_000);
   expect(await boundOf('progress', 500)).toBe(3000);
   expect(await boundOf('{ progress: { within: 3s } }', 20_000)).toBe(3000);
+});
+
+test('servers outside the core are down, unless the scenario asks for their faults to persist', async () => {
+  const othersUp = async (core: string) =>
+    (await runsOf(`${core}\nreadBack: none`, {}, 16, 'full')).outcomes.flatMap(({ record }) => {
+      const [healed] = record!.trace.flatMap((event) => (event.type === 'recovery' ? [event.core] : []));
+      return record!.hosts.filter(({ host }) => !healed!.includes(host)).map(({ isUp }) => isUp);
+    });
+  expect(new Set(await othersUp('# core: the default'))).toEqual(new Set([false]));
+  expect(await othersUp('core: majority')).toContain(true);
 });
 
 test('temporary settings have their defaults again in the recovery phase', async () => {

@@ -21,7 +21,7 @@ export function toScript(
 ): Scenario {
   const { record } = outcome;
   if (record === undefined) throw new TypeError('only a recorded run can be written as a script');
-  const { nemesis: _, shortRunEvents: __, ...rest } = withSettings(scenario, settings);
+  const { nemesis: _, shortRunEvents: __, killsOutsideCore: ___, ...rest } = withSettings(scenario, settings);
   const { workload } = rest;
   const { readBack } = record;
   const operations = record.history.slice(0, readBack?.operationsBefore);
@@ -29,6 +29,7 @@ export function toScript(
     ...rest,
     ...record.phases,
     checks: record.checks,
+    core: record.core,
     faults: record.faults.filter(({ label }) => label !== finalRestartLabel),
     ...(readBack && { readBack: readBack.kind }),
     // The operations of an existing script may have started later than it says, so they are not replaced.
