@@ -298,7 +298,7 @@ export const scenarioFile = map({
     .union([nameOf('core', ['majority', 'all'], 'a list of machines: [n1, n2]'), hostList])
     .prefault('majority')
     .describe(
-      'The servers that are healed for the recovery phase: a random majority, all, or a list of machines. Clients are always healed. Faults of all other servers persist, and in half of the runs with a nemesis these servers are down. The default is `all` for a protocol that has several roles or assumes `allServers`.',
+      'The servers that are healed for the recovery phase: a random majority, all, or a list of machines. Clients are always healed. Faults of all other servers persist, and in half of the runs with a nemesis these servers are down. If seeds draw the duration, and `core` is not given, those servers are either down or healed, too. The default is `all` for a protocol that has several roles or assumes `allServers`.',
     ),
   readBack: nameOf('ending', readBackKinds)
     .optional()
