@@ -28,7 +28,7 @@ export interface FailureGroup extends FailureKind {
 
 /** Undefined if nothing was violated. */
 export function kindOf(
-  scenario: Pick<Scenario, 'protocol' | 'faults' | 'nemesis' | 'regression'>,
+  scenario: Pick<Scenario, 'protocol' | 'faults' | 'nemesis' | 'regression' | 'readBack'>,
   { outcome, shrunk }: Pick<ReportedFinding, 'outcome' | 'shrunk'>,
 ): FailureKind | undefined {
   const { violations } = shrunk?.outcome ?? outcome;
@@ -41,11 +41,13 @@ export function kindOf(
 export function kindOfSmallest(
   protocol: string,
   [violation]: readonly Violation[],
-  shrunk?: Pick<Scenario, 'faults'>,
+  shrunk?: Pick<Scenario, 'faults' | 'readBack'>,
 ): FailureKind | undefined {
   if (violation === undefined) return undefined;
   const { check, evidence } = violation;
-  const faults = shrunk && [...new Set(shrunk.faults.map(({ fault }) => faultName(fault)))].sort();
+  const last =
+    shrunk?.readBack === 'restart' || shrunk?.readBack === 'power-failure' ? ['final restart'] : [];
+  const faults = shrunk && [...new Set(shrunk.faults.map(({ fault }) => faultName(fault))), ...last].sort();
   const where = evidence?.type === 'error' ? evidence.where : undefined;
   // Scenarios in different folders name the same module with different numbers of `../`.
   return {

@@ -102,10 +102,12 @@ class Draws {
 
   /** Returns the number of clients. */
   #drawWorkload(): number {
-    const { workload } = this.#scenario;
+    const { workload, atLeast } = this.#scenario;
+    // The operations of one client never overlap.
+    const fewest = atLeast.overlapping[0] > 0 ? 3 : 1;
     const clients = this.#pick(
       'workload.clients',
-      this.#isContended ? [3, 4, 4, 5] : [workload.clients, 1, 2, 3, 3, 4, 8],
+      this.#isContended ? [3, 4, 4, 5] : [workload.clients, fewest, 2, 3, 3, 4, 8],
     );
     if (clients !== workload.clients) this.#set('workload.clients', clients, { workload: { clients } });
     const keys = this.#isContended ? 1 : this.#pick('workload.keys', [workload.keys, 1, 1, 2, 2, 3, 12]);

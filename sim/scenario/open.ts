@@ -26,7 +26,10 @@ export function openSettings(scenario: Scenario, written: DataMap, catalogue: Ca
   const isKindsGiven = isGiven('nemesis.swarm') || (isGiven('nemesis.faults') && isGiven('nemesis.every'));
   // The recovery phase must suit the bound of `progress`, so both are scaled or neither is.
   const isBoundGiven =
-    Array.isArray(written.checks) && written.checks.some((check) => isMap(check) && 'progress' in check);
+    Array.isArray(written.checks) &&
+    written.checks.some(
+      (check) => isMap(check) && isMap(check.progress) && Object.keys(check.progress).length > 0,
+    );
   const isImplied: Readonly<Record<string, boolean>> = {
     'nemesis.swarm': isKindsGiven,
     recovery: isBoundGiven,
