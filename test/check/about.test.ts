@@ -46,8 +46,10 @@ const others = [
 
 test('every invariant has an example', async () => {
   const folder = new URL('../../sim/check/invariants/', import.meta.url);
+  // The checks of fields, in a folder of their own, are made from paths: fields.test.ts has their examples.
+  const files = readdirSync(folder).filter((file) => file.endsWith('.ts'));
   const modules = await Promise.all(
-    readdirSync(folder).map((file) => import(/* @vite-ignore */ new URL(file, folder).href)),
+    files.map((file) => import(/* @vite-ignore */ new URL(file, folder).href)),
   );
   const functions = modules.flatMap((exports: Record<string, unknown>) =>
     Object.entries(exports).flatMap(([name, value]) =>
