@@ -31,7 +31,7 @@ test('GitHub annotations point to the code that threw or asserted, or to the sce
   expect(error).toBe('');
   expect(out.match(/^::\w+ file=[^,]+,line=\d+/gm)).toEqual([
     '::error file=asserts.mjs,line=4',
-    '::error file=expects.yaml,line=9',
+    '::error file=expects.yaml,line=10',
     '::error file=lies.yaml,line=10',
     '::error file=throws.mjs,line=4',
   ]);
