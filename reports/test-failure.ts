@@ -6,7 +6,7 @@ import { printableLines } from './printable.ts';
 import type { ReportedFinding } from './result.ts';
 import { shrunkLine } from './shrunk.ts';
 import { plainStyle } from './style.ts';
-import { troubledLines } from './troubled.ts';
+import { troubledLines } from './unhealthy.ts';
 import { reasonText } from './words/reasons.ts';
 import { unsupportedText } from './words/unsupported.ts';
 

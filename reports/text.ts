@@ -17,7 +17,7 @@ import {
 } from './result.ts';
 import { necessityLines, shrunkLine } from './shrunk.ts';
 import { indented, type Reporter, type Style, spoken, wrapped } from './style.ts';
-import { troubledLines } from './troubled.ts';
+import { troubledLines } from './unhealthy.ts';
 import { gapText, isLong } from './words/availability.ts';
 import { causeLines, differenceText } from './words/difference.ts';
 import { engineLimits } from './words/engines.ts';

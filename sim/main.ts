@@ -21,17 +21,17 @@ export {
 } from '../protocols/clients.ts';
 export type { OptionsOf, OptionTable, OptionValues } from '../protocols/options.ts';
 export type { Assumptions, Protocol, Role } from '../protocols/protocol.ts';
-export type { HttpClient } from '../scenarios/programs/http/functions.ts';
+export type { HttpClient } from './http/workload/functions.ts';
 export type { History, Operation } from './check/history.ts';
 export { always, atTheEnd, type Observation, sometimes } from './check/invariants/invariant.ts';
 export { exposing, type Selector, withRole } from './check/invariants/selector.ts';
 export { illegal, type Model } from './check/models/model.ts';
-export { defineModel } from './check/models/own.ts';
+export { defineModel } from './check/models/custom.ts';
 export { failed, inconclusive, passed, type Subject, type Verdict, type Violation } from './check/verdict.ts';
 export type { Counterexample, Finding, Outcome, RunRecord, TraceEvent } from './index.ts';
-export type { TestWorld } from './run/test-body/test-world.ts';
+export type { TestWorld } from './run/drivers/test-body/test-world.ts';
 export { type SweepResult, shrinkFailure, sweep } from './runner/engine.ts';
-export { type Loaded, loadScenario } from './runner/load.ts';
+export { type Loaded, loadScenario } from './load/load.ts';
 export { WorkerPool } from './runner/worker-pool.ts';
 export type {
   Check,

@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import ts from 'typescript';
 import { describe, expect, test } from 'vitest';
-import { filesIn } from '../sim/runner/program.ts';
+import { filesIn } from '../sim/load/program-hash.ts';
 import {
   each,
   importsOf,

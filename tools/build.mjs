@@ -47,9 +47,9 @@ async function bundlePackage() {
       worker: 'sim/threads/worker.ts',
       job: 'sim/runner/job.ts',
       'embedded-worker': 'sim/services/embedded/worker.ts',
-      'migration-job': 'sim/runner/migration-job.ts',
+      'migration-job': 'sim/load/migration-job.ts',
       'trial-job': 'sim/cli/init/service/trial-job.ts',
-      'judging-job': 'sim/runner/histories/judging-job.ts',
+      'judging-job': 'sim/cli/check/histories/judging-job.ts',
     },
     outdir: 'dist',
     splitting: true,
@@ -99,7 +99,7 @@ async function bundlePage() {
 }
 
 /**
- * The parts from which `sim/runner/page-simulator.ts` bundles a simulator for browsers: the engine, each protocol family, and what
+ * The parts from which `sim/pages/page-simulator.ts` bundles a simulator for browsers: the engine, each protocol family, and what
  * users' modules import.
  */
 async function bundleSimulator() {

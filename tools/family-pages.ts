@@ -6,7 +6,7 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import type { Option } from '../protocols/options.ts';
 import type { Protocol } from '../protocols/protocol.ts';
 import { catalogue } from '../scenarios/catalogue.ts';
-import { loadScenario } from '../sim/runner/load.ts';
+import { loadScenario } from '../sim/load/load.ts';
 import { formatDuration } from '../sim/scenario/index.ts';
 
 /** The families that the package exports. */

@@ -19,7 +19,7 @@ import {
 } from '../../sim/check/index.ts';
 import type { Check } from '../../sim/index.ts';
 import { epochUs } from '../../sim/world/clock.ts';
-import { withOptions } from '../general/with-options.ts';
+import { withOptions } from '../../sim/scenario/with-options.ts';
 
 /** The order of timestamps, by clock. A machine exposes the name of its clock together with its timestamps. */
 const orders: Readonly<Record<string, { isLess(left: unknown, right: unknown): boolean }>> = {

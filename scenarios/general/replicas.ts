@@ -15,7 +15,7 @@ import {
 } from '../../sim/check/index.ts';
 import type { Check, OperatorView } from '../../sim/index.ts';
 import { type LogServer, leadership, logServer } from './log-servers.ts';
-import { withOptions } from './with-options.ts';
+import { withOptions } from '../../sim/scenario/with-options.ts';
 
 const snapshotInstalled: Check = sometimes(
   'snapshot-installed',

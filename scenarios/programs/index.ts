@@ -1,8 +1,8 @@
 /** What clients do in scenarios with `machines`, and what is guaranteed there. */
 import { programClients } from '../../protocols/clients.ts';
 import type { Workload } from '../../sim/index.ts';
-import { answersRequests, patientAnswers, shutsDownGracefully } from './checks.ts';
-import { http } from './http.ts';
+import { answersRequests, patientAnswers, shutsDownGracefully } from '../../sim/http/checks.ts';
+import { http } from '../../sim/http/workload/workload.ts';
 
 const none: Workload = {
   name: 'none',

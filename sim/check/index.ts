@@ -104,17 +104,17 @@ export { setFull, stableLatenciesUs } from './jepsen/set-full.ts';
 export { uniqueIds } from './jepsen/unique-ids.ts';
 export { linearizable } from './linearizable/linearizable.ts';
 export { casRegister, illegal, kv, type Model, modelNamed, models, register } from './models/index.ts';
-export type { Call, Consistency, OperationTraits } from './self/calls.ts';
-export type { Answer as SerialAnswer } from './self/comparison.ts';
-export { serialEquivalenceCheck } from './self/explain.ts';
-export { isReadRequest } from './self/reads.ts';
+export type { Call, Consistency, OperationTraits } from './serial/calls.ts';
+export type { Answer as SerialAnswer } from './serial/comparison.ts';
+export { serialEquivalenceCheck } from './serial/explain.ts';
+export { isReadRequest } from '../http/requests/graphql.ts';
 export {
   type ConcurrentRun,
   type RunSerially,
   type SerialVariant,
   serialEquivalence,
-} from './self/serial-equivalence.ts';
-export { stablePartOf } from './self/volatile.ts';
+} from './serial/serial-equivalence.ts';
+export { stablePartOf } from './serial/volatile.ts';
 export { isolated } from './transactions/isolated.ts';
 export { isolationLevelNamed, isolationLevels } from './transactions/levels.ts';
 export type { MicroOperation } from './transactions/transaction.ts';

@@ -19,5 +19,5 @@ export {
   linearizable,
 } from './linearizable/linearizable.ts';
 export { illegal, type Model } from './models/model.ts';
-export { defineModel } from './models/own.ts';
+export { defineModel } from './models/custom.ts';
 export type { Failed, Inconclusive, Passed, Subject, Verdict, Violation } from './verdict.ts';

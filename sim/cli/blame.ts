@@ -1,7 +1,7 @@
 /** Tells errors of users' modules from errors of skerry. */
 import { dirname, resolve } from 'node:path';
 import { framesOf } from '../guards/nondeterminism.ts';
-import type { Loaded } from '../runner/load.ts';
+import type { Loaded } from '../load/load.ts';
 import { WorkerError } from '../threads/workers.ts';
 import { UsageError } from './usage-error.ts';
 

@@ -1,7 +1,7 @@
 /** `skerry run --dry-run`: finds errors in scenario files without running them. */
 import { counted } from '../../reports/index.ts';
 import { formatProblem } from '../index.ts';
-import { loadScenario } from '../runner/load.ts';
+import { loadScenario } from '../load/load.ts';
 import type { ParsedArgs, Session } from './command.ts';
 import { type ExitCode, exitCodes } from './exit.ts';
 import { scenarioFiles } from './targets.ts';

@@ -6,8 +6,8 @@ import { buildFinding, type Finding, type Nondeterminism, type Outcome, type Shr
 import { version } from '../installation.ts';
 import { ModuleError } from '../loader/module-error.ts';
 import { findFailingSeed, runFully, shrinkFailure } from '../runner/engine.ts';
-import { type Failure, FailureFileError, type KeptShrunk, OnlyInTestError } from '../runner/failure-file.ts';
-import { expectsFailure, type Loaded, loadFailure, loadScenario } from '../runner/load.ts';
+import { type Failure, FailureFileError, type KeptShrunk, OnlyInTestError } from '../load/failure-file.ts';
+import { expectsFailure, type Loaded, loadFailure, loadScenario } from '../load/load.ts';
 import { shellWord } from '../runner/shell.ts';
 import type { JobRunner } from '../runner/worker-pool.ts';
 import { blamed } from './blame.ts';

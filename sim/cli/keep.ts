@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { formatTitle, kindOfSmallest } from '../../reports/index.ts';
 import { asRegression } from '../index.ts';
-import { saveScenario } from '../runner/save.ts';
+import { saveScenario } from '../load/save.ts';
 import { withWorkerPool } from '../runner/worker-pool.ts';
 import { quoted, shellWord } from './arguments.ts';
 import type { Command, ParsedArgs, Session } from './command.ts';

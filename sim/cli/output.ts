@@ -15,8 +15,8 @@ import {
 } from '../../reports/index.ts';
 import { version } from '../installation.ts';
 import { writeWhole } from '../loader/whole-file.ts';
-import type { Loaded } from '../runner/load.ts';
-import type { LoadedResult } from '../runner/page.ts';
+import type { Loaded } from '../load/load.ts';
+import type { LoadedResult } from '../pages/page.ts';
 import { reporting } from './arguments.ts';
 import type { OptionSpec, ParsedArgs } from './command.ts';
 import { locate } from './location.ts';
@@ -120,7 +120,7 @@ export class Output {
       );
     }
     if (this.#page !== undefined) {
-      const { sweepPage } = await import('../runner/page.ts');
+      const { sweepPage } = await import('../pages/page.ts');
       await mkdir('.skerry', { recursive: true });
       await this.#write(this.#page, await sweepPage(this.#pageResults));
       this.#terminal.say(`page: ${this.#page}`);

@@ -2,7 +2,7 @@
 import { counted, logLines } from '../../reports/index.ts';
 import type { Outcome } from '../index.ts';
 import { runFully } from '../runner/engine.ts';
-import type { Loaded } from '../runner/load.ts';
+import type { Loaded } from '../load/load.ts';
 import { shellWord } from '../runner/shell.ts';
 import type { JobRunner } from '../runner/worker-pool.ts';
 import type { Terminal } from './terminal.ts';

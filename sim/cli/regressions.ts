@@ -5,10 +5,10 @@ import { dirname, join, resolve } from 'node:path';
 import { formatTitle, kindOf, type ReportedFinding } from '../../reports/index.ts';
 import type { Outcome } from '../index.ts';
 import { runFully } from '../runner/engine.ts';
-import { type Loaded, loadScenario } from '../runner/load.ts';
-import { findScenarios } from '../runner/scenario-files.ts';
+import { type Loaded, loadScenario } from '../load/load.ts';
+import { findScenarios } from '../load/scenario-files.ts';
 import { isModulePath, splitModulePath } from '../scenario/catalogue.ts';
-import { pathsOf } from '../scenario/machines.ts';
+import { pathsOf } from '../scenario/machines/section.ts';
 
 /** Where `skerry keep` writes: next to the other scenarios, so that `skerry run scenarios` includes them. */
 export const regressionFolder = (): string =>

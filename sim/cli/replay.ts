@@ -9,8 +9,8 @@ import {
 } from '../../reports/index.ts';
 import { buildFinding, judgeSweep, operationLine } from '../index.ts';
 import { writeWhole } from '../loader/whole-file.ts';
-import { readFailure, saveFailure } from '../runner/failure-file.ts';
-import type { Loaded } from '../runner/load.ts';
+import { readFailure, saveFailure } from '../load/failure-file.ts';
+import type { Loaded } from '../load/load.ts';
 import { findPointOfNoReturn } from '../runner/point-of-no-return.ts';
 import { withReplies } from '../runner/recorded-services.ts';
 import { withWorkerPool } from '../runner/worker-pool.ts';
@@ -307,7 +307,7 @@ async function lookInside(
   await write('history', given.text('history'), () => history.map((one) => `${operationLine(one)}\n`));
   await write('trace', given.text('trace'), () => trace.map((event) => `${JSON.stringify(event)}\n`));
   await write('page', given.text('html'), async () =>
-    (await import('../runner/page.ts')).findingPage(loaded, finding),
+    (await import('../pages/page.ts')).findingPage(loaded, finding),
   );
   if (given.flag('log')) for (const line of logLines(trace, given.list('log'))) terminal.print(line);
   else if (finding.run !== undefined && !isInspected(given)) {

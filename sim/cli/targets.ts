@@ -3,8 +3,8 @@ import { existsSync } from 'node:fs';
 import { readdir } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import type { Problem } from '../index.ts';
-import { type Loaded, loadScenario } from '../runner/load.ts';
-import { builtInScenarios, findScenarios } from '../runner/scenario-files.ts';
+import { type Loaded, loadScenario } from '../load/load.ts';
+import { builtInScenarios, findScenarios } from '../load/scenario-files.ts';
 import { near } from './arguments.ts';
 import { badScenarios, UsageError } from './usage-error.ts';
 

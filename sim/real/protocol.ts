@@ -1,8 +1,8 @@
 /** Protocols and their options as command-line arguments. */
 import { type Catalogue, hintFor, type OptionTable, type OptionValues, type Protocol } from '../index.ts';
 import { ModuleError } from '../loader/module-error.ts';
-import { loadCatalogue } from '../runner/catalogue.ts';
-import { loadScenario } from '../runner/load.ts';
+import { loadCatalogue } from '../load/catalogue.ts';
+import { loadScenario } from '../load/load.ts';
 import { readOptions } from '../scenario/options.ts';
 
 /** A protocol, with the catalogue that includes its module. */

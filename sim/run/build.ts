@@ -9,7 +9,7 @@ import type { FinishedRun } from '../scenario/content.ts';
 import { drawSettings } from '../scenario/draws.ts';
 import { changesMembers, hostsOf, operatorId } from '../scenario/hosts.ts';
 import type { Scenario } from '../scenario/index.ts';
-import { ownModel } from '../scenario/own-model.ts';
+import { ownModel } from '../scenario/serial.ts';
 import { type ChosenSetting, chooseSettings, withSettings } from '../scenario/settings.ts';
 import { type Timescales, withTimeToRecover } from '../scenario/timescales.ts';
 import type { TraceEvent } from '../world/events.ts';
@@ -22,15 +22,15 @@ import { World, type WorldMachine, type WorldObserver, type WorldSpec } from '..
 import { Assertions, uncaughtViolation } from './assertions.ts';
 import { createFaultTimeline } from './availability.ts';
 import { CheckRunner } from './check-runner.ts';
-import { Clients, type Conductor } from './client-program.ts';
+import { Clients, type Conductor } from './drivers/clients.ts';
 import { DataInvariants } from './data-invariants.ts';
 import { Phases } from './phases.ts';
-import { ReadBack } from './read-back.ts';
+import { ReadBack } from './drivers/read-back.ts';
 import { Recorder } from './recorder.ts';
 import { Recording } from './recording.ts';
 import { Recovery } from './recovery.ts';
 import type { Seed, Stage } from './strategy.ts';
-import { type Driver, type DriverContext, driverHosts } from './test-body/driver.ts';
+import { type Driver, type DriverContext, driverHosts } from './driver.ts';
 
 export interface BuildOptions {
   /** `full` adds `Outcome.record`. It does not change the run. */

@@ -4,7 +4,7 @@ import type { Scenario } from '../scenario/index.ts';
 import type { Timescales } from '../scenario/timescales.ts';
 import { Timeouts } from '../world/timeouts.ts';
 import type { Run } from './build.ts';
-import { calmScenario } from './self/serial-run.ts';
+import { calmScenario } from './drivers/serial.ts';
 
 /** By scenario. It must only be shared by runs of the same programs. */
 export type TimescalesCache = WeakMap<Scenario, Timescales>;

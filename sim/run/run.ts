@@ -5,7 +5,7 @@ import type { Scenario } from '../scenario/index.ts';
 import { recoverySettings } from '../scenario/temporary.ts';
 import { needsTimescales, type Timescales } from '../scenario/timescales.ts';
 import { type BuildOptions, buildRun, drawsSettings, finishedRun, type Run } from './build.ts';
-import type { Conductor } from './client-program.ts';
+import type { Conductor } from './drivers/clients.ts';
 import { endWhenRecovered } from './early-end.ts';
 import { Extension } from './extension.ts';
 import { faultFreeScenario, observeTimescales, type TimescalesCache } from './fault-free-run.ts';
@@ -18,10 +18,10 @@ import {
   type Observed,
   observe,
   type SerialCache,
-} from './self/own-model.ts';
-import { calmScenario, conductTrial } from './self/serial-run.ts';
+} from './serial/compare.ts';
+import { calmScenario, conductTrial } from './drivers/serial.ts';
 import type { Observer, Seed, Strategy } from './strategy.ts';
-import { troubledIn } from './troubled.ts';
+import { troubledIn } from './unhealthy.ts';
 import { judge, refused } from './verdict.ts';
 
 /** How far a run goes, and what its outcome contains. */

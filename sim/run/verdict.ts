@@ -1,11 +1,11 @@
 /** Decides whether a run has passed. */
 import type { Violation } from '../check/index.ts';
 import type { Stop } from '../kernel/loop.ts';
-import { ownModel } from '../scenario/own-model.ts';
+import { ownModel } from '../scenario/serial.ts';
 import { finishedRun, type Run } from './build.ts';
 import type { NondeterminismSource, Outcome, Unsupported } from './outcome.ts';
 import type { RunReason } from './reason.ts';
-import { testCheck } from './test-body/driver.ts';
+import { testCheck } from './driver.ts';
 
 type Judgement = Pick<Outcome, 'verdict' | 'violations' | 'reasons'>;
 

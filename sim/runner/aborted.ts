@@ -7,7 +7,7 @@ import { hostsOf } from '../scenario/hosts.ts';
 import { withSettings } from '../scenario/settings.ts';
 import { parseSeed } from '../search/seed.ts';
 import type { AbortedJob } from '../threads/workers.ts';
-import type { Loaded } from './load.ts';
+import type { Loaded } from '../load/load.ts';
 
 /**
  * A program that hangs, uses up the memory or ends its thread has failed. Anything else is inconclusive: the run

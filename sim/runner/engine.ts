@@ -18,7 +18,7 @@ import { combinedCoverage } from '../search/coverage.ts';
 import { seedsToFailure } from '../search/seeds.ts';
 import type { Job, JobResult } from './job-data.ts';
 import { SharedShrinkProgress } from './job-data.ts';
-import type { Loaded } from './load.ts';
+import type { Loaded } from '../load/load.ts';
 import { SpillFile } from './spill-file.ts';
 import { type JobRunner, withWorkerPool } from './worker-pool.ts';
 

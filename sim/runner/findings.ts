@@ -7,8 +7,8 @@ import type { Finding, Outcome, Scenario, ShrinkBudget, ShrinkObstacle, ShrinkPr
 import { buildFinding, withoutRecord } from '../index.ts';
 import { writeWhole } from '../loader/whole-file.ts';
 import { runFully, shrinkFailure } from './engine.ts';
-import { type Failure, ownFailurePath, saveFailure } from './failure-file.ts';
-import type { Loaded } from './load.ts';
+import { type Failure, ownFailurePath, saveFailure } from '../load/failure-file.ts';
+import type { Loaded } from '../load/load.ts';
 import { withReplies } from './recorded-services.ts';
 import { shellWord } from './shell.ts';
 import { withLastOperations } from './test-body.ts';
@@ -197,7 +197,7 @@ async function save(
     if (finding.run === undefined) return saved;
     const page = file.replace(/json$/, 'html');
     // Tests that pass need not load it.
-    const { findingPage } = await import('./page.ts');
+    const { findingPage } = await import('../pages/page.ts');
     await mkdir(dirname(page), { recursive: true });
     await writeWhole(page, await findingPage(loaded, { ...finding, replay: saved.replay }));
     return { ...saved, page };

@@ -3,10 +3,10 @@
 import { holdGuards } from '../guards/guards.ts';
 import { tuneCollector } from '../threads/collector.ts';
 import type { JobContext } from '../threads/job.ts';
-import { loadCatalogue, type Resolved } from './catalogue.ts';
+import { loadCatalogue, type Resolved } from '../load/catalogue.ts';
 import { FirstCalls } from './coverage/first-calls.ts';
 import type { CoverageMeter } from './coverage/meter.ts';
-import { runGuarded } from './guarded.ts';
+import { runGuarded } from '../load/guarded.ts';
 import type { Job, JobResult, Shared } from './job-data.ts';
 import { activeMutant } from './job-data.ts';
 import { performJob } from './perform.ts';

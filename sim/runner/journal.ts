@@ -3,7 +3,7 @@ import { createHash } from 'node:crypto';
 import { closeSync, createReadStream, openSync, rmSync, writeSync } from 'node:fs';
 import { createInterface } from 'node:readline';
 import type { Job, JobResult } from './job-data.ts';
-import type { Loaded } from './load.ts';
+import type { Loaded } from '../load/load.ts';
 import { SpillFile } from './spill-file.ts';
 import type { JobRunner } from './worker-pool.ts';
 

@@ -11,11 +11,11 @@ import {
 } from '../index.ts';
 import type { Heartbeat } from '../kernel/heartbeat.ts';
 import { runTwice } from './difference.ts';
-import { runGuarded } from './guarded.ts';
+import { runGuarded } from '../load/guarded.ts';
 import type { Job, JobResult } from './job-data.ts';
 import { SharedShrinkProgress } from './job-data.ts';
-import type { Loaded } from './load.ts';
-import type { RealTime } from './real-time.ts';
+import type { Loaded } from '../load/load.ts';
+import type { RealTime } from '../load/real-time.ts';
 import { shrinkAroundBody } from './test-body.ts';
 import type { JobRunner } from './worker-pool.ts';
 

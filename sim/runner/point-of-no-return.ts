@@ -2,7 +2,7 @@
 import { availableParallelism } from 'node:os';
 import { type Outcome, type PointOfNoReturn, pointOfNoReturn, redrawnRunsMax } from '../index.ts';
 import type { Job } from './job-data.ts';
-import type { Loaded } from './load.ts';
+import type { Loaded } from '../load/load.ts';
 import { type JobRunner, withWorkerPool } from './worker-pool.ts';
 
 export interface PointOfNoReturnOptions {

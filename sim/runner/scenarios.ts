@@ -10,7 +10,7 @@ import { Allocation } from './allocation.ts';
 import { endsSweep, runFully, type SweepOptions, type SweepResult, sweep } from './engine.ts';
 import { explore } from './explore.ts';
 import { type ExamineListener, type ExamineOptions, examineFailures, isUnexpected } from './findings.ts';
-import { expectsFailure, type Loaded } from './load.ts';
+import { expectsFailure, type Loaded } from '../load/load.ts';
 import { callingThread } from './perform.ts';
 import { tryWorkload } from './trial.ts';
 

@@ -2,7 +2,7 @@
 import { ModuleError } from '../loader/module-error.ts';
 import { needsTrial } from '../scenario/workload-model.ts';
 import { type OneRunOptions, runOne } from './engine.ts';
-import type { Loaded } from './load.ts';
+import type { Loaded } from '../load/load.ts';
 
 /**
  * Whatever else goes wrong in the trial, such as an error in a program, is left for the sweep to report.

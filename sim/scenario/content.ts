@@ -16,7 +16,7 @@ import type {
 } from '../check/index.ts';
 import type { Shutdown } from '../world/shutdown.ts';
 import type { Path } from './problem.ts';
-import type { RequestPlan } from './request-plan.ts';
+import type { RequestPlan } from '../http/requests/plan.ts';
 import type { Question, Reply, Session } from './session.ts';
 
 /** The exports of such a module. */

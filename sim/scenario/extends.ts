@@ -5,7 +5,7 @@
 
 import { isModulePath, splitModulePath } from './catalogue.ts';
 import { isFunctionPath } from './invariants.ts';
-import { withPaths } from './machines.ts';
+import { withPaths } from './machines/section.ts';
 import { type Data, type DataMap, type Draft, isMap } from './source.ts';
 
 /** They describe the results of one scenario, and would be wrong for any other. */

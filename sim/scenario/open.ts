@@ -3,7 +3,7 @@ import type { OptionTable } from '../../protocols/options.ts';
 import { allowsFault } from '../world/faults/permissions.ts';
 import { alternativesOf, countsOf } from './alternatives.ts';
 import type { Catalogue } from './catalogue.ts';
-import { ownModel } from './own-model.ts';
+import { ownModel } from './serial.ts';
 import type { Scenario } from './scenario.ts';
 import { type DataMap, isMap } from './source.ts';
 

@@ -2,7 +2,7 @@
 import type { Catalogue } from './catalogue.ts';
 import { invariants } from './invariants.ts';
 import { check, unknownKey } from './issues.ts';
-import { machines } from './machines.ts';
+import { machines } from './machines/section.ts';
 import { type Issue, type Problem, type ProblemDetails, parsePath } from './problem.ts';
 import { resolve } from './resolve.ts';
 import type { Scenario } from './scenario.ts';

@@ -15,7 +15,7 @@ import { unknownName } from './issues.ts';
 import { listed } from './nearest.ts';
 import { impliesNemesis, openSettings } from './open.ts';
 import { readOptions } from './options.ts';
-import { ownModel } from './own-model.ts';
+import { ownModel } from './serial.ts';
 import type { Issue, Path, ProblemDetails } from './problem.ts';
 import { type CheckSpec, machinesProtocol, type Scenario, type WorkloadSpec } from './scenario.ts';
 import type { Sections, WrittenCheck } from './schema.ts';

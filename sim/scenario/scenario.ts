@@ -12,10 +12,10 @@ import type {
   NetworkSpec,
   TimedFault,
 } from '../world/spec.ts';
-import type { OwnModelSettings } from './own-model.ts';
-import type { RequestSettings } from './requests.ts';
-import type { ServiceSpec } from './services.ts';
-import type { BalancerSpec, StandInSpec } from './surroundings.ts';
+import type { OwnModelSettings } from './serial.ts';
+import type { RequestSettings } from '../http/requests/notation.ts';
+import type { ServiceSpec } from './machines/service.ts';
+import type { BalancerSpec, StandInSpec } from '../http/servers/notation.ts';
 
 export interface Scenario {
   readonly schema: 1;

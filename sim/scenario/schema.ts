@@ -9,10 +9,10 @@ import { nemesis } from './faults/nemesis.ts';
 import { timedFault } from './faults/timed-fault.ts';
 import { invariants } from './invariants.ts';
 import { reject, whenValid } from './issues.ts';
-import { machines } from './machines.ts';
+import { machines } from './machines/section.ts';
 import { network } from './network.ts';
-import { ownModelKeys } from './own-model.ts';
-import { requestKeys } from './requests.ts';
+import { ownModelKeys } from './serial.ts';
+import { requestKeys } from '../http/requests/notation.ts';
 import {
   type Expectation,
   failsWithinDefault,

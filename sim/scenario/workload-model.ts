@@ -3,11 +3,11 @@ import { isReadRequest, serialEquivalenceCheck } from '../check/index.ts';
 import type { Catalogue } from './catalogue.ts';
 import type { Workload } from './content.ts';
 import { unknownName } from './issues.ts';
-import { type OwnModelSettings, ownModel, ownModelKeys } from './own-model.ts';
+import { type OwnModelSettings, ownModel, ownModelKeys } from './serial.ts';
 import type { Issue } from './problem.ts';
-import { planIssues, shapeIssues } from './request-issues.ts';
-import { planRequests } from './request-plan.ts';
-import { type RequestSettings, requestKeys } from './requests.ts';
+import { planIssues, shapeIssues } from '../http/requests/issues.ts';
+import { planRequests } from '../http/requests/plan.ts';
+import { type RequestSettings, requestKeys } from '../http/requests/notation.ts';
 
 export type ModelSettings = RequestSettings & OwnModelSettings & { readonly model?: string };
 

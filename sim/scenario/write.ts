@@ -6,7 +6,7 @@ import type { ClockSpec, LinkSpec, NetworkSpec } from '../world/spec.ts';
 import type { Catalogue } from './catalogue.ts';
 import { writeNemesis } from './faults/nemesis.ts';
 import { writeTimedFault } from './faults/timed-fault.ts';
-import { writeMachines } from './machines.ts';
+import { writeMachines } from './machines/section.ts';
 import { drawableSettings } from './open.ts';
 import { writeOption, writeOptions } from './options.ts';
 import {

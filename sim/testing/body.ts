@@ -2,7 +2,7 @@
 import { type ClientKind, clientKind } from '../../protocols/clients.ts';
 import { printableInColor } from '../../reports/index.ts';
 import { BodyDriver, type TestWorld, type Workload } from '../index.ts';
-import type { Loaded } from '../runner/load.ts';
+import type { Loaded } from '../load/load.ts';
 import { SimulationError } from './check.ts';
 import { callingLocation, foreignFrames, type TestLocation } from './commands.ts';
 import { type InputOptions, loadInput, ScenarioError, type ScenarioValue } from './input.ts';

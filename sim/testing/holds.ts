@@ -2,7 +2,7 @@
 import * as fc from 'fast-check';
 import { reasonText } from '../../reports/index.ts';
 import type { Outcome } from '../index.ts';
-import { readFailure } from '../runner/failure-file.ts';
+import { readFailure } from '../load/failure-file.ts';
 import { shellWord } from '../runner/shell.ts';
 import { seedsBetween } from '../search/seeds.ts';
 import { type CheckOptions, throwUnlessOk } from './check.ts';

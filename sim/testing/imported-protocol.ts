@@ -9,8 +9,8 @@ import { loadModule } from '../loader/modules.ts';
 import { originOf } from '../loader/origin.ts';
 import { Sources } from '../loader/sources.ts';
 import { names } from '../loader/syntax.ts';
-import { loadCatalogue } from '../runner/catalogue.ts';
-import { perIncarnation } from '../runner/incarnations.ts';
+import { loadCatalogue } from '../load/catalogue.ts';
+import { perIncarnation } from '../load/incarnations.ts';
 import { validateModule } from '../scenario/validation.ts';
 
 const ofSkerry = ['dist/', 'protocols/', 'scenarios/'].map((folder) =>

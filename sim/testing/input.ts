@@ -17,10 +17,10 @@ import {
   withModule,
 } from '../index.ts';
 import { ModuleError } from '../loader/module-error.ts';
-import { loadCatalogue, type Resolved } from '../runner/catalogue.ts';
-import { withBases } from '../runner/drafts.ts';
-import { createLoaded, type Loaded, loadScenario } from '../runner/load.ts';
-import { expandOpenApi } from '../runner/openapi/expand.ts';
+import { loadCatalogue, type Resolved } from '../load/catalogue.ts';
+import { withBases } from '../load/drafts.ts';
+import { createLoaded, type Loaded, loadScenario } from '../load/load.ts';
+import { expandOpenApi } from '../http/openapi/expand.ts';
 import type { ScenarioExtension } from '../scenario/index.ts';
 import { readValue } from '../scenario/source.ts';
 import { withOwnVariables } from './imported-protocol.ts';

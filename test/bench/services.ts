@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { ServiceSpec } from '../../sim/scenario/services.ts';
+import type { ServiceSpec } from '../../sim/scenario/machines/service.ts';
 import { kinds } from '../../sim/services/kinds.ts';
 import { serverAccount } from '../../sim/services/real/temporary.ts';
 import { Workspace } from '../../sim/services/real/workspace.ts';

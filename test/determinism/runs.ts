@@ -4,7 +4,7 @@ import { catalogue } from '../../scenarios/catalogue.ts';
 import { makePump } from '../../sim/guards/pump.ts';
 import type { RunOptions, Scenario, TraceEventOf } from '../../sim/index.ts';
 import { type Outcome, simulate } from '../../sim/index.ts';
-import { type Loaded, loadScenario } from '../../sim/runner/load.ts';
+import { type Loaded, loadScenario } from '../../sim/load/load.ts';
 
 export const root = fileURLToPath(new URL('../../', import.meta.url));
 

@@ -4,8 +4,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { loadModule } from '../../sim/loader/modules.ts';
-import { runGuarded } from '../../sim/runner/guarded.ts';
-import { loadScenario } from '../../sim/runner/load.ts';
+import { runGuarded } from '../../sim/load/guarded.ts';
+import { loadScenario } from '../../sim/load/load.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'skerry-instances-'));
 const write = (name: string, text: string): string => {

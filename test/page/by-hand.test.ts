@@ -14,7 +14,7 @@ import { Playback } from '../../reports/page/cluster/playback.ts';
 import { Branches } from '../../reports/page/simulator/branches.ts';
 import { catalogue } from '../../scenarios/catalogue.ts';
 import { parseScenario, type Scenario } from '../../sim/index.ts';
-import { sandboxOf } from '../../sim/runner/sandbox.ts';
+import { sandboxOf } from '../../sim/load/sandbox.ts';
 import { loadedNamed, outcomeOf, recorded } from '../determinism/runs.ts';
 
 const branches = new Branches(catalogue, (scenario, seed) => recorded({ scenario }, seed));

@@ -5,8 +5,8 @@ import { describe, expect, test } from 'vitest';
 import { layOut } from '../../reports/page/cluster/layout.ts';
 import { catalogue } from '../../scenarios/catalogue.ts';
 import { parseScenario } from '../../sim/index.ts';
-import { loadLesson } from '../../sim/runner/lessons/lesson-file.ts';
-import { coursePage, lessonPage, playgroundPage } from '../../sim/runner/page.ts';
+import { loadLesson } from '../../sim/pages/lessons/lesson-file.ts';
+import { coursePage, lessonPage, playgroundPage } from '../../sim/pages/page.ts';
 import { loadedNamed, outcomeOf, root } from '../determinism/runs.ts';
 import { accessibilityProblems, browserPath, fingerprintOn, pages } from './browser.ts';
 

@@ -3,8 +3,8 @@ import { copyFileSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFile
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
-import { type LoadedLesson, loadLesson } from '../../sim/runner/lessons/lesson-file.ts';
-import { rehearse } from '../../sim/runner/lessons/rehearsal.ts';
+import { type LoadedLesson, loadLesson } from '../../sim/pages/lessons/lesson-file.ts';
+import { rehearse } from '../../sim/pages/lessons/rehearsal.ts';
 import { recorded, root } from '../determinism/runs.ts';
 
 const folder = `${root}scenarios/lessons`;

@@ -17,9 +17,9 @@ import {
   type Outcome,
   simulate,
 } from '../../sim/index.ts';
-import { loadScenario } from '../../sim/runner/load.ts';
-import { findingPage, historyPage, playgroundPage, sweepPage } from '../../sim/runner/page.ts';
-import { bundleSimulator, pageText } from '../../sim/runner/page-simulator.ts';
+import { loadScenario } from '../../sim/load/load.ts';
+import { findingPage, historyPage, playgroundPage, sweepPage } from '../../sim/pages/page.ts';
+import { bundleSimulator, pageText } from '../../sim/pages/page-simulator.ts';
 import { fixture, scenario as scenarioText } from '../cli/skerry.ts';
 import { loadedNamed } from '../determinism/runs.ts';
 import { failingRun } from '../zoo/pins.ts';

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, describe, expect, test } from 'vitest';
 import { sweep } from '../../sim/runner/engine.ts';
-import { loadScenario } from '../../sim/runner/load.ts';
+import { loadScenario } from '../../sim/load/load.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'skerry-children-'));
 afterAll(() => rmSync(folder, { recursive: true }));

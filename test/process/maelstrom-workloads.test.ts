@@ -7,8 +7,8 @@ import { afterAll, expect, test } from 'vitest';
 import { ParsedArgs } from '../../sim/cli/command.ts';
 import { maelstromTest } from '../../sim/cli/maelstrom/maelstrom.ts';
 import { formatScenario, workloadNames } from '../../sim/cli/maelstrom/scenario.ts';
-import { runGuarded } from '../../sim/runner/guarded.ts';
-import { loadScenario } from '../../sim/runner/load.ts';
+import { runGuarded } from '../../sim/load/guarded.ts';
+import { loadScenario } from '../../sim/load/load.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'skerry-workloads-'));
 afterAll(() => rmSync(folder, { recursive: true }));

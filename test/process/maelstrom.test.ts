@@ -6,7 +6,7 @@ import { fileURLToPath } from 'node:url';
 import { afterAll, describe, expect, test } from 'vitest';
 import type { Outcome } from '../../sim/index.ts';
 import { check } from '../../sim/main.ts';
-import { loadCatalogue } from '../../sim/runner/catalogue.ts';
+import { loadCatalogue } from '../../sim/load/catalogue.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'skerry-maelstrom-'));
 afterAll(() => rmSync(folder, { recursive: true }));

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { explore } from '../../sim/runner/explore.ts';
-import { loadFromValue } from '../../sim/runner/load.ts';
+import { loadFromValue } from '../../sim/load/load.ts';
 import { loadedNamed } from '../determinism/runs.ts';
 
 /** A single transfer, in a world where servers may crash. */

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { starterProtocol, starterScenario } from '../../sim/cli/init/starter.ts';
-import { loadScenario } from '../../sim/runner/load.ts';
+import { loadScenario } from '../../sim/load/load.ts';
 import { mutateModule } from '../../sim/runner/mutation/mutate.ts';
 import { failingSeed } from '../zoo/pins.ts';
 

@@ -5,8 +5,8 @@ import type { AnyProgram, Host } from '../../protocols/host.ts';
 import { catalogue } from '../../scenarios/catalogue.ts';
 import { makePump } from '../../sim/guards/pump.ts';
 import { type Protocol, simulate } from '../../sim/index.ts';
-import { type Loaded, loadScenario } from '../../sim/runner/load.ts';
-import { findScenarios } from '../../sim/runner/scenario-files.ts';
+import { type Loaded, loadScenario } from '../../sim/load/load.ts';
+import { findScenarios } from '../../sim/load/scenario-files.ts';
 import { logged } from '../determinism/runs.ts';
 
 const folder = fileURLToPath(new URL('../../scenarios/regressions', import.meta.url));

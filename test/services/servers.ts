@@ -1,6 +1,6 @@
 /** The installed servers, for tests that skip themselves without them. */
 import { onTestFinished } from 'vitest';
-import type { ServiceSpec } from '../../sim/scenario/services.ts';
+import type { ServiceSpec } from '../../sim/scenario/machines/service.ts';
 import { type Image, ServiceError } from '../../sim/services/engine.ts';
 import { kinds } from '../../sim/services/kinds.ts';
 import { Standalone } from '../../sim/services/standalone.ts';

@@ -7,7 +7,7 @@ import { violationText } from '../../reports/counterexample.ts';
 import { reasonText } from '../../reports/index.ts';
 import { kv } from '../../sim/check/index.ts';
 import { historyOf } from '../../sim/index.ts';
-import { readFailure } from '../../sim/runner/failure-file.ts';
+import { readFailure } from '../../sim/load/failure-file.ts';
 import { assertHolds, check, SimulationError } from '../../sim/testing/check.ts';
 import { testCommand } from '../../sim/testing/commands.ts';
 import { ScenarioError, type ScenarioValue } from '../../sim/testing/input.ts';

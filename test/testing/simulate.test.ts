@@ -5,7 +5,7 @@ import { lockClients, singleServerLock } from '../../protocols/locks/main.ts';
 import type { Protocol } from '../../protocols/protocol.ts';
 import { raft } from '../../protocols/raft/index.ts';
 import { always, exposing, type TestWorld } from '../../sim/index.ts';
-import { readFailure } from '../../sim/runner/failure-file.ts';
+import { readFailure } from '../../sim/load/failure-file.ts';
 import { assertBodyAt, type BodyResult, checkBody } from '../../sim/testing/body.ts';
 import { SimulationError } from '../../sim/testing/check.ts';
 import { ScenarioError } from '../../sim/testing/input.ts';

@@ -1,7 +1,7 @@
 /** For every kind of fault, some protocol fails with it and passes without it. */
 import { describe, expect, test } from 'vitest';
 import { faultKinds, type Scenario } from '../../sim/index.ts';
-import { loadFromValue } from '../../sim/runner/load.ts';
+import { loadFromValue } from '../../sim/load/load.ts';
 import { pinnedRun } from './pins.ts';
 import { judged, loadedIn, seedsOf, seedsTo, sweepOver } from './zoo.ts';
 

@@ -4,8 +4,8 @@
  */
 import { readFileSync, writeFileSync } from 'node:fs';
 import type { Outcome } from '../../sim/index.ts';
-import { runGuarded } from '../../sim/runner/guarded.ts';
-import type { Loaded } from '../../sim/runner/load.ts';
+import { runGuarded } from '../../sim/load/guarded.ts';
+import type { Loaded } from '../../sim/load/load.ts';
 import { seedsToFailure } from '../../sim/search/seeds.ts';
 
 type Subject = Pick<Loaded, 'name' | 'file' | 'scenario' | 'catalogue'>;

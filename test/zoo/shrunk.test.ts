@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { makePump } from '../../sim/guards/pump.ts';
 import { type Scenario, shrink, simulate, type Trial } from '../../sim/index.ts';
-import type { Loaded } from '../../sim/runner/load.ts';
+import type { Loaded } from '../../sim/load/load.ts';
 import { toScript } from '../../sim/search/shrink/script.ts';
 import { loadedNamed, outcomeOf, shortened } from '../determinism/runs.ts';
 import { failingRun } from './pins.ts';

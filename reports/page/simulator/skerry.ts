@@ -3,7 +3,7 @@ export { clientKind, kvClients, memberClients } from '../../../protocols/clients
 export { catalogue } from '../../../scenarios/catalogue.ts';
 export { always, sometimes } from '../../../sim/check/invariants/invariant.ts';
 export { illegal } from '../../../sim/check/models/model.ts';
-export { defineModel } from '../../../sim/check/models/own.ts';
+export { defineModel } from '../../../sim/check/models/custom.ts';
 export { failed, inconclusive, passed } from '../../../sim/check/verdict.ts';
 
 /** Scenarios next to a protocol are not run here. */

@@ -3,7 +3,7 @@ import { ablationText, comparisonText } from '../../../reports/index.ts';
 import { ablationOf, byFault, comparisonRow, type Outcome, type Variant, withoutEach } from '../../index.ts';
 import { version } from '../../installation.ts';
 import { sweep } from '../../runner/engine.ts';
-import type { Loaded } from '../../runner/load.ts';
+import type { Loaded } from '../../load/load.ts';
 import { WorkerPool } from '../../runner/worker-pool.ts';
 import { seedsOf } from '../../search/seeds.ts';
 import { jobCount, seedChoice, seedsDefault } from '../arguments.ts';

@@ -1,7 +1,7 @@
 /** `skerry analyze mutate`: finds out which bugs the scenarios of a protocol would miss. */
 import { mutationText } from '../../../reports/index.ts';
 import { version } from '../../installation.ts';
-import type { Loaded } from '../../runner/load.ts';
+import type { Loaded } from '../../load/load.ts';
 import { type MutationProgress, mutateModule } from '../../runner/mutation/mutate.ts';
 import { seedsOf } from '../../search/seeds.ts';
 import { jobCount, milliseconds, seedChoice, shellWord } from '../arguments.ts';

@@ -6,9 +6,9 @@ import { checkers, checkersFor } from '../../check/checkers.ts';
 import { formats } from '../../check/formats/detect.ts';
 import { operationLine } from '../../check/formats/write.ts';
 import { writeWhole } from '../../loader/whole-file.ts';
-import { HistoryFileError } from '../../runner/histories/files.ts';
-import type { Judged } from '../../runner/histories/judged.ts';
-import { judgeFile } from '../../runner/histories/judging.ts';
+import { HistoryFileError } from './histories/files.ts';
+import type { Judged } from './histories/judged.ts';
+import { judgeFile } from './histories/judging.ts';
 import { milliseconds, reporting, sentence, shellWord } from '../arguments.ts';
 import type { Command, ParsedArgs, Session } from '../command.ts';
 import { codeOfVerdict, type ExitCode } from '../exit.ts';
@@ -123,7 +123,7 @@ async function checkCommand(given: ParsedArgs, session: Session): Promise<ExitCo
   }
   const page = given.text('html');
   if (page !== undefined) {
-    const { historyPage } = await import('../../runner/page.ts');
+    const { historyPage } = await import('../../pages/page.ts');
     await writeInto(page, historyPage(report), 'the page');
   }
   return codeOfVerdict(report.verdict);

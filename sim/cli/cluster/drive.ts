@@ -23,7 +23,7 @@ import { type Abouts, type Driven, drive as start } from '../../real/drive.ts';
 import { LineFile } from '../../real/line-file.ts';
 import type { LoadFigures } from '../../real/load.ts';
 import type { Chosen } from '../../real/protocol.ts';
-import { judgeFile } from '../../runner/histories/judging.ts';
+import { judgeFile } from '../check/histories/judging.ts';
 import { milliseconds, quoted, sentence, shellWord } from '../arguments.ts';
 import { buildReport, checkerNamed, refuse } from '../check/report.ts';
 import type { Command, ParsedArgs, Session } from '../command.ts';

@@ -14,8 +14,8 @@ import {
   targetsAbout,
   type Workload,
 } from '../../index.ts';
-import { loadScenario } from '../../runner/load.ts';
-import { type BuiltInScenario, builtInScenarios } from '../../runner/scenario-files.ts';
+import { loadScenario } from '../../load/load.ts';
+import { type BuiltInScenario, builtInScenarios } from '../../load/scenario-files.ts';
 import { dashed } from '../check/options.ts';
 import { allReporters } from '../output.ts';
 

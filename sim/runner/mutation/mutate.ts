@@ -3,7 +3,7 @@ import { type JudgedMutant, judgeSweep, type Mutant, type Mutation, type Outcome
 import { loadModule } from '../../loader/modules.ts';
 import { abortedOutcome } from '../aborted.ts';
 import type { Job, JobResult, Shared } from '../job-data.ts';
-import type { Loaded } from '../load.ts';
+import type { Loaded } from '../../load/load.ts';
 import { startWorkers } from '../worker-pool.ts';
 import { plantMutants } from './mutants.ts';
 

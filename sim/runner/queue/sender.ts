@@ -4,7 +4,7 @@ import { randomUUID } from 'node:crypto';
 import { relative } from 'node:path';
 import type { Queue } from 'bullmq';
 import { version } from '../../installation.ts';
-import type { Loaded } from '../load.ts';
+import type { Loaded } from '../../load/load.ts';
 import type { JobBatch, JobRunner } from '../worker-pool.ts';
 import {
   type Answer,

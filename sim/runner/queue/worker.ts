@@ -4,7 +4,7 @@ import { version } from '../../installation.ts';
 import { ModuleError } from '../../loader/module-error.ts';
 import { errorAsData } from '../../threads/job.ts';
 import type { JobResult } from '../job-data.ts';
-import { type Loaded, loadFromValue } from '../load.ts';
+import { type Loaded, loadFromValue } from '../../load/load.ts';
 import { WorkerPool } from '../worker-pool.ts';
 import {
   type Answer,

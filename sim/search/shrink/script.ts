@@ -4,7 +4,7 @@
  */
 import type { History } from '../../check/index.ts';
 import type { Outcome } from '../../run/outcome.ts';
-import { finalRestartLabel } from '../../run/read-back.ts';
+import { finalRestartLabel } from '../../run/drivers/read-back.ts';
 import type { Scenario, ScriptedOperation } from '../../scenario/index.ts';
 import { type ChosenSetting, withSettings } from '../../scenario/settings.ts';
 

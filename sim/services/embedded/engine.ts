@@ -4,7 +4,7 @@ import { fileURLToPath } from 'node:url';
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { version as ownVersion, runsFromSource } from '../../installation.ts';
 import { findOptional, MissingPackageError } from '../../loader/optional-packages.ts';
-import type { ServiceSpec } from '../../scenario/services.ts';
+import type { ServiceSpec } from '../../scenario/machines/service.ts';
 import { type Engine, EngineLimit, type Image, ServiceError } from '../engine.ts';
 import { cachedFile, digest } from '../real/cache.ts';
 import { type Apply, type Effect, instanceOf, type Remote } from '../remote.ts';

@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { catalogue } from '../../../scenarios/catalogue.ts';
 import { parseScenario } from '../../../sim/index.ts';
-import { loadFromValue } from '../../../sim/runner/load.ts';
+import { loadFromValue } from '../../../sim/load/load.ts';
 import { logged, recorded } from '../../determinism/runs.ts';
 
 const seeds = ['1', '2', '3', '4', '5', '6'];

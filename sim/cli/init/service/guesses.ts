@@ -1,6 +1,6 @@
 /** Makes requests of routes. Texts come in a few variants and numbers are 1, so that requests collide and things run out. */
-import { resourceOf, wantedBy } from '../../../runner/openapi/sources.ts';
-import type { FullStep } from '../../../scenario/requests.ts';
+import { resourceOf, wantedBy } from '../../../http/openapi/sources.ts';
+import type { FullStep } from '../../../http/requests/notation.ts';
 import type { Code } from './code.ts';
 import { findControllerRoutes } from './controllers.ts';
 import { type FieldPath, otherFields, typeMarks } from './fields.ts';

@@ -1,6 +1,6 @@
 /** The text of the scenario for a service. */
 import { stringify } from 'yaml';
-import type { FullStep } from '../../../scenario/requests.ts';
+import type { FullStep } from '../../../http/requests/notation.ts';
 import type { Invocation, Variables } from './commands.ts';
 import type { Database } from './environment.ts';
 import { programName, type ServiceProject } from './project.ts';

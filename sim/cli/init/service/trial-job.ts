@@ -1,8 +1,8 @@
 /** The job of the worker in which `skerry init` tries the service of a draft. */
 import { realpathSync } from 'node:fs';
 import { ModuleError } from '../../../loader/module-error.ts';
-import { type Loaded, loadScenario } from '../../../runner/load.ts';
-import type { FullStep } from '../../../scenario/requests.ts';
+import { type Loaded, loadScenario } from '../../../load/load.ts';
+import type { FullStep } from '../../../http/requests/notation.ts';
 import type { JobContext } from '../../../threads/job.ts';
 import { Code } from './code.ts';
 import { guessRequests } from './guesses.ts';

@@ -1,15 +1,15 @@
 /** Runs a service once, simulated and without faults, to find its port and to try its requests. */
 import { programClients } from '../../../../protocols/clients.ts';
-import { CookieJar } from '../../../../scenarios/programs/http/cookies.ts';
-import { send } from '../../../../scenarios/programs/http/exchange.ts';
+import { CookieJar } from '../../../http/client/cookies.ts';
+import { send } from '../../../http/client/exchange.ts';
 import type { Heartbeat } from '../../../kernel/heartbeat.ts';
 import type { Unsupported } from '../../../run/outcome.ts';
-import { calmScenario } from '../../../run/self/serial-run.ts';
-import { BodyDriver } from '../../../run/test-body/body-driver.ts';
-import type { Driver } from '../../../run/test-body/driver.ts';
-import type { TestWorld } from '../../../run/test-body/test-world.ts';
-import { runGuarded } from '../../../runner/guarded.ts';
-import type { Loaded } from '../../../runner/load.ts';
+import { calmScenario } from '../../../run/drivers/serial.ts';
+import { BodyDriver } from '../../../run/drivers/test-body/body-driver.ts';
+import type { Driver } from '../../../run/driver.ts';
+import type { TestWorld } from '../../../run/drivers/test-body/test-world.ts';
+import { runGuarded } from '../../../load/guarded.ts';
+import type { Loaded } from '../../../load/load.ts';
 import type { Machine } from '../../../world/machine.ts';
 import type { Column } from './guesses.ts';
 import { type Candidates, type Findings, Visit } from './visit.ts';

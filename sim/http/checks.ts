@@ -1,0 +1,107 @@
+/** What is guaranteed for all programs, whatever they do. */
+import { duration } from '../../protocols/options.ts';
+import { atTheEnd, exposing, failed, passed, type Violation } from '../check/index.ts';
+import type { Check, FinishedRun } from '../index.ts';
+import { grace } from '../scenario/grace.ts';
+import { withOptions } from '../scenario/with-options.ts';
+
+/** What programs expose about open HTTP requests. An entry changes whenever its response makes progress. */
+interface Exposed {
+  readonly http: {
+    /** Sent, and without a response. */
+    readonly waiting: readonly string[];
+    /** Received from a caller that still waits, and without a response. */
+    readonly unanswered: readonly string[];
+    /** The same, with a part of a response. */
+    readonly unfinished: readonly string[];
+    /** The last ones whose connection the program has closed. */
+    readonly dropped?: readonly string[];
+  };
+}
+
+const httpUser = exposing<Exposed>('http');
+
+/** What a machine has not done yet, with the time at which each was first seen. */
+type Waiting = ReadonlyMap<string, number>;
+
+/** The clients of a workload or test. No machine of a scenario can have such a name. */
+const isClient = (host: string): boolean => /^(c\d+|test)$/.test(host);
+
+/** Longer than TCP's keep-alive takes to notice a dead peer, and shorter than the five minutes after which `fetch` gives up. */
+export const patientAnswers = { 'requests-answered': { grace: 180_000 } };
+
+export const answersRequests = withOptions(
+  {
+    within: duration(3000, 'The longest time for one response, or between two parts of it.'),
+    grace,
+  },
+  ({ within, grace: graceMs }) =>
+    atTheEnd(
+      'requests-answered',
+      'Once faults are over, every HTTP request gets a whole response, unless its caller leaves.',
+      () => {
+        const hosts = new Map<string, Waiting>();
+
+        return {
+          observe({ host, atUs, state }) {
+            if (isClient(host)) return;
+            const { waiting: sent = [], unanswered = [], unfinished = [] } = httpUser(state)?.http ?? {};
+            const waiting = [
+              ...unanswered.map((request) => `has not answered a request: ${request}`),
+              ...unfinished.map((request) => `has not finished a response: ${request}`),
+              ...sent.map((request) => `still waits for a response: ${request}`),
+            ];
+            const before = hosts.get(host);
+            if (waiting.length === 0 && before === undefined) return;
+            hosts.set(host, new Map(waiting.map((request) => [request, before?.get(request) ?? atUs])));
+          },
+          judge(_, healed, { nowUs, plannedEndUs }) {
+            // What began later is not waited for, or a service with long requests would never be done.
+            const dueUs = (graceMs > 0 ? plannedEndUs : nowUs) - within * 1000;
+            const violations = [...hosts].flatMap(([host, waiting]): Violation[] => {
+              const [what, sinceUs] = [...waiting].find(([, sinceUs]) => sinceUs < dueUs) ?? [];
+              if (sinceUs === undefined || healed?.has(host) === false) return [];
+              const message = `after ${((nowUs - sinceUs) / 1_000_000).toFixed(1)} s, ${host} ${what}`;
+              return [{ check: 'requests-answered', message, about: { hosts: [host], sinceUs: [sinceUs] } }];
+            });
+            return violations.length === 0 ? passed : failed(...violations);
+          },
+        };
+      },
+    ),
+);
+
+type Shutdown = NonNullable<FinishedRun['shutdowns']>[number];
+
+/** A program that has waited this long may have given up on requests that a fault has delayed. */
+const patienceUs = 1_000_000;
+
+/** The requests that a program had accepted, and whose callers still waited when it closed their connections. */
+function cutOffBy({ before, after, wasKilled }: Shutdown): string[] {
+  const [first, last] = [httpUser(before)?.http, httpUser(after)?.http];
+  const open = ({ unanswered = [], unfinished = [] }: Partial<Exposed['http']> = {}) =>
+    [...unanswered, ...unfinished].map((request) => request.split(', after ')[0]!);
+  // What came in later has not had the whole grace period.
+  const left = open(last).filter((request) => !wasKilled || open(first).includes(request));
+  const dropped = (last?.dropped ?? []).filter((request) => !first?.dropped?.includes(request));
+  return [...dropped, ...left];
+}
+
+export const shutsDownGracefully: Check = {
+  name: 'graceful-shutdown',
+  about: 'A program that shuts down after SIGTERM finishes the HTTP requests that it has accepted.',
+  kind: 'history',
+  judge({ shutdowns = [] }) {
+    for (const shutdown of shutdowns) {
+      const { host, fromUs, toUs, wasKilled, isDisturbed } = shutdown;
+      const [request, ...others] = cutOffBy(shutdown);
+      if (request === undefined || (isDisturbed && toUs - fromUs >= patienceUs)) continue;
+      const when = toUs - fromUs < 1000 ? 'right' : `${((toUs - fromUs) / 1_000_000).toFixed(3)} s`;
+      const more = others.length === 0 ? '' : ` and ${others.length} more`;
+      const message = `${host} ${wasKilled ? 'was killed' : 'exited'} ${when} after SIGTERM, without finishing ${request}${more}`;
+      const about = { hosts: [host], sinceUs: [fromUs] };
+      return failed({ check: 'graceful-shutdown', message, about, atUs: toUs });
+    }
+    return passed;
+  },
+};

@@ -1,0 +1,40 @@
+/** Reaches the programs of machines from machines that run none, such as the clients of a test. */
+import type http from 'node:http';
+import type net from 'node:net';
+import type { Host } from '../../../protocols/host.ts';
+import type { ProcessHost } from '../../world/process-host.ts';
+import { EventLoop } from '../../process/loop/event-loop.ts';
+import { derive, NodeLibrary } from '../../process/node-library.ts';
+import { Connections } from './connections.ts';
+import { clientFetch } from './fetch.ts';
+import { addHttp } from '../../process/web/web.ts';
+
+/** Clients trust every certificate, without a warning: scenarios name no authorities for them. */
+const trusting = { env: { NODE_TLS_REJECT_UNAUTHORIZED: '0' }, emitWarning() {} };
+
+function libraryOn(host: Host<never>): NodeLibrary {
+  const library = new NodeLibrary({ process: derive(process, trusting) });
+  addHttp({ host: host as ProcessHost, loop: new EventLoop(host, library), library });
+  return library;
+}
+
+/** For skerry's own servers, which need no process. */
+export function modulesOn(host: Host<never>): { readonly http: typeof http; readonly net: typeof net } {
+  const library = libraryOn(host);
+  return { http: library.require('http'), net: library.require('net') };
+}
+
+export function clientOn(host: Host<never>) {
+  const library = libraryOn(host);
+  const connections = new Connections(library, host.clock);
+  return {
+    fetch: (url: string, init?: RequestInit) => clientFetch(connections, url, init),
+    closeIdleConnections: () => connections.closeIdle(),
+    connect(port: number, machine: string): Promise<net.Socket> {
+      return new Promise((resolve, reject) => {
+        const socket = (library.require('net') as typeof net).connect(port, machine);
+        socket.once('connect', () => resolve(socket)).once('error', reject);
+      });
+    },
+  };
+}

@@ -1,0 +1,74 @@
+/** Replaces `workload.openapi` by the requests that the document describes, so that a failure file does not depend on it. */
+import { resolve } from 'node:path';
+import { ModuleError } from '../../loader/module-error.ts';
+import { importOptional } from '../../loader/optional-packages.ts';
+import { mergePatch } from '../../scenario/extends.ts';
+import { type Data, type DataMap, type Draft, isMap } from '../../scenario/source.ts';
+import { fileProblem } from '../../load/scenario-files.ts';
+import { type ApiOperation, readOperations } from './document.ts';
+import { Generator } from './generator.ts';
+
+const packages = [
+  { name: '@apidevtools/swagger-parser', major: 12 },
+  { name: 'fast-check', major: 4 },
+];
+
+/**
+ * Changes the draft itself. Its own `requests` change the generated ones as a scenario changes the one that it extends.
+ * @param folder where its relative paths start
+ * @throws ModuleError the document is missing or invalid
+ * @throws MissingPackageError
+ */
+export async function expandOpenApi({ source }: Draft, folder: string): Promise<void> {
+  const workload = isMap(source.root) ? source.root.workload : undefined;
+  if (!isMap(workload) || typeof workload.openapi !== 'string') return;
+  const [{ default: parser }, fc] = await importOptional('workload.openapi', packages, () =>
+    Promise.all([import('@apidevtools/swagger-parser'), import('fast-check')]),
+  );
+  const path = ['workload', 'openapi'];
+  const all = await readOperations(resolve(folder, workload.openapi), parser).catch((error) => {
+    throw error instanceof ModuleError
+      ? error
+      : new ModuleError([source.locate({ path, ...fileProblem(error) })]);
+  });
+  const own = isMap(workload.requests) ? workload.requests : {};
+  const before = [workload.setup, workload.login].flatMap((steps) => (Array.isArray(steps) ? steps : []));
+  const hasBase = (operation: ApiOperation) =>
+    String(workload.target).replace(/\/$/, '').endsWith(operation.base);
+  const operations = all
+    .map((operation) => (hasBase(operation) ? { ...operation, base: '' } : operation))
+    .filter(
+      (operation) =>
+        own[operation.name] !== null && (operation.name in own || !isLogin(operation, workload.login)),
+    );
+  const variables = isMap(workload.variables) ? workload.variables : {};
+  const given = new Set([...Object.keys(variables), ...before.flatMap(capturedBy)]);
+  const generated = new Generator(operations, given, fc);
+
+  const { line, column } = source.locate({ path, code: 'missing', message: '' });
+  for (const name of Object.keys(generated.requests)) {
+    if (line && column && !(name in own))
+      source.setLocation(['workload', 'requests', name], { value: { line, column } });
+  }
+  // A null that removes nothing stays, so that a misspelt name is reported.
+  const changes = Object.entries(own).filter(
+    ([name, value]) => value !== null || !all.some((operation) => operation.name === name),
+  );
+  workload.requests = mergePatch(generated.requests, Object.fromEntries(changes));
+  workload.variables = { ...generated.variables, ...variables };
+  delete workload.openapi;
+}
+
+const capturedBy = (step: Data): string[] =>
+  isMap(step) && isMap(step.capture) ? Object.keys(step.capture) : [];
+
+/** Clients that signed up or logged in again with generated values would lose their sessions. */
+function isLogin({ method, base, path }: ApiOperation, login: Data | undefined): boolean {
+  const lines = (Array.isArray(login) ? login : []).map((step) =>
+    String(isMap(step) ? (step as DataMap).request : step),
+  );
+  return (
+    method !== 'GET' &&
+    lines.some((line) => line.startsWith(`${method} `) && line.split(' ')[1]!.endsWith(base + path))
+  );
+}

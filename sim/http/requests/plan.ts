@@ -1,0 +1,128 @@
+/** The requests of a scenario in one form, however they were written. */
+import type { Path } from '../../scenario/problem.ts';
+import type { RequestSettings, WrittenFlow, WrittenStep } from './notation.ts';
+
+/** An HTTP request with variables, which are written as `{name}`. */
+export interface RequestTemplate {
+  /** The name of its operation. The requests of a flow are numbered: `checkout/2`. */
+  readonly name: string;
+  /** Where the scenario has it. */
+  readonly path: Path;
+  readonly method: string;
+  readonly url: string;
+  /** By their names in lower case. */
+  readonly headers: Readonly<Record<string, string>>;
+  readonly body?: string;
+  readonly json?: unknown;
+  readonly form?: Readonly<Record<string, unknown>>;
+  /** Where the value of a read is in the response. */
+  readonly resultAt?: string;
+  /** Where each variable is in the response. */
+  readonly capture: Readonly<Record<string, string>>;
+  readonly retries: number;
+  /** A status from 400 that counts as a success. */
+  readonly status?: number;
+  /** Whether it changes nothing, if the scenario says so. */
+  readonly read?: boolean;
+  /** The names of the variables that it uses. */
+  readonly variables: readonly string[];
+}
+
+/** Requests that one client sends one after the other. */
+export interface Flow {
+  readonly weight: number;
+  readonly steps: readonly RequestTemplate[];
+}
+
+export interface RequestPlan {
+  readonly target: string;
+  readonly pools: NonNullable<RequestSettings['variables']>;
+  readonly setup: readonly RequestTemplate[];
+  readonly login: readonly RequestTemplate[];
+  readonly flows: readonly Flow[];
+  readonly observe: readonly RequestTemplate[];
+}
+
+export const builtInVariables = ['key', 'value', 'from', 'to', 'client', 'uuid'];
+
+export function planRequests(settings: RequestSettings): RequestPlan {
+  const { target = '', variables: pools = {}, requests = {} } = settings;
+  const known = new Set([...builtInVariables, ...Object.keys(pools)]);
+  const headers = Object.entries(withSingleBraces(settings.headers ?? {}));
+  const base = target.replace(/\/$/, '');
+  // The token in a header is missing until the login has captured it.
+  const inOrder = (section: 'setup' | 'login') =>
+    (settings[section] ?? []).map((written, index) => {
+      const usable = headers.filter(([, value]) => variablesIn(value).every((name) => known.has(name)));
+      const request = templateOf(written, `${section}/${index + 1}`, [section, index], base, usable);
+      for (const name of Object.keys(request.capture)) known.add(name);
+      return request;
+    });
+  const [setup, login] = [inOrder('setup'), inOrder('login')];
+  const flows = Object.entries(requests).map(([name, written]): Flow => {
+    const own: WrittenFlow =
+      typeof written === 'string'
+        ? { request: written }
+        : Array.isArray(written)
+          ? { flow: written }
+          : written;
+    const { weight = 1, flow, request = '', ...rest } = own;
+    const path = ['requests', name, ...(Array.isArray(written) || flow === undefined ? [] : ['flow'])];
+    const steps = flow?.map((step, index) =>
+      templateOf(step, `${name}/${index + 1}`, [...path, index], base, headers),
+    );
+    return { weight, steps: steps ?? [templateOf({ ...rest, request }, name, path, base, headers)] };
+  });
+  const observe = (settings.observe ?? []).map((written, index) =>
+    templateOf(written, `observe/${index + 1}`, ['observe', index], base, headers),
+  );
+  return { target: base, pools, setup, login, flows, observe };
+}
+
+function templateOf(
+  written: WrittenStep,
+  name: string,
+  path: Path,
+  target: string,
+  shared: readonly (readonly [string, unknown])[],
+): RequestTemplate {
+  const {
+    capture = {},
+    retries = 0,
+    status,
+    read,
+    ...own
+  } = typeof written === 'string' ? { request: written } : written;
+  const { request, json, form, headers: ownHeaders = {} } = withSingleBraces(own);
+  const [, method = '', url = '', body, resultAt] =
+    /^(\S+) (\S+)(?: (?!-> \S+$)(.+?))?(?: -> (\S+))?$/s.exec(request) ?? [];
+  const headers = Object.fromEntries(
+    [...shared, ...Object.entries(ownHeaders)].map(([header, value]) => [
+      header.toLowerCase(),
+      String(value),
+    ]),
+  );
+  return {
+    name,
+    path: ['workload', ...path],
+    method,
+    url: url.startsWith('/') ? target + url : url,
+    headers,
+    ...(body !== undefined && { body }),
+    ...(json !== undefined && { json }),
+    ...(form !== undefined && { form }),
+    ...(resultAt !== undefined && { resultAt }),
+    capture,
+    retries,
+    ...(status !== undefined && { status }),
+    ...(read !== undefined && { read }),
+    variables: [...new Set(variablesIn([url, headers, body, json, form]))],
+  };
+}
+
+/** Hurl and Artillery write `{{name}}`. */
+const withSingleBraces = <T>(value: T): T =>
+  JSON.parse(JSON.stringify(value).replace(/\{\{ *([a-z_][\w-]*) *\}\}/gi, '{$1}'));
+
+const variablesIn = (value: unknown): string[] =>
+  [...JSON.stringify(value).matchAll(/\{([a-z_][\w-]*)\}/gi)].map(([, name]) => name!);

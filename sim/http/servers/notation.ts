@@ -1,0 +1,159 @@
+/** The entries of `machines` that surround a service: load balancers, and stand-ins for outside HTTP APIs. */
+import { z } from 'zod';
+import type { Ratio } from '../../../protocols/host.ts';
+import { type Context, reject, report, unknownName, whenValid } from '../../scenario/issues.ts';
+import { formatDuration, formatOdds } from '../../scenario/units.ts';
+import { map, odds, positiveDuration, text, whole } from '../../scenario/values.ts';
+
+type Json = z.core.util.JSONType;
+
+/** An HTTP load balancer in front of the machines of one entry. */
+export interface BalancerSpec {
+  /** The name of the entry and its port, as a URL. The balancer listens on the same port. */
+  readonly balancer: string;
+  /** The path of the health check. Without one, a replica only has to accept a connection. */
+  readonly health?: string;
+  readonly everyUs: number;
+  /** How many checks in a row a replica must fail to get no more requests. */
+  readonly failures: number;
+}
+
+/** What answers in place of an outside HTTP API. */
+export interface StandInSpec {
+  /** By method and path: `POST /customers/{customer}/charges`. */
+  readonly routes: Readonly<Record<string, Route>>;
+  readonly port: number;
+  readonly faults: Readonly<Partial<Record<StandInFault, Ratio>>>;
+}
+
+export type StandInFault = 'error' | 'timeout' | 'late' | 'twice';
+
+/** Texts in `json` and in the webhook may contain placeholders. */
+export interface Route {
+  readonly status: number;
+  readonly json?: Json;
+  readonly webhook?: { readonly url: string; readonly json?: Json };
+}
+
+/** `{id}`, `{customer}`, `{body.items.0}`. */
+export const placeholders = /\{([A-Za-z_][\w.-]*)\}/g;
+
+const origin = /^http:\/\/([\w-]+)(?::(\d{1,5}))?(?=$|\/)/;
+
+/** The machine and the port of a valid URL. */
+export function originOf(url: string): { readonly name: string; readonly port: number } {
+  const [, name = '', port = '80'] = origin.exec(url) ?? [];
+  return { name, port: Number(port) };
+}
+
+const url = (example: string) =>
+  text(1_000).superRefine((value, context) => {
+    const { name, port } = originOf(value);
+    if (name !== '' && port >= 1 && port <= 65_535) return;
+    const message = `"${value}" is not the URL of a machine`;
+    report(context, { code: 'invalid-value', expected: ['URL'], message, hint: `write ${example}` });
+  });
+
+export const balancer = map({
+  balancer: url('http://api:8080').describe(
+    'The replicas and their port: `http://api:8080`. The load balancer listens on the same port.',
+  ),
+  health: text(1_000)
+    .transform(whenValid((path) => (path.startsWith('/') ? path : `/${path}`)))
+    .optional()
+    .describe(
+      'The path of the health check, which must get a status below 400. Default: a replica only has to accept a connection.',
+    ),
+  every: positiveDuration
+    .prefault('2s')
+    .describe('The time between two health checks, and their time limit.'),
+  failures: whole(1, 100)
+    .prefault(2)
+    .describe('How many checks in a row a replica must fail to get no more requests.'),
+}).transform(whenValid(({ every, ...value }): BalancerSpec => ({ ...value, everyUs: every })));
+
+const route = map({
+  status: whole(200, 599).prefault(200).describe('The status of the response.'),
+  json: z
+    .json()
+    .optional()
+    .describe(
+      'The body of the response. Texts may contain `{id}`, `{body.FIELD}`, `{query.NAME}` and the parameters of the path. Default: the fields of the request, and an `id`.',
+    ),
+  webhook: map({
+    url: url('http://api:8080/webhooks').describe('Where it is posted.'),
+    json: z.json().optional().describe('Its body. Default: that of the response.'),
+  })
+    .optional()
+    .describe('A request that follows each call that took effect. It is repeated until it is accepted.'),
+});
+
+function checkRoute(name: string, value: Route, context: Context): void {
+  if (!/^(GET|POST|PUT|PATCH|DELETE) \/[^\s?]*$/.test(name)) {
+    const [message, hint] = [`"${name}" is not a method and a path`, 'write POST /orders/{order}/charges'];
+    report(context, { code: 'invalid-value', expected: ['route'], message, hint }, [name]);
+    return;
+  }
+  const namesIn = (own: string) => [...own.matchAll(placeholders)].map((match) => match[1]!);
+  const known = ['id', 'body', 'query', ...namesIn(name)];
+  const wrong = namesIn(JSON.stringify(value)).find((own) => !known.includes(own.split('.')[0]!));
+  if (wrong === undefined) return;
+  const hint = `write ${known.map((own) => (/^(body|query)$/.test(own) ? `{${own}.${wrong}}` : `{${own}}`)).join(', or ')}`;
+  const { path: _, ...details } = unknownName('placeholder', wrong, known, []);
+  report(context, { ...details, hint }, [name]);
+}
+
+export const standIn = map({
+  routes: z
+    .record(z.string(), route)
+    .transform(
+      whenValid((routes, context) => {
+        if (Object.keys(routes).length === 0) {
+          const hint = 'write POST /charges: { status: 201 }';
+          return reject(context, { code: 'missing', message: 'there is no route', hint });
+        }
+        for (const [name, value] of Object.entries(routes)) checkRoute(name, value, context);
+        return routes;
+      }),
+    )
+    .describe('What a stand-in for an outside HTTP API answers, by method and path: `POST /charges`.'),
+  port: whole(1, 65_535).prefault(80).describe('The port on which it listens.'),
+  faults: map({
+    error: odds.optional().describe('Probability that a call gets 503, and has no effect.'),
+    timeout: odds.optional().describe('Probability that a call takes effect, but its response never comes.'),
+    late: odds.optional().describe('Probability that a webhook is late, so that others can overtake it.'),
+    twice: odds.optional().describe('Probability that a webhook is delivered twice.'),
+  })
+    .prefault({ error: '10%', timeout: '10%', late: '25%', twice: '25%' })
+    .describe('What goes wrong in the safety phase. With `{}`, nothing does.'),
+}).transform(whenValid((value): StandInSpec => value));
+
+/** Reports the URLs that lead to no program. */
+export function checkSurroundings(entries: Readonly<Record<string, object>>, context: Context): void {
+  const namesWith = (...keys: string[]) =>
+    Object.keys(entries).filter((name) => keys.some((key) => key in entries[name]!));
+  const expect = (name: string, known: string[], path: string[]) => {
+    if (known.includes(name)) return;
+    const { path: _, ...details } = unknownName('program', name, known, []);
+    report(context, details, path);
+  };
+  for (const [name, entry] of Object.entries(entries)) {
+    const { balancer: replicas, routes = {} } = entry as Partial<BalancerSpec & StandInSpec>;
+    if (replicas !== undefined) expect(originOf(replicas).name, namesWith('run'), [name, 'balancer']);
+    for (const [key, { webhook }] of Object.entries(routes)) {
+      if (webhook === undefined) continue;
+      const receiver = originOf(webhook.url).name.replace(/\d+$/, '');
+      expect(receiver, namesWith('run', 'balancer'), [name, 'routes', key, 'webhook', 'url']);
+    }
+  }
+}
+
+export const writeBalancer = ({ everyUs, ...rest }: BalancerSpec): z.input<typeof balancer> => ({
+  ...rest,
+  every: formatDuration(everyUs),
+});
+
+export const writeStandIn = ({ faults, ...rest }: StandInSpec): z.input<typeof standIn> => ({
+  ...rest,
+  faults: Object.fromEntries(Object.entries(faults).map(([kind, ratio]) => [kind, formatOdds(ratio)])),
+});

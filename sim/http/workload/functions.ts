@@ -1,0 +1,148 @@
+/** Workloads that users write as plain functions with `fetch`. */
+
+import type { Random } from '../../../protocols/host.ts';
+import { isReadRequest } from '../../check/index.ts';
+import type { History, ScriptedQuestion, SetUpFailure, WorkloadContext } from '../../index.ts';
+import { think } from '../../../scenarios/general/workload.ts';
+import type { Outgoing, Received } from '../client/exchange.ts';
+import type { Identity } from './memory.ts';
+import { withReferences } from './references.ts';
+import { sendUnrecorded } from './set-up.ts';
+import { type Described, type User, unlisted } from './user.ts';
+
+/**
+ * What the functions in the module of `workload.run` get. Its default export is one turn of a client. `setup` runs once before that,
+ * and `login` once for each client; both are optional.
+ *
+ * @example
+ * import type { HttpClient } from 'skerry';
+ *
+ * export default async function book({ fetch, pick }: HttpClient) {
+ *   await fetch(`/seats/${pick(['1A', '1B'])}/bookings`, { method: 'POST' });
+ * }
+ */
+export interface HttpClient<Data = unknown, Session = unknown> {
+  /**
+   * Like the global function, with the cookies of this client. A URL that begins with `/` follows `workload.target`. Rejects with a
+   * `TypeError` if there is no response in time.
+   */
+  fetch(url: string | URL, init?: RequestInit): Promise<Response>;
+  /** The name of the client: `c1`. */
+  readonly client: string;
+  /** One of the items, chosen by the seed. In `setup` and `login`, the first. */
+  pick<T>(items: readonly T[]): T;
+  /** Waits for this many virtual milliseconds. */
+  sleep(ms: number): Promise<void>;
+  /** What `setup` has returned. */
+  readonly data: Data;
+  /** What `login` has returned for this client. */
+  readonly session: Session;
+}
+
+export interface WorkloadFunctions {
+  readonly default: (client: HttpClient) => unknown;
+  readonly setup?: (client: HttpClient) => unknown;
+  readonly login?: (client: HttpClient) => unknown;
+}
+
+function clientOf(
+  user: User,
+  exchange: (request: Outgoing) => Promise<Received>,
+  random?: Random,
+): HttpClient {
+  const { host, memory, plan } = user;
+  return {
+    async fetch(url, { method = 'GET', headers, body } = {}) {
+      // It knows the types of all kinds of bodies.
+      const content = new Response(body, { ...(headers && { headers }) });
+      const request = {
+        method: method.toUpperCase(),
+        url: String(url).startsWith('/') ? plan.target + url : String(url),
+        headers: Object.fromEntries(content.headers),
+        ...(body !== undefined && body !== null && { body: await content.text() }),
+      };
+      if (!URL.canParse(request.url))
+        throw new TypeError(`${url} names no machine, and the workload has no target`);
+      const { status, text, headers: received } = await exchange(request);
+      return new Response(text === '' ? null : text, { status, headers: received });
+    },
+    client: host.id,
+    pick: (items) => items[random?.below(items.length, 'pick') ?? 0]!,
+    sleep: (ms) => host.clock.sleep(ms),
+    data: memory.setup.values.returned,
+    session: memory.identityOf(host.id).values.returned,
+  };
+}
+
+/** Runs `setup` or `login`, and keeps what it returns with the identity. */
+export async function prepare(
+  user: User,
+  identity: Identity,
+  functions: WorkloadFunctions,
+  name: 'setup' | 'login',
+): Promise<SetUpFailure | undefined> {
+  const path = ['workload', 'run'];
+  let count = 0;
+  let refusal: string | undefined;
+  const client = clientOf(user, async (request) => {
+    count += 1;
+    const response = await sendUnrecorded(user, identity, request, `${user.host.id}.${name}/${count}`);
+    refusal = response.status < 400 ? undefined : `${request.method} ${request.url} got ${response.status}`;
+    return response;
+  });
+  try {
+    identity.values.returned = await functions[name]?.(client);
+  } catch (error) {
+    const where = /([^\s/(]+:\d+):\d+\)?$/m.exec((error as Error | undefined)?.stack ?? '')?.[1];
+    return {
+      path,
+      message: `${name} threw ${error}${where === undefined ? '' : ` at ${where}`}`,
+      ...(refusal && { hint: refusal }),
+    };
+  }
+  return refusal === undefined ? undefined : { path, message: `${name} ended after ${refusal}` };
+}
+
+/** An error of the function is a failure, unless one of its requests has failed before. */
+export async function runTurns(
+  context: WorkloadContext,
+  user: User,
+  functions: WorkloadFunctions,
+): Promise<void> {
+  const { host, memory } = user;
+  for (;;) {
+    await (context.nextRound?.(host) ?? think(context, host));
+    const labels: string[] = [];
+    let hasFailed = false;
+    const exchange = async (outgoing: Outgoing): Promise<Received> => {
+      const { request, bindings } = withReferences(outgoing, memory, labels);
+      const f = nameOf(outgoing);
+      const sent = await user.perform(unlisted(f, request, Object.keys(bindings)), bindings, {
+        f,
+        value: { request },
+      });
+      hasFailed ||= (sent?.response?.status ?? 500) >= 400;
+      if (sent?.response === undefined) throw new TypeError('fetch failed', { cause: sent?.error });
+      labels.push(sent.label);
+      return sent.response;
+    };
+    try {
+      await functions.default(clientOf(user, exchange, host.random));
+    } catch (error) {
+      if (!hasFailed) throw error;
+    }
+  }
+}
+
+/** `DELETE /orders/*`. */
+const nameOf = ({ method, url }: Outgoing): string =>
+  `${method} ${new URL(url).pathname.replace(/(?<=\/)(?!v\d+\/)[^/]*\d[^/]*/g, '*')}`.slice(0, 100);
+
+/** Every read that the function has made, once more. */
+export function repeatedReads(history: History): ScriptedQuestion[] {
+  const reads = history.flatMap(({ client = '', f, value }) => {
+    const { label: _, ...rest } = value as Described;
+    return rest.request !== undefined && isReadRequest(rest.request) ? [{ client, f, value: rest }] : [];
+  });
+  return [...new Map(reads.map((read) => [JSON.stringify(read), read])).values()];
+}

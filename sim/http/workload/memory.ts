@@ -1,0 +1,95 @@
+/** What the clients of one run have learned from responses. It outlasts their restarts, as a browser's storage does. */
+import type { HostId } from '../../../protocols/host.ts';
+import { CookieJar } from '../client/cookies.ts';
+import type { Received } from '../client/exchange.ts';
+import { findAgain, likenessAt } from '../responses/captures.ts';
+import type { Values } from '../requests/fill.ts';
+
+/**
+ * A part of an earlier response. Operations contain references in place of captured values, so that they can be repeated in a run
+ * in which the service hands out other ids.
+ */
+export interface Reference {
+  /** The label of the operation. */
+  readonly from: string;
+  /** A query. */
+  readonly at: string;
+  /** See `likenessAt`. */
+  readonly like?: number;
+}
+
+export const isReference = (value: unknown): value is Reference =>
+  typeof value === 'object' && value !== null && /^at,from(,like)?$/.test(Object.keys(value).sort().join());
+
+/** The values of variables, or references to them. */
+export type Bindings = Readonly<Record<string, unknown>>;
+
+/** What belongs to one client. */
+export interface Identity {
+  jar: CookieJar;
+  /** What its login has captured. */
+  readonly values: Record<string, unknown>;
+  operations: number;
+  uuids: number;
+}
+
+/** What has become of an operation. */
+export interface Note {
+  readonly text: string;
+  readonly isRead: boolean;
+  response?: Received;
+  isUsed?: boolean;
+  wasRepeated?: boolean;
+}
+
+export class Memory {
+  /** What the set-up has captured, and its cookies. */
+  readonly setup: Identity = newIdentity();
+  /** By the label of the operation. */
+  readonly notes = new Map<string, Note>();
+  /** By variable: each capture with the bindings that belong to it, the latest last. */
+  readonly #captures = new Map<string, Bindings[]>();
+  readonly #identities = new Map<HostId, Identity>();
+
+  identityOf(client: HostId): Identity {
+    if (!this.#identities.has(client)) this.#identities.set(client, newIdentity());
+    return this.#identities.get(client)!;
+  }
+
+  /** @param from the label of an operation that has a response */
+  referenceTo(from: string, at: string): Reference {
+    const like = likenessAt(at, this.notes.get(from)!.response!);
+    return { from, at, ...(like !== undefined && { like }) };
+  }
+
+  capture(name: string, bindings: Bindings): void {
+    const value = JSON.stringify(this.#valueOf(bindings[name]));
+    const others = this.capturesOf(name).filter((old) => JSON.stringify(this.#valueOf(old[name])) !== value);
+    this.#captures.set(name, [...others, bindings]);
+  }
+
+  capturesOf(name: string): readonly Bindings[] {
+    return this.#captures.get(name) ?? [];
+  }
+
+  /** Undefined if a response that they refer to is missing, or lacks the value. */
+  valuesOf(bindings: Bindings): Values | undefined {
+    const entries = Object.entries(bindings).map(([name, bound]) => [name, this.#valueOf(bound)] as const);
+    return entries.some(([, value]) => value === undefined) ? undefined : Object.fromEntries(entries);
+  }
+
+  noteUse(bindings: Bindings): void {
+    for (const { from } of Object.values(bindings).filter(isReference)) this.notes.get(from)!.isUsed = true;
+  }
+
+  #valueOf(bound: unknown): unknown {
+    if (!isReference(bound)) return bound;
+    const response = this.notes.get(bound.from)?.response;
+    return response && findAgain(bound.at, bound.like, response);
+  }
+}
+
+const newIdentity = (): Identity => ({ jar: new CookieJar(), values: {}, operations: 0, uuids: 0 });
+
+/** For `WorkloadContext.shared`. */
+export const createMemory = (): Memory => new Memory();

@@ -1,0 +1,146 @@
+/** The requests before a run, and a trial of the others. What goes wrong here is a mistake in the scenario. */
+import { isRefused } from '../../../protocols/host.ts';
+import { isReadRequest } from '../../check/index.ts';
+import type { RequestTemplate, SetUpFailure } from '../../index.ts';
+import { listens, type Outgoing, type Received, send } from '../client/exchange.ts';
+import type { Bindings, Identity } from './memory.ts';
+import { find } from '../responses/captures.ts';
+import { fill } from '../requests/fill.ts';
+import { isSuccess, type User } from './user.ts';
+
+/** A machine that has not booted yet would ignore a connection, which is then tried again only after a second. */
+const bootMs = 10;
+/** Programs may take this long to start. */
+const startMs = 60_000;
+/** A service that has just started may still wait for its database. */
+const warmUp = { attempts: 20, pauseMs: 250 };
+
+/** Waits until the programs listen that the requests name. */
+export async function awaitPrograms(user: User): Promise<SetUpFailure | undefined> {
+  const { target, setup, login, flows, observe } = user.plan;
+  const requests = [...setup, ...login, ...flows.flatMap(({ steps }) => steps), ...observe];
+  const places = new Map<string, SetUpFailure['path']>();
+  for (const { url, path } of [{ url: target, path: ['workload', 'target'] }, ...requests]) {
+    const origin = /^https?:\/\/[\w.:-]+(?=$|[/?])/.exec(url)?.[0];
+    if (origin !== undefined && !places.has(origin)) places.set(origin, path);
+  }
+  await user.host.clock.sleep(bootMs);
+  for (const [origin, path] of places) {
+    if (await listens(user.sender(), origin, startMs)) continue;
+    return {
+      path,
+      message: `after ${startMs / 1000} s, no program listens at ${origin}`,
+      hint: 'is this its port?',
+    };
+  }
+  return undefined;
+}
+
+/** Sends a request without recording it, and again while the service is not ready. Later operations may refer to its response. */
+export async function sendUnrecorded(
+  user: User,
+  identity: Identity,
+  request: Outgoing,
+  label: string,
+): Promise<Received> {
+  const sender = { ...user.sender(identity), timeoutMs: startMs };
+  let serverError: Received | undefined;
+  for (let attempt = 1; ; attempt += 1) {
+    const isLast = attempt === warmUp.attempts;
+    const received = await send(sender, request).catch((error) => {
+      if (isLast || !isRefused(error)) throw error;
+    });
+    if (received !== undefined && (isLast || received.status < 500)) {
+      // An attempt that failed halfway can be the reason for a refusal.
+      const response = received.status >= 400 ? (serverError ?? received) : received;
+      user.memory.notes.set(label, { text: `${request.method} ${request.url}`, isRead: false, response });
+      return response;
+    }
+    serverError ??= received ?? undefined;
+    await user.host.clock.sleep(warmUp.pauseMs);
+  }
+}
+
+/** Sends the requests of `setup` or `login`. What they capture belongs to the identity. */
+export async function sendInOrder(
+  user: User,
+  identity: Identity,
+  requests: readonly RequestTemplate[],
+): Promise<SetUpFailure | undefined> {
+  const { host, memory, variables, plan } = user;
+  const isShared = identity === memory.setup;
+  for (const request of requests) {
+    const { path, capture } = request;
+    const values = { ...variables.ownValues(host.id), ...variables.firstValues(request, host) };
+    const outgoing = fill(request, values, plan.target);
+    const [asked, label] = [
+      `${outgoing.method} ${outgoing.url}`,
+      isShared ? request.name : `${host.id}.${request.name}`,
+    ];
+    const response = await sendUnrecorded(user, identity, outgoing, label).catch((error: Error) => error);
+    if (!('status' in response)) return { path, message: `${asked} got no response: ${response.message}` };
+    if (!isSuccess(request, response)) {
+      const hint = `if that is expected, write status: ${response.status}`;
+      return { path, message: `${asked} got ${response.status} ${excerptOf(response)}`.trim(), hint };
+    }
+    const failure = missingCapture(request, response, true);
+    if (failure !== undefined) return failure;
+    for (const [name, query] of Object.entries(capture)) {
+      const all = find(query, response)!;
+      identity.values[name] = all[0]!.value;
+      for (const { at } of isShared ? all : [])
+        memory.capture(name, { [name]: memory.referenceTo(label, at) });
+    }
+  }
+  return undefined;
+}
+
+/** Tries each flow that captures something once, and those before it that it needs. */
+export async function tryCaptures(user: User): Promise<SetUpFailure | undefined> {
+  // Writes come first, so that reads have something to return.
+  const reads = ({ steps }: (typeof user.plan.flows)[number]) => Number(steps.every(isReadRequest));
+  const waiting = user.plan.flows.filter(({ steps }) =>
+    steps.some(({ capture }) => Object.keys(capture).length > 0),
+  );
+  waiting.sort((one, other) => reads(one) - reads(other));
+  for (;;) {
+    const index = waiting.findIndex(({ steps }) => user.variables.canBind(steps[0]!, user.host.id));
+    if (index < 0) return undefined;
+    let bindings: Bindings = {};
+    for (const request of waiting.splice(index, 1)[0]!.steps) {
+      const sent = await user.perform(request, bindings, { f: request.name });
+      if (sent?.response === undefined || !isSuccess(request, sent.response)) break;
+      const failure = missingCapture(request, sent.response, false);
+      if (failure !== undefined) return failure;
+      bindings = { ...bindings, ...sent.bindings };
+    }
+  }
+}
+
+/** @param isNeeded whether an empty list is a mistake, too */
+function missingCapture(
+  { capture, path, method, url }: RequestTemplate,
+  response: Received,
+  isNeeded: boolean,
+): SetUpFailure | undefined {
+  for (const [name, query] of Object.entries(capture)) {
+    const found = find(query, response);
+    if (found !== undefined && (found.length > 0 || !isNeeded)) continue;
+    const hint = /^(header|cookie) /.test(query)
+      ? `it has the headers ${[...new Set(response.headers.keys())].join(', ')}`
+      : `it is ${response.status} ${excerptOf(response) || 'without a body'}`;
+    return {
+      path: [...path, 'capture', name],
+      message: `${query} matches nothing in the response to ${method} ${url}`,
+      hint,
+    };
+  }
+  return undefined;
+}
+
+const excerptMax = 200;
+
+function excerptOf({ text }: Received): string {
+  const line = text.replace(/\s+/g, ' ').trim();
+  return line.length > excerptMax ? `${line.slice(0, excerptMax)}…` : line;
+}

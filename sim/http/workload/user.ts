@@ -1,0 +1,230 @@
+/** One client, which sends requests and records them as operations. */
+import type { ProgramClient } from '../../../protocols/clients.ts';
+import type { Host } from '../../../protocols/host.ts';
+import { isReadRequest } from '../../check/index.ts';
+import type {
+  Question,
+  Reply,
+  RequestPlan,
+  RequestTemplate,
+  Session,
+  WorkloadContext,
+} from '../../index.ts';
+import { type Outgoing, type Received, type Sender, sendWithRetries } from '../client/exchange.ts';
+import { type Bindings, createMemory, type Identity, type Memory, type Note } from './memory.ts';
+import { find } from '../responses/captures.ts';
+import { modelReply, wholeReply } from '../responses/replies.ts';
+import { fill, type Template } from '../requests/fill.ts';
+import { contextOf, Variables } from './variables.ts';
+
+/** The value of an operation that says everything about its request. */
+export type Described = Bindings & {
+  /** Identifies the operation in its run: `c1.3`. */
+  readonly label?: string;
+  /** A request that the scenario does not list. */
+  readonly request?: Template;
+};
+
+/** A request that was sent. */
+export interface Sent {
+  readonly label: string;
+  /** Its variables, and those that it has captured. */
+  readonly bindings: Bindings;
+  /** Absent if there was none in time. */
+  readonly response?: Received;
+  readonly error?: unknown;
+  /** Absent unless the operation was recorded as `ok`. */
+  readonly reply?: Reply | undefined;
+}
+
+export const isSuccess = (
+  { status: expected }: Pick<RequestTemplate, 'status'>,
+  { status }: Received,
+): boolean => status < 400 || status === expected;
+
+/** A request that the scenario does not list. */
+export const unlisted = (name: string, request: Template, variables: readonly string[]): RequestTemplate => ({
+  ...request,
+  name,
+  path: ['workload', 'run'],
+  capture: {},
+  retries: 0,
+  variables,
+});
+
+/** A machine has one network stack for each boot. */
+const createClients = () => new Map<Host<never>, ProgramClient>();
+
+export class User {
+  readonly host: Host<never>;
+  readonly plan: RequestPlan;
+  readonly memory: Memory;
+  readonly variables: Variables;
+  readonly #context: WorkloadContext<ProgramClient>;
+  readonly #client: ProgramClient;
+  readonly #identity: Identity;
+  /** A session records one operation at a time. */
+  readonly #idleSessions: Session[];
+
+  constructor(context: WorkloadContext<ProgramClient>, host: Host<never>) {
+    this.host = host;
+    this.plan = context.requests!;
+    this.memory = context.shared!(createMemory);
+    this.variables = new Variables(context);
+    this.#context = context;
+    const clients = context.shared!(createClients);
+    this.#client = clients.get(host) ?? context.connect(host);
+    clients.set(host, this.#client);
+    this.#identity = this.memory.identityOf(host.id);
+    this.#idleSessions = [context.session(host)];
+  }
+
+  sender({ jar }: Pick<Identity, 'jar'> = this.#identity): Sender {
+    return { host: this.host, client: this.#client, jar, timeoutMs: Number(this.#context.options.timeout) };
+  }
+
+  /** Performs an operation of a script or of another run. Does nothing if it refers to a response that this run lacks. */
+  async repeat(question: Question): Promise<void> {
+    const { f, value } = question;
+    const { label: _, request: own, ...bindings } = isDescribed(value) ? value : {};
+    const { flows, observe } = this.plan;
+    const request =
+      own === undefined
+        ? [...flows.flatMap(({ steps }) => steps), ...observe].find(({ name }) => name === f)!
+        : unlisted(f, own, Object.keys(bindings));
+    await this.perform(request, bindings, question);
+  }
+
+  /**
+   * Sends a request and records it. Undefined if something that it needs was not captured.
+   * @param given the variables that are chosen already
+   * @param question how it is recorded; with `model: self`, its bindings are added
+   */
+  async perform(request: RequestTemplate, given: Bindings, question: Question): Promise<Sent | undefined> {
+    const bindings = this.variables.bind(request, { ...given, ...modelValues(question) }, this.host);
+    const values = bindings && this.memory.valuesOf(bindings);
+    if (bindings === undefined || values === undefined) return undefined;
+    const outgoing = fill(
+      request,
+      { ...this.variables.ownValues(this.host.id), ...values },
+      this.plan.target,
+    );
+    const described: Described = isDescribed(question.value) ? question.value : {};
+    this.#identity.operations += 1;
+    const { label = `${this.host.id}.${this.#identity.operations}` } = described;
+    const note: Note = {
+      text: textOf(request, outgoing, bindings, this.plan.target),
+      isRead: isReadRequest(request),
+    };
+    this.memory.notes.set(label, note);
+    this.memory.noteUse(bindings);
+
+    const isWhole = this.#context.isOwnModel || described.request !== undefined;
+    const recorded = isWhole
+      ? { f: question.f, title: note.text, value: { label, ...described, ...bindings } }
+      : question;
+    const { response, error, reply } = await this.#record(
+      recorded,
+      request,
+      outgoing,
+      note,
+      question.isUnanswered,
+    );
+    if (response === undefined || question.isUnanswered) return { label, bindings, error };
+    note.response = response;
+    note.isUsed ||= response.changesCookies;
+    const captured = isSuccess(request, response) ? this.#capture(request, label, bindings, note) : {};
+    return { label, bindings: { ...bindings, ...captured }, response, reply };
+  }
+
+  async #record(
+    question: Question,
+    { retries, status: expected, resultAt }: RequestTemplate,
+    outgoing: Outgoing,
+    note: Note,
+    isUnanswered = false,
+  ): Promise<Pick<Sent, 'response' | 'error' | 'reply'>> {
+    const session = this.#idleSessions.pop() ?? this.#context.session(this.host);
+    const { jar } = this.#identity;
+    const result: { response?: Received; error?: unknown } = {};
+    const reply = await session.operate(question, async () => {
+      const response = await sendWithRetries(
+        this.sender({ jar: isUnanswered ? jar.copy() : jar }),
+        outgoing,
+        {
+          count: retries,
+          mayBeImpatient: !this.#context.isSerial && !note.isRead,
+          onRepeat: () => {
+            note.wasRepeated = true;
+          },
+        },
+      ).catch((error) => {
+        result.error = error;
+        throw error;
+      });
+      result.response = response;
+      const { value } = question;
+      if (isDescribed(value)) return wholeReply(response, expected);
+      return modelReply(response, { value, resultAt, expected, wasRepeated: note.wasRepeated === true });
+    });
+    this.#idleSessions.push(session);
+    return { ...result, reply };
+  }
+
+  /** What a login captures stays with its client. Everything else is for all clients. */
+  #capture(request: RequestTemplate, label: string, bindings: Bindings, note: Note): Bindings {
+    const found = Object.entries(request.capture).map(([name, query]) => ({
+      name,
+      all: find(query, note.response!) ?? [],
+    }));
+    const reference = (at: string) => this.memory.referenceTo(label, at);
+    // Values from the same element of a list belong together.
+    const together = (index: number) =>
+      Object.fromEntries(
+        found.flatMap(({ name, all }) =>
+          all.length === 0 ? [] : [[name, reference((all[index] ?? all[0]!).at)]],
+        ),
+      );
+    for (const { name, all } of found) {
+      if (!(name in this.#identity.values)) {
+        for (const index of all.keys())
+          this.memory.capture(name, { ...contextOf(request, bindings), ...together(index) });
+      } else if (all.length > 0) {
+        this.#identity.values[name] = all[0]!.value;
+        note.isUsed = true;
+      }
+    }
+    return together(0);
+  }
+}
+
+const isDescribed = (value: unknown): value is Described =>
+  typeof value === 'object' && value !== null && !Array.isArray(value);
+
+/** The variables that an operation of a model such as `kv` stands for. */
+function modelValues({ key, value }: Question): Bindings {
+  const [from, to] = Array.isArray(value) ? value : [];
+  const all = { key, from, to, value: isDescribed(value) ? undefined : value };
+  return Object.fromEntries(Object.entries(all).filter(([, one]) => one !== undefined));
+}
+
+/** `POST /orders {"item":1} [idempotency-key: a]`, with those headers that differ between requests, and short UUIDs. */
+function textOf(
+  request: RequestTemplate,
+  { method, url, headers, body }: Outgoing,
+  bindings: Bindings,
+  target: string,
+): string {
+  const varies = ([header, value]: readonly [string, string]) =>
+    header !== 'authorization' && Object.keys(bindings).some((name) => value.includes(`{${name}}`));
+  const shown = Object.entries(request.headers)
+    .filter(varies)
+    .map(
+      ([name]) =>
+        `[${name}: ${headers[name]!.length > 12 ? `${headers[name]!.slice(0, 8)}…` : headers[name]}]`,
+    );
+  const address =
+    target !== '' && url.startsWith(`${target}/`) ? url.slice(target.length) : url.replace(/^http:\/\//, '');
+  const text = [method, address, ...(body === undefined ? [] : [body]), ...shown].join(' ');
+  return text.replace(/(?<=[\da-f]{8})(-[\da-f]{4}){3}-[\da-f]{12}/g, '…');
+}

@@ -1,0 +1,148 @@
+/** Chooses the values of the variables in requests. They come from small pools, so that requests collide. */
+import type { Host } from '../../../protocols/host.ts';
+import type { RequestPlan, RequestTemplate, WorkloadContext } from '../../index.ts';
+import { type Bindings, createMemory, isReference, type Memory } from './memory.ts';
+
+/** Requests choose among so many of the latest captures. */
+const latestCaptures = 2;
+/** Reads of the final state take so many values of each variable. */
+const observedMax = 8;
+
+/** Variables with a new value in every request. */
+export const freshVariables = ['value', 'to', 'from', 'uuid'];
+
+export class Variables {
+  readonly #context: WorkloadContext;
+  readonly #memory: Memory;
+  readonly #pools: RequestPlan['pools'];
+
+  constructor(context: WorkloadContext) {
+    this.#context = context;
+    this.#memory = context.shared!(createMemory);
+    this.#pools = { key: [...context.keys], ...context.requests!.pools };
+  }
+
+  /** What a client knows without a choice: its name, and the captures of the set-up and of its login. */
+  ownValues(client: string): Bindings {
+    return { client, ...this.#memory.setup.values, ...this.#memory.identityOf(client).values };
+  }
+
+  /** Whether a request can be sent: all that it needs was captured. */
+  canBind({ variables }: RequestTemplate, client: string): boolean {
+    const own = this.ownValues(client);
+    return variables.every(
+      (name) => name in own || freshVariables.includes(name) || this.#choices(name).length > 0,
+    );
+  }
+
+  /**
+   * The bindings of a request, besides the client's own values. Undefined if something was not captured yet.
+   * @param given those that are chosen already
+   */
+  bind(request: RequestTemplate, given: Bindings, host: Host<never>): Bindings | undefined {
+    const names = this.#chosenIn(request, host.id);
+    let bindings = given;
+    // The later of two ids in a URL is that of the child, which implies its parent.
+    for (const name of names.toReversed()) {
+      if (name in bindings) continue;
+      const chosen = this.#choose(name, bindings, host);
+      if (chosen === undefined) return undefined;
+      bindings = { ...chosen, ...bindings };
+    }
+    return only(names, bindings);
+  }
+
+  /** For the set-up, which must be the same in every run: the first value of each pool, and fresh ones. */
+  firstValues({ variables }: RequestTemplate, host: Host<never>): Bindings {
+    const first = (name: string) =>
+      freshVariables.includes(name)
+        ? this.#choose(name, {}, host)
+        : name in this.#pools
+          ? this.#choices(name)[0]
+          : {};
+    return Object.assign({}, ...variables.map(first));
+  }
+
+  /** All bindings with which a read may show something. */
+  combinations(request: RequestTemplate, client: string): Bindings[] {
+    const names = this.#chosenIn(request, client);
+    const extended = (bindings: Bindings, name: string): Bindings[] =>
+      name in bindings
+        ? [bindings]
+        : this.#choices(name)
+            .slice(-observedMax)
+            .map((chosen) => ({ ...chosen, ...bindings }));
+    const withUuid = names.includes('uuid') && !request.url.includes('{uuid}') ? { uuid: uuidOf(0, 0) } : {};
+    return names
+      .reduceRight<Bindings[]>((all, name) => all.flatMap((bindings) => extended(bindings, name)), [withUuid])
+      .map((bindings) => only(names, bindings));
+  }
+
+  /** A variable that the set-up has captured is chosen as soon as requests capture more. */
+  #chosenIn({ variables }: RequestTemplate, client: string): string[] {
+    const own = this.ownValues(client);
+    return variables.filter((name) => !(name in own) || this.#isShared(name, client));
+  }
+
+  #isShared(name: string, client: string): boolean {
+    const isRecaptured = this.#context.requests!.flows.some(({ steps }) =>
+      steps.some(({ capture }) => name in capture),
+    );
+    return (
+      isRecaptured && name in this.#memory.setup.values && !(name in this.#memory.identityOf(client).values)
+    );
+  }
+
+  #choose(name: string, given: Bindings, { id, random }: Host<never>): Bindings | undefined {
+    if (name === 'uuid') {
+      const identity = this.#memory.identityOf(id);
+      identity.uuids += 1;
+      return { uuid: uuidOf(Number(id.slice(1)), identity.uuids) };
+    }
+    if (freshVariables.includes(name)) return { [name]: this.#context.fresh() };
+    const pool = this.#pools[name];
+    if (pool !== undefined && !Array.isArray(pool)) {
+      return {
+        [name]: pool.min + random.below(Math.min(pool.max - pool.min + 1, 2 ** 32), `variable ${name}`),
+      };
+    }
+    const all = this.#choices(name);
+    const fitting = all.filter((bindings) => agree(bindings, given, this.#memory));
+    const choices = (fitting.length > 0 ? fitting : all).slice(pool === undefined ? -latestCaptures : 0);
+    return choices.length === 0 ? undefined : choices[random.below(choices.length, `variable ${name}`)];
+  }
+
+  #choices(name: string): readonly Bindings[] {
+    const pool = this.#pools[name];
+    if (pool === undefined) return this.#memory.capturesOf(name);
+    const values = Array.isArray(pool)
+      ? pool
+      : Array.from(
+          { length: Math.min(pool.max - pool.min + 1, observedMax) },
+          (_, index) => pool.min + index,
+        );
+    return values.map((value) => ({ [name]: value }));
+  }
+}
+
+/** What belongs to a captured value: the variables in the URL that it came from, and the other references. */
+export const contextOf = ({ url }: RequestTemplate, bindings: Bindings): Bindings =>
+  Object.fromEntries(
+    Object.entries(bindings).filter(
+      ([name, bound]) => isReference(bound) || (url.includes(`{${name}}`) && !freshVariables.includes(name)),
+    ),
+  );
+
+const only = (names: readonly string[], bindings: Bindings): Bindings =>
+  Object.fromEntries(names.map((name) => [name, bindings[name]]));
+
+function agree(one: Bindings, other: Bindings, memory: Memory): boolean {
+  const names = Object.keys(one).filter((name) => name in other);
+  return (
+    JSON.stringify(memory.valuesOf(only(names, one))) === JSON.stringify(memory.valuesOf(only(names, other)))
+  );
+}
+
+/** It does not depend on the seed, so that runs with the same requests are the same. */
+const uuidOf = (client: number, count: number): string =>
+  `${String(client).padStart(4, '0')}${String(count).padStart(4, '0')}-0000-4000-8000-000000000000`;

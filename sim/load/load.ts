@@ -1,0 +1,235 @@
+/** Loads scenarios, together with everything that they name. */
+
+import { existsSync } from 'node:fs';
+import { basename, dirname, isAbsolute, join, relative, resolve } from 'node:path';
+import {
+  asRegression,
+  type Catalogue,
+  type Problem,
+  type ProblemDetails,
+  type Protocol,
+  parseDraft,
+  programsOf,
+  type Scenario,
+} from '../index.ts';
+import { ModuleError } from '../loader/module-error.ts';
+import type { Driver } from '../run/driver.ts';
+import { isModulePath, missingFrom, splitModulePath } from '../scenario/catalogue.ts';
+import { pathsOf } from '../scenario/machines/section.ts';
+import type { Issue } from '../scenario/problem.ts';
+import { nothingRequired } from '../scenario/regression.ts';
+import { loadCatalogue, type Resolved } from './catalogue.ts';
+import { readDraft } from './drafts.ts';
+import { type Failure, FailureFileError, OnlyInTestError, readFailure } from './failure-file.ts';
+import type { Servers } from '../runner/job-data.ts';
+import { expandOpenApi } from '../http/openapi/expand.ts';
+import { ownProgramHash, sha256 } from './program-hash.ts';
+
+/** A scenario, ready to run. */
+export interface Loaded {
+  /** As reports call it: `raft/partition`. */
+  readonly name: string;
+  /** The path or name by which it was requested. */
+  readonly file: string;
+  readonly scenario: Scenario;
+  /** Everything that the scenario can name: the built-in entries, and those of its protocol's module. */
+  readonly catalogue: Catalogue;
+  /** SHA-256 of the scenario's value, in hexadecimal. */
+  readonly hash: string;
+  /** The absolute path of the user's module that contains the protocol, or of the folder of the machines' programs. */
+  readonly module?: string;
+  /** The source files of that module, for failure files. */
+  readonly modules: readonly string[];
+  /** SHA-256 of all code that decides a run, in hexadecimal. */
+  readonly programHash: string;
+  /** What runs its services. Absent if it has none. */
+  readonly services?: Servers;
+  /** Its runs take real time and cannot be repeated, because the program is a child process. */
+  readonly isRealTime?: true;
+  /** The `--set` options with which a scenario file was loaded. */
+  readonly set?: readonly string[] | undefined;
+  /** Finds the line of a mistake that only shows when the scenario runs. */
+  readonly locate?: (issue: Issue) => Problem;
+  /** The test that defines or generates the scenario. It tells failure files apart. */
+  readonly owner?: string | undefined;
+  /** Of a failure file that was loaded as its shrunk run: the run as it was found. */
+  readonly original?: Loaded;
+  /** Its catalogue or its driver has functions that exist only in this thread, so neither a worker nor a command can run it. */
+  readonly isInMemory?: true;
+  /** Its protocol, if that is a value whose variables outside its programs all machines share. */
+  readonly sharesVariables?: Protocol;
+  /** Creates the driver that takes the place of the workload in one run: the body of a test. */
+  readonly createDriver?: () => Driver;
+}
+
+/** Whether it is worth searching for a failure: the scenario expects one, and `--set` cannot have removed its cause. */
+export const expectsFailure = ({ scenario, set = [], isRealTime }: Loaded): boolean =>
+  scenario.expect.verdict === 'failed' && set.length === 0 && !isRealTime;
+
+export type Loading =
+  | { readonly ok: true; readonly loaded: Loaded }
+  | { readonly ok: false; readonly problems: readonly Problem[] };
+
+export interface LoadOptions {
+  /** Replaces values of the file: `network.loss=5%`. */
+  readonly set?: readonly string[];
+}
+
+/**
+ * Loads a scenario file, a module that exports a scenario, or a failure file.
+ * @param recorded the services of a failure file, whose replies take the place of missing servers
+ */
+export async function loadScenario(
+  file: string,
+  { set = [] }: LoadOptions = {},
+  recorded?: Servers,
+): Promise<Loading> {
+  try {
+    if (/\.json$/i.test(file)) return await loadFailureAsScenario(file, set);
+    const draft = await readDraft(file);
+    await expandOpenApi(draft, dirname(file));
+    const resolved = await loadCatalogue(programsOf(draft, set), { from: dirname(file), recorded });
+    const parsed = parseDraft(draft, { catalogue: resolved.catalogue, set });
+    if (!parsed.ok) return parsed;
+    return {
+      ok: true,
+      loaded: {
+        ...(await createLoaded(nameOf(file), file, parsed.scenario, resolved)),
+        set,
+        locate: (issue) => draft.source.locate(issue),
+      },
+    };
+  } catch (error) {
+    if (error instanceof ModuleError) return { ok: false, problems: error.problems };
+    if (error instanceof FailureFileError) {
+      return { ok: false, problems: [{ file, code: 'invalid-file', message: error.reason }] };
+    }
+    const { code } = error as NodeJS.ErrnoException;
+    if (code === undefined) throw error;
+    const problem: ProblemDetails =
+      code === 'ENOENT'
+        ? { code: 'not-found', message: 'there is no such file' }
+        : { code: 'unreadable', message: `it cannot be read (${code})` };
+    return { ok: false, problems: [{ file, ...problem }] };
+  }
+}
+
+/**
+ * Prepares a scenario that is already a value. The path of its protocol's module is relative to the folder of `file`, or of the
+ * scenario file from which that failure file comes.
+ * @param recorded the services of a failure file
+ * @throws ModuleError if that module cannot be loaded
+ */
+export async function loadFromValue(
+  name: string,
+  file: string,
+  scenario: Scenario,
+  recorded?: Servers,
+): Promise<Loaded> {
+  const isFailure = /\.json$/i.test(file);
+  const home = isFailure
+    ? await readFailure(file).then(
+        (failure) => homeOf(failure, file) ?? failure.scenario.file,
+        () => file,
+      )
+    : file;
+  const resolved = await loadCatalogue(scenario, { from: dirname(home), recorded });
+  return createLoaded(name, file, scenario, resolved);
+}
+
+/**
+ * Loads a failure file, and the scenario of its original run. That scenario pins its seed and expects to pass, so it fails as
+ * long as the bug exists.
+ * @throws FailureFileError the file cannot be read, or only a test can repeat it
+ * @throws ModuleError its program cannot be loaded, or it names something that no longer exists
+ */
+export async function loadFailure(file: string): Promise<{ failure: Failure; original: Loaded }> {
+  const failure = await readFailure(file);
+  const { scenario, seed, violations, test } = failure;
+  if (test !== undefined) throw new OnlyInTestError(file, test);
+  if (sha256(JSON.stringify(scenario.value)) !== scenario.hash) {
+    const reason = 'the scenario in it was edited or damaged: it does not match its hash';
+    throw new FailureFileError(file, 'damaged', reason);
+  }
+  const check = violations[0]?.check;
+  const value: Scenario = {
+    ...scenario.value,
+    ...(check !== undefined && { regression: check, atLeast: nothingRequired }),
+    seeds: [seed],
+    expect: { verdict: 'passed' },
+  };
+  const home = homeOf(failure, file);
+  if (home === undefined) {
+    const message = `its program ${join(dirname(scenario.file), programPath(value)!)} was not found`;
+    const hint = `replay it in the directory from which ${scenario.owner === undefined ? scenario.file : 'its test'} was run`;
+    throw new ModuleError([{ file, code: 'not-found', message, hint }]);
+  }
+  const original = await loadFromValue(scenario.name, home, value, failure.services);
+  const problems = missingFrom(original.catalogue, value).map((details): Problem => ({ file, ...details }));
+  if (problems.length > 0) throw new ModuleError(problems);
+  return { failure: { ...failure, scenario: { ...scenario, file: home } }, original };
+}
+
+/**
+ * The scenario file of a failure, as a path from the working directory. It was recorded as a path from the directory of that run,
+ * which is looked for where the failure file was written, here, above the failure file, and above here. Undefined if none of them
+ * has the program.
+ */
+function homeOf({ scenario: { file, value } }: Failure, failureFile: string): string | undefined {
+  const program = programPath(value);
+  const isHome = (home: string) => existsSync(program ? resolve(dirname(home), program) : home);
+  const above = (path: string): string[] =>
+    dirname(path) === path ? [] : [dirname(path), ...above(dirname(path))];
+  const around = above(resolve(failureFile));
+  const owners = around.filter((folder) => basename(folder) === '.skerry').map((folder) => dirname(folder));
+  const homes = [...owners, '.', ...around, ...above(resolve('.'))].map((folder) =>
+    isAbsolute(file) ? file : relative('.', resolve(folder, file)),
+  );
+  return homes.find(isHome) ?? (program ? undefined : file);
+}
+
+/** The protocol's module, or the program of one machine. Undefined for a built-in protocol. */
+const programPath = ({ protocol, machines = {} }: Scenario): string | undefined =>
+  isModulePath(protocol) ? splitModulePath(protocol).path : pathsOf(machines)[0];
+
+async function loadFailureAsScenario(file: string, set: readonly string[]): Promise<Loading> {
+  if (set.length > 0) {
+    const message = '--set cannot change a failure file';
+    const hint = 'skerry keep writes it as a scenario that you can change';
+    return { ok: false, problems: [{ file, code: 'unsupported', message, hint }] };
+  }
+  const { failure, ...runs } = await loadFailure(file);
+  const original = { ...runs.original, name: nameOf(file), file };
+  const { shrunk } = failure;
+  if (shrunk === undefined) return { ok: true, loaded: original };
+  const scenario = asRegression(shrunk.scenario, shrunk.check, original.catalogue);
+  return { ok: true, loaded: { ...original, scenario, hash: sha256(JSON.stringify(scenario)), original } };
+}
+
+export async function createLoaded(
+  name: string,
+  file: string,
+  scenario: Scenario,
+  { catalogue, module, realTime, services }: Resolved,
+): Promise<Loaded> {
+  const own = await ownProgramHash();
+  return {
+    name,
+    file,
+    scenario,
+    catalogue,
+    hash: sha256(JSON.stringify(scenario)),
+    ...(module && { module: module.file }),
+    modules: module?.modules ?? [],
+    programHash: module === undefined ? own : sha256(own + module.hash),
+    ...(services && { services }),
+    ...(realTime && { isRealTime: true }),
+  };
+}
+
+/** `scenarios/raft/partition.yaml` is `raft/partition`. */
+function nameOf(file: string): string {
+  const own = basename(file).replace(/(\.scenario)?\.[a-z]+$/i, '');
+  const folder = basename(dirname(resolve(file)));
+  return folder === 'scenarios' || folder === '' ? own : `${folder}/${own}`;
+}

@@ -1,0 +1,47 @@
+/** Goes through a lesson as its page would, so that its author hears of mistakes before a class does. */
+import type { Action } from '../../../reports/page/cluster/actions.ts';
+import { Playback } from '../../../reports/page/cluster/playback.ts';
+import { isFair, reachedUs, solve } from '../../../reports/page/lesson/challenge.ts';
+import { momentOf, passageOf, startOf } from '../../../reports/page/lesson/cues.ts';
+import { Branches } from '../../../reports/page/simulator/branches.ts';
+import type { Outcome } from '../../index.ts';
+import type { Loaded } from '../../load/load.ts';
+import type { LoadedLesson } from './lesson-file.ts';
+
+/**
+ * What is wrong with a lesson, as phrases; empty if every step happens, and the challenge needs its solution.
+ * @param record runs a scenario, and records everything
+ */
+export async function rehearse(
+  { lesson: { steps, challenge, setups }, scenarios }: LoadedLesson,
+  record: (loaded: Loaded, seed: string) => Promise<Outcome>,
+): Promise<string[]> {
+  const branches = scenarios.map(
+    (loaded) => new Branches(loaded.catalogue, (scenario, seed) => record({ ...loaded, scenario }, seed)),
+  );
+  const play = async (setup: number, actions: readonly Action[]) =>
+    new Playback((await branches[setup]!.run({ ...setups[setup]!, actions })).run!, actions);
+  const mistakes: string[] = [];
+  for (const setup of new Set(steps.map((step) => step.setup))) {
+    const playback = await play(setup, []);
+    const missing = steps.find((step, index) => step.setup === setup && !passageOf(steps, index, playback));
+    if (missing !== undefined) mistakes.push(`what "${missing.title}" waits for does not happen`);
+  }
+  const untouched = await play(challenge.setup, []);
+  if (challenge.from && !momentOf(challenge.from, untouched, startOf(untouched))) {
+    return [...mistakes, 'the moment at which the challenge begins does not come'];
+  }
+  if (reachedUs(challenge.goal, untouched) !== undefined) mistakes.push('the challenge solves itself');
+  const attempt = (actions: readonly Action[]) =>
+    actions.length === 0 ? Promise.resolve(untouched) : play(challenge.setup, actions);
+  try {
+    const solution = await solve(challenge, attempt);
+    if (!isFair(challenge, solution))
+      mistakes.push('the solution uses more faults or other tools than allowed');
+    if (reachedUs(challenge.goal, await attempt(solution)) === undefined)
+      mistakes.push('the solution misses the goal');
+  } catch (error) {
+    mistakes.push((error as Error).message);
+  }
+  return mistakes;
+}

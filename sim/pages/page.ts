@@ -1,0 +1,217 @@
+/** Makes HTML pages of results. */
+
+import {
+  adviceFor,
+  type CheckReport,
+  countViolations,
+  isGood,
+  jsonFinding,
+  jsonSweep,
+  type ReportedFinding,
+  type Result,
+  statusOf,
+} from '../../reports/index.ts';
+import type { PageSetup } from '../../reports/page/cluster/setup.ts';
+import type { PageData, PageHistory, PageRun, PageSweep } from '../../reports/page/data.ts';
+import { fitted, slimmed } from '../../reports/page/excerpt.ts';
+import type { CourseEntry, Lesson } from '../../reports/page/lesson/lesson.ts';
+import { catalogue as builtIn } from '../../scenarios/catalogue.ts';
+import {
+  formatScenario,
+  hostsOf,
+  type Protocol,
+  type Scenario,
+  type Sweep,
+  splitModulePath,
+} from '../index.ts';
+import { version } from '../installation.ts';
+import { countsOf } from '../scenario/alternatives.ts';
+import type { Loaded } from '../load/load.ts';
+import { bundleSimulator, type PageSimulator, pageText } from './page-simulator.ts';
+
+/** More seeds are not drawn one by one. */
+const seedsDrawn = 2_000;
+const slowestShown = 3;
+
+/** The text of a page that explains one failure. */
+export async function findingPage(loaded: Loaded, finding: ReportedFinding): Promise<string> {
+  const simulator = await simulatorOf([loaded]);
+  return pageWith(simulator, { runs: [pageRun(loaded, finding)] });
+}
+
+/** A result with the scenario as it was loaded. */
+export interface LoadedResult {
+  readonly loaded: Loaded;
+  readonly result: Result;
+}
+
+/** The text of a page with an overview of several scenarios, and their failures. */
+export async function sweepPage(results: readonly LoadedResult[]): Promise<string> {
+  const runs: PageRun[] = [];
+  const sweeps = results.map(({ loaded, result }): PageSweep => {
+    const places = new Map<string, number>();
+    for (const finding of result.findings) {
+      places.set(finding.outcome.seed, runs.length);
+      runs.push(pageRun(loaded, finding));
+    }
+    return {
+      ...jsonSweep(result),
+      status: statusOf(result),
+      advice: isGood(statusOf(result)) ? [] : adviceFor(result),
+      outcomes: result.sweep.outcomes
+        .filter(({ seed }, place) => place < seedsDrawn || places.has(seed))
+        .map(({ seed, verdict, violations }) => ({
+          seed,
+          verdict,
+          ...(violations[0] !== undefined && { check: violations[0].check }),
+          ...(places.has(seed) && { run: places.get(seed)! }),
+        })),
+      violations: [...countViolations(result.sweep.outcomes)].map(([check, seeds]) => ({ check, seeds })),
+      pace: paceOf(result.sweep),
+    };
+  });
+  const simulator = await simulatorOf(results.map(({ loaded }) => loaded));
+  return pageWith(simulator, { runs, sweeps });
+}
+
+function paceOf({ outcomes }: Sweep): PageSweep['pace'] {
+  const bySpeed = outcomes.map(({ seed, wallMs }) => ({ seed, wallMs }));
+  bySpeed.sort((left, right) => right.wallMs - left.wallMs);
+  return {
+    median: bySpeed[Math.floor(bySpeed.length / 2)]?.wallMs ?? 0,
+    slowest: bySpeed.slice(0, slowestShown),
+  };
+}
+
+/**
+ * The text of a page on which a run can be watched and changed.
+ * @param record runs it; only called if the page cannot do so itself
+ */
+export async function playgroundPage(
+  loaded: Loaded,
+  seed: string,
+  record: () => Promise<ReportedFinding>,
+): Promise<string> {
+  const simulator = await simulatorOf([loaded]);
+  const runs = 'obstacle' in simulator ? [pageRun(loaded, await record())] : [];
+  return pageWith(simulator, { runs, playground: { ...setupOf(loaded), seed } });
+}
+
+/**
+ * The text of a page with a lesson, or why its scenarios do not run in a browser.
+ * @param course all lessons, if the page belongs to a site
+ */
+export async function lessonPage(
+  lesson: Lesson,
+  scenarios: readonly Loaded[],
+  course?: readonly CourseEntry[],
+): Promise<string | { readonly obstacle: string }> {
+  const simulator = await simulatorOf(scenarios);
+  if ('obstacle' in simulator) return simulator;
+  return pageWith(simulator, { runs: [], lesson, ...(course && { course }) });
+}
+
+/** With the first seed that the scenario pins. */
+export function setupOf({
+  name,
+  scenario,
+  catalogue,
+}: Pick<Loaded, 'name' | 'scenario' | 'catalogue'>): PageSetup {
+  const workload = catalogue.workloads.get(scenario.workload.type);
+  const checks = scenario.checks.flatMap((check) => catalogue.checks.get(check.name) ?? []);
+  return {
+    name,
+    scenario,
+    seed: scenario.seeds[0] ?? '1',
+    system: catalogue.protocols.get(scenario.protocol)?.about ?? '',
+    roles: rolesIn(scenario, catalogue.protocols.get(scenario.protocol)),
+    operations: (workload?.performer && workload.operations) ?? [],
+    guarantees: Object.fromEntries(
+      checks
+        .filter(({ kind, everywhere }) => kind !== 'sometimes' && !everywhere)
+        .map((check) => [check.name, check.about]),
+    ),
+  };
+}
+
+/** Includes the servers that only some seeds have. */
+function rolesIn(
+  { nodes: given, machines, open = [] }: Scenario,
+  protocol: Protocol | undefined,
+): PageSetup['roles'] {
+  const roles = Object.entries(protocol?.roles ?? {});
+  if (protocol === undefined || roles.length < 2 || machines !== undefined) return {};
+  const nodes = Object.fromEntries(
+    roles.map(([name, role]) => [
+      name,
+      Math.max(given[name] ?? role.count, ...(open.includes(`nodes.${name}`) ? countsOf(role) : [])),
+    ]),
+  );
+  const named = hostsOf(protocol, { nodes }).servers.map(({ id, role }) => [
+    id,
+    roles.find(([, own]) => own === role)![0],
+  ]);
+  return Object.fromEntries(named.filter(([, name]) => name !== 'node'));
+}
+
+/** The text of a page that lists the lessons of a site. */
+export const coursePage = (course: readonly CourseEntry[]): string =>
+  pageText({ version: version(), runs: [], course }, { obstacle: 'it shows no run' });
+
+/** The text of a page about a recorded history. */
+export function historyPage(report: CheckReport): string {
+  const { file, model, verdict, reason, operations, keys, violationCount } = report;
+  const violations = report.violations.map(({ witnesses: _, ...violation }) => violation);
+  const history: PageHistory = { file, model, verdict, operations, violationCount, violations, reason, keys };
+  return pageText({ version: version(), runs: [], history }, { obstacle: 'it shows no run' });
+}
+
+function pageWith(simulator: PageSimulator, data: Omit<PageData, 'version'>): string {
+  const obstacle = 'obstacle' in simulator ? simulator.obstacle : undefined;
+  return fitted(obstacle === undefined ? slimmed(data.runs) : data.runs, (runs) =>
+    pageText({ version: version(), ...data, runs, obstacle }, simulator),
+  );
+}
+
+/** A simulator that can run these scenarios. */
+async function simulatorOf(loaded: readonly Loaded[]): Promise<PageSimulator> {
+  const isProgram = ({ scenario: { machines, protocol } }: Loaded) =>
+    machines !== undefined || splitModulePath(protocol).protocol === 'maelstrom';
+  if (loaded.some(({ isInMemory }) => isInMemory)) return { obstacle: 'only its test can run it' };
+  if (loaded.some(isProgram)) return { obstacle: 'its programs need Node' };
+  const names = loaded.flatMap(({ scenario, catalogue: { workloads } }) => [
+    ...[scenario.protocol, scenario.workload.type],
+    ...scenario.checks.map(({ name }) => name),
+    // Workloads of users' modules may refer to anything that is built in.
+    ...[...workloads.values()]
+      .filter((workload) => builtIn.workloads.get(workload.name) !== workload)
+      .flatMap(({ model = '', checks }) => [model, ...checks]),
+  ]);
+  const modules = loaded.flatMap(({ scenario, module }): [string, string][] =>
+    module === undefined ? [] : [[scenario.protocol, module]],
+  );
+  return bundleSimulator(names, new Map(modules));
+}
+
+function pageRun({ name, catalogue }: Loaded, finding: ReportedFinding): PageRun {
+  const { verdict, reasons } = finding.outcome;
+  const scenario = finding.run?.scenario;
+  const setup = scenario && setupOf({ name, scenario, catalogue });
+  const availability = finding.run?.outcome.availability;
+  const { run, ...facts } = jsonFinding(name, finding);
+  return {
+    ...facts,
+    // The page has no use for random choices, which are half of a record.
+    ...(run !== undefined && { run: { ...run, choices: {} } }),
+    verdict,
+    reasons,
+    ...(availability !== undefined && { availability }),
+    ...(setup !== undefined && {
+      file: formatScenario(setup.scenario, catalogue),
+      system: setup.system,
+      roles: setup.roles,
+      operations: setup.operations,
+      guarantees: setup.guarantees,
+    }),
+  };
+}

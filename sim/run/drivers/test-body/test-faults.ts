@@ -1,0 +1,84 @@
+/** Faults that the body of a test injects, written as in scenario files. */
+import type { HostId } from '../../../../protocols/host.ts';
+import { timedFault } from '../../../scenario/faults/timed-fault.ts';
+import { check } from '../../../scenario/issues.ts';
+import { formatPath } from '../../../scenario/problem.ts';
+import type { Faults, StartedFault } from '../../../world/faults/faults.ts';
+import type { World } from '../../../world/world.ts';
+import type { InjectedFault, TestFault, TestTargets } from './test-world.ts';
+
+/** Whether a recorded fault was injected by the body, rather than by its scenario. */
+export const isInjectedByBody = ({ label = '' }: { readonly label?: string }): boolean =>
+  label.endsWith(labelSuffix);
+
+const labelSuffix = ' of the test';
+
+export class TestFaults {
+  readonly #world: World;
+  readonly #faults: Faults;
+  #count = 0;
+
+  constructor(world: World, faults: Faults) {
+    this.#world = world;
+    this.#faults = faults;
+  }
+
+  inject(fault: TestFault): InjectedFault {
+    const started = this.#start(fault);
+    return { hosts: started.hosts, faults: [started.line.fault], heal: () => this.#faults.end(started) };
+  }
+
+  /** Starts one fault for each machine, so that each can end separately. */
+  injectEach(hosts: TestTargets, fault: (targets: string | readonly HostId[]) => TestFault): InjectedFault {
+    const targets = this.targets(hosts);
+    if (typeof targets === 'string') return this.inject(fault(targets));
+    const injected = targets.map((id) => this.inject(fault([id])));
+    return {
+      hosts: targets,
+      faults: injected.flatMap(({ faults }) => faults),
+      heal: () => {
+        for (const own of injected) own.heal();
+      },
+    };
+  }
+
+  /** A single machine becomes a list. Other words are the targets of scenario files. */
+  targets(hosts: TestTargets): string | HostId[] {
+    if (typeof hosts !== 'string') return [...hosts];
+    return this.#world.find(hosts) === undefined ? hosts : [hosts];
+  }
+
+  restart(hosts: readonly HostId[]): void {
+    for (const machine of hosts.map((id) => this.#world.machine(id))) {
+      // The end of a kill boots the machine. A second boot would start a program again that ends at once.
+      let isBooting = false;
+      for (const started of this.#faults.started) {
+        const isKill = started.line.fault.kind === 'kill' && started.endedUs === undefined;
+        if (!isKill || started.down.length !== 1 || started.down[0] !== machine) continue;
+        this.#faults.end(started);
+        isBooting = true;
+      }
+      if (!machine.up && !isBooting) this.#world.restart(machine);
+    }
+  }
+
+  #start(fault: TestFault): StartedFault {
+    const { data, issues } = check(timedFault, { at: '0s', ...fault }, []);
+    if (data === undefined) {
+      const problems = issues.map(({ path, message, hint }) => {
+        const where = path.length === 0 ? '' : `${formatPath(path)}: `;
+        return `${where}${message}${hint === undefined ? '' : ` (${hint})`}`;
+      });
+      throw new TypeError(`invalid fault: ${problems.join('; ')}`);
+    }
+    this.#count += 1;
+    const { forUs, damage, label = `fault ${this.#count}` } = data;
+    const started = this.#faults.start(data.fault, {
+      label: label + labelSuffix,
+      ...(forUs !== undefined && { forUs }),
+      ...(damage !== undefined && { damage }),
+    });
+    if (started !== undefined) return started;
+    throw new TypeError(`there is no machine that this ${data.fault.kind} fault could affect`);
+  }
+}

@@ -1,0 +1,184 @@
+/** The entries of `machines` that are database servers. */
+import { z } from 'zod';
+import { type Context, reject, whenValid } from '../issues.ts';
+import { formatDuration } from '../units.ts';
+import { map, nameOf, positiveDuration, text } from '../values.ts';
+
+/** A machine that runs a real database server. */
+export interface ServiceSpec {
+  readonly service: 'postgres' | 'redis';
+  /** Absent for the installed server. */
+  readonly engine?: 'embedded';
+  /** What prepares its data, in order: the paths of files and folders, as the scenario writes them, and programs. */
+  readonly init: readonly (string | InitProgram)[];
+  readonly user?: string;
+  readonly password?: string;
+  readonly database?: string;
+  /** In the server's own notation. */
+  readonly settings: Readonly<Record<string, string>>;
+  /** The name of the service that it follows. */
+  readonly replicaOf?: string;
+  readonly failoverAfterUs?: number;
+}
+
+/** An ordinary Node program that prepares a service. */
+export interface InitProgram {
+  readonly run: string;
+  readonly args: readonly string[];
+  readonly env: Readonly<Record<string, string>>;
+}
+
+/** Why other databases cannot be simulated, by the names that people try. */
+const unsupported: readonly (readonly [RegExp, string, string])[] = [
+  [/^mysql/i, 'MySQL', 'its threads cannot be scheduled deterministically'],
+  [/^maria/i, 'MariaDB', 'its threads cannot be scheduled deterministically'],
+  [/^mongo/i, 'MongoDB', 'its threads cannot be scheduled deterministically'],
+  [/^sqlite/i, 'SQLite', 'it is native code inside the program, which uses the real disk'],
+];
+
+const names = ['postgres', 'redis'] as const;
+
+const kind = z
+  .string()
+  .meta({ enum: names })
+  .transform(
+    whenValid((name, context) => {
+      const [, title, reason] = unsupported.find(([pattern]) => pattern.test(name)) ?? [];
+      if (title === undefined) return name;
+      const hint = 'the services are postgres and redis';
+      return reject(context, { code: 'unsupported', message: `${title} is not supported: ${reason}`, hint });
+    }),
+  )
+  .pipe(nameOf('service', names));
+
+const scalar = z.union([z.string(), z.number(), z.boolean()]);
+
+const step = z.union([
+  text(1_000),
+  map({
+    run: text(1_000).describe('A program, in JavaScript or TypeScript.'),
+    args: z.array(z.string()).prefault([]).describe('Its arguments.'),
+    env: z.record(z.string(), scalar).prefault({}).describe('Further environment variables.'),
+  }),
+]);
+
+export const service = map({
+  service: kind.describe('`postgres` or `redis`: the server that is installed on this computer.'),
+  engine: nameOf('engine', ['installed', 'embedded'] as const)
+    .optional()
+    .describe(
+      '`installed`, the default, is the real server. `embedded` is a package from npm, which needs neither Linux nor a compiler, and cannot show everything.',
+    ),
+  init: z
+    .union([step, z.array(step)])
+    .optional()
+    .describe(
+      'What prepares its data, once for all seeds: a file of SQL or of Redis commands, a folder of such files, a migration program, or a list of these.',
+    ),
+  user: text(63)
+    .optional()
+    .describe('A user with all rights. Default: `postgres`, or the default user of Redis.'),
+  password: z.string().min(1).optional().describe('The password of that user. Default: none is asked for.'),
+  database: text(63)
+    .optional()
+    .describe('Of Postgres: the database in which `init` runs. Default: `postgres`.'),
+  settings: z
+    .record(z.string().regex(/^[\w.-]+$/), scalar)
+    .prefault({})
+    .describe(
+      'Settings of the server, by its own names: `{ synchronous_commit: off }`, `{ appendonly: yes }`.',
+    ),
+  replicaOf: text(100)
+    .optional()
+    .describe('The service that it follows asynchronously. It has the data, users and settings of that one.'),
+  failoverAfter: positiveDuration
+    .optional()
+    .describe(
+      'Of Redis: a replica that has had no answer for this long becomes the primary, and the name of this service then leads to it.',
+    ),
+}).transform(
+  whenValid(
+    ({ service: name, engine, init = [], settings, failoverAfter, ...texts }, context): ServiceSpec => {
+      const [key, owner] = name === 'redis' ? ['database', 'Postgres'] : ['failoverAfter', 'Redis'];
+      if ((name === 'redis' ? texts.database : failoverAfter) !== undefined) {
+        return reject(context, { code: 'unsupported', message: `"${key}" is only for ${owner}` }, [key]);
+      }
+      return {
+        service: name,
+        ...(engine === 'embedded' && { engine }),
+        init: [init]
+          .flat()
+          .map((own) => (typeof own === 'string' ? own : { ...own, env: asTexts(own.env, String) })),
+        ...Object.fromEntries(Object.entries(texts).filter(([, value]) => value !== undefined)),
+        // Both servers understand yes and no.
+        settings: asTexts(settings, (value) => (value ? 'yes' : 'no')),
+        ...(failoverAfter !== undefined && { failoverAfterUs: failoverAfter }),
+      };
+    },
+  ),
+);
+
+const asTexts = (values: Record<string, z.output<typeof scalar>>, ofBoolean: (value: boolean) => string) =>
+  Object.fromEntries(
+    Object.entries(values).map(([key, value]) => [
+      key,
+      typeof value === 'boolean' ? ofBoolean(value) : String(value),
+    ]),
+  );
+
+/** Reports what is wrong between the services of a scenario. */
+export function checkReplicas(entries: Readonly<Record<string, object>>, context: Context): void {
+  const services = new Map(
+    Object.entries(entries).filter((entry): entry is [string, ServiceSpec] => 'service' in entry[1]),
+  );
+  for (const [name, spec] of services) {
+    const conflict = (key: string, message: string, hint: string) =>
+      reject(context, { code: 'conflict', message, hint }, [name, key]);
+    const { replicaOf, failoverAfterUs } = spec;
+    if (replicaOf === undefined) {
+      if (failoverAfterUs === undefined || [...services.values()].some((other) => other.replicaOf === name))
+        continue;
+      conflict(
+        'failoverAfter',
+        `${name} has no replica`,
+        `add standby: { service: redis, replicaOf: ${name} }`,
+      );
+      continue;
+    }
+    const primary = services.get(replicaOf);
+    if (primary?.service !== spec.service || primary.replicaOf !== undefined) {
+      conflict(
+        'replicaOf',
+        `"${replicaOf}" is not a primary with service: ${spec.service}`,
+        'name such an entry of machines',
+      );
+    }
+    const { user, password, database, init } = spec;
+    for (const [key, value] of Object.entries({
+      user,
+      password,
+      database,
+      init: init[0],
+      failoverAfter: failoverAfterUs,
+    })) {
+      if (value !== undefined)
+        conflict(key, `a replica has no "${key}" of its own`, `move it to ${replicaOf}`);
+    }
+  }
+}
+
+export const writeService = ({ init, failoverAfterUs, ...rest }: ServiceSpec): z.input<typeof service> => ({
+  ...rest,
+  ...(init.length > 0 && {
+    init: init.map((own) => (typeof own === 'string' ? own : { ...own, args: [...own.args] })),
+  }),
+  ...(failoverAfterUs !== undefined && { failoverAfter: formatDuration(failoverAfterUs) }),
+});
+
+/** The value of `init`, as written or as read, with another path for each file. */
+export function initWithPaths(init: unknown, change: (path: string) => string): unknown {
+  if (typeof init === 'string') return change(init);
+  if (Array.isArray(init)) return init.map((own) => initWithPaths(own, change));
+  const run = (init as Partial<InitProgram> | null)?.run;
+  return typeof run === 'string' ? { ...(init as object), run: change(run) } : init;
+}

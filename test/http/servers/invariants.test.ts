@@ -1,0 +1,127 @@
+/** Invariants about the data of services and stand-ins. */
+import { join } from 'node:path';
+import { describe, expect, test } from 'vitest';
+import { type BodyOptions, check, checkBody, type TestWorld } from '../../../sim/main.ts';
+import { projectOf } from '../../process/projects.ts';
+import { hasServers, withoutServers } from '../../services/servers.ts';
+import { fixture, problemOf, sweepOf, violationOf } from './scenarios.ts';
+
+const named = (name: string) => `${fixture('invariants.ts')}#${name}`;
+const payments = { routes: { 'POST /charges': {} } };
+
+describe.skipIf(!hasServers)(`about a database (${withoutServers})`, () => {
+  const db = { service: 'postgres', init: fixture('accounts.sql') };
+
+  async function violationIn(scenario: object, body: (world: TestWorld) => Promise<unknown>) {
+    const options = { machines: { db }, seeds: ['1'], shrink: false, ...scenario } as BodyOptions;
+    const { failure } = await checkBody('invariants', options, async (world) => {
+      await world.sleep('10ms');
+      await body(world);
+    });
+    return failure?.outcome.violations[0];
+  }
+
+  const transfer = async (world: TestWorld, isAtomic: boolean) => {
+    await world.query('db', isAtomic ? 'begin' : 'select 1');
+    await world.query('db', 'update account set balance = balance - 11 where id = 1');
+    await world.query('db', 'update account set balance = balance + 11 where id = 2');
+    await world.query('db', 'commit');
+  };
+  const total = 'select sum(balance) = 20 from account';
+
+  test('a query shows the rows that break it', async () => {
+    const invariants = { 'no overdraft': 'select * from account where balance < 0' };
+    expect(await violationIn({ invariants }, (world) => transfer(world, true))).toMatchObject({
+      check: 'invariants',
+      message: expect.stringContaining('{"id":1,"balance":-1}'),
+    });
+  });
+
+  test('it sees what is committed, however briefly, unless it only applies after recovery', async () => {
+    const torn = (world: TestWorld) => transfer(world, false);
+    expect(await violationIn({ invariants: { total } }, torn)).toMatchObject({ check: 'invariants' });
+    expect(await violationIn({ invariants: { total } }, (world) => transfer(world, true))).toBeUndefined();
+    const later = { invariants: { total: { sql: total, when: 'after-recovery' } } };
+    expect(await violationIn(later, torn)).toBeUndefined();
+  });
+
+  test('a function compares two services', async () => {
+    const scenario = {
+      machines: { db, cache: { service: 'redis' } },
+      invariants: { cache: { run: named('cacheIsCurrent'), when: 'after-recovery' } },
+    };
+    const violation = await violationIn(scenario, (world) => world.query('cache', 'SET balance 9'));
+    expect(violation).toMatchObject({ check: 'invariants', about: { hosts: ['db', 'cache'] } });
+  });
+
+  test('it holds across a crash, and a query with a mistake is inconclusive', async () => {
+    const invariants = { total, typo: 'select * form account' };
+    const faults = [{ at: '200ms', kill: { targets: ['db'] }, restartAfter: '100ms' }];
+    const { outcomes } = await sweepOf(
+      { machines: { db }, duration: '1s', recovery: '1s', faults, invariants },
+      1,
+    );
+    expect(outcomes[0]).toMatchObject({
+      verdict: 'inconclusive',
+      reasons: [{ check: 'invariants', text: expect.stringMatching(/typo.*syntax error/) }],
+    });
+  });
+
+  test('a mistake in a query is reported with its line', async () => {
+    const text = `schema: 1
+name: typo
+machines: { db: { service: postgres } }
+duration: 1s
+invariants:
+  typo: select * form account`;
+    const report = await check(join(projectOf({ 'typo.yaml': text }), 'typo.yaml'), { seeds: 1 });
+    expect(report.text).toMatch(/syntax error.*typo\.yaml:6\)/s);
+  });
+});
+
+describe('about the calls to a stand-in', () => {
+  test('a function finds a double charge', async () => {
+    const scenario = {
+      machines: { shop: { run: fixture('shop.js'), env: { BUG: 'no-key' } }, payments },
+      workload: { rate: 10, requests: { order: 'POST http://shop:8080/orders/{value}' } },
+      invariants: { 'charged once': named('eachOrderIsChargedOnce') },
+    };
+    expect(await violationOf(scenario)).toMatchObject({
+      check: 'invariants',
+      about: { hosts: ['payments'] },
+    });
+  });
+
+  const paying = (run: string) => ({
+    machines: { payer: fixture('payer.js'), payments: { ...payments, faults: {} } },
+    duration: '2s',
+    recovery: '1s',
+    invariants: { done: { run: named(run), when: 'after-recovery' } },
+  });
+
+  test('after recovery, work in the background has time to finish', async () => {
+    expect((await sweepOf(paying('hasTwelveCharges'), 1)).verdict).toBe('passed');
+  });
+
+  test('but not for ever', async () => {
+    const scenario = paying('hasTwelveCharges');
+    const idle = { ...scenario, machines: { ...scenario.machines, payer: fixture('shop.js') } };
+    expect(await violationOf(idle)).toMatchObject({ check: 'invariants' });
+  });
+
+  test('a function that is async is inconclusive', async () => {
+    expect((await sweepOf(paying('waits'), 1)).outcomes[0]!.reasons).toMatchObject([{ check: 'invariants' }]);
+  });
+});
+
+test.each([
+  ['select 1', 'Postgres'],
+  [{ when: 'always' }, 'sql or run'],
+  [named('missing'), 'missing'],
+])('the invariant %j is rejected', async (wrong, word) => {
+  const problem = await problemOf({
+    machines: { shop: fixture('shop.js'), payments },
+    invariants: { wrong },
+  });
+  expect(problem!.message).toContain(word);
+});

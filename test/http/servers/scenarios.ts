@@ -1,0 +1,19 @@
+/** What the tests of this folder have in common. */
+import { fileURLToPath } from 'node:url';
+import { check, type ScenarioError, type ScenarioValue } from '../../../sim/main.ts';
+
+export const fixture = (name: string) => fileURLToPath(new URL(`fixtures/${name}`, import.meta.url));
+
+/** The first problem of an invalid scenario. */
+export const problemOf = (scenario: object) =>
+  check(scenario as ScenarioValue, { seeds: 1, jobs: 0 }).then(
+    () => undefined,
+    ({ problems }: ScenarioError) => problems[0],
+  );
+
+export const sweepOf = (scenario: object, seeds: number) =>
+  check(scenario as ScenarioValue, { seeds, jobs: 0, bail: true, shrink: false });
+
+/** The violation of the first seed that fails. */
+export const violationOf = async (scenario: object) =>
+  (await sweepOf(scenario, 100)).outcomes.find(({ verdict }) => verdict === 'failed')?.violations[0];

@@ -1,0 +1,62 @@
+/** Small services, each of which stands for a way in which a verdict could be wrong. */
+import { fileURLToPath } from 'node:url';
+import { describe, expect, test } from 'vitest';
+import { check } from '../../../sim/main.ts';
+
+const sweep = (name: string, seeds: number) =>
+  check(fileURLToPath(new URL(`fixtures/cases/${name}.yaml`, import.meta.url)), {
+    seeds,
+    jobs: 0,
+    bail: true,
+    shrink: false,
+    twice: false,
+  });
+
+describe('a correct service passes', () => {
+  test.each([
+    ['if a caller leaves before the answer', 'late-answer/scenario', 1],
+    ['if a stream stays open', 'open-stream/scenario', 1],
+    ['if TCP has not retransmitted yet', 'two-tiers/retransmission', 2],
+    ['if it is a gateway whose backend fails', 'two-tiers/scenario', 5],
+    ['if it ends a response whose source has gone', 'body-never-ends/fixed', 2],
+    ['if it syncs its folder', 'lost-rename/fixed', 3],
+  ])('%s', async (_, name, seeds) => {
+    expect(await sweep(name, seeds)).toMatchObject({ verdict: 'passed', text: '' });
+  });
+});
+
+describe('a service fails', () => {
+  test.each([
+    ['if a response starts and never ends', 'body-never-ends/scenario', 'requests-answered'],
+    ['if most requests get a server error', 'key-value/mostly-500', 'progress'],
+    ['if it refuses all writes after a crash', 'key-value/stale-lock', 'progress'],
+    ['if only its own machine can reach it', 'key-value/loopback', 'progress'],
+    ['if lost data shows as a 404', 'wiped/posts', 'linearizable'],
+    ['if it loses a rename', 'lost-rename/scenario', 'linearizable'],
+  ])('%s', async (_, name, by) => {
+    const { failure } = await sweep(name, 30);
+    expect(failure?.outcome.violations[0]?.check).toBe(by);
+  });
+});
+
+describe('a sweep of a single seed is inconclusive', () => {
+  test.each([
+    ['if no write succeeds', 'all-writes-refused/posts', { type: 'never-succeeded', f: 'add', status: 401 }],
+    ['if every request is a 404', 'key-value/wrong-path', { type: 'never-succeeded', f: 'put' }],
+    ['if every read is a 404', 'key-value/wrong-read-path', { type: 'never-succeeded', f: 'get' }],
+    ['if only missing keys can be read', 'key-value/forbidden', { type: 'never-succeeded', f: 'get' }],
+    ['if nothing happens', 'key-value/idle', { type: 'nothing-happened' }],
+  ])('%s', async (_, name, reason) => {
+    const { verdict, reasons } = await sweep(name, 1);
+    expect({ verdict, reasons }).toEqual({
+      verdict: 'inconclusive',
+      reasons: expect.arrayContaining([expect.objectContaining(reason)]),
+    });
+  });
+});
+
+test('a model that no check uses is rejected', async () => {
+  await expect(sweep('key-value/model-unused', 1)).rejects.toMatchObject({
+    problems: [{ code: 'no-effect' }],
+  });
+});
