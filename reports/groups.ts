@@ -1,5 +1,7 @@
 /** Groups unexpected failures that probably have one cause: the same check, minimal faults and line of the program. */
+
 import type { Scenario, Violation } from '../sim/index.ts';
+import { systemName } from '../sim/scenario/machines/spec.ts';
 import { countViolations, expectedIn, type ReportedFinding, type Result } from './result.ts';
 import { spoken } from './style.ts';
 
@@ -28,13 +30,17 @@ export interface FailureGroup extends FailureKind {
 
 /** Undefined if nothing was violated. */
 export function kindOf(
-  scenario: Pick<Scenario, 'protocol' | 'faults' | 'nemesis' | 'regression' | 'readBack'>,
+  scenario: Pick<Scenario, 'machines' | 'faults' | 'nemesis' | 'regression' | 'readBack'>,
   { outcome, shrunk }: Pick<ReportedFinding, 'outcome' | 'shrunk'>,
 ): FailureKind | undefined {
   const { violations } = shrunk?.outcome ?? outcome;
   // A regression test was shrunk when it was written, unless it still chooses its faults at random.
   const isSmall = scenario.regression !== undefined && scenario.nemesis === undefined;
-  return kindOfSmallest(scenario.protocol, violations, shrunk?.scenario ?? (isSmall ? scenario : undefined));
+  return kindOfSmallest(
+    systemName(scenario.machines),
+    violations,
+    shrunk?.scenario ?? (isSmall ? scenario : undefined),
+  );
 }
 
 /** @param shrunk the scenario of the smallest failure */

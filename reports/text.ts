@@ -1,5 +1,7 @@
 /** The default report: one line per scenario, and for unexpected results the explanation and the next command. */
+
 import type { Explored, Nondeterminism, Outcome } from '../sim/index.ts';
+import { isMaelstromNode, protocolsOf } from '../sim/scenario/machines/spec.ts';
 import { adviceFor } from './advice.ts';
 import { counterexampleLines, settingLines, violationsOf, violationText } from './counterexample.ts';
 import { coverageLines } from './coverage.ts';
@@ -51,7 +53,7 @@ export function resultText(result: Result, style: Style): string {
 function passed(result: Result, style: Style): string {
   return lines(
     `${style.palette.good('✓')} ${summary(result, style)}`,
-    result.scenario.protocol.endsWith('#maelstrom')
+    protocolsOf(result.scenario.machines).some(isMaelstromNode)
       ? indented(gradingText(result.sweep.outcomes), style)
       : unserved(result, style),
     cutShort(result, style),

@@ -1,5 +1,7 @@
 /** The default report with details below each scenario. */
+
 import type { Outcome } from '../sim/index.ts';
+import { systemName } from '../sim/scenario/machines/spec.ts';
 import { compact, counted, duration, formatSeeds, grouped, percent, virtual } from './numbers.ts';
 import type { Result } from './result.ts';
 import { type Reporter, type Style, wrapped } from './style.ts';
@@ -56,7 +58,7 @@ function about({ scenario, sweep }: Result): string {
   );
   const rate = open.includes('workload.rate') ? '' : ` at ${workload.rate}/s`;
   const clients = `${countText('workload.clients', workload.clients, 'client')} of ${workload.type}${rate}`;
-  return `${sweep.file}: ${scenario.protocol} on ${servers}, ${clients}, ${expectation(scenario.expect)}`;
+  return `${sweep.file}: ${systemName(scenario.machines)} on ${servers}, ${clients}, ${expectation(scenario.expect)}`;
 }
 
 function expectation(expect: Result['scenario']['expect']): string {

@@ -21,17 +21,18 @@ export {
 } from '../protocols/clients.ts';
 export type { OptionsOf, OptionTable, OptionValues } from '../protocols/options.ts';
 export type { Assumptions, Protocol, Role } from '../protocols/protocol.ts';
-export type { HttpClient } from './http/workload/functions.ts';
 export type { History, Operation } from './check/history.ts';
 export { always, atTheEnd, type Observation, sometimes } from './check/invariants/invariant.ts';
 export { exposing, type Selector, withRole } from './check/invariants/selector.ts';
-export { illegal, type Model } from './check/models/model.ts';
 export { defineModel } from './check/models/custom.ts';
+export { illegal, type Model } from './check/models/model.ts';
 export { failed, inconclusive, passed, type Subject, type Verdict, type Violation } from './check/verdict.ts';
+export type { HttpClient } from './http/workload/functions.ts';
 export type { Counterexample, Finding, Outcome, RunRecord, TraceEvent } from './index.ts';
+export { defineScenario, type ScenarioExtension, type ScenarioFile } from './load/define-scenario.ts';
+export { type Loaded, loadScenario } from './load/load.ts';
 export type { TestWorld } from './run/drivers/test-body/test-world.ts';
 export { type SweepResult, shrinkFailure, sweep } from './runner/engine.ts';
-export { type Loaded, loadScenario } from './load/load.ts';
 export { WorkerPool } from './runner/worker-pool.ts';
 export type {
   Check,
@@ -42,7 +43,6 @@ export type {
   Workload,
   WorkloadContext,
 } from './scenario/content.ts';
-export { defineScenario, type ScenarioExtension, type ScenarioFile } from './scenario/index.ts';
 export type { Question, Reply, Session } from './scenario/session.ts';
 export { listStrategies } from './search/seeds.ts';
 export { assertBody, type BodyOptions, type BodyResult, checkBody } from './testing/body.ts';

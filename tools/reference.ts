@@ -2,14 +2,16 @@
  * `npm run docs`: writes the generated reference. schema.json and docs/scenarios.md describe scenario files,
  * report.schema.json describes the JSON report, docs/protocols the built-in protocols, docs/api the TypeScript API.
  */
+
 import { execFileSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { createGenerator } from 'ts-json-schema-generator';
 import { reference } from '../reports/reference.ts';
+import { catalogue } from '../scenarios/catalogue.ts';
 import { editorJsonSchema, faultPages, scenarioJsonSchema } from '../sim/scenario/index.ts';
 import { families, familyPage } from './family-pages.ts';
 
-const schema = scenarioJsonSchema();
+const schema = scenarioJsonSchema(catalogue);
 const reportSchema = createGenerator({
   path: 'reports/json.ts',
   tsconfig: 'tsconfig.json',
@@ -21,7 +23,7 @@ const reportSchema = createGenerator({
 }).createSchema('JsonReport');
 
 const write = (file: string, value: unknown) => writeFileSync(file, `${JSON.stringify(value, null, 2)}\n`);
-write('schema.json', editorJsonSchema());
+write('schema.json', editorJsonSchema(catalogue));
 write('report.schema.json', reportSchema);
 writeFileSync('docs/scenarios.md', reference({ schema, faults: faultPages }));
 for (const family of families) writeFileSync(`docs/protocols/${family}.md`, await familyPage(family));

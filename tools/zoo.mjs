@@ -50,7 +50,7 @@ const detectable = plantedBugs.filter(({ masked }) => masked === undefined);
 const planted = await Promise.all(
   detectable.map((bug) => {
     const hashes = scenarios.flatMap(({ scenario, hash }) =>
-      bug.protocols.includes(scenario.protocol) ? hash : [],
+      bug.protocols.includes(scenario.machines['']?.protocol) ? hash : [],
     );
     // Not the seeds with which scenarios are developed.
     const search = { attempts: Number(given.attempts), from: 100_001 };
@@ -161,7 +161,7 @@ function page() {
   });
   const found = rows.map(({ bad: { name, scenario, catalogue }, correct, costs }) => [
     `\`${name}\``,
-    catalogue.protocols.get(scenario.protocol).about,
+    catalogue.protocols.get(scenario.machines['']?.protocol).about,
     scenario.expect.by ?? 'any',
     ...costs.map(({ isFound, seeds, ms }) => (isFound ? `${seeds}, ${seconds(ms)}` : `none in ${seeds}`)),
     `\`${correct.name}\``,

@@ -9,9 +9,9 @@ const limits = {
 };
 
 /** A sentence for each service with `engine: embedded`. */
-export const engineLimits = ({ machines = {} }: Scenario): string[] =>
+export const engineLimits = ({ machines }: Scenario): string[] =>
   Object.entries(machines).flatMap(([name, spec]) =>
-    'service' in spec && spec.engine === 'embedded'
+    spec.kind === 'service' && spec.engine === 'embedded'
       ? [`${name}: the embedded engine ${limits[spec.service]}`]
       : [],
   );

@@ -71,8 +71,8 @@ const isSeriallyEquivalent: Check = {
   kind: 'history',
   fits: ({ model }) => model === 'self',
   // It takes further runs, so a run that has passed everything else gets this verdict afterwards.
-  judge: ({ isComparedSerially }) =>
-    isComparedSerially
+  judge: ({ hasFinalState }) =>
+    hasFinalState
       ? passed
       : inconclusive('it needs a workload with model: self, and the final state of the run'),
 };

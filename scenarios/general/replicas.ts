@@ -14,8 +14,8 @@ import {
   sometimes,
 } from '../../sim/check/index.ts';
 import type { Check, OperatorView } from '../../sim/index.ts';
-import { type LogServer, leadership, logServer } from './log-servers.ts';
 import { withOptions } from '../../sim/scenario/with-options.ts';
+import { type LogServer, leadership, logServer } from './log-servers.ts';
 
 const snapshotInstalled: Check = sometimes(
   'snapshot-installed',

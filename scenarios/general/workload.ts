@@ -1,7 +1,9 @@
 /** What the built-in workloads have in common. */
+
 import type { Host } from '../../protocols/host.ts';
 import { duration, integer, type OptionsOf, type OptionTable } from '../../protocols/options.ts';
 import type { FinalReads, Question, Reply, Session, Workload, WorkloadContext } from '../../sim/index.ts';
+import { think } from '../../sim/scenario/think.ts';
 import type { Ledger } from './promises.ts';
 
 /** Performs and records one operation. Resolves with undefined unless it was ok. */
@@ -78,9 +80,6 @@ export function createWorkload<Client, const Table extends OptionTable, Name ext
     },
   } satisfies Workload<Client>;
 }
-
-export const think = ({ thinkUs }: WorkloadContext, { clock, random }: Host<never>): Promise<void> =>
-  clock.sleep(random.below(2 * thinkUs + 1, 'think') / 1000);
 
 function choose<Name extends string>(weights: Readonly<Record<Name, number>>, { random }: Host<never>): Name {
   const names = Object.keys(weights) as Name[];

@@ -16,8 +16,8 @@ import {
   withRole,
 } from '../../sim/check/index.ts';
 import type { Check } from '../../sim/index.ts';
-import { ofCurrentLeader } from '../general/current-leader.ts';
 import { withOptions } from '../../sim/scenario/with-options.ts';
+import { ofCurrentLeader } from '../general/current-leader.ts';
 import { holderNamed, lockKept, lockTaken, lockUsable } from './kept-invariant.ts';
 import { changesStored } from './stored-invariant.ts';
 import { lockTable, tableOf } from './table-of.ts';

@@ -1,8 +1,7 @@
 /** What clients do in scenarios with `machines`, and what is guaranteed there. */
 import { programClients } from '../../protocols/clients.ts';
+import { httpChecks, httpMachineKinds, httpWorkload, patientAnswers } from '../../sim/http/index.ts';
 import type { Workload } from '../../sim/index.ts';
-import { answersRequests, patientAnswers, shutsDownGracefully } from '../../sim/http/checks.ts';
-import { http } from '../../sim/http/workload/workload.ts';
 
 const none: Workload = {
   name: 'none',
@@ -20,5 +19,6 @@ const none: Workload = {
   program: () => () => {},
 };
 
-export const workloads = [none, http];
-export const checks = [answersRequests, shutsDownGracefully];
+export const workloads = [none, httpWorkload];
+export const checks = httpChecks;
+export const machineKinds = httpMachineKinds;

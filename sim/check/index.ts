@@ -107,7 +107,6 @@ export { casRegister, illegal, kv, type Model, modelNamed, models, register } fr
 export type { Call, Consistency, OperationTraits } from './serial/calls.ts';
 export type { Answer as SerialAnswer } from './serial/comparison.ts';
 export { serialEquivalenceCheck } from './serial/explain.ts';
-export { isReadRequest } from '../http/requests/graphql.ts';
 export {
   type ConcurrentRun,
   type RunSerially,

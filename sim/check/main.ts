@@ -18,6 +18,6 @@ export {
   type LinearizableVerdict,
   linearizable,
 } from './linearizable/linearizable.ts';
-export { illegal, type Model } from './models/model.ts';
 export { defineModel } from './models/custom.ts';
+export { illegal, type Model } from './models/model.ts';
 export type { Failed, Inconclusive, Passed, Subject, Verdict, Violation } from './verdict.ts';

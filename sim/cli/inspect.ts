@@ -3,12 +3,12 @@ import inspector from 'node:inspector';
 import { logLines, moment } from '../../reports/index.ts';
 import { unguarded } from '../guards/guards.ts';
 import type { Outcome, TraceEvent } from '../index.ts';
-import type { Moment } from '../run/probe.ts';
-import { pauseInUserCode } from './debugger.ts';
 import { runGuarded } from '../load/guarded.ts';
 import type { Loaded } from '../load/load.ts';
+import type { Moment } from '../run/probe.ts';
 import { milliseconds } from './arguments.ts';
 import type { Session } from './command.ts';
+import { pauseInUserCode } from './debugger.ts';
 import { UsageError } from './usage-error.ts';
 
 /** Whether the run has come to the place of `--pause-at`. */

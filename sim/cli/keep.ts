@@ -1,10 +1,12 @@
 /** `skerry keep`: turns a failure into a regression test. */
+
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { formatTitle, kindOfSmallest } from '../../reports/index.ts';
 import { asRegression } from '../index.ts';
 import { saveScenario } from '../load/save.ts';
 import { withWorkerPool } from '../runner/worker-pool.ts';
+import { systemName } from '../scenario/machines/spec.ts';
 import { quoted, shellWord } from './arguments.ts';
 import type { Command, ParsedArgs, Session } from './command.ts';
 import { type ExitCode, exitCodes } from './exit.ts';
@@ -50,7 +52,7 @@ async function keepCommand(given: ParsedArgs, session: Session): Promise<ExitCod
   const stillFails = outcome.verdict === 'failed';
   const shrunk = stillFails ? finding.shrunk : failure?.shrunk;
   const violations = stillFails ? finding.run!.outcome.violations : (failure?.violations ?? []);
-  const kind = kindOfSmallest(loaded.scenario.protocol, violations, shrunk?.scenario);
+  const kind = kindOfSmallest(systemName(loaded.scenario.machines), violations, shrunk?.scenario);
   if (kind === undefined) {
     throw new UsageError(
       `seed ${subject.seed} of ${loaded.name} does not fail, so there is nothing to keep`,

@@ -1,8 +1,8 @@
 /** `skerry merge`: one report of many. */
 import { type JsonReport, type ReportedFinding, type Result, statusOf } from '../../reports/index.ts';
-import { ModuleError } from '../loader/module-error.ts';
 import { saveFailure } from '../load/failure-file.ts';
 import { type Loaded, loadFromValue } from '../load/load.ts';
+import { ModuleError } from '../loader/module-error.ts';
 import { MergeConflict, Merger } from '../runner/merge.ts';
 import { readReport } from '../runner/report-file.ts';
 import { shellWord } from './arguments.ts';

@@ -14,8 +14,8 @@ import {
   withoutLineBreaks,
 } from '../../reports/index.ts';
 import { version } from '../installation.ts';
-import { writeWhole } from '../loader/whole-file.ts';
 import type { Loaded } from '../load/load.ts';
+import { writeWhole } from '../loader/whole-file.ts';
 import type { LoadedResult } from '../pages/page.ts';
 import { reporting } from './arguments.ts';
 import type { OptionSpec, ParsedArgs } from './command.ts';

@@ -1,8 +1,8 @@
 /** Shows what the machines of a protocol have printed with `console.log`: of one run, with times and machines. */
 import { counted, logLines } from '../../reports/index.ts';
 import type { Outcome } from '../index.ts';
-import { runFully } from '../runner/engine.ts';
 import type { Loaded } from '../load/load.ts';
+import { runFully } from '../runner/engine.ts';
 import { shellWord } from '../runner/shell.ts';
 import type { JobRunner } from '../runner/worker-pool.ts';
 import type { Terminal } from './terminal.ts';

@@ -4,11 +4,12 @@ import { existsSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { formatTitle, kindOf, type ReportedFinding } from '../../reports/index.ts';
 import type { Outcome } from '../index.ts';
-import { runFully } from '../runner/engine.ts';
-import { type Loaded, loadScenario } from '../load/load.ts';
+import { fileNamed, type Loaded, loadScenario } from '../load/load.ts';
 import { findScenarios } from '../load/scenario-files.ts';
-import { isModulePath, splitModulePath } from '../scenario/catalogue.ts';
+import { runFully } from '../runner/engine.ts';
 import { pathsOf } from '../scenario/machines/section.ts';
+import { protocolsOf } from '../scenario/machines/spec.ts';
+import { isModulePath, splitModulePath } from '../scenario/module-path.ts';
 
 /** Where `skerry keep` writes: next to the other scenarios, so that `skerry run scenarios` includes them. */
 export const regressionFolder = (): string =>
@@ -37,8 +38,9 @@ export class Regressions {
       if (test.scenario.regression !== kind.check || programOf(test) !== programOf(source)) continue;
       if (!this.#outcomes.has(test)) this.#outcomes.set(test, failureOf(test));
       const outcome = await this.#outcomes.get(test);
-      const own = outcome && kindOf({ ...test.scenario, protocol: kind.protocol }, { outcome });
-      if (own !== undefined && formatTitle(own) === formatTitle(kind)) return { known: test.file };
+      const known = outcome && kindOf(test.scenario, { outcome });
+      if (known !== undefined && formatTitle({ ...known, protocol: kind.protocol }) === formatTitle(kind))
+        return { known: test.file };
     }
     return {};
   }
@@ -56,17 +58,16 @@ async function loadRegressions(): Promise<Loaded[]> {
 }
 
 /** The same for two scenarios that run the same code, in whichever folders they are. */
-function programOf({ file, module, scenario: { protocol, machines } }: Source): string {
-  if (machines !== undefined) {
-    const programs = pathsOf(machines).map((path) => resolve(module ?? dirname(file), path));
-    const builtIn = Object.values(machines).flatMap((entry) =>
-      'protocol' in entry && !isModulePath(entry.protocol) ? [entry.protocol] : [],
-    );
-    return [...new Set([...programs, ...builtIn])].sort().join();
-  }
-  if (!isModulePath(protocol)) return protocol;
-  const { path, protocol: name = '' } = splitModulePath(protocol);
-  return `${module ?? resolve(dirname(file), path)}#${name}`;
+function programOf(source: Source): string {
+  const { machines } = source.scenario;
+  const files = pathsOf(machines).map((path) =>
+    source.module === undefined ? resolve(dirname(source.file), path) : fileNamed(path, source),
+  );
+  // A file may export several protocols.
+  const names = protocolsOf(machines).map((name) =>
+    isModulePath(name) ? splitModulePath(name).protocol : name,
+  );
+  return [...new Set([...files, ...names])].sort().join();
 }
 
 /** The first pinned seed that fails. A program that cannot even start is reported by whoever sweeps it. */

@@ -8,9 +8,9 @@ import {
   statusOf,
 } from '../../reports/index.ts';
 import { buildFinding, judgeSweep, operationLine } from '../index.ts';
-import { writeWhole } from '../loader/whole-file.ts';
 import { readFailure, saveFailure } from '../load/failure-file.ts';
 import type { Loaded } from '../load/load.ts';
+import { writeWhole } from '../loader/whole-file.ts';
 import { findPointOfNoReturn } from '../runner/point-of-no-return.ts';
 import { withReplies } from '../runner/recorded-services.ts';
 import { withWorkerPool } from '../runner/worker-pool.ts';

@@ -2,8 +2,8 @@
 import { dirname, resolve } from 'node:path';
 import { notShrunkLines, printable, type Result, violationText } from '../../reports/index.ts';
 import type { SeedRequest } from '../index.ts';
-import { seedCommand } from '../runner/findings.ts';
 import type { Loaded } from '../load/load.ts';
+import { seedCommand } from '../runner/findings.ts';
 import { type Listener, type Plan as RunnerPlan, runScenarios, type Target } from '../runner/scenarios.ts';
 import { shellWord } from '../runner/shell.ts';
 import { seedsOf } from '../search/seeds.ts';

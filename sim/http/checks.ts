@@ -1,7 +1,7 @@
 /** What is guaranteed for all programs, whatever they do. */
 import { duration } from '../../protocols/options.ts';
 import { atTheEnd, exposing, failed, passed, type Violation } from '../check/index.ts';
-import type { Check, FinishedRun } from '../index.ts';
+import type { Check, FinishedRun } from '../scenario/content.ts';
 import { grace } from '../scenario/grace.ts';
 import { withOptions } from '../scenario/with-options.ts';
 

@@ -1,133 +1,33 @@
-/**
- * Resolves protocols. The built-in catalogue and the compiler for users' modules are imported on first use, so that
- * commands and workers load only what they need.
- */
-import { readFile } from 'node:fs/promises';
+/** The built-in catalogue, with what a scenario adds. Each part is imported on first use, so that workers load only what they need. */
 import { resolve } from 'node:path';
-import { ModuleError, near } from '../loader/module-error.ts';
-import type { LoadedModule, Plant } from '../loader/modules.ts';
-import type { LoadedProgram } from '../process/process.ts';
-import { type Catalogue, isModulePath, splitModulePath, withModule } from '../scenario/catalogue.ts';
 import type { Programs } from '../scenario/index.ts';
-import type { ProcessHost } from '../world/process-host.ts';
-import type { Servers } from '../runner/job-data.ts';
-import type { RealTime } from './real-time.ts';
+import { unnamed } from '../scenario/machines/spec.ts';
+import { type CatalogueOptions, type Resolved, withProtocol } from './protocols.ts';
 
-export interface Resolved {
-  readonly catalogue: Catalogue;
-  /** The user's module that contains the protocol. */
-  readonly module?: LoadedModule;
-  /** The child processes of a program that cannot be simulated; its runs take real time, and cannot be repeated. */
-  readonly realTime?: RealTime;
-  /** Absent if there are none. */
-  readonly services?: Servers;
-}
-
-interface CatalogueOptions {
-  /** The folder that relative paths start from. Default: the working directory. */
-  readonly from?: string;
-  /** The absolute path of the module, or of the folder of the machines' programs, if it is known. */
-  readonly module?: string | undefined;
-  /** Plants bugs in the module. */
-  readonly plant?: Plant | undefined;
-  /** From a failure file. Their replies take the place of servers that are missing, or have another version. */
-  readonly recorded?: Servers | undefined;
-}
-
-/** `./broadcast.js#maelstrom` is a program for Maelstrom, which exports nothing. */
-const maelstrom = 'maelstrom';
-
-async function maelstromNode(
-  catalogue: Catalogue,
-  name: string,
-  path: string,
-  from: string,
-): Promise<Resolved> {
-  const { maelstromProtocol } = await import('../../scenarios/maelstrom/node.ts');
-  const { start, module, realTime } = await nodeProgram(path, from);
-  const protocol = maelstromProtocol((host, handleLine) => {
-    const onLine = (line: string) => {
-      try {
-        handleLine(line);
-      } catch (error) {
-        // Not thrown, because `console.log` ignores the errors of its stream.
-        (host as ProcessHost).exit(1, undefined, error as Error);
-      }
-    };
-    return start(host as ProcessHost, { argv: [], env: {}, onLine });
-  });
-  const protocols = new Map(catalogue.protocols).set(name, protocol);
-  return {
-    catalogue: { ...catalogue, protocols },
-    module: { ...module, exports: {} },
-    ...(realTime && { realTime }),
-  };
-}
-
-async function nodeProgram(
-  path: string,
-  from: string,
-): Promise<LoadedProgram & { readonly realTime?: RealTime }> {
-  if (!(await isScript(resolve(from, path)))) {
-    const { loadExecutable } = await import('./real-time.ts');
-    return loadExecutable(path, from);
-  }
-  const { loadProgram } = await import('../process/process.ts');
-  return loadProgram(path, from);
-}
-
-/** Whether Node runs the file: because a script says so in its first line, or else because of its name. */
-async function isScript(file: string): Promise<boolean> {
-  const text = await readFile(file, 'latin1').catch(() => '');
-  if (text.startsWith('#!')) return /^#!.*[/ ](node|nodejs|tsx|ts-node)(\s|$)/.test(text.split('\n', 1)[0]!);
-  return /\.[cm]?[jt]s$/.test(file);
-}
+export type { Resolved };
 
 /**
- * Everything that a scenario with this protocol can name.
- * @param programs a name in the built-in catalogue, the path of a module, or machines
- * @throws ModuleError if there is no such module, or it does not contain the protocol
+ * Everything that a scenario with these machines can name.
+ * @throws ModuleError if a module is missing, or does not contain what the scenario expects of it
  */
 export async function loadCatalogue(
-  { protocol, machines, workload, invariants }: Programs,
+  { machines, workload, invariants }: Programs,
   options: CatalogueOptions = {},
 ): Promise<Resolved> {
   const { catalogue } = await import('../../scenarios/catalogue.ts');
-  if (machines !== undefined) {
-    const { loadMachines } = await import('./machines.ts');
-    const folder = resolve(options.module ?? options.from ?? '.');
-    let loaded = await loadMachines(
-      catalogue,
-      machines,
-      folder,
-      (base, name) => withProtocol(base, name, { from: folder }),
-      options.recorded,
-    );
-    if (invariants !== undefined) {
-      const { withInvariants } = await import('./invariant-modules.ts');
-      loaded = { ...loaded, ...(await withInvariants(loaded, Object.values(invariants))) };
-    }
-    if (workload?.run === undefined) return loaded;
-    const { withWorkloadModule } = await import('./workload-module.ts');
-    return { ...loaded, ...(await withWorkloadModule(loaded, workload.run)) };
+  if (machines === undefined) return { catalogue };
+  // The short form needs no simulated process, and its module is loaded as itself, so that bugs can be planted in it.
+  const single = machines[unnamed];
+  if (single?.kind === 'protocol') return withProtocol(catalogue, single.protocol, options);
+  const { loadMachines } = await import('./machines.ts');
+  const folder = resolve(options.module ?? options.from ?? '.');
+  let loaded = await loadMachines(catalogue, machines, folder, options.recorded);
+  if (invariants !== undefined) {
+    const { withInvariants } = await import('./invariant-modules.ts');
+    loaded = { ...loaded, ...(await withInvariants(loaded, Object.values(invariants))) };
   }
-  return withProtocol(catalogue, protocol, options);
-}
-
-/** Adds the module of a protocol, if it has one. */
-async function withProtocol(
-  catalogue: Catalogue,
-  protocol: string | undefined,
-  { from = '.', module: known, plant }: CatalogueOptions,
-): Promise<Resolved> {
-  if (protocol === undefined || !isModulePath(protocol)) return { catalogue };
-  const { path, protocol: part } = splitModulePath(protocol);
-  if (part === maelstrom) return maelstromNode(catalogue, protocol, known ?? path, from);
-  const { loadModule } = await import('../loader/modules.ts');
-  const { perIncarnation } = await import('./incarnations.ts');
-  const module = await loadModule(known ?? path, { from, plant });
-  const added = withModule(catalogue, protocol, perIncarnation(module));
-  if (!added.ok)
-    throw new ModuleError([{ file: near(module.file), code: 'invalid-file', message: added.message }]);
-  return { catalogue: added.catalogue, module };
+  const run = workload?.settings?.run;
+  if (typeof run !== 'string') return loaded;
+  const { withWorkloadModule } = await import('./workload-module.ts');
+  return { ...loaded, ...(await withWorkloadModule(loaded, run)) };
 }

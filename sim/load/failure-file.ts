@@ -12,8 +12,8 @@ import { writeWhole } from '../loader/whole-file.ts';
 import type { Outcome } from '../run/outcome.ts';
 import type { Scenario } from '../scenario/scenario.ts';
 import type { Shrunk } from '../search/shrink/shrink.ts';
-import type { Servers } from '../runner/job-data.ts';
 import { sha256 } from './program-hash.ts';
+import type { Servers } from './server-facts.ts';
 
 export interface Failure {
   /** The version of skerry that wrote it. */
@@ -69,6 +69,7 @@ export class FailureFileError extends Error {
     | 'damaged'
     | 'other'
     | 'newer-version'
+    | 'older-version'
     | 'only-in-test';
   /** What is wrong, without the file name. */
   readonly reason: string;
@@ -89,7 +90,7 @@ export class OnlyInTestError extends FailureFileError {
   }
 }
 
-const schemaNumber = 1;
+const schemaNumber = 2;
 const word = z.string();
 const count = z.number().int().nonnegative();
 
@@ -294,6 +295,11 @@ function parseFailure(text: string, file: string): Failure {
   if (typeof schema === 'number' && schema > schemaNumber) {
     const reason = `it was written by skerry ${writer}, which is newer than this one (${version()})`;
     throw new FailureFileError(file, 'newer-version', `${reason}; update skerry to replay it`);
+  }
+  if (typeof schema === 'number' && schema < schemaNumber) {
+    const reason =
+      'it has a format that this version of skerry no longer reads; run its scenario again to get a new one';
+    throw new FailureFileError(file, 'older-version', reason);
   }
   if (schema === undefined) {
     const reason = 'skerry wrote it, but it is not a failure file: it has no "schema"';

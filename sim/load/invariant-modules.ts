@@ -1,8 +1,8 @@
 /** Loads the functions that a scenario names as `invariants`. */
 import { ModuleError, near } from '../loader/module-error.ts';
 import { loadModule } from '../loader/modules.ts';
-import { splitModulePath } from '../scenario/catalogue.ts';
 import type { DataInvariant } from '../scenario/content.ts';
+import { splitModulePath } from '../scenario/module-path.ts';
 import type { InvariantSpec } from '../scenario/scenario.ts';
 import { joinModules, type WithMachines } from './machines.ts';
 
@@ -18,15 +18,15 @@ export async function withInvariants(
   let { module } = loaded;
   for (const run of new Set(specs.flatMap((spec) => spec.run ?? []))) {
     const { path, protocol: name = 'default' } = splitModulePath(run);
-    const own = await loadModule(path, { from: module.file });
-    if (typeof own.exports[name] !== 'function') {
+    const added = await loadModule(path, { from: module.file });
+    if (typeof added.exports[name] !== 'function') {
       const message = `it exports no function "${name}"`;
       const hint = `write export ${name === 'default' ? 'default function ' : `function ${name}`}({ query }) { … }`;
-      throw new ModuleError([{ file: near(own.file), code: 'invalid-file', message, hint }]);
+      throw new ModuleError([{ file: near(added.file), code: 'invalid-file', message, hint }]);
     }
     // Each run gets variables of its own.
-    invariants.set(run, () => (own.instance?.() ?? own.exports)[name] as DataInvariant);
-    module = joinModules(module, own);
+    invariants.set(run, () => (added.instance?.() ?? added.exports)[name] as DataInvariant);
+    module = joinModules(module, added);
   }
   return { catalogue: { ...loaded.catalogue, invariants }, module };
 }

@@ -2,6 +2,7 @@
 
 import { existsSync } from 'node:fs';
 import { basename, dirname, isAbsolute, join, relative, resolve } from 'node:path';
+import { expandOpenApi } from '../http/openapi/expand.ts';
 import {
   asRegression,
   type Catalogue,
@@ -14,16 +15,17 @@ import {
 } from '../index.ts';
 import { ModuleError } from '../loader/module-error.ts';
 import type { Driver } from '../run/driver.ts';
-import { isModulePath, missingFrom, splitModulePath } from '../scenario/catalogue.ts';
+import { missingFrom } from '../scenario/catalogue.ts';
 import { pathsOf } from '../scenario/machines/section.ts';
+import { unnamed } from '../scenario/machines/spec.ts';
 import type { Issue } from '../scenario/problem.ts';
 import { nothingRequired } from '../scenario/regression.ts';
 import { loadCatalogue, type Resolved } from './catalogue.ts';
 import { readDraft } from './drafts.ts';
 import { type Failure, FailureFileError, OnlyInTestError, readFailure } from './failure-file.ts';
-import type { Servers } from '../runner/job-data.ts';
-import { expandOpenApi } from '../http/openapi/expand.ts';
 import { ownProgramHash, sha256 } from './program-hash.ts';
+import { fileProblem } from './scenario-files.ts';
+import type { Servers } from './server-facts.ts';
 
 /** A scenario, ready to run. */
 export interface Loaded {
@@ -36,7 +38,7 @@ export interface Loaded {
   readonly catalogue: Catalogue;
   /** SHA-256 of the scenario's value, in hexadecimal. */
   readonly hash: string;
-  /** The absolute path of the user's module that contains the protocol, or of the folder of the machines' programs. */
+  /** An absolute path: in the short form that of the protocol's module, and otherwise that of the folder from which files are named. */
   readonly module?: string;
   /** The source files of that module, for failure files. */
   readonly modules: readonly string[];
@@ -58,8 +60,8 @@ export interface Loaded {
   readonly isInMemory?: true;
   /** Its protocol, if that is a value whose variables outside its programs all machines share. */
   readonly sharesVariables?: Protocol;
-  /** Creates the driver that takes the place of the workload in one run: the body of a test. */
-  readonly createDriver?: () => Driver;
+  /** Takes the place of the workload: the body of a test. */
+  readonly driver?: Driver;
 }
 
 /** Whether it is worth searching for a failure: the scenario expects one, and `--set` cannot have removed its cause. */
@@ -87,8 +89,11 @@ export async function loadScenario(
   try {
     if (/\.json$/i.test(file)) return await loadFailureAsScenario(file, set);
     const draft = await readDraft(file);
-    await expandOpenApi(draft, dirname(file));
-    const resolved = await loadCatalogue(programsOf(draft, set), { from: dirname(file), recorded });
+    await expandOpenApi(draft, dirname(file), fileProblem);
+    const resolved = await loadCatalogue(programsOf(draft, (await loadCatalogue({})).catalogue, set), {
+      from: dirname(file),
+      recorded,
+    });
     const parsed = parseDraft(draft, { catalogue: resolved.catalogue, set });
     if (!parsed.ok) return parsed;
     return {
@@ -188,9 +193,13 @@ function homeOf({ scenario: { file, value } }: Failure, failureFile: string): st
   return homes.find(isHome) ?? (program ? undefined : file);
 }
 
-/** The protocol's module, or the program of one machine. Undefined for a built-in protocol. */
-const programPath = ({ protocol, machines = {} }: Scenario): string | undefined =>
-  isModulePath(protocol) ? splitModulePath(protocol).path : pathsOf(machines)[0];
+/** One of the files that the machines run. Undefined if everything is built in. */
+const programPath = ({ machines }: Scenario): string | undefined => pathsOf(machines)[0];
+
+/** The absolute path of a file that a loaded scenario names. */
+export function fileNamed(path: string, { scenario, module }: Pick<Loaded, 'scenario' | 'module'>): string {
+  return unnamed in scenario.machines ? module! : resolve(module!, path);
+}
 
 async function loadFailureAsScenario(file: string, set: readonly string[]): Promise<Loading> {
   if (set.length > 0) {
@@ -212,7 +221,7 @@ export async function createLoaded(
   scenario: Scenario,
   { catalogue, module, realTime, services }: Resolved,
 ): Promise<Loaded> {
-  const own = await ownProgramHash();
+  const builtIn = await ownProgramHash();
   return {
     name,
     file,
@@ -221,7 +230,7 @@ export async function createLoaded(
     hash: sha256(JSON.stringify(scenario)),
     ...(module && { module: module.file }),
     modules: module?.modules ?? [],
-    programHash: module === undefined ? own : sha256(own + module.hash),
+    programHash: module === undefined ? builtIn : sha256(builtIn + module.hash),
     ...(services && { services }),
     ...(realTime && { isRealTime: true }),
   };
@@ -229,7 +238,7 @@ export async function createLoaded(
 
 /** `scenarios/raft/partition.yaml` is `raft/partition`. */
 function nameOf(file: string): string {
-  const own = basename(file).replace(/(\.scenario)?\.[a-z]+$/i, '');
+  const name = basename(file).replace(/(\.scenario)?\.[a-z]+$/i, '');
   const folder = basename(dirname(resolve(file)));
-  return folder === 'scenarios' || folder === '' ? own : `${folder}/${own}`;
+  return folder === 'scenarios' || folder === '' ? name : `${folder}/${name}`;
 }

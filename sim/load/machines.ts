@@ -1,27 +1,22 @@
-/** The entries of `machines` as one protocol. */
-
+/** Loads what the entries of `machines` run. `loadEntry` has a case for each kind of machine. */
 import { dirname, join, relative } from 'node:path';
 import { programClients } from '../../protocols/clients.ts';
 import type { Host } from '../../protocols/host.ts';
-import type { Protocol, Role } from '../../protocols/protocol.ts';
-import { combine, type Part } from '../../protocols/system.ts';
-import type { LoadedModule } from '../loader/modules.ts';
+import type { Role } from '../../protocols/protocol.ts';
 import { clientOn } from '../http/client/on-machine.ts';
-import { loadProgram } from '../process/process.ts';
+import { balancerProgram } from '../http/servers/balancer.ts';
+import { mockProgram } from '../http/servers/mock.ts';
+import type { BalancerSpec, MockSpec } from '../http/servers/notation.ts';
+import type { LoadedModule } from '../loader/modules.ts';
 import type { Catalogue } from '../scenario/catalogue.ts';
-import { readOptions } from '../scenario/options.ts';
-import {
-  type Machines,
-  machinesProtocol,
-  type ProgramSpec,
-  type ProtocolSpec,
-} from '../scenario/scenario.ts';
+import type { MachineSpec, Machines } from '../scenario/machines/spec.ts';
+import { partsOf } from '../scenario/machines/system.ts';
 import type { ProcessHost } from '../world/process-host.ts';
-import type { ServerFacts, Servers } from '../runner/job-data.ts';
 import { perPart } from './part-checks.ts';
 import { sha256 } from './program-hash.ts';
-import { balancerProgram } from '../http/servers/balancer.ts';
-import { standInProgram } from '../http/servers/mock.ts';
+import { loadVersions } from './programs.ts';
+import { withProtocol } from './protocols.ts';
+import type { ServerFacts, Servers } from './server-facts.ts';
 
 type Sources = Pick<LoadedModule, 'file' | 'sources' | 'hash' | 'modules'>;
 
@@ -31,14 +26,56 @@ export interface WithMachines {
   readonly module: LoadedModule;
 }
 
-/** Adds a protocol to a catalogue, if it is in a user's module. */
-type AddProtocol = (
-  catalogue: Catalogue,
-  name: string,
-) => Promise<{ readonly catalogue: Catalogue; readonly module?: Sources }>;
+interface EntryContext {
+  /** With the protocols of the entries before. */
+  readonly catalogue: Catalogue;
+  readonly machines: Machines;
+  /** The absolute path from which files are named. */
+  readonly folder: string;
+  /** What a failure file says about the services. */
+  readonly recorded: Servers;
+  /** The absolute paths of the sources of all entries. It must not be called before they are loaded. */
+  files(): readonly string[];
+}
+
+interface LoadedEntry {
+  /** Protocols are added to the catalogue. Everything else has a role. */
+  readonly catalogue?: Catalogue;
+  /** It gets the entry as a run has it, which may have lost its faults since it was loaded. */
+  readonly role?: (spec: MachineSpec) => Role;
+  readonly modules?: readonly Sources[];
+  readonly server?: ServerFacts;
+}
+
+async function loadEntry(name: string, spec: MachineSpec, context: EntryContext): Promise<LoadedEntry> {
+  switch (spec.kind) {
+    case 'protocol': {
+      const { catalogue, module } = await withProtocol(context.catalogue, spec.protocol, {
+        from: context.folder,
+      });
+      return { catalogue, modules: module === undefined ? [] : [module] };
+    }
+    case 'program': {
+      const { role, modules } = await loadVersions(name, spec, context.folder);
+      return { role: () => role, modules };
+    }
+    case 'service': {
+      const { loadService } = await import('./services.ts');
+      const { role, module, server } = await loadService(name, spec, {
+        ...context,
+        recorded: context.recorded[name],
+      });
+      return { role: () => role, modules: [module], server };
+    }
+    case 'balancer':
+      return { role: (current) => infrastructureRole(name, () => balancerProgram(current as BalancerSpec)) };
+    case 'mock':
+      return { role: (current) => infrastructureRole(name, () => mockProgram(current as MockSpec)) };
+  }
+}
 
 /**
- * Adds the programs and protocols of machines to a catalogue.
+ * Adds what the named entries run to a catalogue.
  * @param folder the absolute path from which their files are named
  * @throws ModuleError a file is missing or has a syntax error
  */
@@ -46,106 +83,34 @@ export async function loadMachines(
   base: Catalogue,
   machines: Machines,
   folder: string,
-  addProtocol: AddProtocol,
   recorded: Servers = {},
 ): Promise<WithMachines & { readonly services?: Servers }> {
   let catalogue = base;
   const sources: Sources[] = [];
-  const services: Sources[] = [];
-  const servers: Record<string, ServerFacts> = {};
-  const parts: Part[] = [];
-  const roles: Record<string, Role> = {};
+  const roles = new Map<string, (spec: MachineSpec) => Role>();
+  const services: Record<string, ServerFacts> = {};
+  const files = () => asOneModule(sources, folder).modules.map((path) => join(folder, path));
   for (const [name, spec] of Object.entries(machines)) {
-    if ('protocol' in spec) {
-      const added = await addProtocol(catalogue, spec.protocol);
-      catalogue = added.catalogue;
-      if (added.module !== undefined) sources.push(added.module);
-      // An unknown name is reported when the scenario is parsed.
-      const protocol = catalogue.protocols.get(spec.protocol);
-      if (protocol !== undefined) parts.push(createPart(name, spec, protocol));
-    } else if ('service' in spec) {
-      const { loadService } = await import('./services.ts');
-      const files = () => asOneModule(sources, folder).modules.map((path) => join(folder, path));
-      const loadProgram = (own: string, program: ProgramSpec) => loadRole(own, program, folder);
-      const { role, module, server } = await loadService(name, spec, {
-        recorded: recorded[name],
-        machines,
-        folder,
-        catalogue,
-        files,
-        loadProgram,
-      });
-      roles[name] = role;
-      servers[name] = server;
-      services.push(module);
-    } else if ('balancer' in spec) roles[name] = sheltered(name, () => balancerProgram(spec));
-    else if ('routes' in spec) roles[name] = sheltered(name, () => standInProgram(spec));
-    else {
-      const current = await loadRole(name, spec, folder);
-      const env = { ...spec.env, ...spec.upgrade?.env };
-      const next = spec.upgrade && (await loadRole(name, { ...spec, ...spec.upgrade, env }, folder));
-      roles[name] = next === undefined ? current.role : upgrading(current.role, next.role);
-      sources.push(current.module, ...(next === undefined ? [] : [next.module]));
-    }
+    const entry = await loadEntry(name, spec, { catalogue, machines, folder, recorded, files });
+    catalogue = entry.catalogue ?? catalogue;
+    sources.push(...(entry.modules ?? []));
+    if (entry.role !== undefined) roles.set(name, entry.role);
+    if (entry.server !== undefined) services[name] = entry.server;
   }
-  const system = combine(parts);
-  const protocol: Protocol = {
-    name: machinesProtocol,
-    about: `Machines: ${Object.keys(machines).join(', ')}.`,
-    options: {},
-    roles: { ...roles, ...system.roles },
-    clients: { ...system.clients, [programClients.name]: clientOn },
-  };
-  const protocols = new Map(catalogue.protocols).set(machinesProtocol, protocol);
+  const parts = partsOf(machines, catalogue);
   const checks =
     parts.length === 0
       ? catalogue.checks
       : new Map([...catalogue.checks].map(([name, check]) => [name, perPart(check, parts)]));
   return {
-    catalogue: { ...catalogue, protocols, checks },
-    module: asOneModule([...sources, ...services], folder),
-    ...(services.length > 0 && { services: servers }),
+    catalogue: { ...catalogue, checks, roles, clients: { [programClients.name]: clientOn } },
+    module: asOneModule(sources, folder),
+    ...(Object.keys(services).length > 0 && { services }),
   };
 }
 
-/** Invalid options and counts are reported when the scenario is parsed. */
-function createPart(name: string, { count = {}, options }: ProtocolSpec, protocol: Protocol): Part {
-  const counts = typeof count === 'number' ? { [Object.keys(protocol.roles)[0]!]: count } : count;
-  return { name, protocol, counts, options: readOptions(options, protocol.options, []).values };
-}
-
-export async function loadRole(name: string, spec: ProgramSpec, folder: string) {
-  const { start, module } = await loadProgram(spec.run, folder);
-  const program = () => (host: Host<never>) =>
-    void start(host as ProcessHost, { argv: spec.args, env: spec.env, ...endingOf(spec) });
-  const role: Role = {
-    prefix: name,
-    isNamed: true,
-    count: spec.count,
-    program,
-    sharesDisk: spec.disk === 'shared',
-  };
-  return { role, module };
-}
-
-/** Each machine runs the next version after its first orderly stop. */
-const upgrading = (current: Role, next: Role): Role => ({
-  ...current,
-  program(options) {
-    let role = current;
-    return (host: Host<never>) => {
-      if (role === next) host.log('runs the new version');
-      void role.program(options)(host);
-      // The last task is the first to run. That of the process never returns.
-      host.onStop(() => {
-        role = next;
-      });
-    };
-  },
-});
-
-/** One machine that random faults leave alone. */
-const sheltered = (name: string, create: () => (host: ProcessHost) => void): Role => ({
+/** A single machine that random faults leave alone. */
+const infrastructureRole = (name: string, create: () => (host: ProcessHost) => void): Role => ({
   prefix: name,
   isNamed: true,
   isSheltered: true,
@@ -153,18 +118,12 @@ const sheltered = (name: string, create: () => (host: ProcessHost) => void): Rol
   program: () => create() as (host: Host<never>) => void,
 });
 
-const endingOf = ({ restartUs, graceUs, mayCrash = false }: ProgramSpec) => ({
-  mayCrash,
-  ...(graceUs !== undefined && { graceMs: graceUs / 1000 }),
-  ...(restartUs !== undefined && { restartMs: restartUs / 1000 }),
-});
-
 /** The module of the machines, with the files and the hash of another one. */
-export function joinModules(module: LoadedModule, own: Sources): LoadedModule {
-  const files = own.modules.map((file) => relative(module.file, join(dirname(own.file), file)));
+export function joinModules(module: LoadedModule, added: Sources): LoadedModule {
+  const files = added.modules.map((file) => relative(module.file, join(dirname(added.file), file)));
   return {
     ...module,
-    hash: sha256(module.hash + own.hash),
+    hash: sha256(module.hash + added.hash),
     modules: [...new Set([...module.modules, ...files])].sort(),
   };
 }
@@ -176,7 +135,7 @@ function asOneModule(sources: readonly Sources[], folder: string): LoadedModule 
   return {
     exports: {},
     file: folder,
-    sources: () => sources.flatMap((one) => one.sources()),
+    sources: () => sources.flatMap((source) => source.sources()),
     hash: sha256(sources.map(({ hash }) => hash).join()),
     modules: [...new Set(files)].sort(),
     mutants: [],

@@ -3,7 +3,6 @@ import { catalogue } from '../../scenarios/catalogue.ts';
 import { ModuleError } from '../loader/module-error.ts';
 import { ServiceError } from '../services/engine.ts';
 import type { JobContext } from '../threads/job.ts';
-import { loadRole } from './machines.ts';
 import { type MigrationJob, type MigrationResult, prepareImage } from './services.ts';
 
 export async function work(
@@ -15,7 +14,6 @@ export async function work(
       folder,
       catalogue,
       heartbeat,
-      loadProgram: (own, program) => loadRole(own, program, folder),
     });
     return { image };
   } catch (error) {

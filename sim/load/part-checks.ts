@@ -57,11 +57,11 @@ export function perPart(check: Check, parts: readonly Part[]): Check {
           const folds = groups.map(() => check.start(options));
           return {
             observe: observer(folds),
-            judge: (healed) =>
+            judge: (healed, times) =>
               together(
                 groups.map((group, index) => {
-                  const own = healed && new Set([...healed].map((id) => group.naming.inner(id) ?? id));
-                  return { group, verdict: folds[index]!.judge(own) };
+                  const inner = healed && new Set([...healed].map((id) => group.naming.inner(id) ?? id));
+                  return { group, verdict: folds[index]!.judge(inner, times) };
                 }),
               ),
             figures: () => Object.assign({}, ...folds.map((fold) => fold.figures?.())),

@@ -7,6 +7,7 @@ const sources = [
   'protocols/',
   'scenarios/',
   'sim/check/',
+  'sim/http/',
   'sim/kernel/',
   'sim/run/',
   'sim/scenario/',

@@ -1,27 +1,20 @@
-/** The services among the entries of `machines`, as roles. Loading one runs its `init`. */
-import { resolve } from 'node:path';
-import { stripVTControlCharacters } from 'node:util';
 import { isMainThread } from 'node:worker_threads';
-import type { Protocol, Role } from '../../protocols/protocol.ts';
-import { type Catalogue, type Outcome, readScenario } from '../index.ts';
-import type { Heartbeat } from '../kernel/heartbeat.ts';
-import { ModuleError, near } from '../loader/module-error.ts';
+import type { Role } from '../../protocols/protocol.ts';
+import type { Catalogue } from '../index.ts';
+import { ModuleError } from '../loader/module-error.ts';
 import type { LoadedModule } from '../loader/modules.ts';
-import type { Driver } from '../run/driver.ts';
+import type { Machines, ProgramSpec, ServiceSpec } from '../scenario/machines/spec.ts';
 import type { Problem } from '../scenario/problem.ts';
-import { type Machines, machinesProtocol, type ProgramSpec } from '../scenario/scenario.ts';
-import type { InitProgram, ServiceSpec } from '../scenario/machines/service.ts';
 import { embeddedEngine } from '../services/embedded/engine.ts';
 import { type Engine, type Image, type Instance, ServiceError } from '../services/engine.ts';
 import { buildImage, type Migration, readSteps, type Script, sharedImage } from '../services/init.ts';
 import { kinds } from '../services/kinds.ts';
-import { type ServicePlan, serviceProgram } from '../services/machine.ts';
 import { createLineFinder } from '../services/origin.ts';
 import { recorded, replaying } from '../services/replies.ts';
-import type { Output } from '../world/process-host.ts';
-import { runGuarded } from './guarded.ts';
-import type { ServerFacts } from '../runner/job-data.ts';
+import { type MigrationContext, migrate, migrator, serviceRole } from './migration.ts';
 import { sha256 } from './program-hash.ts';
+import { loadRole } from './programs.ts';
+import type { ServerFacts } from './server-facts.ts';
 import { performWatched } from './watched.ts';
 
 type Sources = Pick<LoadedModule, 'file' | 'sources' | 'hash' | 'modules'>;
@@ -35,33 +28,22 @@ export interface ServiceContext {
   readonly recorded: ServerFacts | undefined;
   /** The absolute paths of the sources of all programs. It is not called before they are loaded. */
   files(): readonly string[];
-  loadProgram(name: string, spec: ProgramSpec): Promise<{ readonly role: Role; readonly module: Sources }>;
 }
-
-/** What the steps of `init` need. */
-type InitContext = Pick<ServiceContext, 'folder' | 'catalogue' | 'loadProgram'> & {
-  readonly heartbeat?: Heartbeat;
-};
-
-/** The machine of a migration program. */
-const migrator = 'skerry-init';
-const migrationTimeMax = '10m';
-const linesShown = 5;
 
 /** @throws ModuleError the server is missing, or `init` has failed */
 export async function loadService(
   name: string,
-  own: ServiceSpec,
+  entry: ServiceSpec,
   context: ServiceContext,
 ): Promise<{ readonly role: Role; readonly module: Sources; readonly server: ServerFacts }> {
-  const primaryName = own.replicaOf ?? name;
+  const primaryName = entry.replicaOf ?? name;
   const primary = context.machines[primaryName] as ServiceSpec;
-  const spec = { ...primary, ...own, settings: { ...primary.settings, ...own.settings } };
+  const spec = { ...primary, ...entry, settings: { ...primary.settings, ...entry.settings } };
   try {
     const steps = await loadSteps(primaryName, primary, context);
     const hash = sha256(JSON.stringify([primary, steps.map((step) => step.hash)]));
     const { server, instantiate } = await findServer({ spec, primaryName, primary, steps, hash }, context);
-    const role = roleOf(name, {
+    const role = serviceRole(name, {
       ...kinds[spec.service],
       spec,
       findLine: createLineFinder(context.files, spec.service),
@@ -149,7 +131,11 @@ async function prepareInWorker(job: MigrationJob): Promise<Image> {
 }
 
 /** Runs the `init` of a primary in this thread. */
-export async function prepareImage(name: string, spec: ServiceSpec, context: InitContext): Promise<Image> {
+export async function prepareImage(
+  name: string,
+  spec: ServiceSpec,
+  context: MigrationContext,
+): Promise<Image> {
   const engine = await findEngine(spec, context.folder);
   const tasks = (await loadSteps(name, spec, context)).map(({ task }) => task(engine));
   return buildImage(engine, kinds[spec.service].dialect, spec, tasks);
@@ -169,14 +155,7 @@ async function findEngine(spec: ServiceSpec, folder: string): Promise<Engine> {
   }
 }
 
-const roleOf = (name: string, plan: ServicePlan): Role => ({
-  prefix: name,
-  isNamed: true,
-  count: 1,
-  program: () => serviceProgram(plan),
-});
-
-async function loadSteps(name: string, spec: ServiceSpec, context: InitContext) {
+async function loadSteps(name: string, spec: ServiceSpec, context: MigrationContext) {
   const { dialect } = kinds[spec.service];
   const steps: Step[] = [];
   for (const step of readSteps(spec, dialect, context.folder)) {
@@ -185,127 +164,14 @@ async function loadSteps(name: string, spec: ServiceSpec, context: InitContext) 
       continue;
     }
     const env = { ...dialect.environment(name, spec), ...step.env };
-    const { role, module } = await context.loadProgram(migrator, { ...step, env, count: 1, disk: 'own' });
+    const program: ProgramSpec = { kind: 'program', ...step, env, count: 1, disk: 'own' };
+    const { role, module } = await loadRole(migrator, program, context.folder);
     const seed = String(steps.length + 1);
     const task =
       (engine: Engine): Migration =>
-      (image, own) =>
-        migrate({ name, engine, spec: own, step, role, seed }, image, context);
+      (image, current) =>
+        migrate({ name, engine, spec: current, program, role, seed }, image, context);
     steps.push({ task, hash: module.hash });
   }
   return steps;
-}
-
-interface MigrationRun {
-  readonly name: string;
-  readonly spec: ServiceSpec;
-  readonly engine: Engine;
-  readonly step: InitProgram;
-  readonly role: Role;
-  readonly seed: string;
-}
-
-/** Runs the program in a small simulation without faults. So its result is the same each time, and it can reach no real database. */
-async function migrate(run: MigrationRun, image: Image, context: InitContext): Promise<Image> {
-  const { name, engine, spec, step, role, seed } = run;
-  const { dialect } = kinds[spec.service];
-  // Of the last attempt: a run may start again.
-  let instance: Instance | undefined;
-  const instantiate = () => {
-    instance = engine.instantiate(image, spec);
-    return instance;
-  };
-  const service = roleOf(name, { spec, dialect, instantiate });
-  const protocol: Protocol = {
-    name: machinesProtocol,
-    about: 'A migration.',
-    options: {},
-    roles: { [name]: service, [migrator]: role },
-    clients: {},
-  };
-  const catalogue = { ...context.catalogue, protocols: new Map([[machinesProtocol, protocol]]) };
-  const machines = { [name]: { service: spec.service }, [migrator]: step.run };
-  const written = {
-    schema: 1,
-    name: 'init',
-    machines,
-    duration: migrationTimeMax,
-    workload: { type: 'none', clients: 1 },
-    checks: [],
-  };
-  const parsed = readScenario(written, { file: 'init', catalogue });
-  if (!parsed.ok) throw new ModuleError(parsed.problems);
-  let output: Output | undefined;
-  let result = image;
-  const driver = () =>
-    untilExit(
-      name,
-      (own) => (output = own),
-      () => (result = instance!.snapshot()),
-    );
-  const outcome = await runGuarded(
-    parsed.scenario,
-    seed,
-    catalogue,
-    () => ({
-      driver: driver(),
-      record: 'full',
-    }),
-    context.heartbeat,
-  );
-  const reason = failureOf(outcome, (output?.stderr.length ?? 0) > 0);
-  if (reason === undefined) return result;
-  const lines = (output?.stderr.length ? output.stderr : (output?.stdout ?? []))
-    .map(stripVTControlCharacters)
-    .filter((line) => /\w/.test(line))
-    .slice(0, linesShown);
-  const printed = lines.length === 0 ? '' : `. It printed: ${lines.map((line) => line.trim()).join(' | ')}`;
-  const message = `"init" has failed: ${reason}${printed}`;
-  throw new ModuleError([{ file: near(resolve(context.folder, step.run)), code: 'invalid-file', message }]);
-}
-
-/** Waits for the migration to exit, shuts the service down, and ends the run. */
-function untilExit(service: string, onOutput: (output: Output) => unknown, onStopped: () => unknown): Driver {
-  let hasExited = false;
-  return {
-    start(host, { world, end }) {
-      const machine = world.machine(migrator);
-      onOutput(machine.output);
-      const check = () => {
-        hasExited = machine.boots > 0 && !machine.up;
-        if (hasExited)
-          void world
-            .machine(service)
-            .stop()
-            .then(onStopped)
-            .then(() => end());
-        else host.clock.after(100, check);
-      };
-      check();
-    },
-    clientBooted() {},
-    unfinished: () =>
-      hasExited
-        ? undefined
-        : `it did not exit within ${migrationTimeMax} of virtual time; it must close its connections`,
-  };
-}
-
-/** @param hasExplained whether the program has printed an error. Its status then says the rest */
-function failureOf(
-  { verdict, violations, reasons, unsupported, nondeterminismSource, record }: Outcome,
-  hasExplained: boolean,
-): string | undefined {
-  if (unsupported !== undefined)
-    return `it needs ${unsupported.capability}, which is not simulated; ${unsupported.instead}`;
-  if (nondeterminismSource !== undefined)
-    return `it used ${nondeterminismSource.what}, which the simulator does not control`;
-  const exit = record?.trace.find((event) => event.type === 'halt');
-  const status = exit?.type === 'halt' && exit.code !== 0 ? `it exited with status ${exit.code}` : undefined;
-  const [reason] = reasons;
-  if (verdict === 'passed' || (hasExplained && status !== undefined)) return status;
-  return (
-    violations[0]?.message ??
-    (reason && 'text' in reason ? reason.text : 'it has exceeded the limits of a run')
-  );
 }

@@ -14,21 +14,21 @@ export async function withWorkloadModule(
   { catalogue, module }: WithMachines,
   path: string,
 ): Promise<WithMachines> {
-  const own = await loadModule(path, { from: module.file, wanted: ['default'] });
+  const functions = await loadModule(path, { from: module.file, wanted: ['default'] });
   const wrong = ['default', 'setup', 'login'].find(
-    (name) => name in own.exports && typeof own.exports[name] !== 'function',
+    (name) => name in functions.exports && typeof functions.exports[name] !== 'function',
   );
   if (wrong !== undefined) {
     const message = `its export "${wrong}" is not a function`;
     const hint = 'write export default async function ({ fetch }) { … }';
-    throw new ModuleError([{ file: near(own.file), code: 'invalid-file', message, hint }]);
+    throw new ModuleError([{ file: near(functions.file), code: 'invalid-file', message, hint }]);
   }
-  // Each run gets variables of its own.
+  // Each run gets variables of its functions.
   const workload = createHttpWorkload(
-    () => (own.instance?.() ?? own.exports) as unknown as WorkloadFunctions,
+    () => (functions.instance?.() ?? functions.exports) as unknown as WorkloadFunctions,
   );
   return {
     catalogue: { ...catalogue, workloads: new Map(catalogue.workloads).set(workload.name, workload) },
-    module: joinModules(module, own),
+    module: joinModules(module, functions),
   };
 }

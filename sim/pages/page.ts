@@ -16,17 +16,11 @@ import type { PageData, PageHistory, PageRun, PageSweep } from '../../reports/pa
 import { fitted, slimmed } from '../../reports/page/excerpt.ts';
 import type { CourseEntry, Lesson } from '../../reports/page/lesson/lesson.ts';
 import { catalogue as builtIn } from '../../scenarios/catalogue.ts';
-import {
-  formatScenario,
-  hostsOf,
-  type Protocol,
-  type Scenario,
-  type Sweep,
-  splitModulePath,
-} from '../index.ts';
+import { formatScenario, hostsOf, type Scenario, type Sweep, type System, systemOf } from '../index.ts';
 import { version } from '../installation.ts';
-import { countsOf } from '../scenario/alternatives.ts';
 import type { Loaded } from '../load/load.ts';
+import { countsOf } from '../scenario/alternatives.ts';
+import { hasQuorum, protocolsOf, runsProcesses } from '../scenario/machines/spec.ts';
 import { bundleSimulator, type PageSimulator, pageText } from './page-simulator.ts';
 
 /** More seeds are not drawn one by one. */
@@ -117,14 +111,15 @@ export function setupOf({
   scenario,
   catalogue,
 }: Pick<Loaded, 'name' | 'scenario' | 'catalogue'>): PageSetup {
+  const system = systemOf(scenario, catalogue);
   const workload = catalogue.workloads.get(scenario.workload.type);
   const checks = scenario.checks.flatMap((check) => catalogue.checks.get(check.name) ?? []);
   return {
     name,
     scenario,
     seed: scenario.seeds[0] ?? '1',
-    system: catalogue.protocols.get(scenario.protocol)?.about ?? '',
-    roles: rolesIn(scenario, catalogue.protocols.get(scenario.protocol)),
+    system: system.about,
+    roles: rolesIn(scenario, system),
     operations: (workload?.performer && workload.operations) ?? [],
     guarantees: Object.fromEntries(
       checks
@@ -135,21 +130,18 @@ export function setupOf({
 }
 
 /** Includes the servers that only some seeds have. */
-function rolesIn(
-  { nodes: given, machines, open = [] }: Scenario,
-  protocol: Protocol | undefined,
-): PageSetup['roles'] {
-  const roles = Object.entries(protocol?.roles ?? {});
-  if (protocol === undefined || roles.length < 2 || machines !== undefined) return {};
+function rolesIn({ nodes: given, machines, open = [] }: Scenario, system: System): PageSetup['roles'] {
+  const roles = Object.entries(system.roles);
+  if (roles.length < 2 || !hasQuorum(machines)) return {};
   const nodes = Object.fromEntries(
     roles.map(([name, role]) => [
       name,
       Math.max(given[name] ?? role.count, ...(open.includes(`nodes.${name}`) ? countsOf(role) : [])),
     ]),
   );
-  const named = hostsOf(protocol, { nodes }).servers.map(({ id, role }) => [
+  const named = hostsOf(system, { nodes }).servers.map(({ id, role }) => [
     id,
-    roles.find(([, own]) => own === role)![0],
+    roles.find(([, other]) => other === role)![0],
   ]);
   return Object.fromEntries(named.filter(([, name]) => name !== 'node'));
 }
@@ -175,12 +167,14 @@ function pageWith(simulator: PageSimulator, data: Omit<PageData, 'version'>): st
 
 /** A simulator that can run these scenarios. */
 async function simulatorOf(loaded: readonly Loaded[]): Promise<PageSimulator> {
-  const isProgram = ({ scenario: { machines, protocol } }: Loaded) =>
-    machines !== undefined || splitModulePath(protocol).protocol === 'maelstrom';
+  // The clients that loading adds for named entries use Node's sockets.
+  const needsNode = ({ scenario, catalogue }: Loaded) =>
+    runsProcesses(scenario.machines) || catalogue.clients !== undefined;
   if (loaded.some(({ isInMemory }) => isInMemory)) return { obstacle: 'only its test can run it' };
-  if (loaded.some(isProgram)) return { obstacle: 'its programs need Node' };
+  if (loaded.some(needsNode)) return { obstacle: 'its programs need Node' };
   const names = loaded.flatMap(({ scenario, catalogue: { workloads } }) => [
-    ...[scenario.protocol, scenario.workload.type],
+    ...protocolsOf(scenario.machines),
+    scenario.workload.type,
     ...scenario.checks.map(({ name }) => name),
     // Workloads of users' modules may refer to anything that is built in.
     ...[...workloads.values()]
@@ -188,7 +182,7 @@ async function simulatorOf(loaded: readonly Loaded[]): Promise<PageSimulator> {
       .flatMap(({ model = '', checks }) => [model, ...checks]),
   ]);
   const modules = loaded.flatMap(({ scenario, module }): [string, string][] =>
-    module === undefined ? [] : [[scenario.protocol, module]],
+    module === undefined ? [] : protocolsOf(scenario.machines).map((name) => [name, module]),
   );
   return bundleSimulator(names, new Map(modules));
 }

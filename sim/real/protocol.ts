@@ -1,8 +1,11 @@
 /** Protocols and their options as command-line arguments. */
+
 import { type Catalogue, hintFor, type OptionTable, type OptionValues, type Protocol } from '../index.ts';
-import { ModuleError } from '../loader/module-error.ts';
 import { loadCatalogue } from '../load/catalogue.ts';
 import { loadScenario } from '../load/load.ts';
+import { ModuleError } from '../loader/module-error.ts';
+import { shortForm, systemName, unnamed } from '../scenario/machines/spec.ts';
+import { systemOf } from '../scenario/machines/system.ts';
 import { readOptions } from '../scenario/options.ts';
 
 /** A protocol, with the catalogue that includes its module. */
@@ -29,7 +32,7 @@ export async function chooseProtocol(
   name: string,
 ): Promise<{ readonly ok: true; readonly chosen: Chosen } | Wrong> {
   if (/\.ya?ml$/.test(name)) return chooseSystem(name);
-  const { catalogue } = await loadCatalogue({ protocol: name });
+  const { catalogue } = await loadCatalogue({ machines: shortForm(name) });
   const protocol = catalogue.protocols.get(name);
   if (protocol !== undefined) return { ok: true, chosen: { name, protocol, catalogue } };
   const hint = hintFor(name, [...catalogue.protocols.keys()]);
@@ -40,21 +43,21 @@ async function chooseSystem(file: string): ReturnType<typeof chooseProtocol> {
   const loading = await loadScenario(file);
   if (!loading.ok) throw new ModuleError(loading.problems);
   const { catalogue, scenario } = loading.loaded;
-  if (scenario.machines === undefined) {
+  if (unnamed in scenario.machines) {
     return {
       ok: false,
       message: `${file} has a single protocol`,
-      hint: `name that one: ${scenario.protocol}`,
+      hint: `name that one: ${systemName(scenario.machines)}`,
     };
   }
-  const other = Object.entries(scenario.machines).find(([, entry]) => !('protocol' in entry));
+  const other = Object.entries(scenario.machines).find(([, { kind }]) => kind !== 'protocol');
   if (other !== undefined) {
     const hint = 'only protocols can be served; start other machines as you would in production';
     return { ok: false, message: `"${other[0]}" in ${file} is not a protocol`, hint };
   }
   return {
     ok: true,
-    chosen: { name: file, protocol: catalogue.protocols.get(scenario.protocol)!, catalogue },
+    chosen: { name: file, protocol: systemOf(scenario, catalogue), catalogue },
   };
 }
 

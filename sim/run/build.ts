@@ -1,17 +1,19 @@
 /** Builds the parts of a run, and connects them. */
-import type { AnyProgram } from '../../protocols/host.ts';
-import type { Protocol } from '../../protocols/protocol.ts';
+import type { AnyProgram, Host } from '../../protocols/host.ts';
 import type { Violation } from '../check/index.ts';
 import { Choices, type ChoicesOptions } from '../kernel/choices.ts';
 import { limitsDefault } from '../kernel/loop.ts';
 import { type Catalogue, entryOf } from '../scenario/catalogue.ts';
 import type { FinishedRun } from '../scenario/content.ts';
 import { drawSettings } from '../scenario/draws.ts';
-import { changesMembers, hostsOf, operatorId } from '../scenario/hosts.ts';
+import { changesMembers, hostsOf, operatorId, testHostId } from '../scenario/hosts.ts';
 import type { Scenario } from '../scenario/index.ts';
-import { ownModel } from '../scenario/serial.ts';
+import type { Machines } from '../scenario/machines/spec.ts';
+import { type System, systemOf } from '../scenario/machines/system.ts';
+import { selfModel } from '../scenario/serial.ts';
 import { type ChosenSetting, chooseSettings, withSettings } from '../scenario/settings.ts';
 import { type Timescales, withTimeToRecover } from '../scenario/timescales.ts';
+import { workloadOf } from '../scenario/workload-model.ts';
 import type { TraceEvent } from '../world/events.ts';
 import { Faults } from '../world/faults/faults.ts';
 import { Nemesis } from '../world/faults/nemesis.ts';
@@ -22,24 +24,23 @@ import { World, type WorldMachine, type WorldObserver, type WorldSpec } from '..
 import { Assertions, uncaughtViolation } from './assertions.ts';
 import { createFaultTimeline } from './availability.ts';
 import { CheckRunner } from './check-runner.ts';
-import { Clients, type Conductor } from './drivers/clients.ts';
 import { DataInvariants } from './data-invariants.ts';
+import type { ActiveDriver, Driver, DriverContext } from './driver.ts';
+import { scriptDriver } from './drivers/script.ts';
+import { workloadDriver } from './drivers/workload.ts';
 import { Phases } from './phases.ts';
-import { ReadBack } from './drivers/read-back.ts';
 import { Recorder } from './recorder.ts';
 import { Recording } from './recording.ts';
 import { Recovery } from './recovery.ts';
-import type { Seed, Stage } from './strategy.ts';
-import { type Driver, type DriverContext, driverHosts } from './driver.ts';
+import type { Seed } from './strategy.ts';
 
 export interface BuildOptions {
   /** `full` adds `Outcome.record`. It does not change the run. */
   readonly record?: 'lean' | 'full';
   /** Takes random choices from a tape. It has precedence over the changes that the seed names. */
   readonly replay?: ChoicesOptions['replay'];
-  /** Controls the run in place of the workload. The run ends when the driver ends it, or after the safety phase. */
+  /** Default: the script of the scenario if it has one, and otherwise its workload. */
   readonly driver?: Driver;
-  readonly conductor?: Conductor;
   /** Without them, the times that the scenario leaves open keep their defaults. */
   readonly timescales?: Timescales | undefined;
   /** Is called with each event of a recorded run when it happens. */
@@ -47,31 +48,25 @@ export interface BuildOptions {
 }
 
 /** The parts of a run. */
-export interface Run extends Stage {
-  readonly catalogue: Catalogue;
-  readonly driver: Driver | undefined;
-  /** Undefined if there is a driver. */
-  readonly clients: Clients | undefined;
+export interface Run extends DriverContext {
+  readonly driver: Driver;
+  readonly driving: ActiveDriver;
   readonly script: Script;
-  readonly recovery: Recovery;
-  /** Undefined if there is a driver. */
-  readonly readBack: ReadBack | undefined;
   readonly checks: CheckRunner;
   readonly assertions: Assertions;
   readonly invariants: DataInvariants;
-  readonly recorder: Recorder;
   readonly recording: Recording | undefined;
 }
 
 /** Every machine is about to boot, and no fault is scheduled yet. */
 export function buildRun(given: Scenario, seed: Seed, catalogue: Catalogue, options: BuildOptions): Run {
-  const { record, replay, driver, conductor, watchTrace } = options;
+  const { record, replay, driver = driverOf(given), watchTrace } = options;
   const choices = createChoices(seed, { record: record === 'full', ...(replay && { replay }) });
   const settings = settingsOf(given, seed, catalogue, options, choices);
-  const protocol = entryOf('protocol', catalogue.protocols, given.protocol);
+  const system = systemOf(given, catalogue);
   const drawn = withSettings(given, settings);
   const scenario = options.timescales
-    ? withTimeToRecover(drawn, given, options.timescales, protocol.options)
+    ? withTimeToRecover(drawn, given, options.timescales, system.options)
     : drawn;
 
   const checks = new CheckRunner(scenario, catalogue);
@@ -99,57 +94,50 @@ export function buildRun(given: Scenario, seed: Seed, catalogue: Catalogue, opti
     }),
   };
 
-  const driverContext = (): DriverContext => ({
-    seed: seed.text,
-    protocol,
-    options: scenario.options,
-    world,
-    faults,
-    session: (host) => recorder.session(host),
-    history: () => recorder.history(),
-    verdictOf: (check) => checks.verdictOf(check, finishedRun(run)),
-    end,
-  });
-  let clients: Clients | undefined;
-  const { machines, membership } = createMachines(scenario, protocol, (ids, servers) => {
-    if (driver !== undefined) return driverHosts(driver, ids, driverContext);
-    clients = new Clients({ scenario, catalogue, protocol, servers, recorder, conductor, run: () => run });
-    const { program } = clients;
-    return ids.map((id) => ({ id, program, role: 'client' }));
-  });
-  const world: World = World.build(worldSpec(scenario, protocol), machines, choices, observer, membership);
+  let driving: ActiveDriver | undefined;
+  const { machines, membership } = createMachines(scenario, system, driver, (host: Host<never>) =>
+    driving!.boot(host),
+  );
+  const world: World = World.build(worldSpec(scenario), machines, choices, observer, membership);
   checks.watchMessages(world);
   const faults = new Faults(world, new Set(scenario.without));
-  faults.areHeld = clients?.setUpFailure !== undefined;
   // V8 creates a function in the old generation if it is assigned to a property right away, and there it would keep the whole run alive.
-  const disturbedUntilUs = () => (faults.areHeld || conductor !== undefined ? 0 : scenario.durationUs);
+  const disturbedUntilUs = () => (faults.areHeld ? 0 : scenario.durationUs);
   world.disturbances.untilUs = disturbedUntilUs;
   const nemesis = scenario.nemesis && new Nemesis(world, faults, scenario.nemesis, scenario.durationUs);
-  const stage: Stage = {
+  const verdictOf = (check: string) => checks.verdictOf(check, finishedRun(run));
+  const context: DriverContext = {
     scenario,
     settings,
     seed,
+    catalogue,
+    system,
+    workload: workloadOf(scenario.workload, catalogue),
     world,
     faults,
     nemesis,
     phases: new Phases(world, nemesis, scenario),
+    recovery: new Recovery(world, faults, scenario),
+    recorder,
+    verdictOf,
+    end,
   };
+  driving = driver.start(context);
   const run: Run = {
-    catalogue,
     driver,
-    clients,
+    driving,
     script: new Script(world, faults, scenario.faults, scenario.durationUs),
-    recovery: new Recovery(world, faults, scenario.core),
-    readBack: clients && new ReadBack(stage, clients, recorder),
     checks,
     invariants: new DataInvariants(scenario, catalogue, world),
     assertions: new Assertions(world, end),
-    recorder,
     recording,
-    ...stage,
+    ...context,
   };
   return run;
 }
+
+const driverOf = ({ workload: { script } }: Scenario): Driver =>
+  script === undefined ? workloadDriver : scriptDriver(script);
 
 /** What a seed draws or chooses in place of the scenario's values. The numbers of machines do not depend on `options.timescales`. */
 export function settingsOf(
@@ -168,7 +156,7 @@ export function settingsOf(
 
 /** The body of a test counts on the machines and the timing that it has asked for. */
 export const drawsSettings = ({ strategy }: Seed, { driver }: BuildOptions): boolean =>
-  driver === undefined && strategy.keepsDefaults !== true;
+  driver?.controlsRun !== true && strategy.keepsDefaults !== true;
 
 /** The random choices of a run. */
 const createChoices = (seed: Seed, options?: ChoicesOptions): Choices =>
@@ -176,23 +164,24 @@ const createChoices = (seed: Seed, options?: ChoicesOptions): Choices =>
 
 /** The run so far, as checks see it. */
 export function finishedRun(run: Run): FinishedRun {
-  const { durationUs, recoveryUs, workload } = run.scenario;
-  const { workloads, models } = run.catalogue;
+  const { scenario, workload, catalogue } = run;
+  const { durationUs, recoveryUs } = scenario;
   const { core, phaseUs } = run.recovery;
-  const { model = entryOf('workload', workloads, workload.type).model } = workload;
+  const { model } = workload;
   const { faults, endUs } = createFaultTimeline(run.faults.started, run.world.nowUs);
+  const { concurrentRun, restartUs } = run.driving.report();
   return {
-    isScripted: workload.script !== undefined || run.driver !== undefined,
-    isComparedSerially: run.clients?.finalReads !== undefined,
+    isScripted: run.driver.isScripted,
+    hasFinalState: concurrentRun !== undefined,
     history: run.recorder.history(),
     faultTimeline: { faults: [...faults, ...run.world.disturbances.periods], endUs },
     shutdowns: run.world.machines.some(({ shutdowns }) => shutdowns.length > 0) ? shutdownsOf(run) : [],
-    workload: run.clients?.workload,
-    model: model === undefined || model === ownModel ? undefined : entryOf('model', models, model),
+    workload,
+    model: model === undefined || model === selfModel ? undefined : entryOf('model', catalogue.models, model),
     ...(core && { healed: new Set(core.map(({ id }) => id)) }),
     recoveryUs: phaseUs,
     hasRecovered: run.recovery.hasEndedEarly,
-    restartUs: run.readBack?.restartUs,
+    restartUs,
     plannedEndUs: Math.max((phaseUs?.from ?? 0) + recoveryUs, durationUs + recoveryUs),
   };
 }
@@ -208,7 +197,7 @@ function shutdownsOf({ world, faults }: Run): FinishedRun['shutdowns'] {
   return world.machines
     .flatMap(({ shutdowns }) => shutdowns)
     .map((shutdown) => ({ ...shutdown, isDisturbed: firstUs <= shutdown.toUs }))
-    .sort((one, other) => one.toUs - other.toUs);
+    .sort((left, right) => left.toUs - right.toUs);
 }
 
 /** Operations also go into the fingerprint and the trace. */
@@ -226,14 +215,15 @@ const createRecorder = (world: () => World): Recorder =>
     },
   );
 
-/** The servers, the clients, and the operator that changes the members. */
+/** The servers, the clients, the machine of the driver, and the operator that changes the members. */
 function createMachines(
   scenario: Scenario,
-  protocol: Protocol,
-  createClients: (clients: readonly string[], servers: readonly string[]) => WorldMachine[],
+  system: System,
+  { hasMachine }: Driver,
+  driven: AnyProgram,
 ): { readonly machines: WorldMachine[]; readonly membership?: Membership } {
   const { nodes, spares, options, workload } = scenario;
-  const { servers, clients } = hostsOf(protocol, { nodes, spares, clients: workload.clients });
+  const { servers, clients } = hostsOf(system, { nodes, spares, clients: workload.clients });
   const ids = servers.map(({ id }) => id);
   const all = servers.map(
     ({ id, role, isSpare }): WorldMachine => ({
@@ -243,27 +233,25 @@ function createMachines(
       ...(role.sharesDisk === true && { sharesDisk: true }),
     }),
   );
-  const machines = [
+  const machines: WorldMachine[] = [
     ...all.filter(({ role }) => role !== 'operator'),
-    ...createClients(clients, ids),
+    ...clients.map((id) => ({ id, program: driven, role: 'client' as const })),
+    ...(hasMachine ? [{ id: testHostId, program: driven, role: 'operator' as const }] : []),
     ...all.filter(({ role }) => role === 'operator'),
   ];
   if (!changesMembers(scenario)) return { machines };
-  const connect = protocol.clients.learners ?? protocol.clients.members;
-  if (connect === undefined) throw new TypeError(`${protocol.name} does not support membership changes`);
+  const connect = system.clients.learners ?? system.clients.members;
+  if (connect === undefined) throw new TypeError(`${system.name} does not support membership changes`);
   const membership = new Membership(servers.filter(({ isSpare }) => !isSpare).map(({ id }) => id));
   const program: AnyProgram = membership.program((host) => connect(host, ids, options as never));
   return { machines: [...machines, { id: operatorId, program, role: 'operator' }], membership };
 }
 
-const sitesByProtocol = new WeakMap<Protocol, HandlerSites>();
+const sitesByMachines = new WeakMap<Machines, HandlerSites>();
 
-function worldSpec(
-  { network, clocks, disk, ties, buggify, limits }: Scenario,
-  protocol: Protocol,
-): WorldSpec {
-  const handlerSites = sitesByProtocol.get(protocol) ?? new HandlerSites();
-  sitesByProtocol.set(protocol, handlerSites);
+function worldSpec({ machines, network, clocks, disk, ties, buggify, limits }: Scenario): WorldSpec {
+  const handlerSites = sitesByMachines.get(machines) ?? new HandlerSites();
+  sitesByMachines.set(machines, handlerSites);
   const spec = {
     network,
     clocks,

@@ -1,9 +1,11 @@
 /** Evaluates the `invariants` of a scenario: queries and functions about the data of its services. */
+
 import type { Violation } from '../check/index.ts';
 import type { Catalogue } from '../scenario/catalogue.ts';
 import type { Data, DataInvariant } from '../scenario/content.ts';
 import type { Scenario } from '../scenario/index.ts';
 import { postgresPrimaries } from '../scenario/invariants.ts';
+import { machineKindOf } from '../scenario/machines/section.ts';
 import type { InvariantSpec } from '../scenario/scenario.ts';
 import type { Machine } from '../world/machine.ts';
 import type { World } from '../world/world.ts';
@@ -64,7 +66,7 @@ export class DataInvariants {
   /** To be called after each turn of a machine. Returns the violation of an invariant that must always hold. */
   observe(machine: Machine): Violation | undefined {
     if (this.#all.length === 0 || machine.incarnation?.alive !== true) return undefined;
-    if (!(machine.service?.isAvailable ?? this.#isStandIn(machine.id))) return undefined;
+    if (!(machine.service?.isAvailable ?? this.#recordsCalls(machine.id))) return undefined;
     for (const watched of this.#all) {
       const { when, sql } = watched.spec;
       if (when !== 'always' || (sql !== undefined && this.#serviceOf(watched.spec) !== machine.id)) continue;
@@ -154,7 +156,7 @@ export class DataInvariants {
         }
       },
       calls: (name) => {
-        if (!this.#isStandIn(name)) return refuse(`there is no stand-in "${name}"`, true);
+        if (!this.#recordsCalls(name)) return refuse(`there is no mock "${name}"`, true);
         hosts.add(name);
         const state = world.machine(name).state() as { effects: object } | undefined;
         return state === undefined ? refuse(`${name} is down`, false) : JSON.parse(toJson(state.effects));
@@ -173,11 +175,12 @@ export class DataInvariants {
   }
 
   #serviceOf({ service }: InvariantSpec): string {
-    return service ?? postgresPrimaries(this.#scenario.machines!)[0]!;
+    return service ?? postgresPrimaries(this.#scenario.machines)[0]!;
   }
 
-  #isStandIn(id: string): boolean {
-    return 'routes' in (this.#scenario.machines?.[id] ?? {});
+  #recordsCalls(id: string): boolean {
+    const spec = this.#scenario.machines[id];
+    return spec !== undefined && machineKindOf(spec, this.#catalogue).recordsCalls === true;
   }
 }
 

@@ -1,52 +1,67 @@
-/** A driver controls a run in place of a workload. It has its own machine, which no fault affects. */
-import type { AnyProgram, Host, HostId } from '../../protocols/host.ts';
-import type { OptionValues } from '../../protocols/options.ts';
-import type { Protocol } from '../../protocols/protocol.ts';
-import type { History, Verdict, Violation } from '../check/index.ts';
-import { testHostId } from '../scenario/hosts.ts';
-import type { Session } from '../scenario/session.ts';
-import type { Faults } from '../world/faults/faults.ts';
-import type { World, WorldMachine } from '../world/world.ts';
+/** A driver tells the clients of a run what to do. `drivers/` has those for workloads, scripts, test bodies and serial runs. */
+import type { AnyProgram } from '../../protocols/host.ts';
+import type { ConcurrentRun, Verdict, Violation } from '../check/index.ts';
+import type { Catalogue } from '../scenario/catalogue.ts';
+import type { ConfiguredWorkload, SetUpFailure } from '../scenario/content.ts';
+import type { System } from '../scenario/machines/system.ts';
+import type { ReadBackRecord } from './outcome.ts';
+import type { Recorder } from './recorder.ts';
+import type { Recovery } from './recovery.ts';
+import type { Stage } from './strategy.ts';
 
 /** The check that a run violates if its driver fails or does not finish. */
 export const testCheck = 'test';
 
+/** It keeps nothing of a run, so it can drive any number of them. */
 export interface Driver {
-  /** Called when the driver's machine boots. */
-  start(host: Host<never>, context: DriverContext): void;
-  /** Called whenever a client boots. */
-  clientBooted(host: Host<never>): void;
-  /** Why the driver has not finished; undefined if it has. */
-  unfinished(): string | undefined;
+  /**
+   * Whether the driver decides what happens and when the run ends. Such a run keeps the machines and the timing that the scenario
+   * gives, has no recovery phase, and passes even if no operation succeeds.
+   */
+  readonly controlsRun: boolean;
+  /** Whether the operations are given rather than random, and may therefore be too few to show anything. */
+  readonly isScripted: boolean;
+  /** Whether it needs a machine of its own, which is called `test` and which no fault affects. */
+  readonly hasMachine?: boolean;
+  /** Is called before the first event of a run. */
+  start(run: DriverContext): ActiveDriver;
 }
 
-export interface DriverContext {
-  readonly seed: string;
-  readonly protocol: Protocol;
-  /** The options of the protocol. */
-  readonly options: OptionValues;
-  readonly world: World;
-  readonly faults: Faults;
-  /** Starts a client session, whose operations are recorded in the history. */
-  session(host: Host<never>): Session;
-  /** The operations recorded so far. */
-  history(): History;
+/** A driver during one run. */
+export interface ActiveDriver {
+  /** The program of the clients, and of the driver's machine. It is called each time that one of them boots. */
+  readonly boot: AnyProgram;
+  /** The step in which clients read the final state, after the recovery phase. Undefined if this run has none. */
+  finalReads?(): Step | undefined;
+  report(): DriverReport;
+}
+
+/** Begins something that must happen before a run is over, and sees to it that the loop pauses afterwards. */
+export type Step = () => void | Promise<void>;
+
+/** What a driver has achieved so far. */
+export interface DriverReport {
+  /** Why the clients cannot begin, or have not yet. */
+  readonly setUpFailure?: SetUpFailure | undefined;
+  /** Why a driver that must finish has not. */
+  readonly unfinished?: string | undefined;
+  /** Present once the clients have begun to read back. */
+  readonly readBack?: ReadBackRecord | undefined;
+  /** When all servers were restarted in the course of that. */
+  readonly restartUs?: number | undefined;
+  /** What serial runs must explain. Present once the final state was read for them. */
+  readonly concurrentRun?: ConcurrentRun | undefined;
+}
+
+/** The parts of a run that a driver works with. */
+export interface DriverContext extends Stage {
+  readonly catalogue: Catalogue;
+  readonly system: System;
+  readonly workload: ConfiguredWorkload;
+  readonly recorder: Recorder;
+  readonly recovery: Recovery;
   /** The verdict of a check so far; undefined if the scenario does not apply it. */
   verdictOf(check: string): Verdict | undefined;
   /** Ends the run. */
   end(violation?: Violation): void;
-}
-
-/** The machines of the clients and of the driver. */
-export function driverHosts(
-  driver: Driver,
-  clients: readonly HostId[],
-  context: () => DriverContext,
-): WorldMachine[] {
-  const client: AnyProgram = (host: Host<never>) => driver.clientBooted(host);
-  const program: AnyProgram = (host: Host<never>) => driver.start(host, context());
-  return [
-    ...clients.map((id): WorldMachine => ({ id, program: client, role: 'client' })),
-    { id: testHostId, program, role: 'operator' },
-  ];
 }

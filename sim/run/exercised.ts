@@ -1,27 +1,30 @@
 /** What a run has shown to work. A sweep passes only if its runs together have shown enough. */
+
 import { answerOf, type History, illegal, type Model, type Operation } from '../check/index.ts';
 import type { FinishedRun } from '../scenario/content.ts';
+import { isComparedSerially } from '../scenario/serial.ts';
 import { finishedRun, type Run } from './build.ts';
 import type { Exercised, KindCounts } from './outcome.ts';
 
 /** A shorter time after the last fault gives a system no chance to show that it works again. */
-const calmUsMin = 1_000_000;
+const faultFreeUsMin = 1_000_000;
 
 export function exercisedIn(run: Run): Exercised {
   const { workload } = run.scenario;
   const finished = finishedRun(run);
   const { history, model } = finished;
-  const finalReads = run.clients?.finalReads?.map(({ operation }) => operation);
+  const finalReads = run.driving.report().concurrentRun?.finalReads.map(({ operation }) => operation);
   const readsBack =
     finalReads !== undefined
       ? showsState([...(workload.consistency === 'eventual' ? [] : history), ...finalReads])
       : model !== undefined
         ? leavesInitialState(history, model)
-        : workload.requests !== undefined && workload.model === undefined
+        : run.workload.mustReadBack
           ? returnsWrittenValue(history)
           : undefined;
+  const listedKinds = run.driver.controlsRun ? [] : (run.workload.requiredOperations ?? []);
   return {
-    kinds: countKinds([...history, ...(finalReads ?? [])], listedKinds(run), calmSinceUs(run, finished)),
+    kinds: countKinds([...history, ...(finalReads ?? [])], listedKinds, faultFreeSinceUs(run, finished)),
     ...(readsBack !== undefined && { readsBack }),
     ...(isIdle(run) && { isIdle: true }),
   };
@@ -34,40 +37,40 @@ const showsState = (operations: History): boolean =>
     return answer === 'declined' || (answer === 'success' && operation.output !== undefined);
   });
 
-const listedKinds = ({ clients }: Run): string[] =>
-  (clients?.context.requests?.flows ?? []).flatMap(({ weight, steps }) =>
-    weight === 0 ? [] : steps.map(({ name }) => name),
-  );
-
 /** When the last fault ended; infinite if there was none, or if the run does not promise that anything works afterwards. */
-function calmSinceUs(run: Run, { faultTimeline, recoveryUs }: FinishedRun): number {
+function faultFreeSinceUs(run: Run, { faultTimeline, recoveryUs }: FinishedRun): number {
   const lastUs = (faultTimeline.faults ?? []).reduce((last, { toUs }) => Math.max(last, toUs), 0);
   const sinceUs = Math.min(lastUs, recoveryUs?.from ?? lastUs);
   // With `model: self`, clients hardly act after the faults. The final state shows whether the system works.
   const isPromised =
     lastUs > 0 &&
-    !run.clients?.context.isOwnModel &&
+    !isComparedSerially(run.scenario.workload) &&
     run.scenario.nemesis?.damage !== 'any' &&
-    run.world.nowUs - sinceUs >= calmUsMin;
+    run.world.nowUs - sinceUs >= faultFreeUsMin;
   return isPromised ? sinceUs : Number.POSITIVE_INFINITY;
 }
 
 type Counting = { -readonly [Field in keyof KindCounts]: KindCounts[Field] };
 
 /** @param listed kinds that count even if no client asked for them */
-function countKinds(history: History, listed: readonly string[], calmUs: number): Record<string, KindCounts> {
+function countKinds(
+  history: History,
+  listed: readonly string[],
+  faultFreeUs: number,
+): Record<string, KindCounts> {
   const none = (): Counting => ({ ended: 0, succeeded: 0, afterFaults: 0, succeededAfterFaults: 0 });
   const kinds = new Map(listed.map((f) => [f, none()]));
   for (const operation of history) {
     const { f, returnUs, status } = operation;
     const counts = kinds.get(f) ?? none();
     const isSuccess = answerOf(operation) === 'success';
-    const isAfterFaults = calmUs < Number.POSITIVE_INFINITY && (returnUs ?? calmUs) >= calmUs;
+    const isAfterFaults = faultFreeUs < Number.POSITIVE_INFINITY && (returnUs ?? faultFreeUs) >= faultFreeUs;
     if (operation.return !== null) counts.ended += 1;
     if (isSuccess) counts.succeeded += 1;
     else if (status !== undefined) counts.status = status;
     // A fault may still be why an operation fails that was called during it.
-    if (isAfterFaults && (isSuccess || (operation.callUs ?? calmUs) >= calmUs)) counts.afterFaults += 1;
+    if (isAfterFaults && (isSuccess || (operation.callUs ?? faultFreeUs) >= faultFreeUs))
+      counts.afterFaults += 1;
     if (isAfterFaults && isSuccess) counts.succeededAfterFaults += 1;
     kinds.set(f, counts);
   }
@@ -96,9 +99,9 @@ function returnsWrittenValue(history: History): boolean | undefined {
   }
   return history.some((operation) => {
     if (answerOf(operation) !== 'success') return false;
-    const own = wordsIn(operation.value);
+    const sent = wordsIn(operation.value);
     const isWritten = (word: string) => (writtenAt.get(word) ?? operation.return!) < operation.return!;
-    return wordsIn(operation.output).some((word) => isWritten(word) && !own.includes(word));
+    return wordsIn(operation.output).some((word) => isWritten(word) && !sent.includes(word));
   });
 }
 

@@ -1,10 +1,10 @@
 /** Learns from a fault-free run how fast a protocol is, so that what the seeds draw suits it. */
 
+import { faultFreeScenario } from '../scenario/fault-free.ts';
 import type { Scenario } from '../scenario/index.ts';
 import type { Timescales } from '../scenario/timescales.ts';
 import { Timeouts } from '../world/timeouts.ts';
 import type { Run } from './build.ts';
-import { calmScenario } from './drivers/serial.ts';
 
 /** By scenario. It must only be shared by runs of the same programs. */
 export type TimescalesCache = WeakMap<Scenario, Timescales>;
@@ -15,13 +15,13 @@ const operationsMin = 10;
 const durationUsMax = 60_000_000;
 
 /** The scenario with the values that it has before any seed has drawn others. */
-export const faultFreeScenario = (scenario: Scenario): Scenario => ({
-  ...calmScenario(scenario),
+export const measuredScenario = (scenario: Scenario): Scenario => ({
+  ...faultFreeScenario(scenario),
   durationUs: durationUsMax,
   readBack: 'none',
 });
 
-/** Watches the run of a `faultFreeScenario`, and ends it as soon as it has seen enough. */
+/** Watches the run of a `measuredScenario`, and ends it as soon as it has seen enough. */
 export function observeTimescales({ world, recorder }: Run): () => Timescales {
   const [timers, calls] = [new Timeouts(), new Timeouts()];
   let startEvents = 0;

@@ -1,31 +1,54 @@
 /** Counts what has happened in a run. */
+
 import { overlap } from '../check/index.ts';
+import { runsProcesses } from '../scenario/machines/spec.ts';
 import type { World } from '../world/world.ts';
 import { measureRunAvailability } from './availability.ts';
 import { finishedRun, type Run } from './build.ts';
 import { exercisedIn } from './exercised.ts';
 import { numbersIn } from './exposed.ts';
 import type { Outcome } from './outcome.ts';
+import { troubledIn } from './unhealthy.ts';
 
-type Extent = Pick<Outcome, 'fingerprint' | 'events' | 'virtualUs' | 'exercised' | 'sometimes'>;
+/** The parts of an outcome that are not the verdict. */
+type Description = Omit<Outcome, 'seed' | 'verdict' | 'violations' | 'reasons' | 'wallMs'>;
 
-/** How far the whole run has come. */
-export const measureExtent = (run: Run): Extent => ({
-  fingerprint: run.world.fingerprint.hex(),
-  events: run.world.loop.event + 1,
-  virtualUs: run.world.nowUs,
-  exercised: exercisedIn(run),
-  sometimes: Object.assign(run.checks.sometimes(), run.assertions.sometimes),
-});
+export type Measurements = Omit<
+  Description,
+  'fingerprint' | 'events' | 'virtualUs' | 'exercised' | 'sometimes'
+>;
+
+/** To be called when the run has been judged. */
+export function describeRun(run: Run, measurements: Measurements): Description {
+  const { world, scenario, recording } = run;
+  const { readBack } = run.driving.report();
+  return {
+    fingerprint: world.fingerprint.hex(),
+    events: world.loop.event + 1,
+    virtualUs: world.nowUs,
+    exercised: exercisedIn(run),
+    sometimes: Object.assign(run.checks.sometimes(), run.assertions.sometimes),
+    ...measurements,
+    ...troubledIn(run),
+    ...(world.hasPrinted && { hasPrinted: true }),
+    ...(recording && {
+      record: recording.finish(world, run.faults, {
+        history: run.recorder.history(),
+        settings: run.settings,
+        checks: scenario.checks,
+        core: scenario.core,
+        phases: run.phases.lengths,
+        ...(readBack && { readBack }),
+      }),
+    }),
+  };
+}
 
 /**
  * What the workload and the faults have done. To be called before the final reads, which would distort it.
  * @param operation the only function whose operations count for availability
  */
-export function measure(
-  run: Run,
-  operation: string | undefined,
-): Omit<Outcome, 'seed' | 'verdict' | 'violations' | 'reasons' | 'wallMs' | keyof Extent> {
+export function measure(run: Run, operation: string | undefined): Measurements {
   const { world, faults, checks } = run;
   const history = run.recorder.history();
   const count = (wanted: string) => history.filter(({ type }) => type === wanted).length;
@@ -44,7 +67,7 @@ export function measure(
     ),
     ...(Object.values(damage).some((total) => total > 0) && { damage }),
     ...(halts > 0 && { halts }),
-    ...(run.scenario.machines && {
+    ...(runsProcesses(run.scenario.machines) && {
       processes: world.serverMachines.reduce((sum, { boots }) => sum + boots, 0),
     }),
     messages: { sent, delivered, lost: world.network.wire.vanished, duplicated },

@@ -1,10 +1,11 @@
 /** The recovery phase: all faults end for a core of the machines, which must then make progress without the others. */
 import type { RecoveryUs } from '../check/index.ts';
+import type { Scenario } from '../scenario/index.ts';
+import { recoverySettings } from '../scenario/temporary.ts';
 import { chooseCore } from '../world/faults/core.ts';
 import type { Faults } from '../world/faults/faults.ts';
 import type { Permissions } from '../world/faults/permissions.ts';
 import type { Machine } from '../world/machine.ts';
-import type { Core } from '../world/spec.ts';
 import type { World } from '../world/world.ts';
 
 export class Recovery {
@@ -18,14 +19,17 @@ export class Recovery {
   hasEndedEarly = false;
   /** What was chosen, for reports. */
   readonly drawn: Record<string, string> = {};
+  /** What links, disks and clients do now. Temporary settings end when the phase begins. */
+  settings: Pick<Scenario, 'network' | 'disk' | 'workload'>;
   readonly #world: World;
   readonly #faults: Faults;
-  readonly #spec: Core;
+  readonly #scenario: Scenario;
 
-  constructor(world: World, faults: Faults, spec: Core) {
+  constructor(world: World, faults: Faults, scenario: Scenario) {
     this.#world = world;
     this.#faults = faults;
-    this.#spec = spec;
+    this.#scenario = scenario;
+    this.settings = scenario;
   }
 
   /** Kills the servers outside the core in half of the runs, as far as the nemesis may. Otherwise they might help it, although it must suffice. */
@@ -48,13 +52,17 @@ export class Recovery {
     );
   }
 
-  /** Begins the recovery phase. */
-  healCore(lastsUs: number): void {
+  /** Ends the temporary settings, and all faults of the core. */
+  begin(lastsUs: number): void {
     const world = this.#world;
+    if (this.#scenario.temporary !== undefined) {
+      this.settings = recoverySettings(this.#scenario);
+      world.reconfigure(this.settings);
+    }
     if (lastsUs > 0) this.phaseUs = { from: world.nowUs, to: world.nowUs + lastsUs };
     const core = this.#chooseCore();
-    world.membership?.end(this.#spec === 'all');
-    if (this.#spec === 'all') this.#faults.endAll();
+    world.membership?.end(this.#scenario.core === 'all');
+    if (this.#scenario.core === 'all') this.#faults.endAll();
     else {
       const servers = core.filter((machine) => world.serverMachines.includes(machine));
       this.drawn['recovery core'] = servers.map(({ id }) => id).join(', ');
@@ -70,7 +78,7 @@ export class Recovery {
   }
 
   #chooseCore(): readonly Machine[] {
-    this.core ??= chooseCore(this.#world, this.#spec);
+    this.core ??= chooseCore(this.#world, this.#scenario.core);
     return this.core;
   }
 }

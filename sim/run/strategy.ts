@@ -28,7 +28,7 @@ export interface Strategy {
 }
 
 /** What decides which strategies suit a sweep. */
-export interface SearchSubject extends Pick<Scenario, 'nemesis' | 'machines' | 'open'> {
+export interface SearchSubject extends Partial<Pick<Scenario, 'nemesis' | 'machines' | 'open'>> {
   /** Whether a test asks for priorities although there are no random faults. */
   readonly wantsPriorities?: boolean;
 }
@@ -62,3 +62,14 @@ export interface Seed {
   /** When choices are drawn anew, and from what; in the order of time. */
   readonly redraws: readonly { readonly atUs: number; readonly seed: string }[];
 }
+
+const noStrategy: Strategy = { name: 'none', about: 'No faults.', appliesTo: () => false, install() {} };
+
+/** A seed whose strategy adds nothing to the scenario. */
+export const plainSeed = (base: string): Seed => ({
+  text: base,
+  base,
+  strategy: noStrategy,
+  changes: new Map(),
+  redraws: [],
+});

@@ -1,4 +1,6 @@
 /** Finds the programs whose own output may explain a run. */
+import { hostsOf } from '../scenario/hosts.ts';
+import { entriesOf } from '../scenario/machines/spec.ts';
 import type { Run } from './build.ts';
 import type { Outcome, TroubledProgram } from './outcome.ts';
 
@@ -14,10 +16,11 @@ const endOf = (lines: readonly string[]): string[] =>
 const terminated = 143;
 
 /** Those that have exited with an error, and all of them if no client was ever served. */
-export function troubledIn({ world, recorder, scenario }: Run): Pick<Outcome, 'troubled'> {
+export function troubledIn({ world, recorder, scenario, system }: Run): Pick<Outcome, 'troubled'> {
   const isUnserved = recorder.ok === 0 && recorder.history().length > 0;
-  const isProgram = (id: string) =>
-    [id, id.replace(/\d+$/, '')].some((name) => 'run' in (scenario.machines?.[name] ?? {}));
+  const programs = entriesOf(scenario.machines, 'program').map(([name]) => system.roles[name]);
+  const isProgram = (host: string) =>
+    hostsOf(system, scenario).servers.some(({ id, role }) => id === host && programs.includes(role));
   const troubled = world.serverMachines.flatMap(({ id, output, listened }): TroubledProgram[] => {
     const { exitStatus, stdout, stderr } = output;
     const hasDied = exitStatus !== undefined && exitStatus !== 0 && exitStatus !== terminated;

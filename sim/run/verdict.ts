@@ -1,13 +1,16 @@
 /** Decides whether a run has passed. */
+
 import type { Violation } from '../check/index.ts';
 import type { Stop } from '../kernel/loop.ts';
-import { ownModel } from '../scenario/serial.ts';
+import { hasQuorum } from '../scenario/machines/spec.ts';
+import { isComparedSerially } from '../scenario/serial.ts';
 import { finishedRun, type Run } from './build.ts';
-import type { NondeterminismSource, Outcome, Unsupported } from './outcome.ts';
-import type { RunReason } from './reason.ts';
 import { testCheck } from './driver.ts';
+import type { GuardReports } from './guard-reports.ts';
+import type { Outcome } from './outcome.ts';
+import type { RunReason } from './reason.ts';
 
-type Judgement = Pick<Outcome, 'verdict' | 'violations' | 'reasons'>;
+type Judgement = Pick<Outcome, 'verdict' | 'violations' | 'reasons' | keyof GuardReports>;
 
 const failed = (violations: readonly Violation[]): Judgement => ({
   verdict: 'failed',
@@ -21,16 +24,17 @@ const passedUnless = (reasons: readonly RunReason[]): Judgement => ({
   reasons,
 });
 
-/** Nothing else counts, because a violation may be no more than the error with which the program was refused. */
-export const refused = ({ host, capability }: Unsupported): Judgement =>
-  passedUnless([{ type: 'unsupported', host, capability }]);
-
-export function judge(run: Run, stop: Stop, nondeterminism: NondeterminismSource | undefined): Judgement {
+export function judge(run: Run, stop: Stop, { unsupported, nondeterminismSource }: GuardReports): Judgement {
   const { world, checks } = run;
   const atUs = world.nowUs;
-  // This comes first, because a violation may be no more than the error that a guard has thrown.
-  if (nondeterminism !== undefined) {
-    return passedUnless([{ type: 'nondeterminism', host: nondeterminism.host, what: nondeterminism.what }]);
+  // These two come first, because a violation may be no more than the error that a guard has thrown.
+  if (unsupported !== undefined) {
+    const { host, capability } = unsupported;
+    return { ...passedUnless([{ type: 'unsupported', host, capability }]), unsupported };
+  }
+  if (nondeterminismSource !== undefined) {
+    const { host, what } = nondeterminismSource;
+    return { ...passedUnless([{ type: 'nondeterminism', host, what }]), nondeterminismSource };
   }
   for (const { id, service } of world.machines) {
     if (service?.failure !== undefined)
@@ -47,9 +51,8 @@ export function judge(run: Run, stop: Stop, nondeterminism: NondeterminismSource
     ]);
   }
   if (stop.reason === 'interrupted') return passedUnless([{ type: 'stopped', atUs }]);
-  const failure = run.clients?.setUpFailure;
+  const { setUpFailure: failure, unfinished } = run.driving.report();
   if (failure !== undefined) return passedUnless([{ type: 'set-up', failure }]);
-  const unfinished = run.driver?.unfinished();
   if (unfinished !== undefined) return failed([{ check: testCheck, message: unfinished, about: {}, atUs }]);
   const data = run.invariants.finish();
   checks.violations.push(...data.violations);
@@ -63,16 +66,16 @@ export function judge(run: Run, stop: Stop, nondeterminism: NondeterminismSource
 }
 
 /** Why a run without violations shows nothing. */
-function vacuity({ scenario, catalogue, seed, driver, recorder, script }: Run): RunReason[] {
-  const { workload, atLeast, machines } = scenario;
-  // A driver, or a scenario that says so, may test that operations fail. An exploration needs them in its first run only.
+function vacuity({ scenario, workload, seed, driver, recorder, script }: Run): RunReason[] {
   const mayFail =
-    (atLeast.operations === 0 && (workload.script !== undefined || machines !== undefined)) ||
+    driver.controlsRun ||
+    // A scenario that says so may test that operations fail. Random operations on a single cluster must still succeed at times.
+    (scenario.atLeast.operations === 0 && (driver.isScripted || !hasQuorum(scenario.machines))) ||
     // Whether a workload without operations shows anything is decided for the sweep.
-    catalogue.workloads.get(workload.type)?.operations?.length === 0 ||
-    // Its few operations may all meet a fault. The final state shows what they did.
-    (workload.model === ownModel && recorder.history().length > 0) ||
-    driver !== undefined ||
+    workload.operations?.length === 0 ||
+    // The few operations of a run in rounds may all meet a fault. The final state shows what they did.
+    (isComparedSerially(scenario.workload) && recorder.history().length > 0) ||
+    // An exploration needs successful operations in its first run only.
     seed.changes.size > 0;
   if (recorder.ok === 0 && !mayFail) return [{ type: 'no-operations' }];
   const fault = script.idle();

@@ -1,13 +1,15 @@
 /** The outcomes of runs that ended without one. */
+
 import type { HostId } from '../../protocols/host.ts';
 import { framesOf, whereIn } from '../guards/nondeterminism.ts';
 import type { Outcome, RunReason, Violation } from '../index.ts';
+import type { Loaded } from '../load/load.ts';
 import { settingsOf } from '../run/build.ts';
 import { hostsOf } from '../scenario/hosts.ts';
+import { systemOf } from '../scenario/machines/system.ts';
 import { withSettings } from '../scenario/settings.ts';
 import { parseSeed } from '../search/seed.ts';
 import type { AbortedJob } from '../threads/workers.ts';
-import type { Loaded } from '../load/load.ts';
 
 /**
  * A program that hangs, uses up the memory or ends its thread has failed. Anything else is inconclusive: the run
@@ -36,10 +38,11 @@ export function abortedOutcome(seed: string, abort: AbortedJob, loaded: Loaded):
 
 /** The name of a server or client. Their numbers may depend on the seed. */
 function hostIn({ scenario: given, catalogue }: Loaded, seed: string, index: number): HostId | undefined {
-  const protocol = catalogue.protocols.get(given.protocol);
-  if (protocol === undefined) return undefined;
   const scenario = withSettings(given, settingsOf(given, parseSeed(seed), catalogue, {}));
-  const { servers, clients } = hostsOf(protocol, { ...scenario, clients: scenario.workload.clients });
+  const { servers, clients } = hostsOf(systemOf(given, catalogue), {
+    ...scenario,
+    clients: scenario.workload.clients,
+  });
   return [...servers.map(({ id }) => id), ...clients][index];
 }
 

@@ -1,7 +1,7 @@
 /** Divides a limited time between scenarios: those that have shown something new lately get more of it. */
 
-import type { JobResult } from './job-data.ts';
 import type { Loaded } from '../load/load.ts';
+import type { JobResult } from './job-data.ts';
 import type { JobBatch, JobRunner } from './worker-pool.ts';
 
 /** The sweep of one scenario so far. It may consist of several batches. */

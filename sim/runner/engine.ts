@@ -12,13 +12,13 @@ import {
   type Shrunk,
   type Sweep,
 } from '../index.ts';
+import type { Loaded } from '../load/load.ts';
 import { hasLostService } from '../run/reason.ts';
 import { Branches } from '../search/branching.ts';
 import { combinedCoverage } from '../search/coverage.ts';
 import { seedsToFailure } from '../search/seeds.ts';
 import type { Job, JobResult } from './job-data.ts';
 import { SharedShrinkProgress } from './job-data.ts';
-import type { Loaded } from '../load/load.ts';
 import { SpillFile } from './spill-file.ts';
 import { type JobRunner, withWorkerPool } from './worker-pool.ts';
 

@@ -1,7 +1,7 @@
 /** Runs everything that can happen in a small scenario, as far as a number of changes to a fault-free run goes. */
 import { alternativesOf, type Explored, faultFreeSeed, judgeSweep } from '../index.ts';
-import { type SweepOptions, type SweepResult, sweep } from './engine.ts';
 import type { Loaded } from '../load/load.ts';
+import { type SweepOptions, type SweepResult, sweep } from './engine.ts';
 
 /**
  * Runs the fault-free run, then all runs with one change, and so on. Ends before `changesMax` once a run fails, so that the

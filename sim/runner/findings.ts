@@ -5,10 +5,10 @@ import { dirname } from 'node:path';
 import type { ReportedFinding } from '../../reports/index.ts';
 import type { Finding, Outcome, Scenario, ShrinkBudget, ShrinkObstacle, ShrinkProgress } from '../index.ts';
 import { buildFinding, withoutRecord } from '../index.ts';
-import { writeWhole } from '../loader/whole-file.ts';
-import { runFully, shrinkFailure } from './engine.ts';
 import { type Failure, ownFailurePath, saveFailure } from '../load/failure-file.ts';
 import type { Loaded } from '../load/load.ts';
+import { writeWhole } from '../loader/whole-file.ts';
+import { runFully, shrinkFailure } from './engine.ts';
 import { withReplies } from './recorded-services.ts';
 import { shellWord } from './shell.ts';
 import { withLastOperations } from './test-body.ts';
@@ -83,7 +83,7 @@ async function examine(
     options.listener?.notRepeated?.(outcome.seed, error);
     return { outcome };
   });
-  const finding = loaded.createDriver === undefined ? repeated : withLastOperations(repeated);
+  const finding = loaded.driver === undefined ? repeated : withLastOperations(repeated);
   return { ...finding, ...(await options.findKnown?.(loaded, finding)) };
 }
 

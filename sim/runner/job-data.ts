@@ -1,23 +1,11 @@
 /** What the pool and its workers exchange. */
+
 import type { Difference, Outcome, RunSettings, Scenario } from '../index.ts';
+import type { Servers } from '../load/server-facts.ts';
 import type { Coverage } from '../search/coverage.ts';
 import type { ShrinkBudget } from '../search/shrink/budget.ts';
 import type { ShrinkProgress, Shrunk } from '../search/shrink/shrink.ts';
 import type { Transcripts } from '../services/replies.ts';
-
-/** What runs a service. */
-export interface ServerFacts {
-  readonly engine: 'installed' | 'embedded';
-  /** `Postgres 15.14`, `PGlite 0.6.4`. */
-  readonly version: string;
-  /** SHA-256 of the settings and the `init` of the service. */
-  readonly hash: string;
-  /** What it has answered; see `packReplies`. In a `Loaded`, they are present only if they take the place of the server. */
-  readonly replies?: string | undefined;
-}
-
-/** By the name of the service. */
-export type Servers = Readonly<Record<string, ServerFacts>>;
 
 /** Shared by all jobs of a sweep. */
 export interface Shared {

@@ -1,12 +1,12 @@
 /** The job of a worker: one scenario with one seed. */
 
 import { holdGuards } from '../guards/guards.ts';
+import { loadCatalogue, type Resolved } from '../load/catalogue.ts';
+import { runGuarded } from '../load/guarded.ts';
 import { tuneCollector } from '../threads/collector.ts';
 import type { JobContext } from '../threads/job.ts';
-import { loadCatalogue, type Resolved } from '../load/catalogue.ts';
 import { FirstCalls } from './coverage/first-calls.ts';
 import type { CoverageMeter } from './coverage/meter.ts';
-import { runGuarded } from '../load/guarded.ts';
 import type { Job, JobResult, Shared } from './job-data.ts';
 import { activeMutant } from './job-data.ts';
 import { performJob } from './perform.ts';

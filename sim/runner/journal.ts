@@ -2,8 +2,8 @@
 import { createHash } from 'node:crypto';
 import { closeSync, createReadStream, openSync, rmSync, writeSync } from 'node:fs';
 import { createInterface } from 'node:readline';
-import type { Job, JobResult } from './job-data.ts';
 import type { Loaded } from '../load/load.ts';
+import type { Job, JobResult } from './job-data.ts';
 import { SpillFile } from './spill-file.ts';
 import type { JobRunner } from './worker-pool.ts';
 

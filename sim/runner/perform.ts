@@ -10,17 +10,17 @@ import {
   withoutRecord,
 } from '../index.ts';
 import type { Heartbeat } from '../kernel/heartbeat.ts';
-import { runTwice } from './difference.ts';
 import { runGuarded } from '../load/guarded.ts';
-import type { Job, JobResult } from './job-data.ts';
-import { SharedShrinkProgress } from './job-data.ts';
 import type { Loaded } from '../load/load.ts';
 import type { RealTime } from '../load/real-time.ts';
+import { runTwice } from './difference.ts';
+import type { Job, JobResult } from './job-data.ts';
+import { SharedShrinkProgress } from './job-data.ts';
 import { shrinkAroundBody } from './test-body.ts';
 import type { JobRunner } from './worker-pool.ts';
 
 /** What the runs of a job have in common. */
-interface Program extends Pick<Loaded, 'createDriver'> {
+interface Program extends Pick<Loaded, 'driver'> {
   readonly scenario: Scenario;
   readonly catalogue: Catalogue;
   readonly realTime?: RealTime | undefined;
@@ -34,7 +34,7 @@ type Caches = Required<Pick<RunOptions, 'serialCache' | 'timescalesCache'>>;
 const createCaches = (): Caches => ({ serialCache: new Map(), timescalesCache: new WeakMap() });
 
 export async function performJob(job: Job, program: Program, heartbeat?: Heartbeat): Promise<JobResult> {
-  const { scenario, catalogue, realTime, createDriver } = program;
+  const { scenario, catalogue, realTime, driver } = program;
   if (job.recordsReplies) {
     const { collectingReplies } = await import('../services/replies.ts');
     // Without the cache of serial runs, so that those are recorded, too.
@@ -51,7 +51,7 @@ export async function performJob(job: Job, program: Program, heartbeat?: Heartbe
       own,
       ownSeed,
       catalogue,
-      () => Object.assign({}, caches, createDriver && { driver: createDriver() }, options()),
+      () => Object.assign({}, caches, driver && { driver }, options()),
       heartbeat,
       realTime,
     );
@@ -60,7 +60,7 @@ export async function performJob(job: Job, program: Program, heartbeat?: Heartbe
     const { budget, memory, abortedRuns } = job.shrink;
     const progress = new SharedShrinkProgress(memory);
     const outcome = await simulate(scenario, seed, () => ({ record: 'full' }));
-    const shrunk = await (createDriver === undefined ? shrink : shrinkAroundBody)(
+    const shrunk = await (driver === undefined ? shrink : shrinkAroundBody)(
       scenario,
       outcome,
       (own, ownSeed, record, replay) => simulate(own, ownSeed, () => ({ record, ...(replay && { replay }) })),

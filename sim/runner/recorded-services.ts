@@ -1,9 +1,9 @@
 /** What a failure file says about the servers of its runs. */
 import type { Finding } from '../explain/finding.ts';
+import type { Loaded } from '../load/load.ts';
+import type { Servers } from '../load/server-facts.ts';
 import { packReplies, type Transcripts } from '../services/replies.ts';
 import { type OneRunOptions, runOne } from './engine.ts';
-import type { Servers } from './job-data.ts';
-import type { Loaded } from '../load/load.ts';
 
 /**
  * Repeats the original and the shrunk run of a finding, and adds the replies of the servers.

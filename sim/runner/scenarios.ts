@@ -2,6 +2,7 @@
 
 import { counted, type ReportedFinding, type Result } from '../../reports/index.ts';
 import { judgeSweep, type Nondeterminism, type Outcome, type SeedRequest } from '../index.ts';
+import { expectsFailure, type Loaded } from '../load/load.ts';
 import { hasLostService } from '../run/reason.ts';
 import { seedsToFailure } from '../search/seeds.ts';
 import { errorAsData } from '../threads/job.ts';
@@ -10,7 +11,6 @@ import { Allocation } from './allocation.ts';
 import { endsSweep, runFully, type SweepOptions, type SweepResult, sweep } from './engine.ts';
 import { explore } from './explore.ts';
 import { type ExamineListener, type ExamineOptions, examineFailures, isUnexpected } from './findings.ts';
-import { expectsFailure, type Loaded } from '../load/load.ts';
 import { callingThread } from './perform.ts';
 import { tryWorkload } from './trial.ts';
 

@@ -1,15 +1,17 @@
 /** Tries the set-up and the captures of a workload once, so that a mistake in them is reported before any seed runs. */
-import { ModuleError } from '../loader/module-error.ts';
-import { needsTrial } from '../scenario/workload-model.ts';
-import { type OneRunOptions, runOne } from './engine.ts';
+
 import type { Loaded } from '../load/load.ts';
+import { ModuleError } from '../loader/module-error.ts';
+import { workloadOf } from '../scenario/workload-model.ts';
+import { type OneRunOptions, runOne } from './engine.ts';
 
 /**
  * Whatever else goes wrong in the trial, such as an error in a program, is left for the sweep to report.
  * @throws ModuleError with the place of the mistake in the scenario
  */
 export async function tryWorkload(loaded: Loaded, options: OneRunOptions): Promise<void> {
-  if (loaded.createDriver !== undefined || !needsTrial(loaded.scenario.workload)) return;
+  const { driver, scenario, catalogue } = loaded;
+  if (driver !== undefined || workloadOf(scenario.workload, catalogue).tryOut === undefined) return;
   const { outcome } = await runOne(loaded, { seed: 'trial', settings: { isTrial: true } }, options);
   for (const reason of outcome.reasons) {
     if (reason.type !== 'set-up') continue;

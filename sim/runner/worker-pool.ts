@@ -2,10 +2,10 @@
 
 import { availableParallelism, totalmem } from 'node:os';
 import { runsFromSource } from '../installation.ts';
+import type { Loaded } from '../load/load.ts';
 import { type Batch, WorkerError, Workers } from '../threads/workers.ts';
 import { abortedOutcome } from './aborted.ts';
 import type { Job, JobResult, Shared } from './job-data.ts';
-import type { Loaded } from '../load/load.ts';
 
 /** Far more than any run needs. With a higher limit, a program that never frees memory would take minutes to fail. */
 const memoryMb = Math.min(1024, Math.floor(totalmem() / 2 ** 21 / availableParallelism()));

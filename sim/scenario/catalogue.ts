@@ -2,10 +2,15 @@
  * Everything that scenario files can name. A catalogue is passed to whatever resolves names, so that the search knows no
  * protocol and users can add their own.
  */
-import type { Protocol } from '../../protocols/protocol.ts';
+
+import type { Clients } from '../../protocols/clients.ts';
+import type { Protocol, Role } from '../../protocols/protocol.ts';
 import type { Model } from '../check/index.ts';
 import type { Check, DataInvariant, Module, Workload } from './content.ts';
 import { unknownName } from './issues.ts';
+import type { MachineKind } from './machines/kind.ts';
+import { type MachineSpec, protocolsOf } from './machines/spec.ts';
+import { splitModulePath } from './module-path.ts';
 import { hintFor, listed } from './nearest.ts';
 import type { ProblemDetails } from './problem.ts';
 import type { Scenario } from './scenario.ts';
@@ -16,6 +21,12 @@ export interface Catalogue {
   readonly workloads: ReadonlyMap<string, Workload>;
   readonly checks: ReadonlyMap<string, Check>;
   readonly models: ReadonlyMap<string, Model>;
+  /** The kinds of machines besides protocols, programs and services. */
+  readonly machineKinds: readonly MachineKind[];
+  /** What the entries of a scenario's `machines` run, by their names. Loading adds it for all kinds but protocols. */
+  readonly roles?: ReadonlyMap<string, (spec: MachineSpec) => Role>;
+  /** The client libraries that reach those machines. */
+  readonly clients?: Clients;
   /** The functions among the `invariants` of a scenario, by their paths. Each run creates its own. */
   readonly invariants?: ReadonlyMap<string, () => DataInvariant>;
 }
@@ -30,6 +41,7 @@ export function createCatalogue(...modules: readonly Module[]): Catalogue {
     workloads: unique(modules.flatMap(({ workloads = [] }) => workloads)),
     checks: unique(modules.flatMap(({ checks = [] }) => checks)),
     models: unique(modules.flatMap(({ models = [] }) => models)),
+    machineKinds: modules.flatMap(({ machineKinds = [] }) => machineKinds),
   };
   const error = modules.map(validateModule).find((found) => found !== undefined) ?? unknownNameIn(catalogue);
   if (error !== undefined) throw new TypeError(error);
@@ -81,7 +93,7 @@ export function missingFrom(catalogue: Catalogue, scenario: Scenario): ProblemDe
       });
   const { protocols, workloads, checks } = catalogue;
   return [
-    ...missing('protocol', protocols, [scenario.protocol]),
+    ...missing('protocol', protocols, protocolsOf(scenario.machines)),
     ...missing('workload', workloads, [scenario.workload.type]),
     ...missing(
       'check',
@@ -89,19 +101,6 @@ export function missingFrom(catalogue: Catalogue, scenario: Scenario): ProblemDe
       scenario.checks.map(({ name }) => name),
     ),
   ];
-}
-
-/** Whether a protocol is named by the path of a module (`./my-protocol.ts`) rather than by its name in a catalogue. */
-export const isModulePath = (name: string): boolean =>
-  /^(\.{1,2}[/\\]|[/\\]|file:)/.test(name) || /(\.[cm]?[jt]s(#[^#/\\]+)?|#maelstrom)$/.test(name);
-
-/**
- * `./stores.ts#cached` is the protocol `cached` of the module `./stores.ts`. In `./node#maelstrom`, a program for Maelstrom, the
- * file may have any name.
- */
-export function splitModulePath(name: string): { readonly path: string; readonly protocol?: string } {
-  const [, path, protocol] = /^(.*\.[cm]?[jt]s|.*(?=#maelstrom$))#([^#/\\]+)$/.exec(name) ?? [];
-  return path === undefined || protocol === undefined ? { path: name } : { path, protocol };
 }
 
 /** A user's module may export a single protocol by itself. */
@@ -112,28 +111,30 @@ type Exports = Module & { readonly protocol?: Protocol; readonly default?: Proto
  * workloads, checks and models, which replace built-in ones of the same name. The protocol is the export `protocol`, the
  * default export or an entry of `protocols`; if there are several, `name` says which: `./stores.ts#cached`.
  */
-export function withModule(
-  catalogue: Catalogue,
-  name: string,
-  exports: unknown,
-): { readonly ok: true; readonly catalogue: Catalogue } | { readonly ok: false; readonly message: string } {
+export function withModule(catalogue: Catalogue, name: string, exports: unknown): Extended {
   const { path, protocol: wanted } = splitModulePath(name);
-  const failed = (message: string) => ({ ok: false, message }) as const;
   const { default: standard, protocol: single = standard, ...module } = (exports ?? {}) as Exports;
   const error = validateModule(module) ?? (single === undefined ? undefined : validateProtocol(single));
   if (error !== undefined) return failed(error);
-  const { protocols = [], workloads = [], checks = [], models = [] } = module;
+  const { protocols = [] } = module;
   const all = single === undefined ? protocols : [single, ...protocols];
   if (all.length === 0) return failed('it exports no protocol');
   const isNamed = wanted !== undefined || (single === undefined && all.length > 1);
-  const protocol = isNamed ? all.find((own) => own.name === wanted) : all[0];
+  const protocol = isNamed ? all.find((exported) => exported.name === wanted) : all[0];
   if (protocol === undefined) {
-    const names = all.map((own) => `${path}#${own.name}`);
+    const names = all.map((exported) => `${path}#${exported.name}`);
     return failed(`it exports ${all.length} protocols: write ${listed(names, 'or')}`);
   }
+  return withEntries({ ...catalogue, protocols: new Map(catalogue.protocols).set(name, protocol) }, module);
+}
+
+/** Adds the workloads, checks and models of a module to a catalogue. They replace those of the same name. */
+export function withEntries(catalogue: Catalogue, module: Module): Extended {
+  const error = validateModule(module);
+  if (error !== undefined) return failed(error);
+  const { workloads = [], checks = [], models = [] } = module;
   const merged = {
     ...catalogue,
-    protocols: new Map(catalogue.protocols).set(name, protocol),
     workloads: new Map([...catalogue.workloads, ...byName(workloads)]),
     checks: new Map([...catalogue.checks, ...byName(checks)]),
     models: new Map([...catalogue.models, ...byName(models)]),
@@ -141,6 +142,12 @@ export function withModule(
   const unknown = unknownNameIn(merged);
   return unknown === undefined ? { ok: true, catalogue: merged } : failed(unknown);
 }
+
+type Extended =
+  | { readonly ok: true; readonly catalogue: Catalogue }
+  | { readonly ok: false; readonly message: string };
+
+const failed = (message: string): Extended => ({ ok: false, message });
 
 /** @throws TypeError if there is no such entry */
 export function entryOf<T>(noun: string, entries: ReadonlyMap<string, T>, name: string): T {

@@ -1,7 +1,9 @@
 /** Adverse conditions of a scenario that are not faults, and how to remove them. */
+
 import type { Ratio } from '../../protocols/host.ts';
 import type { LinkSpec } from '../world/spec.ts';
 import type { Scenario } from './index.ts';
+import { withoutMachineFaults } from './machines/spec.ts';
 
 export interface Condition {
   readonly name: string;
@@ -52,14 +54,10 @@ export const conditions: readonly Condition[] = [
     remove: ({ buggify, ...scenario }) => (buggify === undefined ? undefined : scenario),
   },
   {
-    name: 'faults of stand-ins',
+    name: 'faults of mocks',
     remove(scenario) {
-      const faulty = Object.entries(scenario.machines ?? {}).filter(
-        ([, entry]) => 'routes' in entry && Object.keys(entry.faults).length > 0,
-      );
-      if (faulty.length === 0) return undefined;
-      const calm = Object.fromEntries(faulty.map(([name, entry]) => [name, { ...entry, faults: {} }]));
-      return { ...scenario, machines: { ...scenario.machines, ...calm } };
+      const machines = withoutMachineFaults(scenario.machines);
+      return machines === scenario.machines ? undefined : { ...scenario, machines };
     },
   },
   {

@@ -1,9 +1,12 @@
 /** What protocol families and users' modules add to a catalogue: protocols, workloads, checks and models. */
+
+import type { z } from 'zod';
 import type { ClientKind } from '../../protocols/clients.ts';
 import type { AnyProgram, Host, HostId } from '../../protocols/host.ts';
 import type { Option, OptionTable, OptionValues } from '../../protocols/options.ts';
 import type { Protocol } from '../../protocols/protocol.ts';
 import type {
+  Consistency,
   CoveragePoint,
   FaultTimeline,
   FinalInvariant,
@@ -15,8 +18,9 @@ import type {
   Verdict,
 } from '../check/index.ts';
 import type { Shutdown } from '../world/shutdown.ts';
-import type { Path } from './problem.ts';
-import type { RequestPlan } from '../http/requests/plan.ts';
+import type { MachineKind } from './machines/kind.ts';
+import type { Issue, Path } from './problem.ts';
+import type { WorkloadSpec } from './scenario.ts';
 import type { Question, Reply, Session } from './session.ts';
 
 /** The exports of such a module. */
@@ -25,6 +29,8 @@ export interface Module {
   readonly workloads?: readonly Workload[];
   readonly checks?: readonly Check[];
   readonly models?: readonly Model[];
+  /** Only built-in modules can add these. */
+  readonly machineKinds?: readonly MachineKind[];
 }
 
 /**
@@ -48,8 +54,8 @@ export interface Workload<Client = unknown> {
   readonly checkOptions?: Readonly<Record<string, OptionValues>>;
   /** Its clients stop at a time that suits the default `duration`, so no seed draws a longer one. */
   readonly isTimed?: boolean;
-  /** Its operations and model are those that the scenario gives as `requests` and `model`. */
-  readonly takesRequests?: boolean;
+  /** For a workload whose operations each scenario describes. Experimental. */
+  readonly notation?: WorkloadNotation;
   /** The program of each client. */
   program(context: WorkloadContext<Client>): AnyProgram;
   /**
@@ -57,14 +63,45 @@ export interface Workload<Client = unknown> {
    * has ended, whatever its result. Scripts and shrinking need it.
    */
   performer?(context: WorkloadContext<Client>, host: Host<never>): (question: Question) => Promise<unknown>;
-  /** Prepares one client after the other, before any fault. It is called for `model: self`, and for requests with a set-up. */
+}
+
+/** The keys that a workload adds to the section `workload`, besides its options. Their values are `WorkloadSpec.settings`. */
+export interface WorkloadNotation {
+  readonly keys: z.ZodRawShape;
+  /**
+   * The mistakes that the schemas of the keys cannot find.
+   * @param roles the names of the system's roles
+   */
+  check(spec: WorkloadSpec, roles: readonly string[]): Issue[];
+  /** The workload that a valid section describes. */
+  configure(spec: WorkloadSpec): ConfiguredWorkload;
+}
+
+/** A workload as one scenario uses it. */
+export interface ConfiguredWorkload<Client = unknown> extends Workload<Client> {
+  /** The operations that must succeed in some run of a sweep, even if no client gets as far as trying them. */
+  readonly requiredOperations?: readonly string[];
+  /** Whether a sweep must show that something written is read again, although there is no model to tell. */
+  readonly mustReadBack?: boolean;
+  /** Prepares one client after the other. No fault begins before that. */
   setUp?(context: WorkloadContext<Client>, host: Host<never>): Promise<SetUpFailure | undefined>;
-  /** Looks for mistakes in the requests of a scenario. It is called once before a sweep, on the first client. */
+  /** Looks for mistakes in the scenario that only the system's answers show. It is called once before a sweep, on the first client. */
   tryOut?(context: WorkloadContext<Client>, host: Host<never>): Promise<SetUpFailure | undefined>;
-  /** For `model: self`. Default: only `get` and `read` change nothing. */
-  traitsOf?(context: WorkloadContext<Client>, operation: Operation): OperationTraits;
-  /** For `model: self`: the operations that show the final state. Default: `get` and `read` of each key in the history. */
-  finalReads?(context: WorkloadContext<Client>, history: History): readonly ScriptedQuestion[];
+  /** Default: what `run/drivers/serial-support.ts` derives from the operations `get` and `read`. */
+  readonly serial?: SerialSupport<Client>;
+}
+
+/** What `model: self` needs from a workload. */
+export interface SerialSupport<Client = unknown> {
+  /** Applies unless the scenario gives one. */
+  readonly consistency: Consistency;
+  /** The default checks that still apply, although there are only a few operations and none in the recovery phase. */
+  readonly checks: readonly string[];
+  /** The program of each client. It must wait for its next round each time before it acts. */
+  program(context: WorkloadContext<Client>, nextRound: (host: Host<never>) => Promise<Round>): AnyProgram;
+  traitsOf(context: WorkloadContext<Client>, operation: Operation): OperationTraits;
+  /** The operations that show the final state. */
+  finalReads(context: WorkloadContext<Client>, history: History): readonly ScriptedQuestion[];
 }
 
 /** How a client reads back, at the end of a run, what all clients were promised. */
@@ -113,14 +150,6 @@ export interface WorkloadContext<Client = unknown> {
   /** Mean microseconds between two operations of one client. */
   readonly thinkUs: number;
   readonly keys: readonly string[];
-  /** The HTTP requests of the scenario. */
-  readonly requests?: RequestPlan;
-  /** Whether the scenario has `model: self`. */
-  readonly isOwnModel?: boolean;
-  /** Whether operations come one at a time, to show what the system does when nothing goes wrong. */
-  readonly isSerial?: boolean;
-  /** With `model: self`: waits for the next round of a client. Unless the workload takes requests, each operation does so by itself. */
-  nextRound?(host: Host<never>): Promise<Round>;
   /** In a simulation: what a function returns, for all clients of the run. It is called once. */
   shared?<T>(create: () => T): T;
   /** In a simulation: says how this client reads back at the end of the run. Both `program` and `performer` should call it. */
@@ -204,8 +233,8 @@ export interface FinishedRun {
   readonly isScripted?: boolean;
   /** The recovery phase was cut short, because each client and each kind of operation had succeeded again. */
   readonly hasRecovered?: boolean;
-  /** The run is compared with serial runs when it is over. */
-  readonly isComparedSerially?: boolean;
+  /** The final state was read, so that the run can be compared with serial runs. */
+  readonly hasFinalState?: boolean;
 }
 
 /**

@@ -7,13 +7,13 @@
  * clients keep using one key on the smallest cluster.
  */
 import type { OptionTable } from '../../protocols/options.ts';
-import type { Protocol } from '../../protocols/protocol.ts';
 import type { Choices, Odds } from '../kernel/choices.ts';
 import { medianUs } from '../world/distribution.ts';
 import { allowsFault } from '../world/faults/permissions.ts';
 import type { Distribution } from '../world/spec.ts';
 import { alternativesOf, countsOf } from './alternatives.ts';
 import { type Catalogue, entryOf } from './catalogue.ts';
+import { type System, systemOf } from './machines/system.ts';
 import { writeOption } from './options.ts';
 import type { Changes, Scenario, TemporarySetting } from './scenario.ts';
 import { type ChosenSetting, createSetting } from './settings.ts';
@@ -58,7 +58,7 @@ class Draws {
   readonly #scenario: Scenario;
   readonly #choices: Choices;
   readonly #options: DrawOptions;
-  readonly #protocol: Protocol;
+  readonly #system: System;
   readonly #isContended: boolean;
   readonly #settings: ChosenSetting[] = [];
 
@@ -66,7 +66,7 @@ class Draws {
     this.#scenario = scenario;
     this.#choices = choices;
     this.#options = options;
-    this.#protocol = entryOf('protocol', options.catalogue.protocols, scenario.protocol);
+    this.#system = systemOf(scenario, options.catalogue);
     this.#isContended = choices.chance(options.contention, 'draw contention');
   }
 
@@ -88,7 +88,7 @@ class Draws {
   }
 
   #drawSystem(): void {
-    const { roles, options } = this.#protocol;
+    const { roles, options } = this.#system;
     for (const [name, role] of Object.entries(roles)) {
       const counts = [role.count, ...countsOf(role)];
       const count = this.#isContended
@@ -164,7 +164,7 @@ class Draws {
     const usualUs = Math.max(1, medianUs(this.#scenario.network.latency));
     const timeoutUs = this.#pick(
       'timeout',
-      weightedTimeouts(timescales, this.#scenario, this.#protocol.options),
+      weightedTimeouts(timescales, this.#scenario, this.#system.options),
     );
     const patienceUs = Math.min(timeoutUs, timescales.callTimeoutsUs[0] ?? timeoutUs);
     const latencyUs = this.#isOpen('network.latency') ? this.#drawLatency(timeoutUs, patienceUs) : usualUs;

@@ -3,13 +3,16 @@
  * by key, `null` removes a key, and everything else replaces the inherited value.
  */
 
-import { isModulePath, splitModulePath } from './catalogue.ts';
 import { isFunctionPath } from './invariants.ts';
 import { withPaths } from './machines/section.ts';
+import { withModulePath } from './module-path.ts';
 import { type Data, type DataMap, type Draft, isMap } from './source.ts';
 
 /** They describe the results of one scenario, and would be wrong for any other. */
 const notInherited = ['seeds', 'expect', 'regression'];
+
+/** The keys of `workload` whose values are paths of files. */
+const workloadPaths = ['run', 'openapi'];
 
 /** What a draft names as its base, if anything. A value that is not text is reported when the draft is parsed. */
 export function baseOf({ source: { root } }: Draft): string | undefined {
@@ -45,23 +48,18 @@ export function mergePatch(inherited: Data | undefined, changes: Data): Data {
   return inherited;
 }
 
-function relocatePrograms(scenario: DataMap, relocate: (path: string) => string): void {
+/** Changes the path of each file that a scenario names, in the scenario itself. */
+export function relocatePrograms(scenario: DataMap, relocate: (path: string) => string): void {
   const { protocol, machines, workload, invariants } = scenario;
-  if (typeof protocol === 'string' && isModulePath(protocol)) {
-    const { path } = splitModulePath(protocol);
-    scenario.protocol = relocate(path) + protocol.slice(path.length);
-  }
-  for (const key of ['run', 'openapi']) {
+  if (typeof protocol === 'string') scenario.protocol = withModulePath(protocol, relocate);
+  for (const key of workloadPaths) {
     if (isMap(workload) && typeof workload[key] === 'string') workload[key] = relocate(workload[key]);
   }
   for (const [name, written] of Object.entries(isMap(invariants) ? invariants : {})) {
     const short = typeof written === 'string' && isFunctionPath(written) ? 'run' : 'sql';
     const invariant = typeof written === 'string' ? { [short]: written } : written;
     if (!isMap(invariant)) continue;
-    if (typeof invariant.run === 'string') {
-      const { path } = splitModulePath(invariant.run);
-      invariant.run = relocate(path) + invariant.run.slice(path.length);
-    }
+    if (typeof invariant.run === 'string') invariant.run = withModulePath(invariant.run, relocate);
     (invariants as DataMap)[name] = invariant;
   }
   if (!isMap(machines)) return;

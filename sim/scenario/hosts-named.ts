@@ -1,19 +1,19 @@
 /** The machines that the sections of a scenario name. */
 import type { HostId } from '../../protocols/host.ts';
-import type { Protocol } from '../../protocols/protocol.ts';
 import type { Fault } from '../world/spec.ts';
 import { hostsOf } from './hosts.ts';
 import type { Scenario } from './index.ts';
+import type { System } from './machines/system.ts';
 
 /** All servers and clients. */
-export function hostsIn(scenario: Scenario, protocol: Protocol): ReadonlySet<HostId> {
-  const { servers, clients } = hostsOf(protocol, { ...scenario, clients: scenario.workload.clients });
+export function hostsIn(scenario: Scenario, system: System): ReadonlySet<HostId> {
+  const { servers, clients } = hostsOf(system, { ...scenario, clients: scenario.workload.clients });
   return new Set([...servers.map(({ id }) => id), ...clients]);
 }
 
 /** Removes the names of machines that do not exist from all sections. */
-export function withExistingHosts(scenario: Scenario, protocol: Protocol): Scenario {
-  const ids = hostsIn(scenario, protocol);
+export function withExistingHosts(scenario: Scenario, system: System): Scenario {
+  const ids = hostsIn(scenario, system);
   const exists = (id: HostId): boolean => ids.has(id);
   const { network, faults } = scenario;
   const core = typeof scenario.core === 'string' ? scenario.core : scenario.core.filter(exists);

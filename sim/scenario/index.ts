@@ -1,9 +1,11 @@
 /** Scenarios as data, and how files write them. */
 
 export { type FaultPage, faultKinds, faultPages } from './faults/kinds.ts';
+export { type Machines, systemName } from './machines/spec.ts';
+export { type System, systemOf } from './machines/system.ts';
+export { isModulePath, splitModulePath } from './module-path.ts';
 export { editDistance, hintFor, listed, nearest } from './nearest.ts';
 export {
-  defineScenario,
   type Parsed,
   type Programs,
   parseDraft,
@@ -19,12 +21,10 @@ export {
 export type {
   AtLeast,
   Expectation,
-  Machines,
   Scenario,
   ScriptedOperation,
 } from './scenario.ts';
-export { machinesProtocol } from './scenario.ts';
-export { editorJsonSchema, type ScenarioExtension, type ScenarioFile, scenarioJsonSchema } from './schema.ts';
+export { editorJsonSchema, scenarioJsonSchema, type WrittenScenario } from './schema.ts';
 export { formatDuration, parseDuration, parseOdds } from './units.ts';
 export { targetsAbout } from './values.ts';
 export { formatScenario, writeScenario } from './write.ts';

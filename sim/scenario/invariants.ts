@@ -1,9 +1,12 @@
 /** The section `invariants`: queries and functions about the data of services. */
 import { z } from 'zod';
-import { isModulePath } from './catalogue.ts';
+import type { Catalogue } from './catalogue.ts';
 import { reject, unknownName, whenValid } from './issues.ts';
+import { machineKindOf } from './machines/section.ts';
+import { entriesOf, type Machines } from './machines/spec.ts';
+import { isModulePath } from './module-path.ts';
 import type { Issue } from './problem.ts';
-import type { InvariantSpec, Machines } from './scenario.ts';
+import type { InvariantSpec } from './scenario.ts';
 import { map, nameOf, text } from './values.ts';
 
 const invariant = map({
@@ -51,15 +54,20 @@ export const invariants = z
 
 /** The services that a query without `service` could mean. */
 export const postgresPrimaries = (machines: Machines): string[] =>
-  Object.entries(machines).flatMap(([name, entry]) =>
-    'service' in entry && entry.service === 'postgres' && entry.replicaOf === undefined ? [name] : [],
+  entriesOf(machines, 'service').flatMap(([name, { service, replicaOf }]) =>
+    service === 'postgres' && replicaOf === undefined ? [name] : [],
   );
 
-export function invariantIssues(all: Readonly<Record<string, InvariantSpec>>, machines: Machines): Issue[] {
-  const entries = Object.entries(machines);
-  const hasData = entries.some(([, entry]) => 'service' in entry || 'routes' in entry);
-  const known = entries.flatMap(([name, entry]) =>
-    'service' in entry && entry.service === 'postgres' ? [name] : [],
+export function invariantIssues(
+  all: Readonly<Record<string, InvariantSpec>>,
+  machines: Machines,
+  catalogue: Catalogue,
+): Issue[] {
+  const hasData = Object.values(machines).some(
+    (spec) => spec.kind === 'service' || machineKindOf(spec, catalogue).recordsCalls,
+  );
+  const known = entriesOf(machines, 'service').flatMap(([name, { service }]) =>
+    service === 'postgres' ? [name] : [],
   );
   const primaries = postgresPrimaries(machines);
   return Object.entries(all).flatMap(([name, { sql, service }]): Issue[] => {

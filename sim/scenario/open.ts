@@ -3,19 +3,11 @@ import type { OptionTable } from '../../protocols/options.ts';
 import { allowsFault } from '../world/faults/permissions.ts';
 import { alternativesOf, countsOf } from './alternatives.ts';
 import type { Catalogue } from './catalogue.ts';
-import { ownModel } from './serial.ts';
+import { hasQuorum, runsProcesses, soleProtocol } from './machines/spec.ts';
+import { systemOf } from './machines/system.ts';
 import type { Scenario } from './scenario.ts';
+import { isComparedSerially } from './serial.ts';
 import { type DataMap, isMap } from './source.ts';
-
-/** Whether a scenario gets random faults without asking for them: it does not say what happens in any other way. */
-export function impliesNemesis(written: DataMap): boolean {
-  const hasScript = isMap(written.workload) && 'script' in written.workload;
-  const isDescribed = ['nemesis', 'machines', 'faults', 'regression'].some((key) => key in written);
-  return !hasScript && !isDescribed && !isMaelstromNode(String(written.protocol));
-}
-
-/** Like the programs of `machines`, it is not expected to survive faults unless the scenario says so. */
-const isMaelstromNode = (protocol: string): boolean => protocol.endsWith('#maelstrom');
 
 /** The paths, as for `--set`, of the settings that could be drawn and that the file neither gives nor varies. */
 export function openSettings(scenario: Scenario, written: DataMap, catalogue: Catalogue): string[] {
@@ -48,8 +40,9 @@ function isWritten(data: unknown, [key, ...rest]: readonly string[]): boolean {
 export function drawableSettings(scenario: Scenario, catalogue: Catalogue): string[] {
   if (!isSearch(scenario, catalogue)) return [];
   const { network, workload } = scenario;
-  const { roles, options, assumes } = catalogue.protocols.get(scenario.protocol)!;
-  const sizes = Object.keys(roles).filter((name) => countsOf(roles[name]!).length > 0);
+  const { roles, options, assumes } = systemOf(scenario, catalogue);
+  const isCounted = soleProtocol(scenario.machines)?.count !== undefined;
+  const sizes = Object.keys(roles).filter((name) => !isCounted && countsOf(roles[name]!).length > 0);
   const names = (section: string, own: readonly string[]) => own.map((name) => `${section}.${name}`);
   const varying = (table: OptionTable) =>
     Object.keys(table).filter((name) => alternativesOf(table[name]!).length > 0);
@@ -84,13 +77,11 @@ export function drawableSettings(scenario: Scenario, catalogue: Catalogue): stri
  * measurement, and the settings that they leave out have their defaults.
  */
 function isSearch(scenario: Scenario, { checks }: Catalogue): boolean {
-  const { nemesis, machines, workload, protocol } = scenario;
+  const { nemesis, machines, workload } = scenario;
   const measuresTime = scenario.checks.some(({ name }) => checks.get(name)!.needsLoad);
   const isScripted = workload.script !== undefined;
-  const runsPrograms = machines !== undefined || isMaelstromNode(protocol);
-  return (
-    nemesis !== undefined && !measuresTime && !isScripted && !runsPrograms && workload.model !== ownModel
-  );
+  const isProtocol = hasQuorum(machines) && !runsProcesses(machines);
+  return nemesis !== undefined && !measuresTime && !isScripted && isProtocol && !isComparedSerially(workload);
 }
 
 /** Timed faults count as naming them: they are written for a cluster of one size. */

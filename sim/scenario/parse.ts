@@ -1,12 +1,11 @@
 /** Turns a text, or a value that a module exports, into a scenario, or into all its problems. */
 import type { Catalogue } from './catalogue.ts';
-import { invariants } from './invariants.ts';
 import { check, unknownKey } from './issues.ts';
-import { machines } from './machines/section.ts';
+import { shortForm } from './machines/spec.ts';
 import { type Issue, type Problem, type ProblemDetails, parsePath } from './problem.ts';
 import { resolve } from './resolve.ts';
 import type { Scenario } from './scenario.ts';
-import { type ScenarioExtension, type ScenarioFile, type Sections, scenarioFile } from './schema.ts';
+import { type Sections, sectionsOf } from './schema.ts';
 import { type Draft, isMap, readValue, reserved, Source } from './source.ts';
 import { shown } from './units.ts';
 import { parseVariations } from './variations.ts';
@@ -35,43 +34,23 @@ export function readScenario(value: unknown, options: ParseOptions): Parsed {
   return parseDraft(readValue(value, options.file), options);
 }
 
-/**
- * Checks the type of a scenario in a module (`*.scenario.ts`), and returns it unchanged. The values are validated when the
- * module is loaded. With `extends`, all other keys are optional, and `null` removes an inherited one.
- *
- * @example
- * import { defineScenario } from 'skerry';
- *
- * export default defineScenario({
- *   schema: 1,
- *   name: 'raft with many clients',
- *   protocol: 'raft',
- *   duration: '10s',
- *   workload: { type: 'kv', clients: 50 },
- * });
- */
-export const defineScenario = (scenario: ScenarioFile | ScenarioExtension): typeof scenario => scenario;
+/** The parts of a scenario that may name files with code. */
+export interface Programs extends Partial<Pick<Scenario, 'machines' | 'invariants'>> {
+  readonly workload?: Pick<Scenario['workload'], 'settings'>;
+}
 
-/** What the servers of a scenario run. */
-export type Programs = Partial<Pick<Scenario, 'protocol' | 'machines' | 'invariants'>> & {
-  readonly workload?: Pick<Scenario['workload'], 'run'>;
-};
-
-/** The protocol or machines that a draft names. Their modules must be loaded before it can be parsed. */
-export function programsOf(draft: Draft, set: readonly string[] = []): Programs {
+/** What a draft runs. Its modules must be loaded before it can be parsed. The workload's settings are not validated yet. */
+export function programsOf(draft: Draft, catalogue: Catalogue, set: readonly string[] = []): Programs {
   const source = new Source('', structuredClone(draft.source.root));
   for (const assignment of set) assign(source, assignment);
   if (!isMap(source.root)) return {};
   const { protocol, workload } = source.root;
-  if (typeof protocol === 'string') return { protocol };
-  const { data } = check(machines, source.root.machines, ['machines']);
-  const run = isMap(workload) ? workload.run : undefined;
-  if (data === undefined) return {};
-  const named = check(invariants, source.root.invariants, ['invariants']).data;
+  const sections = sectionsOf(catalogue);
+  if (typeof protocol === 'string') return { machines: shortForm(protocol) };
   return {
-    machines: data,
-    ...(typeof run === 'string' && { workload: { run } }),
-    ...(named && { invariants: named }),
+    machines: check(sections.machines, source.root.machines, []).data,
+    invariants: check(sections.invariants, source.root.invariants, []).data,
+    ...(isMap(workload) && { workload: { settings: workload } }),
   };
 }
 
@@ -107,7 +86,7 @@ function checkAll(
     return { scenario: undefined, issues: [issue] };
   }
   const sections: Record<string, unknown> = {};
-  const { shape } = scenarioFile;
+  const shape = sectionsOf(catalogue);
   const issues = Object.keys(root)
     .filter((key) => !Object.hasOwn(shape, key))
     .map((key) => unknownKey([], key, Object.keys(shape)));

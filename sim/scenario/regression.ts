@@ -1,8 +1,9 @@
 /** Saved failures as regression tests. */
 
-import { type Catalogue, entryOf } from './catalogue.ts';
+import type { Catalogue } from './catalogue.ts';
 import { withExistingHosts } from './hosts-named.ts';
 import type { Scenario } from './index.ts';
+import { systemOf } from './machines/system.ts';
 
 /** A saved failure only has to say whether it still happens, however little it does. */
 export const nothingRequired: Scenario['atLeast'] = { operations: 0, overlapping: [0, 1], faults: 0 };
@@ -11,9 +12,10 @@ export const nothingRequired: Scenario['atLeast'] = { operations: 0, overlapping
  * The scenario as a regression test for a violation: it is judged by the check that was violated, and by the invariants that
  * hold at any time. Other checks may need a phase or operations that a shrunk run no longer has.
  */
-export function asRegression(scenario: Scenario, check: string, { checks, protocols }: Catalogue): Scenario {
+export function asRegression(scenario: Scenario, check: string, catalogue: Catalogue): Scenario {
+  const { checks } = catalogue;
   return {
-    ...withExistingHosts(scenario, entryOf('protocol', protocols, scenario.protocol)),
+    ...withExistingHosts(scenario, systemOf(scenario, catalogue)),
     checks: scenario.checks.filter(({ name }) => name === check || checks.get(name)?.kind === 'always'),
     regression: check,
     atLeast: nothingRequired,

@@ -1,28 +1,33 @@
 /**
  * Turns valid sections into a scenario. It looks names up in the catalogue, and checks whether the sections fit together.
  */
+
+import { z } from 'zod';
 import type { OptionValues } from '../../protocols/options.ts';
 import type { Protocol } from '../../protocols/protocol.ts';
 import { faultInjectors } from '../world/faults/injectors.ts';
-import { withAssumptions } from './assumptions.ts';
-import { type Catalogue, isModulePath, lookUp } from './catalogue.ts';
+import { type Catalogue, lookUp } from './catalogue.ts';
 import type { Check, Workload } from './content.ts';
-import { nemesis as nemesisSection } from './faults/nemesis.ts';
+import { readsBack, withDefaults, withoutMajority } from './defaults.ts';
 import { hostIssues } from './host-mentions.ts';
 import { hostsOf } from './hosts.ts';
 import { invariantIssues } from './invariants.ts';
-import { unknownName } from './issues.ts';
+import { check as checkValue, unknownName } from './issues.ts';
+import { hasQuorum, type MachineSpec, unnamed } from './machines/spec.ts';
+import { type System, systemOf } from './machines/system.ts';
+import { isModulePath } from './module-path.ts';
 import { listed } from './nearest.ts';
-import { impliesNemesis, openSettings } from './open.ts';
+import { openSettings } from './open.ts';
 import { readOptions } from './options.ts';
-import { ownModel } from './serial.ts';
 import type { Issue, Path, ProblemDetails } from './problem.ts';
-import { type CheckSpec, machinesProtocol, type Scenario, type WorkloadSpec } from './scenario.ts';
+import type { CheckSpec, Scenario, WorkloadSpec } from './scenario.ts';
 import type { Sections, WrittenCheck } from './schema.ts';
+import { isComparedSerially } from './serial.ts';
 import { type DataMap, isMap } from './source.ts';
 import { formatDuration } from './units.ts';
 import { workloadKeys } from './validation.ts';
-import { modelSettingsOf, withModel } from './workload-model.ts';
+import { optionValue } from './values.ts';
+import { workloadIssues, workloadOf } from './workload-model.ts';
 
 /**
  * @param written the file as data, which shows whether a value was given or is a default
@@ -33,42 +38,13 @@ export function resolve(
   written: DataMap,
   catalogue: Catalogue,
 ): { scenario: Scenario | undefined; issues: readonly Issue[] } {
-  const implied = impliesNemesis(written) && { nemesis: nemesisSection.parse({}) };
-  const given = withMachines({ ...sections, ...implied }, written);
-  const protocol = lookUp(catalogue.protocols, given.protocol ?? '').found;
-  const resolver = new Resolver(protocol ? withAssumptions(given, written, protocol) : given, catalogue);
+  const resolver = new Resolver(withDefaults(sections, written, catalogue), catalogue);
   const resolved = resolver.resolve(written);
   const { issues } = resolver;
   if (resolved === undefined || issues.length > 0) return { scenario: undefined, issues };
   const scenario = withoutMajority(resolved, written);
   const open = openSettings(scenario, written, catalogue);
   return { scenario: { ...scenario, ...(open.length > 0 && { open }) }, issues };
-}
-
-/** One or two servers have no majority that could stay up. Unless the file says otherwise, the default kinds of faults still strike them. */
-function withoutMajority(scenario: Scenario, written: DataMap): Scenario {
-  const { nemesis, nodes } = scenario;
-  const given = isMap(written.nemesis) ? written.nemesis : {};
-  const servers = Object.values(nodes).reduce((sum, count) => sum + count, 0);
-  if (nemesis === undefined || servers > 2 || 'faults' in given || nemesis.keepsMajority) return scenario;
-  return { ...scenario, nemesis: { ...nemesis, down: 'none' } };
-}
-
-/** Fills in the sections of a scenario with machines: their programs are the protocol. */
-function withMachines(sections: Sections, written: DataMap): Sections {
-  const { machines: own, nemesis, core, workload } = sections;
-  if (own === undefined || 'protocol' in written) return sections;
-  const isLimited = isMap(written.nemesis) && 'budget' in written.nemesis;
-  return {
-    ...sections,
-    protocol: machinesProtocol,
-    // Services have no majority that must stay up, or that suffices.
-    ...(workload && {
-      workload: Object.assign({ type: (workload.requests ?? workload.run) ? 'http' : 'none' }, workload),
-    }),
-    ...(core && !('core' in written) && { core: 'all' }),
-    ...(nemesis && !isLimited && { nemesis: { ...nemesis, down: 'none' } }),
-  };
 }
 
 class Resolver {
@@ -82,18 +58,20 @@ class Resolver {
   }
 
   resolve(written: DataMap): Scenario | undefined {
-    const protocol = this.#protocol(written);
-    if (!this.#checkEntries()) return undefined;
-    const nodes = protocol && this.#nodes(protocol, this.#sections.nodes, ['nodes']);
-    const options = protocol && this.#options(this.#sections.options, protocol.options, ['options']);
-    const workload = this.#workload(protocol, isMap(written.workload) ? written.workload : {});
+    const system = this.#system(written);
+    // Whatever depends on a named entry would be reported as wrong, too.
+    if (system === undefined && this.#sections.machines !== undefined && !('protocol' in written))
+      return undefined;
+    const nodes = system && this.#nodes(system, this.#sections.nodes, ['nodes']);
+    const options = system && this.#options(this.#sections.options, system.options, ['options']);
+    const workload = this.#workload(system, isMap(written.workload) ? written.workload : {});
     if (workload !== undefined && !('recovery' in written)) this.#fitRecovery(workload.info);
     const checks = this.#checks(workload);
     this.#checkModel(checks, workload?.info);
     this.#checkExpectation(checks, 'checks' in written);
     this.#checkRegression();
     this.#checkTimes();
-    this.#checkMembers(protocol);
+    this.#checkMembers(system);
     this.#checkScript(workload?.info);
     this.#checkDamage();
     if (nodes !== undefined && isMap(written.nemesis) && 'faults' in written.nemesis)
@@ -102,10 +80,10 @@ class Resolver {
     this.#checkReadBack();
     const { invariants = {}, machines } = this.#sections;
     if (machines !== undefined || !('machines' in written))
-      this.issues.push(...invariantIssues(invariants, machines ?? {}));
-    if (protocol !== undefined && nodes !== undefined && workload !== undefined) {
+      this.issues.push(...invariantIssues(invariants, machines ?? {}, this.#catalogue));
+    if (system !== undefined && nodes !== undefined && workload !== undefined) {
       const { spares = 0 } = this.#sections;
-      const hosts = hostsOf(protocol, { nodes, spares, clients: workload.spec.clients });
+      const hosts = hostsOf(system, { nodes, spares, clients: workload.spec.clients });
       this.issues.push(...hostIssues(hosts, this.#sections, written));
     }
     return this.#scenario({ nodes, options, workload: workload?.spec, checks });
@@ -119,11 +97,11 @@ class Resolver {
     readonly checks: readonly CheckSpec[] | undefined;
   }): Scenario | undefined {
     const { nodes, options, workload, checks } = resolved;
-    const { schema, name, about, protocol, duration, recovery, network, clocks, disk } = this.#sections;
+    const { schema, name, about, machines, duration, recovery, network, clocks, disk } = this.#sections;
     const { faults, nemesis, seeds, expect, limits, ties, atLeast, core, buggify, without, spares } =
       this.#sections;
-    const { regression, machines, invariants, readBack, temporary } = this.#sections;
-    if (schema === undefined || name === undefined || about === undefined || protocol === undefined)
+    const { regression, invariants, readBack, temporary } = this.#sections;
+    if (schema === undefined || name === undefined || about === undefined || machines === undefined)
       return undefined;
     if (nodes === undefined || options === undefined || workload === undefined || checks === undefined)
       return undefined;
@@ -137,8 +115,7 @@ class Resolver {
       schema,
       name,
       about,
-      protocol,
-      ...(machines && { machines }),
+      machines,
       nodes,
       ...(spares !== undefined && spares > 0 && { spares }),
       options,
@@ -166,34 +143,36 @@ class Resolver {
     };
   }
 
-  #protocol(written: DataMap): Protocol | undefined {
-    const name = this.#sections.protocol;
-    if (name === undefined) {
-      if ('protocol' in written || 'machines' in written) return undefined;
-      return this.#reject(['protocol'], {
-        code: 'missing',
-        message: 'protocol or machines is missing',
-      });
-    }
+  /** Undefined if an entry of `machines` is missing, unknown or has an invalid number of machines. */
+  #system(written: DataMap): System | undefined {
+    const { machines } = this.#sections;
     if ('machines' in written && 'protocol' in written) {
       const message = 'a scenario has either a protocol or machines';
       return this.#reject(['protocol'], { code: 'conflict', message });
     }
-    return this.#protocolCalled(name, ['protocol']);
+    if (machines === undefined) {
+      if ('protocol' in written || 'machines' in written) return undefined;
+      return this.#reject(['protocol'], { code: 'missing', message: 'protocol or machines is missing' });
+    }
+    const areUsable = Object.entries(machines).map(([name, spec]) => this.#checkEntry(name, spec));
+    return areUsable.every(Boolean) ? systemOf({ machines }, this.#catalogue) : undefined;
   }
 
-  /** Checks the protocols under `machines`. Returns false if one is unknown, so that nothing that depends on it is reported. */
-  #checkEntries(): boolean {
-    const found = Object.entries(this.#sections.machines ?? {}).map(([name, entry]) => {
-      if (!('protocol' in entry)) return true;
-      const protocol = this.#protocolCalled(entry.protocol, ['machines', name, 'protocol']);
-      if (protocol === undefined) return false;
-      this.#options(entry.options, protocol.options, ['machines', name, 'options']);
-      const before = this.issues.length;
-      this.#nodes(protocol, entry.count, ['machines', name, 'count']);
-      return this.issues.length === before;
-    });
-    return found.every(Boolean);
+  /** Returns whether the entry can be part of a system. */
+  #checkEntry(name: string, spec: MachineSpec): boolean {
+    const path = name === unnamed ? [] : ['machines', name];
+    if (spec.kind !== 'protocol') {
+      if (this.#catalogue.roles?.has(name)) return true;
+      const hint = 'load the scenario from a file or a test';
+      this.#reject(path, { code: 'not-found', message: `the ${spec.kind} "${name}" is not loaded`, hint });
+      return false;
+    }
+    const protocol = this.#protocolCalled(spec.protocol, [...path, 'protocol']);
+    if (protocol === undefined) return false;
+    this.#options(spec.options, protocol.options, [...path, 'options']);
+    const before = this.issues.length;
+    if (spec.count !== undefined) this.#nodes(protocol, spec.count, [...path, 'count']);
+    return this.issues.length === before;
   }
 
   #protocolCalled(name: string, path: Path): Protocol | undefined {
@@ -211,97 +190,113 @@ class Resolver {
     return undefined;
   }
 
-  #nodes(protocol: Protocol, written: Sections['nodes'], path: Path): Scenario['nodes'] | undefined {
-    const roles = Object.keys(protocol.roles);
+  #nodes(system: System, written: Sections['nodes'], path: Path): Scenario['nodes'] | undefined {
+    const roles = Object.keys(system.roles);
     if (typeof written === 'number') {
       if (roles.length === 1) {
-        this.#checkCount(protocol, roles[0]!, written, path);
+        this.#checkCount(system, roles[0]!, written, path);
         return { [roles[0]!]: written };
       }
-      const counts = roles.map((role) => `${role}: ${protocol.roles[role]!.count}`).join(', ');
+      const counts = roles.map((role) => `${role}: ${system.roles[role]!.count}`).join(', ');
       return this.#reject(path, {
         code: 'invalid-value',
         expected: ['map'],
-        message: `"${protocol.name}" has several roles`,
+        message: `"${system.name}" has several roles`,
         hint: `write ${path.at(-1)}: { ${counts} }`,
       });
     }
     const nodes: Record<string, number> = {};
-    for (const role of roles) nodes[role] = protocol.roles[role]!.count;
+    for (const role of roles) nodes[role] = system.roles[role]!.count;
     for (const [role, count] of Object.entries(written ?? {})) {
       if (roles.includes(role)) {
         nodes[role] = count;
-        this.#checkCount(protocol, role, count, [...path, role]);
+        this.#checkCount(system, role, count, [...path, role]);
       } else this.issues.push({ ...unknownName('role', role, roles, [...path, role]), at: 'key' });
     }
     return nodes;
   }
 
-  #checkCount(protocol: Protocol, role: string, count: number, path: Path): void {
-    const { countMin: min = 1, countMax: max = Number.POSITIVE_INFINITY } = protocol.roles[role]!;
+  #checkCount(system: System, role: string, count: number, path: Path): void {
+    const { countMin: min = 1, countMax: max = Number.POSITIVE_INFINITY } = system.roles[role]!;
     if (count >= min && count <= max) return;
     const [limit, side] = count < min ? [min, 'least'] : [max, 'most'];
     const hosts = `${limit} ${limit === 1 ? 'machine' : 'machines'}`;
     this.#reject(path, {
       code: 'out-of-range',
       ...(count < min ? { min } : { max }),
-      message: `the role ${role} of "${protocol.name}" must have at ${side} ${hosts}, not ${count}`,
+      message: `the role ${role} of "${system.name}" must have at ${side} ${hosts}, not ${count}`,
     });
   }
 
-  #workload(
-    protocol: Protocol | undefined,
-    given: DataMap,
-  ): { spec: WorkloadSpec; info: Workload } | undefined {
+  #workload(system: System | undefined, given: DataMap): { spec: WorkloadSpec; info: Workload } | undefined {
     const written = this.#sections.workload;
     if (written === undefined) return undefined;
-    const found = this.#workloadInfo(written.type, protocol);
-    if (found === undefined) return undefined;
+    const { type, clients, keys, rate, script, model, rounds, consistency, ignore, ...others } = written;
+    const found = this.#workloadInfo(type, system);
+    const specific = found && this.#optionsAndSettings(found, others);
+    if (found === undefined || specific === undefined) return undefined;
     // With few clients and keys, the few operations of such a run collide.
-    const isSmall = (key: string) => written.model === ownModel && !(key in given);
-    const [clients, keys] = [isSmall('clients') ? 3 : written.clients, isSmall('keys') ? 2 : written.keys];
-    const { rate, script } = written;
-    const settings = modelSettingsOf(written);
-    const machines = protocol?.name === machinesProtocol ? Object.keys(protocol.roles) : undefined;
-    const { info, issues } = withModel(found, settings, this.#catalogue, machines);
-    this.issues.push(...issues);
-    const options = this.#options(written, info.options, ['workload'], workloadKeys);
-    const isClientless = info.operations?.length === 0 && Object.keys(protocol?.clients ?? {}).length === 0;
-    return {
-      info,
-      spec: {
-        type: info.name,
-        clients: isClientless && protocol && !('clients' in given) ? 0 : clients,
-        rate,
-        keys,
-        options: options ?? {},
-        ...(script && { script }),
-        ...settings,
-      },
+    const isSmall = isComparedSerially(written);
+    const isClientless = found.operations?.length === 0 && system && Object.keys(system.clients).length === 0;
+    const spec: WorkloadSpec = {
+      type: found.name,
+      clients: 'clients' in given ? clients : isClientless ? 0 : isSmall ? 3 : clients,
+      rate,
+      keys: isSmall && !('keys' in given) ? 2 : keys,
+      ...specific,
+      ...(script && { script }),
+      ...(model !== undefined && { model }),
+      ...(rounds !== undefined && { rounds }),
+      ...(consistency && { consistency }),
+      ...(ignore && { ignore }),
     };
+    const issues = system && workloadIssues(spec, this.#catalogue, Object.keys(system.roles));
+    this.issues.push(...(issues ?? []));
+    return { spec, info: issues?.length === 0 ? workloadOf(spec, this.#catalogue) : found };
   }
 
-  #workloadInfo(type: string | undefined, protocol: Protocol | undefined): Workload | undefined {
+  /** Reads the keys of the section `workload` that depend on its type. Undefined if one is invalid. */
+  #optionsAndSettings(
+    { name, options: table, notation }: Workload,
+    written: Readonly<Record<string, unknown>>,
+  ): Pick<WorkloadSpec, 'options' | 'settings'> | undefined {
+    const schemas = notation?.keys ?? {};
+    for (const other of this.#catalogue.workloads.values()) {
+      const isForeign = (key: string) => key in written && !(key in schemas) && !(key in table);
+      const key = Object.keys(other.notation?.keys ?? {}).find(isForeign);
+      if (key === undefined) continue;
+      const message = `the workload "${name}" has no ${key}`;
+      const hint = `${key} belongs to the workload "${other.name}", which needs programs under machines`;
+      return this.#reject(['workload', key], { code: 'unsupported', message, hint });
+    }
+    const { data, issues } = checkValue(z.object(schemas).catchall(optionValue), written, ['workload']);
+    this.issues.push(...issues);
+    if (data === undefined) return undefined;
+    const options = this.#options(data, table, ['workload'], [...workloadKeys, ...Object.keys(schemas)])!;
+    const settings = Object.entries(data).filter(([key, value]) => key in schemas && value !== undefined);
+    return { options, ...(notation && { settings: Object.fromEntries(settings) }) };
+  }
+
+  #workloadInfo(type: string | undefined, system: System | undefined): Workload | undefined {
     const { workloads } = this.#catalogue;
-    const serves = ({ needs }: Workload): boolean =>
-      protocol !== undefined && needs.of(protocol) !== undefined;
+    const serves = ({ needs }: Workload): boolean => system !== undefined && needs.of(system) !== undefined;
     const served = [...workloads.values()].filter(serves);
     if (type === undefined) {
-      if (protocol === undefined || served[0] !== undefined) return served[0];
-      const message = `no workload supports the clients of "${protocol.name}"`;
+      if (system === undefined || served[0] !== undefined) return served[0];
+      const message = `no workload supports the clients of "${system.name}"`;
       return this.#reject(['protocol'], { code: 'unsupported', message });
     }
     const path = ['workload', 'type'];
     const { found } = lookUp(workloads, type);
     if (found === undefined) {
-      const names = protocol === undefined ? [...workloads.keys()] : served.map(({ name }) => name);
+      const names = system === undefined ? [...workloads.keys()] : served.map(({ name }) => name);
       this.issues.push(unknownName('workload', type, names, path));
       return undefined;
     }
-    if (protocol === undefined || serves(found)) return found;
+    if (system === undefined || serves(found)) return found;
     return this.#reject(path, {
       code: 'unsupported',
-      message: `"${type}" needs ${found.needs.name} clients, which "${protocol.name}" does not have`,
+      message: `"${type}" needs ${found.needs.name} clients, which "${system.name}" does not have`,
       hint: served.length === 0 ? undefined : `it supports ${listed(served.map(({ name }) => name))}`,
     });
   }
@@ -336,18 +331,18 @@ class Resolver {
     const { regression, workload: written } = this.#sections;
     if (written?.model === undefined || checks === undefined || workload === undefined) return;
     const usual = this.#catalogue.workloads.get(workload.name)?.checks ?? [];
-    const own = workload.checks.filter((name) => !usual.includes(name));
+    const added = workload.checks.filter((name) => !usual.includes(name));
     const readsModel = ({ name }: CheckSpec) => {
       const check = this.#catalogue.checks.get(name)!;
       // Weaker checks, such as convergence, judge the same operations.
-      return own.includes(name) || ('judge' in check && check.fits !== undefined);
+      return added.includes(name) || ('judge' in check && check.fits !== undefined);
     };
     // A shrunk failure keeps only the check that it violates.
-    if (own.length === 0 || regression !== undefined || checks.some(readsModel)) return;
+    if (added.length === 0 || regression !== undefined || checks.some(readsModel)) return;
     this.#reject(['workload', 'model'], {
       code: 'no-effect',
       message: `no check uses the model "${written.model}"`,
-      hint: `add ${listed(own)} to checks, or remove the model`,
+      hint: `add ${listed(added)} to checks, or remove the model`,
     });
   }
 
@@ -369,8 +364,8 @@ class Resolver {
     const { options: table = {}, anyOption } = found;
     const others = anyOption ? Object.keys(check.options).map((name) => [name, anyOption] as const) : [];
     const given = this.#withShorthand(check, found, path);
-    const own = this.#options(given, { ...Object.fromEntries(others), ...table }, path);
-    const options = { ...own, ...(Object.keys(given).length === 0 && implied?.[check.name]) };
+    const values = this.#options(given, { ...Object.fromEntries(others), ...table }, path);
+    const options = { ...values, ...(Object.keys(given).length === 0 && implied?.[check.name]) };
     const { shorthand } = found;
     if (shorthand !== undefined && !(shorthand in given) && !options[shorthand]) {
       const hint = `write ${check.name}: [term, slots.*.promised], with names from host.expose`;
@@ -403,9 +398,11 @@ class Resolver {
     const { vocabulary } = models.get(workload.model ?? '') ?? {};
     const { operations = vocabulary && Object.keys(vocabulary) } = workload;
     const known: Workload = { ...workload, ...(operations && { operations }) };
-    const fits = (one: Check): boolean => !('judge' in one) || one.fits === undefined || one.fits(known);
+    const fits = (other: Check): boolean => !('judge' in other) || (other.fits?.(known) ?? true);
     if (fits(check)) return;
-    const others = [...checks.values()].filter((one) => 'judge' in one && !one.everywhere && fits(one));
+    const others = [...checks.values()].filter(
+      (other) => 'judge' in other && !other.everywhere && fits(other),
+    );
     this.#reject(path, {
       code: 'unsupported',
       message: `"${check.name}" cannot judge the operations of the workload "${workload.name}"`,
@@ -477,9 +474,9 @@ class Resolver {
   }
 
   /** Faults of the kind `members` need support by the protocol, and spare servers to add. */
-  #checkMembers(protocol: Protocol | undefined): void {
+  #checkMembers(system: System | undefined): void {
     const { faults = [], nemesis, spares = 0 } = this.#sections;
-    if (protocol === undefined) return;
+    if (system === undefined) return;
     const places: { readonly path: Path; readonly adds: boolean; readonly learns?: boolean }[] = [
       ...faults.flatMap(({ fault }, index) =>
         fault.kind === 'members'
@@ -497,11 +494,11 @@ class Resolver {
       ),
     ];
     for (const { path, adds, learns } of places) {
-      if (protocol.clients.members === undefined) {
-        const message = `"${protocol.name}" does not support membership changes`;
+      if (system.clients.members === undefined) {
+        const message = `"${system.name}" does not support membership changes`;
         this.#reject(path, { code: 'unsupported', message });
-      } else if (learns && protocol.clients.learners === undefined) {
-        this.#reject(path, { code: 'unsupported', message: `"${protocol.name}" has no learners` });
+      } else if (learns && system.clients.learners === undefined) {
+        this.#reject(path, { code: 'unsupported', message: `"${system.name}" has no learners` });
       } else if (adds && spares === 0) {
         const message = 'there are no spare servers to add';
         this.#reject(path, { code: 'missing', message, hint: 'write spares: 2' });
@@ -561,8 +558,9 @@ class Resolver {
 
   #checkReadBack(): void {
     const { readBack, machines, workload } = this.#sections;
-    if (readBack === undefined || (machines === undefined && workload?.model !== ownModel)) return;
-    const message = `readBack has no effect together with ${machines ? 'machines' : 'model: self'}`;
+    if (readBack === undefined || machines === undefined || workload === undefined) return;
+    if (readsBack(machines, workload)) return;
+    const message = `readBack has no effect together with ${hasQuorum(machines) ? 'model: self' : 'machines'}`;
     this.#reject(['readBack'], { code: 'no-effect', message, hint: 'remove it' });
   }
 

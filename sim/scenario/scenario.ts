@@ -12,20 +12,16 @@ import type {
   NetworkSpec,
   TimedFault,
 } from '../world/spec.ts';
-import type { OwnModelSettings } from './serial.ts';
-import type { RequestSettings } from '../http/requests/notation.ts';
-import type { ServiceSpec } from './machines/service.ts';
-import type { BalancerSpec, StandInSpec } from '../http/servers/notation.ts';
+import type { Machines } from './machines/spec.ts';
+import type { SerialSettings } from './serial.ts';
 
 export interface Scenario {
   readonly schema: 1;
   readonly name: string;
   /** A description in a few sentences; may be empty. */
   readonly about: string;
-  /** A name in the catalogue, or the path of a user's module as the file writes it. */
-  readonly protocol: string;
-  /** Ordinary programs and protocols. The protocol is then `machines`, which has the roles of all entries. */
-  readonly machines?: Machines;
+  /** Everything that runs besides the clients. `protocol: raft` in a file is the short form of one entry without a name. */
+  readonly machines: Machines;
   /** The number of servers, by role. */
   readonly nodes: Readonly<Record<string, number>>;
   /** Additional servers of the first role that are not members at the start. Default: 0. */
@@ -92,39 +88,6 @@ export const temporarySettings = [
 
 export type TemporarySetting = (typeof temporarySettings)[number];
 
-/** An entry of `machines`. */
-export type MachineSpec = ProgramSpec | ProtocolSpec | ServiceSpec | BalancerSpec | StandInSpec;
-
-/** The servers of a protocol. */
-export interface ProtocolSpec {
-  /** A name in the catalogue, or the path of a user's module as the file writes it. */
-  readonly protocol: string;
-  /** The number of machines, or the number for each role. Default: as the protocol suggests. */
-  readonly count?: number | Readonly<Record<string, number>>;
-  /** As the file writes them. */
-  readonly options: Readonly<Record<string, number | boolean | string>>;
-}
-
-/** Machines that run an ordinary Node program. */
-export interface ProgramSpec {
-  /** The path of its program, as the file writes it. */
-  readonly run: string;
-  /** How many machines run it. One is called like its entry, several are numbered from 1. */
-  readonly count: number;
-  readonly args: readonly string[];
-  readonly env: Readonly<Record<string, string>>;
-  /** Whether it uses one disk together with all other machines that say so. */
-  readonly disk: 'own' | 'shared';
-  /** A supervisor starts the program again this long after it ended by itself. */
-  readonly restartUs?: number;
-  /** Uncaught errors end the process, and violate nothing. */
-  readonly mayCrash?: boolean;
-  /** How long it may take to exit after SIGTERM. */
-  readonly graceUs?: number;
-  /** What changes on each of its machines with the first orderly stop. `env` adds to the other. */
-  readonly upgrade?: Partial<Pick<ProgramSpec, 'run' | 'args' | 'env'>>;
-}
-
 /** It has either `sql` or `run`. */
 export interface InvariantSpec {
   readonly sql?: string;
@@ -134,11 +97,6 @@ export interface InvariantSpec {
   readonly run?: string;
   readonly when: 'always' | 'after-recovery';
 }
-
-export type Machines = Readonly<Record<string, MachineSpec>>;
-
-/** The name under which the catalogue has the programs of a scenario. */
-export const machinesProtocol = 'machines';
 
 /** A setting for which each seed chooses the value of the file or one of the others. */
 export interface Variation {
@@ -168,7 +126,7 @@ export type Changes = {
   readonly [Section in (typeof variedSections)[number]]?: Partial<Scenario[Section]>;
 } & Partial<Pick<Scenario, 'durationUs' | 'shortRunEvents' | 'temporary' | 'core' | 'killsOutsideCore'>>;
 
-export interface WorkloadSpec extends RequestSettings, OwnModelSettings {
+export interface WorkloadSpec extends SerialSettings {
   readonly type: string;
   /** The number of clients. */
   readonly clients: number;
@@ -179,7 +137,9 @@ export interface WorkloadSpec extends RequestSettings, OwnModelSettings {
   readonly options: OptionValues;
   /** The operations of the clients, instead of random ones. */
   readonly script?: readonly ScriptedOperation[];
-  /** `self`, or the model for `requests`. */
+  /** The values of the keys that the workload brings with it; see `WorkloadNotation`. */
+  readonly settings?: Readonly<Record<string, unknown>>;
+  /** `self`, or a model for a workload that has none. */
   readonly model?: string;
 }
 

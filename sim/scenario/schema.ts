@@ -4,15 +4,14 @@
  */
 import { z } from 'zod';
 import type { BuggifySpec, ClockSpec, DiskSpec, TimeServiceSpec } from '../world/spec.ts';
+import type { Catalogue } from './catalogue.ts';
 import { faultKind } from './faults/kinds.ts';
 import { nemesis } from './faults/nemesis.ts';
 import { timedFault } from './faults/timed-fault.ts';
 import { invariants } from './invariants.ts';
 import { reject, whenValid } from './issues.ts';
-import { machines } from './machines/section.ts';
+import { machinesSection } from './machines/section.ts';
 import { network } from './network.ts';
-import { ownModelKeys } from './serial.ts';
-import { requestKeys } from '../http/requests/notation.ts';
 import {
   type Expectation,
   failsWithinDefault,
@@ -20,6 +19,7 @@ import {
   type ScriptedOperation,
   temporarySettings,
 } from './scenario.ts';
+import { serialKeys } from './serial.ts';
 import type { workloadKeys } from './validation.ts';
 import {
   distribution,
@@ -156,15 +156,14 @@ const workload = z
       .array(scriptedOperation)
       .optional()
       .describe('The operations of the clients, instead of random ones.'),
-    ...requestKeys,
     model: text(100)
       .optional()
       .describe(
         '`self` compares the system with itself, given the same operations one at a time; `clients` is then 3 by default, and `keys` 2. With `requests`, also a model for the check `linearizable` (see `skerry list`).',
       ),
-    ...ownModelKeys,
+    ...serialKeys,
   } satisfies Record<(typeof workloadKeys)[number], z.ZodType>)
-  .catchall(optionValue)
+  .catchall(z.unknown())
   .describe('What the clients do. All other keys are options of the workload.');
 
 export interface WrittenCheck {
@@ -254,6 +253,7 @@ const atLeast = map({
 
 const hostCount = whole(1, 1_000);
 
+/** The sections that do not depend on a catalogue. `sectionsOf` completes `machines`, and each workload checks its other keys. */
 export const scenarioFile = map({
   schema: z.literal(1).describe('The version of the file format.'),
   extends: text(1_000)
@@ -266,9 +266,9 @@ export const scenarioFile = map({
   protocol: text(1_000)
     .optional()
     .describe(
-      'The name of a protocol (see `skerry list`), or the path of a module: `./store.ts`, or `./stores.ts#cached` for one of several protocols. Required unless there are `machines`.',
+      'The name of a protocol (see `skerry list`), or the path of a module: `./store.ts`, or `./stores.ts#cached` for one of several protocols. It is the short form of `machines` with a single entry. Required unless there are `machines`.',
     ),
-  machines: machines.optional(),
+  machines: machinesSection({ machineKinds: [] }).optional(),
   nodes: z
     .union([hostCount, z.record(z.string(), hostCount)])
     .optional()
@@ -348,18 +348,18 @@ export const scenarioFile = map({
     ),
 });
 
-/** A scenario as written in a file or module: with durations and odds as text, and only a few required keys. */
-export type ScenarioFile = z.input<typeof scenarioFile>;
+/** The sections of a file, with the kinds of machines that a catalogue has. */
+export function sectionsOf(catalogue: Catalogue): typeof scenarioFile.shape {
+  const known = sectionsByKinds.get(catalogue.machineKinds);
+  const sections = known ?? { ...scenarioFile.shape, machines: machinesSection(catalogue).optional() };
+  sectionsByKinds.set(catalogue.machineKinds, sections);
+  return sections;
+}
 
-/** Changes to a value: any key of a map may be left out, or be `null` to remove it. */
-type Patch<T> = T extends readonly unknown[]
-  ? T
-  : T extends object
-    ? { [Key in keyof T]?: Patch<T[Key]> | null }
-    : T;
+const sectionsByKinds = new WeakMap<object, typeof scenarioFile.shape>();
 
-/** A scenario that is written as changes to another one. */
-export type ScenarioExtension = Patch<Omit<ScenarioFile, 'extends'>> & { extends: string };
+/** A scenario as a file writes it, with any entries under `machines` and any keys under `workload`. */
+export type WrittenScenario = z.input<typeof scenarioFile>;
 
 /** The valid sections of a file. Those with problems are undefined. */
 export type Sections = Partial<z.output<typeof scenarioFile>>;
@@ -367,17 +367,23 @@ export type Sections = Partial<z.output<typeof scenarioFile>>;
 type JsonSchema = z.core.JSONSchema.JSONSchema;
 
 /** The JSON Schema of a complete scenario, from which the reference is written. */
-export function scenarioJsonSchema(): Record<string, unknown> {
-  return { ...z.toJSONSchema(scenarioFile, { io: 'input' }), title: 'Skerry scenario' };
+export function scenarioJsonSchema(catalogue: Catalogue): Record<string, unknown> {
+  const keys = [...catalogue.workloads.values()].map(({ notation }) => notation?.keys);
+  const withKeys = workload.extend(Object.assign({}, ...keys)).catchall(optionValue);
+  const file = map({
+    ...sectionsOf(catalogue),
+    workload: withKeys.describe(workload.description!).prefault({}),
+  });
+  return { ...z.toJSONSchema(file, { io: 'input' }), title: 'Skerry scenario' };
 }
 
 /** `schema.json` of the package, for editors. It also accepts files that extend another one. */
-export function editorJsonSchema(): Record<string, unknown> {
-  const complete = scenarioJsonSchema() as JsonSchema;
+export function editorJsonSchema(catalogue: Catalogue): Record<string, unknown> {
+  const complete = scenarioJsonSchema(catalogue) as JsonSchema;
   return { ...asPatch(complete), anyOf: [{ required: complete.required }, { required: ['extends'] }] };
 }
 
-/** Like `Patch`. */
+/** The schema for changes to a value: any key of a map may be left out, or be `null` to remove it. */
 function asPatch(schema: JsonSchema): JsonSchema {
   const { required: _, properties, additionalProperties: others, anyOf, ...rest } = schema;
   const removable = (value: unknown): JsonSchema => {

@@ -3,12 +3,16 @@ import { z } from 'zod';
 import type { Consistency } from '../check/index.ts';
 import { nameOf, text, whole } from './values.ts';
 
-/** The value of `model` with which the system is its own model. */
-export const ownModel = 'self';
+/** The value of `model` that compares the system with itself, given the same operations one at a time. */
+export const selfModel = 'self';
+
+/** Whether runs are judged by serial runs of the same system. Their clients then act in a few rounds instead of at a rate. */
+export const isComparedSerially = ({ model }: { readonly model?: string | undefined }): boolean =>
+  model === selfModel;
 
 export const roundsDefault = 6;
 
-export const ownModelKeys = {
+export const serialKeys = {
   rounds: whole(1, 100)
     .optional()
     .describe(
@@ -27,7 +31,7 @@ export const ownModelKeys = {
     ),
 };
 
-export interface OwnModelSettings {
+export interface SerialSettings {
   readonly rounds?: number;
   readonly consistency?: Consistency;
   readonly ignore?: readonly string[];

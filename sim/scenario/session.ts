@@ -12,6 +12,8 @@ export interface Question {
   readonly title?: string;
   /** It repeats an operation whose answer never arrived, so its client must not learn anything from the answer. */
   readonly isUnanswered?: boolean;
+  /** It shows what the system does when nothing goes wrong, so its client must not provoke anything, such as by hanging up early. */
+  readonly isUndisturbed?: boolean;
 }
 
 /** The answer, as the model expects it: the value read, or whether a conditional operation took effect. */

@@ -1,6 +1,6 @@
 import { defaultsOf, type OptionsOf, type OptionTable, type OptionValues } from '../../protocols/options.ts';
 import type { FinalInvariant, Invariant } from '../check/index.ts';
-import type { Check } from '../index.ts';
+import type { Check } from './content.ts';
 
 /** An invariant that scenarios can give options. `create` makes it for their values. */
 export function withOptions<Table extends OptionTable>(

@@ -7,6 +7,8 @@ import type { Catalogue } from './catalogue.ts';
 import { writeNemesis } from './faults/nemesis.ts';
 import { writeTimedFault } from './faults/timed-fault.ts';
 import { writeMachines } from './machines/section.ts';
+import { systemName, unnamed } from './machines/spec.ts';
+import { systemOf } from './machines/system.ts';
 import { drawableSettings } from './open.ts';
 import { writeOption, writeOptions } from './options.ts';
 import {
@@ -16,19 +18,19 @@ import {
   temporarySettings,
   type WorkloadSpec,
 } from './scenario.ts';
-import type { ScenarioFile } from './schema.ts';
+import type { WrittenScenario } from './schema.ts';
 import { formatDuration, formatOdds, formatPpm, formatSize } from './units.ts';
 import { writeBandwidth, writeDistribution, writeReorder } from './write-values.ts';
 
 type Json = z.core.util.JSONType;
-type Written<K extends keyof ScenarioFile> = NonNullable<ScenarioFile[K]>;
+type Written<K extends keyof WrittenScenario> = NonNullable<WrittenScenario[K]>;
 type WrittenLink = Pick<
   Written<'network'>,
   'latency' | 'loss' | 'duplicate' | 'reorder' | 'corrupt' | 'bandwidth'
 >;
 
 /** A scenario as a file writes it. `readScenario` turns it back into the same scenario. */
-export function writeScenario(scenario: Scenario, catalogue: Catalogue): ScenarioFile {
+export function writeScenario(scenario: Scenario, catalogue: Catalogue): WrittenScenario {
   const file: Record<string, unknown> = writeSections(scenario, catalogue);
   const { open = [], vary = [] } = scenario;
   for (const path of drawableSettings(scenario, catalogue)) {
@@ -42,26 +44,28 @@ export function writeScenario(scenario: Scenario, catalogue: Catalogue): Scenari
   // Together with `every`, a list of kinds would describe each run. So the original had none, and these are the default ones.
   if (open.includes('nemesis.swarm') && !open.includes('nemesis.every'))
     delete (file.nemesis as typeof file).faults;
-  return file as ScenarioFile;
+  return file as WrittenScenario;
 }
 
-function writeDefault(section: string, key: string, scenario: Scenario, { protocols, workloads }: Catalogue) {
+function writeDefault(section: string, key: string, scenario: Scenario, catalogue: Catalogue) {
   if (section === 'network') return 'delivery';
   const { options } =
-    section === 'options' ? protocols.get(scenario.protocol)! : workloads.get(scenario.workload.type)!;
+    section === 'options' ? systemOf(scenario, catalogue) : catalogue.workloads.get(scenario.workload.type)!;
   return writeOption(options[key], options[key]!.default);
 }
 
-function writeSections(scenario: Scenario, catalogue: Catalogue): ScenarioFile {
-  const { name, about, protocol, network, workload, nemesis, buggify, expect, limits, ties } = scenario;
+function writeSections(scenario: Scenario, catalogue: Catalogue): WrittenScenario {
+  const { name, about, machines, network, workload, nemesis, buggify, expect, limits, ties } = scenario;
   return {
     schema: scenario.schema,
     name,
     ...(about !== '' && { about }),
-    ...(scenario.machines === undefined ? { protocol } : { machines: writeMachines(scenario.machines) }),
+    ...(unnamed in machines
+      ? { protocol: systemName(machines) }
+      : { machines: writeMachines(machines, catalogue) }),
     nodes: { ...scenario.nodes },
     ...(scenario.spares !== undefined && { spares: scenario.spares }),
-    options: writeOptions(scenario.options, catalogue.protocols.get(protocol)?.options ?? {}),
+    options: writeOptions(scenario.options, systemOf(scenario, catalogue).options),
     duration: formatDuration(scenario.durationUs),
     recovery: formatDuration(scenario.recoveryUs),
     ...(scenario.temporary && { temporary: temporarySettings.filter((path) => scenario.temporary![path]) }),
@@ -112,7 +116,7 @@ function writeSections(scenario: Scenario, catalogue: Catalogue): ScenarioFile {
 export const formatScenario = (
   scenario: Scenario,
   catalogue: Catalogue,
-  changes: Partial<ScenarioFile> = {},
+  changes: Partial<WrittenScenario> = {},
 ): string =>
   stringify(
     { ...writeScenario(scenario, catalogue), ...changes },
@@ -120,7 +124,7 @@ export const formatScenario = (
   );
 
 function writeWorkload(
-  { type, clients, rate, keys, script, options, ...settings }: WorkloadSpec,
+  { type, clients, rate, keys, script, options, settings, ...serial }: WorkloadSpec,
   catalogue: Catalogue,
 ): Written<'workload'> {
   const own = writeOptions(options, catalogue.workloads.get(type)?.options ?? {});
@@ -132,7 +136,7 @@ function writeWorkload(
     keys,
     ...own,
     ...(script && { script: script.map(writeOperation) }),
-    ...structuredClone(settings),
+    ...structuredClone({ ...settings, ...serial }),
   } as Written<'workload'>;
 }
 

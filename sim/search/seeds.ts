@@ -25,7 +25,7 @@ export interface SeedRequest {
 }
 
 /** What the seeds of a scenario depend on. */
-type Subject = Pick<Scenario, 'seeds' | 'nemesis' | 'machines' | 'open'>;
+type Subject = SearchSubject & Pick<Scenario, 'seeds'>;
 
 /** The seeds of one scenario in order, without duplicates. Every seed belongs to exactly one shard. */
 export function seedsOf(choice: SeedChoice, scenario: Subject, shard?: Shard): string[] {

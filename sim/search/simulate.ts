@@ -1,7 +1,8 @@
 /** Runs a seed that is given as text, with the strategy that it names. */
 import type { Pump } from '../kernel/loop.ts';
+import type { RunControls, RunHooks } from '../run/options.ts';
 import type { Outcome } from '../run/outcome.ts';
-import { type RunControls, type RunHooks, runScenario } from '../run/run.ts';
+import { runScenario } from '../run/run.ts';
 import type { Catalogue } from '../scenario/catalogue.ts';
 import type { Scenario } from '../scenario/index.ts';
 import { observeCoveragePoints } from './branching.ts';

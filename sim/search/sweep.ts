@@ -3,6 +3,7 @@
 import type { Outcome } from '../run/outcome.ts';
 import { hasLostService } from '../run/reason.ts';
 import type { Scenario } from '../scenario/index.ts';
+import { isMaelstromNode, protocolsOf } from '../scenario/machines/spec.ts';
 import type { FaultKind } from '../world/spec.ts';
 import { combinedAvailability, median, metricsOf } from './statistics.ts';
 import type { Medians, Sweep, SweepReason } from './sweep-result.ts';
@@ -133,9 +134,9 @@ const isUneventful = ({ reasons }: Outcome): boolean =>
 /**
  * The kinds of faults that the nemesis never got to use. A wrong clock may have no effect, because many programs read none.
  */
-function idleKinds({ nemesis, protocol, without = [] }: Scenario, outcomes: readonly Outcome[]): FaultKind[] {
+function idleKinds({ nemesis, machines, without = [] }: Scenario, outcomes: readonly Outcome[]): FaultKind[] {
   // In Maelstrom's exercises, to need no messages between nodes is the best way to survive partitions.
-  const harmless = protocol.endsWith('#maelstrom') ? ['clock', 'partition'] : ['clock'];
+  const harmless = protocolsOf(machines).some(isMaelstromNode) ? ['clock', 'partition'] : ['clock'];
   return (nemesis?.faults ?? [])
     .map(({ kind }) => kind)
     .filter(

@@ -1,5 +1,5 @@
 /** Joins the connections of a server to the sockets of its machine. */
-import type { ServiceSpec } from '../scenario/machines/service.ts';
+import type { ServiceSpec } from '../scenario/machines/spec.ts';
 import type { ProcessHost } from '../world/process-host.ts';
 import type { Endpoint, StreamSocket } from '../world/sockets/api.ts';
 import type { World } from '../world/world.ts';

@@ -1,5 +1,5 @@
 /** What differs between the kinds of service, whichever engine runs them: their wire protocols and their scripts. */
-import type { ServiceSpec } from '../scenario/machines/service.ts';
+import type { ServiceSpec } from '../scenario/machines/spec.ts';
 import type { StatementFacts } from '../world/events.ts';
 
 export interface Dialect {

@@ -1,5 +1,5 @@
 /** What runs a service. The rest of this folder knows servers only through these interfaces. */
-import type { ServiceSpec } from '../scenario/machines/service.ts';
+import type { ServiceSpec } from '../scenario/machines/spec.ts';
 import type { Endpoint } from '../world/sockets/api.ts';
 
 export interface Engine {

@@ -3,7 +3,7 @@ import { existsSync, readdirSync, readFileSync, statSync, writeFileSync } from '
 import { extname, join, resolve } from 'node:path';
 import { deserialize, serialize } from 'node:v8';
 import { ModuleError, near } from '../loader/module-error.ts';
-import type { InitProgram, ServiceSpec } from '../scenario/machines/service.ts';
+import type { InitProgram, ServiceSpec } from '../scenario/machines/spec.ts';
 import { type Dialect, QueryError, ScriptError } from './dialect.ts';
 import { type Engine, type Image, ServiceError } from './engine.ts';
 import { writeAtomically } from './real/cache.ts';

@@ -1,5 +1,5 @@
 /** The kinds of service. */
-import type { ServiceSpec } from '../scenario/machines/service.ts';
+import type { ServiceSpec } from '../scenario/machines/spec.ts';
 import type { Dialect } from './dialect.ts';
 import type { Engine } from './engine.ts';
 import type { ServicePlan } from './machine.ts';

@@ -1,7 +1,7 @@
 /** A server as the program of a simulated machine: its clocks, sockets, disk and faults are those of the machine. */
 import type { Host, Timer } from '../../protocols/host.ts';
 import { refuse } from '../guards/unsupported.ts';
-import type { ServiceSpec } from '../scenario/machines/service.ts';
+import type { ServiceSpec } from '../scenario/machines/spec.ts';
 import type { Machine } from '../world/machine.ts';
 import type { ProcessHost } from '../world/process-host.ts';
 import type { Service } from '../world/service.ts';

@@ -2,7 +2,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { unguarded } from '../guards/guards.ts';
 import { near } from '../loader/module-error.ts';
-import type { ServiceSpec } from '../scenario/machines/service.ts';
+import type { ServiceSpec } from '../scenario/machines/spec.ts';
 import type { StreamSocket } from '../world/sockets/api.ts';
 import type { Causes } from './causes.ts';
 import type { Statement } from './dialect.ts';

@@ -1,5 +1,5 @@
 /** A direct connection to a server, which bypasses the network. */
-import type { ServiceSpec } from '../scenario/machines/service.ts';
+import type { ServiceSpec } from '../scenario/machines/spec.ts';
 import { type Client, type Dialect, type Done, QueryError, type Request } from './dialect.ts';
 import type { Connection, Server } from './engine.ts';
 

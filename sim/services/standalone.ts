@@ -1,5 +1,5 @@
 /** A server outside a world, with a clock of its own and no network. It prepares images. */
-import type { ServiceSpec } from '../scenario/machines/service.ts';
+import type { ServiceSpec } from '../scenario/machines/spec.ts';
 import { type Dialect, QueryError, type Request } from './dialect.ts';
 import { type Environment, type Instance, type Server, ServiceError } from './engine.ts';
 import { Session } from './session.ts';

@@ -1,7 +1,7 @@
 /** Tests whose body controls a simulated cluster, run with many seeds. */
 import { type ClientKind, clientKind } from '../../protocols/clients.ts';
 import { printableInColor } from '../../reports/index.ts';
-import { BodyDriver, type TestWorld, type Workload } from '../index.ts';
+import { bodyDriver, type TestWorld, type Workload } from '../index.ts';
 import type { Loaded } from '../load/load.ts';
 import { SimulationError } from './check.ts';
 import { callingLocation, foreignFrames, type TestLocation } from './commands.ts';
@@ -112,9 +112,8 @@ async function checkBodyAt(
 ): Promise<BodyResult> {
   // Shrinking throws the same message many times. The first one comes from the run that was found.
   const errors = new Map<string | undefined, unknown>();
-  const createDriver = () =>
-    new BodyDriver(body, (error, message) => errors.has(message) || errors.set(message, error));
-  const loaded: Loaded = { ...(await loadWorld(name, options)), createDriver };
+  const driver = bodyDriver(body, (error, message) => errors.has(message) || errors.set(message, error));
+  const loaded: Loaded = { ...(await loadWorld(name, options)), driver };
   const result = await runTest(
     location,
     { loaded },

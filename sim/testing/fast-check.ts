@@ -8,7 +8,14 @@
 import * as fc from 'fast-check';
 import type { HostId } from '../../protocols/host.ts';
 import { catalogue } from '../../scenarios/catalogue.ts';
-import { clientIds, hostsOf, numbered, type Protocol, type Question, type ScenarioFile } from '../index.ts';
+import {
+  clientIds,
+  hostsOf,
+  numbered,
+  type Protocol,
+  type Question,
+  type WrittenScenario,
+} from '../index.ts';
 import {
   type DrawnKind,
   drawnKinds,
@@ -78,7 +85,7 @@ export interface TopologyOptions {
 }
 
 /** The `nodes` and the `network` of a scenario whose protocol has one role. */
-export type Topology = { nodes: number; network: NonNullable<ScenarioFile['network']> };
+export type Topology = { nodes: number; network: NonNullable<WrittenScenario['network']> };
 
 /** A random cluster and its network: latencies, loss, slow links and regions. Shrinks to the fewest servers, in one region, with low latency. */
 export function topology(options: TopologyOptions = {}): fc.Arbitrary<Topology> {
@@ -97,7 +104,7 @@ interface NetworkParts {
   readonly links: readonly { readonly from: number; readonly to: number; readonly latency: string }[];
   readonly far: { readonly at: number; readonly latency: string } | undefined;
 }
-type Latency = NonNullable<NonNullable<ScenarioFile['network']>['latency']>;
+type Latency = NonNullable<NonNullable<WrittenScenario['network']>['latency']>;
 
 const networkParts = (lossMax: number) => ({
   latency: fc.oneof<fc.Arbitrary<Latency>[]>(
@@ -230,7 +237,7 @@ export interface ScenarioOptions extends Pick<FaultScheduleOptions, 'kinds' | 'm
   /** Default: the checks of the workload. */
   readonly checks?: ScenarioValue['checks'];
   /** Options of the protocol. */
-  readonly options?: fc.Arbitrary<NonNullable<ScenarioFile['options']>>;
+  readonly options?: fc.Arbitrary<NonNullable<WrittenScenario['options']>>;
   /** The highest packet loss in percent. Default: 5. */
   readonly lossMax?: number;
 }

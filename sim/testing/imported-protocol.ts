@@ -5,12 +5,12 @@
 import { fileURLToPath } from 'node:url';
 import type { Protocol } from '../index.ts';
 import { packageRoot } from '../installation.ts';
+import { loadCatalogue } from '../load/catalogue.ts';
+import { perIncarnation } from '../load/incarnations.ts';
 import { loadModule } from '../loader/modules.ts';
 import { originOf } from '../loader/origin.ts';
 import { Sources } from '../loader/sources.ts';
 import { names } from '../loader/syntax.ts';
-import { loadCatalogue } from '../load/catalogue.ts';
-import { perIncarnation } from '../load/incarnations.ts';
 import { validateModule } from '../scenario/validation.ts';
 
 const ofSkerry = ['dist/', 'protocols/', 'scenarios/'].map((folder) =>

@@ -2,12 +2,12 @@
 import { resolve } from 'node:path';
 import type { HostId } from '../../protocols/host.ts';
 import { printableLines } from '../../reports/index.ts';
+import { expandOpenApi } from '../http/openapi/expand.ts';
 import {
   type Check,
   formatProblem,
   type Model,
   type Module,
-  machinesProtocol,
   type Problem,
   type Programs,
   type Protocol,
@@ -16,12 +16,13 @@ import {
   type Workload,
   withModule,
 } from '../index.ts';
-import { ModuleError } from '../loader/module-error.ts';
 import { loadCatalogue, type Resolved } from '../load/catalogue.ts';
+import type { ScenarioExtension } from '../load/define-scenario.ts';
 import { withBases } from '../load/drafts.ts';
 import { createLoaded, type Loaded, loadScenario } from '../load/load.ts';
-import { expandOpenApi } from '../http/openapi/expand.ts';
-import type { ScenarioExtension } from '../scenario/index.ts';
+import { fileProblem } from '../load/scenario-files.ts';
+import { ModuleError } from '../loader/module-error.ts';
+import { withEntries } from '../scenario/catalogue.ts';
 import { readValue } from '../scenario/source.ts';
 import { withOwnVariables } from './imported-protocol.ts';
 
@@ -119,16 +120,21 @@ export async function loadInput(given: string | ScenarioValue, options: InputOpt
   const checks = [...new Set([...(options.checks ?? []), ...values])];
   const isOwn = typeof protocol === 'object' || workloads.length + checks.length + models.length > 0;
   const draft = await withBases(readValue(value, name), '.');
-  await expandOpenApi(draft, '.').catch((error) => {
+  await expandOpenApi(draft, '.', fileProblem).catch((error) => {
     throw error instanceof ModuleError ? new ScenarioError(error.problems) : error;
   });
   const isolated = typeof protocol === 'object' ? await withOwnVariables(protocol) : undefined;
   const sharing = typeof protocol === 'object' && isolated === undefined && { sharesVariables: protocol };
-  const resolved = await resolveWith(name, programsOf(draft), isolated ?? protocol, {
-    workloads,
-    checks,
-    models,
-  });
+  const resolved = await resolveWith(
+    name,
+    programsOf(draft, (await loadCatalogue({})).catalogue),
+    isolated ?? protocol,
+    {
+      workloads,
+      checks,
+      models,
+    },
+  );
   const parsed = parseDraft(draft, { catalogue: resolved.catalogue, set });
   if (!parsed.ok) {
     if (!isOwn) throw new ScenarioError(parsed.problems);
@@ -165,18 +171,16 @@ async function resolveWith(
   name: string,
   programs: Programs,
   protocol: string | Protocol | undefined,
-  own: Module,
+  entries: Module,
 ): Promise<Resolved> {
   const isOwn = typeof protocol === 'object';
   const resolved = await loadCatalogue(isOwn ? {} : programs).catch((error) => {
     throw error instanceof ModuleError ? new ScenarioError(error.problems) : error;
   });
   const { catalogue } = resolved;
-  const called = isOwn ? protocol.name : (programs.protocol ?? machinesProtocol);
-  const found = isOwn ? protocol : catalogue.protocols.get(called);
-  // An unknown name is reported when the scenario is parsed.
-  if (found === undefined || (!isOwn && Object.keys(found.roles).length === 0)) return resolved;
-  const added = withModule(catalogue, called, { ...own, protocol: found });
+  const added = isOwn
+    ? withModule(catalogue, protocol.name, { ...entries, protocol })
+    : withEntries(catalogue, entries);
   if (!added.ok) throw new ScenarioError([{ file: name, code: 'invalid-file', message: added.message }]);
   return { ...resolved, catalogue: added.catalogue };
 }

@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { ServiceSpec } from '../../sim/scenario/machines/service.ts';
+import type { ServiceSpec } from '../../sim/scenario/machines/spec.ts';
 import { kinds } from '../../sim/services/kinds.ts';
 import { serverAccount } from '../../sim/services/real/temporary.ts';
 import { Workspace } from '../../sim/services/real/workspace.ts';
@@ -62,7 +62,7 @@ export async function services(runs: number): Promise<void> {
     const { dialect, installed } = kinds[service];
     const engine = installed();
     const image = engine.emptyImage();
-    const spec: ServiceSpec = { service, init: [], settings: {} };
+    const spec: ServiceSpec = { kind: 'service', service, init: [], settings: {} };
     const simulatedMs = await msEach(runs, () => {
       const instance = engine.instantiate(image, spec);
       new Standalone(instance, dialect).server.advance();

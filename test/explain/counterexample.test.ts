@@ -3,6 +3,7 @@ import { type Candidate, unhealedAt } from '../../sim/explain/candidates.ts';
 import { choose } from '../../sim/explain/counterexample.ts';
 import type { Counterexample, Operation, Outcome, Subject, TraceEvent } from '../../sim/index.ts';
 import { buildCounterexample } from '../../sim/index.ts';
+import { shortForm } from '../../sim/scenario/machines/spec.ts';
 import type { TraceEventOf } from '../../sim/world/events.ts';
 import { loadedNamed } from '../determinism/runs.ts';
 import { failingRun } from '../zoo/pins.ts';
@@ -43,7 +44,8 @@ test.each<[string, RegExp, RegExp, string?]>([
   ['zoo/ids-follow-clock', /^id generated$/, /^id generated$/],
 ])('the counterexample of %s shows the events in conflict', async (name, one, other, protocol) => {
   const loaded = await loadedNamed(name);
-  const scenario = protocol === undefined ? loaded.scenario : { ...loaded.scenario, protocol };
+  const scenario =
+    protocol === undefined ? loaded.scenario : { ...loaded.scenario, machines: shortForm(protocol) };
   const outcome = await failingRun({ ...loaded, scenario });
   const ids = outcome.violations[0]?.about?.ids ?? [];
   expect(ids.length).toBeGreaterThan(0);

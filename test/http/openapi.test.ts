@@ -1,12 +1,11 @@
-/** Requests that are generated from an OpenAPI document. */
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Ajv } from 'ajv';
 import * as fc from 'fast-check';
 import { afterAll, describe, expect, test } from 'vitest';
-import { loadScenario } from '../../sim/load/load.ts';
 import { poolOf } from '../../sim/http/openapi/pools.ts';
+import { loadScenario } from '../../sim/load/load.ts';
 
 const fixture = (name: string) => readFileSync(new URL(`fixtures/${name}`, import.meta.url), 'utf8');
 const folder = mkdtempSync(join(tmpdir(), 'skerry-openapi-'));
@@ -21,7 +20,7 @@ function load(from = '', to = '') {
 
 test('requests follow ids by their names and by links, and leave out the login', async () => {
   const loading = await load();
-  expect(loading.ok && loading.loaded.scenario.workload.requests).toEqual({
+  expect(loading.ok && loading.loaded.scenario.workload.settings?.requests).toEqual({
     createShow: { request: 'POST /shows', json: { seats: '{seats}' }, capture: { show_id: '$.id' } },
     book: {
       request: 'POST /shows/{show_id}/bookings',
@@ -37,7 +36,7 @@ test('requests follow ids by their names and by links, and leave out the login',
 
 test('null removes a request', async () => {
   const loading = await load('book: { weight: 4 }', 'cancel: null');
-  expect(loading.ok && Object.keys(loading.loaded.scenario.workload.requests!)).toEqual([
+  expect(loading.ok && Object.keys(loading.loaded.scenario.workload.settings!.requests as object)).toEqual([
     'createShow',
     'book',
     'list',

@@ -1,14 +1,16 @@
 /** How requests are written, filled in and searched. */
+
 import { describe, expect, test } from 'vitest';
 import { catalogue } from '../../scenarios/catalogue.ts';
 import { CookieJar } from '../../sim/http/client/cookies.ts';
-import { Memory } from '../../sim/http/workload/memory.ts';
-import { find } from '../../sim/http/responses/captures.ts';
 import { fill } from '../../sim/http/requests/fill.ts';
-import { isReadRequest } from '../../sim/check/index.ts';
+import { isReadRequest } from '../../sim/http/requests/graphql.ts';
+import type { RequestSettings, WrittenFlow } from '../../sim/http/requests/notation.ts';
 import { planRequests } from '../../sim/http/requests/plan.ts';
-import type { WrittenFlow } from '../../sim/http/requests/notation.ts';
-import { type ModelSettings, withModel } from '../../sim/scenario/workload-model.ts';
+import { find } from '../../sim/http/responses/captures.ts';
+import { Memory } from '../../sim/http/workload/memory.ts';
+import type { WorkloadSpec } from '../../sim/scenario/scenario.ts';
+import { workloadIssues } from '../../sim/scenario/workload-model.ts';
 
 describe('variables', () => {
   const sent = (request: string | WrittenFlow) => {
@@ -113,7 +115,7 @@ test('cookies are sent to their host and below their path, until they expire', (
 
 const get = 'GET http://api/';
 
-test.each<[string, ModelSettings, string]>([
+test.each<[string, RequestSettings & Partial<WorkloadSpec>, string]>([
   [
     'an unknown variable',
     { requests: { a: 'GET http://api/{seet}' }, variables: { seat: [1] } },
@@ -135,7 +137,16 @@ test.each<[string, ModelSettings, string]>([
     { model: 'self', consistency: 'eventual', requests: { a: 'POST http://api/' } },
     'consistency',
   ],
-])('%s is reported where it is', (_, settings, path) => {
-  const { issues } = withModel(catalogue.workloads.get('http')!, settings, catalogue, ['api']);
+])('%s is reported where it is', (_, written, path) => {
+  const spec = {
+    type: 'http',
+    clients: 1,
+    rate: 1,
+    keys: 1,
+    options: {},
+    ...written,
+    settings: { ...written },
+  };
+  const issues = workloadIssues(spec, catalogue, ['api']);
   expect(issues.map((issue) => issue.path.join('.'))).toEqual([`workload.${path}`]);
 });

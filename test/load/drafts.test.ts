@@ -1,9 +1,9 @@
-/** Scenarios that extend other scenarios. */
 import { mkdirSync, mkdtempSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
 import { loadScenario } from '../../sim/load/load.ts';
+import { systemName } from '../../sim/scenario/machines/spec.ts';
 import { loadInput } from '../../sim/testing/input.ts';
 import { loadedNamed } from '../determinism/runs.ts';
 
@@ -118,7 +118,7 @@ describe('the base', () => {
       'lib/mine.ts': "export { raft as protocol } from 'skerry/protocols/raft';",
     });
     expect(problems).toEqual([]);
-    expect(scenario?.protocol).toBe('./lib/mine.ts#raft');
+    expect(systemName(scenario!.machines)).toBe('./lib/mine.ts#raft');
   });
 });
 

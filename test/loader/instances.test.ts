@@ -3,9 +3,9 @@ import { mkdirSync, mkdtempSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { loadModule } from '../../sim/loader/modules.ts';
 import { runGuarded } from '../../sim/load/guarded.ts';
 import { loadScenario } from '../../sim/load/load.ts';
+import { loadModule } from '../../sim/loader/modules.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'skerry-instances-'));
 const write = (name: string, text: string): string => {

@@ -4,9 +4,9 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { check } from '../../sim/main.ts';
 import { loadScenario } from '../../sim/load/load.ts';
-import type { ServiceSpec } from '../../sim/scenario/machines/service.ts';
+import { check } from '../../sim/main.ts';
+import type { ServiceSpec } from '../../sim/scenario/machines/spec.ts';
 import { embeddedEngine } from '../../sim/services/embedded/engine.ts';
 import { buildImage } from '../../sim/services/init.ts';
 import { kinds } from '../../sim/services/kinds.ts';
@@ -18,7 +18,14 @@ const timeout = 300_000;
 
 /** A fresh service outside a world. */
 async function fresh(service: ServiceSpec['service'], changes: Partial<ServiceSpec> = {}, script?: string) {
-  const spec: ServiceSpec = { service, engine: 'embedded', init: [], settings: {}, ...changes };
+  const spec: ServiceSpec = {
+    kind: 'service',
+    service,
+    engine: 'embedded',
+    init: [],
+    settings: {},
+    ...changes,
+  };
   const { dialect } = kinds[service];
   const engine = await embeddedEngine(spec, inPackages('.'));
   const image =

@@ -1,4 +1,5 @@
 /** The HTML page in a browser. */
+
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -20,6 +21,7 @@ import {
 import { loadScenario } from '../../sim/load/load.ts';
 import { findingPage, historyPage, playgroundPage, sweepPage } from '../../sim/pages/page.ts';
 import { bundleSimulator, pageText } from '../../sim/pages/page-simulator.ts';
+import { systemName } from '../../sim/scenario/machines/spec.ts';
 import { fixture, scenario as scenarioText } from '../cli/skerry.ts';
 import { loadedNamed } from '../determinism/runs.ts';
 import { failingRun } from '../zoo/pins.ts';
@@ -159,7 +161,11 @@ describe.skipIf(browserPath === undefined)('in a browser (skipped without Chromi
       ranOutOfTime: false,
       necessity,
     };
-    const simulator = await bundleSimulator([scenario.protocol, scenario.workload.type, 'fencing']);
+    const simulator = await bundleSimulator([
+      systemName(scenario.machines),
+      scenario.workload.type,
+      'fencing',
+    ]);
     const data: PageData = { version: '1', runs: [{ ...embedded(), shrunk }] };
     const { page } = await open(save(pageText(data, simulator)));
     await page.getByRole('button', { name: 'Try it' }).click();

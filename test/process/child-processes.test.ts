@@ -4,8 +4,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, describe, expect, test } from 'vitest';
-import { sweep } from '../../sim/runner/engine.ts';
 import { loadScenario } from '../../sim/load/load.ts';
+import { sweep } from '../../sim/runner/engine.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'skerry-children-'));
 afterAll(() => rmSync(folder, { recursive: true }));

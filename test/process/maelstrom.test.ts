@@ -1,12 +1,14 @@
 /** Unmodified programs for Maelstrom, on simulated machines. */
+
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, describe, expect, test } from 'vitest';
 import type { Outcome } from '../../sim/index.ts';
-import { check } from '../../sim/main.ts';
 import { loadCatalogue } from '../../sim/load/catalogue.ts';
+import { check } from '../../sim/main.ts';
+import { shortForm } from '../../sim/scenario/machines/spec.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'skerry-maelstrom-'));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -82,7 +84,7 @@ test('a script without a suffix is simulated if Node runs it', async () => {
 
 test('a script runs as a child process if its first line names another runtime, whatever its suffix', async () => {
   writeFileSync(join(folder, 'other.js'), '#!/usr/bin/env -S deno run\n', { mode: 0o755 });
-  const { realTime } = await loadCatalogue({ protocol: './other.js#maelstrom' }, { from: folder });
+  const { realTime } = await loadCatalogue({ machines: shortForm('./other.js#maelstrom') }, { from: folder });
   expect(realTime).toBeDefined();
 });
 

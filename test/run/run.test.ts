@@ -9,6 +9,7 @@ import {
   type Violation,
 } from '../../sim/check/index.ts';
 import type { Check, FinishedRun } from '../../sim/scenario/content.ts';
+import { shortForm } from '../../sim/scenario/machines/spec.ts';
 import { loadedNamed, outcomeOf } from '../determinism/runs.ts';
 import { checkOf, runOf, type Setup } from './fixture.ts';
 
@@ -282,9 +283,9 @@ describe('checks of the finished run', () => {
 });
 
 test('a catalogue without an entry that the scenario names is an error of the caller', async () => {
-  await expect(runOf({ change: (scenario) => ({ ...scenario, protocol: 'elsewhere' }) })).rejects.toThrow(
-    '"elsewhere"',
-  );
+  await expect(
+    runOf({ change: (scenario) => ({ ...scenario, machines: shortForm('elsewhere') }) }),
+  ).rejects.toThrow('"elsewhere"');
 });
 
 test('the outcome includes damage to disks and the recovery core', async () => {

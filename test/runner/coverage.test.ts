@@ -3,8 +3,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
-import { sweep } from '../../sim/runner/engine.ts';
 import { loadScenario } from '../../sim/load/load.ts';
+import { sweep } from '../../sim/runner/engine.ts';
 
 const module = fileURLToPath(new URL('../cli/fixtures/recovers.ts', import.meta.url));
 const lineWith = (text: string): number =>

@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
-import { explore } from '../../sim/runner/explore.ts';
 import { loadFromValue } from '../../sim/load/load.ts';
+import { explore } from '../../sim/runner/explore.ts';
+import { shortForm } from '../../sim/scenario/machines/spec.ts';
 import { loadedNamed } from '../determinism/runs.ts';
 
 /** A single transfer, in a world where servers may crash. */
@@ -9,7 +10,7 @@ async function small(protocol: string) {
   const { workload } = scenario;
   return loadFromValue(name, file, {
     ...scenario,
-    protocol,
+    machines: shortForm(protocol),
     options: { ...scenario.options, accounts: 2 },
     network: { ...scenario.network, loss: [0, 1], duplicate: [0, 1] },
     durationUs: 100_000,

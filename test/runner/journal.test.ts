@@ -2,9 +2,9 @@ import { appendFileSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFil
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
+import type { Loaded } from '../../sim/load/load.ts';
 import type { JobResult } from '../../sim/runner/job-data.ts';
 import { Journal } from '../../sim/runner/journal.ts';
-import type { Loaded } from '../../sim/load/load.ts';
 import type { JobRunner } from '../../sim/runner/worker-pool.ts';
 import { loadedNamed } from '../determinism/runs.ts';
 

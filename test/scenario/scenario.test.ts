@@ -4,8 +4,9 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { parse as parseYaml } from 'yaml';
 import { reference } from '../../reports/reference.ts';
+import { catalogue as builtIn } from '../../scenarios/catalogue.ts';
+import { defineScenario } from '../../sim/load/define-scenario.ts';
 import {
-  defineScenario,
   editorJsonSchema,
   faultKinds,
   faultPages,
@@ -18,6 +19,7 @@ import {
   scenarioJsonSchema,
   writeScenario,
 } from '../../sim/scenario/index.ts';
+import { shortForm, systemName } from '../../sim/scenario/machines/spec.ts';
 import { readValue } from '../../sim/scenario/source.ts';
 import { readYaml } from '../../sim/scenario/yaml.ts';
 import { scenarioFiles } from './arbitrary.ts';
@@ -210,7 +212,9 @@ describe('--set', () => {
 
   it('can correct problems of the file', () => {
     expect(
-      scenarioOf(parse('schema: 1\nname: x\nduration: 5\n', ['protocol=paxos', 'duration=5s'])).protocol,
+      systemName(
+        scenarioOf(parse('schema: 1\nname: x\nduration: 5\n', ['protocol=paxos', 'duration=5s'])).machines,
+      ),
     ).toBe('paxos');
   });
 });
@@ -230,13 +234,13 @@ describe('a module', () => {
   });
 
   it('of a protocol is found before the scenario is parsed', () => {
-    const mine = { protocol: './mine.ts' };
-    const inText = (text: string, set?: string[]) => programsOf(readYaml(text, ''), set);
-    const inValue = (value: unknown) => programsOf(readValue(value, ''));
+    const mine = { machines: shortForm('./mine.ts') };
+    const inText = (text: string, set?: string[]) => programsOf(readYaml(text, ''), builtIn, set);
+    const inValue = (value: unknown) => programsOf(readValue(value, ''), builtIn);
     expect(inText('schema: 1\nprotocol: ./mine.ts\nnodes: wrong\n')).toEqual(mine);
     expect(inText(LEAST, ['protocol=./mine.ts'])).toEqual(mine);
     expect(inText('][')).toEqual({});
-    expect(inValue({ protocol: 'raft' })).toEqual({ protocol: 'raft' });
+    expect(inValue({ protocol: 'raft' })).toEqual({ machines: shortForm('raft') });
     expect(inValue({ machines: { api: './api.ts' } }).machines?.api).toMatchObject({ run: './api.ts' });
     expect(inValue(5)).toEqual({});
   });
@@ -259,18 +263,18 @@ describe('schema.json', () => {
   const stored = JSON.parse(readFileSync(new URL('../../schema.json', import.meta.url), 'utf8'));
 
   it('is up to date (otherwise run npm run docs)', () => {
-    expect(stored).toEqual(JSON.parse(JSON.stringify(editorJsonSchema())));
+    expect(stored).toEqual(JSON.parse(JSON.stringify(editorJsonSchema(builtIn))));
   });
 
   it('matches docs/scenarios.md, which describes every kind of fault', () => {
     const page = readFileSync(new URL('../../docs/scenarios.md', import.meta.url), 'utf8');
-    const schema = scenarioJsonSchema();
+    const schema = scenarioJsonSchema(builtIn);
     expect(page).toBe(reference({ schema, faults: faultPages }));
     for (const kind of faultKinds) expect(page).toContain(`\n### ${kind}\n`);
   });
 
   it('accepts valid files, and rejects wrong units, names and values', () => {
-    const validate = new Ajv2020({ strict: false }).compile(editorJsonSchema());
+    const validate = new Ajv2020({ strict: false }).compile(editorJsonSchema(builtIn));
     const accepts = (text: string): boolean => validate(parseYaml(text));
     expect(accepts(EXAMPLE)).toBe(true);
     expect(accepts(LEAST)).toBe(true);

@@ -1,5 +1,7 @@
 /** A stale set: a value that arrives late stays in the cache forever, unless its lease is invalid. */
+
 import { expect, test } from 'vitest';
+import { shortForm } from '../../sim/scenario/machines/spec.ts';
 import { loadedNamed, logged, recorded } from '../determinism/runs.ts';
 
 const loaded = await loadedNamed('presets/stale-set');
@@ -21,7 +23,7 @@ test('without a check of the lease, the old value is set, and served from then o
 });
 
 test('§3.2.1 with leases it is refused, and the next read returns the new value', async () => {
-  const fixed = { ...loaded, scenario: { ...loaded.scenario, protocol: 'caching' } };
+  const fixed = { ...loaded, scenario: { ...loaded.scenario, machines: shortForm('caching') } };
   for (const seed of seeds) {
     expect(await told(fixed, seed)).toEqual({ broken: [], read: [1, 2], isRefused: true });
   }

@@ -2,7 +2,9 @@
  * Kleppmann's example: a paused holder writes after the next one. Redlock cannot prevent it; fencing tokens do. And the
  * problem that Redlock was made for: a failover that forgets a lock.
  */
+
 import { expect, test } from 'vitest';
+import { shortForm } from '../../sim/scenario/machines/spec.ts';
 import { loadedNamed, outcomeOf, recorded } from '../determinism/runs.ts';
 import { failingRun } from '../zoo/pins.ts';
 
@@ -20,7 +22,7 @@ test('with one node and fencing tokens, the late write is refused', async () => 
   const { options } = scenario;
   const fenced = {
     ...scenario,
-    protocol: 'locks/single-node',
+    machines: shortForm('locks/single-node'),
     nodes: { node: 1, resource: 1 },
     options: { ...options, persistence: 'always' },
   };
@@ -45,7 +47,7 @@ test('with asynchronous replication, a failover forgets the lock, and its token 
 });
 
 test('with a reply only after a majority has a copy, the lock is not granted', async () => {
-  const scenario = { ...failover.scenario, protocol: 'locks/replicated' };
+  const scenario = { ...failover.scenario, machines: shortForm('locks/replicated') };
   const outcome = await recorded({ scenario }, '1');
   expect(outcome.verdict).toBe('passed');
   const granted = outcome.record!.history.map(({ client, type, output }) => [client, type, output]);
@@ -59,5 +61,6 @@ test.each([
   ['locks/single-node', 'passed'],
 ])('of a lock whose grant is slow, %s: %s', async (protocol, verdict) => {
   const { scenario } = await loadedNamed('presets/lease-counted-late');
-  for (const seed of seeds) expect((await outcomeOf({ ...scenario, protocol }, seed)).verdict).toBe(verdict);
+  for (const seed of seeds)
+    expect((await outcomeOf({ ...scenario, machines: shortForm(protocol) }, seed)).verdict).toBe(verdict);
 });

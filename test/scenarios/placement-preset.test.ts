@@ -1,5 +1,7 @@
 /** Two views of one ring: a key has two owners, unless the new one asks the old one first. */
+
 import { expect, test } from 'vitest';
+import { shortForm } from '../../sim/scenario/machines/spec.ts';
 import { loadedNamed, recorded } from '../determinism/runs.ts';
 
 const loaded = await loadedNamed('presets/outdated-ring');
@@ -17,6 +19,6 @@ test('a client with the old view reads an overwritten value from the old owner',
 });
 
 test('a previous owner that has learned of the new view refuses, and refers the client to the new owner', async () => {
-  const fixed = { ...loaded, scenario: { ...loaded.scenario, protocol: 'placement/ring' } };
+  const fixed = { ...loaded, scenario: { ...loaded.scenario, machines: shortForm('placement/ring') } };
   for (const seed of seeds) expect(await told(fixed, seed)).toEqual({ broken: [], reads: [2] });
 });

@@ -1,4 +1,5 @@
 /** Regression tests survive edits: additional random choices and log events of a program change nothing else. */
+
 import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
 import type { AnyProgram, Host } from '../../protocols/host.ts';
@@ -7,6 +8,7 @@ import { makePump } from '../../sim/guards/pump.ts';
 import { type Protocol, simulate } from '../../sim/index.ts';
 import { type Loaded, loadScenario } from '../../sim/load/load.ts';
 import { findScenarios } from '../../sim/load/scenario-files.ts';
+import { systemName } from '../../sim/scenario/machines/spec.ts';
 import { logged } from '../determinism/runs.ts';
 
 const folder = fileURLToPath(new URL('../../scenarios/regressions', import.meta.url));
@@ -54,7 +56,7 @@ function edited(protocol: Protocol): Protocol {
 }
 
 const outcomeWith = async ({ scenario }: Loaded, seed: string, change: (protocol: Protocol) => Protocol) => {
-  const { protocol } = scenario;
+  const protocol = systemName(scenario.machines);
   const protocols = new Map(catalogue.protocols).set(protocol, change(catalogue.protocols.get(protocol)!));
   return simulate(scenario, seed, { ...catalogue, protocols }, await makePump({}), { record: 'full' });
 };

@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest';
+import { shortForm } from '../../sim/scenario/machines/spec.ts';
 import { branchSeed, parseSeed } from '../../sim/search/seed.ts';
 import { seedsBetween } from '../../sim/search/seeds.ts';
 import type { NemesisSpec } from '../../sim/world/spec.ts';
@@ -12,7 +13,7 @@ const nemesis: NemesisSpec = {
   down: 'none',
 };
 
-const fingerprintOf = async (seed: string, own: { readonly nemesis?: NemesisSpec } = { nemesis }) =>
+const fingerprintOf = async (seed: string, own: { readonly nemesis?: NemesisSpec } = { nemesis, machines }) =>
   (await runOf({ seed, change: (scenario) => ({ ...scenario, ...own }) })).fingerprint;
 
 describe('a seed with a strategy', () => {
@@ -59,16 +60,18 @@ describe('a seed with a branch', () => {
 });
 
 describe('the seeds of a sweep', () => {
+  const machines = shortForm('raft');
+
   test('use every strategy if there are random faults', () => {
-    const seeds = seedsBetween(1, 20, { nemesis });
+    const seeds = seedsBetween(1, 20, { nemesis, machines });
     expect(new Set(seeds).size).toBe(20);
     expect(seeds.slice(0, 5)).toEqual(['1', '2+events', '3+priorities', '4+firsts', '5+messages']);
-    expect(seedsBetween(7, 9, { nemesis })).toEqual(seeds.slice(6, 9));
+    expect(seedsBetween(7, 9, { nemesis, machines })).toEqual(seeds.slice(6, 9));
   });
 
   test('include bare majorities if there are partitions', () => {
     const splitting = { ...nemesis, faults: [{ kind: 'partition', weight: 1 }] } as const;
-    expect(seedsBetween(4, 6, { nemesis: splitting })).toEqual(['4+firsts', '5+majorities', '6']);
+    expect(seedsBetween(4, 6, { nemesis: splitting, machines })).toEqual(['4+firsts', '5+majorities', '6']);
   });
 
   test('are numbers otherwise', () => {

@@ -17,6 +17,7 @@ import {
   simulate,
   type Trial,
 } from '../../sim/index.ts';
+import { systemName } from '../../sim/scenario/machines/spec.ts';
 import { decisionsOf } from '../../sim/search/shrink/decisions.ts';
 import { minimal } from '../../sim/search/shrink/minimal.ts';
 import { nodes } from '../../sim/search/shrink/reductions.ts';
@@ -191,7 +192,7 @@ describe('a shrunk failure', () => {
     const { program } = forgetful.roles.node;
     const edited = {
       ...forgetful,
-      name: scenario.protocol,
+      name: systemName(scenario.machines),
       roles: {
         node: {
           ...forgetful.roles.node,
@@ -204,7 +205,7 @@ describe('a shrunk failure', () => {
         },
       },
     };
-    const protocols = new Map(catalogue.protocols).set(scenario.protocol, edited as never);
+    const protocols = new Map(catalogue.protocols).set(systemName(scenario.machines), edited as never);
     const run = async (options: RunOptions = {}) =>
       simulate(shrunk.scenario, shrunk.seed, { ...catalogue, protocols }, await makePump({}), options);
     const outcome = await run();
@@ -273,9 +274,9 @@ faults:
   const parsed = parseScenario(text, { file: 'x.yaml', catalogue });
   if (!parsed.ok) throw new Error(JSON.stringify(parsed.problems));
   const protocol = catalogue.protocols.get('locks/redlock')!;
-  const smaller = [...nodes(parsed.scenario, { violatedUs: 0, protocol })];
+  const smaller = [...nodes(parsed.scenario, { violatedUs: 0, system: protocol })];
   expect(smaller.map((one) => one.nodes.node)).toEqual([3, 4]);
-  const kept = [...nodes({ ...parsed.scenario, core: ['n4', 'r1'] }, { violatedUs: 0, protocol })];
+  const kept = [...nodes({ ...parsed.scenario, core: ['n4', 'r1'] }, { violatedUs: 0, system: protocol })];
   expect(kept.map((one) => one.nodes.node)).toEqual([4]);
   const written = formatScenario(smaller[0]!, catalogue);
   expect(written).not.toMatch(/n4|n5/);

@@ -1,6 +1,6 @@
 /** The installed servers, for tests that skip themselves without them. */
 import { onTestFinished } from 'vitest';
-import type { ServiceSpec } from '../../sim/scenario/machines/service.ts';
+import type { ServiceSpec } from '../../sim/scenario/machines/spec.ts';
 import { type Image, ServiceError } from '../../sim/services/engine.ts';
 import { kinds } from '../../sim/services/kinds.ts';
 import { Standalone } from '../../sim/services/standalone.ts';
@@ -27,7 +27,7 @@ const images = new Map<Name, Image>();
 /** A fresh service outside a world. It is released when the test ends. */
 export function freshService(service: Name, settings: ServiceSpec['settings'] = {}) {
   const { dialect, installed } = kinds[service];
-  const spec: ServiceSpec = { service, init: [], settings };
+  const spec: ServiceSpec = { kind: 'service', service, init: [], settings };
   if (!images.has(service)) images.set(service, installed().emptyImage());
   const instance = installed().instantiate(images.get(service)!, spec);
   let isReleased = false;

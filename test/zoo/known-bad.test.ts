@@ -1,6 +1,8 @@
 /** The bug of every known-bad protocol is found, by the expected check. */
+
 import { describe, expect, test } from 'vitest';
 import { buildCounterexample } from '../../sim/index.ts';
+import { systemName } from '../../sim/scenario/machines/spec.ts';
 import { pinnedRun } from './pins.ts';
 import { judged, knownBad, seedsOf, seedsTo, sweepOver } from './zoo.ts';
 
@@ -24,7 +26,7 @@ describe.each(knownBad.map((bad) => [bad.name, bad] as const))('%s', (_, bad) =>
   });
 
   test('is found within its bound, and always by the expected check first', async () => {
-    expect(bad.scenario.protocol).toBe(bad.name);
+    expect(systemName(bad.scenario.machines)).toBe(bad.name);
     const { expected, reasons, verdict } = await sampled();
     expect({ verdict, expected, reasons }).toEqual({ verdict: 'failed', expected: true, reasons: [] });
   });

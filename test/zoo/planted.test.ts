@@ -1,7 +1,9 @@
 /** `tools/plant.mjs` takes minutes. This only makes sure that its bugs still fit the code. */
+
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { parse } from 'yaml';
+import { systemName } from '../../sim/scenario/machines/spec.ts';
 import { root } from '../determinism/runs.ts';
 import { correct } from './zoo.ts';
 
@@ -18,5 +20,7 @@ test.each(bugs)('$name can be planted, and its protocols have scenarios', ({ edi
   for (const { file, replace } of edits) {
     expect(read(file).split(replace).length - 1, `occurrences in ${file} of: ${replace}`).toBe(1);
   }
-  expect(correct.map(({ scenario }) => scenario.protocol)).toEqual(expect.arrayContaining([...protocols]));
+  expect(correct.map(({ scenario }) => systemName(scenario.machines))).toEqual(
+    expect.arrayContaining([...protocols]),
+  );
 });

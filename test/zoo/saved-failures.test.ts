@@ -1,7 +1,9 @@
 /** A shrunk failure of a known-bad protocol is a regression test: red for that protocol, green for the correct version. */
+
 import { expect, test } from 'vitest';
 import { catalogue } from '../../scenarios/catalogue.ts';
 import { shrink, type Trial } from '../../sim/index.ts';
+import { shortForm, systemName } from '../../sim/scenario/machines/spec.ts';
 import { outcomeOf } from '../determinism/runs.ts';
 import { failingRun } from './pins.ts';
 import { correct, environment, isLong, knownBad, share } from './zoo.ts';
@@ -28,6 +30,9 @@ test.each(chosen.map((bad) => [bad.name, bad] as const))('%s', async (_, bad) =>
   const { scenario, seed, check } = (await shrink(bad.scenario, outcome, trial, options))!;
   const { violations } = await outcomeOf(scenario, seed);
   expect(violations[0]?.check).toBe(check);
-  const fixed = await outcomeOf({ ...scenario, protocol: good.scenario.protocol }, seed);
+  const fixed = await outcomeOf(
+    { ...scenario, machines: shortForm(systemName(good.scenario.machines)) },
+    seed,
+  );
   expect(fixed).toMatchObject({ verdict: 'passed', violations: [], reasons: [] });
 });

@@ -1,9 +1,11 @@
 /** A shrunk failure is still the same failure: it happens with the bug, and not without it. */
+
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { makePump } from '../../sim/guards/pump.ts';
-import { type Scenario, shrink, simulate, type Trial } from '../../sim/index.ts';
+import { shrink, simulate, type Trial } from '../../sim/index.ts';
 import type { Loaded } from '../../sim/load/load.ts';
+import { shortForm, systemName } from '../../sim/scenario/machines/spec.ts';
 import { toScript } from '../../sim/search/shrink/script.ts';
 import { loadedNamed, outcomeOf, shortened } from '../determinism/runs.ts';
 import { failingRun } from './pins.ts';
@@ -44,8 +46,8 @@ async function shrunkFailure(loaded: Loaded) {
     nowMs: () => 0,
     budget: { events },
   });
-  const verdictWith = async (protocol: Scenario['protocol']) =>
-    (await trial({ ...shrunk!.scenario, protocol }, shrunk!.seed, 'lean')).verdict;
+  const verdictWith = async (protocol: string) =>
+    (await trial({ ...shrunk!.scenario, machines: shortForm(protocol) }, shrunk!.seed, 'lean')).verdict;
   return verdictWith;
 }
 
@@ -53,7 +55,7 @@ test.each(isLong ? knownBad.map(({ name }) => name) : sample)('%s', async (name)
   const bad = await loadedNamed(name);
   const correct = await loadedNamed(/^extends: (\S+)/m.exec(readFileSync(bad.file, 'utf8'))![1]!);
   const verdictWith = await shrunkFailure(bad);
-  expect([await verdictWith(name), await verdictWith(correct.scenario.protocol)]).toEqual([
+  expect([await verdictWith(name), await verdictWith(systemName(correct.scenario.machines))]).toEqual([
     'failed',
     'passed',
   ]);

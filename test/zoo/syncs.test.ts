@@ -2,6 +2,7 @@
  * Deleting any call that makes data durable breaks something. Each variant is compiled from a copy of the protocols'
  * source code in which one line of the journal or the atomic file is missing.
  */
+
 import { readFileSync } from 'node:fs';
 import { cp, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -15,6 +16,7 @@ import { catalogue } from '../../scenarios/catalogue.ts';
 import { makePump } from '../../sim/guards/pump.ts';
 import { Choices, simulate, World } from '../../sim/index.ts';
 import { loadModule } from '../../sim/loader/modules.ts';
+import { systemName } from '../../sim/scenario/machines/spec.ts';
 import { spec } from '../contract/simulated.ts';
 import { root } from '../determinism/runs.ts';
 import { correct, seedsTo } from './zoo.ts';
@@ -60,7 +62,10 @@ test('the list below contains every call that makes data durable', () => {
 test.each(Object.entries(needed))('without %s, %s breaks', async (name, scenarioName) => {
   const { raft } = (await protocolsWithout(name, 'raft/index.ts')) as { raft: Protocol };
   const { scenario } = correct.find(({ name }) => name === scenarioName)!;
-  const content = { ...catalogue, protocols: new Map(catalogue.protocols).set(scenario.protocol, raft) };
+  const content = {
+    ...catalogue,
+    protocols: new Map(catalogue.protocols).set(systemName(scenario.machines), raft),
+  };
   for (const seed of seedsTo(100)) {
     const { violations } = await simulate(scenario, seed, content, await makePump());
     if (violations.length === 0) continue;

@@ -2,8 +2,8 @@
 import { readdirSync } from 'node:fs';
 import { makePump } from '../../sim/guards/pump.ts';
 import { judgeSweep, type Outcome, type Sweep, simulate } from '../../sim/index.ts';
-import { sweep } from '../../sim/runner/engine.ts';
 import type { Loaded } from '../../sim/load/load.ts';
+import { sweep } from '../../sim/runner/engine.ts';
 import { WorkerPool } from '../../sim/runner/worker-pool.ts';
 import { loadedNamed, root } from '../determinism/runs.ts';
 
@@ -37,7 +37,7 @@ export const correct: readonly Loaded[] = (await Promise.all(correctFolders.map(
 
 /** What the scenarios of a known-bad protocol and of its correct version have in common. */
 export function environment({ scenario }: Loaded): object {
-  const { protocol: _, seeds: __, expect: ___, ...rest } = scenario;
+  const { machines: _, seeds: __, expect: ___, ...rest } = scenario;
   return rest;
 }
 

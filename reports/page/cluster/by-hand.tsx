@@ -1,6 +1,8 @@
 /** What was done by hand, and how to take it elsewhere. */
+
 import type { ComponentChildren } from 'preact';
 import { useState } from 'preact/hooks';
+import { protocolsOf } from '../../../sim/scenario/machines/spec.ts';
 import { offer } from '../save.ts';
 import { CommandLine, seconds, useCopy } from '../text.tsx';
 import { deedText, type Editing } from './actions.ts';
@@ -67,7 +69,8 @@ export function ByHand({ branch: { run, setup, isBusy }, editing, player, childr
           <CommandLine text={`skerry replay ${file} --no-shrink`} />
           <p class="faint">
             With <code>--reporter json</code>, it shows the fingerprint <code>{run.run?.fingerprint}</code>.
-            {setup.scenario.protocol.startsWith('.') && ' Put the file next to the original scenario.'}
+            {protocolsOf(setup.scenario.machines).some((name) => name.startsWith('.')) &&
+              ' Put the file next to the original scenario.'}
           </p>
         </>
       )}

@@ -2,8 +2,8 @@
 export { clientKind, kvClients, memberClients } from '../../../protocols/clients.ts';
 export { catalogue } from '../../../scenarios/catalogue.ts';
 export { always, sometimes } from '../../../sim/check/invariants/invariant.ts';
-export { illegal } from '../../../sim/check/models/model.ts';
 export { defineModel } from '../../../sim/check/models/custom.ts';
+export { illegal } from '../../../sim/check/models/model.ts';
 export { failed, inconclusive, passed } from '../../../sim/check/verdict.ts';
 
 /** Scenarios next to a protocol are not run here. */

@@ -1,13 +1,16 @@
 /** `skerry analyze bisect`: finds the commit that introduced a failure, in a worktree of its own. */
+
 import { execFile, spawn } from 'node:child_process';
 import { cpSync, existsSync, mkdtempSync, realpathSync, rmSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join, relative, resolve } from 'node:path';
 import { promisify } from 'node:util';
 import { type Programs, programsOf } from '../../index.ts';
+import { loadCatalogue } from '../../load/catalogue.ts';
 import { readDraft } from '../../load/drafts.ts';
 import { readFailure } from '../../load/failure-file.ts';
-import { isModulePath } from '../../scenario/catalogue.ts';
+import { pathsOf } from '../../scenario/machines/section.ts';
+import { hasQuorum, protocolsOf } from '../../scenario/machines/spec.ts';
 import { quoted } from '../arguments.ts';
 import type { Command, ParsedArgs, Session } from '../command.ts';
 import { type ExitCode, exitCodes } from '../exit.ts';
@@ -47,9 +50,11 @@ async function bisectCommand(given: ParsedArgs, { terminal, signal }: Session): 
     throw new UsageError(what, 'For example: skerry analyze bisect regressions/lost-vote.yaml --good v1');
   }
   const isFailureFile = /\.json$/i.test(file);
-  const { protocol, machines } = await programsIn(file, isFailureFile);
-  if (machines === undefined && protocol !== undefined && !isModulePath(protocol)) {
-    throw new UsageError(`${protocol} is a part of skerry, so none of your commits has changed it`);
+  const { machines } = await programsIn(file, isFailureFile);
+  if (machines !== undefined && hasQuorum(machines) && pathsOf(machines).length === 0) {
+    throw new UsageError(
+      `${protocolsOf(machines)[0]} is a part of skerry, so none of your commits has changed it`,
+    );
   }
   const top = await git('.', 'rev-parse', '--show-toplevel').catch(() => {
     throw new UsageError('this folder is not in a git repository');
@@ -104,6 +109,7 @@ async function programsIn(file: string, isFailureFile: boolean): Promise<Program
     await readDraft(file).catch((error) => {
       throw new UsageError(`${file} cannot be read: ${fileTrouble(error)}`);
     }),
+    (await loadCatalogue({})).catalogue,
   );
 }
 

@@ -1,10 +1,12 @@
 /** `skerry analyze compare`: how protocols, or the values of an option, do with each kind of fault, or without it. */
+
 import { ablationText, comparisonText } from '../../../reports/index.ts';
 import { ablationOf, byFault, comparisonRow, type Outcome, type Variant, withoutEach } from '../../index.ts';
 import { version } from '../../installation.ts';
-import { sweep } from '../../runner/engine.ts';
 import type { Loaded } from '../../load/load.ts';
+import { sweep } from '../../runner/engine.ts';
 import { WorkerPool } from '../../runner/worker-pool.ts';
+import { systemOf } from '../../scenario/machines/system.ts';
 import { seedsOf } from '../../search/seeds.ts';
 import { jobCount, seedChoice, seedsDefault } from '../arguments.ts';
 import { blamed } from '../blame.ts';
@@ -149,7 +151,7 @@ function meaningsOf(given: ParsedArgs, subjects: readonly Subject[]): Readonly<R
   const meanings: Record<string, string> = {};
   for (const { scenario, catalogue } of subjects.map(({ loaded }) => loaded)) {
     for (const name of options) {
-      const option = catalogue.protocols.get(scenario.protocol)?.options[name];
+      const option = systemOf(scenario, catalogue).options[name];
       const value = String(scenario.options[name]);
       const meaning = option?.type === 'choice' ? option.meanings?.[value] : undefined;
       if (meaning !== undefined) meanings[value] = meaning;

@@ -1,8 +1,10 @@
 /** `skerry analyze mutate`: finds out which bugs the scenarios of a protocol would miss. */
+
 import { mutationText } from '../../../reports/index.ts';
 import { version } from '../../installation.ts';
 import type { Loaded } from '../../load/load.ts';
 import { type MutationProgress, mutateModule } from '../../runner/mutation/mutate.ts';
+import { systemName, unnamed } from '../../scenario/machines/spec.ts';
 import { seedsOf } from '../../search/seeds.ts';
 import { jobCount, milliseconds, seedChoice, shellWord } from '../arguments.ts';
 import type { Command, ParsedArgs, Session } from '../command.ts';
@@ -63,11 +65,11 @@ async function mutateCommand(given: ParsedArgs, session: Session): Promise<ExitC
   const groups = new Map<string, Loaded[]>();
   for (const loaded of await loadScenarios(given.positional, { set: given.list('set') })) {
     const { module, file, scenario } = loaded;
-    if (scenario.machines !== undefined)
+    if (!(unnamed in scenario.machines))
       throw new UsageError(`${file}: bugs are planted only in protocols, not in the programs of machines`);
     if (module === undefined) {
       throw new UsageError(
-        `${file}: its protocol "${scenario.protocol}" is built in, and bugs are planted only in your own modules`,
+        `${file}: its protocol "${systemName(scenario.machines)}" is built in, and bugs are planted only in your own modules`,
         'skerry init writes a protocol and a scenario to start with.',
       );
     }

@@ -5,11 +5,11 @@ import { type Checker, checkers } from '../../check/checkers.ts';
 import { formatFinding } from '../../check/formats/findings.ts';
 import { version } from '../../installation.ts';
 import { ModuleError } from '../../loader/module-error.ts';
-import { checkerFrom, isModelFile } from './histories/checkers.ts';
-import type { Judged } from './histories/judged.ts';
 import { formatProblem } from '../../scenario/problem.ts';
 import { near, quoted } from '../arguments.ts';
 import { UsageError } from '../usage-error.ts';
+import { checkerFrom, isModelFile } from './histories/checkers.ts';
+import type { Judged } from './histories/judged.ts';
 
 /**
  * A checker by name, or one for the model in a module.

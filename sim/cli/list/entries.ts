@@ -102,7 +102,7 @@ const protocolPage = ({ guarantee, roles, options, clients }: Protocol, layout: 
 
 const workloadPage = (workload: Workload, layout: Layout): string[] => [
   ...paragraph(
-    workload.takesRequests
+    workload.notation !== undefined
       ? 'Clients send the requests that the scenario lists as workload.requests to its machines. With model: self, the service is its own model.'
       : `Works through the protocol's ${workload.needs.name} client.`,
     layout,

@@ -2,12 +2,12 @@
 import type http from 'node:http';
 import type net from 'node:net';
 import type { Host } from '../../../protocols/host.ts';
-import type { ProcessHost } from '../../world/process-host.ts';
 import { EventLoop } from '../../process/loop/event-loop.ts';
 import { derive, NodeLibrary } from '../../process/node-library.ts';
+import { addHttp } from '../../process/web/web.ts';
+import type { ProcessHost } from '../../world/process-host.ts';
 import { Connections } from './connections.ts';
 import { clientFetch } from './fetch.ts';
-import { addHttp } from '../../process/web/web.ts';
 
 /** Clients trust every certificate, without a warning: scenarios name no authorities for them. */
 const trusting = { env: { NODE_TLS_REJECT_UNAUTHORIZED: '0' }, emitWarning() {} };

@@ -3,8 +3,8 @@ import { resolve } from 'node:path';
 import { ModuleError } from '../../loader/module-error.ts';
 import { importOptional } from '../../loader/optional-packages.ts';
 import { mergePatch } from '../../scenario/extends.ts';
+import type { ProblemDetails } from '../../scenario/problem.ts';
 import { type Data, type DataMap, type Draft, isMap } from '../../scenario/source.ts';
-import { fileProblem } from '../../load/scenario-files.ts';
 import { type ApiOperation, readOperations } from './document.ts';
 import { Generator } from './generator.ts';
 
@@ -16,10 +16,15 @@ const packages = [
 /**
  * Changes the draft itself. Its own `requests` change the generated ones as a scenario changes the one that it extends.
  * @param folder where its relative paths start
+ * @param fileProblem says why the document cannot be read
  * @throws ModuleError the document is missing or invalid
  * @throws MissingPackageError
  */
-export async function expandOpenApi({ source }: Draft, folder: string): Promise<void> {
+export async function expandOpenApi(
+  { source }: Draft,
+  folder: string,
+  fileProblem: (error: NodeJS.ErrnoException) => ProblemDetails,
+): Promise<void> {
   const workload = isMap(source.root) ? source.root.workload : undefined;
   if (!isMap(workload) || typeof workload.openapi !== 'string') return;
   const [{ default: parser }, fc] = await importOptional('workload.openapi', packages, () =>

@@ -1,7 +1,7 @@
 /** Writes the operations of an OpenAPI document as the `requests` and `variables` of a scenario. */
 import type * as FastCheck from 'fast-check';
-import { builtInVariables } from '../requests/plan.ts';
 import type { Data, DataMap } from '../../scenario/source.ts';
+import { builtInVariables } from '../requests/plan.ts';
 import { type ApiOperation, flattened, type Parameter, type Schema } from './document.ts';
 import { poolOf } from './pools.ts';
 import { isIdName, type Source, sourcesByLink, sourcesByName, wantedBy } from './sources.ts';

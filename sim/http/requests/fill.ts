@@ -1,6 +1,7 @@
 /** Puts the values of variables into a request. */
-import type { RequestTemplate } from '../../index.ts';
+
 import type { Outgoing } from '../client/exchange.ts';
+import type { RequestTemplate } from './plan.ts';
 
 /** By the name of the variable. */
 export type Values = Readonly<Record<string, unknown>>;

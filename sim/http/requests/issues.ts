@@ -1,11 +1,62 @@
 /** What can be wrong with the requests of a scenario as a whole. */
+
 import { unknownName } from '../../scenario/issues.ts';
 import type { Issue } from '../../scenario/problem.ts';
-import { builtInVariables, type RequestPlan, type RequestTemplate } from './plan.ts';
+import type { WorkloadSpec } from '../../scenario/scenario.ts';
+import { isComparedSerially } from '../../scenario/serial.ts';
+import { needsSelfModel } from '../../scenario/workload-model.ts';
+import { isReadRequest } from './graphql.ts';
 import type { RequestSettings } from './notation.ts';
+import { builtInVariables, planRequests, type RequestPlan, type RequestTemplate } from './plan.ts';
+
+/** @param machines the names that requests may use, without numbers */
+export function requestIssues(spec: WorkloadSpec, machines: readonly string[]): Issue[] {
+  const settings: RequestSettings = spec.settings ?? {};
+  const malformed = [...keyIssues(settings, spec), ...shapeIssues(settings)];
+  if (malformed.length > 0) return malformed;
+  const plan = planRequests(settings);
+  const steps = plan.flows.flatMap((flow) => flow.steps);
+  const hasReads = plan.observe.length > 0 || steps.some(isReadRequest);
+  const issues = planIssues(plan, machines);
+  if (spec.consistency !== 'eventual' || steps.length === 0 || hasReads) return issues;
+  const [message, hint] = [
+    'only the final state is compared, but no request reads it',
+    'write observe: [GET /items]',
+  ];
+  return [...issues, { path: ['workload', 'consistency'], code: 'no-effect', message, hint }];
+}
+
+/** Keys that are missing, or that do not fit together. */
+function keyIssues(settings: RequestSettings, spec: WorkloadSpec): Issue[] {
+  const { requests = {}, run, observe, openapi } = settings;
+  if (!isComparedSerially(spec)) {
+    if (observe !== undefined) return [needsSelfModel('observe')];
+    if (run !== undefined && spec.model !== undefined) return [needsSelfModel('run')];
+  }
+  if (openapi !== undefined) {
+    const message = 'openapi can only be written in a scenario file or a test';
+    return [{ path: ['workload', 'openapi'], code: 'unsupported', message }];
+  }
+  const path = ['workload', 'requests'];
+  const hasRequests = Object.keys(requests).length > 0;
+  if (run === undefined) {
+    const hint = 'write get: GET http://api:8080/';
+    return hasRequests ? [] : [{ path, code: 'missing', message: 'requests are missing', hint }];
+  }
+  if (hasRequests)
+    return [{ path, at: 'key', code: 'conflict', message: 'a workload has either requests or run' }];
+  return ['headers', 'variables', 'setup', 'login']
+    .filter((key) => key in settings)
+    .map((key) => ({
+      path: ['workload', key],
+      at: 'key',
+      code: 'conflict',
+      message: `with run, ${key} belongs in the module`,
+    }));
+}
 
 /** Mistakes in the way in which a single entry is written. A plan can only be made without them. */
-export function shapeIssues({ requests = {}, variables = {} }: RequestSettings): Issue[] {
+function shapeIssues({ requests = {}, variables = {} }: RequestSettings): Issue[] {
   const entries = Object.entries(requests).flatMap(([name, written]): Issue[] => {
     if (typeof written === 'string' || Array.isArray(written)) return [];
     const path = ['workload', 'requests', name];
@@ -44,8 +95,8 @@ export function shapeIssues({ requests = {}, variables = {} }: RequestSettings):
   return [...entries, ...pools];
 }
 
-/** @param machines their names without numbers; undefined if requests may name any host */
-export function planIssues(plan: RequestPlan, machines: readonly string[] | undefined): Issue[] {
+/** @param machines their names without numbers */
+function planIssues(plan: RequestPlan, machines: readonly string[]): Issue[] {
   const { setup, login, flows, observe } = plan;
   const known = new Set([...builtInVariables, ...Object.keys(plan.pools)]);
   const issues: Issue[] = [];
@@ -75,7 +126,7 @@ export function planIssues(plan: RequestPlan, machines: readonly string[] | unde
 }
 
 function bodyIssues({ body, json, form, method, path }: RequestTemplate): Issue[] {
-  const bodies = [body, json, form].filter((one) => one !== undefined).length;
+  const bodies = [body, json, form].filter((content) => content !== undefined).length;
   if (bodies > 1)
     return [
       { path, code: 'conflict', message: 'a request has only one body: in its line, as json, or as form' },
@@ -86,22 +137,17 @@ function bodyIssues({ body, json, form, method, path }: RequestTemplate): Issue[
     : [{ path, code: 'conflict', message: `a ${method} request has no body` }];
 }
 
-function urlIssues(
-  { url, path }: RequestTemplate,
-  target: string,
-  machines: readonly string[] | undefined,
-): Issue[] {
+function urlIssues({ url, path }: RequestTemplate, target: string, machines: readonly string[]): Issue[] {
   if (url.startsWith('/')) {
-    const hint = `write target: http://${machines?.[0] ?? 'api'}:8080 in the workload`;
+    const hint = `write target: http://${machines[0] ?? 'api'}:8080 in the workload`;
     return [{ path, code: 'missing', message: 'this URL names no machine', hint }];
   }
   return target !== '' && url.startsWith(target) ? [] : hostIssues(url, path, machines);
 }
 
 /** Requests to names that are not machines, such as `localhost`, would all be refused. */
-function hostIssues(url: string, path: Issue['path'], machines: readonly string[] | undefined): Issue[] {
+function hostIssues(url: string, path: Issue['path'], machines: readonly string[]): Issue[] {
   const host = /^https?:\/\/([a-z][a-z\d.-]*)/i.exec(url)?.[1]?.toLowerCase();
-  if (host === undefined || machines === undefined || machines.includes(host.replace(/\d*\.?$/, '')))
-    return [];
+  if (host === undefined || machines.includes(host.replace(/\d*\.?$/, ''))) return [];
   return [unknownName('machine', host, machines, path)];
 }

@@ -1,7 +1,7 @@
 /** What a response says about its operation. */
 import { always } from '../../../protocols/assert.ts';
 import { Refused } from '../../../protocols/host.ts';
-import type { Reply } from '../../index.ts';
+import type { Reply } from '../../scenario/session.ts';
 import type { Received } from '../client/exchange.ts';
 
 const failure = (error: Error, status: number): Error => Object.assign(error, { status });

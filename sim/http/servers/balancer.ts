@@ -1,9 +1,9 @@
 /** An HTTP load balancer: it takes turns among the replicas that pass their health checks. */
 import type http from 'node:http';
 import type net from 'node:net';
+import type { ProcessHost } from '../../world/process-host.ts';
 import { modulesOn } from '../client/on-machine.ts';
 import { type BalancerSpec, originOf } from './notation.ts';
-import type { ProcessHost } from '../../world/process-host.ts';
 import { answer, type Http, serve, statusOf } from './serving.ts';
 
 interface Replica {

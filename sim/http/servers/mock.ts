@@ -1,11 +1,11 @@
-/** A stand-in for an outside HTTP API. It records the calls that take effect, and is as unreliable as the scenario says. */
+/** A mock of an outside HTTP API. It records the calls that take effect, and is as unreliable as the scenario says. */
 import type http from 'node:http';
-import { modulesOn } from '../client/on-machine.ts';
 import type { RecordedCall } from '../../scenario/content.ts';
-import type { Route, StandInFault, StandInSpec } from './notation.ts';
 import type { ProcessHost } from '../../world/process-host.ts';
-import { answer, type Http, serve, statusOf } from './serving.ts';
+import { modulesOn } from '../client/on-machine.ts';
+import type { MockFault, MockSpec, Route } from './notation.ts';
 import { fill, findRoute, parseBody } from './routes.ts';
+import { answer, type Http, serve, statusOf } from './serving.ts';
 
 /** What outlasts a restart of its machine. */
 interface Records {
@@ -20,18 +20,18 @@ const timeoutMs = 30_000;
 const webhooks = { usualMs: 10, lateMsMax: 3000, timeoutMs: 2000, retryMs: 1000, attempts: 60 };
 
 /** The program of one machine in one run. */
-export function standInProgram(spec: StandInSpec) {
+export function mockProgram(spec: MockSpec) {
   const records: Records = { effects: [], responses: new Map() };
-  return (host: ProcessHost) => new StandIn(host, spec, records).start();
+  return (host: ProcessHost) => new Mock(host, spec, records).start();
 }
 
-class StandIn {
+class Mock {
   readonly #host: ProcessHost;
-  readonly #spec: StandInSpec;
+  readonly #spec: MockSpec;
   readonly #records: Records;
   readonly #http: Http;
 
-  constructor(host: ProcessHost, spec: StandInSpec, records: Records) {
+  constructor(host: ProcessHost, spec: MockSpec, records: Records) {
     this.#host = host;
     this.#spec = spec;
     this.#records = records;
@@ -115,7 +115,7 @@ class StandIn {
     }
   }
 
-  #strikes(fault: StandInFault): boolean {
+  #strikes(fault: MockFault): boolean {
     const odds = this.#spec.faults[fault];
     const { random, run } = this.#host;
     return odds !== undefined && run.disturbances.areAllowed && random.chance(odds, fault);

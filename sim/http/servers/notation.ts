@@ -1,14 +1,18 @@
-/** The entries of `machines` that surround a service: load balancers, and stand-ins for outside HTTP APIs. */
+/** The kinds of machines that speak HTTP for skerry: load balancers, and mocks of outside APIs. */
+
 import { z } from 'zod';
 import type { Ratio } from '../../../protocols/host.ts';
 import { type Context, reject, report, unknownName, whenValid } from '../../scenario/issues.ts';
+import type { MachineKind } from '../../scenario/machines/kind.ts';
+import type { InfrastructureSpec, MachineSpec, Machines } from '../../scenario/machines/spec.ts';
 import { formatDuration, formatOdds } from '../../scenario/units.ts';
 import { map, odds, positiveDuration, text, whole } from '../../scenario/values.ts';
 
 type Json = z.core.util.JSONType;
 
 /** An HTTP load balancer in front of the machines of one entry. */
-export interface BalancerSpec {
+export interface BalancerSpec extends InfrastructureSpec {
+  readonly kind: 'balancer';
   /** The name of the entry and its port, as a URL. The balancer listens on the same port. */
   readonly balancer: string;
   /** The path of the health check. Without one, a replica only has to accept a connection. */
@@ -19,14 +23,15 @@ export interface BalancerSpec {
 }
 
 /** What answers in place of an outside HTTP API. */
-export interface StandInSpec {
+export interface MockSpec extends InfrastructureSpec {
+  readonly kind: 'mock';
   /** By method and path: `POST /customers/{customer}/charges`. */
   readonly routes: Readonly<Record<string, Route>>;
   readonly port: number;
-  readonly faults: Readonly<Partial<Record<StandInFault, Ratio>>>;
+  readonly faults: Readonly<Partial<Record<MockFault, Ratio>>>;
 }
 
-export type StandInFault = 'error' | 'timeout' | 'late' | 'twice';
+export type MockFault = 'error' | 'timeout' | 'late' | 'twice';
 
 /** Texts in `json` and in the webhook may contain placeholders. */
 export interface Route {
@@ -54,7 +59,7 @@ const url = (example: string) =>
     report(context, { code: 'invalid-value', expected: ['URL'], message, hint: `write ${example}` });
   });
 
-export const balancer = map({
+export const balancerSchema = map({
   balancer: url('http://api:8080').describe(
     'The replicas and their port: `http://api:8080`. The load balancer listens on the same port.',
   ),
@@ -70,7 +75,9 @@ export const balancer = map({
   failures: whole(1, 100)
     .prefault(2)
     .describe('How many checks in a row a replica must fail to get no more requests.'),
-}).transform(whenValid(({ every, ...value }): BalancerSpec => ({ ...value, everyUs: every })));
+}).transform(
+  whenValid(({ every, ...value }): BalancerSpec => ({ kind: 'balancer', ...value, everyUs: every })),
+);
 
 const route = map({
   status: whole(200, 599).prefault(200).describe('The status of the response.'),
@@ -103,7 +110,7 @@ function checkRoute(name: string, value: Route, context: Context): void {
   report(context, { ...details, hint }, [name]);
 }
 
-export const standIn = map({
+export const mockSchema = map({
   routes: z
     .record(z.string(), route)
     .transform(
@@ -116,7 +123,7 @@ export const standIn = map({
         return routes;
       }),
     )
-    .describe('What a stand-in for an outside HTTP API answers, by method and path: `POST /charges`.'),
+    .describe('What a mock of an outside HTTP API answers, by method and path: `POST /charges`.'),
   port: whole(1, 65_535).prefault(80).describe('The port on which it listens.'),
   faults: map({
     error: odds.optional().describe('Probability that a call gets 503, and has no effect.'),
@@ -126,34 +133,50 @@ export const standIn = map({
   })
     .prefault({ error: '10%', timeout: '10%', late: '25%', twice: '25%' })
     .describe('What goes wrong in the safety phase. With `{}`, nothing does.'),
-}).transform(whenValid((value): StandInSpec => value));
+}).transform(whenValid((value): MockSpec => ({ kind: 'mock', ...value })));
 
-/** Reports the URLs that lead to no program. */
-export function checkSurroundings(entries: Readonly<Record<string, object>>, context: Context): void {
-  const namesWith = (...keys: string[]) =>
-    Object.keys(entries).filter((name) => keys.some((key) => key in entries[name]!));
-  const expect = (name: string, known: string[], path: string[]) => {
-    if (known.includes(name)) return;
-    const { path: _, ...details } = unknownName('program', name, known, []);
-    report(context, details, path);
-  };
-  for (const [name, entry] of Object.entries(entries)) {
-    const { balancer: replicas, routes = {} } = entry as Partial<BalancerSpec & StandInSpec>;
-    if (replicas !== undefined) expect(originOf(replicas).name, namesWith('run'), [name, 'balancer']);
-    for (const [key, { webhook }] of Object.entries(routes)) {
-      if (webhook === undefined) continue;
-      const receiver = originOf(webhook.url).name.replace(/\d+$/, '');
-      expect(receiver, namesWith('run', 'balancer'), [name, 'routes', key, 'webhook', 'url']);
-    }
-  }
+/** Reports a name that belongs to no entry of these kinds. */
+function checkTarget(
+  name: string,
+  kinds: readonly MachineSpec['kind'][],
+  machines: Machines,
+  context: Context,
+  path: string[],
+): void {
+  const known = Object.keys(machines).filter((entry) => kinds.includes(machines[entry]!.kind));
+  if (known.includes(name)) return;
+  const { path: _, ...details } = unknownName('program', name, known, []);
+  report(context, details, path);
 }
 
-export const writeBalancer = ({ everyUs, ...rest }: BalancerSpec): z.input<typeof balancer> => ({
-  ...rest,
-  every: formatDuration(everyUs),
-});
+export const balancerKind: MachineKind<BalancerSpec> = {
+  name: 'balancer',
+  schema: balancerSchema,
+  write: ({ kind: _, everyUs, ...rest }) => ({ ...rest, every: formatDuration(everyUs) }),
+  checkEntry: (name, { balancer }, machines, context) =>
+    checkTarget(originOf(balancer).name, ['program'], machines, context, [name, 'balancer']),
+};
 
-export const writeStandIn = ({ faults, ...rest }: StandInSpec): z.input<typeof standIn> => ({
-  ...rest,
-  faults: Object.fromEntries(Object.entries(faults).map(([kind, ratio]) => [kind, formatOdds(ratio)])),
-});
+export const mockKind: MachineKind<MockSpec> = {
+  name: 'mock',
+  schema: mockSchema,
+  recordsCalls: true,
+  write: ({ kind: _, faults, ...rest }) => ({
+    ...rest,
+    faults: Object.fromEntries(Object.entries(faults).map(([fault, ratio]) => [fault, formatOdds(ratio)])),
+  }),
+  checkEntry(name, { routes }, machines, context) {
+    for (const [key, { webhook }] of Object.entries(routes)) {
+      if (webhook === undefined) continue;
+      // A webhook may go to one replica of an entry.
+      const receiver = originOf(webhook.url).name.replace(/\d+$/, '');
+      checkTarget(receiver, ['program', 'balancer'], machines, context, [
+        name,
+        'routes',
+        key,
+        'webhook',
+        'url',
+      ]);
+    }
+  },
+};

@@ -1,13 +1,10 @@
 /** What clients do with the requests that a scenario lists. */
-import { isReadRequest } from '../../check/index.ts';
-import type {
-  Flow,
-  Question,
-  RequestTemplate,
-  ScriptedQuestion,
-  WorkloadContext,
-} from '../../index.ts';
-import { think } from '../../../scenarios/general/workload.ts';
+
+import type { Round, ScriptedQuestion, WorkloadContext } from '../../scenario/content.ts';
+import type { Question } from '../../scenario/session.ts';
+import { think } from '../../scenario/think.ts';
+import { isReadRequest } from '../requests/graphql.ts';
+import type { Flow, RequestPlan, RequestTemplate } from '../requests/plan.ts';
 import type { Bindings } from './memory.ts';
 import { isSuccess, type User } from './user.ts';
 import { freshVariables, Variables } from './variables.ts';
@@ -16,11 +13,15 @@ import { freshVariables, Variables } from './variables.ts';
 const createLeads = () => new Map<number, { readonly flow: Flow; readonly bindings: Bindings }>();
 
 /** With `model: self`: one flow in each round. */
-export async function runInRounds(context: WorkloadContext, user: User): Promise<void> {
+export async function runInRounds(
+  context: WorkloadContext,
+  user: User,
+  nextRound: () => Promise<Round>,
+): Promise<void> {
   const { host, variables } = user;
   const leads = context.shared!(createLeads);
   for (;;) {
-    const { round, isShared } = await context.nextRound!(host);
+    const { round, isShared } = await nextRound();
     const lead = leads.get(round);
     const imitates = lead !== undefined && host.random.below(2, 'same request') === 0;
     // Reads alone cannot collide.
@@ -105,9 +106,9 @@ function choose({ host }: User, flows: readonly Flow[]): Flow | undefined {
 }
 
 /** Each listed read with all its values; for each client if they have logged in, since they may then see different things. */
-export function listedReads(context: WorkloadContext): ScriptedQuestion[] {
-  const { flows, observe, login } = context.requests!;
-  const variables = new Variables(context);
+export function listedReads(context: WorkloadContext, plan: RequestPlan): ScriptedQuestion[] {
+  const { flows, observe, login } = plan;
+  const variables = new Variables(context, plan);
   const reads = [...observe, ...flows.flatMap(({ steps }) => steps).filter(isReadRequest)];
   const clients = Array.from({ length: context.clients }, (_, index) => `c${index + 1}`);
   return clients.flatMap((client, index) =>

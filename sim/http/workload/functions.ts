@@ -1,10 +1,10 @@
 /** Workloads that users write as plain functions with `fetch`. */
 
 import type { Random } from '../../../protocols/host.ts';
-import { isReadRequest } from '../../check/index.ts';
-import type { History, ScriptedQuestion, SetUpFailure, WorkloadContext } from '../../index.ts';
-import { think } from '../../../scenarios/general/workload.ts';
+import type { History } from '../../check/index.ts';
+import type { ScriptedQuestion, SetUpFailure } from '../../scenario/content.ts';
 import type { Outgoing, Received } from '../client/exchange.ts';
+import { isReadRequest } from '../requests/graphql.ts';
 import type { Identity } from './memory.ts';
 import { withReferences } from './references.ts';
 import { sendUnrecorded } from './set-up.ts';
@@ -105,13 +105,13 @@ export async function prepare(
 
 /** An error of the function is a failure, unless one of its requests has failed before. */
 export async function runTurns(
-  context: WorkloadContext,
   user: User,
   functions: WorkloadFunctions,
+  nextTurn: () => Promise<unknown>,
 ): Promise<void> {
   const { host, memory } = user;
   for (;;) {
-    await (context.nextRound?.(host) ?? think(context, host));
+    await nextTurn();
     const labels: string[] = [];
     let hasFailed = false;
     const exchange = async (outgoing: Outgoing): Promise<Received> => {

@@ -2,8 +2,8 @@
 import type { HostId } from '../../../protocols/host.ts';
 import { CookieJar } from '../client/cookies.ts';
 import type { Received } from '../client/exchange.ts';
-import { findAgain, likenessAt } from '../responses/captures.ts';
 import type { Values } from '../requests/fill.ts';
+import { findAgain, likenessAt } from '../responses/captures.ts';
 
 /**
  * A part of an earlier response. Operations contain references in place of captured values, so that they can be repeated in a run

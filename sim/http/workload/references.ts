@@ -1,7 +1,7 @@
 /** Recognises the ids and tokens in a request that came from earlier responses, so that the request can be repeated with others. */
 import { type Outgoing, parsed } from '../client/exchange.ts';
-import type { Bindings, Memory, Reference } from './memory.ts';
 import type { Template } from '../requests/fill.ts';
+import type { Bindings, Memory, Reference } from './memory.ts';
 
 /** A value in a response that later requests may use. */
 interface Known extends Reference {

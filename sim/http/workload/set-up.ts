@@ -1,11 +1,12 @@
 /** The requests before a run, and a trial of the others. What goes wrong here is a mistake in the scenario. */
 import { isRefused } from '../../../protocols/host.ts';
-import { isReadRequest } from '../../check/index.ts';
-import type { RequestTemplate, SetUpFailure } from '../../index.ts';
+import type { SetUpFailure } from '../../scenario/content.ts';
 import { listens, type Outgoing, type Received, send } from '../client/exchange.ts';
-import type { Bindings, Identity } from './memory.ts';
-import { find } from '../responses/captures.ts';
 import { fill } from '../requests/fill.ts';
+import { isReadRequest } from '../requests/graphql.ts';
+import type { RequestTemplate } from '../requests/plan.ts';
+import { find } from '../responses/captures.ts';
+import type { Bindings, Identity } from './memory.ts';
 import { isSuccess, type User } from './user.ts';
 
 /** A machine that has not booted yet would ignore a connection, which is then tried again only after a second. */
@@ -108,7 +109,7 @@ export async function tryCaptures(user: User): Promise<SetUpFailure | undefined>
     if (index < 0) return undefined;
     let bindings: Bindings = {};
     for (const request of waiting.splice(index, 1)[0]!.steps) {
-      const sent = await user.perform(request, bindings, { f: request.name });
+      const sent = await user.perform(request, bindings, { f: request.name, isUndisturbed: true });
       if (sent?.response === undefined || !isSuccess(request, sent.response)) break;
       const failure = missingCapture(request, sent.response, false);
       if (failure !== undefined) return failure;

@@ -1,20 +1,16 @@
 /** One client, which sends requests and records them as operations. */
+
 import type { ProgramClient } from '../../../protocols/clients.ts';
 import type { Host } from '../../../protocols/host.ts';
-import { isReadRequest } from '../../check/index.ts';
-import type {
-  Question,
-  Reply,
-  RequestPlan,
-  RequestTemplate,
-  Session,
-  WorkloadContext,
-} from '../../index.ts';
+import type { WorkloadContext } from '../../scenario/content.ts';
+import type { Question, Reply, Session } from '../../scenario/session.ts';
 import { type Outgoing, type Received, type Sender, sendWithRetries } from '../client/exchange.ts';
-import { type Bindings, createMemory, type Identity, type Memory, type Note } from './memory.ts';
+import { fill, type Template } from '../requests/fill.ts';
+import { isReadRequest } from '../requests/graphql.ts';
+import type { RequestPlan, RequestTemplate } from '../requests/plan.ts';
 import { find } from '../responses/captures.ts';
 import { modelReply, wholeReply } from '../responses/replies.ts';
-import { fill, type Template } from '../requests/fill.ts';
+import { type Bindings, createMemory, type Identity, type Memory, type Note } from './memory.ts';
 import { contextOf, Variables } from './variables.ts';
 
 /** The value of an operation that says everything about its request. */
@@ -55,22 +51,34 @@ export const unlisted = (name: string, request: Template, variables: readonly st
 /** A machine has one network stack for each boot. */
 const createClients = () => new Map<Host<never>, ProgramClient>();
 
+interface UserOptions {
+  readonly plan: RequestPlan;
+  /** Whether operations contain whole requests and responses, rather than the keys and values of a model. */
+  readonly recordsResponses: boolean;
+}
+
 export class User {
   readonly host: Host<never>;
   readonly plan: RequestPlan;
   readonly memory: Memory;
   readonly variables: Variables;
   readonly #context: WorkloadContext<ProgramClient>;
+  readonly #recordsResponses: boolean;
   readonly #client: ProgramClient;
   readonly #identity: Identity;
   /** A session records one operation at a time. */
   readonly #idleSessions: Session[];
 
-  constructor(context: WorkloadContext<ProgramClient>, host: Host<never>) {
+  constructor(
+    context: WorkloadContext<ProgramClient>,
+    host: Host<never>,
+    { plan, recordsResponses }: UserOptions,
+  ) {
     this.host = host;
-    this.plan = context.requests!;
+    this.plan = plan;
+    this.#recordsResponses = recordsResponses;
     this.memory = context.shared!(createMemory);
-    this.variables = new Variables(context);
+    this.variables = new Variables(context, plan);
     this.#context = context;
     const clients = context.shared!(createClients);
     this.#client = clients.get(host) ?? context.connect(host);
@@ -119,17 +127,11 @@ export class User {
     this.memory.notes.set(label, note);
     this.memory.noteUse(bindings);
 
-    const isWhole = this.#context.isOwnModel || described.request !== undefined;
+    const isWhole = this.#recordsResponses || described.request !== undefined;
     const recorded = isWhole
       ? { f: question.f, title: note.text, value: { label, ...described, ...bindings } }
       : question;
-    const { response, error, reply } = await this.#record(
-      recorded,
-      request,
-      outgoing,
-      note,
-      question.isUnanswered,
-    );
+    const { response, error, reply } = await this.#record(recorded, request, outgoing, note, question);
     if (response === undefined || question.isUnanswered) return { label, bindings, error };
     note.response = response;
     note.isUsed ||= response.changesCookies;
@@ -142,7 +144,7 @@ export class User {
     { retries, status: expected, resultAt }: RequestTemplate,
     outgoing: Outgoing,
     note: Note,
-    isUnanswered = false,
+    { isUnanswered = false, isUndisturbed = false }: Question,
   ): Promise<Pick<Sent, 'response' | 'error' | 'reply'>> {
     const session = this.#idleSessions.pop() ?? this.#context.session(this.host);
     const { jar } = this.#identity;
@@ -153,7 +155,7 @@ export class User {
         outgoing,
         {
           count: retries,
-          mayBeImpatient: !this.#context.isSerial && !note.isRead,
+          mayBeImpatient: !isUndisturbed && !note.isRead,
           onRepeat: () => {
             note.wasRepeated = true;
           },

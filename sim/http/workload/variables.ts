@@ -1,6 +1,7 @@
 /** Chooses the values of the variables in requests. They come from small pools, so that requests collide. */
 import type { Host } from '../../../protocols/host.ts';
-import type { RequestPlan, RequestTemplate, WorkloadContext } from '../../index.ts';
+import type { WorkloadContext } from '../../scenario/content.ts';
+import type { RequestPlan, RequestTemplate } from '../requests/plan.ts';
 import { type Bindings, createMemory, isReference, type Memory } from './memory.ts';
 
 /** Requests choose among so many of the latest captures. */
@@ -13,13 +14,15 @@ export const freshVariables = ['value', 'to', 'from', 'uuid'];
 
 export class Variables {
   readonly #context: WorkloadContext;
+  readonly #plan: RequestPlan;
   readonly #memory: Memory;
   readonly #pools: RequestPlan['pools'];
 
-  constructor(context: WorkloadContext) {
+  constructor(context: WorkloadContext, plan: RequestPlan) {
+    this.#plan = plan;
     this.#context = context;
     this.#memory = context.shared!(createMemory);
-    this.#pools = { key: [...context.keys], ...context.requests!.pools };
+    this.#pools = { key: [...context.keys], ...plan.pools };
   }
 
   /** What a client knows without a choice: its name, and the captures of the set-up and of its login. */
@@ -85,9 +88,7 @@ export class Variables {
   }
 
   #isShared(name: string, client: string): boolean {
-    const isRecaptured = this.#context.requests!.flows.some(({ steps }) =>
-      steps.some(({ capture }) => name in capture),
-    );
+    const isRecaptured = this.#plan.flows.some(({ steps }) => steps.some(({ capture }) => name in capture));
     return (
       isRecaptured && name in this.#memory.setup.values && !(name in this.#memory.identityOf(client).values)
     );

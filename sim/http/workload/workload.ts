@@ -1,21 +1,31 @@
-/** Clients that send HTTP requests to the programs of machines, and record them as operations. */
+/** The workload `http`: clients send requests to the programs of machines, and record them as operations. */
 import { type ProgramClient, programClients } from '../../../protocols/clients.ts';
 import type { Host } from '../../../protocols/host.ts';
 import { duration } from '../../../protocols/options.ts';
-import type { Workload } from '../../index.ts';
+import type { ConfiguredWorkload, SerialSupport, Workload, WorkloadContext } from '../../scenario/content.ts';
+import type { WorkloadSpec } from '../../scenario/scenario.ts';
+import { isComparedSerially } from '../../scenario/serial.ts';
+import { think } from '../../scenario/think.ts';
 import { patientAnswers } from '../checks.ts';
+import { requestIssues } from '../requests/issues.ts';
+import { type RequestSettings, requestKeys } from '../requests/notation.ts';
+import { planRequests, type RequestPlan } from '../requests/plan.ts';
 import { listedReads, runAtRate, runInRounds } from './flows.ts';
 import { prepare, repeatedReads, runTurns, type WorkloadFunctions } from './functions.ts';
 import { createMemory } from './memory.ts';
 import { awaitPrograms, sendInOrder, tryCaptures } from './set-up.ts';
 import { type Described, User } from './user.ts';
 
-/** @param instantiate gives the exports of the module that the scenario names as `run` */
-export const createHttpWorkload = (instantiate?: () => WorkloadFunctions): Workload<ProgramClient> => ({
+type Context = WorkloadContext<ProgramClient>;
+
+/** Gives the exports of the module that the scenario names as `run`. */
+type Instantiate = () => WorkloadFunctions;
+
+/** What the workload is in any scenario. Its clients have nothing to do until it is configured. */
+const unconfigured: Workload<ProgramClient> = {
   name: 'http',
   about: 'The HTTP requests that the scenario lists, on a few keys.',
   needs: programClients,
-  takesRequests: true,
   options: {
     writesUntil: {
       type: 'duration',
@@ -28,44 +38,83 @@ export const createHttpWorkload = (instantiate?: () => WorkloadFunctions): Workl
   checks: ['requests-answered', 'progress', 'graceful-shutdown'],
   // Long enough for the usual circuit breakers and reconnection delays, which last up to half a minute.
   checkOptions: { ...patientAnswers, progress: { grace: 60_000 } },
+  program: () => () => {},
+};
 
-  async setUp(context, host) {
-    const user = new User(context, host);
-    const { memory, plan } = user;
-    const functions = instantiate && context.shared!(instantiate);
-    const stage = (name: 'setup' | 'login', identity = memory.setup) =>
-      functions === undefined
-        ? sendInOrder(user, identity, plan[name])
-        : prepare(user, identity, functions, name);
-    const failure = host.id === 'c1' ? ((await awaitPrograms(user)) ?? (await stage('setup'))) : undefined;
-    const identity = memory.identityOf(host.id);
-    // Without logins of their own, all clients share that of the set-up.
-    if (plan.login.length === 0 && functions?.login === undefined) identity.jar = memory.setup.jar.copy();
-    return failure ?? stage('login', identity);
-  },
-  tryOut: (context, host) => tryCaptures(new User(context, host)),
-
-  program: (context) => (host: Host<never>) => {
-    const user = new User(context, host);
-    if (instantiate !== undefined) return runTurns(context, user, context.shared!(instantiate));
-    return context.isOwnModel ? runInRounds(context, user) : runAtRate(context, user);
-  },
-  performer(context, host) {
-    const user = new User(context, host);
-    return (question) => user.repeat(question);
-  },
-
-  traitsOf(context, { value }) {
-    const { isRead, isUsed, wasRepeated } = context.shared!(createMemory).notes.get(
-      (value as Described).label!,
-    )!;
-    return { isRead, isUsed, wasRepeated };
-  },
-  finalReads: (context, history) =>
-    [...listedReads(context), ...repeatedReads(history)].map((read, index) => ({
-      ...read,
-      value: { label: `final.${index + 1}`, ...(read.value as Described) },
-    })),
+export const createHttpWorkload = (instantiate?: Instantiate): Workload<ProgramClient> => ({
+  ...unconfigured,
+  notation: { keys: requestKeys, check: requestIssues, configure: (spec) => configure(spec, instantiate) },
 });
 
-export const http = createHttpWorkload();
+function configure(
+  spec: WorkloadSpec,
+  instantiate: Instantiate | undefined,
+): ConfiguredWorkload<ProgramClient> {
+  const settings: RequestSettings = spec.settings ?? {};
+  const plan = planRequests(settings);
+  const steps = plan.flows.flatMap((flow) => flow.steps);
+  const recordsResponses = isComparedSerially(spec);
+  const userOn = (context: Context, host: Host<never>) => new User(context, host, { plan, recordsResponses });
+  const hasSetUp = recordsResponses || (settings.setup ?? settings.login ?? settings.run) !== undefined;
+  const hasCaptures = steps.some(({ capture }) => Object.keys(capture).length > 0);
+  const functionsOf = (context: Context) => instantiate && context.shared!(instantiate);
+
+  const serial: SerialSupport<ProgramClient> = {
+    consistency: 'relaxed',
+    checks: ['requests-answered', 'graceful-shutdown'],
+    program: (context, nextRound) => (host: Host<never>) => {
+      const [user, functions] = [userOn(context, host), functionsOf(context)];
+      const wait = () => nextRound(host);
+      return functions === undefined ? runInRounds(context, user, wait) : runTurns(user, functions, wait);
+    },
+    traitsOf(context, { value }) {
+      const { isRead, isUsed, wasRepeated } = context.shared!(createMemory).notes.get(
+        (value as Described).label!,
+      )!;
+      return { isRead, isUsed, wasRepeated };
+    },
+    finalReads: (context, history) =>
+      [...listedReads(context, plan), ...repeatedReads(history)].map((read, index) => ({
+        ...read,
+        value: { label: `final.${index + 1}`, ...(read.value as Described) },
+      })),
+  };
+
+  return {
+    ...unconfigured,
+    ...(steps.length > 0 && {
+      operations: steps.map(({ name }) => name),
+      mustReadBack: spec.model === undefined,
+    }),
+    requiredOperations: plan.flows.flatMap((flow) =>
+      flow.weight === 0 ? [] : flow.steps.map(({ name }) => name),
+    ),
+    ...(hasSetUp && { setUp: (context, host) => setUp(userOn(context, host), plan, functionsOf(context)) }),
+    ...((hasSetUp || hasCaptures) && { tryOut: (context, host) => tryCaptures(userOn(context, host)) }),
+    program: (context) => (host: Host<never>) => {
+      const [user, functions] = [userOn(context, host), functionsOf(context)];
+      return functions === undefined
+        ? runAtRate(context, user)
+        : runTurns(user, functions, () => think(context, host));
+    },
+    performer(context, host) {
+      const user = userOn(context, host);
+      return (question) => user.repeat(question);
+    },
+    serial,
+  };
+}
+
+/** The first client waits for the programs and sends `setup`. Then each client sends `login`. */
+async function setUp(user: User, plan: RequestPlan, functions: WorkloadFunctions | undefined) {
+  const { host, memory } = user;
+  const stage = (name: 'setup' | 'login', identity = memory.setup) =>
+    functions === undefined
+      ? sendInOrder(user, identity, plan[name])
+      : prepare(user, identity, functions, name);
+  const failure = host.id === 'c1' ? ((await awaitPrograms(user)) ?? (await stage('setup'))) : undefined;
+  const identity = memory.identityOf(host.id);
+  // Without logins of their own, all clients share that of the set-up.
+  if (plan.login.length === 0 && functions?.login === undefined) identity.jar = memory.setup.jar.copy();
+  return failure ?? stage('login', identity);
+}

@@ -7,8 +7,8 @@ import { parse, YAMLError } from 'yaml';
 import type { z } from 'zod';
 import type { Challenge, Html, Lesson, Prediction, Step } from '../../../reports/page/lesson/lesson.ts';
 import type { Problem } from '../../index.ts';
-import { formatPath } from '../../scenario/problem.ts';
 import { type Loaded, loadScenario } from '../../load/load.ts';
+import { formatPath } from '../../scenario/problem.ts';
 import { setupOf } from '../page.ts';
 import { challengeBlock, stepBlock } from './lesson-blocks.ts';
 

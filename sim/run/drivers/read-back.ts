@@ -3,14 +3,15 @@
  * again. Otherwise a lost write would only be noticed if a random read happened to come before the next write.
  */
 import type { FinalReads, Reader } from '../../scenario/content.ts';
+import { readsBack } from '../../scenario/defaults.ts';
 import type { ReadBackKind } from '../../scenario/scenario.ts';
 import type { Question, Reply } from '../../scenario/session.ts';
 import { alarm } from '../../world/host.ts';
 import type { Machine } from '../../world/machine.ts';
-import type { Clients } from './clients.ts';
+import type { DriverContext } from '../driver.ts';
 import type { ReadBackRecord } from '../outcome.ts';
 import type { Recorder } from '../recorder.ts';
-import type { Stage } from '../strategy.ts';
+import type { Clients } from './clients.ts';
 
 /** The label of the fault that restarts all servers. */
 export const finalRestartLabel = 'final restart';
@@ -22,7 +23,7 @@ const downUs = 10_000;
 const retryUsMin = 25_000;
 
 export class ReadBack {
-  readonly #stage: Stage;
+  readonly #run: DriverContext;
   readonly #clients: Clients;
   readonly #recorder: Recorder;
   #kind: ReadBackKind = 'reads';
@@ -32,17 +33,16 @@ export class ReadBack {
   /** When all servers were killed; undefined if they were not. */
   restartUs: number | undefined;
 
-  constructor(stage: Stage, clients: Clients, recorder: Recorder) {
-    this.#stage = stage;
+  constructor(clients: Clients) {
+    this.#run = clients.run;
     this.#clients = clients;
-    this.#recorder = recorder;
+    this.#recorder = clients.run.recorder;
   }
 
-  /** Whether the run reads back. Programs and systems that are their own model have final reads of their own. */
+  /** Whether the run reads back. */
   get isWanted(): boolean {
-    const { readBack, workload, machines } = this.#stage.scenario;
-    const { readers, context } = this.#clients;
-    if (readers.size === 0 || machines !== undefined || context.isOwnModel) return false;
+    const { readBack, workload, machines } = this.#run.scenario;
+    if (this.#clients.readers.size === 0 || !readsBack(machines, workload)) return false;
     return readBack === undefined ? workload.script === undefined : readBack !== 'none';
   }
 
@@ -63,7 +63,7 @@ export class ReadBack {
 
   /** The reader keeps its session and its library, and neither can take a second operation while one is open. */
   #whenIdle(task: (client: Machine, reader: Reader) => void): void {
-    const { world } = this.#stage;
+    const { world } = this.#run;
     const isTaken = (client: Machine): boolean => {
       const reader = client.incarnation && this.#clients.readers.get(client.incarnation);
       if (reader === undefined || this.#recorder.isWaiting(client.id)) return false;
@@ -101,7 +101,7 @@ export class ReadBack {
 
   /** Returns false if this run has no restart. */
   #restartServers(): boolean {
-    const { world, faults } = this.#stage;
+    const { world, faults } = this.#run;
     const storage = this.#chooseStorage();
     if (storage === undefined || faults.without.has('kill')) return false;
     this.#kind = storage === 'keep' ? 'restart' : 'power-failure';
@@ -114,7 +114,7 @@ export class ReadBack {
   }
 
   #chooseStorage(): 'keep' | 'lose-all' | undefined {
-    const { scenario, nemesis, world } = this.#stage;
+    const { scenario, nemesis, world } = this.#run;
     if (scenario.readBack === 'restart') return 'keep';
     if (scenario.readBack === 'power-failure') return 'lose-all';
     if (scenario.readBack !== undefined || !nemesis?.isStarted) return undefined;
@@ -123,17 +123,17 @@ export class ReadBack {
   }
 
   #extendDeadline(): void {
-    this.#deadlineUs = this.#stage.world.nowUs + patienceUs;
+    this.#deadlineUs = this.#run.world.nowUs + patienceUs;
   }
 
   #watchDeadline(): void {
-    const { world } = this.#stage;
+    const { world } = this.#run;
     if (world.nowUs >= this.#deadlineUs) this.#end();
     else world.at(this.#deadlineUs, () => this.#watchDeadline());
   }
 
   #end(): void {
-    if (!this.#isOver) this.#stage.world.loop.stop({ reason: 'paused' });
+    if (!this.#isOver) this.#run.world.loop.stop({ reason: 'paused' });
     this.#isOver = true;
   }
 }

@@ -1,11 +1,11 @@
-/** Runs without faults in which clients act one at a time: what a system that is its own model should have done. */
+/** The drivers of runs in which clients act one at a time: serial runs, and the trial of a workload before a sweep. */
 import type { Call, SerialAnswer, SerialVariant } from '../../check/index.ts';
 import type { ScriptedQuestion } from '../../scenario/content.ts';
 import type { Scenario } from '../../scenario/index.ts';
-import { nothingRequired } from '../../scenario/regression.ts';
-import { type Conductor, slowSetUp } from './clients.ts';
-import { effectsOf } from '../serial/final-state.ts';
-import { InTurn } from '../serial/in-turn.ts';
+import type { Driver } from '../driver.ts';
+import { Clients, slowSetUp } from './clients.ts';
+import { effectsOf } from './final-state.ts';
+import { InTurn } from './in-turn.ts';
 
 /** An operation of a serial run, as plain data. */
 export interface SerialStep {
@@ -13,39 +13,6 @@ export interface SerialStep {
   /** It begins at this time, or later if the pause after the one before is not over. */
   readonly atUs: number;
   readonly pauseUs: number;
-}
-
-/** Such a run ends when its conductor does. */
-const endlessUs = 24 * 3_600_000_000;
-
-/** The scenario without anything adverse, and without anything that only concerns concurrent runs. */
-export function calmScenario(scenario: Scenario): Scenario {
-  const { nemesis, buggify, vary, open, temporary, regression, without, invariants, ...rest } = scenario;
-  const { script, ignore, rounds, ...workload } = scenario.workload;
-  const { between, reset, ...network } = scenario.network;
-  const never = [0, 1] as const;
-  return {
-    ...rest,
-    name: '',
-    about: '',
-    durationUs: endlessUs,
-    recoveryUs: 0,
-    network: {
-      ...network,
-      links: [],
-      loss: never,
-      duplicate: never,
-      corrupt: never,
-      reorder: { ...network.reorder, odds: never },
-    },
-    clocks: { skewUs: 0 },
-    workload,
-    faults: [],
-    checks: [],
-    seeds: [],
-    expect: { verdict: 'passed' },
-    atLeast: nothingRequired,
-  };
 }
 
 /** Times are rounded to this, so that similar runs share their serial runs. */
@@ -97,11 +64,23 @@ export function stepsOf(
 /** For this long, an operation is repeated that was refused because the system is still starting, or limits the rate. */
 const refusedUsMax = 10_000_000;
 
+/** A driver that has the clients set up, runs a task, and then ends the run. */
+const driverWith = (task: (clients: Clients) => Promise<void>): Driver => ({
+  controlsRun: true,
+  isScripted: true,
+  start(run) {
+    const clients = new Clients(run);
+    return {
+      boot: clients.afterSetUp(() => task(clients).then(() => run.world.loop.stop())),
+      report: () => ({ setUpFailure: clients.setUpFailure }),
+    };
+  },
+});
+
 /** @param answers receives the answers in order; fewer if the run ends early */
-export const conductSerially =
-  (steps: readonly SerialStep[], answers: SerialAnswer[]): Conductor =>
-  async (clients) => {
-    const { world } = clients;
+export const serialDriver = (steps: readonly SerialStep[], answers: SerialAnswer[]): Driver =>
+  driverWith(async (clients) => {
+    const { world } = clients.run;
     const inTurn = new InTurn(clients);
     let freeUs = 0;
     for (const { question, atUs, pauseUs } of steps) {
@@ -122,15 +101,14 @@ export const conductSerially =
       });
       freeUs = world.nowUs + pauseUs;
     }
-  };
+  });
 
-/** Lets a workload look for mistakes in its requests. */
-export const conductTrial =
-  ({ durationUs }: Scenario): Conductor =>
-  async (clients) => {
-    const { workload, context, world } = clients;
+/** Lets the workload look for mistakes in a scenario. They become the run's `setUpFailure`. */
+export const trialDriver = ({ durationUs }: Scenario): Driver =>
+  driverWith(async (clients) => {
+    const { workload, world } = clients.run;
     clients.setUpFailure =
       world.nowUs >= durationUs
         ? slowSetUp
-        : await clients.on('c1', (host) => workload.tryOut?.(context, host));
-  };
+        : await clients.on('c1', (host) => workload.tryOut?.(clients.context, host));
+  });

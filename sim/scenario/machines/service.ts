@@ -1,32 +1,11 @@
 /** The entries of `machines` that are database servers. */
+
 import { z } from 'zod';
 import { type Context, reject, whenValid } from '../issues.ts';
 import { formatDuration } from '../units.ts';
 import { map, nameOf, positiveDuration, text } from '../values.ts';
-
-/** A machine that runs a real database server. */
-export interface ServiceSpec {
-  readonly service: 'postgres' | 'redis';
-  /** Absent for the installed server. */
-  readonly engine?: 'embedded';
-  /** What prepares its data, in order: the paths of files and folders, as the scenario writes them, and programs. */
-  readonly init: readonly (string | InitProgram)[];
-  readonly user?: string;
-  readonly password?: string;
-  readonly database?: string;
-  /** In the server's own notation. */
-  readonly settings: Readonly<Record<string, string>>;
-  /** The name of the service that it follows. */
-  readonly replicaOf?: string;
-  readonly failoverAfterUs?: number;
-}
-
-/** An ordinary Node program that prepares a service. */
-export interface InitProgram {
-  readonly run: string;
-  readonly args: readonly string[];
-  readonly env: Readonly<Record<string, string>>;
-}
+import type { MachineKind } from './kind.ts';
+import { entriesOf, type InitProgram, type Machines, type ServiceSpec } from './spec.ts';
 
 /** Why other databases cannot be simulated, by the names that people try. */
 const unsupported: readonly (readonly [RegExp, string, string])[] = [
@@ -62,7 +41,7 @@ const step = z.union([
   }),
 ]);
 
-export const service = map({
+export const serviceSchema = map({
   service: kind.describe('`postgres` or `redis`: the server that is installed on this computer.'),
   engine: nameOf('engine', ['installed', 'embedded'] as const)
     .optional()
@@ -104,11 +83,12 @@ export const service = map({
         return reject(context, { code: 'unsupported', message: `"${key}" is only for ${owner}` }, [key]);
       }
       return {
+        kind: 'service',
         service: name,
         ...(engine === 'embedded' && { engine }),
         init: [init]
           .flat()
-          .map((own) => (typeof own === 'string' ? own : { ...own, env: asTexts(own.env, String) })),
+          .map((step) => (typeof step === 'string' ? step : { ...step, env: asTexts(step.env, String) })),
         ...Object.fromEntries(Object.entries(texts).filter(([, value]) => value !== undefined)),
         // Both servers understand yes and no.
         settings: asTexts(settings, (value) => (value ? 'yes' : 'no')),
@@ -126,59 +106,47 @@ const asTexts = (values: Record<string, z.output<typeof scalar>>, ofBoolean: (va
     ]),
   );
 
-/** Reports what is wrong between the services of a scenario. */
-export function checkReplicas(entries: Readonly<Record<string, object>>, context: Context): void {
-  const services = new Map(
-    Object.entries(entries).filter((entry): entry is [string, ServiceSpec] => 'service' in entry[1]),
-  );
-  for (const [name, spec] of services) {
-    const conflict = (key: string, message: string, hint: string) =>
-      reject(context, { code: 'conflict', message, hint }, [name, key]);
-    const { replicaOf, failoverAfterUs } = spec;
-    if (replicaOf === undefined) {
-      if (failoverAfterUs === undefined || [...services.values()].some((other) => other.replicaOf === name))
-        continue;
+/** Reports what is wrong between a primary and its replicas. */
+function checkReplication(name: string, spec: ServiceSpec, machines: Machines, context: Context): void {
+  const services = new Map(entriesOf(machines, 'service'));
+  const conflict = (key: string, message: string, hint: string) =>
+    reject(context, { code: 'conflict', message, hint }, [name, key]);
+  const { replicaOf, user, password, database, init, failoverAfterUs: failoverAfter } = spec;
+  if (replicaOf === undefined) {
+    const hasReplica = [...services.values()].some((other) => other.replicaOf === name);
+    if (failoverAfter !== undefined && !hasReplica)
       conflict(
         'failoverAfter',
         `${name} has no replica`,
         `add standby: { service: redis, replicaOf: ${name} }`,
       );
-      continue;
-    }
-    const primary = services.get(replicaOf);
-    if (primary?.service !== spec.service || primary.replicaOf !== undefined) {
-      conflict(
-        'replicaOf',
-        `"${replicaOf}" is not a primary with service: ${spec.service}`,
-        'name such an entry of machines',
-      );
-    }
-    const { user, password, database, init } = spec;
-    for (const [key, value] of Object.entries({
-      user,
-      password,
-      database,
-      init: init[0],
-      failoverAfter: failoverAfterUs,
-    })) {
-      if (value !== undefined)
-        conflict(key, `a replica has no "${key}" of its own`, `move it to ${replicaOf}`);
-    }
+    return;
+  }
+  const primary = services.get(replicaOf);
+  if (primary?.service !== spec.service || primary.replicaOf !== undefined) {
+    const message = `"${replicaOf}" is not a primary with service: ${spec.service}`;
+    conflict('replicaOf', message, 'name such an entry of machines');
+  }
+  for (const [key, value] of Object.entries({ user, password, database, init: init[0], failoverAfter })) {
+    if (value !== undefined) conflict(key, `a replica has no "${key}" of its own`, `move it to ${replicaOf}`);
   }
 }
 
-export const writeService = ({ init, failoverAfterUs, ...rest }: ServiceSpec): z.input<typeof service> => ({
-  ...rest,
-  ...(init.length > 0 && {
-    init: init.map((own) => (typeof own === 'string' ? own : { ...own, args: [...own.args] })),
+export const serviceKind: MachineKind<ServiceSpec> = {
+  name: 'service',
+  schema: serviceSchema,
+  write: ({ kind: _, init, failoverAfterUs, ...rest }) => ({
+    ...rest,
+    ...(init.length > 0 && { init: structuredClone(init) }),
+    ...(failoverAfterUs !== undefined && { failoverAfter: formatDuration(failoverAfterUs) }),
   }),
-  ...(failoverAfterUs !== undefined && { failoverAfter: formatDuration(failoverAfterUs) }),
-});
+  checkEntry: checkReplication,
+};
 
 /** The value of `init`, as written or as read, with another path for each file. */
 export function initWithPaths(init: unknown, change: (path: string) => string): unknown {
   if (typeof init === 'string') return change(init);
-  if (Array.isArray(init)) return init.map((own) => initWithPaths(own, change));
+  if (Array.isArray(init)) return init.map((step) => initWithPaths(step, change));
   const run = (init as Partial<InitProgram> | null)?.run;
   return typeof run === 'string' ? { ...(init as object), run: change(run) } : init;
 }

@@ -1,10 +1,10 @@
 /** Ways to make a scenario smaller or simpler. Each yields candidates, the most effective first. */
 import type { HostId } from '../../../protocols/host.ts';
-import type { Protocol } from '../../../protocols/protocol.ts';
 import { conditions } from '../../scenario/conditions.ts';
 import { clientIds } from '../../scenario/hosts.ts';
 import { hostsIn, restrictedTo, withExistingHosts } from '../../scenario/hosts-named.ts';
 import type { Scenario } from '../../scenario/index.ts';
+import type { System } from '../../scenario/machines/system.ts';
 import { readBackKinds } from '../../scenario/scenario.ts';
 import { rounded } from '../../scenario/units.ts';
 import type { Distribution, Fault, TimedFault } from '../../world/spec.ts';
@@ -12,7 +12,7 @@ import type { Distribution, Fault, TimedFault } from '../../world/spec.ts';
 export interface ReductionContext {
   /** When the violation was found. */
   readonly violatedUs: number;
-  readonly protocol: Protocol;
+  readonly system: System;
 }
 
 /** Changes one aspect of a scenario. All others stay the same. */
@@ -67,15 +67,15 @@ const within = (scenario: Scenario, durationUs: number): Scenario => ({
 });
 
 /** Fewer servers, but enough for the protocol, and all that the core and the operations name. */
-export const nodes: Reduction = function* (scenario, { protocol }) {
+export const nodes: Reduction = function* (scenario, { system }) {
   for (const [role, count] of Object.entries(scenario.nodes)) {
     for (const fewer of [1, 2, 3, 4, 5, 7]) {
       if (fewer >= count) break;
-      if (fewer < (protocol.roles[role]?.countMin ?? 1)) continue;
+      if (fewer < (system.roles[role]?.countMin ?? 1)) continue;
       const smaller = { ...scenario, nodes: { ...scenario.nodes, [role]: fewer } };
-      const left = hostsIn(smaller, protocol);
-      const removed = [...hostsIn(scenario, protocol)].filter((id) => !left.has(id));
-      if (!removed.some((id) => isNeeded(scenario, id))) yield withExistingHosts(smaller, protocol);
+      const left = hostsIn(smaller, system);
+      const removed = [...hostsIn(scenario, system)].filter((id) => !left.has(id));
+      if (!removed.some((id) => isNeeded(scenario, id))) yield withExistingHosts(smaller, system);
     }
   }
 };

@@ -3,8 +3,8 @@
  * is the same run, because all other random choices keep their labels.
  */
 import type { History } from '../../check/index.ts';
-import type { Outcome } from '../../run/outcome.ts';
 import { finalRestartLabel } from '../../run/drivers/read-back.ts';
+import type { Outcome } from '../../run/outcome.ts';
 import type { Scenario, ScriptedOperation } from '../../scenario/index.ts';
 import { type ChosenSetting, withSettings } from '../../scenario/settings.ts';
 

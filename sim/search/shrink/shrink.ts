@@ -3,11 +3,13 @@
  * time, a simpler environment and rounder numbers. The run is first written as a script (`toScript`), so that removing an entry
  * does not change the random choices of the others.
  */
+
 import type { Violation } from '../../check/index.ts';
 import type { ChoicesOptions, Tape } from '../../kernel/choices.ts';
 import type { Outcome } from '../../run/outcome.ts';
 import { type Catalogue, entryOf } from '../../scenario/catalogue.ts';
 import type { Scenario, ScriptedOperation } from '../../scenario/index.ts';
+import { systemOf } from '../../scenario/machines/system.ts';
 import { asRegression } from '../../scenario/regression.ts';
 import type { ChosenSetting } from '../../scenario/settings.ts';
 import type { TimedFault } from '../../world/spec.ts';
@@ -160,7 +162,7 @@ class Search {
     trial: Trial,
     options: ShrinkOptions,
   ) {
-    const { protocols, checks } = options.catalogue;
+    const { checks } = options.catalogue;
     const { kind, needsLoad = false } = checks.get(check) ?? {};
     this.#needsLoad = needsLoad;
     this.#isLiveness = kind === 'eventually' || kind === 'finally';
@@ -180,7 +182,7 @@ class Search {
     this.#best = this.#scripted(this.#settings);
     this.#quietUs = quietUsOf(this.#best);
     this.#seed = outcome.seed;
-    this.#context = { violatedUs: 0, protocol: entryOf('protocol', protocols, scenario.protocol) };
+    this.#context = { violatedUs: 0, system: systemOf(scenario, options.catalogue) };
   }
 
   async run(): Promise<Shrunk | undefined> {

@@ -1,7 +1,9 @@
 /** What several strategies use to aim faults: the timeouts of the protocol, its acknowledgments, and restarts that take no time. */
+
 import type { HostId } from '../../../protocols/host.ts';
 import type { RandomStream } from '../../kernel/choices.ts';
 import type { Stage } from '../../run/strategy.ts';
+import { hasQuorum } from '../../scenario/machines/spec.ts';
 import type { Nemesis, PlannedFault } from '../../world/faults/nemesis.ts';
 import type { Machine } from '../../world/machine.ts';
 import type { FaultKind, FaultOf } from '../../world/spec.ts';
@@ -12,8 +14,8 @@ import { killOf } from './events/kill-moments.ts';
 /** Learns timeouts while the run goes on, so that they include those which a seed has drawn, and those which only follow a fault. */
 export function watchTimeouts({ world, scenario }: Pick<Stage, 'world' | 'scenario'>): Timeouts {
   const timeouts = new Timeouts();
-  // The timers of ordinary programs are mostly those of their libraries.
-  if (scenario.machines === undefined) world.subscribe({ wait: (us) => timeouts.note(us) });
+  // Only the timers of a single protocol are worth aiming at. Those of ordinary programs mostly belong to their libraries.
+  if (hasQuorum(scenario.machines)) world.subscribe({ wait: (us) => timeouts.note(us) });
   return timeouts;
 }
 

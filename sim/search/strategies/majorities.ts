@@ -6,9 +6,11 @@
  * Most rounds end right after a client was told that its write has succeeded, and the next majority shares as few machines as
  * possible with that one. Everything then depends on those, so they may be restarted, too.
  */
+
 import type { HostId } from '../../../protocols/host.ts';
 import type { RandomStream } from '../../kernel/choices.ts';
 import type { Stage, Strategy } from '../../run/strategy.ts';
+import { hasQuorum } from '../../scenario/machines/spec.ts';
 import { createSampler, medianUs } from '../../world/distribution.ts';
 import type { Nemesis } from '../../world/faults/nemesis.ts';
 import { allowsFault } from '../../world/faults/permissions.ts';
@@ -85,17 +87,17 @@ class Rounds {
     this.#replicas = replicas;
     this.#timeouts = watchTimeouts(stage);
     const random = stage.world.choices.stream('majorities');
-    const isProtocol = stage.scenario.machines === undefined;
-    const allowed = isProtocol ? allowedFates(nemesis) : [];
+    const isOneCluster = hasQuorum(stage.scenario.machines);
+    const allowed = isOneCluster ? allowedFates(nemesis) : [];
     const create = (wanted: readonly Fate[], spans: readonly Span[]) =>
       new MessageFaults(stage, nemesis, {
         fates: wanted.filter((fate) => allowed.includes(fate)),
         spans,
         isolates: false,
       });
-    this.#endings = isProtocol ? random.pick(endingMixes) : ['time'];
+    this.#endings = isOneCluster ? random.pick(endingMixes) : ['time'];
     this.#splitsClients = random.below(2) === 1;
-    this.#restartQuarters = isProtocol ? random.pick([0, 0, 2, 4]) : 0;
+    this.#restartQuarters = isOneCluster ? random.pick([0, 0, 2, 4]) : 0;
     if (this.#endings.includes('late message')) this.#lateMessages = create(['held'], ['timeout']);
     else if (random.below(2) === 1) this.#stragglers = create(['copied', 'copied', 'copied', 'held'], []);
   }

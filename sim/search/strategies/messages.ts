@@ -2,7 +2,9 @@
  * Aims faults at single messages. A bad link affects all of its packets, so its machines notice, and stop relying on it. One message
  * that is held back goes unnoticed until it arrives: after a restart, an election or a retry, when nobody expects it any more.
  */
+
 import type { Strategy } from '../../run/strategy.ts';
+import { hasQuorum } from '../../scenario/machines/spec.ts';
 import { allowsFault } from '../../world/faults/permissions.ts';
 import { someOf, startThinned } from './aim.ts';
 import { allowedFates, MessageFaults, spans } from './message-faults.ts';
@@ -10,8 +12,8 @@ import { allowedFates, MessageFaults, spans } from './message-faults.ts';
 export const messages: Strategy = {
   name: 'messages',
   about: 'Single messages are lost, arrive much later, or are followed by a restart.',
-  appliesTo: ({ nemesis, machines }) =>
-    machines === undefined &&
+  appliesTo: ({ nemesis, machines = {} }) =>
+    hasQuorum(machines) &&
     nemesis !== undefined &&
     (allowsFault(nemesis, 'packet') || allowsFault(nemesis, 'kill')),
   contention: [1, 6],

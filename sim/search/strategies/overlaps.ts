@@ -2,8 +2,10 @@
  * Leaves two quorums at a time that overlap in one machine, and keeps restarting that one. Usually several machines know of each promise
  * and each write, so it hardly matters if one of them forgets. Here everything depends on it.
  */
+
 import type { HostId } from '../../../protocols/host.ts';
 import type { Stage, Strategy } from '../../run/strategy.ts';
+import { hasQuorum } from '../../scenario/machines/spec.ts';
 import { createSampler } from '../../world/distribution.ts';
 import type { Nemesis } from '../../world/faults/nemesis.ts';
 import { allowsFault } from '../../world/faults/permissions.ts';
@@ -13,8 +15,8 @@ import { allowedFates, isReply, MessageFaults } from './message-faults.ts';
 export const overlaps: Strategy = {
   name: 'overlaps',
   about: 'Two quorums overlap in one machine, which keeps restarting.',
-  appliesTo: ({ nemesis, machines }) =>
-    machines === undefined &&
+  appliesTo: ({ nemesis, machines = {} }) =>
+    hasQuorum(machines) &&
     nemesis !== undefined &&
     allowsFault(nemesis, 'kill') &&
     allowsFault(nemesis, 'partition', 'bridge'),

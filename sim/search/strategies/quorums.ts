@@ -3,7 +3,9 @@
  * any two of its steps may have a single machine in common, which is then likely to be restarted. The other machines get their message
  * much later, or never.
  */
+
 import type { Strategy } from '../../run/strategy.ts';
+import { hasQuorum } from '../../scenario/machines/spec.ts';
 import { allowsFault } from '../../world/faults/permissions.ts';
 import type { Packet } from '../../world/packet.ts';
 import type { World } from '../../world/world.ts';
@@ -14,8 +16,8 @@ import { starveMessages } from './starvation.ts';
 export const quorums: Strategy = {
   name: 'quorums',
   about: 'Each broadcast reaches only a bare majority in time.',
-  appliesTo: ({ nemesis, machines }) =>
-    machines === undefined &&
+  appliesTo: ({ nemesis, machines = {} }) =>
+    hasQuorum(machines) &&
     nemesis !== undefined &&
     (allowsFault(nemesis, 'packet', 'loss') || allowsFault(nemesis, 'packet', 'delay')),
   contention: [1, 2],

@@ -4,7 +4,7 @@ import { fileURLToPath } from 'node:url';
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { version as ownVersion, runsFromSource } from '../../installation.ts';
 import { findOptional, MissingPackageError } from '../../loader/optional-packages.ts';
-import type { ServiceSpec } from '../../scenario/machines/service.ts';
+import type { ServiceSpec } from '../../scenario/machines/spec.ts';
 import { type Engine, EngineLimit, type Image, ServiceError } from '../engine.ts';
 import { cachedFile, digest } from '../real/cache.ts';
 import { type Apply, type Effect, instanceOf, type Remote } from '../remote.ts';
@@ -38,7 +38,11 @@ export async function embeddedEngine(spec: ServiceSpec, from: string): Promise<E
   const open = (own: ServiceSpec, data: Uint8Array | undefined, apply: Apply) =>
     openRemote(Thread.take(worker), { type: 'create', entry, spec: own, data }, apply);
   const initdb = (path: string) => {
-    const remote = open({ service: 'postgres', init: [], settings: {} }, undefined, () => undefined);
+    const remote = open(
+      { kind: 'service', service: 'postgres', init: [], settings: {} },
+      undefined,
+      () => undefined,
+    );
     writeFileSync(path, gzipSync(remote.snapshot().get(dataFile)!, { level: 1 }));
     remote.release();
   };

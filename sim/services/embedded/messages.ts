@@ -1,6 +1,6 @@
 /** What a machine and the thread of its embedded server exchange. */
 import type { MessagePort } from 'node:worker_threads';
-import type { ServiceSpec } from '../../scenario/machines/service.ts';
+import type { ServiceSpec } from '../../scenario/machines/spec.ts';
 import type { Call, Effect } from '../remote.ts';
 
 export interface Setup {

@@ -1,5 +1,5 @@
 /** A Postgres client for `init` and for direct queries. A result is the rows of the last statement, as objects. */
-import type { ServiceSpec } from '../../scenario/machines/service.ts';
+import type { ServiceSpec } from '../../scenario/machines/spec.ts';
 import { type Client, type Done, QueryError, type Request } from '../dialect.ts';
 import { type Fields, Framer, integer, message, protocolVersion } from './wire.ts';
 

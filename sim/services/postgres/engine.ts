@@ -5,7 +5,7 @@ import { constants } from 'node:os';
 import { dirname, join } from 'node:path';
 import { deserialize, serialize } from 'node:v8';
 import { gunzipSync, gzipSync } from 'node:zlib';
-import type { ServiceSpec } from '../../scenario/machines/service.ts';
+import type { ServiceSpec } from '../../scenario/machines/spec.ts';
 import { type Engine, type Image, ServiceError } from '../engine.ts';
 import { cachedFile, digest } from '../real/cache.ts';
 import { findProgram, realInstance, versionText } from '../real/instance.ts';

@@ -1,5 +1,5 @@
 /** A Redis client for `init` and for direct queries. A result is a text, a number, null, or a list of results. */
-import type { ServiceSpec } from '../../scenario/machines/service.ts';
+import type { ServiceSpec } from '../../scenario/machines/spec.ts';
 import { type Client, type Done, QueryError, type Request } from '../dialect.ts';
 import { encodeCommand, Parser, type Value, wordsOf } from './wire.ts';
 

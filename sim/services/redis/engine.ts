@@ -1,6 +1,6 @@
 /** The installed Redis or Valkey. */
 import { constants } from 'node:os';
-import type { ServiceSpec } from '../../scenario/machines/service.ts';
+import type { ServiceSpec } from '../../scenario/machines/spec.ts';
 import { type Engine, ServiceError } from '../engine.ts';
 import { findProgram, realInstance, versionText } from '../real/instance.ts';
 import { libraryPath } from '../real/library.ts';

@@ -1,11 +1,11 @@
 /** Random faults in the notation of scenario files. Of several alternatives, the first is the simplest. */
 import * as fc from 'fast-check';
 import type { HostId } from '../../../protocols/host.ts';
-import type { FaultKind, ScenarioFile } from '../../index.ts';
+import type { FaultKind, WrittenScenario } from '../../index.ts';
 import { milliseconds } from './times.ts';
 
 /** One line of `faults:` in a scenario file. */
-export type FaultLine = NonNullable<ScenarioFile['faults']>[number];
+export type FaultLine = NonNullable<WrittenScenario['faults']>[number];
 /** A fault without its time. */
 type Breakage = Omit<FaultLine, 'at' | 'for' | 'every' | 'when' | 'after' | 'times'>;
 

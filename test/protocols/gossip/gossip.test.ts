@@ -1,4 +1,5 @@
 /** Gossip: the rules of the papers, and how fast a write spreads. */
+
 import { describe, expect, test } from 'vitest';
 import {
   dominates,
@@ -14,6 +15,7 @@ import { Rumours } from '../../../protocols/gossip/rumours.ts';
 import { canDrop, isObsolete } from '../../../protocols/gossip/tombstones.ts';
 import type { AnyProgram, Host } from '../../../protocols/host.ts';
 import { defaultsOf } from '../../../protocols/options.ts';
+import { shortForm } from '../../../sim/scenario/machines/spec.ts';
 import { type LooseHost, until } from '../../contract/lab.ts';
 import { simulatedLab } from '../../contract/simulated.ts';
 import { loadedNamed, outcomeOf } from '../../determinism/runs.ts';
@@ -252,7 +254,7 @@ describe('a host that was down for longer than the lifetime of a tombstone', () 
     const loaded = await loadedNamed('presets/deleted-while-away');
     const { violations } = await failingRun({
       ...loaded,
-      scenario: { ...loaded.scenario, protocol: 'zoo/gossip-resurrects' },
+      scenario: { ...loaded.scenario, machines: shortForm('zoo/gossip-resurrects') },
     });
     expect(violations.map(({ check }) => check)).toContain('deleted-stays-deleted');
   });

@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { LeaseTable, trustedUntil } from '../../../protocols/ids/lease-table.ts';
+import { shortForm } from '../../../sim/scenario/machines/spec.ts';
 import { loadedNamed, outcomeOf } from '../../determinism/runs.ts';
 import { failingRun } from '../../zoo/pins.ts';
 
@@ -71,7 +72,7 @@ describe('a worker that is paused for longer than its lease', () => {
 
   test('generates duplicate ids if the number comes without a floor', async () => {
     const loaded = await loadedNamed('presets/number-outlived');
-    const scenario = { ...loaded.scenario, protocol: 'zoo/ids-number-without-past' };
+    const scenario = { ...loaded.scenario, machines: shortForm('zoo/ids-number-without-past') };
     const { violations } = await failingRun({ ...loaded, scenario });
     expect(new Set(violations.map(({ check }) => check))).toEqual(new Set(['unique-ids']));
   });

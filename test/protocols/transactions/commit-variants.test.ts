@@ -1,4 +1,5 @@
 /** What three-phase commit and Try-Confirm/Cancel do differently from two-phase commit. */
+
 import { expect, test } from 'vitest';
 import { type Host, isTimedOut, type RequestOf } from '../../../protocols/host.ts';
 import { defaultsOf } from '../../../protocols/options.ts';
@@ -7,6 +8,7 @@ import type { CommitWire, Stage } from '../../../protocols/transactions/commitme
 import { isInCharge } from '../../../protocols/transactions/commitment/three-phase.ts';
 import type { CommitmentView } from '../../../protocols/transactions/commitment/view.ts';
 import { bankClients, tryConfirmCancel } from '../../../protocols/transactions/main.ts';
+import { shortForm } from '../../../sim/scenario/machines/spec.ts';
 import { simulate } from '../../../sim/testing/vitest.ts';
 import { loadedNamed, outcomeOf } from '../../determinism/runs.ts';
 import { type LooseHost, run, seconds, worldOf } from '../../world/fixture.ts';
@@ -30,7 +32,8 @@ test('BHG §7.5 the first participant that works decides, unless the coordinator
 
 test('where two-phase commit blocks, three-phase commit does not', async () => {
   const { scenario } = await loadedNamed('presets/commit-blocked');
-  const verdictOf = async (protocol: string) => (await outcomeOf({ ...scenario, protocol }, '1')).verdict;
+  const verdictOf = async (protocol: string) =>
+    (await outcomeOf({ ...scenario, machines: shortForm(protocol) }, '1')).verdict;
   expect(await verdictOf('transactions/two-phase-commit')).toBe('failed');
   expect(await verdictOf('transactions/three-phase-commit')).toBe('passed');
 });

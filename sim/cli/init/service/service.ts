@@ -2,10 +2,10 @@
 import { existsSync } from 'node:fs';
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { MissingPackageError } from '../../../loader/optional-packages.ts';
 import { loadScenario } from '../../../load/load.ts';
-import { shellWord } from '../../../runner/shell.ts';
 import { performWatched } from '../../../load/watched.ts';
+import { MissingPackageError } from '../../../loader/optional-packages.ts';
+import { shellWord } from '../../../runner/shell.ts';
 import { type ExitCode, exitCodes } from '../../exit.ts';
 import { defaultScenario } from '../../targets.ts';
 import type { Terminal } from '../../terminal.ts';

@@ -1,8 +1,10 @@
 /** The job of the worker in which `skerry init` tries the service of a draft. */
+
 import { realpathSync } from 'node:fs';
-import { ModuleError } from '../../../loader/module-error.ts';
-import { type Loaded, loadScenario } from '../../../load/load.ts';
 import type { FullStep } from '../../../http/requests/notation.ts';
+import { type Loaded, loadScenario } from '../../../load/load.ts';
+import { ModuleError } from '../../../loader/module-error.ts';
+import { postgresPrimaries } from '../../../scenario/invariants.ts';
 import type { JobContext } from '../../../threads/job.ts';
 import { Code } from './code.ts';
 import { guessRequests } from './guesses.ts';
@@ -27,14 +29,12 @@ function planOf({ program, openapi }: TrialJob, { scenario }: Loaded): TrialPlan
   const credentials = credentialsOf(code);
   // Loading has replaced the document by single requests and lists of values.
   const generated = {
-    requests: scenario.workload.requests as Record<string, FullStep>,
-    variables: (scenario.workload.variables ?? {}) as Pools,
+    requests: scenario.workload.settings?.requests as Record<string, FullStep>,
+    variables: (scenario.workload.settings?.variables ?? {}) as Pools,
   };
   return {
     program: programName,
-    postgres: Object.entries(scenario.machines ?? {}).find(
-      ([, machine]) => 'service' in machine && machine.service === 'postgres',
-    )?.[0],
+    postgres: postgresPrimaries(scenario.machines)[0],
     port: Number(program.env.PORT) || undefined,
     candidates: (columns) => ({
       credentials,

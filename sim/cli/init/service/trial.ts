@@ -3,13 +3,13 @@ import { programClients } from '../../../../protocols/clients.ts';
 import { CookieJar } from '../../../http/client/cookies.ts';
 import { send } from '../../../http/client/exchange.ts';
 import type { Heartbeat } from '../../../kernel/heartbeat.ts';
-import type { Unsupported } from '../../../run/outcome.ts';
-import { calmScenario } from '../../../run/drivers/serial.ts';
-import { BodyDriver } from '../../../run/drivers/test-body/body-driver.ts';
-import type { Driver } from '../../../run/driver.ts';
-import type { TestWorld } from '../../../run/drivers/test-body/test-world.ts';
 import { runGuarded } from '../../../load/guarded.ts';
 import type { Loaded } from '../../../load/load.ts';
+import type { Driver } from '../../../run/driver.ts';
+import { bodyDriver } from '../../../run/drivers/test-body/body-driver.ts';
+import type { TestWorld } from '../../../run/drivers/test-body/test-world.ts';
+import type { Unsupported } from '../../../run/outcome.ts';
+import { faultFreeScenario } from '../../../scenario/fault-free.ts';
 import type { Machine } from '../../../world/machine.ts';
 import type { Column } from './guesses.ts';
 import { type Candidates, type Findings, Visit } from './visit.ts';
@@ -77,24 +77,19 @@ async function tryOnce(
       found.lastRequest = name;
     });
   };
-  const createDriver = (): Driver => {
-    const driver = new BodyDriver(body, () => {});
-    return {
-      start(host, context) {
-        machine = context.world.machine(plan.program);
-        driver.start(host, context);
-      },
-      clientBooted: (host) => driver.clientBooted(host),
-      unfinished: () => driver.unfinished(),
-    };
+  const usual = bodyDriver(body, () => {});
+  const driver: Driver = {
+    ...usual,
+    start(run) {
+      machine = run.world.machine(plan.program);
+      return usual.start(run);
+    },
   };
   const { unsupported, violations } = await runGuarded(
-    calmScenario(scenario),
+    faultFreeScenario(scenario),
     '1',
     catalogue,
-    () => ({
-      driver: createDriver(),
-    }),
+    { driver },
     heartbeat,
   );
   const { stdout = [], stderr = [] } = machine?.output ?? {};

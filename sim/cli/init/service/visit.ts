@@ -1,11 +1,11 @@
 /** Tries requests one at a time, as one user, and learns from the responses how they depend on each other. */
 import type { Outgoing, Received } from '../../../http/client/exchange.ts';
-import { find } from '../../../http/responses/captures.ts';
-import { fill } from '../../../http/requests/fill.ts';
 import type { Schema } from '../../../http/openapi/document.ts';
 import { fieldsIn, resourceOf } from '../../../http/openapi/sources.ts';
-import { planRequests, type RequestTemplate } from '../../../http/requests/plan.ts';
+import { fill } from '../../../http/requests/fill.ts';
 import type { FullStep } from '../../../http/requests/notation.ts';
+import { planRequests, type RequestTemplate } from '../../../http/requests/plan.ts';
+import { find } from '../../../http/responses/captures.ts';
 import { withoutVerbs } from './guesses.ts';
 
 export type Pools = Readonly<Record<string, readonly unknown[]>>;

@@ -2,6 +2,7 @@
  * Runs the body of a test inside a simulation. The body has its own machine. Every promise that it awaits settles in an
  * event of that machine, so the body never runs in the middle of another machine's turn.
  */
+
 import {
   type ClientKind,
   type Connect,
@@ -13,6 +14,7 @@ import {
 } from '../../../../protocols/clients.ts';
 import { type Host, type HostId, type Random, TimedOut } from '../../../../protocols/host.ts';
 import type { History } from '../../../check/index.ts';
+import { testHostId } from '../../../scenario/hosts.ts';
 import { formatDuration, parseDuration } from '../../../scenario/index.ts';
 import type { Question, Reply, Session } from '../../../scenario/session.ts';
 import { alarm } from '../../../world/host.ts';
@@ -20,7 +22,13 @@ import type { Incarnation } from '../../../world/incarnation.ts';
 import type { Machine } from '../../../world/machine.ts';
 import type { Output } from '../../../world/process-host.ts';
 import { formatThrown } from '../../assertions.ts';
-import { type Driver, type DriverContext, testCheck } from '../../driver.ts';
+import {
+  type ActiveDriver,
+  type Driver,
+  type DriverContext,
+  type DriverReport,
+  testCheck,
+} from '../../driver.ts';
 import { connectionOn } from './test-connection.ts';
 import { TestFaults } from './test-faults.ts';
 import type {
@@ -53,51 +61,60 @@ interface Wait {
   readonly what: string;
 }
 
-export class BodyDriver implements Driver {
+/** @param onError is called with what the body throws, and the message of the violation that results */
+export const bodyDriver = (body: Body, onError: (error: unknown, message: string) => void): Driver => ({
+  controlsRun: true,
+  isScripted: true,
+  hasMachine: true,
+  start: (run) => new RunningBody(run, body, onError),
+});
+
+class RunningBody implements ActiveDriver {
+  readonly #run: DriverContext;
   readonly #body: Body;
   readonly #onError: (error: unknown, message: string) => void;
   readonly #clients = new Map<HostId, ClientHost>();
   readonly #waits = new Set<Wait>();
+  #hasBegun = false;
   #isFinished = false;
-  #world: SimulatedTestWorld | undefined;
 
-  /** @param onError is called with what the body throws, and the message of the violation that results */
-  constructor(body: Body, onError: (error: unknown, message: string) => void) {
+  constructor(run: DriverContext, body: Body, onError: (error: unknown, message: string) => void) {
+    this.#run = run;
     this.#body = body;
     this.#onError = onError;
   }
 
-  start(host: Host<never>, context: DriverContext): void {
+  boot(host: Host<never>): void {
+    if (host.id !== testHostId) this.#clients.set(host.id, { host, clients: new Map(), idle: [] });
     // A body that was killed does not start again.
-    if (this.#world !== undefined) return;
-    const incarnation = context.world.machine(host.id).incarnation!;
-    this.#world = new SimulatedTestWorld(host, incarnation, context, this.#clients, this.#waits);
-    void this.#run(this.#world, incarnation, context);
+    else if (!this.#hasBegun) void this.#begin(host);
   }
 
-  clientBooted(host: Host<never>): void {
-    this.#clients.set(host.id, { host, clients: new Map(), idle: [] });
-  }
-
-  unfinished(): string | undefined {
-    if (this.#isFinished) return undefined;
-    const now = formatDuration(Math.round((this.#world?.now ?? 0) * 1000));
+  report(): DriverReport {
+    if (this.#isFinished) return {};
+    const now = formatDuration(this.#run.world.nowUs);
     const waits = [...this.#waits].map(({ what }) => what);
     const cause = waits.join(' and ') || 'a promise that does not come from the world of the test';
-    return `the test body did not finish within ${now} ("duration"): it was waiting for ${cause}`;
+    return {
+      unfinished: `the test body did not finish within ${now} ("duration"): it was waiting for ${cause}`,
+    };
   }
 
-  async #run(world: SimulatedTestWorld, incarnation: Incarnation, { end }: DriverContext): Promise<void> {
+  async #begin(host: Host<never>): Promise<void> {
+    this.#hasBegun = true;
+    const { world, end } = this.#run;
+    const incarnation = world.machine(host.id).incarnation!;
+    const testWorld = new SimulatedTestWorld(host, incarnation, this.#run, this.#clients, this.#waits);
     await alarm(incarnation, bootedUs);
     try {
-      await this.#body(world);
+      await this.#body(testWorld);
       this.#isFinished = true;
       end();
     } catch (error) {
       this.#isFinished = true;
       const message = messageOf(error);
       this.#onError(error, message);
-      end({ check: testCheck, message, about: {}, atUs: Math.round(world.now * 1000) });
+      end({ check: testCheck, message, about: {}, atUs: world.nowUs });
     }
   }
 }
@@ -124,7 +141,7 @@ class SimulatedTestWorld implements TestWorld {
     waits: Set<Wait>,
   ) {
     const { world } = context;
-    this.seed = context.seed;
+    this.seed = context.seed.text;
     this.nodes = world.serverMachines.map(({ id }) => id);
     this.clients = world.clientMachines.map(({ id }) => id);
     this.random = host.random;
@@ -141,7 +158,7 @@ class SimulatedTestWorld implements TestWorld {
   }
 
   get history(): History {
-    return this.#context.history();
+    return this.#context.recorder.history();
   }
 
   /** For the matcher `toHold`. */
@@ -189,11 +206,11 @@ class SimulatedTestWorld implements TestWorld {
     return this.#record(id, question, ({ host }) => task(host));
   }
 
-  fetch(url: string, init?: RequestInit, id?: HostId): Promise<Response> {
+  fetch(resource: string, init?: RequestInit, id?: HostId): Promise<Response> {
     const send = (client: ProgramClient) => {
       // A test that restarts a machine asks about the new process, not about a connection to the old one.
       if (this.#context.faults.started.length > 0) client.closeIdleConnections();
-      return client.fetch(url, init);
+      return client.fetch(resource, init);
     };
     return this.use(programClients, send, id);
   }
@@ -302,10 +319,10 @@ class SimulatedTestWorld implements TestWorld {
 
   /** @throws TypeError if the protocol has no such client */
   #connect<Client>(kind: ClientKind<Client>): Connect<Client> {
-    const { protocol } = this.#context;
-    const connect = kind.of(protocol);
+    const { system } = this.#context;
+    const connect = kind.of(system);
     if (connect !== undefined) return connect;
-    const known = Object.keys(protocol.clients).join(', ') || 'none';
+    const known = Object.keys(system.clients).join(', ') || 'none';
     throw new TypeError(
       `the protocol has no ${kind.name} client (it has ${known}); use world.on(…) with a client of your own`,
     );
@@ -315,7 +332,7 @@ class SimulatedTestWorld implements TestWorld {
   #client<Client>({ host, clients }: ClientHost, kind: ClientKind<Client>): Client {
     const known = clients.get(kind.name);
     if (known !== undefined) return known as Client;
-    const client = this.#connect(kind)(host, this.nodes, this.#context.options as never);
+    const client = this.#connect(kind)(host, this.nodes, this.#context.scenario.options as never);
     clients.set(kind.name, client);
     return client;
   }
@@ -330,7 +347,7 @@ class SimulatedTestWorld implements TestWorld {
     const what = `${id}'s ${f}${key === undefined ? '' : ` "${key}"`}`;
     let thrown: { readonly error: unknown } | undefined;
     const reply = await this.#runOn(id, what, async (client) => {
-      const session = client.idle.pop() ?? this.#context.session(client.host);
+      const session = client.idle.pop() ?? this.#context.recorder.session(client.host);
       const run = async () => {
         try {
           return await task(client);

@@ -2,7 +2,7 @@
 import type { ClientKind, KvClient } from '../../../../protocols/clients.ts';
 import type { Host, HostId, Random } from '../../../../protocols/host.ts';
 import type { History } from '../../../check/index.ts';
-import type { ScenarioFile } from '../../../scenario/index.ts';
+import type { WrittenScenario } from '../../../scenario/index.ts';
 import type { Question, Reply } from '../../../scenario/session.ts';
 import type { Output } from '../../../world/process-host.ts';
 import type { Fault, Storage } from '../../../world/spec.ts';
@@ -10,7 +10,7 @@ import type { Fault, Storage } from '../../../world/spec.ts';
 /** A duration of virtual time: milliseconds, or text with a unit, such as `2s` or `150ms`. */
 export type VirtualTime = number | string;
 
-type Entry = NonNullable<ScenarioFile['faults']>[number];
+type Entry = NonNullable<WrittenScenario['faults']>[number];
 
 /** A fault as a scenario file writes it, without a time: `{ packet: { targets: 'minority', loss: '20%' }, for: '2s' }`. */
 export type TestFault = Omit<Entry, 'at' | 'every' | 'when' | 'after' | 'times'>;
@@ -76,7 +76,7 @@ export interface TestWorld {
    * Sends a request to a program from a client machine (default `c1`), and resolves when the whole response has arrived.
    * @throws TypeError there is no response: its `cause` says why
    */
-  fetch(url: string, init?: RequestInit, id?: HostId): Promise<Response>;
+  fetch(resource: string, init?: RequestInit, id?: HostId): Promise<Response>;
   /** Opens a connection from a client machine (default `c1`) to a port of a machine. */
   connect(port: number, machine: HostId, id?: HostId): Promise<TestConnection>;
 

@@ -1,5 +1,5 @@
 /**
- * When clients act if the system is its own model. Each order of overlapping operations may cost a serial run, so a run has a few
+ * When clients act in a run that is compared with serial runs. Each order of overlapping operations may cost a serial run, so a run has a few
  * rounds: in most of them one client acts, and in some, several at the same moment (after Claessen et al., *Finding Race Conditions
  * in Erlang with QuickCheck and PULSE*, ICFP 2009, §3).
  */
@@ -7,10 +7,10 @@ import type { HostId } from '../../../protocols/host.ts';
 import type { RandomStream } from '../../kernel/choices.ts';
 import type { Round } from '../../scenario/content.ts';
 import { clientIds } from '../../scenario/hosts.ts';
-import type { Scenario } from '../../scenario/index.ts';
 import { roundsDefault } from '../../scenario/serial.ts';
 import { alarm } from '../../world/host.ts';
-import type { World } from '../../world/world.ts';
+import type { Clients } from './clients.ts';
+import { serialSupportOf } from './serial-support.ts';
 
 /** The clients of all rounds together have at most so many orders. Faults add operations that may be anywhere in an order. */
 const ordersMax = { withoutFaults: 24, withFaults: 6 };
@@ -27,16 +27,17 @@ interface Turn extends Round {
 }
 
 export class Rounds {
-  readonly #world: World;
-  readonly #unknownWrites: () => number;
-  #turns: readonly Turn[];
+  readonly #clients: Clients;
+  #turns: readonly Turn[] = [];
 
-  /** Spreads the rounds over the rest of the safety phase. */
-  constructor(
-    { workload, durationUs, nemesis, faults }: Scenario,
-    world: World,
-    unknownWrites: () => number,
-  ) {
+  constructor(clients: Clients) {
+    this.#clients = clients;
+  }
+
+  /** Spreads the rounds over the rest of the safety phase. To be called after the set-up. */
+  plan(): void {
+    const { scenario, world } = this.#clients.run;
+    const { workload, durationUs, nemesis, faults } = scenario;
     const { rounds = roundsDefault, clients } = workload;
     const random = world.choices.stream('rounds');
     const leftUs = Math.max(0, durationUs - world.nowUs);
@@ -48,8 +49,6 @@ export class Rounds {
       ordersMax[hasFaults ? 'withFaults' : 'withoutFaults'],
       random,
     );
-    this.#world = world;
-    this.#unknownWrites = unknownWrites;
     this.#turns = sizes.flatMap((size, round) => {
       // Rounds at regular times would always meet the same phase of a periodic task or fault.
       const position = round + random.below(3) / 4;
@@ -64,14 +63,23 @@ export class Rounds {
 
   /** Resolves at the next turn of a client; never if it has none. A client that is still busy misses its turn. */
   async next(client: HostId): Promise<Round> {
-    const world = this.#world;
-    const turn = this.#turns.find((own) => own.client === client && own.atUs >= world.nowUs);
+    const { world } = this.#clients.run;
+    const turn = this.#turns.find((planned) => planned.client === client && planned.atUs >= world.nowUs);
     if (turn !== undefined) {
-      this.#turns = this.#turns.filter((own) => own !== turn);
+      this.#turns = this.#turns.filter((planned) => planned !== turn);
       await alarm(world.machine(client).incarnation!, turn.atUs - world.nowUs);
       if (this.#unknownWrites() < unknownWritesMax) return turn;
     }
     return new Promise(() => {});
+  }
+
+  #unknownWrites(): number {
+    const { run, context } = this.#clients;
+    const { traitsOf } = serialSupportOf(run.workload);
+    return run.recorder
+      .history()
+      .filter((operation) => operation.type === 'info' && operation.return !== null)
+      .filter((operation) => !traitsOf(context, operation).isRead).length;
   }
 }
 

@@ -3,8 +3,8 @@ import type { HostId } from '../../../protocols/host.ts';
 import type { Operation } from '../../check/index.ts';
 import type { ScriptedQuestion } from '../../scenario/content.ts';
 import type { Question } from '../../scenario/session.ts';
-import type { Clients } from '../drivers/clients.ts';
 import { Recorder } from '../recorder.ts';
+import type { Clients } from './clients.ts';
 
 /** An operation without an answer by then is given up. */
 const answerUsMax = 30_000_000;
@@ -17,7 +17,7 @@ export class InTurn {
 
   constructor(clients: Clients) {
     this.#clients = clients;
-    this.#recorder = new Recorder(() => clients.world.nowUs);
+    this.#recorder = new Recorder(() => clients.run.world.nowUs);
   }
 
   /**
@@ -31,19 +31,23 @@ export class InTurn {
   ): Promise<Operation | undefined> {
     const attempt = await this.#attempt(question, atUs);
     const isOver = attempt === undefined || attempt.return === null || !repeats(attempt);
-    return isOver ? attempt : this.perform(question, this.#clients.world.nowUs + retryUs, repeats);
+    return isOver ? attempt : this.perform(question, this.#clients.run.world.nowUs + retryUs, repeats);
   }
 
   #attempt({ client, ...question }: ScriptedQuestion, atUs: number): Promise<Operation | undefined> {
-    const { workload, context, world } = this.#clients;
+    const { context, run } = this.#clients;
+    const { workload, world } = run;
     return this.#clients.on(
       client,
       async (host) => {
-        const own = { ...context, isSerial: true, session: () => this.#recorder.session(host) };
-        const perform = this.#performers.get(client) ?? workload.performer!(own, host);
+        const unrecorded = { ...context, session: () => this.#recorder.session(host) };
+        const perform = this.#performers.get(client) ?? workload.performer!(unrecorded, host);
         const before = this.#recorder.history().length;
         const limit = this.#clients.on(client, () => false, world.nowUs + answerUsMax);
-        const hasEnded = await Promise.race([perform(question).then(() => true), limit]);
+        const hasEnded = await Promise.race([
+          perform({ ...question, isUndisturbed: true }).then(() => true),
+          limit,
+        ]);
         // A session that still waits cannot take another operation.
         if (hasEnded) this.#performers.set(client, perform);
         else this.#performers.delete(client);

@@ -1,0 +1,39 @@
+/** The types of scenarios that are written in TypeScript, with all built-in kinds of machines and workloads. */
+import type { z } from 'zod';
+import type { requestKeys } from '../http/requests/notation.ts';
+import type { balancerSchema, mockSchema } from '../http/servers/notation.ts';
+import type { WrittenMachine } from '../scenario/machines/section.ts';
+import type { WrittenScenario } from '../scenario/schema.ts';
+
+/** A scenario as written in a file or module: with durations and odds as text, and only a few required keys. */
+export interface ScenarioFile extends WrittenScenario {
+  machines?: Record<string, WrittenMachine | z.input<typeof balancerSchema | typeof mockSchema>>;
+  workload?: WrittenScenario['workload'] & z.input<z.ZodObject<typeof requestKeys>>;
+}
+
+/** Changes to a value: any key of a map may be left out, or be `null` to remove it. */
+type Patch<T> = T extends readonly unknown[]
+  ? T
+  : T extends object
+    ? { [Key in keyof T]?: Patch<T[Key]> | null }
+    : T;
+
+/** A scenario that is written as changes to another one. */
+export type ScenarioExtension = Patch<Omit<ScenarioFile, 'extends'>> & { extends: string };
+
+/**
+ * Checks the type of a scenario in a module (`*.scenario.ts`), and returns it unchanged. The values are validated when the
+ * module is loaded. With `extends`, all other keys are optional, and `null` removes an inherited one.
+ *
+ * @example
+ * import { defineScenario } from 'skerry';
+ *
+ * export default defineScenario({
+ *   schema: 1,
+ *   name: 'raft with many clients',
+ *   protocol: 'raft',
+ *   duration: '10s',
+ *   workload: { type: 'kv', clients: 50 },
+ * });
+ */
+export const defineScenario = (scenario: ScenarioFile | ScenarioExtension): typeof scenario => scenario;

@@ -1,0 +1,55 @@
+/** The entries of `machines` that run ordinary Node programs, as roles. */
+import type { Host } from '../../protocols/host.ts';
+import type { Role } from '../../protocols/protocol.ts';
+import { loadProgram } from '../process/process.ts';
+import type { ProgramSpec } from '../scenario/machines/spec.ts';
+import type { ProcessHost } from '../world/process-host.ts';
+
+/**
+ * Loads the program of an entry, and the version that it is upgraded to.
+ * @param folder the absolute path from which files are named
+ * @throws ModuleError a file is missing or has a syntax error
+ */
+export async function loadVersions(name: string, spec: ProgramSpec, folder: string) {
+  const current = await loadRole(name, spec, folder);
+  if (spec.upgrade === undefined) return { role: current.role, modules: [current.module] };
+  const env = { ...spec.env, ...spec.upgrade.env };
+  const next = await loadRole(name, { ...spec, ...spec.upgrade, env }, folder);
+  return { role: upgrading(current.role, next.role), modules: [current.module, next.module] };
+}
+
+export async function loadRole(name: string, spec: ProgramSpec, folder: string) {
+  const { start, module } = await loadProgram(spec.run, folder);
+  const program = () => (host: Host<never>) =>
+    void start(host as ProcessHost, { argv: spec.args, env: spec.env, ...endingOf(spec) });
+  const role: Role = {
+    prefix: name,
+    isNamed: true,
+    count: spec.count,
+    program,
+    sharesDisk: spec.disk === 'shared',
+  };
+  return { role, module };
+}
+
+/** Each machine runs the next version after its first orderly stop. */
+const upgrading = (current: Role, next: Role): Role => ({
+  ...current,
+  program(options) {
+    let role = current;
+    return (host: Host<never>) => {
+      if (role === next) host.log('runs the new version');
+      void role.program(options)(host);
+      // The last task is the first to run. That of the process never returns.
+      host.onStop(() => {
+        role = next;
+      });
+    };
+  },
+});
+
+const endingOf = ({ restartUs, graceUs, mayCrash = false }: ProgramSpec) => ({
+  mayCrash,
+  ...(graceUs !== undefined && { graceMs: graceUs / 1000 }),
+  ...(restartUs !== undefined && { restartMs: restartUs / 1000 }),
+});

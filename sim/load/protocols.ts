@@ -1,0 +1,98 @@
+/** Adds the protocols in modules of users to a catalogue. The compiler for such modules is imported on first use. */
+import { readFile } from 'node:fs/promises';
+import { resolve } from 'node:path';
+import { ModuleError, near } from '../loader/module-error.ts';
+import type { LoadedModule, Plant } from '../loader/modules.ts';
+import type { LoadedProgram } from '../process/process.ts';
+import { type Catalogue, withModule } from '../scenario/catalogue.ts';
+import { isMaelstromNode } from '../scenario/machines/spec.ts';
+import { isModulePath, splitModulePath } from '../scenario/module-path.ts';
+import type { ProcessHost } from '../world/process-host.ts';
+import type { RealTime } from './real-time.ts';
+import type { Servers } from './server-facts.ts';
+
+export interface Resolved {
+  readonly catalogue: Catalogue;
+  /** The user's module that contains the protocol. */
+  readonly module?: LoadedModule;
+  /** The child processes of a program that cannot be simulated; its runs take real time, and cannot be repeated. */
+  readonly realTime?: RealTime;
+  /** Absent if there are none. */
+  readonly services?: Servers;
+}
+
+export interface CatalogueOptions {
+  /** The folder that relative paths start from. Default: the working directory. */
+  readonly from?: string;
+  /** The absolute path of the module, or of the folder of the machines' programs, if it is known. */
+  readonly module?: string | undefined;
+  /** Plants bugs in the module. */
+  readonly plant?: Plant | undefined;
+  /** From a failure file. Their replies take the place of servers that are missing, or have another version. */
+  readonly recorded?: Servers | undefined;
+}
+
+/** Adds the module of a protocol, if it has one. */
+export async function withProtocol(
+  catalogue: Catalogue,
+  protocol: string,
+  { from = '.', module: known, plant }: CatalogueOptions,
+): Promise<Resolved> {
+  if (!isModulePath(protocol)) return { catalogue };
+  const { path } = splitModulePath(protocol);
+  if (isMaelstromNode(protocol)) return maelstromNode(catalogue, protocol, known ?? path, from);
+  const { loadModule } = await import('../loader/modules.ts');
+  const { perIncarnation } = await import('./incarnations.ts');
+  const module = await loadModule(known ?? path, { from, plant });
+  const added = withModule(catalogue, protocol, perIncarnation(module));
+  if (!added.ok)
+    throw new ModuleError([{ file: near(module.file), code: 'invalid-file', message: added.message }]);
+  return { catalogue: added.catalogue, module };
+}
+
+/** `./broadcast.js#maelstrom` is a program for Maelstrom, which exports nothing. */
+async function maelstromNode(
+  catalogue: Catalogue,
+  name: string,
+  path: string,
+  from: string,
+): Promise<Resolved> {
+  const { maelstromProtocol } = await import('../../scenarios/maelstrom/node.ts');
+  const { start, module, realTime } = await nodeProgram(path, from);
+  const protocol = maelstromProtocol((host, handleLine) => {
+    const onLine = (line: string) => {
+      try {
+        handleLine(line);
+      } catch (error) {
+        // Not thrown, because `console.log` ignores the errors of its stream.
+        (host as ProcessHost).exit(1, undefined, error as Error);
+      }
+    };
+    return start(host as ProcessHost, { argv: [], env: {}, onLine });
+  });
+  const protocols = new Map(catalogue.protocols).set(name, protocol);
+  return {
+    catalogue: { ...catalogue, protocols },
+    module: { ...module, exports: {} },
+    ...(realTime && { realTime }),
+  };
+}
+
+async function nodeProgram(
+  path: string,
+  from: string,
+): Promise<LoadedProgram & { readonly realTime?: RealTime }> {
+  if (!(await isScript(resolve(from, path)))) {
+    const { loadExecutable } = await import('./real-time.ts');
+    return loadExecutable(path, from);
+  }
+  const { loadProgram } = await import('../process/process.ts');
+  return loadProgram(path, from);
+}
+
+/** Whether Node runs the file: because a script says so in its first line, or else because of its name. */
+async function isScript(file: string): Promise<boolean> {
+  const text = await readFile(file, 'latin1').catch(() => '');
+  if (text.startsWith('#!')) return /^#!.*[/ ](node|nodejs|tsx|ts-node)(\s|$)/.test(text.split('\n', 1)[0]!);
+  return /\.[cm]?[jt]s$/.test(file);
+}

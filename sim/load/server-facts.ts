@@ -1,0 +1,15 @@
+/** What failure files and workers need to know about the database servers of a scenario. */
+
+/** What runs a service. */
+export interface ServerFacts {
+  readonly engine: 'installed' | 'embedded';
+  /** `Postgres 15.14`, `PGlite 0.6.4`. */
+  readonly version: string;
+  /** SHA-256 of the settings and the `init` of the service. */
+  readonly hash: string;
+  /** What it has answered; see `packReplies`. In a `Loaded`, they are present only if they take the place of the server. */
+  readonly replies?: string | undefined;
+}
+
+/** By the name of the service. */
+export type Servers = Readonly<Record<string, ServerFacts>>;

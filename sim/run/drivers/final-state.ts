@@ -1,0 +1,79 @@
+/** What can be seen of a system after everything has settled: the answers to reads, and the calls that machines have recorded. */
+import { type Call, type ConcurrentRun, type Operation, serialEquivalenceCheck } from '../../check/index.ts';
+import { conditions } from '../../scenario/conditions.ts';
+import { isComparedSerially } from '../../scenario/serial.ts';
+import type { World } from '../../world/world.ts';
+import { createFaultTimeline } from '../availability.ts';
+import { toJson } from '../exposed.ts';
+import type { Clients } from './clients.ts';
+import { InTurn } from './in-turn.ts';
+import { serialSupportOf } from './serial-support.ts';
+
+/** The name of the operation that stands for what a machine exposes as `effects`. */
+const effectsName = 'effects';
+
+const readsMax = 60;
+/** How long a system may need to answer again after faults. Circuit breakers stay open for up to half a minute. */
+const patienceUs = 60_000_000;
+
+/** Whether a run has a final state that some check compares with those of serial runs. */
+export const hasFinalState = ({ run: { scenario }, setUpFailure }: Clients): boolean =>
+  isComparedSerially(scenario.workload) &&
+  setUpFailure === undefined &&
+  scenario.checks.some(({ name }) => name === serialEquivalenceCheck);
+
+/** Reads the final state after the recovery phase, and returns everything that serial runs must explain. */
+export async function readFinalState(clients: Clients): Promise<ConcurrentRun> {
+  const { scenario, world, recovery, recorder, workload } = clients.run;
+  const support = serialSupportOf(workload);
+  const callOf = (operation: Operation): Call => ({
+    ...support.traitsOf(clients.context, operation),
+    operation,
+  });
+  const faults = [
+    ...createFaultTimeline(clients.run.faults.started, world.nowUs).faults,
+    ...world.disturbances.periods,
+  ];
+  // What the network still retransmits has the same time to take effect as everything else.
+  const atUs = Math.max(world.nowUs, recovery.settledUs + scenario.recoveryUs);
+  const isTransient = ({ type, status }: Operation) =>
+    (status === 429 || (type !== 'ok' && (faults.length > 0 || type === 'fail'))) &&
+    world.nowUs < atUs + patienceUs;
+
+  const history = recorder.history();
+  const inTurn = new InTurn(clients);
+  const finalReads: Call[] = [];
+  await clients.on('c1', () => {}, atUs);
+  for (const question of support.finalReads(clients.context, history).slice(0, readsMax)) {
+    const operation = await inTurn.perform(question, atUs, isTransient);
+    if (operation !== undefined && operation.status !== 429) finalReads.push(callOf(operation));
+  }
+  const effects = world.machines.flatMap(({ id }) => effectsOf(world, id) ?? []);
+  const { consistency = support.consistency, ignore = [] } = scenario.workload;
+  return {
+    calls: recorder.history().map(callOf),
+    finalReads: [...finalReads, ...effects.map((operation) => ({ operation, isRead: true }))],
+    faults,
+    consistency,
+    ignore,
+    isAdverse: conditions.some(({ remove }) => remove({ ...scenario, vary: undefined }) !== undefined),
+    endUs: world.nowUs,
+  };
+}
+
+/** The calls that a mock has recorded, as the output of an operation. Undefined for other machines. */
+export function effectsOf(world: World, machine: string): Operation | undefined {
+  const { effects } = (world.machine(machine).state() ?? {}) as { readonly effects?: unknown };
+  if (!Array.isArray(effects)) return undefined;
+  const output = JSON.parse(toJson(effects));
+  return {
+    process: 0,
+    client: machine,
+    f: effectsName,
+    title: `the record of calls to ${machine}`,
+    type: 'ok',
+    output,
+    call: 0,
+    return: 0,
+  };
+}

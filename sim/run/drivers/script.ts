@@ -1,0 +1,31 @@
+/** The driver that has clients perform given operations, each at its time or after the previous one of its client has ended. */
+import type { Host } from '../../../protocols/host.ts';
+import type { ScriptedOperation } from '../../scenario/index.ts';
+import { alarm } from '../../world/host.ts';
+import type { Driver } from '../driver.ts';
+import { Clients } from './clients.ts';
+import { driveClients } from './workload.ts';
+
+/** Starting it throws a `TypeError` if the workload does not support scripts. */
+export const scriptDriver = (script: readonly ScriptedOperation[]): Driver => ({
+  controlsRun: false,
+  isScripted: true,
+  start(run) {
+    const { workload, world } = run;
+    if (workload.performer === undefined)
+      throw new TypeError(`workload "${workload.name}" does not support scripts`);
+    const clients = new Clients(run);
+    return driveClients(clients, async (host: Host<never>) => {
+      const { incarnation, boots } = world.machine(host.id);
+      // Operations that were due while the client was down are skipped. Those that were due during the set-up are only late.
+      const fromUs = clients.hasSetUp && boots === 1 ? 0 : world.nowUs;
+      const perform = workload.performer!(clients.context, host);
+      for (const { client, atUs, ...question } of script) {
+        if (client !== host.id || atUs < fromUs) continue;
+        // An alarm goes by the time of the run, whereas the clock of the client may be wrong.
+        if (atUs > world.nowUs) await alarm(incarnation!, atUs - world.nowUs);
+        await perform(question);
+      }
+    });
+  },
+});

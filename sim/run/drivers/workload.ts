@@ -1,0 +1,53 @@
+/** The driver that lets each client run the program of the scenario's workload. */
+import type { AnyProgram, Host } from '../../../protocols/host.ts';
+import type { ConcurrentRun } from '../../check/index.ts';
+import { isComparedSerially } from '../../scenario/serial.ts';
+import type { ActiveDriver, Driver } from '../driver.ts';
+import { Clients } from './clients.ts';
+import { hasFinalState, readFinalState } from './final-state.ts';
+import { ReadBack } from './read-back.ts';
+import { Rounds } from './rounds.ts';
+import { serialSupportOf } from './serial-support.ts';
+
+export const workloadDriver: Driver = {
+  controlsRun: false,
+  isScripted: false,
+  start(run) {
+    const clients = new Clients(run);
+    if (!isComparedSerially(run.scenario.workload))
+      return driveClients(clients, run.workload.program(clients.context));
+    const rounds = new Rounds(clients);
+    const program = serialSupportOf(run.workload).program(clients.context, ({ id }) => rounds.next(id));
+    return driveClients(clients, program, () => rounds.plan());
+  },
+};
+
+/**
+ * Has the clients set up, run a program, and read the final state in the end.
+ * @param onSetUp is called between the set-up and the program, if there is a set-up
+ */
+export function driveClients(clients: Clients, program: AnyProgram, onSetUp?: () => void): ActiveDriver {
+  const begin = (ids: readonly string[]) => {
+    onSetUp?.();
+    for (const id of ids) void clients.on(id, program as (host: Host<never>) => unknown);
+  };
+  const readBack = new ReadBack(clients);
+  let concurrentRun: ConcurrentRun | undefined;
+  const readForSerialRuns = async () => {
+    concurrentRun = await readFinalState(clients);
+    clients.run.world.loop.stop({ reason: 'paused' });
+  };
+  return {
+    boot: clients.hasSetUp ? clients.afterSetUp(begin, program) : program,
+    finalReads() {
+      if (readBack.isWanted) return () => readBack.start();
+      return hasFinalState(clients) ? readForSerialRuns : undefined;
+    },
+    report: () => ({
+      setUpFailure: clients.setUpFailure,
+      readBack: readBack.record,
+      restartUs: readBack.restartUs,
+      concurrentRun,
+    }),
+  };
+}

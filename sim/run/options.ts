@@ -1,0 +1,30 @@
+/** What the caller of a run can ask for. */
+import type { BuildOptions } from './build.ts';
+import type { TimescalesCache } from './fault-free-run.ts';
+import type { GuardHooks } from './guard-reports.ts';
+import type { Probe } from './probe.ts';
+import type { SerialCache } from './serial-comparison.ts';
+import type { Observer } from './strategy.ts';
+
+/** How far a run goes, and what its outcome contains. */
+export interface RunControls extends Omit<BuildOptions, 'driver' | 'watchTrace' | 'timescales'> {
+  /** Leaves out the serial runs that `model: self` compares the run with. The verdict then says nothing about that check. */
+  readonly isAlone?: boolean;
+  /** Only sets the system up and tries the requests, without faults. A mistake becomes a reason of the type `set-up`. */
+  readonly isTrial?: boolean;
+  /** Measures how well clients were served by the operations of this function only. Default: by all. */
+  readonly operation?: string;
+  /** Stops the run at this virtual time, in microseconds. Only what was violated until then is reported. */
+  readonly untilUs?: number;
+}
+
+/** Code that takes part in a run. */
+export interface RunHooks extends Pick<BuildOptions, 'driver' | 'watchTrace'>, GuardHooks {
+  readonly observer?: Observer;
+  /** Saves serial runs. It must only be shared by runs of the same programs. */
+  readonly serialCache?: SerialCache;
+  /** Saves the fault-free run that the settings of all seeds are scaled to, likewise. */
+  readonly timescalesCache?: TimescalesCache;
+  /** Is called with everything that affects the run. */
+  readonly probe?: Probe;
+}

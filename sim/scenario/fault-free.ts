@@ -1,0 +1,38 @@
+/** The variant of a scenario in which nothing goes wrong, for runs that show what a system normally does. */
+import { withoutMachineFaults } from './machines/spec.ts';
+import { nothingRequired } from './regression.ts';
+import type { Scenario } from './scenario.ts';
+
+/** Such a run ends when its driver or observer ends it. */
+const endlessUs = 24 * 3_600_000_000;
+
+/** The scenario without faults, checks and varied settings. */
+export function faultFreeScenario(scenario: Scenario): Scenario {
+  const { nemesis, buggify, vary, open, temporary, regression, without, invariants, ...rest } = scenario;
+  const { script, ignore, rounds, ...workload } = scenario.workload;
+  const { between, reset, ...network } = scenario.network;
+  const never = [0, 1] as const;
+  return {
+    ...rest,
+    machines: withoutMachineFaults(scenario.machines),
+    name: '',
+    about: '',
+    durationUs: endlessUs,
+    recoveryUs: 0,
+    network: {
+      ...network,
+      links: [],
+      loss: never,
+      duplicate: never,
+      corrupt: never,
+      reorder: { ...network.reorder, odds: never },
+    },
+    clocks: { skewUs: 0 },
+    workload,
+    faults: [],
+    checks: [],
+    seeds: [],
+    expect: { verdict: 'passed' },
+    atLeast: nothingRequired,
+  };
+}

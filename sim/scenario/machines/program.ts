@@ -1,0 +1,72 @@
+/** The entries of `machines` that run an ordinary Node program. */
+import { z } from 'zod';
+import { whenValid } from '../issues.ts';
+import { formatDuration } from '../units.ts';
+import { map, positiveDuration, text, whole } from '../values.ts';
+import type { MachineKind } from './kind.ts';
+import type { ProgramSpec } from './spec.ts';
+
+const variables = z.record(z.string(), z.union([z.string(), z.number(), z.boolean()]));
+
+const asTexts = (env: z.output<typeof variables>) =>
+  Object.fromEntries(Object.entries(env).map(([key, value]) => [key, String(value)]));
+
+const version = map({
+  run: text(1_000).optional().describe('The new program. Default: the same.'),
+  args: z.array(z.string()).optional().describe('Its arguments. Default: the same.'),
+  env: variables.optional().describe('The environment variables that are new or different.'),
+}).transform(whenValid(({ env, ...value }) => ({ ...value, ...(env && { env: asTexts(env) }) })));
+
+export const programSchema = map({
+  run: text(1_000).describe('The program, in JavaScript or TypeScript: `./api.ts`.'),
+  count: whole(1, 100)
+    .prefault(1)
+    .describe('How many machines run it. With `count: 2`, `api` becomes `api1` and `api2`.'),
+  args: z.array(z.string()).prefault([]).describe('Its arguments, in `process.argv`.'),
+  env: variables.prefault({}).describe('Its environment variables. It sees no others.'),
+  disk: z
+    .enum(['own', 'shared'])
+    .prefault('own')
+    .describe(
+      'With `shared`, it uses one disk together with all other machines that say so, like processes on one computer or a network volume. Killing one of them loses no files.',
+    ),
+  restart: positiveDuration
+    .optional()
+    .describe('A supervisor starts it again this long after it ended by itself. Default: it stays down.'),
+  mayCrash: z
+    .boolean()
+    .prefault(false)
+    .describe('Whether errors that it does not catch are allowed. They end the process in any case.'),
+  grace: positiveDuration
+    .optional()
+    .describe(
+      'How long it may take to exit after `SIGTERM`. If this is given, it must finish its requests even if it has no handler for that signal. Default: 30 s.',
+    ),
+  upgrade: z
+    .union([text(1_000).transform((run) => ({ run })), version])
+    .optional()
+    .describe(
+      'The next version, which each machine runs once a `restart` fault has stopped it in an orderly way.',
+    ),
+}).transform(
+  whenValid(
+    ({ env, restart, mayCrash, grace, ...value }): ProgramSpec => ({
+      kind: 'program',
+      ...value,
+      env: asTexts(env),
+      ...(grace !== undefined && { graceUs: grace }),
+      ...(restart !== undefined && { restartUs: restart }),
+      ...(mayCrash && { mayCrash }),
+    }),
+  ),
+);
+
+export const programKind: MachineKind<ProgramSpec> = {
+  name: 'program',
+  schema: programSchema,
+  write: ({ kind: _, restartUs, graceUs, ...rest }) => ({
+    ...structuredClone(rest),
+    ...(restartUs !== undefined && { restart: formatDuration(restartUs) }),
+    ...(graceUs !== undefined && { grace: formatDuration(graceUs) }),
+  }),
+};

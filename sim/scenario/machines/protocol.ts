@@ -1,0 +1,31 @@
+/** The entries of `machines` that run a protocol. */
+import { z } from 'zod';
+import { whenValid } from '../issues.ts';
+import { map, optionValue, text, whole } from '../values.ts';
+import type { MachineKind } from './kind.ts';
+import type { ProtocolSpec } from './spec.ts';
+
+export const protocolSchema = map({
+  protocol: text(1_000).describe(
+    'The name of a protocol, or the path of a module. Its machines are called like the entry, followed by their usual name: `locks-n1`.',
+  ),
+  count: z
+    .union([whole(1, 1_000), z.record(z.string(), whole(1, 1_000))])
+    .optional()
+    .describe('The number of servers, or the number for each role. Default: as the protocol suggests.'),
+  options: z.record(z.string(), optionValue).prefault({}).describe('Options of the protocol.'),
+}).transform(
+  whenValid(
+    ({ count, ...value }): ProtocolSpec => ({
+      kind: 'protocol',
+      ...value,
+      ...(count !== undefined && { count }),
+    }),
+  ),
+);
+
+export const protocolKind: MachineKind<ProtocolSpec> = {
+  name: 'protocol',
+  schema: protocolSchema,
+  write: ({ kind: _, ...rest }) => rest,
+};

@@ -1,0 +1,39 @@
+/** The entries of `machines` together: the roles that make up a run, and the clients that can reach them. */
+import type { Protocol, Role } from '../../../protocols/protocol.ts';
+import { combine, type Part } from '../../../protocols/system.ts';
+import { type Catalogue, entryOf } from '../catalogue.ts';
+import { readOptions } from '../options.ts';
+import { entriesOf, hasQuorum, type Machines, systemName, unnamed } from './spec.ts';
+
+/** A role is called like its entry. The roles of a protocol in the short form keep their names, and the system has its options. */
+export type System = Omit<Protocol, 'guarantee'>;
+
+/** @throws TypeError if the catalogue lacks a protocol, or an entry was not loaded; neither can happen to a parsed scenario */
+export function systemOf({ machines }: { readonly machines: Machines }, catalogue: Catalogue): System {
+  const single = machines[unnamed];
+  if (single?.kind === 'protocol') return entryOf('protocol', catalogue.protocols, single.protocol);
+  const parts = partsOf(machines, catalogue);
+  const protocols = combine(parts);
+  const others = Object.entries(machines).flatMap(([name, spec]): [string, Role][] =>
+    spec.kind === 'protocol' ? [] : [[name, entryOf('machine', catalogue.roles ?? new Map(), name)(spec)]],
+  );
+  const assumes = hasQuorum(machines) ? parts[0]!.protocol.assumes : undefined;
+  return {
+    name: systemName(machines),
+    about: `Machines: ${Object.keys(machines).join(', ')}.`,
+    ...(assumes && { assumes }),
+    options: {},
+    roles: { ...Object.fromEntries(others), ...protocols.roles },
+    clients: { ...protocols.clients, ...catalogue.clients },
+  };
+}
+
+/** The entries that run protocols. Unknown protocols and invalid options are left out: parsing reports them. */
+export const partsOf = (machines: Machines, { protocols }: Catalogue): Part[] =>
+  entriesOf(machines, 'protocol').flatMap(([name, spec]) => {
+    const protocol = protocols.get(spec.protocol);
+    if (protocol === undefined) return [];
+    const { count = {} } = spec;
+    const counts = typeof count === 'number' ? { [Object.keys(protocol.roles)[0]!]: count } : count;
+    return [{ name, protocol, counts, options: readOptions(spec.options, protocol.options, []).values }];
+  });
