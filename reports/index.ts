@@ -55,10 +55,10 @@ export {
 } from './result.ts';
 export { notShrunkLines } from './shrunk.ts';
 export { logLines, stateText } from './state.ts';
-
 export { type StoredSweep, storedSweeps } from './stored.ts';
 export { type Reporter, type Style, wrapped } from './style.ts';
 export { type Command, sweepFailureText, testFailureText } from './test-failure.ts';
 export { traceLines } from './trace.ts';
 export { causeLines, differenceText } from './words/difference.ts';
+export { omissionLines } from './words/omissions.ts';
 export { reasonsText, reasonText } from './words/reasons.ts';

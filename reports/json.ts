@@ -143,7 +143,17 @@ function jsonResult(scenario: string, outcome: Outcome, expected: boolean): Json
     ...pick(outcome, 'faults', 'drawn', 'damage', 'halts', 'processes'),
     violations: outcome.violations.map((violation) => pick(violation, 'check', 'message', 'atUs')),
     reasons: outcome.reasons.map(withMessage),
-    ...pick(outcome, 'operations', 'exercised', 'availability', 'messages', 'syncs', 'figures', 'exposed'),
+    ...pick(
+      outcome,
+      'operations',
+      'exercised',
+      'notCompared',
+      'availability',
+      'messages',
+      'syncs',
+      'figures',
+      'exposed',
+    ),
     ...pick(outcome, 'nondeterminismSource', 'unsupported', 'troubled', 'sometimes', 'isAborted'),
   };
 }

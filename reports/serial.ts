@@ -1,4 +1,4 @@
-/** What a system that is its own model does with the operations of a failed run when they come one at a time. */
+/** With `model: self`: what the system does with the operations of a failed run when they come one at a time. */
 import type { SerialEvidence, SerialRow } from '../sim/index.ts';
 import { counted } from './numbers.ts';
 import { indented, type Style, wrapped } from './style.ts';
@@ -12,11 +12,12 @@ export function serialLines(evidence: SerialEvidence, style: Style): string[] {
   const { palette, columns } = style;
   const placed = [...rows, ...(finalRead === undefined ? [] : [finalRead])]
     .filter(({ place }) => place !== undefined)
-    .sort((one, other) => one.place! - other.place!);
+    .sort((left, right) => left.place! - right.place!);
   const lineOf = ({ operation, serial, place }: SerialRow): string => {
     // The bodies of the other responses are those above, with other ids.
-    const shown = place === wrongPlace || serial!.status === undefined ? serial! : { status: serial!.status };
-    const answer = serial!.type === 'ok' || serial!.status ? answerText(shown) : 'no answer';
+    const isLabelled = serial!.answer?.label !== undefined;
+    const shown = place === wrongPlace || !isLabelled ? serial! : { answer: serial!.answer };
+    const answer = serial!.type === 'ok' || isLabelled ? answerText(shown) : 'no answer';
     const who = operation === finalRead?.operation ? 'in the end' : operation.client;
     const text = wrapped(
       `${who}: ${questionText(operation)}${answer === '' ? '' : ` → ${answer}`}`,

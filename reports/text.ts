@@ -24,6 +24,7 @@ import { gapText, isLong } from './words/availability.ts';
 import { causeLines, differenceText } from './words/difference.ts';
 import { engineLimits } from './words/engines.ts';
 import { gradingText } from './words/maelstrom.ts';
+import { omissionLines } from './words/omissions.ts';
 import { reasonText } from './words/reasons.ts';
 import { unsupportedText } from './words/unsupported.ts';
 
@@ -43,6 +44,7 @@ export function resultText(result: Result, style: Style): string {
   return lines(
     texts[statusOf(result)](result, result.replay === undefined ? style : { ...style, isExplained: true }),
     statusOf(result) === 'failed' ? '' : replayLine(result, style),
+    ...(result.sweep.verdict === 'failed' ? [] : notCompared(result, style)),
     ...engineLimits(result.scenario).map((text) => indented(text, style, style.palette.faint)),
     ...(explored === undefined ? [] : [indented(exploredText(explored), style)]),
     ...(coverage === undefined ? [] : coverageLines(coverage, style)),
@@ -58,6 +60,16 @@ function passed(result: Result, style: Style): string {
       : unserved(result, style),
     cutShort(result, style),
   );
+}
+
+/** A pass says nothing about what was left out, so that is listed. */
+function notCompared({ sweep }: Result, style: Style): string[] {
+  const [first, ...others] = omissionLines(sweep.outcomes);
+  const { faint } = style.palette;
+  if (first === undefined) return [];
+  if (others.length === 0) return [indented(`not compared: ${first}`, style, faint)];
+  const items = [first, ...others].map((line) => `    ${faint(wrapped(line, 6, 4, style.columns))}`);
+  return [indented('not compared:', style, faint), ...items];
 }
 
 /** How well clients were served. It is shown even if the scenario has no check for it. */

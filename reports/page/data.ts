@@ -43,6 +43,8 @@ export interface PageRun
 /** One scenario with many seeds. */
 export interface PageSweep extends JsonSweep {
   readonly status: Status;
+  /** What the comparison with serial runs has left out, a line for each reason. */
+  readonly notCompared: readonly string[];
   /** What to do about an unexpected result. */
   readonly advice: readonly string[];
   /** The first seeds, and those that the page explains. */

@@ -56,6 +56,16 @@ function Sweep({ sweep }: { readonly sweep: PageSweep }) {
         ))}
       </ol>
       {seeds > outcomes.length && <p class="faint">and {counted(seeds - outcomes.length, 'more seed')}</p>}
+      {sweep.notCompared.length > 0 && (
+        <>
+          <p class="faint">Not compared with serial runs:</p>
+          <ul class="faint">
+            {sweep.notCompared.map((line) => (
+              <li key={line}>{line}</li>
+            ))}
+          </ul>
+        </>
+      )}
       {violations.length > 0 && (
         <ul>
           {violations.map(({ check, seeds: violating }) => {

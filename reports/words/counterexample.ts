@@ -141,8 +141,8 @@ const unknownText = ({ returnUs }: Operation): string =>
   returnUs === null ? 'still running' : 'outcome unknown';
 
 /** `25`, `409 { error: "sold out" }`. Empty if there is nothing to show. */
-export const answerText = ({ status, output }: Pick<Operation, 'status' | 'output'>): string =>
-  [status, output === undefined ? undefined : valueText(output)]
+export const answerText = ({ answer, output }: Pick<Operation, 'answer' | 'output'>): string =>
+  [answer?.label, output === undefined ? undefined : valueText(output)]
     .filter((part) => part !== undefined)
     .join(' ');
 

@@ -110,7 +110,7 @@ export function plainOperation(operation: Operation): string {
     case 'info':
       if (operation.return === null)
         return `${who} asked to ${verb.does}, and was still waiting when the run ended`;
-      return `${who} tried to ${verb.does}, but got ${operation.status === undefined ? 'no answer' : `the status ${operation.status}`}`;
+      return `${who} tried to ${verb.does}, but got ${operation.answer?.label === undefined ? 'no answer' : `the answer ${operation.answer.label}`}`;
   }
 }
 

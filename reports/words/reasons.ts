@@ -52,8 +52,11 @@ export function reasonText(reason: RunReason | SweepReason): string {
     case 'nothing-happened':
       return 'nothing was requested, sent or asserted';
     case 'never-succeeded': {
-      const { f, attempts, isAfterFaults, status } = reason;
-      const how = [counted(attempts, 'attempt'), ...(status === undefined ? [] : [`last status ${status}`])];
+      const { f, attempts, isAfterFaults, lastAnswer } = reason;
+      const how = [
+        counted(attempts, 'attempt'),
+        ...(lastAnswer === undefined ? [] : [`last answer ${lastAnswer}`]),
+      ];
       return `"${f}" never succeeded${isAfterFaults ? ' after the faults' : ''} (${how.join(', ')})`;
     }
     case 'never-read':

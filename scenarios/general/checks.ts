@@ -52,9 +52,12 @@ function withEmptyAnswer(operation: Operation, model: Model): Operation {
 function malformedAnswer(history: History, operations: History, model: Model): Verdict | undefined {
   const isUnderstood = (operation: Operation) => model.problem?.(operation) === undefined;
   const isAnswer = ({ type, output = null }: Operation) => type === 'ok' && output !== null;
-  const understood = new Set(history.filter((one) => isAnswer(one) && isUnderstood(one)).map(({ f }) => f));
+  const understood = new Set(
+    history.filter((operation) => isAnswer(operation) && isUnderstood(operation)).map(({ f }) => f),
+  );
   const wrong = operations.find(
-    (one) => understood.has(one.f) && !isUnderstood(one) && isUnderstood({ ...one, type: 'info' }),
+    (operation) =>
+      understood.has(operation.f) && !isUnderstood(operation) && isUnderstood({ ...operation, type: 'info' }),
   );
   if (wrong === undefined) return undefined;
   const message = `${wrong.client}'s ${wrong.f} got an answer that is wrong in any state: ${model.problem?.(wrong)}`;
@@ -97,8 +100,8 @@ const makesProgress: Check = {
     const served = () => serving(history, { recoveryUs, dueUs, firstFaultUs });
     if (Number(graceMs) > 0) return served();
     const inTime = progress({ withinUs }).judge(history, recoveryUs);
-    // Without a status, a refusal may be the right answer.
-    const more = history.some(({ status }) => status !== undefined) ? served() : passed;
+    // Unless the workload classifies its answers, a refusal may be the right answer.
+    const more = history.some(({ answer }) => answer !== undefined) ? served() : passed;
     return more.verdict === 'failed' && inTime.verdict !== 'failed' ? more : inTime;
   },
 };

@@ -1,32 +1,52 @@
-/** What the end of an operation says about the health of the system that was asked. */
-import type { Operation } from './history.ts';
+/** What the end of an operation says about the system that was asked. The workload decides that; checkers only read it. */
 
 /**
- * - `success`: it did what was asked.
- * - `missing`: it has no such thing (404, 410).
- * - `declined`: its data or rules forbid this request, as when the last seat is taken or a quota is used up.
- * - `rejected`: any other status from 400 to 499, such as 401 or 423.
- * - `unavailable`: it refused to work on the request: 503, or `Refused`.
- * - `error`: any other status from 500 on, or an HTTP request whose connection was refused or broke.
+ * - `success`: the system did what was asked.
+ * - `missing`: it has no such thing.
+ * - `conflict`: the operation does not fit the current data, as when the last seat is taken or a condition does not hold.
+ * - `declined`: its rules forbid this operation with these arguments.
+ * - `rejected`: it turned the operation down for any other reason, such as a missing login.
+ * - `failed`: it reported an error without saying whose fault that is, or whether anything was done.
+ * - `busy`: it did nothing, and asks the client to try again soon.
+ * - `exhausted`: it did nothing, because the client has used up a quota and must wait for long.
+ * - `unavailable`: it refused to work on the operation.
+ * - `error`: it broke down while it worked on the operation.
+ * - `disconnected`: the connection was refused, or broke.
  * - `none`: there was no answer in time.
  */
-export type Answer = 'success' | 'missing' | 'declined' | 'rejected' | 'unavailable' | 'error' | 'none';
+export type AnswerKind =
+  | 'success'
+  | 'missing'
+  | 'conflict'
+  | 'declined'
+  | 'rejected'
+  | 'failed'
+  | 'busy'
+  | 'exhausted'
+  | 'unavailable'
+  | 'error'
+  | 'disconnected'
+  | 'none';
 
-/** The meanings are those of RFC 9110 §15. */
-const byStatus: Readonly<Record<number, Answer>> = {
-  402: 'declined',
-  404: 'missing',
-  409: 'declined',
-  410: 'missing',
-  412: 'declined',
-  422: 'declined',
-  503: 'unavailable',
-};
+export interface Answer {
+  readonly kind: AnswerKind;
+  /** What people call it, such as `409`. Checkers show it, and tell two answers apart by it, but never look inside. */
+  readonly label?: string;
+}
+
+interface Ended {
+  readonly type: 'ok' | 'fail' | 'info';
+  readonly answer?: Answer | undefined;
+}
 
 const byType = { ok: 'success', fail: 'unavailable', info: 'none' } as const;
 
-export function answerOf({ type, status, obstacle }: Operation): Answer {
-  if (obstacle !== undefined) return obstacle === 'quota' ? 'declined' : 'error';
-  if (status === undefined || status < 400) return byType[type];
-  return byStatus[status] ?? (status < 500 ? 'rejected' : 'error');
-}
+/** For an operation whose workload does not classify answers, the kind follows from its type. */
+export const answerOf = ({ type, answer }: Ended): AnswerKind => answer?.kind ?? byType[type];
+
+/** Whether the system could not work properly, so that the operation may or may not have taken effect. */
+export const isServerFailure = (kind: AnswerKind): boolean => kind === 'error' || kind === 'unavailable';
+
+/** Whether a rate limit has struck. That depends on time, and promises that nothing was done. */
+export const isThrottled = ({ answer }: Ended): boolean =>
+  answer?.kind === 'busy' || answer?.kind === 'exhausted';

@@ -80,7 +80,7 @@ export interface SerialRow {
   readonly wasRepeated?: true;
   /** Its place in the closest order, from 0, and its answer there. Absent if it is left out, or comes after the wrong answer. */
   readonly place?: number;
-  readonly serial?: Pick<Operation, 'type' | 'status' | 'output'>;
+  readonly serial?: Pick<Operation, 'type' | 'answer' | 'output'>;
 }
 
 /** Of `linearizable`. The operations of the violation are a *core*: they alone have no linearization. */

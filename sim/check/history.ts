@@ -4,6 +4,7 @@
  * One operation precedes another if it returned at a smaller position than the other was called at; equal positions
  * are concurrent. Positions are event numbers of a run, or times in any unit.
  */
+import type { Answer } from './answers.ts';
 import { groupBy } from './collections.ts';
 
 /**
@@ -25,6 +26,8 @@ export interface Operation {
   readonly f: string;
   /** What people should see in place of function, key and value: `POST /bookings {"seat":"1A"}`. */
   readonly title?: string;
+  /** The fields by which the log of a server names this operation, so that reports need not show it twice. */
+  readonly request?: Readonly<Record<string, string>>;
   /** Histories are judged key by key. */
   readonly key?: string;
   /** The argument: the value to write, `[from, to]` of a cas. Absent for a read. */
@@ -37,13 +40,8 @@ export interface Operation {
    * - `info`: outcome unknown. It may take effect at any time after its call, or never.
    */
   readonly type: 'ok' | 'fail' | 'info';
-  /** The status of the response, if the operation is an HTTP request. Below 400, only with `model: self`. */
-  readonly status?: number;
-  /**
-   * Why an HTTP request did not succeed, if its status does not say it: its connection was refused or broke, or its client has used up
-   * a quota and must wait for long.
-   */
-  readonly obstacle?: 'connection' | 'quota';
+  /** What its answer means, if the workload has classified it. An operation of the type `ok` may well have been turned down. */
+  readonly answer?: Answer;
   readonly call: number;
   /**
    * The position of the answer. Of an `info`, where the client gave up or was killed; `null` if it was still waiting
@@ -69,15 +67,15 @@ export interface HistoryEvent {
   readonly type: 'invoke' | 'ok' | 'fail' | 'info';
   readonly f: string;
   readonly key?: string;
-  /** See `Operation.title`. */
+  /** Of an `invoke`: what `Operation` has under these names. */
   readonly title?: string;
+  readonly request?: Operation['request'];
   /** Of an `invoke`, the argument; of the `ok` of a read, the value read. */
   readonly value?: unknown;
   /** Of an `ok`: `false` if a cas found another value. */
   readonly ok?: boolean;
-  /** See `Operation`. */
-  readonly status?: number;
-  readonly obstacle?: Operation['obstacle'];
+  /** Of a completion: what the answer means. */
+  readonly answer?: Answer;
   /** The position, in any unit. Without times, the order of the events counts; either all events have one or none. */
   readonly time?: number;
   readonly atUs?: number;
@@ -158,13 +156,14 @@ export function historyOf(events: Iterable<HistoryEvent>): Operation[] {
 type Draft = { -readonly [Field in keyof Operation]: Operation[Field] };
 
 function draftOf(
-  { process, client, session, f, title, key, value, atUs }: HistoryEvent,
+  { process, client, session, f, title, request, key, value, atUs }: HistoryEvent,
   position: number,
 ): Draft {
   const draft: Draft = { process, f, type: 'info', call: position, return: null };
   if (client !== undefined) draft.client = client;
   if (session !== undefined) draft.session = session;
   if (title !== undefined) draft.title = title;
+  if (request !== undefined) draft.request = request;
   if (key !== undefined) draft.key = key;
   if (value !== undefined) draft.value = value;
   if (atUs !== undefined) {
@@ -177,8 +176,7 @@ function draftOf(
 function complete(draft: Draft, event: HistoryEvent, type: Operation['type'], position: number): void {
   const output = event.ok ?? event.value;
   if (type === 'ok' && output !== undefined) draft.output = output;
-  if (event.status !== undefined) draft.status = event.status;
-  if (event.obstacle !== undefined) draft.obstacle = event.obstacle;
+  if (event.answer !== undefined) draft.answer = event.answer;
   draft.type = type;
   draft.return = position;
   if (event.atUs !== undefined) draft.returnUs = event.atUs;

@@ -3,7 +3,7 @@
  * state of machines hold during a run. They know nothing of the simulator, so they can also judge histories and clusters
  * of other systems.
  */
-export { answerOf } from './answers.ts';
+export { type Answer, type AnswerKind, answerOf, isServerFailure, isThrottled } from './answers.ts';
 export {
   type Availability,
   type ClientGap,
@@ -105,15 +105,16 @@ export { uniqueIds } from './jepsen/unique-ids.ts';
 export { linearizable } from './linearizable/linearizable.ts';
 export { casRegister, illegal, kv, type Model, modelNamed, models, register } from './models/index.ts';
 export type { Call, Consistency, OperationTraits } from './serial/calls.ts';
-export type { Answer as SerialAnswer } from './serial/comparison.ts';
+export type { SerialAnswer } from './serial/comparison.ts';
 export { serialEquivalenceCheck } from './serial/explain.ts';
+export type { Omission } from './serial/omissions.ts';
+export { sequenceShift } from './serial/roles.ts';
 export {
   type ConcurrentRun,
   type RunSerially,
   type SerialVariant,
   serialEquivalence,
 } from './serial/serial-equivalence.ts';
-export { stablePartOf } from './serial/volatile.ts';
 export { isolated } from './transactions/isolated.ts';
 export { isolationLevelNamed, isolationLevels } from './transactions/levels.ts';
 export type { MicroOperation } from './transactions/transaction.ts';

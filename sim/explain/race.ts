@@ -20,11 +20,11 @@ export function raceSteps(
   usual: readonly Candidate[],
 ): Candidate[] {
   const all = rows.map(({ operation }) => operation);
-  const isSuspect = ({ call }: Operation) => suspects.some((one) => one.call === call);
-  const operations = [...all.filter(isSuspect), ...all.filter((one) => !isSuspect(one)).reverse()].slice(
-    0,
-    operationsMax,
-  );
+  const isSuspect = ({ call }: Operation) => suspects.some((suspect) => suspect.call === call);
+  const operations = [
+    ...all.filter(isSuspect),
+    ...all.filter((operation) => !isSuspect(operation)).reverse(),
+  ].slice(0, operationsMax);
 
   // Neither the set-up nor the reads of the final state are part of the race.
   const fromUs = Math.min(...operations.map(({ callUs = 0 }) => callUs));
@@ -77,7 +77,7 @@ const contains = ({ fromUs, toUs }: Period, { atUs }: TraceEvent): boolean => fr
 /** In the order of time, with those that overlap as one. */
 function joined(periods: readonly Period[]): Period[] {
   const all: Period[] = [];
-  for (const period of periods.toSorted((one, other) => one.fromUs - other.fromUs)) {
+  for (const period of periods.toSorted((left, right) => left.fromUs - right.fromUs)) {
     const last = all.at(-1);
     if (last === undefined || last.toUs < period.fromUs) all.push(period);
     else all[all.length - 1] = { fromUs: last.fromUs, toUs: Math.max(last.toUs, period.toUs) };
@@ -92,14 +92,7 @@ const eventStep = (event: TraceEventOf<'log' | 'statement'>): Candidate => ({
 });
 
 /** Whether a server has logged a request that is shown as an operation anyway. */
-const isOperation = (
-  { method, url }: Readonly<Record<string, unknown>>,
-  operations: readonly Operation[],
-): boolean =>
-  operations.some(({ title = '' }) => {
-    const [own, address = ''] = title.split(' ');
-    return own === method && shortened(address.slice(address.indexOf('/'))) === shortened(String(url));
-  });
-
-/** Titles abbreviate UUIDs. */
-const shortened = (url: string): string => url.replace(/…|(-[\da-f]{4}){3}-[\da-f]{12}/g, '');
+const isOperation = (fields: Readonly<Record<string, unknown>>, operations: readonly Operation[]): boolean =>
+  operations.some(
+    ({ request }) => request && Object.entries(request).every(([name, value]) => fields[name] === value),
+  );

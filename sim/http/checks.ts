@@ -12,8 +12,8 @@ interface Exposed {
     readonly waiting: readonly string[];
     /** Received from a caller that still waits, and without a response. */
     readonly unanswered: readonly string[];
-    /** The same, with a part of a response. */
-    readonly unfinished: readonly string[];
+    /** The same, with a part of a response, and the number of bytes that were written to its connection. */
+    readonly unfinished: readonly { readonly request: string; readonly bytes: number }[];
     /** The last ones whose connection the program has closed. */
     readonly dropped?: readonly string[];
   };
@@ -48,7 +48,10 @@ export const answersRequests = withOptions(
             const { waiting: sent = [], unanswered = [], unfinished = [] } = httpUser(state)?.http ?? {};
             const waiting = [
               ...unanswered.map((request) => `has not answered a request: ${request}`),
-              ...unfinished.map((request) => `has not finished a response: ${request}`),
+              ...unfinished.map(
+                ({ request, bytes }) =>
+                  `has not finished a response: ${request}, after ${bytes} bytes on its connection`,
+              ),
               ...sent.map((request) => `still waits for a response: ${request}`),
             ];
             const before = hosts.get(host);
@@ -79,8 +82,10 @@ const patienceUs = 1_000_000;
 /** The requests that a program had accepted, and whose callers still waited when it closed their connections. */
 function cutOffBy({ before, after, wasKilled }: Shutdown): string[] {
   const [first, last] = [httpUser(before)?.http, httpUser(after)?.http];
-  const open = ({ unanswered = [], unfinished = [] }: Partial<Exposed['http']> = {}) =>
-    [...unanswered, ...unfinished].map((request) => request.split(', after ')[0]!);
+  const open = ({ unanswered = [], unfinished = [] }: Partial<Exposed['http']> = {}) => [
+    ...unanswered,
+    ...unfinished.map(({ request }) => request),
+  ];
   // What came in later has not had the whole grace period.
   const left = open(last).filter((request) => !wasKilled || open(first).includes(request));
   const dropped = (last?.dropped ?? []).filter((request) => !first?.dropped?.includes(request));

@@ -7,6 +7,7 @@ import {
   isGood,
   jsonFinding,
   jsonSweep,
+  omissionLines,
   type ReportedFinding,
   type Result,
   statusOf,
@@ -61,6 +62,7 @@ export async function sweepPage(results: readonly LoadedResult[]): Promise<strin
           ...(places.has(seed) && { run: places.get(seed)! }),
         })),
       violations: [...countViolations(result.sweep.outcomes)].map(([check, seeds]) => ({ check, seeds })),
+      notCompared: omissionLines(result.sweep.outcomes),
       pace: paceOf(result.sweep),
     };
   });

@@ -34,7 +34,11 @@ export function exercisedIn(run: Run): Exercised {
 const showsState = (operations: History): boolean =>
   operations.some((operation) => {
     const answer = answerOf(operation);
-    return answer === 'declined' || (answer === 'success' && operation.output !== undefined);
+    return (
+      answer === 'conflict' ||
+      answer === 'declined' ||
+      (answer === 'success' && operation.output !== undefined)
+    );
   });
 
 /** When the last fault ended; infinite if there was none, or if the run does not promise that anything works afterwards. */
@@ -61,13 +65,13 @@ function countKinds(
   const none = (): Counting => ({ ended: 0, succeeded: 0, afterFaults: 0, succeededAfterFaults: 0 });
   const kinds = new Map(listed.map((f) => [f, none()]));
   for (const operation of history) {
-    const { f, returnUs, status } = operation;
+    const { f, returnUs, answer } = operation;
     const counts = kinds.get(f) ?? none();
     const isSuccess = answerOf(operation) === 'success';
     const isAfterFaults = faultFreeUs < Number.POSITIVE_INFINITY && (returnUs ?? faultFreeUs) >= faultFreeUs;
     if (operation.return !== null) counts.ended += 1;
     if (isSuccess) counts.succeeded += 1;
-    else if (status !== undefined) counts.status = status;
+    else if (answer?.label !== undefined) counts.lastAnswer = answer.label;
     // A fault may still be why an operation fails that was called during it.
     if (isAfterFaults && (isSuccess || (operation.callUs ?? faultFreeUs) >= faultFreeUs))
       counts.afterFaults += 1;

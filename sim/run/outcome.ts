@@ -1,7 +1,7 @@
 /** The results of runs, as plain data. */
 
 import type { HostId, Sketch } from '../../protocols/host.ts';
-import type { Availability, ClientGap, History, Violation } from '../check/index.ts';
+import type { Availability, ClientGap, History, Omission, Violation } from '../check/index.ts';
 import type { Tape } from '../kernel/choices.ts';
 import type { ReadBackKind, Scenario } from '../scenario/scenario.ts';
 import type { ChosenSetting } from '../scenario/settings.ts';
@@ -50,6 +50,8 @@ export interface Outcome {
   readonly syncs?: number;
   /** With `model: self`: the number of serial runs that the verdict rests on, including those that were known already. */
   readonly serialRuns?: number;
+  /** With `model: self`: what the comparison with those runs has left out. Absent if the run has failed. */
+  readonly notCompared?: readonly Omission[];
   /** What checks have measured, by name. */
   readonly figures?: Readonly<Record<string, number>>;
   /** The numbers that servers exposed at the end, by name: the largest of all servers. */
@@ -91,15 +93,15 @@ export interface Exercised {
   readonly isIdle?: true;
 }
 
-/** The numbers of operations of one kind. An HTTP status of 400 or more is no success, even where it is an answer. */
+/** The numbers of operations of one kind. An operation that the system has turned down is no success, even if its type is `ok`. */
 export interface KindCounts {
   readonly ended: number;
   readonly succeeded: number;
   /** Those that had not ended when the last fault did. */
   readonly afterFaults: number;
   readonly succeededAfterFaults: number;
-  /** The last HTTP status that was no success. */
-  readonly status?: number;
+  /** The label of the last answer that was no success. */
+  readonly lastAnswer?: string;
 }
 
 /** How well clients were served in one run. */

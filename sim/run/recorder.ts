@@ -58,7 +58,11 @@ export class Recorder {
   session(host: Host<never>): Session {
     let process = this.#nextProcess();
     const session = this.#sessions++;
-    const record = (type: HistoryEvent['type'], { f, key, title }: Question, reply: Reply = {}): void => {
+    const record = (
+      type: HistoryEvent['type'],
+      { f, key, title, request }: Question,
+      reply: Reply = {},
+    ): void => {
       const event: Writable<HistoryEvent> = {
         process,
         client: host.id,
@@ -68,11 +72,11 @@ export class Recorder {
         atUs: this.#nowUs(),
       };
       if (title !== undefined && type === 'invoke') event.title = title;
+      if (request !== undefined && type === 'invoke') event.request = request;
       if (key !== undefined) event.key = key;
       if (reply.value !== undefined) event.value = reply.value;
       if (reply.ok !== undefined) event.ok = reply.ok;
-      if (typeof reply.status === 'number') event.status = reply.status;
-      if (reply.obstacle !== undefined) event.obstacle = reply.obstacle;
+      if (reply.answer?.kind !== undefined) event.answer = reply.answer;
       this.#events.push(event);
       this.#onEvent?.(host.id, event);
     };
@@ -96,12 +100,12 @@ export class Recorder {
         } catch (error) {
           if (isAbandoned) return neverSettles();
           this.#abandon.delete(host.id);
-          const { status, obstacle } = (error ?? {}) as Reply;
+          const { answer } = (error ?? {}) as Reply;
           if (isRefused(error)) {
-            record('fail', question, { status, obstacle });
+            record('fail', question, { answer });
             return undefined;
           }
-          record('info', question, { status, obstacle });
+          record('info', question, { answer });
           // The operation may still take effect, so the client continues with a new process id.
           process = this.#nextProcess();
           return undefined;

@@ -51,13 +51,14 @@ export async function comparedSerially(
   const asked = new Set<string>();
   const runSerially: RunSerially = async (calls, variant) => {
     const steps = stepsOf(calls, concurrent.finalReads, scenario, variant);
-    const serialSeed = variant === 'hurried' ? seed : variant;
-    const key = JSON.stringify([serialSeed, steps, faultFree]);
+    const isRenumbered = variant === 'renumbered';
+    const serialSeed = variant === 'hurried' ? seed : isRenumbered ? 'usual' : variant;
+    const key = JSON.stringify([serialSeed, isRenumbered, steps, faultFree]);
     asked.add(key);
     const known = cache.get(key);
     if (known !== undefined) return known;
     const answers: SerialAnswer[] = [];
-    const serial = await runWith(faultFree, serialSeed, serialDriver(steps, answers));
+    const serial = await runWith(faultFree, serialSeed, serialDriver(steps, answers, isRenumbered));
     if (serial.reasons.length > 0) throw new Unusable(serial);
     const all = steps.map((_, index): SerialAnswer => answers[index] ?? { type: 'info' });
     if (cache.size >= cachedMax) cache.delete(cache.keys().next().value!);
@@ -65,9 +66,9 @@ export async function comparedSerially(
     return all;
   };
   try {
-    const verdict = await serialEquivalence(concurrent, runSerially, ordersMax);
+    const { omissions, ...verdict } = await serialEquivalence(concurrent, runSerially, ordersMax);
     const measured = { ...outcome, serialRuns: asked.size };
-    if (verdict.verdict === 'passed') return measured;
+    if (verdict.verdict === 'passed') return { ...measured, notCompared: omissions };
     if (verdict.verdict === 'failed') return { ...measured, ...verdict, reasons: [] };
     const { reason: text, budget } = verdict;
     const reason = { type: 'check', check: serialEquivalenceCheck, text, ...(budget && { budget }) } as const;

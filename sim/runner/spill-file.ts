@@ -16,7 +16,13 @@ const inFile: ReadonlySet<string> = new Set<keyof Outcome>([
   'observed',
 ]);
 /** What is often the same in many runs. */
-const shared: ReadonlySet<string> = new Set<keyof Outcome>(['violations', 'reasons', 'faults', 'sometimes']);
+const shared: ReadonlySet<string> = new Set<keyof Outcome>([
+  'violations',
+  'reasons',
+  'faults',
+  'sometimes',
+  'notCompared',
+]);
 const sharedMax = 10_000;
 
 const blockLength = 64;

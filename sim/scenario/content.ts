@@ -97,6 +97,8 @@ export interface SerialSupport<Client = unknown> {
   readonly consistency: Consistency;
   /** The default checks that still apply, although there are only a few operations and none in the recovery phase. */
   readonly checks: readonly string[];
+  /** The parts of answers that operations do not contain, and that are therefore never compared. */
+  readonly unrecorded?: readonly string[];
   /** The program of each client. It must wait for its next round each time before it acts. */
   program(context: WorkloadContext<Client>, nextRound: (host: Host<never>) => Promise<Round>): AnyProgram;
   traitsOf(context: WorkloadContext<Client>, operation: Operation): OperationTraits;

@@ -1,7 +1,9 @@
 /** The keys of `workload` that belong to `model: self`. */
+
 import { z } from 'zod';
 import type { Consistency } from '../check/index.ts';
-import { nameOf, text, whole } from './values.ts';
+import { jsonPath } from './json-path.ts';
+import { nameOf, whole } from './values.ts';
 
 /** The value of `model` that compares the system with itself, given the same operations one at a time. */
 export const selfModel = 'self';
@@ -24,10 +26,10 @@ export const serialKeys = {
       'With `model: self`: what is compared. `strict`: every answer. `relaxed`: neither reads that overlap a write, nor the order of lists. `eventual`: only the final state. Default: `relaxed` for HTTP, otherwise `strict`.',
     ),
   ignore: z
-    .array(text(1_000))
+    .array(jsonPath)
     .optional()
     .describe(
-      'With `model: self`: fields of answers that are not compared, by the end of their path: `[views, author.rank]`. A path begins with the name of the operation.',
+      'With `model: self`: the parts of answers that are not compared, as JSONPaths: `[views, author.rank, $.meta]`. A path without `$` may begin anywhere in an answer, or with the name of the operation.',
     ),
 };
 

@@ -1,4 +1,5 @@
 /** How workloads record what their clients do. */
+import type { Answer } from '../check/index.ts';
 
 /** An operation that a client asks for. */
 export interface Question {
@@ -10,6 +11,8 @@ export interface Question {
   readonly value?: unknown;
   /** What reports show in place of all that: `POST /bookings {"seat":"1A"}`. */
   readonly title?: string;
+  /** The fields by which the log of a server names the operation. */
+  readonly request?: Readonly<Record<string, string>>;
   /** It repeats an operation whose answer never arrived, so its client must not learn anything from the answer. */
   readonly isUnanswered?: boolean;
   /** It shows what the system does when nothing goes wrong, so its client must not provoke anything, such as by hanging up early. */
@@ -20,10 +23,8 @@ export interface Question {
 export interface Reply {
   readonly value?: unknown;
   readonly ok?: boolean;
-  /** Of an HTTP request: the status of the response. From 400 on, the operation does not count as a success. */
-  readonly status?: number;
-  /** See `Operation.obstacle`. */
-  readonly obstacle?: 'connection' | 'quota';
+  /** What the answer means, if that is more than a success: the system may have answered by turning the operation down. */
+  readonly answer?: Answer;
 }
 
 /**
@@ -39,7 +40,8 @@ export interface Reply {
 export interface Session {
   /**
    * Performs an operation and records it: `ok` with the reply, `fail` if it was refused, `info` (outcome unknown) for any
-   * other error. The `status` and `obstacle` of an error are recorded like those of a reply. Never rejects. Resolves with undefined unless the operation was ok, and not at all if the client is killed.
+   * other error. The `answer` of an error is recorded like that of a reply. Never rejects.
+   * Resolves with undefined unless the operation was ok, and not at all if the client is killed.
    */
   operate(question: Question, run: () => Promise<Reply>): Promise<Reply | undefined>;
 }

@@ -100,13 +100,13 @@ export type SweepReason =
     }
   /** In no run was anything requested, sent or asserted. */
   | { readonly type: 'nothing-happened' }
-  /** No operation with this function succeeded in any run, or none after the faults. `status` is that of one of them. */
+  /** No operation with this function succeeded in any run, or none after the faults. `lastAnswer` is the label of what one of them got. */
   | {
       readonly type: 'never-succeeded';
       readonly f: string;
       readonly attempts: number;
       readonly isAfterFaults: boolean;
-      readonly status?: number;
+      readonly lastAnswer?: string;
     }
   /** The workload writes, but no answer in any run showed what it had written. */
   | { readonly type: 'never-read' }

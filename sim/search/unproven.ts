@@ -24,21 +24,21 @@ export function unproven(scenario: Scenario, outcomes: readonly Outcome[]): Swee
   return readsBack.has(false) && !readsBack.has(true) ? [{ type: 'never-read' }] : [];
 }
 
-const sum = (one: KindCounts, other: KindCounts | undefined): KindCounts =>
+const sum = (added: KindCounts, other: KindCounts | undefined): KindCounts =>
   other === undefined
-    ? one
+    ? added
     : {
         ...other,
-        ...one,
-        ended: one.ended + other.ended,
-        succeeded: one.succeeded + other.succeeded,
-        afterFaults: one.afterFaults + other.afterFaults,
-        succeededAfterFaults: one.succeededAfterFaults + other.succeededAfterFaults,
+        ...added,
+        ended: added.ended + other.ended,
+        succeeded: added.succeeded + other.succeeded,
+        afterFaults: added.afterFaults + other.afterFaults,
+        succeededAfterFaults: added.succeededAfterFaults + other.succeededAfterFaults,
       };
 
 function withoutSuccess(f: string, counts: KindCounts): SweepReason[] {
-  const { ended, succeeded, afterFaults, succeededAfterFaults, status } = counts;
-  const reason = { type: 'never-succeeded', f, ...(status !== undefined && { status }) } as const;
+  const { ended, succeeded, afterFaults, succeededAfterFaults, lastAnswer } = counts;
+  const reason = { type: 'never-succeeded', f, ...(lastAnswer !== undefined && { lastAnswer }) } as const;
   if (succeeded === 0) return [{ ...reason, attempts: ended, isAfterFaults: false }];
   // A workload may stop asking for one kind, such as writes.
   if (afterFaults === 0 || succeededAfterFaults > 0) return [];

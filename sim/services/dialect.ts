@@ -22,6 +22,8 @@ export interface Dialect {
   client(spec: ServiceSpec, send: (bytes: Uint8Array) => void): Client;
   /** Follows a connection from its first byte on. */
   decoder(report: (statement: Statement) => void): Decoder;
+  /** A statement that makes each sequence skip this many numbers. Absent if the service has no sequences. */
+  advanceSequences?(count: number): string;
   /** Everything that the service stores, as plain data that is equal for equal contents. */
   contents(query: (text: string, parameters?: readonly unknown[]) => unknown): Record<string, unknown>;
 }

@@ -27,6 +27,10 @@ export interface Service {
    * @throws Error as `queryNow`
    */
   contents(): Record<string, unknown>;
+  /** Whether it is a kind of database that hands out ids from sequences. */
+  readonly hasSequences: boolean;
+  /** Makes each sequence skip this many numbers. Does nothing if the server has none or refuses, as a replica does. */
+  advanceSequences(count: number): Promise<void>;
   /** The program of the machine has ended. */
   ended(): void;
   /** @returns how many unsynced changes were lost */

@@ -13,7 +13,7 @@ const nemesis: NemesisSpec = {
   down: 'none',
 };
 
-const fingerprintOf = async (seed: string, own: { readonly nemesis?: NemesisSpec } = { nemesis, machines }) =>
+const fingerprintOf = async (seed: string, own: { readonly nemesis?: NemesisSpec } = { nemesis }) =>
   (await runOf({ seed, change: (scenario) => ({ ...scenario, ...own }) })).fingerprint;
 
 describe('a seed with a strategy', () => {

@@ -18,7 +18,7 @@ export const verbOf = (f: string): string => (Object.hasOwn(verbs, f) ? verbs[f]
 
 /** `write x = 1 …`, `read x → 1`. */
 export function operationText({ operation, hasEnded }: NonNullable<MachineNow['operation']>) {
-  const { f, key, value, type, output, status } = operation;
+  const { f, key, value, type, output, answer } = operation;
   const argument =
     value === undefined || typeof value === 'object'
       ? ''
@@ -26,7 +26,7 @@ export function operationText({ operation, hasEnded }: NonNullable<MachineNow['o
   const what = `${verbOf(f)}${key === undefined ? '' : ` ${short(key, 12)}`}${argument}`;
   if (!hasEnded) return { text: `${what} …`, tone: 'asking' };
   if (type !== 'ok')
-    return { text: `${what}: ${status ?? (type === 'fail' ? 'failed' : 'no answer')}`, tone: 'bad' };
+    return { text: `${what}: ${answer?.label ?? (type === 'fail' ? 'failed' : 'no answer')}`, tone: 'bad' };
   const isPlain = output === undefined || f === 'acquire';
   return { text: isPlain ? `${what} ✓` : `${what} → ${short(output ?? 'nothing', 12)}`, tone: 'good' };
 }

@@ -1,5 +1,5 @@
 /** Liveness of a service: whether it keeps failing or refusing requests although the faults are over. */
-import { type Answer, answerOf } from '../answers.ts';
+import { type AnswerKind, answerOf } from '../answers.ts';
 import { groupBy } from '../collections.ts';
 import type { History, Operation } from '../history.ts';
 import { counted, showUs } from '../plain.ts';
@@ -17,13 +17,13 @@ export interface ServingTimes {
 
 /** Fewer failures may be a coincidence. */
 const failuresMin = 3;
-/** It takes this many successes before the faults to tell that a 404 is not normal. */
+/** It takes this many successes before the faults to tell that a missing thing is not normal. */
 const foundMin = 10;
 
 /**
  * Judges the requests that were sent from `dueUs` on, for each kind and key by itself. It is a violation if
  * - a tenth of them get a server error or lose their connection, or most find the service unavailable;
- * - none succeeds although some did before, and they get no answer, 429, or a client error that came only with the faults.
+ * - none succeeds although some did before, and they get no answer, find the service busy, or meet a rejection that came only with the faults.
  *
  * A request that never worked is no violation, since the mistake may be in the scenario: a sweep is inconclusive then. Nor is one
  * that the service declines because of its data, such as a booking when everything is sold out.
@@ -56,29 +56,25 @@ function byLastRequest(ended: History, { recoveryUs }: ServingTimes): Verdict {
     : inconclusive('no request ended late in the recovery phase, so nothing shows whether there is progress');
 }
 
-const having = (operations: History, ...answers: readonly Answer[]): Operation[] =>
+const having = (operations: History, ...answers: readonly AnswerKind[]): Operation[] =>
   operations.filter((operation) => answers.includes(answerOf(operation)));
 
 /** @param all the requests of the whole run from which `due` are taken, and `kind` those for all keys */
 function lastingFailures(due: History, all: History, kind: History, firstFaultUs: number): Operation[] {
-  const errors = having(due, 'error');
+  const errors = having(due, 'error', 'disconnected');
   if (errors.length > 0 && errors.length * 10 >= due.length) return errors;
-  const unserved = having(due, 'error', 'unavailable');
+  const unserved = having(due, 'error', 'disconnected', 'unavailable');
   if (unserved.length * 2 > due.length) return unserved;
   if (having(all, 'success').length === 0) return [];
   const before = kind.filter(({ returnUs }) => returnUs! < firstFaultUs);
-  const abnormal: Answer[] = ['error', 'unavailable', 'none'];
-  if (having(before, 'rejected').length === 0) abnormal.push('rejected');
+  const abnormal: AnswerKind[] = ['error', 'disconnected', 'unavailable', 'none'];
+  const rejections = ['rejected', 'failed', 'busy'] as const;
+  if (having(before, ...rejections).length === 0) abnormal.push(...rejections);
   if (having(before, 'missing').length === 0 && before.length >= foundMin) abnormal.push('missing');
-  // Under a strict rate limit, the few requests for one key may all be turned away by chance.
-  const isFailure = (operation: Operation) =>
-    abnormal.includes(answerOf(operation)) || (all === kind && isBusy(operation));
-  return due.every(isFailure) ? [...due] : [];
+  // "Try again soon" is normal now and then, but not for ever. The few requests for a single key may all meet it by chance.
+  if (all === kind) abnormal.push('busy');
+  return having(due, ...abnormal).length === due.length ? [...due] : [];
 }
-
-/** "Try again soon" may be a normal answer now and then, but not for ever. A quota that is used up is `declined`. */
-const isBusy = (operation: Operation): boolean =>
-  operation.status === 429 && answerOf(operation) === 'rejected';
 
 function violationOf(failures: History, due: History, isOneKey: boolean, times: ServingTimes): Verdict {
   const { from, to } = times.recoveryUs;
@@ -87,7 +83,7 @@ function violationOf(failures: History, due: History, isOneKey: boolean, times: 
   return failed({ check: 'progress', message, about, atUs: to });
 }
 
-/** `12 of 14 put requests for key "a" since 13s failed (status 423)`. */
+/** `12 of 14 put requests for key "a" since 13s failed (answer 423)`. */
 function howMany(failures: History, due: History, isOneKey: boolean, { dueUs }: ServingTimes): string {
   const { f, key } = failures[0]!;
   const requests = counted(due.length, `${f} request`) + (isOneKey ? ` for key ${JSON.stringify(key)}` : '');
@@ -95,8 +91,8 @@ function howMany(failures: History, due: History, isOneKey: boolean, { dueUs }: 
   return `${failures.length} of ${requests} since ${showUs(dueUs)} failed (${[...ways].join(', ')})`;
 }
 
-function wayOf({ status, type, obstacle }: Operation): string {
-  if (status !== undefined) return `status ${status}`;
-  if (obstacle === 'connection') return type === 'fail' ? 'connection refused' : 'connection broken';
+function wayOf({ answer, type }: Operation): string {
+  if (answer?.label !== undefined) return `answer ${answer.label}`;
+  if (answer?.kind === 'disconnected') return type === 'fail' ? 'connection refused' : 'connection broken';
   return type === 'fail' ? 'refused' : 'no answer';
 }

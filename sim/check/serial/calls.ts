@@ -1,6 +1,8 @@
 /** What a serial run must have in common with each operation of a concurrent one. */
+import { isThrottled } from '../answers.ts';
 import type { FaultPeriod } from '../availability.ts';
 import type { Operation } from '../history.ts';
+import type { Omission } from './omissions.ts';
 import type { Interval } from './orders.ts';
 
 /** What only the workload knows about an operation. */
@@ -34,18 +36,15 @@ export interface Obligation extends Interval {
   readonly source: Call;
   /** What a serial run must answer if it contains the operation: the same, any success, or anything. */
   readonly demands: 'answer' | 'success' | 'nothing';
+  /** Why its answer is not compared, if less than that is demanded or an order leaves it out. */
+  readonly waiver?: Omission['reason'];
   /** A read without a demand, which matters only if it changes something after all. */
   readonly isIdle: boolean;
 }
 
-export const isRefusal = ({ status = 0, output }: Pick<Operation, 'status' | 'output'>): boolean =>
-  status >= 400 || (status === 0 ? output === false : hasErrors(output));
-
-/** GraphQL reports errors with the status 200, next to `data` that is missing or null. */
-function hasErrors(output: unknown): boolean {
-  const { errors, data } = (output ?? {}) as { readonly errors?: unknown; readonly data?: object };
-  return Array.isArray(errors) && errors.length > 0 && Object.values(data ?? {}).every((one) => one === null);
-}
+/** Whether the system has turned an operation down. Without a classification, that is a condition which did not hold. */
+export const isRefusal = ({ answer, output }: Pick<Operation, 'answer' | 'output'>): boolean =>
+  answer === undefined ? output === false : answer.kind !== 'success';
 
 const isUnknown = ({ operation, wasRepeated = false }: Call): boolean =>
   operation.type === 'info' || (wasRepeated && isRefusal(operation));
@@ -53,32 +52,37 @@ const isUnknown = ({ operation, wasRepeated = false }: Call): boolean =>
 const endOf = (call: Call): number => (isUnknown(call) ? Number.POSITIVE_INFINITY : call.operation.return!);
 
 /** Whether two operations may have been under way at the same time. */
-export const overlaps = (one: Call, other: Call): boolean =>
-  one !== other && one.operation.call <= endOf(other) && other.operation.call <= endOf(one);
-
-/** Too Many Requests: the answer depends on time, and promises that nothing was done. */
-const rateLimited = 429;
+export const overlaps = (left: Call, right: Call): boolean =>
+  left !== right && left.operation.call <= endOf(right) && right.operation.call <= endOf(left);
 
 export function obligationsOf(all: readonly Call[], { consistency, faults }: Circumstances): Obligation[] {
-  const calls = all.filter(({ operation }) => operation.type !== 'fail' && operation.status !== rateLimited);
+  const calls = all.filter(({ operation }) => operation.type !== 'fail' && !isThrottled(operation));
   const writes = calls.filter(({ isRead }) => !isRead);
   return calls.map((source): Obligation => {
     const { operation, isRead, isUsed = false, wasRepeated = false } = source;
     const { callUs = 0 } = operation;
     const returnUs = operation.returnUs ?? Number.POSITIVE_INFINITY;
-    const own = { source, call: operation.call, end: endOf(source), isOptional: false, isIdle: false };
+    const usual = { source, call: operation.call, end: endOf(source), isOptional: false, isIdle: false };
     const isContended = writes.some((write) => overlaps(source, write));
     // Services report the failure of a database in many ways, also some time after it has ended.
     const mayBeError = isRefusal(operation) && faults.some(({ fromUs }) => fromUs <= returnUs);
     if (isRead) {
       const mayDiffer = consistency === 'eventual' || (consistency === 'relaxed' && isContended);
-      if (!isUnknown(source) && !mayDiffer && !mayBeError) return { ...own, demands: 'answer' };
-      return { ...own, demands: 'nothing', isOptional: !isUsed, isIdle: !isUsed };
+      if (!isUnknown(source) && !mayDiffer && !mayBeError) return { ...usual, demands: 'answer' };
+      const waiver = !mayDiffer ? 'refusal' : consistency === 'eventual' ? 'eventual' : 'overlap';
+      return { ...usual, demands: 'nothing', waiver, isOptional: !isUsed, isIdle: !isUsed };
     }
-    if (isUnknown(source)) return { ...own, demands: 'nothing', isOptional: true };
-    if (consistency === 'eventual') return { ...own, demands: 'nothing', isOptional: isRefusal(operation) };
-    if (!isRefusal(operation)) return { ...own, demands: wasRepeated ? 'success' : 'answer' };
+    if (isUnknown(source)) return { ...usual, demands: 'nothing', waiver: 'retry', isOptional: true };
+    if (consistency === 'eventual')
+      return { ...usual, demands: 'nothing', waiver: 'eventual', isOptional: isRefusal(operation) };
+    if (!isRefusal(operation))
+      return { ...usual, demands: wasRepeated ? 'success' : 'answer', waiver: 'retry' };
     const isDisturbed = faults.some(({ fromUs, toUs }) => fromUs <= returnUs && callUs <= toUs);
-    return { ...own, demands: isDisturbed ? 'nothing' : 'answer', isOptional: isContended || mayBeError };
+    return {
+      ...usual,
+      demands: isDisturbed ? 'nothing' : 'answer',
+      waiver: 'refusal',
+      isOptional: isContended || mayBeError,
+    };
   });
 }

@@ -1,44 +1,54 @@
 /** Compares the answers of one run with those of another, up to a renaming of ids. */
 import type { Operation } from '../history.ts';
+import { areIds, type FieldPath, type Fields, isMap, keyOf, leavesOf } from './fields.ts';
+import type { Omission } from './omissions.ts';
 import {
   areAdjacentDates,
   datesIn,
+  hasTime,
   isEpochTime,
-  isIdName,
-  isUuid,
+  isRandomWord,
+  numberedOf,
   withoutDates,
   withoutVolatileParts,
-} from './volatile.ts';
+} from './shapes.ts';
 
 /** How an operation ended. */
-export type Answer = Pick<Operation, 'type' | 'status' | 'output'>;
+export type SerialAnswer = Pick<Operation, 'type' | 'answer' | 'output' | 'title'>;
 
-/** The name of an operation, followed by the fields that lead to a part of its output. `*` is any element of a list. */
-export type FieldPath = readonly string[];
+/**
+ * What serial runs have shown a field to be. A field without a role is data, unless its values look like times or random words.
+ * - `sequence`: an id from a sequence, which may skip numbers but not repeat one.
+ * - `reference`: it repeats the id that another field has handed out.
+ * - `random`: an id that is drawn anew in each run.
+ * - `unstable`: it differs between serial runs in some other way, and cannot be compared.
+ */
+export type Role = 'sequence' | 'reference' | 'random' | 'unstable';
 
 /** One place in which two answers differ. */
 export interface Mismatch {
-  /** `outcome`: the answers have different types or statuses. `length`: two lists, whose surplus elements are given. */
-  readonly kind: 'outcome' | 'length' | 'value';
+  /**
+   * - `outcome`: the answers have different types or labels.
+   * - `length`: two lists have these numbers of elements.
+   * - `distinct`: the ids in two lists have these numbers of different values.
+   */
+  readonly kind: 'outcome' | 'length' | 'distinct' | 'value';
   readonly path: FieldPath;
   readonly observed: unknown;
   readonly serial: unknown;
-  readonly surplus?: readonly unknown[];
+}
+
+/** A mismatch, which does not count if it has an excuse. */
+interface Difference extends Mismatch {
+  readonly excuse?: Omission['reason'];
 }
 
 export interface ComparisonRules {
-  isIgnored(path: FieldPath): boolean;
+  roleOf(path: FieldPath): Role | undefined;
   /** Whether the order of lists counts. Services sort by timestamps and ids, which are not assigned in the order of commits. */
   readonly isOrdered: boolean;
   /** Texts that clients have chosen. They are data, even if they look like ids or times. */
   readonly given: ReadonlySet<string>;
-}
-
-/** Whether a path ends like a pattern such as `updatedAt`, `items.*.position` or `list.total`. */
-export function matchesPattern(path: FieldPath, pattern: string): boolean {
-  const isName = (step: string) => !['', '$', '*'].includes(step);
-  const wanted = pattern.split(/[.[\]]/).filter(isName);
-  return wanted.length > 0 && path.filter(isName).slice(-wanted.length).join('.') === wanted.join('.');
 }
 
 /** A one-to-one correspondence between the ids of two runs. */
@@ -61,26 +71,28 @@ class Renaming {
 
 interface Place {
   readonly path: FieldPath;
-  /** Inside a list, similar elements may be paired wrongly, so nothing is learned about ids for later. */
+  /** Inside a list, similar elements may be paired wrongly, so their ids are not held to that pairing later. */
   readonly isInList: boolean;
-  /** The renamed ids of the enclosing objects, as `observed serial`. */
+  /** The ids of the enclosing maps; see `pairOf`. */
   readonly pairs: readonly string[];
 }
 
-const isMap = (value: unknown): value is Readonly<Record<string, unknown>> =>
-  typeof value === 'object' && value !== null && !Array.isArray(value);
+/** Two ids that correspond, by their numbers if they have any. */
+const pairOf = (observed: unknown, serial: unknown): string =>
+  [observed, serial].map((id) => numberedOf(id)?.number ?? id).join(' ');
 
-const fieldOf = (path: FieldPath): string => path.findLast((step) => step !== '*') ?? '';
-
-const isGeneratedKey = (key: string): boolean => /^\d+$/.test(key) || withoutVolatileParts(key) !== key;
+const mismatchesIn = (differences: readonly Difference[]): Mismatch[] =>
+  differences.filter(({ excuse }) => excuse === undefined);
 
 /** Takes the answers of two runs in the order of one of them, and remembers which ids correspond. */
 export class Comparison {
+  /** The differences that have not counted so far. */
+  readonly omissions: Omission[] = [];
   readonly #rules: ComparisonRules;
   readonly #givenDates: ReadonlySet<string>;
-  /** UUIDs have one renaming. Other ids have one for each field, because tables use the same numbers. */
+  /** Random ids have one renaming. Sequences have one for each field, because tables use the same numbers. */
   readonly #renamings = new Map<string, Renaming>();
-  /** All ids that correspond, as `observed serial`. They also occur in links and messages. */
+  /** All ids that correspond. They also occur in other fields, and in links and messages. */
   readonly #pairs = new Set<string>();
 
   constructor(rules: ComparisonRules) {
@@ -89,93 +101,142 @@ export class Comparison {
   }
 
   /** @param f the name of the operation */
-  answers(f: string, observed: Answer, serial: Answer): Mismatch[] {
-    if (observed.type !== serial.type || observed.status !== serial.status) {
+  answers(f: string, observed: SerialAnswer, serial: SerialAnswer): Mismatch[] {
+    if (observed.type !== serial.type || observed.answer?.label !== serial.answer?.label)
       return [{ kind: 'outcome', path: [f], observed, serial }];
-    }
-    return this.#values(observed.output, serial.output, { path: [f], isInList: false, pairs: [] });
+    const differences = this.#values(observed.output, serial.output, {
+      path: [f],
+      isInList: false,
+      pairs: [],
+    });
+    const renamed = differences.filter(({ excuse }) => excuse === 'id');
+    for (const id of renamed) this.#pairs.add(pairOf(id.observed, id.serial));
+    this.omissions.push(
+      ...differences.flatMap(({ excuse: reason, path }) => (reason ? [{ reason, path }] : [])),
+    );
+    const mismatches = mismatchesIn(differences);
+    return mismatches.length > 0 ? mismatches : this.#repeatedIds(f, observed, serial, renamed);
   }
 
-  #values(observed: unknown, serial: unknown, place: Place): Mismatch[] {
+  /** A list must not have an id twice where the other list has two ids. */
+  #repeatedIds(
+    f: string,
+    observed: SerialAnswer,
+    serial: SerialAnswer,
+    renamed: readonly Difference[],
+  ): Mismatch[] {
+    if (renamed.length === 0) return [];
+    const leaves = [observed, serial].map(({ output }) => leavesOf(output, [f], this.#rules.given));
+    return [...new Map(renamed.map(({ path }) => [keyOf(path), path]))].flatMap(([key, path]): Mismatch[] => {
+      const [left, right] = leaves.map(
+        (all) => new Set(all.filter((leaf) => keyOf(leaf.path) === key).map(({ value }) => value)).size,
+      );
+      return left === right ? [] : [{ kind: 'distinct', path, observed: left, serial: right }];
+    });
+  }
+
+  #values(observed: unknown, serial: unknown, place: Place): Difference[] {
     const { path } = place;
-    if (this.#rules.isIgnored(path)) return [];
+    const difference = { kind: 'value', path, observed, serial } as const;
+    const role = this.#rules.roleOf(path);
+    if (role === 'unstable') return [{ excuse: role, ...difference }];
     if (Array.isArray(observed) && Array.isArray(serial)) return this.#lists(observed, serial, place);
     if (isMap(observed) && isMap(serial)) return this.#maps(observed, serial, place);
-    return this.#isSameLeaf(observed, serial, place) ? [] : [{ kind: 'value', path, observed, serial }];
+    const verdict = this.#leaves(observed, serial, role, place);
+    if (verdict === undefined) return [difference];
+    return observed === serial ? [] : [{ excuse: verdict, ...difference }];
   }
 
-  #maps(
-    observed: Readonly<Record<string, unknown>>,
-    serial: Readonly<Record<string, unknown>>,
-    place: Place,
-  ): Mismatch[] {
+  #maps(observed: Fields, serial: Fields, place: Place): Difference[] {
     const keys = [...new Set([...Object.keys(observed), ...Object.keys(serial)])];
-    const isById = (key: string) => isGeneratedKey(key) && !this.#rules.given.has(key);
-    if (keys.length > 0 && keys.every(isById)) {
+    if (areIds(keys, this.#rules.given))
       return this.#lists(Object.values(observed), Object.values(serial), place);
-    }
-    const own = keys.filter(isIdName).map((key) => `${observed[key]} ${serial[key]}`);
-    const pairs = [...place.pairs, ...own];
+    const ids = keys.filter((key) => this.#rules.roleOf([...place.path, key]) === 'sequence');
+    const pairs = [...place.pairs, ...ids.map((key) => pairOf(observed[key], serial[key]))];
     return keys.flatMap((key) =>
       this.#values(observed[key], serial[key], { ...place, path: [...place.path, key], pairs }),
     );
   }
 
-  #lists(observed: readonly unknown[], serial: readonly unknown[], outer: Place): Mismatch[] {
+  #lists(observed: readonly unknown[], serial: readonly unknown[], outer: Place): Difference[] {
     const place = { ...outer, path: [...outer.path, '*'], isInList: true };
-    const compare = (one: unknown, other: unknown) => this.#values(one, other, place);
-    const [left, right] = this.#rules.isOrdered ? [observed, serial] : unpaired(observed, serial, compare);
-    if (left.length !== right.length) {
-      const surplus = left.length > right.length ? left : right;
-      const lengths = { observed: observed.length, serial: serial.length };
-      const mismatch: Mismatch = { kind: 'length', path: outer.path, ...lengths, surplus };
-      // One for each element, so that a search can tell when it comes closer.
-      return Array.from({ length: Math.max(left.length, right.length) }, () => mismatch);
-    }
-    if (this.#rules.isOrdered) return left.flatMap((one, index) => compare(one, right[index]));
+    const compare = (left: unknown, right: unknown) => this.#values(left, right, place);
+    const whole = {
+      kind: 'length',
+      path: outer.path,
+      observed: observed.length,
+      serial: serial.length,
+    } as const;
+    const isSameLength = observed.length === serial.length;
+    const inOrder = isSameLength ? observed.flatMap((element, index) => compare(element, serial[index])) : [];
+    if (isSameLength && (this.#rules.isOrdered || mismatchesIn(inOrder).length === 0)) return inOrder;
+    const { excused, left, right } = this.#rules.isOrdered
+      ? { excused: [], left: observed, right: serial }
+      : paired(observed, serial, compare);
+    // One mismatch for each element without a partner, so that a search can tell when it comes closer.
+    if (!isSameLength) return Array.from({ length: Math.max(left.length, right.length) }, () => whole);
     const free = [...right];
-    return left.flatMap((one) => {
-      const all = free.map((other) => compare(one, other));
-      const fewest = all.reduce((best, own) => (own.length < best.length ? own : best));
+    const closest = left.flatMap((element) => {
+      const all = free.map((other) => compare(element, other));
+      const fewest = all.reduce((best, next) =>
+        mismatchesIn(next).length < mismatchesIn(best).length ? next : best,
+      );
       free.splice(all.indexOf(fewest), 1);
       return fewest;
     });
+    return [...closest, ...excused, { excuse: 'order', ...whole }];
   }
 
-  #isSameLeaf(observed: unknown, serial: unknown, place: Place): boolean {
+  /** Undefined if two values do not correspond. Otherwise the reason why they do, in case that they are not equal. */
+  #leaves(
+    observed: unknown,
+    serial: unknown,
+    role: Role | undefined,
+    place: Place,
+  ): Omission['reason'] | undefined {
+    const exactly = observed === serial ? 'id' : undefined;
     const isScalar = typeof observed === 'string' || typeof observed === 'number';
-    if (!isScalar || typeof observed !== typeof serial) return observed === serial;
-    const [one, other] = [String(observed), String(serial)];
+    if (!isScalar || typeof observed !== typeof serial) return exactly;
+    const [left, right] = [String(observed), String(serial)];
     const { given } = this.#rules;
-    const isNumber = /^\d+$/.test(one) && /^\d+$/.test(other);
-    if (!isNumber && (given.has(one) || given.has(other))) return one === other;
-    if (isUuid(one) && isUuid(other)) return this.#renames('uuid', one, other, place);
-    const isGenerated = [one, other].every((text) => /\d/.test(text) || text.length >= 16);
-    if (isGenerated && isIdName(fieldOf(place.path))) {
-      return this.#renames(place.path.join('.'), one, other, place);
+    const isNumber = typeof observed === 'number' || (/^\d+$/.test(left) && /^\d+$/.test(right));
+    if (!isNumber && (given.has(left) || given.has(right))) return exactly;
+    if (role === 'random' || (isRandomWord(left) && isRandomWord(right)))
+      return this.#renames('random', left, right, place) ? 'id' : undefined;
+    const [id, otherId] = role === undefined ? [] : [numberedOf(observed), numberedOf(serial)];
+    if (id !== undefined && otherId !== undefined && this.#isSameText(id.rest, otherId.rest, place)) {
+      if (role === 'sequence') return this.#renames(keyOf(place.path), left, right, place) ? 'id' : undefined;
+      if (this.#isRenamed(id.number, otherId.number, place)) return 'id';
     }
-    if (one === other) return true;
-    if (typeof observed === 'number') return isEpochTime(observed) && isEpochTime(serial as number);
-    return !isNumber ? this.#isSameText(one, other, place) : [one, other].map(Number).every(isEpochTime);
+    if (left === right) return exactly;
+    if (isNumber) return isEpochTime(Number(left)) && isEpochTime(Number(right)) ? 'time' : undefined;
+    if (!this.#isSameText(left, right, place)) return undefined;
+    return hasTime(left) ? 'time' : withoutVolatileParts(left) === left ? 'id' : 'token';
   }
 
-  #isSameText(observed: string, serial: string, { pairs }: Place): boolean {
+  /** Whether two texts differ only in times, tokens, and ids that are known to correspond. */
+  #isSameText(observed: string, serial: string, place: Place): boolean {
     const [dates, otherDates] = [datesIn(observed), datesIn(serial)];
-    const isSameDay = (one: string, other = '') =>
-      one === other ||
-      (areAdjacentDates(one, other) && !this.#givenDates.has(one) && !this.#givenDates.has(other));
-    if (!dates.every((one, index) => isSameDay(one, otherDates[index]))) return false;
-    const [parts, others] = [observed, serial].map((text) =>
+    const isSameDay = (date: string, other = '') =>
+      date === other ||
+      (areAdjacentDates(date, other) && !this.#givenDates.has(date) && !this.#givenDates.has(other));
+    if (!dates.every((date, index) => isSameDay(date, otherDates[index]))) return false;
+    const [parts = [], others = []] = [observed, serial].map((text) =>
       withoutDates(withoutVolatileParts(text)).split(/(\d+)/),
     );
-    const isRenamed = (one: string, other: string) =>
-      [`${one} ${other}`, `${Number(one)} ${Number(other)}`].some(
-        (pair) => this.#pairs.has(pair) || pairs.includes(pair),
-      );
     return (
-      parts!.length === others!.length &&
-      parts!.every((part, index) => part === others![index] || isRenamed(part, others![index]!))
+      parts.length === others.length &&
+      parts.every(
+        (part, index) =>
+          part === others[index] ||
+          (index % 2 === 1 && this.#isRenamed(Number(part), Number(others[index]), place)),
+      )
     );
+  }
+
+  #isRenamed(observed: number, serial: number, { pairs }: Place): boolean {
+    const pair = pairOf(observed, serial);
+    return this.#pairs.has(pair) || pairs.includes(pair);
   }
 
   #renames(name: string, observed: string, serial: string, { isInList }: Place): boolean {
@@ -184,22 +245,23 @@ export class Comparison {
     if (isInList) return true;
     renaming.add(observed, serial);
     this.#renamings.set(name, renaming);
-    this.#pairs.add(`${observed} ${serial}`);
+    this.#pairs.add(pairOf(observed, serial));
     return true;
   }
 }
 
-/** The elements of two lists that remain when equal ones are paired. */
-function unpaired(
+/** Pairs the elements of two lists that correspond. Returns their differences, and the elements that remain on each side. */
+function paired(
   observed: readonly unknown[],
   serial: readonly unknown[],
-  compare: (one: unknown, other: unknown) => readonly Mismatch[],
-): [unknown[], unknown[]] {
-  const free = [...serial];
-  const left = observed.filter((one) => {
-    const partner = free.findIndex((other) => compare(one, other).length === 0);
-    if (partner >= 0) free.splice(partner, 1);
+  compare: (left: unknown, right: unknown) => Difference[],
+) {
+  const right = [...serial];
+  const excused: Difference[] = [];
+  const left = observed.filter((element) => {
+    const partner = right.findIndex((other) => mismatchesIn(compare(element, other)).length === 0);
+    if (partner >= 0) excused.push(...compare(element, right.splice(partner, 1)[0]));
     return partner < 0;
   });
-  return [left, free];
+  return { excused, left, right };
 }

@@ -2,22 +2,26 @@
 import type { SerialEvidence, SerialRow } from '../evidence.ts';
 import { shownByOperations, type Violation } from '../verdict.ts';
 import { type Call, type Obligation, overlaps } from './calls.ts';
-import type { Answer, FieldPath, Mismatch } from './comparison.ts';
+import type { Mismatch, SerialAnswer } from './comparison.ts';
+import type { FieldPath } from './fields.ts';
+import type { Omission } from './omissions.ts';
 import type { Attempt, Fit } from './orders.ts';
 
 export const serialEquivalenceCheck = 'serial-equivalence';
 
 export interface SerialFit extends Fit {
   /** To the operations of the order, and then to the final reads. */
-  readonly answers: readonly Answer[];
+  readonly answers: readonly SerialAnswer[];
   /** The first answer that differs. */
   readonly wrong: Wrong | undefined;
+  /** The differences that did not count. */
+  readonly omissions: readonly Omission[];
 }
 
 interface Wrong {
   readonly at: number;
   readonly call: Call;
-  readonly answer: Answer;
+  readonly answer: SerialAnswer;
   readonly mismatches: readonly Mismatch[];
 }
 
@@ -45,7 +49,7 @@ export function violationOf(
     const place = serial.indexOf(call);
     return {
       operation: call.operation,
-      ...(place >= 0 && place <= wrong.at && { place, serial: fit.answers[place]! }),
+      ...(place >= 0 && place <= wrong.at && { place, serial: withoutTitle(fit.answers[place]!) }),
       ...(call.wasRepeated && { wasRepeated: true }),
     };
   };
@@ -69,6 +73,8 @@ export function violationOf(
     evidence,
   };
 }
+
+const withoutTitle = ({ title: _, ...answer }: SerialAnswer) => answer;
 
 const isSuspect = (call: Call, all: readonly Call[]): boolean =>
   call.operation.type === 'info' || call.wasRepeated === true || all.some((other) => overlaps(call, other));
@@ -95,18 +101,19 @@ function writeText({ call, mismatches }: Wrong, writes: readonly Call[], all: re
   const [got, gets] = [sideText(mismatch, 'observed'), sideText(mismatch, 'serial')];
   const others = writes.filter((other) => overlaps(call, other) && other.operation.type === 'ok');
   const twin = others.find(({ operation }) => {
-    if (operation.f !== call.operation.f || operation.status !== call.operation.status) return false;
+    if (operation.f !== call.operation.f || operation.answer?.label !== call.operation.answer?.label)
+      return false;
     return mismatch.kind === 'outcome' || valueAt(operation.output, mismatch.path) === mismatch.observed;
   });
   if (twin !== undefined) {
-    const both = [twin, call].sort((one, other) => one.operation.call - other.operation.call);
+    const both = [twin, call].sort((left, right) => left.operation.call - right.operation.call);
     return `${namesOf(both)} both got ${got}; one at a time, the second gets ${gets}`;
   }
   const when =
     others.length > 0
       ? `during ${namesOf(others)}, `
       : causeText(
-          writes.filter((one) => one !== call),
+          writes.filter((write) => write !== call),
           all,
         );
   return `${when}${nameOf(call)} got ${got}; one at a time, it gets ${gets}`;
@@ -134,16 +141,16 @@ function causeText(writes: readonly Call[], all: readonly Call[]): string {
   return writes.length === 0 ? '' : `after ${namesOf(writes)}, `;
 }
 
-/** Why a system cannot be its own model, and what to do about it. */
+/** Why serial runs of a system cannot serve as its model, and what to do about it. */
 export function disagreementText(call: Call, mismatch: Mismatch): string {
-  const [one, other] = [sideText(mismatch, 'observed'), sideText(mismatch, 'serial')];
+  const [first, second] = [sideText(mismatch, 'observed'), sideText(mismatch, 'serial')];
   const field = mismatch.path.slice(mismatch.path.length > 1 ? 1 : 0).join('.');
   const eventual = 'if the system needs time to settle, write consistency: eventual';
   const advice =
     mismatch.kind === 'outcome'
       ? `${eventual}; otherwise leave this operation out`
       : `if that may vary, write ignore: [${/^[\w.]+$/.test(field) ? field : `'${field}'`}] in the workload; ${eventual}`;
-  return `two runs with the same operations, one at a time, disagree: ${titleOf(call)} returned ${one} in one and ${other} in the other (${advice})`;
+  return `two runs with the same operations, one at a time, disagree: ${titleOf(call)} returned ${first} in one and ${second} in the other (${advice})`;
 }
 
 /** `409`, `seats: 3`, `2 entries in charges`. */
@@ -152,11 +159,13 @@ function sideText(mismatch: Mismatch, side: 'observed' | 'serial'): string {
   const field = mismatch.path.slice(1).filter((step) => step !== '*');
   switch (mismatch.kind) {
     case 'outcome': {
-      const { type, status } = value as Answer;
-      return String(status ?? (type === 'ok' ? 'an answer' : 'no answer'));
+      const { type, answer } = value as SerialAnswer;
+      return answer?.label ?? (type === 'ok' ? 'an answer' : 'no answer');
     }
     case 'length':
       return `${value} ${value === 1 ? 'entry' : 'entries'}${field.length === 0 ? '' : ` in ${field.join('.')}`}`;
+    case 'distinct':
+      return `${value} different ${value === 1 ? 'value' : 'values'}${field.length === 0 ? '' : ` of ${field.join('.')}`}`;
     case 'value': {
       const other = mismatch[side === 'observed' ? 'serial' : 'observed'];
       if (value === undefined) return field.length === 0 ? 'nothing' : `no ${field.join('.')}`;

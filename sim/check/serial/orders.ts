@@ -29,7 +29,7 @@ export interface Attempt<F extends Fit> {
 }
 
 export type Search<F extends Fit> =
-  | { readonly result: 'found'; readonly order: Order }
+  | { readonly result: 'found'; readonly order: Order; readonly fit: F }
   /** `refuted`: no order fits. `too many`: there are more orders than may be tried. */
   | { readonly result: 'refuted' | 'too many'; readonly attempts: readonly Attempt<F>[] };
 
@@ -48,7 +48,7 @@ export async function findOrder<F extends Fit>(
   ) {
     if (attempts.length >= attemptsMax) return { result: 'too many', attempts };
     const fit = await attempt(order);
-    if (fit.wrongAt === undefined) return { result: 'found', order };
+    if (fit.wrongAt === undefined) return { result: 'found', order, fit };
     orders.refute(order, fit.wrongAt);
     attempts.push({ order, fit });
   }
@@ -110,8 +110,8 @@ class Orders {
     this.#all
       .filter((index) => this.#intervals[index]!.isOptional)
       .map((index) => {
-        if (order.includes(index)) return order.filter((own) => own !== index);
-        return order.toSpliced(order.findLastIndex((own) => this.#precedes(own, index)) + 1, 0, index);
+        if (order.includes(index)) return order.filter((other) => other !== index);
+        return order.toSpliced(order.findLastIndex((other) => this.#precedes(other, index)) + 1, 0, index);
       });
 
   /** The order with one operation in another place, beginning with those just before the first wrong answer. */
@@ -120,9 +120,9 @@ class Orders {
       .slice(0, fit.wrongAt! + 1)
       .reverse()
       .flatMap((index) => {
-        const rest = order.filter((own) => own !== index);
-        const first = rest.findLastIndex((own) => this.#precedes(own, index)) + 1;
-        const later = rest.findIndex((own) => this.#precedes(index, own));
+        const rest = order.filter((other) => other !== index);
+        const first = rest.findLastIndex((other) => this.#precedes(other, index)) + 1;
+        const later = rest.findIndex((other) => this.#precedes(index, other));
         const places = (later < 0 ? rest.length : later) - first + 1;
         return Array.from({ length: places }, (_, offset) => rest.toSpliced(first + offset, 0, index));
       });
@@ -154,8 +154,8 @@ class Orders {
     return order.every((index, at) => order.slice(at + 1).every((later) => !this.#precedes(later, index)));
   }
 
-  #precedes(one: number, other: number): boolean {
-    return this.#intervals[one]!.end < this.#intervals[other]!.call;
+  #precedes(earlier: number, later: number): boolean {
+    return this.#intervals[earlier]!.end < this.#intervals[later]!.call;
   }
 
   #moment(index: number): number {

@@ -1,8 +1,9 @@
 /**
- * The system as its own model: a concurrent history is correct if the same system, given the same operations one at a time in
- * some order that respects real time, gives the same answers and ends in the same observable state (Burckhardt, Dern, Musuvathi
- * and Tan, *Line-Up: A Complete and Automatic Linearizability Checker*, PLDI 2010, §2).
+ * Serial equivalence: a concurrent history is correct if the same system, given the same operations one at a time in some order that
+ * respects real time, gives the same answers and ends in the same observable state (Burckhardt, Dern, Musuvathi and Tan, *Line-Up: A
+ * Complete and Automatic Linearizability Checker*, PLDI 2010, §2).
  */
+import { isThrottled } from '../answers.ts';
 import { failed, inconclusive, passed, type Verdict } from '../verdict.ts';
 import {
   type Call,
@@ -12,37 +13,54 @@ import {
   obligationsOf,
   overlaps,
 } from './calls.ts';
-import { type Answer, Comparison, type FieldPath, type Mismatch, matchesPattern } from './comparison.ts';
+import { Comparison, type Mismatch, type SerialAnswer } from './comparison.ts';
 import { disagreementText, type SerialFit, titleOf, violationOf } from './explain.ts';
+import { keyOf, leavesOf, scalarsIn } from './fields.ts';
+import { distinctOmissions, type Omission } from './omissions.ts';
 import { type Attempt, findOrder, type Order } from './orders.ts';
-import { looksVolatile } from './volatile.ts';
+import { type Performed, probingCalls, type Roles, rolesAfterShift, rolesInProbe } from './roles.ts';
+import { lookRandom, lookVolatile, numberedOf } from './shapes.ts';
 
 export interface ConcurrentRun extends Circumstances {
   readonly calls: readonly Call[];
   /** The reads of the final state, after everything has settled. */
   readonly finalReads: readonly Call[];
-  /** Patterns of fields that are not compared; see `matchesPattern`. */
-  readonly ignore: readonly string[];
-  /** Whether anything but the `faults` was adverse, such as a network that duplicates messages. */
-  readonly isAdverse: boolean;
+  /** The part of an output that is compared. Default: all of it. */
+  readonly comparedPart?: (f: string, output: unknown) => unknown;
+  /** What the run has left out before any comparison. */
+  readonly omissions?: readonly Omission[];
+  /** Whether the system has databases whose sequences the variant `renumbered` advances. */
+  readonly hasSequences?: boolean;
+  /** Whether anything but the `faults` made the run harder, such as a network that duplicates messages. */
+  readonly hasHarshConditions: boolean;
   readonly endUs: number;
 }
 
 /**
- * Serial runs differ in what must not matter. `usual` always gives the same answers. `hurried` has the random choices of the
- * concurrent run and no pauses; `shifted` and `slow` have other random choices and times.
+ * Serial runs differ in what must not matter.
+ * - `usual` always gives the same answers.
+ * - `hurried` has the random choices of the concurrent run, and no pauses.
+ * - `shifted` and `slow` have other random choices and times.
+ * - `renumbered` is like `usual`, except that the sequences of databases are advanced by `sequenceShift` after the set-up.
+ * - `probing` performs the calls without waiting for their times. They may be repeated and may include final reads, and none follow.
  */
-export type SerialVariant = 'usual' | 'hurried' | 'shifted' | 'slow';
+export type SerialVariant = 'usual' | 'hurried' | 'shifted' | 'slow' | 'renumbered' | 'probing';
 
 /** Performs the calls one at a time on a new system, and then the final reads. Returns the answers to all of them. */
-export type RunSerially = (calls: readonly Call[], variant: SerialVariant) => Promise<readonly Answer[]>;
+export type RunSerially = (
+  calls: readonly Call[],
+  variant: SerialVariant,
+) => Promise<readonly SerialAnswer[]>;
+
+/** A pass has the `omissions` on which it rests. */
+export type SerialVerdict = Verdict & { readonly omissions?: readonly Omission[] };
 
 /** @param ordersMax the verdict is inconclusive if more orders would have to be tried */
 export function serialEquivalence(
   run: ConcurrentRun,
   runSerially: RunSerially,
   ordersMax: number,
-): Promise<Verdict> {
+): Promise<SerialVerdict> {
   return new Judge(run, runSerially, ordersMax).verdict();
 }
 
@@ -52,44 +70,61 @@ interface Disagreement {
   readonly mismatch: Mismatch;
 }
 
+type Demand = Pick<Obligation, 'source' | 'demands'>;
+
 /** So many mismatches of one answer count towards the distance of an order. */
 const distanceMax = 20;
+/** Looking for sequences takes serial runs, too, so this many orders are tried first. */
+const quickOrders = 3;
+/** So many final reads are repeated after each write of that experiment. */
+const probingReadsMax = 24;
 
 class Judge {
   readonly #run: ConcurrentRun;
   readonly #runSerially: RunSerially;
   readonly #ordersMax: number;
   readonly #given: ReadonlySet<string>;
+  readonly #allObligations: readonly Obligation[];
   #obligations: readonly Obligation[];
-  /** The fields that differ between serial runs, as JSON. */
-  readonly #unstable = new Set<string>();
-  /** Those of them that do not look like ids, timestamps or tokens. */
-  readonly #disagreements = new Map<string, Disagreement>();
+  /** What serial runs have shown about fields. A role can only become `unstable` later. */
+  readonly #roles: Roles = new Map();
+  /** How often a role was assigned. */
+  #lessons = 0;
+  /** The first unstable field that may hold data. Such a field cannot be compared, and must not be left out either. */
+  #disagreement: Disagreement | undefined;
   #isCalibrated = false;
 
   constructor(run: ConcurrentRun, runSerially: RunSerially, ordersMax: number) {
     this.#run = run;
     this.#runSerially = runSerially;
     this.#ordersMax = ordersMax;
-    this.#obligations = obligationsOf(run.calls, run).filter(({ isIdle }) => !isIdle);
+    this.#allObligations = obligationsOf(run.calls, run);
+    this.#obligations = this.#allObligations.filter(({ isIdle }) => !isIdle);
     this.#given = new Set(
-      run.calls.flatMap(({ operation: { client, key, value } }) => textsIn([client, key, value])),
+      run.calls.flatMap(({ operation: { client, key, value } }) => scalarsIn([client, key, value], 'string')),
     );
   }
 
-  async verdict(): Promise<Verdict> {
-    const search = await findOrder(this.#obligations, (order) => this.#attempt(order), this.#ordersMax);
-    const [disagreement] = this.#disagreements.values();
-    if (search.result === 'found') return disagreement === undefined ? passed : disagreeing(disagreement);
+  async verdict(): Promise<SerialVerdict> {
+    const quick = await this.#search(Math.min(quickOrders, this.#ordersMax));
+    if (quick.result === 'found') return this.#accept(quick);
+    await this.#findSequences(quick.attempts);
+    return this.#decide();
+  }
+
+  async #decide(): Promise<SerialVerdict> {
+    const known = this.#lessons;
+    const search = await this.#search(this.#ordersMax);
+    if (search.result === 'found') return this.#accept(search);
 
     // Before anything is reported, rule out every explanation other than a race.
     const closest = closestOf(search.attempts);
-    const known = this.#unstable.size;
     for (const variant of ['hurried', 'shifted', 'slow'] as const) {
       const fatal = await this.#calibrate(closest.order, variant);
       if (fatal !== undefined) return disagreeing(fatal);
     }
-    if (this.#unstable.size > known || (await this.#admitsIdleReads(closest.order))) return this.verdict();
+    await this.#findSequences(search.attempts);
+    if (this.#lessons > known || (await this.#admitsIdleReads(closest.order))) return this.#decide();
     const { call, mismatches, answer } = closest.fit.wrong!;
     if (search.result === 'too many') {
       const advice = 'use fewer rounds or clients';
@@ -98,29 +133,48 @@ class Judge {
         'steps',
       );
     }
-    if (answer.type !== 'ok' && answer.status === undefined) {
+    if (answer.type !== 'ok' && answer.answer?.label === undefined)
       return inconclusive(`when operations come one at a time, ${titleOf(call)} gets no answer`);
-    }
     if (this.#isSerial()) return disagreeing({ call, mismatch: mismatches[0]! });
     return failed(violationOf(this.#run, this.#obligations, closest, search.attempts.length));
   }
 
+  #search(ordersMax: number) {
+    return findOrder(this.#obligations, (order) => this.#attempt(order), ordersMax);
+  }
+
+  #accept({ order, fit }: Attempt<SerialFit>): SerialVerdict {
+    if (this.#disagreement !== undefined) return disagreeing(this.#disagreement);
+    const compared = new Set(
+      this.#demandsOf(order).flatMap(({ source, demands }) => (demands === 'answer' ? [source] : [])),
+    );
+    const waived = this.#run.calls
+      .filter((call) => call.operation.type === 'ok' && !compared.has(call))
+      .map((call): Omission => {
+        const reason = this.#allObligations.find(({ source }) => source === call)?.waiver ?? 'refusal';
+        return { reason, path: [call.operation.f] };
+      });
+    return {
+      ...passed,
+      omissions: distinctOmissions([...fit.omissions, ...waived, ...(this.#run.omissions ?? [])]),
+    };
+  }
+
   async #attempt(order: Order): Promise<SerialFit> {
     const fit = this.#fit(order, await this.#answers(order, 'usual'));
-    const mayBeNoise = fit.wrong?.mismatches.some(isVolatile) === true;
-    if (this.#isCalibrated || !mayBeNoise) return fit;
+    if (this.#isCalibrated || fit.wrong?.mismatches.some(isVolatile) !== true) return fit;
     this.#isCalibrated = true;
     await this.#calibrate(order, 'shifted');
     return this.#fit(order, fit.answers);
   }
 
-  #fit(order: Order, answers: readonly Answer[]): SerialFit {
+  #fit(order: Order, answers: readonly SerialAnswer[]): SerialFit {
     const comparison = this.#comparison();
     const wrongs = this.#demandsOf(order).flatMap(({ source: call, demands }, at) => {
       const [answer, { operation }] = [answers[at]!, call];
       const isMet =
         demands === 'nothing' || (demands === 'success' && answer.type === 'ok' && !isRefusal(answer));
-      const mismatches = isMet ? [] : comparison.answers(operation.f, operation, answer);
+      const mismatches = isMet ? [] : this.#compare(comparison, call, operation, answer);
       return mismatches.length === 0 ? [] : [{ at, call, answer, mismatches }];
     });
     const [wrong] = wrongs;
@@ -129,6 +183,7 @@ class Judge {
       wrong,
       wrongAt: wrong && Math.min(wrong.at, order.length),
       distance: wrongs.reduce((sum, { mismatches }) => sum + Math.min(mismatches.length, distanceMax), 0),
+      omissions: comparison.omissions,
     };
   }
 
@@ -136,24 +191,105 @@ class Judge {
   async #calibrate(order: Order, variant: SerialVariant): Promise<Disagreement | undefined> {
     const [usual, other] = [await this.#answers(order, 'usual'), await this.#answers(order, variant)];
     // After a rate limit has struck, the two runs have different operations.
-    if (other.some(({ status }) => status === 429)) return undefined;
-    const found = this.#differences(this.#demandsOf(order), usual, other);
+    if (other.some(isThrottled)) return undefined;
+    const differences = () => this.#differences(this.#demandsOf(order), usual, other);
+    const found = differences();
     const fatal = found.find(({ mismatch }) => mismatch.kind === 'outcome');
     if (fatal !== undefined) return fatal;
-    for (const disagreement of found) {
-      const field = JSON.stringify(disagreement.mismatch.path);
-      if (!this.#unstable.has(field)) this.#disagreements.set(field, disagreement);
-      if (isVolatile(disagreement.mismatch)) this.#disagreements.delete(field);
-      this.#unstable.add(field);
+    const random = found.filter(
+      ({ mismatch }) => mismatch.kind === 'value' && lookRandom(mismatch.observed, mismatch.serial),
+    );
+    this.#learn(new Map(random.map(({ mismatch }) => [keyOf(mismatch.path), 'random'])));
+    // What still differs does not even correspond one to one.
+    const unstable = differences();
+    for (const disagreement of unstable) {
+      const key = keyOf(disagreement.mismatch.path);
+      if (this.#roles.get(key) === 'unstable') continue;
+      const isNoise = unstable.some(({ mismatch }) => keyOf(mismatch.path) === key && isVolatile(mismatch));
+      if (this.#disagreement === undefined && !isNoise && !(await this.#variesByItself(disagreement)))
+        this.#disagreement = disagreement;
+      this.#roles.set(key, 'unstable');
+      this.#lessons += 1;
     }
     return undefined;
   }
 
+  /** Whether a field even differs between runs in which no write comes before it, as a duration does. It then holds no data of clients. */
+  async #variesByItself({ call, mismatch }: Disagreement): Promise<boolean> {
+    const alone = Array<Call>(call.isRead ? 3 : 1).fill(call);
+    const usual = await this.#runSerially(alone, 'usual');
+    const demanded = alone.map((source): Demand => ({ source, demands: 'answer' }));
+    for (const variant of ['shifted', 'slow', 'hurried'] as const) {
+      const differences = this.#differences(demanded, usual, await this.#runSerially(alone, variant));
+      if (
+        differences.some(
+          (other) => other.mismatch.kind === 'value' && keyOf(other.mismatch.path) === keyOf(mismatch.path),
+        )
+      )
+        return true;
+    }
+    return false;
+  }
+
+  /** Performs the experiments of `roles.ts`, as long as there are orders whose first wrong answer has a wrong value. */
+  async #findSequences(attempts: readonly Attempt<SerialFit>[]): Promise<void> {
+    const suspects = () =>
+      attempts
+        .map(({ order, fit }) => ({ order, fit: this.#fit(order, fit.answers) }))
+        .filter(
+          ({ fit }) => fit.wrong === undefined || fit.wrong.mismatches.some(({ kind }) => kind === 'value'),
+        );
+    const next = () => {
+      const all = suspects();
+      return all.length === 0 || all.some(({ fit }) => fit.wrong === undefined) ? undefined : closestOf(all);
+    };
+    let suspect = next();
+    if (suspect !== undefined && this.#run.hasSequences) {
+      const calls = this.#demandsOf(suspect.order).map(({ source }) => source);
+      const shifted = this.#performed(calls, await this.#answers(suspect.order, 'renumbered')).map(
+        ({ answer }) => answer,
+      );
+      this.#learn(rolesAfterShift(this.#performed(calls, suspect.fit.answers), shifted, this.#given));
+      suspect = next();
+    }
+    if (suspect !== undefined) await this.#probe(suspect);
+  }
+
+  async #probe({ order, fit }: Attempt<SerialFit>): Promise<void> {
+    const { calls, finalReads } = this.#run;
+    const hasNumbers = ({ operation }: Call) =>
+      leavesOf(operation.output, [], this.#given).some(({ value }) => numberedOf(value));
+    const isWrong = ({ operation }: Call) => Number(operation.f === fit.wrong!.call.operation.f);
+    const reads = finalReads
+      .filter(hasNumbers)
+      .sort((left, right) => isWrong(right) - isWrong(left))
+      .slice(0, probingReadsMax);
+    const probing = probingCalls(this.#callsOf(order), reads);
+    // Only reads that were repeated all along can show that a number is never replaced.
+    const probe = this.#performed(probing, await this.#runSerially(probing, 'probing')).filter(
+      ({ call }) => !call.isRead || reads.includes(call),
+    );
+    const all = [...calls, ...finalReads];
+    const observed = this.#performed(
+      all,
+      all.map(({ operation }) => operation),
+    );
+    this.#learn(rolesInProbe(probe, { calls: observed, given: this.#given }));
+  }
+
+  #learn(roles: Roles): void {
+    for (const [key, role] of roles) {
+      if (this.#roles.has(key)) continue;
+      this.#roles.set(key, role);
+      this.#lessons += 1;
+    }
+  }
+
   /** Adds the reads without demands to the search if they change something, as those do that count visits. */
   async #admitsIdleReads(order: Order): Promise<boolean> {
-    const idle = obligationsOf(this.#run.calls, this.#run).filter(({ isIdle }) => isIdle);
+    const idle = this.#allObligations.filter(({ isIdle }) => isIdle);
     if (idle.length === 0 || this.#obligations.some(({ isIdle }) => isIdle)) return false;
-    const calls = order.map((index) => this.#obligations[index]!.source);
+    const calls = this.#callsOf(order);
     const withReads = [...calls];
     for (const { source, call } of idle) {
       const isEarlier = ({ operation }: Call) => (operation.return ?? operation.call) < call;
@@ -169,23 +305,27 @@ class Judge {
 
   #differences(
     demanded: readonly Demand[],
-    one: readonly Answer[],
-    other: readonly Answer[],
+    first: readonly SerialAnswer[],
+    second: readonly SerialAnswer[],
   ): Disagreement[] {
     const comparison = this.#comparison();
     return demanded.flatMap(({ source: call, demands }, at) =>
       demands === 'nothing'
         ? []
-        : comparison.answers(call.operation.f, one[at]!, other[at]!).map((mismatch) => ({ call, mismatch })),
+        : this.#compare(comparison, call, first[at]!, second[at]!).map((mismatch) => ({ call, mismatch })),
     );
   }
 
   /** Whether the run was itself a serial one. */
   #isSerial(): boolean {
-    const { calls, faults, isAdverse } = this.#run;
+    const { calls, faults, hasHarshConditions } = this.#run;
     const isAlone = (call: Call) =>
       call.operation.type !== 'info' && !call.wasRepeated && !calls.some((other) => overlaps(call, other));
-    return !isAdverse && faults.length === 0 && calls.every(isAlone);
+    return !hasHarshConditions && faults.length === 0 && calls.every(isAlone);
+  }
+
+  #callsOf(order: Order): Call[] {
+    return order.map((index) => this.#obligations[index]!.source);
   }
 
   #demandsOf(order: Order): Demand[] {
@@ -195,29 +335,40 @@ class Judge {
     ];
   }
 
-  #answers(order: Order, variant: SerialVariant): Promise<readonly Answer[]> {
-    return this.#runSerially(
-      order.map((index) => this.#obligations[index]!.source),
-      variant,
+  #answers(order: Order, variant: SerialVariant): Promise<readonly SerialAnswer[]> {
+    return this.#runSerially(this.#callsOf(order), variant);
+  }
+
+  #performed(calls: readonly Call[], answers: readonly SerialAnswer[]): Performed[] {
+    return calls.map((call, at) => ({ call, answer: this.#comparedPart(call, answers[at]!) }));
+  }
+
+  #compare(comparison: Comparison, call: Call, first: SerialAnswer, second: SerialAnswer): Mismatch[] {
+    return comparison.answers(
+      call.operation.f,
+      this.#comparedPart(call, first),
+      this.#comparedPart(call, second),
     );
   }
 
+  #comparedPart({ operation }: Call, answer: SerialAnswer): SerialAnswer {
+    const { comparedPart } = this.#run;
+    return comparedPart === undefined
+      ? answer
+      : { ...answer, output: comparedPart(operation.f, answer.output) };
+  }
+
   #comparison(): Comparison {
-    const { ignore, consistency } = this.#run;
     return new Comparison({
-      isIgnored: (path: FieldPath) =>
-        (this.#unstable.size > 0 && this.#unstable.has(JSON.stringify(path))) ||
-        ignore.some((pattern) => matchesPattern(path, pattern)),
-      isOrdered: consistency === 'strict',
+      roleOf: (path) => (this.#roles.size === 0 ? undefined : this.#roles.get(keyOf(path))),
+      isOrdered: this.#run.consistency === 'strict',
       given: this.#given,
     });
   }
 }
 
-type Demand = Pick<Obligation, 'source' | 'demands'>;
-
-const isVolatile = ({ kind, path, observed, serial }: Mismatch): boolean =>
-  kind === 'value' && looksVolatile(path.findLast((step) => step !== '*')!, observed, serial);
+const isVolatile = ({ kind, observed, serial }: Mismatch): boolean =>
+  kind === 'value' && lookVolatile(observed, serial);
 
 const disagreeing = ({ call, mismatch }: Disagreement): Verdict =>
   inconclusive(disagreementText(call, mismatch));
@@ -225,12 +376,7 @@ const disagreeing = ({ call, mismatch }: Disagreement): Verdict =>
 /** The order that explains the most before it goes wrong. */
 function closestOf(attempts: readonly Attempt<SerialFit>[]): Attempt<SerialFit> {
   const unexplained = ({ order, fit }: Attempt<SerialFit>) => order.length - fit.wrong!.at;
-  const rank = (one: Attempt<SerialFit>, other: Attempt<SerialFit>) =>
-    unexplained(one) - unexplained(other) || one.fit.distance - other.fit.distance;
+  const rank = (left: Attempt<SerialFit>, right: Attempt<SerialFit>) =>
+    unexplained(left) - unexplained(right) || left.fit.distance - right.fit.distance;
   return attempts.toSorted(rank)[0]!;
-}
-
-function textsIn(value: unknown): string[] {
-  if (typeof value === 'string') return [value];
-  return typeof value === 'object' && value !== null ? Object.values(value).flatMap(textsIn) : [];
 }

@@ -36,13 +36,18 @@ export class CookieJar {
   /** Takes a header `Set-Cookie`. Returns whether it changes a value. */
   store(header: string, { hostname: host, pathname }: URL, nowMs: number): boolean {
     const [[name, value] = ['', ''], ...rest] = partsOfCookie(header);
-    const attributes = new Map(rest.map(([key, own]) => [key.toLowerCase(), own]));
+    const attributes = new Map(rest.map(([key, setting]) => [key.toLowerCase(), setting]));
     const path = attributes.get('path') || pathname.replace(/\/[^/]*$/, '') || '/';
     const [maxAge, expires] = [attributes.get('max-age'), attributes.get('expires')];
     const endMs = maxAge === undefined ? new Date(expires ?? '').getTime() : nowMs + 1000 * Number(maxAge);
     const expiresMs = Number.isNaN(endMs) ? Number.POSITIVE_INFINITY : endMs;
-    const old = this.#cookies.find((one) => one.host === host && one.path === path && one.name === name);
-    this.#cookies = [...this.#cookies.filter((one) => one !== old), { host, path, name, value, expiresMs }];
+    const old = this.#cookies.find(
+      (cookie) => cookie.host === host && cookie.path === path && cookie.name === name,
+    );
+    this.#cookies = [
+      ...this.#cookies.filter((cookie) => cookie !== old),
+      { host, path, name, value, expiresMs },
+    ];
     return old?.value !== value;
   }
 }

@@ -1,23 +1,11 @@
 /** Sends one HTTP request as a client would: with cookies, redirects, a time-out and retries. */
+
 import type { ProgramClient } from '../../../protocols/clients.ts';
 import { type Host, isRefused, isTimedOut, Refused, TimedOut } from '../../../protocols/host.ts';
+import { isServerFailure } from '../../check/index.ts';
+import { type Outgoing, parsed, type Received } from '../messages.ts';
+import { classify } from '../responses/classify.ts';
 import type { CookieJar } from './cookies.ts';
-
-export interface Outgoing {
-  readonly method: string;
-  readonly url: string;
-  readonly headers: Readonly<Record<string, string>>;
-  readonly body?: string;
-}
-
-export interface Received {
-  readonly status: number;
-  readonly headers: Headers;
-  readonly text: string;
-  /** The text as JSON, if it is that. Null if it is empty. */
-  readonly body: unknown;
-  readonly changesCookies: boolean;
-}
 
 export interface Sender {
   readonly host: Host<never>;
@@ -56,13 +44,13 @@ export async function sendWithRetries(
         request,
         isImpatient ? 1 + random.below(impatienceMsMax, 'patience') : undefined,
       );
-      if (received.status < 500 || isLast) return received;
+      if (!isServerFailure(received.answer.kind) || isLast) return received;
       isUnknown = true;
     } catch (error) {
       isUnknown ||= !isRefused(error);
       if (isLast) {
         const last = isUnknown ? new Error((error as Error).message, { cause: error }) : (error as Error);
-        throw isTimedOut(error) ? last : Object.assign(last, { obstacle: 'connection' });
+        throw isTimedOut(error) ? last : Object.assign(last, { answer: { kind: 'disconnected' } });
       }
     }
     if (!isImpatient) await clock.sleep(backoffMs * (attempt + 1));
@@ -115,7 +103,7 @@ async function follow(
           ? new Refused(code)
           : error;
       });
-    const [{ status }, text] = [response, await textOf(response, sender)];
+    const [{ status }, bytes] = [response, await bytesOf(response, sender)];
     for (const header of isLate() ? [] : response.headers.getSetCookie()) {
       if (jar.store(header, url, host.clock.now())) changesCookies = true;
     }
@@ -123,30 +111,22 @@ async function follow(
     const isFollowed =
       status === 307 || status === 308 || (method === 'GET' && status > 300 && status <= 303);
     if (location === null || !isFollowed || redirects === redirectsMax || isLate()) {
-      return { status, headers: response.headers, text, body: parsed(text), changesCookies };
+      const text = new TextDecoder().decode(bytes);
+      const content = { status, headers: response.headers, body: parsed(text) };
+      return { bytes, text, answer: classify(request, content), changesCookies, ...content };
     }
     url = new URL(location, url);
   }
 }
 
-/** A stream of events has no end. Its text is what comes first, if that comes soon. */
-async function textOf(response: Response, { host, timeoutMs }: Sender): Promise<string> {
+/** A stream of events has no end. Its body is what comes first, if that comes soon. */
+async function bytesOf(response: Response, { host, timeoutMs }: Sender): Promise<Received['bytes']> {
   const isEndless = response.headers.get('content-type')?.startsWith('text/event-stream');
-  if (!isEndless || response.body === null) return response.text();
+  if (!isEndless || response.body === null) return new Uint8Array(await response.arrayBuffer());
   const reader = response.body.getReader();
   const first = await Promise.race([reader.read(), host.clock.sleep(timeoutMs / 2)]);
   await reader.cancel();
-  return new TextDecoder().decode(first?.value);
-}
-
-/** Text as JSON, if it is that. */
-export function parsed(text: string): unknown {
-  if (text === '') return null;
-  try {
-    return JSON.parse(text);
-  } catch {
-    return text;
-  }
+  return new Uint8Array(first?.value ?? []);
 }
 
 const connectMs = 100;

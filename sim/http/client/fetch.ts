@@ -1,6 +1,6 @@
 /**
- * `fetch` for the clients of scenarios and tests. Node's own, which programs get, would make each run much
- * slower. Like it, this follows redirects (Fetch standard §4.4) and decompresses bodies, but it waits for the whole
+ * `fetch` for the clients of scenarios and tests. The `fetch` of Node, which programs get, would make each run much
+ * slower. Like that one, this function follows redirects (Fetch standard §4.4) and decompresses bodies, but it waits for the whole
  * response, unless that is a stream of events, which has no end.
  */
 import { brotliDecompressSync, unzipSync } from 'node:zlib';
@@ -55,7 +55,7 @@ export async function clientFetch(
 /** Adds the type of the body to the headers, unless they have one. */
 async function bytesOf(body: RequestInit['body'], headers: Headers): Promise<Buffer | undefined> {
   if (body === null || body === undefined) return undefined;
-  // It knows the types of all kinds of bodies.
+  // A `Response` turns any kind of body into bytes, and derives the content type that belongs to it.
   const whole = typeof body === 'string' ? undefined : new Response(body);
   const type = whole === undefined ? 'text/plain;charset=UTF-8' : whole.headers.get('content-type');
   if (type !== null && !headers.has('content-type')) headers.set('content-type', type);

@@ -1,4 +1,5 @@
 /** Finds the responses that provide the ids which requests need: by links (OpenAPI 3.1 §4.8.20), and otherwise by their names. */
+import { formatJsonPath } from '../../scenario/json-path.ts';
 import { type ApiOperation, flattened, type Schema, stepsOf } from './document.ts';
 
 /** Where a value can be captured. */
@@ -25,6 +26,7 @@ const singular = (name: string): string =>
 export const resourceOf = (path: string): string =>
   singular(path.split('/').findLast((part) => /^[^{]/.test(part)) ?? '');
 
+/** A document has no responses to observe, so generating its requests is the one place that goes by names. */
 export const isIdName = (name: string): boolean => /[a-z\d](Id|ID|[_-]id)$/.test(name);
 
 /** `petId` is the id of a pet. Other fields belong to the resource that they are part of. */
@@ -40,6 +42,8 @@ const isWrapper = (name: string): boolean => /^(data|items|results?|records|cont
 
 const depthMax = 4;
 
+const fieldPath = (name: string): string => formatJsonPath([name]).slice(1);
+
 /** The plain values in a response of this shape, each with the query that finds it. */
 export function fieldsIn(
   given: Schema,
@@ -54,8 +58,8 @@ export function fieldsIn(
     const part = flattened(schema);
     if (part.writeOnly) return [];
     const isLeaf = part.properties === undefined && part.items === undefined;
-    if (isLeaf) return [{ ...fieldOf(name, resource), query: `${query}.${name}` }];
-    return fieldsIn(part, `${query}.${name}`, isWrapper(name) ? resource : singular(name), depth + 1);
+    if (isLeaf) return [{ ...fieldOf(name, resource), query: query + fieldPath(name) }];
+    return fieldsIn(part, query + fieldPath(name), isWrapper(name) ? resource : singular(name), depth + 1);
   });
 }
 
@@ -111,7 +115,16 @@ export function sourcesByLink(
         ) ?? [];
       const [, pointer, header] = /^\$response\.(?:body#(.*)|header\.(.+))$/.exec(String(expression)) ?? [];
       if (header !== undefined) return [{ operation, query: `header ${header}` }];
-      return pointer === undefined ? [] : [{ operation, query: ['$', ...stepsOf(pointer)].join('.') }];
+      return pointer === undefined
+        ? []
+        : [
+            {
+              operation,
+              query: formatJsonPath(
+                stepsOf(pointer).map((step) => (/^\d+$/.test(step) ? Number(step) : step)),
+              ),
+            },
+          ];
     }),
   );
 }

@@ -1,27 +1,69 @@
-/** Tells the HTTP requests that only read from those that may write. */
+/** Recognises GraphQL in requests. Its queries are reads although they use `POST`, and its braces are not placeholders. */
+import { solePlaceholder } from '../template.ts';
 
+/** A request, or the template of one. */
 interface Request {
-  readonly method: string;
-  readonly body?: string;
+  readonly url: string;
+  readonly body?: string | undefined;
   readonly json?: unknown;
-  /** What the scenario says. */
-  readonly read?: boolean;
 }
 
-/** Unless it says otherwise: a request with a safe method (RFC 9110, §9.2.1), or a GraphQL query. */
-export const isReadRequest = ({ method, body, json, read }: Request): boolean =>
-  read ?? (['GET', 'HEAD', 'OPTIONS'].includes(method) || isQuery(documentOf(json, body)));
+/** A template of a body is no valid JSON yet, so the document is found by its field. */
+const inBody = /(?<="query"\s*:\s*")(?:[^"\\]|\\.)*/;
+const inUrl = /(?<=[?&]query=)[^&]*/;
 
-/** A body that still contains variables is no valid JSON yet. */
-function documentOf(json: unknown, body = ''): string {
-  const text = json === undefined ? body : JSON.stringify(json);
-  const document = /"query"\s*:\s*"((?:[^"\\]|\\.)*)"/.exec(text)?.[1] ?? '';
-  return document.replace(/\\(.)/g, (_, sign) => ('nrt'.includes(sign) ? '\n' : sign));
+/** The operations of a text, without its strings and comments. Undefined unless it is a GraphQL document. */
+function codeOf(text: string): string | undefined {
+  const code = text.replace(/"(?:[^"\\]|\\.)*"|#.*|\\(?=\{)/g, '').trim();
+  return /^((query|mutation|subscription|fragment)\b.*|\{\s*[\w.{].*)\}$/s.test(code) ? code : undefined;
 }
 
-function isQuery(document: string): boolean {
-  const code = document.replace(/"(?:[^"\\]|\\.)*"|#.*/g, '').trim();
-  // `{name}` alone is a variable of the scenario.
-  const isDocument = /^(query\b|fragment\b|\{).*\}$/s.test(code) && !/^\{[\w-]+\}$/.test(code);
-  return isDocument && !/\}\s*mutation\b/.test(code);
+const fromJsonText = (text: string): string =>
+  text.replace(/\\(.)/g, (_, sign) => ('nrt'.includes(sign) ? '\n' : sign));
+
+function documentIn({ url, body = '', json }: Request): string {
+  const [written] = inBody.exec(json === undefined ? body : JSON.stringify(json)) ?? [];
+  if (written !== undefined) return fromJsonText(written);
+  return /^(query|mutation)\b/.test(body)
+    ? body
+    : (new URLSearchParams(url.split('?')[1]).get('query') ?? '');
+}
+
+export const isGraphQl = (request: Request): boolean => codeOf(documentIn(request)) !== undefined;
+
+/** Whether a request changes nothing: it has a safe method (RFC 9110, §9.2.1), or is a GraphQL query. */
+export function isReadRequest(request: Request & { readonly method: string }, isTemplate: boolean): boolean {
+  if (['GET', 'HEAD', 'OPTIONS'].includes(request.method)) return true;
+  const document = documentIn(request);
+  const code = isTemplate && solePlaceholder(document) !== undefined ? undefined : codeOf(document);
+  return code !== undefined && !/(^|\})\s*(mutation|subscription)\b/.test(code);
+}
+
+/** The template with a backslash before each `{field}` that its GraphQL document selects. */
+export function withEscapedSelections<Template extends Request>(template: Template): Template {
+  const { url, body, json } = template;
+  const { query } = (json ?? {}) as { readonly query?: unknown };
+  return {
+    ...template,
+    url: url.replace(inUrl, (document) => escapeSelections(document, document)),
+    ...(body !== undefined && {
+      body: body.replace(inBody, (document) => escapeSelections(document, fromJsonText(document))),
+    }),
+    ...(typeof query === 'string' && {
+      json: { ...(json as object), query: escapeSelections(query, query) },
+    }),
+  };
+}
+
+/**
+ * Braces after a name or after arguments open a selection. Inside arguments, `{name}` is no valid GraphQL, so it is a placeholder.
+ * @param written the document as the template has it, perhaps with the escapes of JSON
+ */
+function escapeSelections(written: string, document: string): string {
+  if (codeOf(document) === undefined) return written;
+  let depth = 0;
+  return written.replace(/[()]|(?<=[\w)]\s*)\{(?=\w+\})/g, (sign) => {
+    if (sign !== '{') depth += sign === '(' ? 1 : -1;
+    return sign === '{' && depth === 0 ? '\\{' : sign;
+  });
 }

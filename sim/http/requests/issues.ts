@@ -1,11 +1,12 @@
 /** What can be wrong with the requests of a scenario as a whole. */
 
 import { unknownName } from '../../scenario/issues.ts';
+import { jsonPathProblem } from '../../scenario/json-path.ts';
 import type { Issue } from '../../scenario/problem.ts';
 import type { WorkloadSpec } from '../../scenario/scenario.ts';
 import { isComparedSerially } from '../../scenario/serial.ts';
 import { needsSelfModel } from '../../scenario/workload-model.ts';
-import { isReadRequest } from './graphql.ts';
+import { escapeHint } from '../template.ts';
 import type { RequestSettings } from './notation.ts';
 import { builtInVariables, planRequests, type RequestPlan, type RequestTemplate } from './plan.ts';
 
@@ -16,7 +17,7 @@ export function requestIssues(spec: WorkloadSpec, machines: readonly string[]): 
   if (malformed.length > 0) return malformed;
   const plan = planRequests(settings);
   const steps = plan.flows.flatMap((flow) => flow.steps);
-  const hasReads = plan.observe.length > 0 || steps.some(isReadRequest);
+  const hasReads = plan.observe.length > 0 || steps.some(({ isRead }) => isRead);
   const issues = planIssues(plan, machines);
   if (spec.consistency !== 'eventual' || steps.length === 0 || hasReads) return issues;
   const [message, hint] = [
@@ -102,7 +103,9 @@ function planIssues(plan: RequestPlan, machines: readonly string[]): Issue[] {
   const issues: Issue[] = [];
   const check = (request: RequestTemplate) => {
     const unknown = request.variables.filter((name) => !known.has(name));
-    issues.push(...unknown.map((name) => unknownName('variable', name, [...known], request.path)));
+    issues.push(...unknown.map((name) => unknownVariable(name, [...known], request.path)));
+    const wrongPath = request.resultAt === undefined ? undefined : jsonPathProblem(request.resultAt);
+    if (wrongPath !== undefined) issues.push({ ...wrongPath, path: request.path });
     issues.push(...bodyIssues(request), ...urlIssues(request, plan.target, machines));
   };
   const learn = ({ capture }: RequestTemplate) => {
@@ -123,6 +126,11 @@ function planIssues(plan: RequestPlan, machines: readonly string[]): Issue[] {
     });
   }
   return [...hostIssues(plan.target, ['workload', 'target'], machines), ...issues];
+}
+
+function unknownVariable(name: string, known: readonly string[], path: Issue['path']): Issue {
+  const issue = unknownName('variable', name, known, path);
+  return { ...issue, hint: [issue.hint, escapeHint(name)].filter(Boolean).join('; ') };
 }
 
 function bodyIssues({ body, json, form, method, path }: RequestTemplate): Issue[] {

@@ -1,7 +1,9 @@
 /** The keys of `workload` that describe HTTP requests, as scenario files write them. */
+
 import { z } from 'zod';
 import { reject, whenValid } from '../../scenario/issues.ts';
 import { map, text, whole } from '../../scenario/values.ts';
+import { captureProblem } from '../responses/captures.ts';
 
 const line = text(10_000)
   .transform(
@@ -15,21 +17,15 @@ const line = text(10_000)
     }),
   )
   .describe(
-    'A method, a URL and perhaps a body: `PUT /items/{key} {value}`. `{name}` or `{{name}}` is replaced by a variable. For other models than `self`, `-> item.price` at the end says where the value is in a JSON response, and `-> *.id` returns a list.',
+    'A method, a URL and perhaps a body: `PUT /items/{key} {value}`. `{name}` or `{{name}}` is replaced by a variable, and `\\{name}` stays as `{name}`. For other models than `self`, `-> item.price` at the end is the JSONPath of the value in the response, and `-> *.id` returns a list.',
   );
 
 const fields = z.record(z.string(), z.union([z.string(), z.number(), z.boolean()]));
 
 const capture = text(1_000).transform(
   whenValid((value, context) => {
-    try {
-      if (value.startsWith('regex ')) new RegExp(value.slice('regex '.length));
-      if (/^((header|cookie|jsonpath) \S+|regex .+|\S+)$/s.test(value)) return value;
-    } catch {
-      return reject(context, { code: 'syntax', message: 'this is not a regular expression' });
-    }
-    const hint = 'write $.user.token, header Location, cookie session or regex value="(.*?)"';
-    return reject(context, { code: 'syntax', message: 'this names no part of a response', hint });
+    const problem = captureProblem(value);
+    return problem === undefined ? value : reject(context, problem);
   }),
 );
 
@@ -49,14 +45,16 @@ const stepKeys = {
     .record(z.string(), capture)
     .optional()
     .describe(
-      'Variables for later requests, and where they are in the response: `$.user.token`, `$.items[*].id`, `header Location`, `cookie session` or `regex value="(.*?)"`.',
+      'Variables for later requests, and where they are in the response: a JSONPath such as `$.user.token` or `$.items[*].id`, `header Location`, `cookie session` or `regex value="(.*?)"`.',
     ),
   retries: whole(0, 10)
     .optional()
     .describe(
       'How often the same request is sent again after a time-out, a lost connection or a status from 500. Clients then sometimes give up early on purpose. Default: 0.',
     ),
-  status: whole(100, 599).optional().describe('A status from 400 that counts as a success.'),
+  status: whole(100, 599)
+    .optional()
+    .describe('A status that counts as a success, whatever it would mean otherwise.'),
   read: z
     .boolean()
     .optional()

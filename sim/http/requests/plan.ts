@@ -1,8 +1,11 @@
 /** The requests of a scenario in one form, however they were written. */
-import type { Path } from '../../scenario/problem.ts';
-import type { RequestSettings, WrittenFlow, WrittenStep } from './notation.ts';
 
-/** An HTTP request with variables, which are written as `{name}`. */
+import type { Path } from '../../scenario/problem.ts';
+import { variablesIn } from '../template.ts';
+import { isReadRequest, withEscapedSelections } from './graphql.ts';
+import type { FullStep, RequestSettings, WrittenFlow, WrittenStep } from './notation.ts';
+
+/** An HTTP request whose texts may contain placeholders; see `template.ts`. */
 export interface RequestTemplate {
   /** The name of its operation. The requests of a flow are numbered: `checkout/2`. */
   readonly name: string;
@@ -20,10 +23,10 @@ export interface RequestTemplate {
   /** Where each variable is in the response. */
   readonly capture: Readonly<Record<string, string>>;
   readonly retries: number;
-  /** A status from 400 that counts as a success. */
+  /** A status that counts as a success, whatever it would mean otherwise. */
   readonly status?: number;
-  /** Whether it changes nothing, if the scenario says so. */
-  readonly read?: boolean;
+  /** Whether it changes nothing. */
+  readonly isRead: boolean;
   /** The names of the variables that it uses. */
   readonly variables: readonly string[];
 }
@@ -48,7 +51,7 @@ export const builtInVariables = ['key', 'value', 'from', 'to', 'client', 'uuid']
 export function planRequests(settings: RequestSettings): RequestPlan {
   const { target = '', variables: pools = {}, requests = {} } = settings;
   const known = new Set([...builtInVariables, ...Object.keys(pools)]);
-  const headers = Object.entries(withSingleBraces(settings.headers ?? {}));
+  const headers = Object.entries(settings.headers ?? {});
   const base = target.replace(/\/$/, '');
   // The token in a header is missing until the login has captured it.
   const inOrder = (section: 'setup' | 'login') =>
@@ -60,13 +63,13 @@ export function planRequests(settings: RequestSettings): RequestPlan {
     });
   const [setup, login] = [inOrder('setup'), inOrder('login')];
   const flows = Object.entries(requests).map(([name, written]): Flow => {
-    const own: WrittenFlow =
+    const full: WrittenFlow =
       typeof written === 'string'
         ? { request: written }
         : Array.isArray(written)
           ? { flow: written }
           : written;
-    const { weight = 1, flow, request = '', ...rest } = own;
+    const { weight = 1, flow, request = '', ...rest } = full;
     const path = ['requests', name, ...(Array.isArray(written) || flow === undefined ? [] : ['flow'])];
     const steps = flow?.map((step, index) =>
       templateOf(step, `${name}/${index + 1}`, [...path, index], base, headers),
@@ -86,18 +89,13 @@ function templateOf(
   target: string,
   shared: readonly (readonly [string, unknown])[],
 ): RequestTemplate {
-  const {
-    capture = {},
-    retries = 0,
-    status,
-    read,
-    ...own
-  } = typeof written === 'string' ? { request: written } : written;
-  const { request, json, form, headers: ownHeaders = {} } = withSingleBraces(own);
-  const [, method = '', url = '', body, resultAt] =
-    /^(\S+) (\S+)(?: (?!-> \S+$)(.+?))?(?: -> (\S+))?$/s.exec(request) ?? [];
+  const step: FullStep = typeof written === 'string' ? { request: written } : written;
+  const { capture = {}, retries = 0, status, form } = step;
+  const [, method = '', address = '', inline, resultAt] =
+    /^(\S+) (\S+)(?: (?!-> \S+$)(.+?))?(?: -> (\S+))?$/s.exec(step.request) ?? [];
+  const { url, body, json } = withEscapedSelections({ url: address, body: inline, json: step.json });
   const headers = Object.fromEntries(
-    [...shared, ...Object.entries(ownHeaders)].map(([header, value]) => [
+    [...shared, ...Object.entries(step.headers ?? {})].map(([header, value]) => [
       header.toLowerCase(),
       String(value),
     ]),
@@ -115,14 +113,7 @@ function templateOf(
     capture,
     retries,
     ...(status !== undefined && { status }),
-    ...(read !== undefined && { read }),
+    isRead: step.read ?? isReadRequest({ method, url, body, json }, true),
     variables: [...new Set(variablesIn([url, headers, body, json, form]))],
   };
 }
-
-/** Hurl and Artillery write `{{name}}`. */
-const withSingleBraces = <T>(value: T): T =>
-  JSON.parse(JSON.stringify(value).replace(/\{\{ *([a-z_][\w-]*) *\}\}/gi, '{$1}'));
-
-const variablesIn = (value: unknown): string[] =>
-  [...JSON.stringify(value).matchAll(/\{([a-z_][\w-]*)\}/gi)].map(([, name]) => name!);

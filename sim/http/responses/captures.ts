@@ -1,18 +1,52 @@
 /** Finds values in a response. The queries follow those of Hurl: `$.user.token`, `header Location`, `cookie sid`, `regex id=(\d+)`. */
 import { hashText } from '../../../protocols/hash.ts';
-import { stablePartOf } from '../../check/index.ts';
+import {
+  endsAtEmptyData,
+  formatJsonPath,
+  isSingular,
+  jsonPathProblem,
+  select,
+  stepsOf,
+} from '../../scenario/json-path.ts';
+import type { ProblemDetails } from '../../scenario/problem.ts';
 import { partsOfCookie } from '../client/cookies.ts';
-import type { Received } from '../client/exchange.ts';
+import type { Received } from '../messages.ts';
 
-/** A value, and a query that finds only this one. */
+type Searched = Pick<Received, 'headers' | 'text' | 'body'>;
+
+/** A value, and a query that finds only this value. */
 export interface Found {
   readonly at: string;
   readonly value: unknown;
 }
 
-/** Undefined if the response has no such part. Empty if it has an empty list in the place of a `*`. */
-export function find(query: string, { headers, text, body }: Received): readonly Found[] | undefined {
+function partsOf(query: string): { readonly kind: string; readonly argument: string } {
   const [, kind = 'jsonpath', argument = query] = /^(header|cookie|regex|jsonpath) (.+)$/s.exec(query) ?? [];
+  return { kind, argument: kind === 'jsonpath' ? argument.replace(/^"(.*)"$/, '$1') : argument };
+}
+
+/** Why a text is no query; undefined if it is one. */
+export function captureProblem(query: string): ProblemDetails | undefined {
+  const { kind, argument } = partsOf(query);
+  if (kind === 'regex') {
+    try {
+      new RegExp(argument);
+      return undefined;
+    } catch {
+      return { code: 'syntax', message: 'this is not a regular expression' };
+    }
+  }
+  const isPath = kind === 'jsonpath' && (argument.startsWith('$') || !/\s/.test(argument));
+  if (isPath) return jsonPathProblem(argument);
+  const hint = 'write $.user.token, header Location, cookie session or regex value="(.*?)"';
+  return /\s/.test(argument)
+    ? { code: 'syntax', message: 'this names no part of a response', hint }
+    : undefined;
+}
+
+/** Undefined if the response has no such part. Empty if the query is for a list that has no elements now. */
+export function find(query: string, { headers, text, body }: Searched): readonly Found[] | undefined {
+  const { kind, argument } = partsOf(query);
   const single = (value: string | null | undefined) =>
     typeof value === 'string' ? [{ at: query, value }] : undefined;
   switch (kind) {
@@ -26,41 +60,58 @@ export function find(query: string, { headers, text, body }: Received): readonly
       const match = new RegExp(argument).exec(text);
       return single(match?.[1] ?? match?.[0]);
     }
-    default:
-      return inJson(body, argument.replace(/^"?\$?|"$/g, '').match(/[^.[\]'"]+/g) ?? [], '$');
+    default: {
+      const matches = select(body, argument).filter(({ value }) => value !== null);
+      if (matches.length === 0 && (isSingular(argument) || !endsAtEmptyData(body, argument)))
+        return undefined;
+      return matches.map(({ steps, value }) => ({ at: formatJsonPath(steps), value }));
+    }
   }
 }
 
-/** The query of a list, the index of an element, and the rest of a query. */
-const inList = /^(\$.*)\.(\d+)((?:\.[^.]+)+)$/;
-
-/** A hash of the element of a list in which a query ends, without its ids and times. Undefined if it ends in none. */
-export function likenessAt(at: string, response: Received): number | undefined {
-  const [, list, index] = inList.exec(at) ?? [];
-  const [element] = (list !== undefined && find(`${list}.${index}`, response)) || [];
-  return element && hashText(stablePartOf(element.value));
+/** The list in which a query ends, and the steps from one of its elements to the value. Undefined if it ends in no list. */
+function listOf(at: string) {
+  const steps = at.startsWith('$') ? (stepsOf(at) ?? []) : [];
+  const index = steps.slice(0, -1).findLastIndex((step) => typeof step === 'number');
+  return index < 0
+    ? undefined
+    : { list: steps.slice(0, index), element: steps[index]!, rest: steps.slice(index + 1) };
 }
 
-/** The value at a query that another run has found. A list may have another order here, so an element that is alike is preferred. */
-export function findAgain(at: string, like: number | undefined, response: Received): unknown {
-  const [, list, , rest] = inList.exec(at) ?? [];
-  const isInPlace = like === undefined || likenessAt(at, response) === like;
-  const others = (!isInPlace && find(`${list}.*${rest}`, response)) || [];
-  return (others.find((one) => likenessAt(one.at, response) === like) ?? find(at, response)?.[0])?.value;
+/** So many fields of an element make up its likeness. */
+const likenessFieldsMax = 12;
+
+/**
+ * What the element of a list in which a query ends looks like: three hexadecimal digits for each of its other fields. It lets
+ * `findAgain` recognise that element in another run. Undefined if the query ends in no list.
+ */
+export function likenessAt(at: string, { body }: Searched): string | undefined {
+  const place = listOf(at);
+  const [element] = place === undefined ? [] : select(body, formatJsonPath([...place.list, place.element]));
+  if (element === undefined) return undefined;
+  return Object.entries(element.value ?? {})
+    .filter(([name]) => name !== place!.rest[0])
+    .slice(0, likenessFieldsMax)
+    .map(([, value]) => ((hashText(JSON.stringify(value)) >>> 0) % 4096).toString(16).padStart(3, '0'))
+    .join('');
 }
 
-function inJson(
-  value: unknown,
-  [step, ...rest]: readonly string[],
-  at: string,
-): readonly Found[] | undefined {
-  if (value === undefined || value === null) return undefined;
-  if (step === undefined) return [{ at, value }];
-  if (typeof value !== 'object') return undefined;
-  const fields = Object.entries(value).filter(([name]) => step === '*' || name === step);
-  if (step === '*' && fields.length === 0) return [];
-  const found = fields.flatMap(([name, part]) => inJson(part, rest, `${at}.${name}`) ?? []);
-  return found.length > 0 || fields.some(([, part]) => inJson(part, rest, at) !== undefined)
-    ? found
-    : undefined;
+/** The value at a query that another run has found. A list may have another order here, so the element that is most alike is taken. */
+export function findAgain(at: string, like: unknown, response: Searched): unknown {
+  const [inPlace] = find(at, response) ?? [];
+  const place = listOf(at);
+  if (place === undefined || typeof like !== 'string' || likenessAt(at, response) === like)
+    return inPlace?.value;
+  const wanted = like.match(/.../g) ?? [];
+  const scoreOf = (found: Found) => {
+    const fields = likenessAt(found.at, response)?.match(/.../g) ?? [];
+    return wanted.filter((hash, index) => fields[index] === hash).length;
+  };
+  const candidates = find(formatJsonPath([...place.list, '*', ...place.rest]), response) ?? [];
+  let [best, bestScore] = [inPlace, inPlace === undefined ? wanted.length / 2 : scoreOf(inPlace)];
+  for (const candidate of candidates) {
+    const score = scoreOf(candidate);
+    if (score > bestScore) [best, bestScore] = [candidate, score];
+  }
+  return best?.value;
 }

@@ -1,75 +1,63 @@
-/** What a response says about its operation. */
+/** Turns a classified response into the reply of its operation. */
 import { always } from '../../../protocols/assert.ts';
 import { Refused } from '../../../protocols/host.ts';
+import { isServerFailure } from '../../check/index.ts';
+import { endsAtEmptyData, isSingular, select } from '../../scenario/json-path.ts';
 import type { Reply } from '../../scenario/session.ts';
-import type { Received } from '../client/exchange.ts';
+import type { Received } from '../messages.ts';
 
-const failure = (error: Error, status: number): Error => Object.assign(error, { status });
+/** An error after which the outcome of an operation is unknown. */
+const unknownOutcome = ({ answer }: Received): Error =>
+  Object.assign(new Error(`status ${answer.label}`), { answer });
 
-/**
- * For a service that is its own model: every response is an answer, except that after a server error the outcome is unknown.
- * @param expected a status from 400 that counts as a success
- */
-export function wholeReply({ status, headers, body }: Received, expected: number | undefined): Reply {
-  if (status === expected && status >= 400) return { value: body };
-  if (status >= 500) throw failure(new Error(`status ${status}`), status);
+/** For operations that stand for whole requests: every response is their reply, except that a failure of the server leaves them open. */
+export function wholeReply(response: Received): Reply {
+  const { status, headers, body, answer } = response;
+  if (isServerFailure(answer.kind)) throw unknownOutcome(response);
   const location = status >= 300 && status < 400 ? headers.get('location') : null;
   const value = location === null ? body : { location };
-  return { status, ...obstacleOf(status, headers), ...(value !== null && { value }) };
-}
-
-/** A service that is only busy asks for less patience. */
-const quotaSecondsMin = 5;
-
-function obstacleOf(status: number, headers: Headers): Pick<Reply, 'obstacle'> {
-  return status === 429 && Number(headers.get('retry-after')) >= quotaSecondsMin ? { obstacle: 'quota' } : {};
+  return { answer, ...(value !== null && { value }) };
 }
 
 /** What `modelReply` must know about a request. */
 interface Asked {
   /** What it writes. */
   readonly value: unknown;
+  /** The path of what it reads. */
   readonly resultAt: string | undefined;
-  readonly expected: number | undefined;
   /** An earlier attempt may have taken effect. */
   readonly wasRepeated: boolean;
 }
 
 /**
- * For all other models. A request without a value reads, so its reply is the body of the response. Client errors say that a request
- * had no effect; after others, that is unknown.
+ * For the operations of a model, such as `get` and `put`. A request without a value reads, so its reply is in the body of the response.
+ * Client errors say that a request had no effect; after other errors, that is unknown.
  */
-export function modelReply(
-  { status, headers, body }: Received,
-  { value, resultAt, expected, wasRepeated }: Asked,
-): Reply {
-  if (status < 400 || status === expected) {
-    if (value !== undefined) return Array.isArray(value) ? { ok: true } : {};
-    return { value: resultAt === undefined ? valueIn(body) : valueAt(resultAt, body) };
+export function modelReply(response: Received, { value, resultAt, wasRepeated }: Asked): Reply {
+  const { answer, body } = response;
+  const isCompareAndSet = Array.isArray(value);
+  if (answer.kind === 'success') {
+    // Reports of such operations show values, and a label only if something went wrong.
+    const success = { answer: { kind: answer.kind } };
+    if (value !== undefined) return isCompareAndSet ? { ok: true, ...success } : success;
+    return { value: resultAt === undefined ? valueIn(body) : valueAt(resultAt, body), ...success };
   }
-  if (value === undefined && status === 404) return { value: null, status };
-  if (status >= 500 || wasRepeated) throw failure(new Error(`status ${status}`), status);
-  if (Array.isArray(value) && (status === 409 || status === 412)) return { ok: false, status };
-  throw Object.assign(failure(new Refused(`status ${status}`), status), obstacleOf(status, headers));
+  if (value === undefined && answer.kind === 'missing') return { value: null, answer };
+  if (isServerFailure(answer.kind) || answer.kind === 'failed' || wasRepeated) throw unknownOutcome(response);
+  if (isCompareAndSet && answer.kind === 'conflict') return { ok: false, answer };
+  throw Object.assign(new Refused(`status ${answer.label}`), { answer });
 }
 
-/**
- * Follows a path such as `post.title` in a JSON body. `*` stands for all elements of a list. Clients write numbers, which may
- * return as text. All other text was there before them, and counts as nothing.
- */
+/** Clients write numbers, which may return as text. All other text was there before them, and counts as nothing. */
+const written = (value: unknown): unknown =>
+  typeof value !== 'string' ? value : /^-?\d+$/.test(value) ? Number(value) : null;
+
+/** The value at a path, or the list of values if the path can select several. */
 function valueAt(path: string, body: unknown): unknown {
-  const follow = (from: unknown, [step, ...rest]: readonly string[]): unknown => {
-    if (step === undefined)
-      return typeof from === 'string' ? (/^-?\d+$/.test(from) ? Number(from) : null) : from;
-    const fields = Object.entries(from ?? {});
-    if (step === '*') return fields.map(([, one]) => follow(one, rest)).filter((one) => one !== null);
-    // JSON leaves out what is undefined.
-    if (fields.length === 0) return null;
-    const found = fields.find(([name]) => name === step);
-    always(found !== undefined, `the response contains ${path}`);
-    return follow(found?.[1], rest);
-  };
-  return follow(body, path.split('.'));
+  const values = select(body, path).map(({ value }) => written(value));
+  // JSON leaves out what is undefined, so an empty object is no mistake in the path.
+  always(values.length > 0 || endsAtEmptyData(body, path), `the response contains ${path}`);
+  return isSingular(path) ? (values[0] ?? null) : values.filter((value) => value !== null);
 }
 
 /** The body, or its field `value`. */

@@ -3,8 +3,9 @@ import type http from 'node:http';
 import type { RecordedCall } from '../../scenario/content.ts';
 import type { ProcessHost } from '../../world/process-host.ts';
 import { modulesOn } from '../client/on-machine.ts';
+import { fillJson, fillText } from '../template.ts';
 import type { MockFault, MockSpec, Route } from './notation.ts';
-import { fill, findRoute, parseBody } from './routes.ts';
+import { findRoute, parseBody } from './routes.ts';
 import { answer, type Http, serve, statusOf } from './serving.ts';
 
 /** What outlasts a restart of its machine. */
@@ -83,10 +84,11 @@ class Mock {
     const id = takesEffect ? effects.length : 0;
     const query = Object.fromEntries(new URLSearchParams(/\?.*/.exec(path)?.[0]));
     const values = { id, query, body, ...parameters };
-    const result = json === undefined ? { id, ...(typeof body === 'object' && body) } : fill(json, values);
+    const result =
+      json === undefined ? { id, ...(typeof body === 'object' && body) } : fillJson(json, values);
     if (webhook !== undefined && takesEffect) {
-      const event = webhook.json === undefined ? result : fill(webhook.json, values);
-      this.#announce(fill(webhook.url, values) as string, event, `webhook ${id}`);
+      const event = webhook.json === undefined ? result : fillJson(webhook.json, values);
+      this.#announce(fillText(webhook.url, values), event, `webhook ${id}`);
     }
     return result;
   }

@@ -7,6 +7,7 @@ import type { MachineKind } from '../../scenario/machines/kind.ts';
 import type { InfrastructureSpec, MachineSpec, Machines } from '../../scenario/machines/spec.ts';
 import { formatDuration, formatOdds } from '../../scenario/units.ts';
 import { map, odds, positiveDuration, text, whole } from '../../scenario/values.ts';
+import { escapeHint, variablesIn } from '../template.ts';
 
 type Json = z.core.util.JSONType;
 
@@ -39,9 +40,6 @@ export interface Route {
   readonly json?: Json;
   readonly webhook?: { readonly url: string; readonly json?: Json };
 }
-
-/** `{id}`, `{customer}`, `{body.items.0}`. */
-export const placeholders = /\{([A-Za-z_][\w.-]*)\}/g;
 
 const origin = /^http:\/\/([\w-]+)(?::(\d{1,5}))?(?=$|\/)/;
 
@@ -101,11 +99,13 @@ function checkRoute(name: string, value: Route, context: Context): void {
     report(context, { code: 'invalid-value', expected: ['route'], message, hint }, [name]);
     return;
   }
-  const namesIn = (own: string) => [...own.matchAll(placeholders)].map((match) => match[1]!);
-  const known = ['id', 'body', 'query', ...namesIn(name)];
-  const wrong = namesIn(JSON.stringify(value)).find((own) => !known.includes(own.split('.')[0]!));
+  const known = ['id', 'body', 'query', ...variablesIn(name)];
+  const wrong = variablesIn(value).find((variable) => !known.includes(variable));
   if (wrong === undefined) return;
-  const hint = `write ${known.map((own) => (/^(body|query)$/.test(own) ? `{${own}.${wrong}}` : `{${own}}`)).join(', or ')}`;
+  const choices = known.map((variable) =>
+    /^(body|query)$/.test(variable) ? `{${variable}.${wrong}}` : `{${variable}}`,
+  );
+  const hint = `write ${choices.join(', or ')}; ${escapeHint(wrong)}`;
   const { path: _, ...details } = unknownName('placeholder', wrong, known, []);
   report(context, { ...details, hint }, [name]);
 }

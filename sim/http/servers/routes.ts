@@ -1,7 +1,7 @@
-/** What a stand-in makes of a request: its route, and the bodies that follow from it. */
-import { placeholders, type Route } from './notation.ts';
-
-type Values = Readonly<Record<string, unknown>>;
+/** What a mock makes of a request: its route, and its body as data. */
+import { parsed } from '../messages.ts';
+import { solePlaceholder, type Values } from '../template.ts';
+import type { Route } from './notation.ts';
 
 /** The first route that fits, with the parameters of the path. */
 export function findRoute(
@@ -14,7 +14,7 @@ export function findRoute(
     const parameters: Record<string, string> = {};
     const parts = name.split('/');
     const fits = (part: string, index: number) => {
-      const parameter = wholePlaceholder(part);
+      const parameter = solePlaceholder(part);
       if (parameter !== undefined) parameters[parameter] = given[index]!;
       return parameter !== undefined || part === given[index];
     };
@@ -25,29 +25,6 @@ export function findRoute(
 
 /** JSON and forms as data, anything else as text. Null if there is no body. */
 export function parseBody(text: string, contentType = ''): unknown {
-  if (text === '') return null;
-  if (contentType.startsWith('application/x-www-form-urlencoded'))
-    return Object.fromEntries(new URLSearchParams(text));
-  try {
-    return JSON.parse(text);
-  } catch {
-    return text;
-  }
-}
-
-/** Replaces the placeholders in all texts. One that is a whole text keeps the type of its value. */
-export function fill(template: unknown, values: Values): unknown {
-  if (Array.isArray(template)) return template.map((item) => fill(item, values));
-  if (typeof template === 'object' && template !== null)
-    return Object.fromEntries(Object.entries(template).map(([key, item]) => [key, fill(item, values)]));
-  if (typeof template !== 'string') return template;
-  const at = (name: string) =>
-    name.split('.').reduce<unknown>((value, step) => (value as Values | null)?.[step] ?? null, values);
-  const whole = wholePlaceholder(template);
-  return whole === undefined ? template.replace(placeholders, (_, name) => String(at(name))) : at(whole);
-}
-
-function wholePlaceholder(text: string): string | undefined {
-  const [match] = text.matchAll(placeholders);
-  return match?.[0] === text ? match[1] : undefined;
+  const isForm = text !== '' && contentType.startsWith('application/x-www-form-urlencoded');
+  return isForm ? Object.fromEntries(new URLSearchParams(text)) : parsed(text);
 }

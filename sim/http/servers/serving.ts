@@ -1,4 +1,4 @@
-/** What the load balancer and the stand-ins have in common. */
+/** What the load balancer and the mocks have in common. */
 import type http from 'node:http';
 import type { Host } from '../../../protocols/host.ts';
 

@@ -3,7 +3,6 @@
 import type { Round, ScriptedQuestion, WorkloadContext } from '../../scenario/content.ts';
 import type { Question } from '../../scenario/session.ts';
 import { think } from '../../scenario/think.ts';
-import { isReadRequest } from '../requests/graphql.ts';
 import type { Flow, RequestPlan, RequestTemplate } from '../requests/plan.ts';
 import type { Bindings } from './memory.ts';
 import { isSuccess, type User } from './user.ts';
@@ -26,7 +25,7 @@ export async function runInRounds(
     const imitates = lead !== undefined && host.random.below(2, 'same request') === 0;
     // Reads alone cannot collide.
     const candidates = usable(user, user.plan.flows);
-    const writes = candidates.filter(({ steps }) => !steps.every(isReadRequest));
+    const writes = candidates.filter(({ steps }) => steps.some(({ isRead }) => !isRead));
     const flow = imitates
       ? lead.flow
       : choose(user, isShared && lead === undefined && writes.length > 0 ? writes : candidates);
@@ -82,8 +81,7 @@ async function runFlow(
   let bindings = first;
   for (const request of steps) {
     const sent = await user.perform(request, bindings, questionOf(request));
-    const goesOn =
-      request !== steps.at(-1) && sent?.response !== undefined && isSuccess(request, sent.response);
+    const goesOn = request !== steps.at(-1) && sent !== undefined && isSuccess(sent.response);
     if (!goesOn) return sent?.reply;
     bindings = lasting({ ...bindings, ...sent.bindings });
   }
@@ -109,7 +107,7 @@ function choose({ host }: User, flows: readonly Flow[]): Flow | undefined {
 export function listedReads(context: WorkloadContext, plan: RequestPlan): ScriptedQuestion[] {
   const { flows, observe, login } = plan;
   const variables = new Variables(context, plan);
-  const reads = [...observe, ...flows.flatMap(({ steps }) => steps).filter(isReadRequest)];
+  const reads = [...observe, ...flows.flatMap(({ steps }) => steps).filter(({ isRead }) => isRead)];
   const clients = Array.from({ length: context.clients }, (_, index) => `c${index + 1}`);
   return clients.flatMap((client, index) =>
     reads

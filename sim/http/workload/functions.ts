@@ -3,12 +3,11 @@
 import type { Random } from '../../../protocols/host.ts';
 import type { History } from '../../check/index.ts';
 import type { ScriptedQuestion, SetUpFailure } from '../../scenario/content.ts';
-import type { Outgoing, Received } from '../client/exchange.ts';
+import type { Outgoing, Received } from '../messages.ts';
 import { isReadRequest } from '../requests/graphql.ts';
 import type { Identity } from './memory.ts';
-import { withReferences } from './references.ts';
 import { sendUnrecorded } from './set-up.ts';
-import { type Described, type User, unlisted } from './user.ts';
+import { type Described, isSuccess, type User, unlisted } from './user.ts';
 
 /**
  * What the functions in the module of `workload.run` get. Its default export is one turn of a client. `setup` runs once before that,
@@ -45,26 +44,32 @@ export interface WorkloadFunctions {
   readonly login?: (client: HttpClient) => unknown;
 }
 
+/** A response, and the label by which later requests can refer to it. */
+interface Exchanged {
+  readonly label: string;
+  readonly response: Received;
+}
+
 function clientOf(
   user: User,
-  exchange: (request: Outgoing) => Promise<Received>,
+  exchange: (request: Outgoing) => Promise<Exchanged>,
   random?: Random,
 ): HttpClient {
   const { host, memory, plan } = user;
   return {
     async fetch(url, { method = 'GET', headers, body } = {}) {
-      // It knows the types of all kinds of bodies.
+      // A `Response` turns any kind of body into bytes, and derives the content type that belongs to it.
       const content = new Response(body, { ...(headers && { headers }) });
       const request = {
         method: method.toUpperCase(),
         url: String(url).startsWith('/') ? plan.target + url : String(url),
         headers: Object.fromEntries(content.headers),
-        ...(body !== undefined && body !== null && { body: await content.text() }),
+        ...(body !== undefined && body !== null && { body: new Uint8Array(await content.arrayBuffer()) }),
       };
       if (!URL.canParse(request.url))
         throw new TypeError(`${url} names no machine, and the workload has no target`);
-      const { status, text, headers: received } = await exchange(request);
-      return new Response(text === '' ? null : text, { status, headers: received });
+      const { label, response } = await exchange(request);
+      return user.references.watched(label, response);
     },
     client: host.id,
     pick: (items) => items[random?.below(items.length, 'pick') ?? 0]!,
@@ -86,9 +91,12 @@ export async function prepare(
   let refusal: string | undefined;
   const client = clientOf(user, async (request) => {
     count += 1;
-    const response = await sendUnrecorded(user, identity, request, `${user.host.id}.${name}/${count}`);
-    refusal = response.status < 400 ? undefined : `${request.method} ${request.url} got ${response.status}`;
-    return response;
+    const label = `${user.host.id}.${name}/${count}`;
+    const response = await sendUnrecorded(user, identity, request, label);
+    refusal = isSuccess(response)
+      ? undefined
+      : `${request.method} ${request.url} got ${response.answer.label}`;
+    return { label, response };
   });
   try {
     identity.values.returned = await functions[name]?.(client);
@@ -109,22 +117,27 @@ export async function runTurns(
   functions: WorkloadFunctions,
   nextTurn: () => Promise<unknown>,
 ): Promise<void> {
-  const { host, memory } = user;
+  const { host, references } = user;
   for (;;) {
     await nextTurn();
     const labels: string[] = [];
     let hasFailed = false;
-    const exchange = async (outgoing: Outgoing): Promise<Received> => {
-      const { request, bindings } = withReferences(outgoing, memory, labels);
+    const exchange = async (outgoing: Outgoing): Promise<Exchanged> => {
       const f = nameOf(outgoing);
-      const sent = await user.perform(unlisted(f, request, Object.keys(bindings)), bindings, {
-        f,
-        value: { request },
-      });
-      hasFailed ||= (sent?.response?.status ?? 500) >= 400;
+      const { request, bindings } = references.templateOf(outgoing, f, labels);
+      const sent = await user.perform(
+        unlisted(f, request, Object.keys(bindings)),
+        bindings,
+        {
+          f,
+          value: { request },
+        },
+        outgoing,
+      );
+      hasFailed ||= !isSuccess(sent?.response);
       if (sent?.response === undefined) throw new TypeError('fetch failed', { cause: sent?.error });
       labels.push(sent.label);
-      return sent.response;
+      return { label: sent.label, response: sent.response };
     };
     try {
       await functions.default(clientOf(user, exchange, host.random));
@@ -142,7 +155,9 @@ const nameOf = ({ method, url }: Outgoing): string =>
 export function repeatedReads(history: History): ScriptedQuestion[] {
   const reads = history.flatMap(({ client = '', f, value }) => {
     const { label: _, ...rest } = value as Described;
-    return rest.request !== undefined && isReadRequest(rest.request) ? [{ client, f, value: rest }] : [];
+    return rest.request !== undefined && isReadRequest(rest.request, true)
+      ? [{ client, f, value: rest }]
+      : [];
   });
   return [...new Map(reads.map((read) => [JSON.stringify(read), read])).values()];
 }

@@ -1,9 +1,9 @@
 /** What the clients of one run have learned from responses. It outlasts their restarts, as a browser's storage does. */
 import type { HostId } from '../../../protocols/host.ts';
 import { CookieJar } from '../client/cookies.ts';
-import type { Received } from '../client/exchange.ts';
-import type { Values } from '../requests/fill.ts';
+import type { Received } from '../messages.ts';
 import { findAgain, likenessAt } from '../responses/captures.ts';
+import type { Values } from '../template.ts';
 
 /**
  * A part of an earlier response. Operations contain references in place of captured values, so that they can be repeated in a run
@@ -12,10 +12,10 @@ import { findAgain, likenessAt } from '../responses/captures.ts';
 export interface Reference {
   /** The label of the operation. */
   readonly from: string;
-  /** A query. */
+  /** The query that finds the value in its response. */
   readonly at: string;
-  /** See `likenessAt`. */
-  readonly like?: number;
+  /** If the value is in a list: what its element looks like, so that it is found even if the list has another order. */
+  readonly like?: string;
 }
 
 export const isReference = (value: unknown): value is Reference =>
@@ -35,8 +35,10 @@ export interface Identity {
 
 /** What has become of an operation. */
 export interface Note {
-  readonly text: string;
+  readonly url: string;
   readonly isRead: boolean;
+  /** It belongs to `setup` or `login`. */
+  readonly isSetUp?: true;
   response?: Received;
   isUsed?: boolean;
   wasRepeated?: boolean;

@@ -1,105 +1,231 @@
-/** Recognises the ids and tokens in a request that came from earlier responses, so that the request can be repeated with others. */
-import { type Outgoing, parsed } from '../client/exchange.ts';
+/**
+ * Recognises the ids and tokens that a workload's function takes from responses and puts into later requests, so that another run
+ * can repeat those requests with its own. A long random text is recognised by itself. A short value such as `7` could be anything,
+ * so it only counts if the function was seen to read it.
+ */
+import type { WorkloadContext } from '../../scenario/content.ts';
+import { formatJsonPath, type Step, select } from '../../scenario/json-path.ts';
+import { bodyText, type Outgoing, parsed, type Received } from '../messages.ts';
 import type { Template } from '../requests/fill.ts';
+import { escapeTemplate } from '../template.ts';
 import type { Bindings, Memory, Reference } from './memory.ts';
 
 /** A value in a response that later requests may use. */
-interface Known extends Reference {
+interface Source extends Reference {
   readonly text: string;
-  /** The request and the path, in lower case. They tell the id of an order from that of a user. */
-  readonly origin: string;
+  readonly steps: readonly Step[];
 }
 
-const isIdName = (name: string): boolean =>
-  /(^|[^a-z])(id|uuid|number|slug)$|[a-z](Id|ID|Number)$/.test(name);
+/** Where a request has a value. */
+interface Place {
+  /** The parameter, header or field; in the path of a URL, the segment before. */
+  readonly name: string;
+  /** A segment of the path addresses something, so whatever the function has read may be there. */
+  readonly isAddress?: boolean;
+}
+
+/** What is known about the functions of one run. */
+const createObservations = () => ({
+  /** All values in the responses that they have received. */
+  received: [] as Source[],
+  /** Those that they have read, the latest last. */
+  read: new Set<Source>(),
+  /** The places in which they have sent a value that they had not read, such as a quantity. */
+  chosen: new Set<string>(),
+});
 
 /** Such text is unlikely to be in a request by coincidence. */
 const isDistinctive = (text: string): boolean =>
   text.length >= 6 && !/\s/.test(text) && /\d|[a-z][A-Z]/.test(text);
 
-function knownIn(memory: Memory): Known[] {
-  return [...memory.notes].flatMap(([from, { response, text: request }]) => {
-    if (response === undefined) return [];
-    const headers = ['location', 'etag'].map(
-      (name) => [`header ${name}`, response.headers.get(name)] as const,
+/** The key before a colon, or a string or number in JSON. */
+const jsonTokens = /"((?:[^"\\]|\\.)*)"(\s*:)?|-?\d[\d.eE+-]*/g;
+
+export class References {
+  readonly #memory: Memory;
+  readonly #observations: ReturnType<typeof createObservations>;
+
+  constructor(context: WorkloadContext, memory: Memory) {
+    this.#memory = memory;
+    this.#observations = context.shared!(createObservations);
+  }
+
+  /** The response for a function. It notes which of its values the function reads. */
+  watched(from: string, { status, headers, bytes, body }: Received): Response {
+    const { received, read } = this.#observations;
+    const sourceOf = (at: string, value: unknown, steps: readonly Step[] = []): Source[] =>
+      typeof value === 'string' || typeof value === 'number'
+        ? [{ from, at, text: String(value), steps }]
+        : [];
+    const inBody = [{ steps: [], value: body }, ...select(body, '$..*')].flatMap(({ steps, value }) =>
+      sourceOf(formatJsonPath(steps), value, steps),
     );
-    return [...leavesOf(response.body, '$'), ...headers].flatMap(([at, value]): Known[] => {
-      if (typeof value !== 'string' && typeof value !== 'number') return [];
-      const text = String(value);
-      const isUsable = isIdName(at) || isDistinctive(text) || at.startsWith('header');
-      return isUsable ? [{ from, at, text, origin: `${request.split(' ')[1]} ${at}`.toLowerCase() }] : [];
+    const inHeaders = ['location', 'etag'].flatMap((name) => sourceOf(`header ${name}`, headers.get(name)));
+    const note = (source: Source) => {
+      read.delete(source);
+      read.add(source);
+    };
+    received.push(...inBody, ...inHeaders);
+    inHeaders.forEach(note);
+
+    const response = new Response(bytes.length === 0 ? null : bytes, { status, headers });
+    const { json, text, clone } = Response.prototype;
+    const readingAll =
+      <Result>(method: () => Result) =>
+      () => {
+        inBody.forEach(note);
+        return method.call(response);
+      };
+    return Object.defineProperties(response, {
+      json: { value: async () => withGetters(await json.call(response), inBody, note) },
+      text: { value: readingAll(text) },
+      clone: { value: readingAll(clone) },
     });
-  });
+  }
+
+  /**
+   * A template that gives the same request, with variables in place of the values that come from earlier responses.
+   * @param f the name of the operation
+   * @param turn the labels of the requests that the client has sent in this turn
+   */
+  templateOf(
+    outgoing: Outgoing,
+    f: string,
+    turn: readonly string[],
+  ): { readonly request: Template; readonly bindings: Bindings } {
+    const bindings: Record<string, Reference> = {};
+    const used = new Set<Source>();
+    /** @param written how the request has the text, if that differs */
+    const replace = (text: string, place: Place, written = text): string => {
+      const source = this.#sourceOf(text, place, `${f} ${place.name}`, turn, used);
+      if (source === undefined) return escapeTemplate(written);
+      used.add(source);
+      const name = `ref${Object.keys(bindings).length + 1}`;
+      bindings[name] = this.#memory.referenceTo(source.from, source.at);
+      return `{${name}}`;
+    };
+    const url = urlTemplate(new URL(outgoing.url), replace);
+    const headers = Object.entries(outgoing.headers).map(([name, value]) => [
+      name,
+      name === 'content-type'
+        ? escapeTemplate(value)
+        : value.replace(/(\{\{ *[^\s{}]+ *\}\}|\S)+/g, (word) => replace(word, { name })),
+    ]);
+    const request = {
+      method: outgoing.method,
+      url,
+      headers: Object.fromEntries(headers),
+      ...bodyTemplate(outgoing, replace),
+    };
+    return { request, bindings };
+  }
+
+  /** @param key identifies the place in all requests of the run */
+  #sourceOf(
+    text: string,
+    place: Place,
+    key: string,
+    turn: readonly string[],
+    used: ReadonlySet<Source>,
+  ): Source | undefined {
+    const { received, read, chosen } = this.#observations;
+    if (isDistinctive(text)) return received.find((source) => source.text === text);
+    if (!/^(\S*\d\S*|\S{6,})$/.test(text)) return undefined;
+    const equal = [...read].filter((source) => source.text === text);
+    if (equal.length === 0) chosen.add(key);
+    const noteOf = ({ from }: Source) => this.#memory.notes.get(from)!;
+    if (place.isAddress) {
+      const unused = equal.filter((source) => !used.has(source));
+      // `POST /users` is the likelier source of the id in `/users/7`.
+      const related = unused.filter((source) =>
+        new URL(noteOf(source).url).pathname.endsWith(`/${place.name}`),
+      );
+      const likely = related.length > 0 ? related : unused;
+      return likely.findLast(({ from }) => turn.includes(from)) ?? likely.at(-1);
+    }
+    // An id is handed out by a write, or found in a list. What a read says about one thing, such as its balance, is sent as it was.
+    const mayBeId = (source: Source) =>
+      !noteOf(source).isRead ||
+      !source.at.startsWith('$') ||
+      source.steps.some((step) => typeof step === 'number');
+    const isCopied = (source: Source) => source.steps.at(-1) === place.name;
+    const isAtHand = (source: Source) => turn.includes(source.from) || noteOf(source).isSetUp === true;
+    const isLikely = (source: Source) => isCopied(source) || (isAtHand(source) && !used.has(source));
+    return chosen.has(key) ? undefined : equal.filter(mayBeId).findLast(isLikely);
+  }
 }
 
-const leavesOf = (value: unknown, at: string): (readonly [string, unknown])[] =>
-  typeof value === 'object' && value !== null
-    ? Object.entries(value).flatMap(([key, part]) => leavesOf(part, `${at}.${key}`))
-    : [[at, value]];
+type Replace = (text: string, place: Place, written?: string) => string;
 
-/**
- * The request with variables in place of values from earlier responses.
- * @param recent the labels of the latest requests of this client
- */
-export function withReferences(
-  { method, url, headers, body }: Outgoing,
-  memory: Memory,
-  recent: readonly string[],
-): { readonly request: Template; readonly bindings: Bindings } {
-  const known = knownIn(memory);
-  const bindings: Record<string, Reference> = {};
-  /** @param kind what the value is the id of, if it may be a short one: `orders`, `userId` */
-  const replaced = (text: string, kind?: string): string => {
-    const same = known.filter((one) => one.text === text);
-    const stem = kind
-      ?.replace(/_?id$/i, '')
-      .replace(/(ie)?s$|y$/, '')
-      .toLowerCase();
-    const isOwn = ({ from }: Known) => recent.includes(from);
-    const fitting = same.filter(({ origin }) => stem !== undefined && origin.includes(stem));
-    const source = isDistinctive(text)
-      ? same[0]
-      : (fitting.findLast(isOwn) ?? fitting[0] ?? (kind === undefined ? undefined : same.findLast(isOwn)));
-    if (source === undefined) return text;
-    const name = `ref${Object.keys(bindings).length + 1}`;
-    bindings[name] = memory.referenceTo(source.from, source.at);
-    return `{${name}}`;
+function decoded(text: string): string {
+  try {
+    return decodeURIComponent(text);
+  } catch {
+    return text;
+  }
+}
+
+function urlTemplate({ origin, pathname, search }: URL, replace: Replace): string {
+  // The whole path may be a `Location`.
+  const whole = isDistinctive(pathname) ? replace(pathname, { name: '' }) : pathname;
+  const segments = pathname.split('/');
+  // The last id is most likely the one that was read last.
+  const inSegments = () =>
+    segments
+      .map((segment, index) => ({ segment, name: segments[index - 1] ?? '' }))
+      .reverse()
+      .map(({ segment, name }) => replace(decoded(segment), { name, isAddress: true }, segment))
+      .reverse()
+      .join('/');
+  const address = whole === pathname ? origin + inSegments() : whole;
+  const inParameter = (_: string, name: string, equals = '', value = '') =>
+    escapeTemplate(name) + equals + replace(decoded(value), { name }, value);
+  return address + search.replace(/([^&=]+)(=)?([^&]*)/g, inParameter);
+}
+
+/** Values are replaced in the text itself, so that all other bytes stay as they are, and each value keeps its type. */
+function bodyTemplate(outgoing: Outgoing, replace: Replace): Pick<Template, 'body' | 'base64'> {
+  const { body, headers } = outgoing;
+  const text = bodyText(outgoing);
+  if (body === undefined) return {};
+  if (text === undefined || headers['content-type'] === undefined) {
+    const bytes = typeof body === 'string' ? new TextEncoder().encode(body) : body;
+    return { base64: btoa(Array.from(bytes, (byte) => String.fromCharCode(byte)).join('')) };
+  }
+  if (typeof parsed(text) !== 'object') return { body: escapeTemplate(text) };
+  let name = '';
+  const inToken = (token: string, content: string | undefined, colon: string | undefined) => {
+    if (content === undefined) return replace(token, { name });
+    if (colon !== undefined) name = content;
+    return colon !== undefined || content.includes('\\')
+      ? escapeTemplate(token)
+      : `"${replace(content, { name })}"`;
   };
-  const inJson = (value: unknown, key: string): unknown => {
-    if (Array.isArray(value)) return value.map((part) => inJson(part, key.replace(/s$/, '')));
-    if (typeof value === 'object' && value !== null) {
-      return Object.fromEntries(Object.entries(value).map(([name, part]) => [name, inJson(part, name)]));
+  // Outside its strings, JSON has nothing that looks like a placeholder.
+  return { body: text.replace(jsonTokens, inToken) };
+}
+
+/** Gives parsed JSON getters that call `note` with the source of each value that is read. */
+function withGetters(json: unknown, sources: readonly Source[], note: (source: Source) => void): unknown {
+  for (const source of sources) {
+    const key = source.steps.at(-1);
+    if (key === undefined) {
+      note(source);
+      continue;
     }
-    const text = replaced(String(value), isIdName(key) ? key : undefined);
-    return text === String(value) ? value : text;
-  };
-  const inUrl = (): string => {
-    const { origin, pathname, search } = new URL(url);
-    const whole = replaced(pathname);
-    if (whole !== pathname) return whole + search;
-    const path = pathname
-      .split('/')
-      .map((part, at, all) => (part === '' ? part : replaced(part, all[at - 1])));
-    const query = search.replace(
-      /([^?&=]+)=([^&]+)/g,
-      (_, key, text) => `${key}=${replaced(text, isIdName(key) ? key : undefined)}`,
-    );
-    return origin + path.join('/') + query;
-  };
-  const json = body === undefined || !/json/.test(headers['content-type'] ?? '') ? undefined : parsed(body);
-  const inHeader = ([name, value]: readonly [string, string]) => [
-    name,
-    name === 'content-type'
-      ? value
-      : value.replace(/\S+/g, (word) => replaced(word, name === 'if-match' ? 'etag' : undefined)),
-  ];
-  const request = {
-    method,
-    url: inUrl(),
-    headers: Object.fromEntries(Object.entries(headers).map(inHeader)),
-    ...(typeof json === 'object' && json !== null
-      ? { json: inJson(json, '') }
-      : body !== undefined && { body }),
-  };
-  return { request, bindings };
+    const parent = source.steps
+      .slice(0, -1)
+      .reduce((part, step) => part[step] as typeof part, json as Record<Step, unknown>);
+    const value = parent[key];
+    Object.defineProperty(parent, key, {
+      get() {
+        note(source);
+        return value;
+      },
+      set(other) {
+        Object.defineProperty(parent, key, { value: other, writable: true });
+      },
+    });
+  }
+  return json;
 }

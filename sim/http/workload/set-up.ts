@@ -1,9 +1,10 @@
 /** The requests before a run, and a trial of the others. What goes wrong here is a mistake in the scenario. */
 import { isRefused } from '../../../protocols/host.ts';
+import { isServerFailure } from '../../check/index.ts';
 import type { SetUpFailure } from '../../scenario/content.ts';
-import { listens, type Outgoing, type Received, send } from '../client/exchange.ts';
+import { listens, send } from '../client/exchange.ts';
+import type { Outgoing, Received } from '../messages.ts';
 import { fill } from '../requests/fill.ts';
-import { isReadRequest } from '../requests/graphql.ts';
 import type { RequestTemplate } from '../requests/plan.ts';
 import { find } from '../responses/captures.ts';
 import type { Bindings, Identity } from './memory.ts';
@@ -51,10 +52,10 @@ export async function sendUnrecorded(
     const received = await send(sender, request).catch((error) => {
       if (isLast || !isRefused(error)) throw error;
     });
-    if (received !== undefined && (isLast || received.status < 500)) {
+    if (received !== undefined && (isLast || !isServerFailure(received.answer.kind))) {
       // An attempt that failed halfway can be the reason for a refusal.
-      const response = received.status >= 400 ? (serverError ?? received) : received;
-      user.memory.notes.set(label, { text: `${request.method} ${request.url}`, isRead: false, response });
+      const response = isSuccess(received) ? received : (serverError ?? received);
+      user.memory.notes.set(label, { url: request.url, isRead: false, isSetUp: true, response });
       return response;
     }
     serverError ??= received ?? undefined;
@@ -72,7 +73,7 @@ export async function sendInOrder(
   const isShared = identity === memory.setup;
   for (const request of requests) {
     const { path, capture } = request;
-    const values = { ...variables.ownValues(host.id), ...variables.firstValues(request, host) };
+    const values = { ...variables.knownValues(host.id), ...variables.firstValues(request, host) };
     const outgoing = fill(request, values, plan.target);
     const [asked, label] = [
       `${outgoing.method} ${outgoing.url}`,
@@ -80,9 +81,9 @@ export async function sendInOrder(
     ];
     const response = await sendUnrecorded(user, identity, outgoing, label).catch((error: Error) => error);
     if (!('status' in response)) return { path, message: `${asked} got no response: ${response.message}` };
-    if (!isSuccess(request, response)) {
-      const hint = `if that is expected, write status: ${response.status}`;
-      return { path, message: `${asked} got ${response.status} ${excerptOf(response)}`.trim(), hint };
+    if (!isSuccess(response)) {
+      const message = `${asked} got ${response.answer.label} ${excerptOf(response)}`.trim();
+      return { path, message, hint: `if that is expected, write status: ${response.status}` };
     }
     const failure = missingCapture(request, response, true);
     if (failure !== undefined) return failure;
@@ -99,18 +100,18 @@ export async function sendInOrder(
 /** Tries each flow that captures something once, and those before it that it needs. */
 export async function tryCaptures(user: User): Promise<SetUpFailure | undefined> {
   // Writes come first, so that reads have something to return.
-  const reads = ({ steps }: (typeof user.plan.flows)[number]) => Number(steps.every(isReadRequest));
+  const reads = ({ steps }: (typeof user.plan.flows)[number]) => Number(steps.every(({ isRead }) => isRead));
   const waiting = user.plan.flows.filter(({ steps }) =>
     steps.some(({ capture }) => Object.keys(capture).length > 0),
   );
-  waiting.sort((one, other) => reads(one) - reads(other));
+  waiting.sort((left, right) => reads(left) - reads(right));
   for (;;) {
     const index = waiting.findIndex(({ steps }) => user.variables.canBind(steps[0]!, user.host.id));
     if (index < 0) return undefined;
     let bindings: Bindings = {};
     for (const request of waiting.splice(index, 1)[0]!.steps) {
       const sent = await user.perform(request, bindings, { f: request.name, isUndisturbed: true });
-      if (sent?.response === undefined || !isSuccess(request, sent.response)) break;
+      if (sent?.response === undefined || !isSuccess(sent.response)) break;
       const failure = missingCapture(request, sent.response, false);
       if (failure !== undefined) return failure;
       bindings = { ...bindings, ...sent.bindings };

@@ -4,13 +4,16 @@ import type { ProgramClient } from '../../../protocols/clients.ts';
 import type { Host } from '../../../protocols/host.ts';
 import type { WorkloadContext } from '../../scenario/content.ts';
 import type { Question, Reply, Session } from '../../scenario/session.ts';
-import { type Outgoing, type Received, type Sender, sendWithRetries } from '../client/exchange.ts';
+import { type Sender, sendWithRetries } from '../client/exchange.ts';
+import { bodyText, type Outgoing, type Received } from '../messages.ts';
 import { fill, type Template } from '../requests/fill.ts';
 import { isReadRequest } from '../requests/graphql.ts';
 import type { RequestPlan, RequestTemplate } from '../requests/plan.ts';
 import { find } from '../responses/captures.ts';
 import { modelReply, wholeReply } from '../responses/replies.ts';
+import { variablesIn } from '../template.ts';
 import { type Bindings, createMemory, type Identity, type Memory, type Note } from './memory.ts';
+import { References } from './references.ts';
 import { contextOf, Variables } from './variables.ts';
 
 /** The value of an operation that says everything about its request. */
@@ -33,10 +36,7 @@ export interface Sent {
   readonly reply?: Reply | undefined;
 }
 
-export const isSuccess = (
-  { status: expected }: Pick<RequestTemplate, 'status'>,
-  { status }: Received,
-): boolean => status < 400 || status === expected;
+export const isSuccess = (response: Received | undefined): boolean => response?.answer.kind === 'success';
 
 /** A request that the scenario does not list. */
 export const unlisted = (name: string, request: Template, variables: readonly string[]): RequestTemplate => ({
@@ -45,6 +45,7 @@ export const unlisted = (name: string, request: Template, variables: readonly st
   path: ['workload', 'run'],
   capture: {},
   retries: 0,
+  isRead: isReadRequest(request, true),
   variables,
 });
 
@@ -62,6 +63,7 @@ export class User {
   readonly plan: RequestPlan;
   readonly memory: Memory;
   readonly variables: Variables;
+  readonly references: References;
   readonly #context: WorkloadContext<ProgramClient>;
   readonly #recordsResponses: boolean;
   readonly #client: ProgramClient;
@@ -79,6 +81,7 @@ export class User {
     this.#recordsResponses = recordsResponses;
     this.memory = context.shared!(createMemory);
     this.variables = new Variables(context, plan);
+    this.references = new References(context, this.memory);
     this.#context = context;
     const clients = context.shared!(createClients);
     this.#client = clients.get(host) ?? context.connect(host);
@@ -94,12 +97,12 @@ export class User {
   /** Performs an operation of a script or of another run. Does nothing if it refers to a response that this run lacks. */
   async repeat(question: Question): Promise<void> {
     const { f, value } = question;
-    const { label: _, request: own, ...bindings } = isDescribed(value) ? value : {};
+    const { label: _, request: template, ...bindings } = isDescribed(value) ? value : {};
     const { flows, observe } = this.plan;
     const request =
-      own === undefined
+      template === undefined
         ? [...flows.flatMap(({ steps }) => steps), ...observe].find(({ name }) => name === f)!
-        : unlisted(f, own, Object.keys(bindings));
+        : unlisted(f, template, Object.keys(bindings));
     await this.perform(request, bindings, question);
   }
 
@@ -107,41 +110,46 @@ export class User {
    * Sends a request and records it. Undefined if something that it needs was not captured.
    * @param given the variables that are chosen already
    * @param question how it is recorded; with `model: self`, its bindings are added
+   * @param original what a function has given to `fetch`. It is sent as it is, and the template only serves to repeat it
    */
-  async perform(request: RequestTemplate, given: Bindings, question: Question): Promise<Sent | undefined> {
+  async perform(
+    request: RequestTemplate,
+    given: Bindings,
+    question: Question,
+    original?: Outgoing,
+  ): Promise<Sent | undefined> {
     const bindings = this.variables.bind(request, { ...given, ...modelValues(question) }, this.host);
     const values = bindings && this.memory.valuesOf(bindings);
     if (bindings === undefined || values === undefined) return undefined;
-    const outgoing = fill(
-      request,
-      { ...this.variables.ownValues(this.host.id), ...values },
-      this.plan.target,
-    );
+    const outgoing =
+      original ?? fill(request, { ...this.variables.knownValues(this.host.id), ...values }, this.plan.target);
     const described: Described = isDescribed(question.value) ? question.value : {};
     this.#identity.operations += 1;
     const { label = `${this.host.id}.${this.#identity.operations}` } = described;
-    const note: Note = {
-      text: textOf(request, outgoing, bindings, this.plan.target),
-      isRead: isReadRequest(request),
-    };
+    const note: Note = { url: outgoing.url, isRead: request.isRead };
     this.memory.notes.set(label, note);
     this.memory.noteUse(bindings);
 
     const isWhole = this.#recordsResponses || described.request !== undefined;
     const recorded = isWhole
-      ? { f: question.f, title: note.text, value: { label, ...described, ...bindings } }
+      ? {
+          f: question.f,
+          title: titleOf(request, outgoing, bindings, this.plan.target),
+          request: loggedFields(outgoing),
+          value: { label, ...described, ...bindings },
+        }
       : question;
     const { response, error, reply } = await this.#record(recorded, request, outgoing, note, question);
     if (response === undefined || question.isUnanswered) return { label, bindings, error };
     note.response = response;
     note.isUsed ||= response.changesCookies;
-    const captured = isSuccess(request, response) ? this.#capture(request, label, bindings, note) : {};
+    const captured = isSuccess(response) ? this.#capture(request, label, bindings, note) : {};
     return { label, bindings: { ...bindings, ...captured }, response, reply };
   }
 
   async #record(
     question: Question,
-    { retries, status: expected, resultAt }: RequestTemplate,
+    { retries, resultAt }: RequestTemplate,
     outgoing: Outgoing,
     note: Note,
     { isUnanswered = false, isUndisturbed = false }: Question,
@@ -166,8 +174,8 @@ export class User {
       });
       result.response = response;
       const { value } = question;
-      if (isDescribed(value)) return wholeReply(response, expected);
-      return modelReply(response, { value, resultAt, expected, wasRepeated: note.wasRepeated === true });
+      if (isDescribed(value)) return wholeReply(response);
+      return modelReply(response, { value, resultAt, wasRepeated: note.wasRepeated === true });
     });
     this.#idleSessions.push(session);
     return { ...result, reply };
@@ -207,18 +215,14 @@ const isDescribed = (value: unknown): value is Described =>
 function modelValues({ key, value }: Question): Bindings {
   const [from, to] = Array.isArray(value) ? value : [];
   const all = { key, from, to, value: isDescribed(value) ? undefined : value };
-  return Object.fromEntries(Object.entries(all).filter(([, one]) => one !== undefined));
+  return Object.fromEntries(Object.entries(all).filter(([, part]) => part !== undefined));
 }
 
 /** `POST /orders {"item":1} [idempotency-key: a]`, with those headers that differ between requests, and short UUIDs. */
-function textOf(
-  request: RequestTemplate,
-  { method, url, headers, body }: Outgoing,
-  bindings: Bindings,
-  target: string,
-): string {
+function titleOf(request: RequestTemplate, outgoing: Outgoing, bindings: Bindings, target: string): string {
+  const { method, url, headers, body } = outgoing;
   const varies = ([header, value]: readonly [string, string]) =>
-    header !== 'authorization' && Object.keys(bindings).some((name) => value.includes(`{${name}}`));
+    header !== 'authorization' && variablesIn(value).some((name) => name in bindings);
   const shown = Object.entries(request.headers)
     .filter(varies)
     .map(
@@ -227,6 +231,15 @@ function textOf(
     );
   const address =
     target !== '' && url.startsWith(`${target}/`) ? url.slice(target.length) : url.replace(/^http:\/\//, '');
-  const text = [method, address, ...(body === undefined ? [] : [body]), ...shown].join(' ');
-  return text.replace(/(?<=[\da-f]{8})(-[\da-f]{4}){3}-[\da-f]{12}/g, '…');
+  const content = body === undefined ? [] : [bodyText(outgoing) ?? `(${body.length} bytes)`];
+  return [method, address, ...content, ...shown]
+    .join(' ')
+    .replace(/(?<=[\da-f]{8})(-[\da-f]{4}){3}-[\da-f]{12}/g, '…');
+}
+
+/** The fields with which a server logs the request. */
+function loggedFields({ method, url }: Outgoing): Readonly<Record<string, string>> {
+  if (!URL.canParse(url)) return { method, url };
+  const { pathname, search } = new URL(url);
+  return { method, url: pathname + search };
 }

@@ -1,7 +1,9 @@
 /** Chooses the values of the variables in requests. They come from small pools, so that requests collide. */
+
 import type { Host } from '../../../protocols/host.ts';
 import type { WorkloadContext } from '../../scenario/content.ts';
 import type { RequestPlan, RequestTemplate } from '../requests/plan.ts';
+import { variablesIn } from '../template.ts';
 import { type Bindings, createMemory, isReference, type Memory } from './memory.ts';
 
 /** Requests choose among so many of the latest captures. */
@@ -26,15 +28,15 @@ export class Variables {
   }
 
   /** What a client knows without a choice: its name, and the captures of the set-up and of its login. */
-  ownValues(client: string): Bindings {
+  knownValues(client: string): Bindings {
     return { client, ...this.#memory.setup.values, ...this.#memory.identityOf(client).values };
   }
 
   /** Whether a request can be sent: all that it needs was captured. */
   canBind({ variables }: RequestTemplate, client: string): boolean {
-    const own = this.ownValues(client);
+    const known = this.knownValues(client);
     return variables.every(
-      (name) => name in own || freshVariables.includes(name) || this.#choices(name).length > 0,
+      (name) => name in known || freshVariables.includes(name) || this.#choices(name).length > 0,
     );
   }
 
@@ -75,7 +77,8 @@ export class Variables {
         : this.#choices(name)
             .slice(-observedMax)
             .map((chosen) => ({ ...chosen, ...bindings }));
-    const withUuid = names.includes('uuid') && !request.url.includes('{uuid}') ? { uuid: uuidOf(0, 0) } : {};
+    const withUuid =
+      names.includes('uuid') && !variablesIn(request.url).includes('uuid') ? { uuid: uuidOf(0, 0) } : {};
     return names
       .reduceRight<Bindings[]>((all, name) => all.flatMap((bindings) => extended(bindings, name)), [withUuid])
       .map((bindings) => only(names, bindings));
@@ -83,8 +86,8 @@ export class Variables {
 
   /** A variable that the set-up has captured is chosen as soon as requests capture more. */
   #chosenIn({ variables }: RequestTemplate, client: string): string[] {
-    const own = this.ownValues(client);
-    return variables.filter((name) => !(name in own) || this.#isShared(name, client));
+    const known = this.knownValues(client);
+    return variables.filter((name) => !(name in known) || this.#isShared(name, client));
   }
 
   #isShared(name: string, client: string): boolean {
@@ -130,17 +133,18 @@ export class Variables {
 export const contextOf = ({ url }: RequestTemplate, bindings: Bindings): Bindings =>
   Object.fromEntries(
     Object.entries(bindings).filter(
-      ([name, bound]) => isReference(bound) || (url.includes(`{${name}}`) && !freshVariables.includes(name)),
+      ([name, bound]) =>
+        isReference(bound) || (variablesIn(url).includes(name) && !freshVariables.includes(name)),
     ),
   );
 
 const only = (names: readonly string[], bindings: Bindings): Bindings =>
   Object.fromEntries(names.map((name) => [name, bindings[name]]));
 
-function agree(one: Bindings, other: Bindings, memory: Memory): boolean {
-  const names = Object.keys(one).filter((name) => name in other);
+function agree(left: Bindings, right: Bindings, memory: Memory): boolean {
+  const names = Object.keys(left).filter((name) => name in right);
   return (
-    JSON.stringify(memory.valuesOf(only(names, one))) === JSON.stringify(memory.valuesOf(only(names, other)))
+    JSON.stringify(memory.valuesOf(only(names, left))) === JSON.stringify(memory.valuesOf(only(names, right)))
   );
 }
 

@@ -61,6 +61,7 @@ function configure(
 
   const serial: SerialSupport<ProgramClient> = {
     consistency: 'relaxed',
+    unrecorded: ['headers'],
     checks: ['requests-answered', 'graceful-shutdown'],
     program: (context, nextRound) => (host: Host<never>) => {
       const [user, functions] = [userOn(context, host), functionsOf(context)];

@@ -52,11 +52,11 @@ export class Unanswered {
 
   #state() {
     const unanswered: string[] = [];
-    const unfinished: string[] = [];
+    const unfinished: { readonly request: string; readonly bytes: number }[] = [];
     for (const [response, { text }] of this.#received) {
       if (!isOwed(response)) continue;
       const bytes = bytesWritten(response);
-      if (response.headersSent) unfinished.push(`${text}, after ${bytes} bytes on its connection`);
+      if (response.headersSent) unfinished.push({ request: text, bytes });
       else unanswered.push(text);
     }
     // A request whose body is still being written is an open stream.

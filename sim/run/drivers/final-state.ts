@@ -1,6 +1,14 @@
 /** What can be seen of a system after everything has settled: the answers to reads, and the calls that machines have recorded. */
-import { type Call, type ConcurrentRun, type Operation, serialEquivalenceCheck } from '../../check/index.ts';
+import {
+  type Call,
+  type ConcurrentRun,
+  isThrottled,
+  type Omission,
+  type Operation,
+  serialEquivalenceCheck,
+} from '../../check/index.ts';
 import { conditions } from '../../scenario/conditions.ts';
+import { withoutSelected } from '../../scenario/json-path.ts';
 import { isComparedSerially } from '../../scenario/serial.ts';
 import type { World } from '../../world/world.ts';
 import { createFaultTimeline } from '../availability.ts';
@@ -36,27 +44,38 @@ export async function readFinalState(clients: Clients): Promise<ConcurrentRun> {
   ];
   // What the network still retransmits has the same time to take effect as everything else.
   const atUs = Math.max(world.nowUs, recovery.settledUs + scenario.recoveryUs);
-  const isTransient = ({ type, status }: Operation) =>
-    (status === 429 || (type !== 'ok' && (faults.length > 0 || type === 'fail'))) &&
+  const isTransient = (attempt: Operation) =>
+    (isThrottled(attempt) || attempt.type === 'fail' || (attempt.type === 'info' && faults.length > 0)) &&
     world.nowUs < atUs + patienceUs;
 
-  const history = recorder.history();
+  const { consistency = support.consistency, ignore = [] } = scenario.workload;
+  const reads = support.finalReads(clients.context, recorder.history());
+  const omissions = [
+    ...reads.slice(readsMax).map(({ f }): Omission => ({ reason: 'unread', path: [f] })),
+    ...ignore.map((path): Omission => ({ reason: 'ignored', path: [path] })),
+    ...(support.unrecorded ?? []).map((name): Omission => ({ reason: 'unrecorded', path: [name] })),
+  ];
   const inTurn = new InTurn(clients);
   const finalReads: Call[] = [];
   await clients.on('c1', () => {}, atUs);
-  for (const question of support.finalReads(clients.context, history).slice(0, readsMax)) {
+  for (const question of reads.slice(0, readsMax)) {
     const operation = await inTurn.perform(question, atUs, isTransient);
-    if (operation !== undefined && operation.status !== 429) finalReads.push(callOf(operation));
+    if (operation === undefined) continue;
+    if (isThrottled(operation)) omissions.push({ reason: 'refusal', path: [operation.f] });
+    else finalReads.push(callOf(operation));
   }
   const effects = world.machines.flatMap(({ id }) => effectsOf(world, id) ?? []);
-  const { consistency = support.consistency, ignore = [] } = scenario.workload;
   return {
     calls: recorder.history().map(callOf),
     finalReads: [...finalReads, ...effects.map((operation) => ({ operation, isRead: true }))],
     faults,
     consistency,
-    ignore,
-    isAdverse: conditions.some(({ remove }) => remove({ ...scenario, vary: undefined }) !== undefined),
+    ...(ignore.length > 0 && { comparedPart: (f, output) => withoutSelected(f, output, ignore) }),
+    omissions,
+    hasSequences: world.machines.some(({ service }) => service?.hasSequences),
+    hasHarshConditions: conditions.some(
+      ({ remove }) => remove({ ...scenario, vary: undefined }) !== undefined,
+    ),
     endUs: world.nowUs,
   };
 }

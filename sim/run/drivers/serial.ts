@@ -1,5 +1,7 @@
 /** The drivers of runs in which clients act one at a time: serial runs, and the trial of a workload before a sweep. */
+
 import type { Call, SerialAnswer, SerialVariant } from '../../check/index.ts';
+import { isThrottled, sequenceShift } from '../../check/index.ts';
 import type { ScriptedQuestion } from '../../scenario/content.ts';
 import type { Scenario } from '../../scenario/index.ts';
 import type { Driver } from '../driver.ts';
@@ -23,6 +25,8 @@ const pausesUs: Readonly<Record<SerialVariant, number>> = {
   hurried: 0,
   shifted: 50_000,
   slow: 1_500_000,
+  renumbered: 50_000,
+  probing: 50_000,
 };
 /** Changes the seconds and milliseconds of all timestamps. */
 const shiftUs = 1_234_567;
@@ -47,10 +51,16 @@ export function stepsOf(
     ...(value !== undefined && { value }),
     ...(mayBeUnanswered && type !== 'ok' && { isUnanswered: true }),
   });
+  if (variant === 'probing')
+    return calls.map((call) => ({
+      question: questionOf(call, true),
+      atUs: 0,
+      pauseUs: call.isRead ? 0 : pauseUs,
+    }));
   return [
     ...calls.map((call, index) => ({
       question: questionOf(call, true),
-      atUs: offsetUs + Math.floor(call.operation.callUs! / roundedUs) * roundedUs,
+      atUs: offsetUs + Math.floor((call.operation.callUs ?? 0) / roundedUs) * roundedUs,
       pauseUs: index === calls.length - 1 ? settleUs : pauseUs,
     })),
     ...finalReads.map((call) => ({
@@ -77,11 +87,20 @@ const driverWith = (task: (clients: Clients) => Promise<void>): Driver => ({
   },
 });
 
-/** @param answers receives the answers in order; fewer if the run ends early */
-export const serialDriver = (steps: readonly SerialStep[], answers: SerialAnswer[]): Driver =>
+/**
+ * @param answers receives the answers in order; fewer if the run ends early
+ * @param isRenumbered whether the sequences of all databases are advanced first
+ */
+export const serialDriver = (
+  steps: readonly SerialStep[],
+  answers: SerialAnswer[],
+  isRenumbered: boolean,
+): Driver =>
   driverWith(async (clients) => {
     const { world } = clients.run;
     const inTurn = new InTurn(clients);
+    for (const { service } of isRenumbered ? world.machines : [])
+      await service?.advanceSequences(sequenceShift);
     let freeUs = 0;
     for (const { question, atUs, pauseUs } of steps) {
       const startUs = Math.max(atUs, freeUs, world.nowUs);
@@ -90,13 +109,15 @@ export const serialDriver = (steps: readonly SerialStep[], answers: SerialAnswer
         ? await inTurn.perform(
             question,
             startUs,
-            ({ type, status }) => (type === 'fail' || status === 429) && world.nowUs < startUs + refusedUsMax,
+            (attempt) =>
+              (attempt.type === 'fail' || isThrottled(attempt)) && world.nowUs < startUs + refusedUsMax,
           )
         : await clients.on('c1', () => effectsOf(world, question.client), startUs);
-      const { type = 'fail', status, output } = operation ?? {};
+      const { type = 'fail', answer, output, title } = operation ?? {};
       answers.push({
         type,
-        ...(status !== undefined && { status }),
+        ...(answer && { answer }),
+        ...(title !== undefined && { title }),
         ...(output !== undefined && { output }),
       });
       freeUs = world.nowUs + pauseUs;

@@ -47,6 +47,10 @@ export const postgres: Dialect = {
   client: (spec, send) => new PostgresClient(spec, send),
   decoder: (report) => new PostgresDecoder(report),
 
+  advanceSequences: (count) => `select setval(id, next + ${count}, false) from (
+    select format('%I.%I', schemaname, sequencename) as id, nextval(format('%I.%I', schemaname, sequencename)) as next
+    from pg_sequences where increment_by > 0 and max_value - ${2 * count} > coalesce(last_value, start_value) order by 1) as sequences`,
+
   contents(query) {
     const rowsOf = (table: string) =>
       (query(`select to_jsonb(t.*) as row from only ${table} t order by 1`) as { row: object }[]).map(

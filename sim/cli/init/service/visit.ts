@@ -1,5 +1,5 @@
 /** Tries requests one at a time, as one user, and learns from the responses how they depend on each other. */
-import type { Outgoing, Received } from '../../../http/client/exchange.ts';
+import { bodyText, type Outgoing, type Received } from '../../../http/messages.ts';
 import type { Schema } from '../../../http/openapi/document.ts';
 import { fieldsIn, resourceOf } from '../../../http/openapi/sources.ts';
 import { fill } from '../../../http/requests/fill.ts';
@@ -172,8 +172,8 @@ export class Visit {
     const uuid = `00000000-0000-4000-8000-${String(this.#attempts.length).padStart(12, '0')}`;
     const response = await this.#sendWithToken(request, { ...values, uuid }).catch((error: Error) => error);
     if (!('status' in response)) this.#note(request, 'broken', 'no response', { detail: response.message });
-    else if (response.status >= 400)
-      this.#note(request, 'broken', String(response.status), { detail: response.text });
+    else if (response.answer.kind !== 'success')
+      this.#note(request, 'broken', response.answer.label, { detail: response.text });
     else return response;
     return undefined;
   }
@@ -187,7 +187,7 @@ export class Visit {
     const response = await sendWith(this.#headers);
     for (const headers of [401, 403].includes(response.status) ? this.#otherHeaders : []) {
       const other = await sendWith(headers);
-      if (other.status >= 400) continue;
+      if (other.answer.kind !== 'success') continue;
       [this.#headers, this.#otherHeaders] = [headers, []];
       return other;
     }
@@ -227,7 +227,8 @@ export class Visit {
     values: Record<string, unknown>,
     capture: Readonly<Record<string, string>>,
   ): void {
-    const { url, body = '' } = fill(request, values, '');
+    const outgoing = fill(request, values, '');
+    const [url, body] = [outgoing.url, bodyText(outgoing) ?? ''];
     const { capture: _, ...step } = this.#candidates.requests[request.name]!;
     this.#setup.push({
       ...step,

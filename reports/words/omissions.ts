@@ -1,0 +1,36 @@
+/** What the comparison with serial runs has left out, in words. */
+import type { Omission, Outcome } from '../../sim/index.ts';
+
+/** In the order of the report: first what the scenario itself decides. */
+const titles: Readonly<Record<Omission['reason'], string>> = {
+  ignored: 'what the scenario ignores',
+  eventual: 'responses, because only the final state counts',
+  id: 'ids, except that they must correspond one to one',
+  time: 'times',
+  token: 'tokens',
+  unstable: 'fields that also differ between serial runs',
+  order: 'the order of lists',
+  overlap: 'reads during a write',
+  refusal: 'refusals under contention, faults or a rate limit',
+  retry: 'responses to retries',
+  unread: 'some reads of the final state, which has too many',
+  unrecorded: 'never recorded',
+};
+
+const pathsMax = 8;
+
+/** A line for each reason that applied in some run: `times: book.createdAt, list.*.createdAt`. */
+export function omissionLines(outcomes: readonly Pick<Outcome, 'notCompared'>[]): string[] {
+  const paths = new Map(Object.keys(titles).map((reason) => [reason, new Set<string>()]));
+  for (const { notCompared = [] } of outcomes) {
+    for (const { reason, path } of notCompared) paths.get(reason)!.add(path.join('.'));
+  }
+  return Object.entries(titles).flatMap(([reason, title]) => {
+    const all = [...paths.get(reason)!].sort();
+    const more = all.length > pathsMax ? `, and ${all.length - pathsMax} more` : '';
+    if (all.length === 0) return [];
+    return [
+      reason === 'unrecorded' ? all.join(', ') : `${title}: ${all.slice(0, pathsMax).join(', ')}${more}`,
+    ];
+  });
+}

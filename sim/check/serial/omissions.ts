@@ -1,0 +1,41 @@
+/** What a comparison with serial runs has left out. A pass says nothing about these parts, so reports list them. */
+import type { FieldPath } from './fields.ts';
+
+export interface Omission {
+  /**
+   * Of fields whose values were different:
+   * - `id`: they are ids, which only had to correspond one to one.
+   * - `time`, `token`: the values look like times, or like tokens and hashes.
+   * - `unstable`: the field also differs between serial runs of the same operations.
+   * - `order`: only the order of a list was different.
+   *
+   * Of whole answers:
+   * - `overlap`: a read overlapped a write, and the consistency is `relaxed`.
+   * - `eventual`: only the final state counts.
+   * - `refusal`: an operation was turned down under contention, after a fault, or by a rate limit.
+   * - `retry`: a repeated operation only had to succeed.
+   * - `unread`: the final state has more reads than are performed.
+   *
+   * Of anything:
+   * - `ignored`: the scenario says so. The path is the one that it gives.
+   * - `unrecorded`: operations do not contain this part of an answer. The path is its name.
+   */
+  readonly reason:
+    | 'id'
+    | 'time'
+    | 'token'
+    | 'unstable'
+    | 'order'
+    | 'overlap'
+    | 'eventual'
+    | 'refusal'
+    | 'retry'
+    | 'unread'
+    | 'ignored'
+    | 'unrecorded';
+  readonly path: FieldPath;
+}
+
+export const distinctOmissions = (all: readonly Omission[]): Omission[] => [
+  ...new Map(all.map(({ reason, path }) => [JSON.stringify([reason, path]), { reason, path }])).values(),
+];

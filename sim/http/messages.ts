@@ -1,0 +1,44 @@
+/** Requests and responses as the clients of a scenario handle them. */
+import type { Answer } from '../check/index.ts';
+
+export interface Outgoing {
+  readonly method: string;
+  readonly url: string;
+  /** By their names in lower case. */
+  readonly headers: Readonly<Record<string, string>>;
+  readonly body?: string | Uint8Array<ArrayBuffer>;
+  /** A status that counts as a success, whatever it would mean otherwise. */
+  readonly expectedStatus?: number;
+}
+
+export interface Received {
+  readonly status: number;
+  readonly headers: Headers;
+  readonly bytes: Uint8Array<ArrayBuffer>;
+  readonly text: string;
+  /** The text as JSON, if it is that. Null if it is empty. */
+  readonly body: unknown;
+  /** What it means; see `classify`. */
+  readonly answer: Required<Answer>;
+  readonly changesCookies: boolean;
+}
+
+/** Text as JSON, if it is that. Null if it is empty. */
+export function parsed(text: string): unknown {
+  if (text === '') return null;
+  try {
+    return JSON.parse(text);
+  } catch {
+    return text;
+  }
+}
+
+/** The body of a request as text. Undefined if it has none, or if its bytes are not UTF-8. */
+export function bodyText({ body }: Pick<Outgoing, 'body'>): string | undefined {
+  if (body === undefined || typeof body === 'string') return body;
+  try {
+    return new TextDecoder('utf-8', { fatal: true, ignoreBOM: true }).decode(body);
+  } catch {
+    return undefined;
+  }
+}

@@ -1,0 +1,48 @@
+/** What a response means. This is decided here, once, when it arrives. Everything else reads the result from `Received.answer`. */
+import type { AnswerKind } from '../../check/index.ts';
+import { bodyText, type Outgoing, type Received } from '../messages.ts';
+import { isGraphQl } from '../requests/graphql.ts';
+
+type Response = Pick<Received, 'status' | 'headers' | 'body'>;
+
+/** The meanings are those of RFC 9110 §15. */
+const byStatus: Readonly<Record<number, AnswerKind>> = {
+  402: 'declined',
+  404: 'missing',
+  409: 'conflict',
+  410: 'missing',
+  412: 'conflict',
+  422: 'declined',
+  503: 'unavailable',
+};
+
+const tooManyRequests = 429;
+/** A `Retry-After` of this many seconds says that the client has used up a quota. A service that is only busy asks for less. */
+const quotaSecondsMin = 5;
+
+export function classify(request: Outgoing, response: Response): Received['answer'] {
+  const { status, headers } = response;
+  const label = String(status);
+  if (status === request.expectedStatus) return { kind: 'success', label };
+  if (status === tooManyRequests)
+    return { kind: Number(headers.get('retry-after')) >= quotaSecondsMin ? 'exhausted' : 'busy', label };
+  if (status >= 400) return { kind: byStatus[status] ?? (status < 500 ? 'rejected' : 'error'), label };
+  return reportsOnlyErrors(request, response)
+    ? { kind: 'failed', label: `${status} with errors` }
+    : { kind: 'success', label };
+}
+
+/** GraphQL (October 2021, §7.1) and JSON-RPC 2.0 (§5) report errors in the body of a response with the status 200. */
+function reportsOnlyErrors(request: Outgoing, { headers, body }: Response): boolean {
+  if (typeof body !== 'object' || body === null) return false;
+  const { jsonrpc, error, errors, data } = body as Readonly<Record<string, unknown>>;
+  if (jsonrpc === '2.0') return error !== undefined && error !== null;
+  if (!Array.isArray(errors) || errors.length === 0) return false;
+  if (Object.values(data ?? {}).some((field) => field !== null)) return false;
+  // Any service may have a field called `errors`. A persisted query has no document, but its response has the shape of the standard.
+  return (
+    isGraphQl({ url: request.url, body: bodyText(request) }) ||
+    headers.get('content-type')?.startsWith('application/graphql') === true ||
+    (!Array.isArray(data) && 'data' in body && errors.every((entry) => typeof entry?.message === 'string'))
+  );
+}

@@ -1,0 +1,80 @@
+/**
+ * The one syntax of templates, for requests and for the responses of mocks. `{name}` and `{{name}}` stand for a variable, and
+ * `{name.items.0}` for a part of its value. A backslash before the brace keeps the text as it is: `\{name}`. Two backslashes in that
+ * place stand for one. Braces and backslashes anywhere else are ordinary text.
+ */
+import { select } from '../scenario/json-path.ts';
+
+/** By the name of the variable. */
+export type Values = Readonly<Record<string, unknown>>;
+
+const reference = String.raw`[A-Za-z_][\w-]*(?:\.[\w-]+|\[\d+\])*`;
+const placeholders = new RegExp(String.raw`(\\*)(\{\{ *(${reference}) *\}\}|\{(${reference})\})`, 'g');
+
+const nameIn = (path: string): string => path.split(/[.[]/, 1)[0]!;
+const isEscaped = (backslashes: string): boolean => backslashes.length % 2 === 1;
+
+/** How to keep a placeholder as text, for hints. */
+export const escapeHint = (name: string): string => `write \\{${name}} if it is meant as text`;
+
+/** A template that gives exactly this text. */
+export const escapeTemplate = (text: string): string => text.replace(placeholders, '$1$1\\$2');
+
+/** The names of the variables in all texts and keys of a value, in order. */
+export function variablesIn(template: unknown): string[] {
+  if (typeof template === 'object' && template !== null)
+    return Object.entries(template).flat().flatMap(variablesIn);
+  if (typeof template !== 'string') return [];
+  return [...template.matchAll(placeholders)].flatMap(([, backslashes, , double, single]) =>
+    isEscaped(backslashes!) ? [] : [nameIn(double ?? single!)],
+  );
+}
+
+/** What stands between the braces, if a text is a single placeholder. */
+export function solePlaceholder(template: string): string | undefined {
+  const [[whole, backslashes, , double, single] = []] = template.matchAll(placeholders);
+  return whole === template && backslashes === '' ? (double ?? single) : undefined;
+}
+
+/** Null for a part that the value of the variable lacks. */
+const valueAt = (path: string, values: Values): unknown =>
+  Object.hasOwn(values, path) ? values[path] : (select(values, path)[0]?.value ?? null);
+
+export const asText = (value: unknown): string => (typeof value === 'string' ? value : JSON.stringify(value));
+
+/**
+ * Replaces the placeholders in a text. Those of unknown variables stay.
+ * @param encode gets the text of each value, and its offset in the template
+ */
+export function fillText(
+  template: string,
+  values: Values,
+  encode = (text: string, _offset: number) => text,
+): string {
+  return template.replace(
+    placeholders,
+    (_, backslashes: string, placeholder: string, double, single, offset: number) => {
+      const path = double ?? single;
+      const isKept = isEscaped(backslashes) || !Object.hasOwn(values, nameIn(path));
+      const kept = backslashes.slice(0, backslashes.length >> 1);
+      return kept + (isKept ? placeholder : encode(asText(valueAt(path, values)), offset));
+    },
+  );
+}
+
+/** Replaces the placeholders in all texts and keys of a value. A text that is a single placeholder gets the type of its value. */
+export function fillJson(template: unknown, values: Values): unknown {
+  if (Array.isArray(template)) return template.map((element) => fillJson(element, values));
+  if (typeof template === 'object' && template !== null) {
+    const fields = Object.entries(template).map(([key, part]) => [
+      fillText(key, values),
+      fillJson(part, values),
+    ]);
+    return Object.fromEntries(fields);
+  }
+  if (typeof template !== 'string') return template;
+  const path = solePlaceholder(template);
+  return path !== undefined && Object.hasOwn(values, nameIn(path))
+    ? valueAt(path, values)
+    : fillText(template, values);
+}

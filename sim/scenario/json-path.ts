@@ -1,0 +1,123 @@
+/**
+ * Paths into JSON: JSONPath (RFC 9535), as the package jsonpath-rfc9535 evaluates it. Wherever a scenario names a part of an answer,
+ * it may also write the short form `items.0.price`: names, indexes and `*` between dots, with or without the leading `$`.
+ */
+import { exec, type JsonValue } from 'jsonpath-rfc9535';
+import parse from 'jsonpath-rfc9535/parser';
+import { reject, whenValid } from './issues.ts';
+import type { ProblemDetails } from './problem.ts';
+import { text } from './values.ts';
+
+/** The name of a field, or the index of an element. */
+export type Step = string | number;
+
+/** A value that a path selects, and the steps that lead to it. */
+export interface Match {
+  readonly steps: readonly Step[];
+  readonly value: unknown;
+}
+
+/** One step of a path that has no other selectors than single names, indexes and wildcards. */
+const plainStep = /(?:^|\.)([^.[\]'"]+)|\.?\[(?:(\d+)|(\*)|("(?:[^"\\]|\\.)*")|'([^'\\]*)')\]/gy;
+
+/** The steps of such a path; undefined for any other. */
+export function stepsOf(path: string): Step[] | undefined {
+  const rest = path.replace(/^\$(?=$|[.[])/, '');
+  const parts = [...rest.matchAll(plainStep)];
+  if (parts.reduce((length, [part]) => length + part.length, 0) < rest.length) return undefined;
+  return parts.map(([, name, index, wildcard, quoted, singleQuoted]) => {
+    if (index !== undefined || /^\d+$/.test(name ?? '')) return Number(index ?? name);
+    return quoted === undefined ? (name ?? wildcard ?? singleQuoted!) : unescaped(quoted.slice(1, -1));
+  });
+}
+
+/** The path of one value, as people write it: `$.items[0].price`. A step `*` is a wildcard. */
+export const formatJsonPath = (steps: readonly Step[]): string =>
+  steps.reduce<string>((path, step) => {
+    if (typeof step === 'number' || step === '*') return `${path}[${step}]`;
+    return /^[a-z_]\w*$/i.test(step) ? `${path}.${step}` : `${path}[${JSON.stringify(step)}]`;
+  }, '$');
+
+/** The path in the syntax of the RFC. Digits select an element of a list, or a field of that name. */
+function expressionOf(path: string): string {
+  const steps = stepsOf(path);
+  if (steps === undefined) return path.startsWith('$') ? path : `$${/^[.[]/.test(path) ? '' : '.'}${path}`;
+  const selectorOf = (step: Step) =>
+    typeof step === 'number' ? `${step},"${step}"` : step === '*' ? step : JSON.stringify(step);
+  return `$${steps.map((step) => `[${selectorOf(step)}]`).join('')}`;
+}
+
+/** Why a text is no path; undefined if it is one. */
+export function jsonPathProblem(path: string): ProblemDetails | undefined {
+  try {
+    parse(expressionOf(path));
+    return undefined;
+  } catch {
+    const hint = 'write a JSONPath such as $.user.token, $.items[*].id, $..id or $.items[?@.open].id';
+    return { code: 'syntax', message: `${path} is not a valid path`, hint };
+  }
+}
+
+/** The schema of a path in a scenario file. */
+export const jsonPath = text(1_000).transform(
+  whenValid((path, context) => {
+    const problem = jsonPathProblem(path);
+    return problem === undefined ? path : reject(context, problem);
+  }),
+);
+
+/** Everything that a valid path selects in a value, in order. */
+export function select(value: unknown, path: string): Match[] {
+  const matches: Match[] = [];
+  exec(value as JsonValue, expressionOf(path), (found, steps) => {
+    matches.push({
+      value: found,
+      steps: steps.map((step) => (typeof step === 'string' ? unescaped(step) : step)),
+    });
+  });
+  return matches;
+}
+
+/** Names are escaped as in JSON, except for the quotation marks (RFC 9535, §2.7). */
+const unescaped = (name: string): string =>
+  name.replace(/\\(u[\da-f]{4}|[bfnrt])|\\(.)/gi, (sequence, code, sign) =>
+    code ? JSON.parse(`"${sequence}"`) : sign,
+  );
+
+/** Whether a path can select one value at most. */
+export const isSingular = (path: string): boolean => stepsOf(path)?.includes('*') === false;
+
+/** Whether a path that selects nothing has only met empty or filtered data, rather than fields of other names. */
+export function endsAtEmptyData(value: unknown, path: string): boolean {
+  const isEmpty = (part: unknown) =>
+    part === null || (typeof part === 'object' && Object.keys(part).length === 0);
+  const steps = stepsOf(path);
+  if (steps === undefined)
+    return (
+      /\[[^\]]*[?:]/.test(path) || [value, ...select(value, '$..*').map((match) => match.value)].some(isEmpty)
+    );
+  return steps.some((_, length) => {
+    const reached = select(value, formatJsonPath(steps.slice(0, length)));
+    return reached.length > 0 && reached.every((match) => isEmpty(match.value));
+  });
+}
+
+/**
+ * A copy of the answer to an operation without the parts that the paths select. A path with `$` begins at the answer. Any other
+ * may begin anywhere in it, or with the name of the operation.
+ */
+export function withoutSelected(f: string, answer: unknown, paths: readonly string[]): unknown {
+  if (paths.length === 0 || answer === undefined) return answer;
+  const root = { [f]: structuredClone(answer) };
+  const matches = paths.flatMap((path) => {
+    const selectors = expressionOf(path).slice(1);
+    return select(root, path.startsWith('$') ? `$[*]${selectors}` : `$..${selectors.replace(/^\.+/, '')}`);
+  });
+  for (const { steps } of matches) {
+    const parent = steps
+      .slice(0, -1)
+      .reduce<unknown>((part, step) => (part as Record<Step, unknown> | undefined)?.[step], root);
+    if (parent !== undefined) delete (parent as Record<Step, unknown>)[steps.at(-1)!];
+  }
+  return root[f];
+}
