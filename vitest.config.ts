@@ -6,8 +6,8 @@ import { SkippedReporter } from './test/skipped-reporter.ts';
 const isLong = process.env.SKERRY_LONG === '1';
 
 /**
- * Tests that start the built program or other slow processes, the slowest first. They take longer than all others together.
- * They run with `SKERRY_PROGRAMS=1`, or if the command names them.
+ * Tests that start the built program or other slow processes, and long searches, the slowest first. They take longer than all others
+ * together. They run with `SKERRY_PROGRAMS=1`, or if the command names them. Naming their folder is not enough, also in `.ci/run`.
  */
 const programs = [
   'test/reports/docs.test.ts',
@@ -21,9 +21,14 @@ const programs = [
   'test/determinism/process.test.ts',
   'test/runner/sweep-workers.test.ts',
   'test/process/maelstrom.test.ts',
+  'test/reports/counterexamples.test.ts',
+  'test/protocols/raft/properties.test.ts',
+  'test/scenario/fuzz.test.ts',
+  'test/services/machines.test.ts',
+  'test/services/server.test.ts',
 ];
 /** Sweeps over the built-in scenarios. They run with `SKERRY_LONG=1`, or with a few seeds if the command names them. */
-const sweeps = ['correct', 'faults', 'known-bad', 'saved-failures', 'swarm'].map(
+const sweeps = ['correct', 'faults', 'known-bad', 'pins', 'saved-failures', 'shrunk', 'swarm'].map(
   (name) => `test/zoo/${name}.test.ts`,
 );
 const onlyPrograms = process.env.SKERRY_PROGRAMS === '1';

@@ -1,3 +1,4 @@
+import assert from 'node:assert/strict';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { type EventHandle, EventQueue } from '../../sim/kernel/event-queue.ts';
@@ -61,10 +62,11 @@ test('events are ordered by (time, tie, insertion), whichever are cancelled', ()
           handles.push(queue.push(next.timeUs, next.tie, number % 256, number, number - 1, { number }));
         } else if (next.do === 'cancel' && handles.length > 0) {
           const number = next.which % handles.length;
-          expect(queue.cancel(handles[number]!)).toBe(reference.cancel(number));
+          assert.equal(queue.cancel(handles[number]!), reference.cancel(number));
         } else if (next.do === 'pop') checkPop(queue, reference);
-        expect(queue.size).toBe(reference.pending.length);
-        expect(queue.nextUs).toBe(reference.pending[0]?.timeUs ?? Number.POSITIVE_INFINITY);
+        // With `expect`, these comparisons would take most of the time.
+        assert.equal(queue.size, reference.pending.length);
+        assert.equal(queue.nextUs, reference.pending[0]?.timeUs ?? Number.POSITIVE_INFINITY);
       }
       while (reference.pending.length > 0) checkPop(queue, reference);
       expect(queue.pop()).toBe(false);
@@ -72,21 +74,24 @@ test('events are ordered by (time, tie, insertion), whichever are cancelled', ()
     }),
     { numRuns: 500, seed: 1 },
   );
-}, 30_000);
+});
 
 function checkPop(queue: EventQueue, reference: SortedArray): void {
   const first = reference.pending.shift();
-  expect(queue.pop()).toBe(first !== undefined);
+  assert.equal(queue.pop(), first !== undefined);
   if (first === undefined) return;
   const { timeUs, number } = first;
   const { kind, subject, cause, payload } = queue;
-  expect({ timeUs: queue.timeUs, kind, subject, cause, payload }).toEqual({
-    timeUs,
-    kind: number % 256,
-    subject: number,
-    cause: number - 1,
-    payload: { number },
-  });
+  assert.deepEqual(
+    { timeUs: queue.timeUs, kind, subject, cause, payload },
+    {
+      timeUs,
+      kind: number % 256,
+      subject: number,
+      cause: number - 1,
+      payload: { number },
+    },
+  );
 }
 
 test('a handle does not refer to a later event that reuses the slot', () => {
@@ -114,7 +119,7 @@ test('100,000 pending events keep their order', () => {
   let lastUs = -1;
   let count = 0;
   while (queue.pop()) {
-    expect(queue.timeUs >= lastUs).toBe(true);
+    assert.ok(queue.timeUs >= lastUs);
     lastUs = queue.timeUs;
     count += 1;
   }

@@ -112,8 +112,13 @@ describe('a process that has nothing left to do', () => {
   });
 });
 
+/** For programs that fail with every seed. */
+const once = { seeds: 1, shrink: false };
+
 test('a failure of the process violates a check, unless something restarts it', async () => {
-  const { failure } = await checkBody('exits', { machines: { clock: ticker } }, (world) => world.sleep('5s'));
+  const { failure } = await checkBody('exits', { machines: { clock: ticker }, ...once }, (world) =>
+    world.sleep('5s'),
+  );
   const { check, evidence } = failure!.outcome.violations[0]!;
   expect(check).toBe('no-uncaught-error');
   expect(evidence).toMatchObject({ where: expect.stringContaining('ticker.ts:10') });
@@ -121,7 +126,9 @@ test('a failure of the process violates a check, unless something restarts it', 
 
 describe('an uncaught error', () => {
   test('violates a check', async () => {
-    const { failure } = await checkBody('careless', { machines: { careless } }, (world) => world.sleep('5s'));
+    const { failure } = await checkBody('careless', { machines: { careless }, ...once }, (world) =>
+      world.sleep('5s'),
+    );
     expect(failure?.outcome.violations[0]).toMatchObject({
       check: 'no-uncaught-error',
       about: { hosts: ['careless'] },
@@ -142,8 +149,10 @@ describe('an uncaught error', () => {
 });
 
 test('a process that prints without an end fails', async () => {
-  const { failure } = await checkBody('flood', { machines: { printer: program('floods.cjs') } }, (world) =>
-    world.sleep('1s'),
+  const { failure } = await checkBody(
+    'flood',
+    { machines: { printer: program('floods.cjs') }, ...once },
+    (world) => world.sleep('1s'),
   );
   expect(failure?.outcome.violations[0]?.message).toMatch(/^printer .*64 MB.*floods\.cjs:3/);
 });

@@ -36,8 +36,12 @@ test('a program that loads a JSON file sees what it has written to it before', (
 
 test('a program that forgets to answer violates a check', async () => {
   const requests = { home: 'GET http://pages:8080/home.html', other: 'GET http://pages:8080/other.html' };
-  const scenario = { machines, workload: { requests }, duration: '3s' } as unknown as ScenarioValue;
-  const { outcomes } = await check(scenario, { seeds: 1 });
+  const scenario = {
+    machines,
+    workload: { requests, clients: 2, rate: 4 },
+    duration: '3s',
+  } as unknown as ScenarioValue;
+  const { outcomes } = await check(scenario, { seeds: 1, shrink: false });
   expect(outcomes[0]?.violations[0]).toMatchObject({
     check: 'requests-answered',
     about: { hosts: ['pages'] },

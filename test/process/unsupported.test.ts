@@ -105,7 +105,8 @@ test.each([
   ],
 ])('a program that %s is reported with its own output', async (_, main, facts) => {
   const machines = { api: join(projectOf({ 'main.js': main }), 'main.js') };
-  const scenario = { machines, workload: { requests: { home: 'GET http://api:8080/' } }, duration: '2s' };
+  const workload = { clients: 1, rate: 2, requests: { home: 'GET http://api:8080/' } };
+  const scenario = { machines, workload, duration: '2s' };
   const { outcomes, text } = await check(scenario as unknown as ScenarioValue, { seeds: 1, shrink: false });
   expect(outcomes[0]?.troubled).toMatchObject([{ host: 'api', ...facts }]);
   expect(text).toContain('stdout' in facts ? facts.stdout[0] : facts.stderr[0]);
