@@ -89,7 +89,7 @@ test.each<[model: string, what: string, Operation[]]>([
     'a writer among readers',
     [...crowd('acquire-read', () => null, true), operation('acquire-write', null, true, 20, 21)],
   ],
-])('%s: %s', { timeout: 20_000 }, (model, _, history) => {
+])('%s: %s', (model, _, history) => {
   const verdict = linearizable(history, modelNamed(model), { budget: { steps: 500_000 } });
   expect(verdict.verdict).toBe('failed');
 });

@@ -5,6 +5,7 @@ import { afterEach, describe, expect, test } from 'vitest';
 import { nodeHost } from '../../protocols/node-host.ts';
 import { freePorts } from '../contract/node.ts';
 import { Cluster } from './cluster.ts';
+import { withEnoughTime } from './enough-time.ts';
 import { protocol as sound } from './fixtures/sound.ts';
 import { fixture, workplace } from './skerry.ts';
 
@@ -94,9 +95,14 @@ describe('0: done', slow, () => {
       void node.run(sound.roles.node.program());
       const [port] = await freePorts(1);
       const servers = `n1=127.0.0.1:${node.port},n2=127.0.0.1:${port}`;
-      const { code, error, report } = await driven(
-        ...[fixture('sound'), '--servers', servers, ...brisk],
-        ...['--operations', '50', '--budget', 'wait=500ms', '--check'],
+      const { code, error, report } = await withEnoughTime(
+        500,
+        (budget) =>
+          driven(
+            ...[fixture('sound'), '--servers', servers, ...brisk],
+            ...['--operations', '50', '--budget', `wait=${budget}`, '--check'],
+          ),
+        ({ report }) => !report.silent.includes('n1'),
       );
       expect(error).toContain('n2');
       expect(report).toMatchObject({
@@ -112,9 +118,14 @@ describe('0: done', slow, () => {
 
   test('--duration limits the run, --set changes the workload', async () => {
     cluster = await Cluster.start(place, fixture('sound'), ['n1']);
-    const { code, report } = await driven(
-      ...[fixture('sound'), '--servers', cluster.servers, '--budget', '500ms', ...brisk, '--check'],
-      ...['--set', 'gets=0', '--set', 'cas=0', '--set', 'deletes=0'],
+    const { code, report } = await withEnoughTime(
+      500,
+      (budget) =>
+        driven(
+          ...[fixture('sound'), '--servers', cluster!.servers, '--budget', budget, ...brisk, '--check'],
+          ...['--set', 'gets=0', '--set', 'cas=0', '--set', 'deletes=0'],
+        ),
+      ({ report }) => report.operations.ok > 0,
     );
     expect(report).toMatchObject({
       tool: 'skerry',
@@ -193,8 +204,11 @@ describe('2: unknown', slow, () => {
     cluster = await Cluster.start(place, 'raft', ['n1', 'n2', 'n3'], ['--set', 'requestTimeout=100ms']);
     await cluster.kill('n2');
     await cluster.kill('n3');
-    const { code, report } = await driven(
-      ...['raft', '--servers', cluster.servers, '--operations', '10', '--budget', 'wait=300ms', '--check'],
+    const words = ['raft', '--servers', cluster.servers, '--operations', '10', '--check'];
+    const { code, report } = await withEnoughTime(
+      300,
+      (budget) => driven(...words, '--budget', `wait=${budget}`),
+      ({ report }) => !report.silent.includes('n1'),
     );
     expect(report).toMatchObject({ silent: ['n2', 'n3'], check: { verdict: 'inconclusive' } });
     expect(code).toBe(2);

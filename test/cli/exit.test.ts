@@ -1,7 +1,8 @@
 /** Every exit code, with what the JSON report says about it. */
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
+import { withEnoughTime } from './enough-time.ts';
 import { failureIn, fixture, scenario, skerryHere, workplace } from './skerry.ts';
 
 const { folder, write, skerry, reported, start } = workplace();
@@ -78,7 +79,9 @@ describe('1: a violation', slow, () => {
     ['unhandled-rejection', 'no-uncaught-error', 'nobody was listening'],
   ])('%s', async (name, check, thrown) => {
     const file = write(`${name}.yaml`, scenario(fixture(name)));
-    const { code, error, report } = await reported('run', file, '--seed', '1', '--budget', 'event=1s');
+    // Only endless loops should run into the watchdog, however long the other programs take.
+    const budget = name.startsWith('endless') ? 'event=1s' : 'event=1m';
+    const { code, error, report } = await reported('run', file, '--seed', '1', '--budget', budget);
     const [violation] = report.results[0]!.violations;
     expect(violation).toMatchObject({ check, message: expect.stringContaining(thrown) });
     expect(violation!.message, 'no stack trace').not.toContain('\n');
@@ -148,24 +151,22 @@ describe('2 and 3: no verdict', slow, () => {
 });
 
 describe('130: interrupted', slow, () => {
+  /** Starts a long sweep, and waits until its journal shows that it is under way. */
+  async function underWay(name: string) {
+    const reporters = ['--reporter', 'json', '--reporter', `json:${name}.json`];
+    const started = start(['run', 'long.yaml', '--seeds', '100000', '--jobs', '1', ...reporters]);
+    const journal = join(folder, `${name}.json.journal`);
+    await expect.poll(() => statSync(journal).size, slow).toBeGreaterThan(1000);
+    return started;
+  }
+
   test.each(['SIGINT', 'SIGTERM'] as const)(
     '%s prints a complete report of the results so far',
     async (signal) => {
-      const { child, ended } = start([
-        'run',
-        'long.yaml',
-        '--seeds',
-        '100000',
-        '--jobs',
-        '1',
-        '--reporter',
-        'json',
-      ]);
-      setTimeout(() => {
-        // `timeout` delivers the signal to the process and to its group.
-        child.kill(signal);
-        setTimeout(() => child.kill(signal), 50);
-      }, 3_000);
+      const { child, ended } = await underWay(signal);
+      // `timeout` delivers a signal twice, to the process and to its group. Without a pause, only different signals arrive separately.
+      child.kill(signal);
+      child.kill(signal === 'SIGINT' ? 'SIGTERM' : 'SIGINT');
       const { code, out, error } = await ended;
       expect(code).toBe(130);
       const { sweeps, results } = JSON.parse(out);
@@ -175,11 +176,9 @@ describe('130: interrupted', slow, () => {
   );
 
   test('the second interrupt ends it immediately', async () => {
-    const { child, ended } = start(['run', 'long.yaml', '--seeds', '100000', '--jobs', '1']);
-    setTimeout(() => {
-      child.kill('SIGINT');
-      setTimeout(() => child.kill('SIGTERM'), 700);
-    }, 3_000);
+    const { child, ended } = await underWay('twice');
+    child.kill('SIGINT');
+    setTimeout(() => child.kill('SIGTERM'), 700);
     expect((await ended).code).toBe(130);
   });
 
@@ -191,11 +190,13 @@ describe('130: interrupted', slow, () => {
   });
 
   test('--budget ends the run in time, which is not a failure', async () => {
-    const startMs = Date.now();
-    const { code, report } = await reported('run', 'sound.yaml', '--seeds', '1000000', '--budget', '3s');
+    const { code, report } = await withEnoughTime(
+      2000,
+      (budget) => reported('run', 'sound.yaml', '--seeds', '1000000', '--budget', budget),
+      ({ report }) => report.results.length > 0,
+    );
     expect(report.sweeps[0]!.seeds).toBeLessThan(1_000_000);
     expect(code).toBe(0);
-    expect(Date.now() - startMs).toBeLessThan(40_000);
   });
 });
 

@@ -7,6 +7,7 @@ import { fileURLToPath } from 'node:url';
 import { afterEach, describe, expect, test } from 'vitest';
 import { freePorts } from '../contract/node.ts';
 import { Cluster } from './cluster.ts';
+import { withEnoughTime } from './enough-time.ts';
 import { fixture, main, trace, workplace } from './skerry.ts';
 
 const place = workplace();
@@ -240,9 +241,24 @@ test('connections can be protected by a secret and TLS', slow, async () => {
   cluster = await Cluster.start(place, 'raft', ['n1'], [...secret, ...ca, ...own, '--tls-mutual']);
   const state = (...words: string[]) =>
     skerry('cluster', 'state', cluster!.servers, '--budget', '1s', ...words);
-  expect(await state(...secret, ...ca, ...own)).toMatchObject({ code: 0 });
+  const admitted = await skerry(
+    'cluster',
+    'state',
+    cluster.servers,
+    '--budget',
+    '1m',
+    ...secret,
+    ...ca,
+    ...own,
+  );
+  expect(admitted).toMatchObject({ code: 0 });
   expect(await state(...secret, ...ca)).toMatchObject({ code: 2 });
-  expect(await state(...ca, ...own)).toMatchObject({ code: 2, error: expect.stringContaining('secret') });
+  const withoutSecret = await withEnoughTime(
+    1000,
+    (budget) => skerry('cluster', 'state', cluster!.servers, '--budget', budget, ...ca, ...own),
+    ({ error }) => error.includes('secret'),
+  );
+  expect(withoutSecret).toMatchObject({ code: 2, error: expect.stringContaining('secret') });
   expect(await state('--tls-cert', pem('localhost.pem'))).toMatchObject({ code: 64 });
   const words = ['--servers', cluster.servers, '--operations', '20', ...secret, ...ca, ...own];
   expect(await skerry('cluster', 'drive', 'raft', ...words)).toMatchObject({ code: 0 });
@@ -251,13 +267,17 @@ test('connections can be protected by a secret and TLS', slow, async () => {
 describe('skerry cluster state', slow, () => {
   test('shows the exposed state of the servers that answer', async () => {
     const cluster = await diary('w6');
-    expect(await skerry('cluster', 'state', cluster.servers)).toMatchObject({
+    expect(await skerry('cluster', 'state', cluster.servers, '--budget', '1m')).toMatchObject({
       code: 0,
       out: expect.stringContaining('"lives": 1'),
       error: '',
     });
     const [port] = await freePorts(1);
-    const { code, out, error } = await skerry('cluster', 'state', cluster.servers, `n1=127.0.0.1:${port}`);
+    const { code, out, error } = await withEnoughTime(
+      1000,
+      (budget) => skerry('cluster', 'state', cluster.servers, `n1=127.0.0.1:${port}`, '--budget', budget),
+      ({ out }) => out.includes('lives'),
+    );
     expect(JSON.parse(out)).toMatchObject({ w6: { lives: 1 }, n1: null });
     expect({ code, error }).toEqual({ code: 2, error: expect.stringContaining('n1') });
   });

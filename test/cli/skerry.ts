@@ -16,11 +16,17 @@ export const main = fileURLToPath(new URL('../../dist/skerry.js', import.meta.ur
 export interface Ended {
   readonly code: number | null;
   readonly out: string;
-  /** Without announcements of failures, which appear only if the computer is slow enough. */
+  /** Without announcements of failures and lines of progress, which appear only if the computer is slow enough. */
   readonly error: string;
 }
 
-const announcement = /^.* fails with seed .*\n.*the counterexample follows.*\n/gm;
+const saidIfSlow = [
+  /^.* fails with seed .*\n.*the counterexample follows.*\n/gm,
+  /^.* {3}\S+ of \S+ seeds? {3}.*\n/gm,
+  /^(shrinking|reading|judging) .* {3}.*\n/gm,
+  /^waiting for (?!a debugger|work,).*\n/gm,
+];
+const withoutProgress = (text: string) => saidIfSlow.reduce((rest, lines) => rest.replace(lines, ''), text);
 
 export interface Workplace {
   readonly folder: string;
@@ -58,7 +64,7 @@ export function workplace(): Workplace {
       error += bytes;
     });
     const ended = new Promise<Ended>((resolve) =>
-      child.on('close', (code) => resolve({ code, out, error: error.replace(announcement, '') })),
+      child.on('close', (code) => resolve({ code, out, error: withoutProgress(error) })),
     );
     return { child, ended };
   };

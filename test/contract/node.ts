@@ -1,4 +1,5 @@
 /** Runs the contract tests on real sockets, with all hosts in this process. */
+import { once } from 'node:events';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
@@ -15,22 +16,38 @@ import {
   type UncaughtDuring,
 } from '../../protocols/node-host.ts';
 import type { Control, Lab, LooseHost, Main, PausableClient, Pausables, Servers } from './lab.ts';
+import { type PacedClock, startPacedClock } from './paced-clock.ts';
 
 /** A short back-off makes the tests faster. */
 const limits: Partial<NodeHostLimits> = { backoffMsMin: 5, backoffMsMax: 50 };
 
+/** Its hosts have a paced clock, so that their timeouts do not depend on the speed of the machine. */
 export function nodeLab(): Lab {
   return {
     async play<T>(servers: Servers, main: Main<T>, pausable: Pausables = {}): Promise<T> {
-      const cluster = await NodeCluster.boot(servers);
-      try {
-        for (const [id, client] of Object.entries(pausable)) await cluster.startWorker(id, client);
-        return await cluster.runClient(main);
-      } finally {
-        await cluster.tearDown();
-      }
+      const clock = startPacedClock();
+      return await playOnSockets(servers, main, async (cluster) => {
+        for (const [id, client] of Object.entries(pausable)) await cluster.startWorker(id, client, clock);
+      }).finally(clock.stop);
     },
   };
+}
+
+/** For tests of the clock itself. It has no pausable clients. */
+export const realTimeLab = (): Lab => ({ play: (servers, main) => playOnSockets(servers, main) });
+
+async function playOnSockets<T>(
+  servers: Servers,
+  main: Main<T>,
+  prepare?: (cluster: NodeCluster) => Promise<void>,
+): Promise<T> {
+  const cluster = await NodeCluster.boot(servers);
+  try {
+    await prepare?.(cluster);
+    return await cluster.runClient(main);
+  } finally {
+    await cluster.tearDown();
+  }
 }
 
 /** Finds ports that are free at the moment. */
@@ -56,7 +73,7 @@ class NodeCluster implements Control {
   readonly addresses: Readonly<Record<HostId, string>>;
   readonly #programs: Servers;
   readonly #nodes = new Map<HostId, NodeHost>();
-  readonly #workers = new Map<HostId, Worker>();
+  readonly #workers = new Map<HostId, PausableWorker>();
   /** Hosts that are shutting down or booting. */
   readonly #transitions = new Map<HostId, Promise<unknown>>();
   #fail: (error: unknown) => void = () => {};
@@ -92,9 +109,9 @@ class NodeCluster implements Control {
   }
 
   /** Runs a client in a separate thread. */
-  async startWorker(id: HostId, client: PausableClient): Promise<void> {
+  async startWorker(id: HostId, client: PausableClient, clock: PacedClock): Promise<void> {
     const options = { id, peers: this.addresses, folder: join(this.folder, id), limits };
-    this.#workers.set(id, await startWorker(client, options));
+    this.#workers.set(id, await startWorker(client, options, clock));
   }
 
   kill(id: HostId): void {
@@ -117,7 +134,7 @@ class NodeCluster implements Control {
   }
 
   pause(id: HostId, ms: number): void {
-    this.#workers.get(id)!.postMessage({ pauseMs: ms });
+    this.#workers.get(id)!.pause(ms);
   }
 
   view(id: HostId): object | undefined {
@@ -131,7 +148,7 @@ class NodeCluster implements Control {
   async tearDown(): Promise<void> {
     this.#over = true;
     await Promise.allSettled(this.#transitions.values());
-    await Promise.all([...this.#workers.values()].map((worker) => worker.terminate()));
+    await Promise.all([...this.#workers.values()].map(({ worker }) => worker.terminate()));
     await Promise.all([...this.#nodes.values()].map((node) => node.kill()));
     await rm(this.folder, { recursive: true });
   }
@@ -177,15 +194,31 @@ async function withRetries<T>(boot: () => Promise<T>): Promise<T> {
   }
 }
 
-/** Runs the program on a host in another thread, which blocks for as long as a message tells it to. */
-async function startWorker(client: PausableClient, options: NodeHostOptions): Promise<Worker> {
+interface PausableWorker {
+  readonly worker: Worker;
+  pause(ms: number): void;
+}
+
+/** Runs the program on a host in another thread. During a pause, the thread blocks as soon as it reads the clock. */
+async function startWorker(
+  client: PausableClient,
+  options: NodeHostOptions,
+  { nowMs }: PacedClock,
+): Promise<PausableWorker> {
   const code = `
     import { parentPort, workerData } from 'node:worker_threads';
     import { nodeHost } from './node-host.ts';
     import { ${client.name} as program } from ${JSON.stringify(fileURLToPath(client.file))};
     const still = new Int32Array(new SharedArrayBuffer(4));
-    parentPort.on('message', ({ pauseMs }) => Atomics.wait(still, 0, 0, pauseMs));
-    nodeHost(workerData).then((node) => node.run(program));
+    const { options, nowMs, pausedUntilMs } = workerData;
+    performance.now = () => {
+      while (nowMs[0] < pausedUntilMs[0]) Atomics.wait(still, 0, 0, 1);
+      return nowMs[0];
+    };
+    nodeHost(options).then((node) => {
+      parentPort.postMessage('booted');
+      return node.run(program);
+    });
   `;
   const resolveDir = fileURLToPath(new URL('../../protocols', import.meta.url));
   const bundle = await build({
@@ -196,5 +229,14 @@ async function startWorker(client: PausableClient, options: NodeHostOptions): Pr
     format: 'cjs',
     target: 'node20',
   });
-  return new Worker(bundle.outputFiles[0]!.text, { eval: true, workerData: options });
+  const pausedUntilMs = new Float64Array(new SharedArrayBuffer(Float64Array.BYTES_PER_ELEMENT));
+  const workerData = { options, nowMs, pausedUntilMs };
+  const worker = new Worker(bundle.outputFiles[0]!.text, { eval: true, workerData });
+  await once(worker, 'message');
+  return {
+    worker,
+    pause(ms) {
+      pausedUntilMs[0] = nowMs[0]! + ms;
+    },
+  };
 }

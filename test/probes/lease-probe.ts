@@ -10,6 +10,8 @@ export const workMs = 100;
 
 export type LeaseWire = {
   acquire(ask: null): { token: number; leaseMs: number };
+  /** The holder has checked its lease, and will write when its work is done. */
+  begin(ask: null): void;
   write(ask: { token: number; value: string }): void;
   /** Every accepted write, in order. */
   written(ask: null): { token: number; value: string }[];
@@ -38,7 +40,11 @@ export function lockServer(host: Host<LeaseWire>): void {
 export const store = (isFenced: boolean) => (host: Host<LeaseWire>) => {
   const written: { token: number; value: string }[] = [];
   let tokenMax = 0;
-  host.expose(() => ({ tokenMax, writes: written.length }));
+  let hasBegun = false;
+  host.expose(() => ({ tokenMax, hasBegun, writes: written.length }));
+  host.on('begin', () => {
+    hasBegun = true;
+  });
   host.on('write', ({ token, value }) => {
     if (isFenced && token < tokenMax) throw new Refused(`token ${token} is older than ${tokenMax}`);
     tokenMax = Math.max(tokenMax, token);
@@ -62,6 +68,10 @@ export async function acquire(host: Host<LeaseWire>): Promise<{ token: number; h
   }
 }
 
+/** Retries until the store has heard that the work begins. It may still be booting. */
+const begin = (host: Host<LeaseWire>): Promise<unknown> =>
+  host.call('n2', 'begin', null, { timeoutMs: 50 }).catch(() => host.clock.sleep(10).then(() => begin(host)));
+
 /**
  * c2: acquires the lock and writes while holding it. Like a careful client, it checks its lease before
  * every write.
@@ -71,6 +81,7 @@ export async function holder(host: Host<LeaseWire>): Promise<void> {
   let isHolding = true;
   host.expose(() => ({ isHolding, token: lock.token }));
   for (let round = 1; lock.holds(); round += 1) {
+    await begin(host);
     await host.clock.sleep(workMs);
     const value = `${host.id} ${round}`;
     await host.call('n2', 'write', { token: lock.token, value }, { timeoutMs: 1000 }).catch((error) => {

@@ -99,9 +99,7 @@ async function leaseCounterexample(lab: Lab, isFenced: boolean): Promise<void> {
   const written = await lab.play<ReplyOf<LeaseWire, 'written'>>(
     { n1: lockServer, n2: store(isFenced) },
     async (host, control) => {
-      const server = () => control.view('n1') as { holder: string };
-      await until(host, 'c2 to hold the lock', () => server().holder === 'c2');
-      await host.clock.sleep(5);
+      await until(host, 'c2 to begin its work', () => (control.view('n2') as { hasBegun: boolean }).hasBegun);
       control.pause('c2', leaseMs * 3);
       const lock = await acquire(host);
       expect(lock.token).toBe(2);

@@ -48,7 +48,7 @@ describe.skipIf(process.platform === 'win32')('a child process', () => {
     expect(verdict).toBe('passed');
     const started = readFileSync(pids, 'utf8').split(/\s+/).filter(Boolean).map(Number);
     expect(started).toHaveLength(4);
-    await expect.poll(() => started.filter(isRunning), { timeout: 5000 }).toEqual([]);
+    await expect.poll(() => started.filter(isRunning)).toEqual([]);
   });
 
   test('that exits breaks the run with its last words', async () => {

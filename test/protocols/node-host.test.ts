@@ -113,13 +113,18 @@ test('a host cannot answer a call that was made to another one', async () => {
 test('calls to a host that is down are refused, and succeed once it is up', async () => {
   const [port] = await freePorts(1);
   const host = hostOf(
-    await boot('c1', { listen: undefined, peers: { n1: `127.0.0.1:${port}` }, limits: { backoffMsMax: 40 } }),
+    await boot('c1', {
+      listen: undefined,
+      peers: { n1: `127.0.0.1:${port}` },
+      limits: { backoffMsMin: 100, backoffMsMax: 100 },
+    }),
   );
   const ask = () => host.call('n1', 'ask', null, { timeoutMs: 3000 }).catch((error) => error);
+  const startNs = process.hrtime.bigint();
   expect(isRefused(await ask())).toBe(true);
-  const again = performance.now();
   expect(isRefused(await ask())).toBe(true);
-  expect(performance.now() - again).toBeGreaterThan(5); // the back-off
+  // The back-off takes at least half of its limit in real time, and a slow machine only makes it longer.
+  expect(process.hrtime.bigint() - startNs).toBeGreaterThan(40_000_000n);
   hostOf(await boot('n1', { listen: { host: '127.0.0.1', port: port! } })).on('ask', () => 'here');
   let answer: unknown;
   for (let attempt = 0; attempt < 20 && answer !== 'here'; attempt += 1) answer = await ask();
@@ -222,7 +227,7 @@ test('an uncaught DiskError ends the host, unless it is a mistake of the program
     await host.clock.sleep(10);
     left.push('program');
   });
-  await new Promise((resolve) => setTimeout(resolve, 120));
+  await hostOf(await boot('n2')).clock.sleep(120);
   expect(seen).toEqual(['timer: a mistake', 'timer: broken']);
   expect(left).toEqual(['program']);
 });

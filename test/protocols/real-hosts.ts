@@ -6,6 +6,7 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { onTestFinished } from 'vitest';
 import type { AnyProgram, HostId } from '../../protocols/host.ts';
 import { type NodeHost, nodeHost } from '../../protocols/node-host.ts';
 import { catalogue } from '../../scenarios/catalogue.ts';
@@ -28,6 +29,7 @@ import { Load } from '../../sim/real/load.ts';
 import { optionValues } from '../../sim/real/protocol.ts';
 import { idsOf } from '../cli/cluster.ts';
 import { freePorts } from '../contract/node.ts';
+import { startPacedClock } from '../contract/paced-clock.ts';
 
 export interface Plan {
   readonly protocol: string;
@@ -58,6 +60,7 @@ export interface Result {
 const timeoutMs = 30_000;
 
 export async function play(plan: Plan): Promise<Result> {
+  onTestFinished(startPacedClock().stop);
   const folder = await mkdtemp(join(tmpdir(), 'skerry-real-'));
   const hosts = await RealHosts.boot(plan, folder);
   try {

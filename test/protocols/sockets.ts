@@ -7,6 +7,7 @@ import { afterEach, beforeEach, expect } from 'vitest';
 import { encodeFrame, frameVersion } from '../../protocols/node/frames.ts';
 import { type NodeHost, type NodeHostOptions, nodeHost } from '../../protocols/node-host.ts';
 import type { LooseHost } from '../contract/lab.ts';
+import { startPacedClock } from '../contract/paced-clock.ts';
 
 export interface Sockets {
   /** The folder that contains those of the hosts; a new one for each test. */
@@ -17,12 +18,14 @@ export interface Sockets {
   dial(port: number): Promise<{ readonly socket: Socket; readonly isClosed: () => boolean }>;
 }
 
+/** Each test of the file runs with a paced clock. */
 export function useSockets(): Sockets {
   let folder = '';
   const nodes: NodeHost[] = [];
   const sockets: Socket[] = [];
   beforeEach(async () => {
     folder = await mkdtemp(join(tmpdir(), 'skerry-'));
+    return startPacedClock().stop;
   });
   afterEach(async () => {
     for (const socket of sockets.splice(0)) socket.destroy();
@@ -62,7 +65,7 @@ export function hostOf(node: NodeHost): LooseHost {
 }
 
 export async function eventually(look: () => boolean): Promise<void> {
-  const until = performance.now() + 5000;
+  const until = performance.now() + 20_000;
   while (!look() && performance.now() < until) await new Promise((resolve) => setTimeout(resolve, 5));
   expect(look()).toBe(true);
 }

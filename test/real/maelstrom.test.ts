@@ -1,9 +1,10 @@
 /** Raft as nodes of a small Maelstrom: three nodes in this process, and a network that loses messages. */
-import { describe, expect, test } from 'vitest';
+import { describe, expect, onTestFinished, test } from 'vitest';
 import { defaultsOf } from '../../protocols/options.ts';
 import { raft } from '../../protocols/raft/main.ts';
 import type { Body, Envelope } from '../../scenarios/maelstrom/messages.ts';
 import { runMaelstromNode } from '../../sim/real/maelstrom.ts';
+import { startPacedClock } from '../contract/paced-clock.ts';
 
 /** Lines that can be added while they are read. */
 function lines() {
@@ -31,6 +32,7 @@ function lines() {
 }
 
 async function withCluster(use: (ask: (node: string, body: Body) => Promise<Body>) => Promise<void>) {
+  onTestFinished(startPacedClock().stop);
   const names = ['n0', 'n1', 'n2'];
   const inputs = new Map(names.map((name) => [name, lines()]));
   const replies = new Map<number, (body: Body) => void>();

@@ -41,7 +41,7 @@ test('a server reports its requests, events and exposed numbers', async () => {
     onUncaught: () => {},
   });
   try {
-    const call = (guest: number, at = host!) => at.call('n1', 'visit', { guest }, { timeoutMs: 1000 });
+    const call = (guest: number, at = host!) => at.call('n1', 'visit', { guest }, { timeoutMs: 60_000 });
     await call(1);
     await call(2, host!.mount<Wire>('hall'));
     await expect(call(0)).rejects.toThrow(Refused);

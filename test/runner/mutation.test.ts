@@ -29,7 +29,7 @@ test('the starter scenario catches a lost write, and reports what never ran', as
     jobs: 1,
     file: 'store.ts',
     // Enough for one seed.
-    mutantBudgetMs: 1,
+    mutantBudgetMs: Number.MIN_VALUE,
     signal: new AbortController().signal,
     onProgress: () => {},
   }).finally(() => rmSync(folder, { recursive: true }));

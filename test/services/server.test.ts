@@ -130,8 +130,19 @@ describe.skipIf(!hasServers)(`a real server (${withoutServers})`, () => {
     ['postgres', 'do $$ begin loop end loop; end $$'],
     ['redis', 'eval "while true do end" 0'],
   ] as const)('%s is killed when a query does not end', ([name, text]) => {
-    const { start, spec } = freshService(name);
-    const server = start({ turnMsMax: 1500 });
-    expect(() => server.run(server.connect(spec), { text })).toThrow(/1\.5 s of real time/);
+    /** The limit also applies to the start of the server, so a slow machine gets a longer one. */
+    const connected = (turnMsMax: number) => {
+      const { start, spec } = freshService(name);
+      try {
+        const server = start({ turnMsMax });
+        const session = server.connect(spec);
+        return { turnMsMax, ask: () => server.run(session, { text }) };
+      } catch (error) {
+        if (turnMsMax > 10_000) throw error;
+        return undefined;
+      }
+    };
+    const { turnMsMax, ask } = connected(1500) ?? connected(15_000)!;
+    expect(ask).toThrow(`${turnMsMax / 1000} s of real time`);
   });
 });

@@ -6,11 +6,13 @@ import type { EventQueue } from '../../sim/kernel/event-queue.ts';
 import type { Heartbeat } from '../../sim/kernel/heartbeat.ts';
 import { Loop } from '../../sim/kernel/loop.ts';
 import type { JobContext } from '../../sim/threads/job.ts';
+import { spend } from './processor-time.ts';
 
 export type Job =
   | { double: number }
   | { spinAt: number }
   | { loadMs: number }
+  | { computeMs: number }
   | { starveAt: number }
   | { fail: string }
   | { exit: number }
@@ -28,15 +30,27 @@ export async function work(job: Job, context: JobContext): Promise<unknown> {
 }
 
 const kept: unknown[] = [];
+const stepMs = 50;
 
-/** A hundred events: one never ends, or all of them use up memory. */
+/** Array buffers stop at 160 MB, because no limit of V8 stops them. */
+function keep(what: 'objects' | 'buffers'): void {
+  if (what === 'objects') kept.push(new Array(1e6).fill(0.5));
+  else if (kept.length < 20) kept.push(new Uint8Array(8e6).fill(1));
+  else Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 1);
+}
+
+/** A hundred events: one of them is slow or never ends, or they use up memory. */
 async function simulate(job: Job, heartbeat: Heartbeat): Promise<number> {
   const loop = new Loop({
     dispatch(queue: EventQueue) {
-      if ('spinAt' in job && queue.payload === job.spinAt) for (;;);
+      if ('spinAt' in job && queue.payload === job.spinAt) for (;;) spend(stepMs);
       if ('loadMs' in job && queue.payload === 0) load(job.loadMs);
-      if ('keep' in job)
-        kept.push(job.keep === 'buffers' ? new Uint8Array(8e6).fill(1) : new Array(1e6).fill(0.5));
+      if ('computeMs' in job && queue.payload === 0) compute(job.computeMs);
+      if ('keep' in job) {
+        keep(job.keep);
+        // Only the pool ends this job, however late it looks.
+        loop.schedule(loop.nowUs + 1, 0, 0, 0, -1);
+      }
       if ('starveAt' in job && queue.payload === job.starveAt) void starve();
       return true;
     },
@@ -51,10 +65,16 @@ async function simulate(job: Job, heartbeat: Heartbeat): Promise<number> {
 /** Computes for some processor time, as a large program does when it starts. */
 function load(ms: number): void {
   expectSlowEvent();
-  const start = process.cpuUsage();
-  while (process.cpuUsage(start).user < ms * 1000);
+  compute(ms);
+}
+
+function compute(ms: number): void {
+  for (let spentMs = 0; spentMs < ms; spentMs += stepMs) spend(stepMs);
 }
 
 async function starve(): Promise<never> {
-  for (;;) await null;
+  for (;;) {
+    await null;
+    spend(stepMs);
+  }
 }

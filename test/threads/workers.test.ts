@@ -2,9 +2,16 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { describe, expect, onTestFinished, test, vi } from 'vitest';
+import { beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { type AbortedJob, type Batch, WorkerError, Workers } from '../../sim/threads/workers.ts';
 import type { Job } from './jobs.ts';
+import { shareProcessorTime } from './processor-time.ts';
+
+const processorTime = shareProcessorTime();
+beforeEach(() => {
+  const spy = vi.spyOn(process, 'cpuUsage').mockImplementation(processorTime.cpuUsage);
+  return () => spy.mockRestore();
+});
 
 /** Runs one batch in temporary threads. */
 function runJobs<Data, Result>({ module, ...batch }: Batch<Data, Result> & { readonly module: URL }) {
@@ -146,7 +153,8 @@ test('a job that throws, exits or uses up the memory is lost, and the other jobs
 
 test('only processor time counts: a slow or suspended machine is not taken for a job that hangs', async () => {
   const lost: number[] = [];
-  const standstill = vi.spyOn(process, 'cpuUsage').mockReturnValue({ user: 0, system: 0 });
+  processorTime.suspend(true);
+  onTestFinished(() => processorTime.suspend(false));
   const running = runJobs<Job, unknown>({
     module,
     jobs: [{ spinAt: 5 }],
@@ -155,9 +163,10 @@ test('only processor time counts: a slow or suspended machine is not taken for a
     onResult: () => {},
     onAborted: (index) => lost.push(index),
   });
-  await new Promise((resolve) => setTimeout(resolve, 1500));
+  // The watchdog looks ten times within its limit.
+  await expect.poll(() => vi.mocked(process.cpuUsage).mock.calls.length).toBeGreaterThan(100);
   expect(lost).toEqual([]);
-  standstill.mockRestore();
+  processorTime.suspend(false);
   await running;
   expect(lost).toEqual([0]);
 });
@@ -166,13 +175,13 @@ test('a slow start is not taken for an endless loop', async () => {
   const results: unknown[] = [];
   await runJobs<Job, unknown>({
     module,
-    jobs: [{ loadMs: 700 }],
+    jobs: [{ loadMs: 700 }, { computeMs: 700 }],
     workers: 1,
     watchdogMs: 200,
     onResult: (_, result) => results.push(result),
     onAborted: (_, { cause }) => cause,
   });
-  expect(results).toEqual([0]);
+  expect(results).toEqual([0, 'hang']);
 });
 
 test('a module that does not load fails the batch', async () => {

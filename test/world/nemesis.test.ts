@@ -192,7 +192,6 @@ describe('a nemesis', () => {
       }
       expect(most).toBe(Math.floor((size - 1) / 2));
     },
-    60_000,
   );
 
   test('can take down a majority otherwise', async () => {
