@@ -46,7 +46,8 @@ function details(result: Result, style: Style): string[] {
 }
 
 function about({ scenario, sweep }: Result): string {
-  const { nodes, workload, open = [] } = scenario;
+  const { nodes, workload, varied = [] } = scenario;
+  const open = varied.filter(({ isRequested }) => !isRequested).map(({ path }) => path);
   const countText = (path: string, count: number, noun: string) =>
     open.some((drawn) => drawn.startsWith(path)) ? `a varying number of ${noun}s` : counted(count, noun);
   const servers = countText(

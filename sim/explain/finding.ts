@@ -2,9 +2,9 @@
 
 import type { Outcome } from '../run/outcome.ts';
 import type { Moment } from '../run/probe.ts';
+import { type ChosenSetting, hasSetting, isAboutPhases } from '../run/settings/chosen.ts';
 import type { Catalogue } from '../scenario/catalogue.ts';
 import type { Scenario } from '../scenario/index.ts';
-import { type ChosenSetting, hasSetting, isAboutPhases } from '../scenario/settings.ts';
 import { type Decision, decisionsOf } from '../search/shrink/decisions.ts';
 import type { Shrunk } from '../search/shrink/shrink.ts';
 import type { TraceEvent } from '../world/events.ts';

@@ -6,12 +6,10 @@ import { Choices, type ChoicesOptions } from '../kernel/choices.ts';
 import { limitsDefault } from '../kernel/loop.ts';
 import { type Catalogue, entryOf } from '../scenario/catalogue.ts';
 import type { FinishedRun } from '../scenario/content.ts';
-import { drawSettings } from '../scenario/draws.ts';
 import { changesMembers, hostsOf, operatorId } from '../scenario/hosts.ts';
 import type { Scenario } from '../scenario/index.ts';
+import { withoutOpenSettings } from '../scenario/open.ts';
 import { ownModel } from '../scenario/own-model.ts';
-import { type ChosenSetting, chooseSettings, withSettings } from '../scenario/settings.ts';
-import { type Timescales, withTimeToRecover } from '../scenario/timescales.ts';
 import type { TraceEvent } from '../world/events.ts';
 import { Faults } from '../world/faults/faults.ts';
 import { Nemesis } from '../world/faults/nemesis.ts';
@@ -29,6 +27,9 @@ import { ReadBack } from './read-back.ts';
 import { Recorder } from './recorder.ts';
 import { Recording } from './recording.ts';
 import { Recovery } from './recovery.ts';
+import { type ChosenSetting, withSettings } from './settings/chosen.ts';
+import { drawSettings } from './settings/draw.ts';
+import { type Timescales, withTimeToRecover } from './settings/timescales.ts';
 import type { Seed, Stage } from './strategy.ts';
 import { type Driver, type DriverContext, driverHosts } from './test-body/driver.ts';
 
@@ -151,7 +152,7 @@ export function buildRun(given: Scenario, seed: Seed, catalogue: Catalogue, opti
   return run;
 }
 
-/** What a seed draws or chooses in place of the scenario's values. The numbers of machines do not depend on `options.timescales`. */
+/** What a seed draws in place of the scenario's values. The numbers of machines do not depend on `options.timescales`. */
 export function settingsOf(
   scenario: Scenario,
   seed: Seed,
@@ -160,13 +161,11 @@ export function settingsOf(
   choices = createChoices(seed),
 ): ChosenSetting[] {
   const { contention = [1, 3] } = seed.strategy;
-  const drawn = drawsSettings(seed, options)
-    ? drawSettings(scenario, choices, { catalogue, timescales: options.timescales, contention })
-    : [];
-  return [...drawn, ...chooseSettings(scenario, choices)];
+  const varying = drawsSettings(seed, options) ? scenario : withoutOpenSettings(scenario);
+  return drawSettings(varying, choices, { catalogue, timescales: options.timescales, contention });
 }
 
-/** The body of a test counts on the machines and the timing that it has asked for. */
+/** Whether open settings are drawn. The body of a test counts on the machines and the timing that it has asked for. */
 export const drawsSettings = ({ strategy }: Seed, { driver }: BuildOptions): boolean =>
   driver === undefined && strategy.keepsDefaults !== true;
 

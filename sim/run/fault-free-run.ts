@@ -1,10 +1,10 @@
 /** Learns from a fault-free run how fast a protocol is, so that what the seeds draw suits it. */
 
 import type { Scenario } from '../scenario/index.ts';
-import type { Timescales } from '../scenario/timescales.ts';
 import { Timeouts } from '../world/timeouts.ts';
 import type { Run } from './build.ts';
 import { calmScenario } from './self/serial-run.ts';
+import type { Timescales } from './settings/timescales.ts';
 
 /** By scenario. It must only be shared by runs of the same programs. */
 export type TimescalesCache = WeakMap<Scenario, Timescales>;

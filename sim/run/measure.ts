@@ -38,7 +38,6 @@ export function measure(
     faults: faults.counts(),
     drawn: Object.assign(
       Object.fromEntries(run.settings.map(({ path, value }) => [path, value])),
-      run.nemesis?.drawn,
       run.recovery.drawn,
       world.buggify?.drawn,
     ),

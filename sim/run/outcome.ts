@@ -4,11 +4,11 @@ import type { HostId, Sketch } from '../../protocols/host.ts';
 import type { Availability, ClientGap, History, Violation } from '../check/index.ts';
 import type { Tape } from '../kernel/choices.ts';
 import type { ReadBackKind, Scenario } from '../scenario/scenario.ts';
-import type { ChosenSetting } from '../scenario/settings.ts';
 import type { DamageTotals } from '../world/damage-ledger.ts';
 import type { FaultFacts, ScriptedFault, TraceEvent } from '../world/events.ts';
 import type { FaultKind } from '../world/spec.ts';
 import type { RunReason } from './reason.ts';
+import type { ChosenSetting } from './settings/chosen.ts';
 
 /**
  * The result of one scenario with one seed, as plain data. The same scenario, code and seed always give the same outcome, apart from
@@ -34,7 +34,7 @@ export interface Outcome {
   /** Faults that took effect, by kind. */
   readonly faults: Readonly<Partial<Record<FaultKind, number>>>;
   /**
-   * Random choices for the run as a whole, by name: the kinds and frequencies of a swarm, the recovery core, the active
+   * Random choices for the run as a whole, by name: the settings that vary, the recovery core, the active
    * buggify sites.
    */
   readonly drawn?: Readonly<Record<string, string>>;

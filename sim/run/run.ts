@@ -3,7 +3,6 @@ import type { Pump } from '../kernel/loop.ts';
 import type { Catalogue } from '../scenario/catalogue.ts';
 import type { Scenario } from '../scenario/index.ts';
 import { recoverySettings } from '../scenario/temporary.ts';
-import { needsTimescales, type Timescales } from '../scenario/timescales.ts';
 import { type BuildOptions, buildRun, drawsSettings, finishedRun, type Run } from './build.ts';
 import type { Conductor } from './client-program.ts';
 import { endWhenRecovered } from './early-end.ts';
@@ -20,6 +19,7 @@ import {
   type SerialCache,
 } from './self/own-model.ts';
 import { calmScenario, conductTrial } from './self/serial-run.ts';
+import { needsTimescales, type Timescales } from './settings/timescales.ts';
 import type { Observer, Seed, Strategy } from './strategy.ts';
 import { troubledIn } from './troubled.ts';
 import { judge, refused } from './verdict.ts';

@@ -1,11 +1,11 @@
 /** What a search can change about a run. The strategies themselves are in `sim/search/strategies`. */
 import type { ChoicesOptions, Odds, Tape } from '../kernel/choices.ts';
 import type { Scenario } from '../scenario/index.ts';
-import type { ChosenSetting } from '../scenario/settings.ts';
 import type { Faults } from '../world/faults/faults.ts';
 import type { Nemesis } from '../world/faults/nemesis.ts';
 import type { World } from '../world/world.ts';
 import type { Phases } from './phases.ts';
+import type { ChosenSetting } from './settings/chosen.ts';
 
 /** A way to look for failures. A seed names the one that its run uses: `17+events`. */
 export interface Strategy {
@@ -28,7 +28,7 @@ export interface Strategy {
 }
 
 /** What decides which strategies suit a sweep. */
-export interface SearchSubject extends Pick<Scenario, 'nemesis' | 'machines' | 'open'> {
+export interface SearchSubject extends Pick<Scenario, 'nemesis' | 'machines' | 'varied'> {
   /** Whether a test asks for priorities although there are no random faults. */
   readonly wantsPriorities?: boolean;
 }
@@ -43,7 +43,7 @@ export interface Stage {
   /** Does nothing until the strategy starts it. Undefined if the scenario has no random faults. */
   readonly nemesis: Nemesis | undefined;
   readonly phases: Phases;
-  /** What the seed has drawn or chosen. `scenario` has these values. */
+  /** What the seed has drawn. `scenario` has these values. */
   readonly settings: readonly ChosenSetting[];
 }
 

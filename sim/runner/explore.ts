@@ -1,5 +1,6 @@
 /** Runs everything that can happen in a small scenario, as far as a number of changes to a fault-free run goes. */
 import { alternativesOf, type Explored, faultFreeSeed, judgeSweep } from '../index.ts';
+import { withoutOpenSettings } from '../scenario/open.ts';
 import { type SweepOptions, type SweepResult, sweep } from './engine.ts';
 import type { Loaded } from './load.ts';
 
@@ -46,7 +47,7 @@ export async function explore(
   }
   const outcomes = rounds.flatMap((round) => round.outcomes);
   // The changes replace the nemesis, so its faults need not have had an effect. Nor does an exploration draw any settings.
-  const { nemesis: _, open: __, ...scenario } = loaded.scenario;
+  const { nemesis: _, ...scenario } = withoutOpenSettings(loaded.scenario);
   return {
     ...rounds[0]!,
     outcomes,

@@ -26,6 +26,7 @@ import {
 } from '../index.ts';
 import { version } from '../installation.ts';
 import { countsOf } from '../scenario/alternatives.ts';
+import { isOpen } from '../scenario/open.ts';
 import type { Loaded } from './load.ts';
 import { bundleSimulator, type PageSimulator, pageText } from './page-simulator.ts';
 
@@ -136,7 +137,7 @@ export function setupOf({
 
 /** Includes the servers that only some seeds have. */
 function rolesIn(
-  { nodes: given, machines, open = [] }: Scenario,
+  { nodes: given, machines, varied }: Scenario,
   protocol: Protocol | undefined,
 ): PageSetup['roles'] {
   const roles = Object.entries(protocol?.roles ?? {});
@@ -144,7 +145,7 @@ function rolesIn(
   const nodes = Object.fromEntries(
     roles.map(([name, role]) => [
       name,
-      Math.max(given[name] ?? role.count, ...(open.includes(`nodes.${name}`) ? countsOf(role) : [])),
+      Math.max(given[name] ?? role.count, ...(isOpen({ varied }, `nodes.${name}`) ? countsOf(role) : [])),
     ]),
   );
   const named = hostsOf(protocol, { nodes }).servers.map(({ id, role }) => [

@@ -1,4 +1,4 @@
-/** Adverse conditions of a scenario that are not faults, and how to remove them. */
+/** Conditions that make a run harder without being faults, and how to remove them. */
 import type { Ratio } from '../../protocols/host.ts';
 import type { LinkSpec } from '../world/spec.ts';
 import type { Scenario } from './index.ts';
@@ -16,16 +16,14 @@ const withLinks = (scenario: Scenario, change: Partial<LinkSpec>): Scenario => (
   network: { ...scenario.network, ...change },
 });
 
-/** @param path what the condition is about; seeds no longer vary or draw it, either */
+/** @param path what the condition is about; seeds no longer vary it, either */
 const condition = (name: string, path: string, remove: Condition['remove']): Condition => ({
   name,
   remove: (scenario) => {
-    const isAbout = (varied: string) => varied.startsWith(path) || path.startsWith(varied);
-    const vary = scenario.vary?.filter((variation) => !isAbout(variation.path));
-    const open = scenario.open?.filter((drawn) => !isAbout(drawn));
+    const isAbout = (other: string) => other.startsWith(path) || path.startsWith(other);
+    const varied = scenario.varied?.filter((setting) => !isAbout(setting.path));
     const removed = remove(scenario);
-    if (vary?.length === scenario.vary?.length && open?.length === scenario.open?.length) return removed;
-    return { ...(removed ?? scenario), ...(vary && { vary }), ...(open && { open }) };
+    return varied?.length === scenario.varied?.length ? removed : { ...(removed ?? scenario), varied };
   },
 });
 
@@ -58,12 +56,12 @@ export const conditions: readonly Condition[] = [
         ([, entry]) => 'routes' in entry && Object.keys(entry.faults).length > 0,
       );
       if (faulty.length === 0) return undefined;
-      const calm = Object.fromEntries(faulty.map(([name, entry]) => [name, { ...entry, faults: {} }]));
-      return { ...scenario, machines: { ...scenario.machines, ...calm } };
+      const faultFree = Object.fromEntries(faulty.map(([name, entry]) => [name, { ...entry, faults: {} }]));
+      return { ...scenario, machines: { ...scenario.machines, ...faultFree } };
     },
   },
   {
     name: 'varied settings',
-    remove: ({ vary, open, ...scenario }) => ((vary ?? open) === undefined ? undefined : scenario),
+    remove: ({ varied, ...scenario }) => (varied?.length ? scenario : undefined),
   },
 ];

@@ -1,11 +1,14 @@
-/** Which settings a scenario leaves open, for each seed to draw. `draws.ts` has their values. */
+/** Which settings vary between seeds: those that a file leaves open, and those for which it asks. `run/settings/draw.ts` has their values. */
 import type { OptionTable } from '../../protocols/options.ts';
 import { allowsFault } from '../world/faults/permissions.ts';
 import { alternativesOf, countsOf } from './alternatives.ts';
 import type { Catalogue } from './catalogue.ts';
 import { ownModel } from './own-model.ts';
-import type { Scenario } from './scenario.ts';
+import type { Scenario, VariedSetting } from './scenario.ts';
 import { type DataMap, isMap } from './source.ts';
+
+/** The settings of swarm testing: the kinds of faults, how often they start, and how long they last. */
+const swarmPaths = ['nemesis.faults', 'nemesis.every', 'nemesis.lasts'];
 
 /** Whether a scenario gets random faults without asking for them: it does not say what happens in any other way. */
 export function impliesNemesis(written: DataMap): boolean {
@@ -17,25 +20,45 @@ export function impliesNemesis(written: DataMap): boolean {
 /** Like the programs of `machines`, it is not expected to survive faults unless the scenario says so. */
 const isMaelstromNode = (protocol: string): boolean => protocol.endsWith('#maelstrom');
 
-/** The paths, as for `--set`, of the settings that could be drawn and that the file neither gives nor varies. */
-export function openSettings(scenario: Scenario, written: DataMap, catalogue: Catalogue): string[] {
-  const varied = Object.keys(isMap(written.vary) ? written.vary : {});
-  const isGiven = (path: string) =>
-    isWritten(written, path.split('.')) || varied.some((own) => `${path}.`.startsWith(`${own}.`));
-  // A list of kinds says what is allowed. Only together with `every` does it describe each run.
-  const isKindsGiven = isGiven('nemesis.swarm') || (isGiven('nemesis.faults') && isGiven('nemesis.every'));
+/** Whether a setting varies only because the file leaves it out. Without a path: whether any does. */
+export const isOpen = ({ varied = [] }: Pick<Scenario, 'varied'>, path?: string): boolean =>
+  varied.some((setting) => !setting.isRequested && (path === undefined || setting.path === path));
+
+/** The scenario in which open settings keep their defaults. What the file asks to vary still varies. */
+export const withoutOpenSettings = ({ varied, ...scenario }: Scenario): Scenario => ({
+  varied: varied?.filter(({ isRequested }) => isRequested),
+  ...scenario,
+});
+
+/** All settings that vary, with one entry for each. `listed` are those under `vary`. */
+export function variedSettings(
+  scenario: Scenario,
+  written: DataMap,
+  catalogue: Catalogue,
+  listed: readonly VariedSetting[],
+): VariedSetting[] {
+  const isListed = (path: string) =>
+    listed.some((other) => `${path}.`.startsWith(`${other.path}.`) || other.path.startsWith(`${path}.`));
+  const isGiven = (path: string) => isWritten(written, path.split('.')) || isListed(path);
+  const isSwarmListed = scenario.nemesis !== undefined && isWritten(written.vary, ['nemesis.swarm']);
+  const swarm = isSwarmListed || (isMap(written.nemesis) ? written.nemesis.swarm : undefined);
   // The recovery phase must suit the bound of `progress`, so both are scaled or neither is.
   const isBoundGiven =
     Array.isArray(written.checks) &&
     written.checks.some(
       (check) => isMap(check) && isMap(check.progress) && Object.keys(check.progress).length > 0,
     );
-  const isImplied: Readonly<Record<string, boolean>> = {
-    'nemesis.swarm': isKindsGiven,
-    recovery: isBoundGiven,
-    core: isGiven('duration') || scenario.faults.length > 0,
+  const isFixed: Readonly<Record<string, boolean>> = {
+    // A list of kinds says what is allowed. Only together with `every` does it describe each run.
+    'nemesis.faults': swarm === true || (isGiven('nemesis.faults') && isGiven('nemesis.every')),
+    ...(swarm === false && Object.fromEntries(swarmPaths.map((path) => [path, true]))),
+    recovery: isGiven('recovery') || isBoundGiven,
+    core: isGiven('core') || isGiven('duration') || scenario.faults.length > 0,
   };
-  return drawableSettings(scenario, catalogue).filter((path) => !isGiven(path) && !isImplied[path]);
+  const open = drawableSettings(scenario, catalogue).filter((path) => !(isFixed[path] ?? isGiven(path)));
+  const reopened = swarm ? swarmPaths.filter((path) => !open.includes(path)) : [];
+  const drawn = [...open, ...reopened].filter((path) => !isListed(path));
+  return [...drawn.map((path) => (open.includes(path) ? { path } : { path, isRequested: true })), ...listed];
 }
 
 /** A value that is not a map gives everything below it: `nodes: 3`. */
@@ -50,7 +73,7 @@ export function drawableSettings(scenario: Scenario, catalogue: Catalogue): stri
   const { network, workload } = scenario;
   const { roles, options, assumes } = catalogue.protocols.get(scenario.protocol)!;
   const sizes = Object.keys(roles).filter((name) => countsOf(roles[name]!).length > 0);
-  const names = (section: string, own: readonly string[]) => own.map((name) => `${section}.${name}`);
+  const names = (section: string, keys: readonly string[]) => keys.map((key) => `${section}.${key}`);
   const varying = (table: OptionTable) =>
     Object.keys(table).filter((name) => alternativesOf(table[name]!).length > 0);
   const hasOneLatency = network.links.length === 0 && network.between === undefined;
@@ -75,7 +98,7 @@ export function drawableSettings(scenario: Scenario, catalogue: Catalogue): stri
     ...(mayBeSlow ? ['disk.sync'] : []),
     ...(hasClients ? ['workload.rate', 'workload.keys'] : []),
     ...names('workload', varying(catalogue.workloads.get(workload.type)!.options)),
-    ...names('nemesis', ['swarm', 'every', 'lasts']),
+    ...swarmPaths,
   ];
 }
 

@@ -3,6 +3,7 @@ import type { Catalogue } from './catalogue.ts';
 import { invariants } from './invariants.ts';
 import { check, unknownKey } from './issues.ts';
 import { machines } from './machines.ts';
+import { variedSettings } from './open.ts';
 import { type Issue, type Problem, type ProblemDetails, parsePath } from './problem.ts';
 import { resolve } from './resolve.ts';
 import type { Scenario } from './scenario.ts';
@@ -124,9 +125,7 @@ function checkAll(
   const resolved = resolve(sections as Sections, root, catalogue);
   issues.push(...resolved.issues);
   if (issues.length > 0 || resolved.scenario === undefined) return { scenario: undefined, issues };
-  const { vary } = sections as Sections;
-  if (vary === undefined) return { scenario: resolved.scenario, issues };
-  const variations = parseVariations(vary, resolved.scenario, (path, value) => {
+  const variations = parseVariations((sections as Sections).vary ?? {}, resolved.scenario, (path, value) => {
     const { vary: _, ...rest } = root;
     const other = new Source(source.file, structuredClone(rest));
     const message = other.override(path, value);
@@ -134,10 +133,9 @@ function checkAll(
       return { scenario: undefined, issues: [{ path, code: 'invalid-path', message }] };
     return checkAll(other, catalogue);
   });
-  return {
-    scenario: variations.issues.length > 0 ? undefined : { ...resolved.scenario, vary: variations.vary },
-    issues: variations.issues,
-  };
+  if (variations.issues.length > 0) return { scenario: undefined, issues: variations.issues };
+  const varied = variedSettings(resolved.scenario, root, catalogue, variations.vary);
+  return { scenario: { ...resolved.scenario, ...(varied.length > 0 && { varied }) }, issues };
 }
 
 /** Applies a `path=value` and returns its problems. */

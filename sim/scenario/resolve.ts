@@ -13,7 +13,7 @@ import { hostsOf } from './hosts.ts';
 import { invariantIssues } from './invariants.ts';
 import { unknownName } from './issues.ts';
 import { listed } from './nearest.ts';
-import { impliesNemesis, openSettings } from './open.ts';
+import { impliesNemesis } from './open.ts';
 import { readOptions } from './options.ts';
 import { ownModel } from './own-model.ts';
 import type { Issue, Path, ProblemDetails } from './problem.ts';
@@ -40,9 +40,7 @@ export function resolve(
   const resolved = resolver.resolve(written);
   const { issues } = resolver;
   if (resolved === undefined || issues.length > 0) return { scenario: undefined, issues };
-  const scenario = withoutMajority(resolved, written);
-  const open = openSettings(scenario, written, catalogue);
-  return { scenario: { ...scenario, ...(open.length > 0 && { open }) }, issues };
+  return { scenario: withoutMajority(resolved, written), issues };
 }
 
 /** One or two servers have no majority that could stay up. Unless the file says otherwise, the default kinds of faults still strike them. */

@@ -55,10 +55,8 @@ export interface Scenario {
   readonly buggify?: BuggifySpec;
   /** Kinds of faults that have no effect. All other random choices stay the same. */
   readonly without?: readonly FaultKind[];
-  /** The settings that each seed draws because the file leaves them out, as for `--set`. This object has their defaults. */
-  readonly open?: readonly string[];
-  /** Settings that vary between seeds because the file says so. */
-  readonly vary?: readonly Variation[];
+  /** The settings that each seed draws anew. This object has the values of the file, or their defaults. */
+  readonly varied?: readonly VariedSetting[];
   readonly checks: readonly CheckSpec[];
   /** What must hold for the data of services, by name. */
   readonly invariants?: Readonly<Record<string, InvariantSpec>>;
@@ -140,14 +138,17 @@ export type Machines = Readonly<Record<string, MachineSpec>>;
 /** The name under which the catalogue has the programs of a scenario. */
 export const machinesProtocol = 'machines';
 
-/** A setting for which each seed chooses the value of the file or one of the others. */
-export interface Variation {
+/** A setting whose value differs from seed to seed. */
+export interface VariedSetting {
   /** As for `--set`: `options.electionTimeout`. */
   readonly path: string;
-  readonly others: readonly Setting[];
+  /** The values that the file lists under `vary`. Without them, seeds draw from skerry's own values. */
+  readonly alternatives?: readonly Alternative[];
+  /** Whether the file asks for the variation, with `vary` or `nemesis.swarm`. Otherwise the setting is *open*: the file leaves it out. */
+  readonly isRequested?: boolean;
 }
 
-interface Setting {
+interface Alternative {
   /** As the file writes it. */
   readonly value: unknown;
   /** The parts of the scenario that have other values, by section. */

@@ -1,9 +1,9 @@
 /** The section `vary`: checks every value by reading the whole scenario with it. */
 
+import { changesTo, fieldsOf } from './changes.ts';
 import { unknownName } from './issues.ts';
 import { type Issue, type Path, parsePath } from './problem.ts';
-import { type Scenario, type Variation, variedSections } from './scenario.ts';
-import { changesTo, fieldsOf } from './settings.ts';
+import { type Scenario, type VariedSetting, variedSections } from './scenario.ts';
 import type { Data } from './source.ts';
 
 /**
@@ -14,10 +14,12 @@ export function parseVariations(
   written: Readonly<Record<string, readonly unknown[]>>,
   scenario: Scenario,
   read: (path: Path, value: Data) => { scenario: Scenario | undefined; issues: readonly Issue[] },
-): { readonly vary: readonly Variation[]; readonly issues: readonly Issue[] } {
+): { readonly vary: readonly VariedSetting[]; readonly issues: readonly Issue[] } {
   const issues: Issue[] = [];
   const variedBy = new Map<string, string>();
-  const vary = Object.entries(written).map(([key, values]): Variation => {
+  // `nemesis.swarm` is no setting, but a way to ask for variation: see `variedSettings`.
+  const entries = Object.entries(written).filter(([key]) => key !== 'nemesis.swarm');
+  const vary = entries.map(([key, values]): VariedSetting => {
     const path = parsePath(key);
     const section = variedSections.find((name) => name === path?.[0]);
     if (path === undefined || section === undefined) {
@@ -26,9 +28,9 @@ export function parseVariations(
         ...unknownName('section that can vary', name, variedSections, ['vary', key]),
         at: 'key',
       });
-      return { path: key, others: [] };
+      return { path: key };
     }
-    const others = values.flatMap((value, index) => {
+    const alternatives = values.flatMap((value, index) => {
       const other = read(path, value as Data);
       const place = ['vary', key, index];
       issues.push(...other.issues.map((issue) => ({ ...issue, path: place })));
@@ -48,7 +50,7 @@ export function parseVariations(
       }
       return [{ value, changes }];
     });
-    return { path: key, others };
+    return { path: key, alternatives, isRequested: true };
   });
   return { vary, issues };
 }

@@ -7,7 +7,7 @@ import type { Catalogue } from './catalogue.ts';
 import { writeNemesis } from './faults/nemesis.ts';
 import { writeTimedFault } from './faults/timed-fault.ts';
 import { writeMachines } from './machines.ts';
-import { drawableSettings } from './open.ts';
+import { drawableSettings, isOpen } from './open.ts';
 import { writeOption, writeOptions } from './options.ts';
 import {
   type CheckSpec,
@@ -30,18 +30,19 @@ type WrittenLink = Pick<
 /** A scenario as a file writes it. `readScenario` turns it back into the same scenario. */
 export function writeScenario(scenario: Scenario, catalogue: Catalogue): ScenarioFile {
   const file: Record<string, unknown> = writeSections(scenario, catalogue);
-  const { open = [], vary = [] } = scenario;
+  const { varied = [] } = scenario;
   for (const path of drawableSettings(scenario, catalogue)) {
     const [first = '', second] = path.split('.');
     const [section, key] = second === undefined ? [file, first] : [file[first] as typeof file, second];
     // Leaving a setting out is what lets seeds draw it, so all others are written even if they have their default.
-    if (open.includes(path)) delete section[key];
-    else if (!vary.some((varied) => varied.path === path))
+    if (!varied.some((setting) => setting.path === path))
       section[key] ??= writeDefault(first, key, scenario, catalogue);
+    else if (isOpen(scenario, path) && path !== 'nemesis.faults') delete section[key];
   }
+  const nemesis = file.nemesis as typeof file;
   // Together with `every`, a list of kinds would describe each run. So the original had none, and these are the default ones.
-  if (open.includes('nemesis.swarm') && !open.includes('nemesis.every'))
-    delete (file.nemesis as typeof file).faults;
+  if (isOpen(scenario, 'nemesis.faults') && !isOpen(scenario, 'nemesis.every')) delete nemesis.faults;
+  if (varied.some(({ isRequested, alternatives }) => isRequested && !alternatives)) nemesis.swarm = true;
   return file as ScenarioFile;
 }
 
@@ -54,6 +55,9 @@ function writeDefault(section: string, key: string, scenario: Scenario, { protoc
 
 function writeSections(scenario: Scenario, catalogue: Catalogue): ScenarioFile {
   const { name, about, protocol, network, workload, nemesis, buggify, expect, limits, ties } = scenario;
+  const vary = (scenario.varied ?? []).flatMap(({ path, alternatives }) =>
+    alternatives ? [[path, alternatives.map(({ value }) => value as Json)] as const] : [],
+  );
   return {
     schema: scenario.schema,
     name,
@@ -83,11 +87,7 @@ function writeSections(scenario: Scenario, catalogue: Catalogue): ScenarioFile {
     ...(nemesis !== undefined && { nemesis: writeNemesis(nemesis) }),
     ...(scenario.without && { without: [...scenario.without] }),
     ...(buggify && { buggify: { active: formatOdds(buggify.active), fires: formatOdds(buggify.fires) } }),
-    ...(scenario.vary && {
-      vary: Object.fromEntries(
-        scenario.vary.map(({ path, others }) => [path, others.map(({ value }) => value as Json)]),
-      ),
-    }),
+    ...(vary.length > 0 && { vary: Object.fromEntries(vary) }),
     checks: scenario.checks.map((check) =>
       writeCheck(
         check,
@@ -123,14 +123,14 @@ function writeWorkload(
   { type, clients, rate, keys, script, options, ...settings }: WorkloadSpec,
   catalogue: Catalogue,
 ): Written<'workload'> {
-  const own = writeOptions(options, catalogue.workloads.get(type)?.options ?? {});
+  const writtenOptions = writeOptions(options, catalogue.workloads.get(type)?.options ?? {});
   // In the type of a map with arbitrary keys, all values would be options.
   return {
     type,
     ...(clients > 0 && { clients }),
     rate,
     keys,
-    ...own,
+    ...writtenOptions,
     ...(script && { script: script.map(writeOperation) }),
     ...structuredClone(settings),
   } as Written<'workload'>;
@@ -169,8 +169,8 @@ function writeNetwork(network: NetworkSpec): Written<'network'> {
       regions: Object.fromEntries(Object.entries(regions).map(([name, hosts]) => [name, [...hosts]])),
     }),
     ...(between && {
-      between: between.map(({ regions: [one, other], ...link }) => ({
-        regions: [one, other],
+      between: between.map(({ regions: [first, second], ...link }) => ({
+        regions: [first, second],
         ...writeLink(link),
       })),
     }),

@@ -3,6 +3,7 @@ import type { ServiceByPeriod } from '../check/index.ts';
 import type { Outcome } from '../run/outcome.ts';
 import type { Catalogue } from '../scenario/catalogue.ts';
 import type { Scenario } from '../scenario/index.ts';
+import { withoutOpenSettings } from '../scenario/open.ts';
 import { combinedAvailability } from './statistics.ts';
 import { createVariant, kindsOf, type Variant } from './variants.ts';
 
@@ -38,8 +39,9 @@ type ClientShare = { readonly client: string } & Pick<
   'served' | 'latencyUsP50' | 'latencyUsP99'
 >;
 
-/** The scenario without faults, with each kind alone, and with all of them. Its figures would mean nothing if seeds drew the settings. */
-export function byFault({ open: _, ...scenario }: Scenario): Variant[] {
+/** The scenario without faults, with each kind alone, and with all of them. Its figures would mean nothing if seeds drew its open settings. */
+export function byFault(given: Scenario): Variant[] {
+  const scenario = withoutOpenSettings(given);
   const kinds = kindsOf(scenario);
   const only = (name: string, kept: readonly string[]) =>
     createVariant(name, { ...scenario, without: kinds.filter((kind) => !kept.includes(kind)) });

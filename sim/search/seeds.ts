@@ -1,6 +1,7 @@
 /** Which seeds a sweep runs, and how machines share them. */
 
 import type { SearchSubject } from '../run/strategy.ts';
+import { isOpen } from '../scenario/open.ts';
 import { failsWithinDefault, type Scenario } from '../scenario/scenario.ts';
 import { formatSuffix } from './seed.ts';
 import { strategies } from './strategies/index.ts';
@@ -25,7 +26,7 @@ export interface SeedRequest {
 }
 
 /** What the seeds of a scenario depend on. */
-type Subject = Pick<Scenario, 'seeds' | 'nemesis' | 'machines' | 'open'>;
+type Subject = Pick<Scenario, 'seeds' | 'nemesis' | 'machines' | 'varied'>;
 
 /** The seeds of one scenario in order, without duplicates. Every seed belongs to exactly one shard. */
 export function seedsOf(choice: SeedChoice, scenario: Subject, shard?: Shard): string[] {
@@ -44,7 +45,7 @@ function allSeeds(choice: SeedChoice, scenario: Subject): ReadonlySet<string> {
 /** The seeds of a range. They take turns with the strategies that apply to the scenario. */
 export function seedsBetween(from: number, to: number, scenario: SearchSubject): string[] {
   const suitable = strategies.filter((strategy) => strategy.appliesTo(scenario));
-  const again = scenario.open?.includes('duration') ? suitable.filter(({ isFavoured }) => isFavoured) : [];
+  const again = isOpen(scenario, 'duration') ? suitable.filter(({ isFavoured }) => isFavoured) : [];
   const portfolio = [...suitable, ...again].map(formatSuffix);
   return Array.from({ length: to - from + 1 }, (_, index) => {
     const number = from + index;

@@ -3,6 +3,7 @@
 import type { Outcome } from '../run/outcome.ts';
 import { hasLostService } from '../run/reason.ts';
 import type { Scenario } from '../scenario/index.ts';
+import { isOpen } from '../scenario/open.ts';
 import type { FaultKind } from '../world/spec.ts';
 import { combinedAvailability, median, metricsOf } from './statistics.ts';
 import type { Medians, Sweep, SweepReason } from './sweep-result.ts';
@@ -105,20 +106,20 @@ function inconclusiveReasons(
 }
 
 /** How many runs that meet `atLeast` make up for a median that does not. */
-function busyRunsMin({ open }: Scenario, seeds: number): number {
+function busyRunsMin(scenario: Scenario, seeds: number): number {
   // Most runs of a drawn length are short on purpose.
-  if (seeds < rareSeedsMin || open?.includes('duration')) return 1;
+  if (seeds < rareSeedsMin || isOpen(scenario, 'duration')) return 1;
   // Drawn settings and aimed faults starve the system in most runs, also on purpose.
-  return open === undefined ? Infinity : seeds / 10;
+  return isOpen(scenario) ? seeds / 10 : Infinity;
 }
 
 /**
  * A tenth of the runs may be inconclusive. Drawn settings are extreme on purpose, so they excuse up to half: a system may be too slow
  * for a timed fault to take effect, and a run of a drawn length too short for a check to see anything.
  */
-function areTooMany(inconclusive: readonly Outcome[], seeds: number, { open }: Scenario): boolean {
+function areTooMany(inconclusive: readonly Outcome[], seeds: number, scenario: Scenario): boolean {
   const isExcused = (outcome: Outcome) =>
-    open !== undefined && (isUneventful(outcome) || (open.includes('duration') && hasSeenTooLittle(outcome)));
+    isUneventful(outcome) ? isOpen(scenario) : isOpen(scenario, 'duration') && hasSeenTooLittle(outcome);
   const unexcused = inconclusive.filter((outcome) => !isExcused(outcome));
   return inconclusive.length * 2 > seeds || unexcused.length * 10 > seeds;
 }

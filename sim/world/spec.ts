@@ -389,11 +389,6 @@ export interface NemesisSpec {
    * three times.
    */
   readonly storage?: readonly Storage[];
-  /**
-   * Swarm testing: each seed turns some kinds of faults off, and varies how often faults start and how long they last.
-   * Default: false.
-   */
-  readonly swarm?: boolean;
 }
 
 /**

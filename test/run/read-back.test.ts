@@ -1,6 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { catalogue } from '../../scenarios/catalogue.ts';
 import { type Outcome, parseScenario, type Scenario, shrink, type Trial } from '../../sim/index.ts';
+import { withoutOpenSettings } from '../../sim/scenario/open.ts';
 import { formatScenario } from '../../sim/scenario/write.ts';
 import { loadedNamed, outcomeOf, shortened } from '../determinism/runs.ts';
 
@@ -119,9 +120,9 @@ test.each([
   ['events/shipping', 'orders'],
   ['events/log', 'poll'],
 ])('the clients of %s read with %s during the run, and after the restart', async (name, f) => {
-  const { nemesis: _, open: __, ...calm } = shortened((await loadedNamed(name)).scenario);
-  const checks = calm.checks.filter((check) => ['promises-kept', 'event-log'].includes(check.name));
-  const scenario: Scenario = { ...calm, checks, recoveryUs: 0, readBack: 'power-failure' };
+  const { nemesis: _, ...faultFree } = withoutOpenSettings(shortened((await loadedNamed(name)).scenario));
+  const checks = faultFree.checks.filter((check) => ['promises-kept', 'event-log'].includes(check.name));
+  const scenario: Scenario = { ...faultFree, checks, recoveryUs: 0, readBack: 'power-failure' };
   const { record, verdict } = await outcomeOf(scenario, '1', { record: 'full' });
   const reads = record!.history.filter((operation) => operation.f === f && operation.type === 'ok');
   expect(verdict).toBe('passed');

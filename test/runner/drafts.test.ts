@@ -74,7 +74,7 @@ describe('merging', () => {
   test('--set and vary change inherited values', async () => {
     const { scenario } = await changed('vary: { network.loss: [5%] }', ['options.heartbeatInterval=10ms']);
     expect(scenario?.options).toMatchObject({ electionTimeout: 100, heartbeatInterval: 10 });
-    expect(scenario?.vary?.[0]?.others).toHaveLength(1);
+    expect(scenario?.varied?.at(-1)?.alternatives).toHaveLength(1);
   });
 
   test('the hash is that of the result, so that a change of the base counts', async () => {

@@ -89,7 +89,6 @@ describe('a scenario', () => {
         down: 'minority',
         keepsMajority: true,
         damage: 'recoverable',
-        swarm: false,
       },
       checks: [
         { name: 'mutual-exclusion', options: {} },
@@ -100,7 +99,13 @@ describe('a scenario', () => {
       limits: { events: 5_000_000, instantEvents: 100_000 },
       ties: 'random',
       atLeast: { operations: 1, overlapping: [0, 1], faults: 0 },
-      open: ['network.duplicate', 'network.reorder', 'network.partitions', 'disk.sync', 'nemesis.lasts'],
+      varied: [
+        'network.duplicate',
+        'network.reorder',
+        'network.partitions',
+        'disk.sync',
+        'nemesis.lasts',
+      ].map((path) => ({ path })),
     });
   });
 
@@ -135,7 +140,7 @@ describe('a scenario', () => {
     'temporary: [network.loss]\nnetwork: { loss: 5% }',
   ])('leaves the same settings open after it was written to a file: %j', (lines) => {
     const scenario = withLines(lines);
-    expect(scenario.open).toContain('duration');
+    expect(scenario.varied).toContainEqual({ path: 'duration' });
     expect(read(writeScenario(scenario, catalogue))).toStrictEqual(scenario);
   });
 

@@ -170,7 +170,7 @@ describe('majorities change', () => {
 });
 
 test('with firsts, the recovery phase of a short run begins right after an event', async () => {
-  const change: Setup['change'] = ({ open: _, ...scenario }) => ({
+  const change: Setup['change'] = ({ varied: _, ...scenario }) => ({
     ...scenario,
     durationUs: 60_000_000,
     shortRunEvents: 500,

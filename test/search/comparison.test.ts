@@ -3,7 +3,7 @@ import { byFault, comparisonRow, type Outcome } from '../../sim/index.ts';
 import { loadedNamed, outcomeOf } from '../determinism/runs.ts';
 
 const loaded = await loadedNamed('locks/comparison');
-const { nemesis: _, open: __, ...faultFree } = loaded.scenario;
+const { nemesis: _, varied: __, ...faultFree } = loaded.scenario;
 
 test('a scenario is run without faults, with each kind alone, and with all', () => {
   const runs = byFault(loaded.scenario);

@@ -42,7 +42,6 @@ const nemeses: fc.Arbitrary<NemesisSpec> = fc.record({
   down: fc.constantFrom('minority', 'none'),
   damage: fc.constantFrom('none', 'recoverable', 'any'),
   storage: some<Storage>(['keep', 'lose-unsynced', 'lose-all', 'torn'], 2),
-  swarm: fc.boolean(),
 });
 
 /** Overwrites, syncs and renames, and has unsynced data while it answers: everything that strategies wait for. */

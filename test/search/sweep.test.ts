@@ -90,14 +90,14 @@ describe('a sweep is inconclusive', () => {
   });
 
   test('if more than half of the runs are, when seeds draw their length', () => {
-    const drawing = { ...scenario, open: ['duration'] };
+    const drawing = { ...scenario, varied: [{ path: 'duration' }] };
     const half = [...held(10), ...Array.from({ length: 10 }, (_, index) => unknown(11 + index))];
     expect(judgeSweep(drawing, half).verdict).toBe('passed');
     expect(judgeSweep(drawing, [...half, unknown(21)]).verdict).toBe('inconclusive');
   });
 
   test('if a checker gives up in more than a tenth of the runs, although other settings are drawn', () => {
-    const drawing = { ...scenario, open: ['disk.sync'] };
+    const drawing = { ...scenario, varied: [{ path: 'disk.sync' }] };
     const reasons = [{ type: 'check', check: 'linearizable', text: 'gave up' }] as const;
     const five = (change: Partial<Outcome>) => [...held(15), ...held(5, change)];
     expect(judgeSweep(drawing, five(unknown(1))).verdict).toBe('passed');
@@ -105,7 +105,10 @@ describe('a sweep is inconclusive', () => {
   });
 
   test('if less than a tenth of the runs do enough, when seeds draw settings', () => {
-    const drawing = { ...expecting({ verdict: 'passed' }, { operations: 100 }), open: ['disk.sync'] };
+    const drawing = {
+      ...expecting({ verdict: 'passed' }, { operations: 100 }),
+      varied: [{ path: 'disk.sync' }],
+    };
     const busy = { operations: { invoked: 100, ok: 100, fail: 0, info: 0, overlapping: 50 } };
     expect(judgeSweep(drawing, [...held(18), ...held(2, busy)]).verdict).toBe('passed');
     expect(judgeSweep(drawing, [...held(19), ...held(1, busy)]).verdict).toBe('inconclusive');

@@ -1,11 +1,9 @@
 import { describe, expect, test } from 'vitest';
 import type { HostId } from '../../protocols/host.ts';
-import { Choices } from '../../sim/kernel/choices.ts';
 import { chooseCore } from '../../sim/world/faults/core.ts';
 import { Faults } from '../../sim/world/faults/faults.ts';
 import { Script } from '../../sim/world/faults/script.ts';
-import { drawSwarm } from '../../sim/world/faults/swarm.ts';
-import type { NemesisSpec, TimedFault } from '../../sim/world/spec.ts';
+import type { TimedFault } from '../../sim/world/spec.ts';
 import { idle, type LooseHost, ms, run, seconds, serversOf, worldOf } from './fixture.ts';
 
 const pause = { kind: 'pause', targets: ['n2'] } as const;
@@ -147,42 +145,6 @@ describe('the recovery core', () => {
     // n4 still reaches n1 only, and n5 stays down although its fault was to end.
     expect([...heard].sort()).toEqual([...core, 'n1>n4', 'n4>n1'].sort());
     expect(world.machine('n5').up).toBe(false);
-  });
-});
-
-describe('swarm testing', () => {
-  const spec: NemesisSpec = {
-    faults: (['partition', 'packet', 'kill', 'pause', 'clock'] as const).map((kind) => ({ kind, weight: 1 })),
-    every: { dist: 'exponential', meanUs: 1_000_000 },
-    lasts: { dist: 'uniform', minUs: 400, maxUs: 800 },
-    targets: ['one'],
-    down: 'minority',
-    swarm: true,
-  };
-  const swarms = Array.from({ length: 200 }, (_, seed) => drawSwarm(spec, new Choices(String(seed))));
-
-  test('omits some kinds of faults in each seed, but never all', () => {
-    const kinds = swarms.map(({ spec }) => spec.faults.map(({ kind }) => kind).join());
-    expect(new Set(kinds).size).toBeGreaterThan(20);
-    expect(kinds).not.toContain('');
-    for (const { kind } of spec.faults) {
-      const on = kinds.filter((list) => list.includes(kind)).length;
-      expect(on).toBeGreaterThan(60);
-      expect(on).toBeLessThan(160);
-    }
-  });
-
-  test('scales how often faults start and how long they last by powers of two', () => {
-    const means = new Set(swarms.map(({ spec }) => (spec.every as { meanUs: number }).meanUs));
-    expect([...means].sort((left, right) => left - right)).toEqual([250_000, 500_000, 1e6, 2e6, 4e6]);
-    const longest = new Set(swarms.map(({ spec }) => (spec.lasts as { maxUs: number }).maxUs));
-    expect([...longest].sort((left, right) => left - right)).toEqual([200, 400, 800, 1600]);
-  });
-
-  test('reports what it chose', () => {
-    const { drawn, spec } = swarms[0]!;
-    expect(Object.keys(drawn)).toEqual(['fault kinds', 'time between faults', 'length of faults']);
-    for (const { kind } of spec.faults) expect(drawn['fault kinds']).toContain(kind);
   });
 });
 

@@ -1,7 +1,9 @@
 /** For every kind of fault, some protocol fails with it and passes without it. */
+
 import { describe, expect, test } from 'vitest';
 import { faultKinds, type Scenario } from '../../sim/index.ts';
 import { loadFromValue } from '../../sim/runner/load.ts';
+import { withoutOpenSettings } from '../../sim/scenario/open.ts';
 import { pinnedRun } from './pins.ts';
 import { judged, loadedIn, seedsOf, seedsTo, sweepOver } from './zoo.ts';
 
@@ -60,7 +62,7 @@ test.each([...faultFree.values()])(`without faults, $name passes ${seedsWithout}
 });
 
 function withoutFaults(scenario: Scenario): Scenario {
-  const { nemesis: _, buggify: __, open: ____, ...rest } = scenario;
+  const { nemesis: _, buggify: __, ...rest } = withoutOpenSettings(scenario);
   const { faults: ___, ...least } = scenario.atLeast;
   return {
     ...rest,

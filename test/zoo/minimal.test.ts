@@ -4,7 +4,8 @@ import { catalogue, families } from '../../scenarios/catalogue.ts';
 import { makePump } from '../../sim/guards/pump.ts';
 import { type Outcome, parseScenario, type Scenario, simulate } from '../../sim/index.ts';
 import { Choices } from '../../sim/kernel/choices.ts';
-import { drawSettings } from '../../sim/scenario/draws.ts';
+import { drawSettings } from '../../sim/run/settings/draw.ts';
+import { isOpen } from '../../sim/scenario/open.ts';
 
 function minimal(protocol: string, more = ''): Scenario {
   const text = `schema: 1\nname: minimal\nprotocol: ${protocol}\n${more}`;
@@ -61,10 +62,10 @@ test('clocks do not drift if the protocol assumes steady ones', () => {
 });
 
 test('machines only crash, and nothing is slow, if the protocol assumes synchrony', () => {
-  const { nemesis, open } = minimal('transactions/three-phase-commit');
-  expect(nemesis!.faults.map(({ kind }) => kind)).toEqual(['kill']);
-  expect(open).not.toContain('network.latency');
-  expect(open).not.toContain('disk.sync');
+  const scenario = minimal('transactions/three-phase-commit');
+  expect(scenario.nemesis!.faults.map(({ kind }) => kind)).toEqual(['kill']);
+  expect(isOpen(scenario, 'network.latency')).toBe(false);
+  expect(isOpen(scenario, 'disk.sync')).toBe(false);
 });
 
 test('what a scenario says overrides what its protocol assumes', () => {

@@ -12,7 +12,7 @@ const swarm = await loadedNamed('raft/swarm');
 test('every kind of fault can occur', () => {
   const drawn = swarm.scenario.nemesis!.faults.map(({ kind }) => kind);
   expect([...drawn].sort()).toEqual(tolerated.toSorted());
-  expect(swarm.scenario.nemesis).toMatchObject({ swarm: true });
+  expect(swarm.scenario.varied).toContainEqual({ path: 'nemesis.faults', isRequested: true });
 });
 
 test(`over ${seeds} seeds nothing is lost, and a healed majority makes progress`, async () => {

@@ -45,7 +45,7 @@ export async function observe(run: Run): Promise<Observed> {
   const { consistency = clients.workload.takesRequests ? 'relaxed' : 'strict', ignore = [] } =
     scenario.workload;
   const calls = run.recorder.history().map((operation) => callOf(clients, operation));
-  const isAdverse = conditions.some(({ remove }) => remove({ ...scenario, vary: undefined }) !== undefined);
+  const isAdverse = conditions.some(({ remove }) => remove(scenario) !== undefined);
   return {
     scenario,
     concurrent: { calls, finalReads, faults, consistency, ignore, isAdverse, endUs: world.nowUs },

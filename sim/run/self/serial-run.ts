@@ -20,7 +20,7 @@ const endlessUs = 24 * 3_600_000_000;
 
 /** The scenario without anything adverse, and without anything that only concerns concurrent runs. */
 export function calmScenario(scenario: Scenario): Scenario {
-  const { nemesis, buggify, vary, open, temporary, regression, without, invariants, ...rest } = scenario;
+  const { nemesis, buggify, varied, temporary, regression, without, invariants, ...rest } = scenario;
   const { script, ignore, rounds, ...workload } = scenario.workload;
   const { between, reset, ...network } = scenario.network;
   const never = [0, 1] as const;

@@ -137,20 +137,19 @@ export const nemesis = map({
     ),
   swarm: z
     .boolean()
-    .prefault(false)
+    .optional()
     .describe(
-      'Swarm testing: each seed disables some of the kinds, and varies how often faults occur and how long they last.',
+      '`true`: each seed draws `faults`, `every` and `lasts` although the file gives them. It uses some of the kinds, and multiplies `every` by 0.25 to 4 and `lasts`, including its `max`, by 0.25 to 2. `false`: seeds draw none of the three. Default: they draw what the file leaves open.',
     ),
 })
   .transform(
     whenValid(
-      ({ budget, swarm, storage, ...value }): NemesisSpec => ({
+      ({ budget, swarm: _, storage, ...value }): NemesisSpec => ({
         ...value,
         ...(storage !== undefined && { storage }),
         down: budget.down ?? 'minority',
         ...(budget.down === 'minority' && { keepsMajority: true }),
         damage: budget.damage,
-        swarm,
       }),
     ),
   )
@@ -171,5 +170,4 @@ export const writeNemesis = (spec: NemesisSpec): z.input<typeof nemesis> => ({
     damage: spec.damage ?? 'recoverable',
   },
   ...(spec.storage !== undefined && { storage: [...spec.storage] }),
-  swarm: spec.swarm ?? false,
 });

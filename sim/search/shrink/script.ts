@@ -5,8 +5,8 @@
 import type { History } from '../../check/index.ts';
 import type { Outcome } from '../../run/outcome.ts';
 import { finalRestartLabel } from '../../run/read-back.ts';
+import { type ChosenSetting, withSettings } from '../../run/settings/chosen.ts';
 import type { Scenario, ScriptedOperation } from '../../scenario/index.ts';
-import { type ChosenSetting, withSettings } from '../../scenario/settings.ts';
 
 /**
  * @param includesOperations false if the workload does not support scripts; its operations then stay random

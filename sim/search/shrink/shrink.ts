@@ -6,10 +6,10 @@
 import type { Violation } from '../../check/index.ts';
 import type { ChoicesOptions, Tape } from '../../kernel/choices.ts';
 import type { Outcome } from '../../run/outcome.ts';
+import type { ChosenSetting } from '../../run/settings/chosen.ts';
 import { type Catalogue, entryOf } from '../../scenario/catalogue.ts';
 import type { Scenario, ScriptedOperation } from '../../scenario/index.ts';
 import { asRegression } from '../../scenario/regression.ts';
-import type { ChosenSetting } from '../../scenario/settings.ts';
 import type { TimedFault } from '../../world/spec.ts';
 import { parseSeed } from '../seed.ts';
 import { type ShrinkBudget, Spending, shrinkBudgetDefault } from './budget.ts';

@@ -9,6 +9,7 @@
 import type { HostId } from '../../../protocols/host.ts';
 import type { RandomStream } from '../../kernel/choices.ts';
 import type { Stage, Strategy } from '../../run/strategy.ts';
+import { isOpen } from '../../scenario/open.ts';
 import { createSampler, medianUs } from '../../world/distribution.ts';
 import type { Nemesis } from '../../world/faults/nemesis.ts';
 import { allowsFault } from '../../world/faults/permissions.ts';
@@ -21,18 +22,18 @@ export const majorities: Strategy = {
   name: 'majorities',
   about: 'Only a bare majority is connected, and it keeps changing.',
   // Otherwise the nemesis does not split the servers, or leaves them alone for most of the time.
-  appliesTo: ({ nemesis, open = [] }) =>
+  appliesTo: ({ nemesis, varied }) =>
     nemesis !== undefined &&
     allowsFault(nemesis, 'partition', 'halves') &&
-    (open.includes('nemesis.every') || 2 * medianUs(nemesis.lasts) >= medianUs(nemesis.every)),
+    (isOpen({ varied }, 'nemesis.every') || 2 * medianUs(nemesis.lasts) >= medianUs(nemesis.every)),
   contention: [1, 6],
   isFavoured: true,
   install(stage) {
     const { world, nemesis, settings } = stage;
     if (nemesis === undefined) return;
     const replicas = replicasAmong(world.servers);
-    const subject = { nemesis: stage.scenario.nemesis!, open: settings.map(({ path }) => path) };
-    const splits = majorities.appliesTo(subject) && allowsFault(nemesis.spec, 'partition', 'halves');
+    const subject = { nemesis: nemesis.spec, varied: settings.map(({ path }) => ({ path })) };
+    const splits = majorities.appliesTo(subject);
     if (replicas.length < 3 || !splits) return nemesis.start();
     new Rounds(stage, nemesis, replicas).start();
     // A bare majority gets nothing done if its servers keep failing.

@@ -7,7 +7,6 @@ import { isLatent } from './disk.ts';
 import type { Faults } from './faults.ts';
 import { injectorOf } from './injectors.ts';
 import { Permissions } from './permissions.ts';
-import { drawSwarm, type Swarm } from './swarm.ts';
 
 /** A fault of which only the kind is drawn. */
 export interface FaultDraft {
@@ -26,29 +25,22 @@ export class Nemesis {
   isStarted = false;
   /** When the safety phase ends: by then every fault has ended. */
   untilUs: number;
+  readonly spec: NemesisSpec;
   readonly permissions: Permissions;
   readonly #world: World;
   readonly #faults: Faults;
-  readonly #given: NemesisSpec;
-  #prepared: (Swarm & { readonly every: Sampler; readonly lasts: Sampler }) | undefined;
+  readonly #every: Sampler;
+  readonly #lasts: Sampler;
   #count = 0;
 
   constructor(world: World, faults: Faults, spec: NemesisSpec, untilUs: number) {
     this.#world = world;
     this.#faults = faults;
-    this.#given = spec;
+    this.spec = spec;
+    this.#every = createSampler(spec.every);
+    this.#lasts = createSampler(spec.lasts);
     this.untilUs = untilUs;
     this.permissions = new Permissions(spec, world);
-  }
-
-  /** The faults of this run. Swarm testing may have omitted some of those of the scenario. */
-  get spec(): NemesisSpec {
-    return this.#prepare().spec;
-  }
-
-  /** What swarm testing chose for this run, for reports; empty without it. */
-  get drawn(): Swarm['drawn'] {
-    return this.#prepared?.drawn ?? {};
   }
 
   /** Calls `strike` at random times. By default, each fault begins at once. */
@@ -65,7 +57,7 @@ export class Nemesis {
 
   /** The median time between two faults; at least 1. */
   get typicalGapUs(): number {
-    return Math.max(1, this.#prepare().every.medianUs);
+    return Math.max(1, this.#every.medianUs);
   }
 
   /** The `max` of `lasts`, which holds however a fault is aimed: the bounds of a scenario's checks may rely on it. */
@@ -76,7 +68,7 @@ export class Nemesis {
 
   /** A random time between two faults. */
   drawGapUs(label: string): number {
-    return this.#prepare().every.next(this.#world.choices.stream(label));
+    return this.#every.next(this.#world.choices.stream(label));
   }
 
   /** Draws the kind of the next fault. */
@@ -95,7 +87,7 @@ export class Nemesis {
 
   /** Draws what a fault does, and how long it lasts. */
   plan(draft: FaultDraft): PlannedFault {
-    const lastsUs = this.#prepare().lasts.next(this.#world.choices.stream(`${draft.label} lasts`));
+    const lastsUs = this.#lasts.next(this.#world.choices.stream(`${draft.label} lasts`));
     return { label: draft.label, kind: draft.kind, lastsUs, fault: this.drawFault(draft) };
   }
 
@@ -135,14 +127,5 @@ export class Nemesis {
       if (this.#world.nowUs < this.untilUs)
         this.#faults.start(crash, { label: `${label} kill`, forUs: Math.floor(forUs / 4), ...options });
     });
-  }
-
-  /** A nemesis that is never used draws nothing. */
-  #prepare() {
-    if (this.#prepared !== undefined) return this.#prepared;
-    const given = this.#given;
-    const { spec, drawn } = given.swarm ? drawSwarm(given, this.#world.choices) : { spec: given, drawn: {} };
-    this.#prepared = { spec, drawn, every: createSampler(spec.every), lasts: createSampler(spec.lasts) };
-    return this.#prepared;
   }
 }

@@ -13,7 +13,7 @@ const anyServer: readonly Targets[] = ['one', 'ring', ...groups];
 
 /** Whether a nemesis has faults of this kind, and does not restrict them to other variants. */
 export function allowsFault({ faults }: NemesisSpec, kind: FaultKind, variant?: string): boolean {
-  const allowed = faults.find((one) => one.kind === kind);
+  const allowed = faults.find((entry) => entry.kind === kind);
   return allowed !== undefined && (variant === undefined || (allowed.variants?.includes(variant) ?? true));
 }
 
@@ -21,7 +21,7 @@ export class Permissions {
   readonly #spec: NemesisSpec;
   readonly #world: World;
 
-  /** @param spec as the scenario has it: swarm testing omits kinds, but forbids none */
+  /** @param spec all of its kinds are allowed, even those of weight 0, which the nemesis never picks by itself */
   constructor(spec: NemesisSpec, world: World) {
     this.#spec = spec;
     this.#world = world;
@@ -34,8 +34,8 @@ export class Permissions {
   /** Whether a kill may do this to a disk. Losing all unsynced data is one of the outcomes of every power loss. */
   allowsStorage(storage: Storage): boolean {
     const { storage: allowed = storageChoices } = this.#spec;
-    const isPowerLoss = (own: Storage) => own === 'lose-unsynced' || own === 'torn';
-    return allowed.some((own) => own === storage || (storage === 'lose-all' && isPowerLoss(own)));
+    const isPowerLoss = (effect: Storage) => effect === 'lose-unsynced' || effect === 'torn';
+    return allowed.some((effect) => effect === storage || (storage === 'lose-all' && isPowerLoss(effect)));
   }
 
   /** `wanted` if kills may do that to a disk, otherwise the mildest thing that they may do. */

@@ -1,8 +1,9 @@
 /** How fast a protocol is. What seeds draw is scaled to it. */
-import type { OptionTable } from '../../protocols/options.ts';
-import { medianUs } from '../world/distribution.ts';
-import type { Scenario } from './scenario.ts';
-import { rounded } from './units.ts';
+import type { OptionTable } from '../../../protocols/options.ts';
+import { isOpen } from '../../scenario/open.ts';
+import type { Scenario } from '../../scenario/scenario.ts';
+import { rounded } from '../../scenario/units.ts';
+import { medianUs } from '../../world/distribution.ts';
 
 /** What a fault-free run has shown. All times are in microseconds, and lists begin with the shortest. */
 export interface Timescales {
@@ -19,9 +20,9 @@ export interface Timescales {
 
 const timedSettings = ['duration', 'network.latency', 'workload.rate', 'nemesis.every', 'nemesis.lasts'];
 
-/** Whether the scenario leaves a setting open that depends on them. */
-export const needsTimescales = ({ open = [] }: Scenario): boolean =>
-  open.some((path) => timedSettings.includes(path));
+/** Whether the scenario leaves a setting open that depends on the timescales. */
+export const needsTimescales = (scenario: Scenario): boolean =>
+  timedSettings.some((path) => isOpen(scenario, path));
 
 /** The timeouts of a protocol, each as often as it should be drawn: long ones make dull runs. Never empty. */
 export function weightedTimeouts(timescales: Timescales, scenario: Scenario, table: OptionTable): number[] {
@@ -53,7 +54,7 @@ export function withTimeToRecover(
   table: OptionTable,
 ): Scenario {
   const progress = drawn.checks.find(({ name }) => name === 'progress');
-  if (progress === undefined || !given.open?.includes('recovery')) return drawn;
+  if (progress === undefined || !isOpen(given, 'recovery')) return drawn;
   const longestUs = Math.max(...timescales.callTimeoutsUs, ...weightedTimeouts(timescales, given, table));
   const factor = (3 * longestUs) / 1000 / Number(progress.options.within);
   if (factor <= 1) return drawn;

@@ -1,37 +1,38 @@
 /**
- * Draws the settings that a scenario leaves open. Most seeds get a short run in which much happens: few machines and keys, messages
- * that take a good part of a timeout, and a fault every few operations. Such runs are cheap, and most bugs need no more. All times are
- * multiples of the protocol's own.
+ * Draws a seed's values for the settings that vary, from the alternatives that the file lists or else from the values in this module.
+ * With the latter, most seeds get a short run in which much happens: few machines and keys, messages that take a good part of a timeout,
+ * and a fault every few operations. Such runs are cheap, and most bugs need no more. All times are multiples of the protocol's own.
  *
  * If all settings were drawn independently, hardly any seed would have all that a race needs. So some runs are *contended*: a few
  * clients keep using one key on the smallest cluster.
  */
-import type { OptionTable } from '../../protocols/options.ts';
-import type { Protocol } from '../../protocols/protocol.ts';
-import type { Choices, Odds } from '../kernel/choices.ts';
-import { medianUs } from '../world/distribution.ts';
-import { allowsFault } from '../world/faults/permissions.ts';
-import type { Distribution } from '../world/spec.ts';
-import { alternativesOf, countsOf } from './alternatives.ts';
-import { type Catalogue, entryOf } from './catalogue.ts';
-import { writeOption } from './options.ts';
-import type { Changes, Scenario, TemporarySetting } from './scenario.ts';
-import { type ChosenSetting, createSetting } from './settings.ts';
+import type { OptionTable } from '../../../protocols/options.ts';
+import type { Protocol } from '../../../protocols/protocol.ts';
+import type { Choices, Odds } from '../../kernel/choices.ts';
+import { alternativesOf, countsOf } from '../../scenario/alternatives.ts';
+import { type Catalogue, entryOf } from '../../scenario/catalogue.ts';
+import { isOpen } from '../../scenario/open.ts';
+import { writeOption } from '../../scenario/options.ts';
+import type { Changes, Scenario, TemporarySetting } from '../../scenario/scenario.ts';
+import { formatOdds, rounded } from '../../scenario/units.ts';
+import { writeDistribution, writeReorder } from '../../scenario/write-values.ts';
+import { medianUs } from '../../world/distribution.ts';
+import { allowsFault } from '../../world/faults/permissions.ts';
+import type { Distribution } from '../../world/spec.ts';
+import { type ChosenSetting, createSetting } from './chosen.ts';
 import { type Timescales, weightedTimeouts } from './timescales.ts';
-import { formatOdds, rounded } from './units.ts';
-import { writeDistribution, writeReorder } from './write-values.ts';
 
 interface DrawOptions {
   readonly catalogue: Catalogue;
-  /** Without them, all times keep their defaults. */
+  /** Without timescales, all open times keep their defaults. */
   readonly timescales: Timescales | undefined;
   /** The odds of a contended run. */
   readonly contention: Odds;
 }
 
-/** The settings of one seed that differ from the defaults. */
+/** The settings of one seed that differ from those of the scenario. */
 export function drawSettings(scenario: Scenario, choices: Choices, options: DrawOptions): ChosenSetting[] {
-  return scenario.open === undefined ? [] : new Draws(scenario, choices, options).all();
+  return scenario.varied?.length ? new Draws(scenario, choices, options).all() : [];
 }
 
 /** The scale of a run, in microseconds. */
@@ -71,10 +72,22 @@ class Draws {
   }
 
   all(): ChosenSetting[] {
+    if (isOpen(this.#scenario)) this.#drawOpenSettings();
+    this.#drawKinds();
+    this.#scaleFaultTimes('every', [1, 4, 2, 0.5, 0.25]);
+    this.#scaleFaultTimes('lasts', [1, 0.25, 0.5, 2]);
+    const quarters = this.#choices.below(5, 'vary');
+    for (const { path, alternatives = [] } of this.#scenario.varied!) {
+      const picked = this.#pickSometimes(`vary ${path}`, quarters, alternatives);
+      if (picked !== undefined) this.#settings.push(createSetting(path, picked.value, picked.changes));
+    }
+    return this.#settings;
+  }
+
+  #drawOpenSettings(): void {
     const { timescales } = this.#options;
     this.#drawSystem();
     const clients = this.#drawWorkload();
-    this.#drawKinds();
     this.#drawCore();
     const isShort = timescales !== undefined && this.#below('length', longSeeds) > 0;
     const pace = isShort ? this.#drawPace(timescales) : this.#usualPace();
@@ -84,7 +97,6 @@ class Draws {
     }
     this.#drawDisks(pace);
     this.#drawLinks(pace);
-    return this.#settings;
   }
 
   #drawSystem(): void {
@@ -92,11 +104,10 @@ class Draws {
     for (const [name, role] of Object.entries(roles)) {
       const counts = [role.count, ...countsOf(role)];
       const count = this.#isContended
-        ? Math.min(...counts.filter((one) => one >= Math.min(3, role.count)))
+        ? Math.min(...counts.filter((candidate) => candidate >= Math.min(3, role.count)))
         : this.#pick(`nodes.${name}`, counts);
       if (count !== role.count) this.#set(`nodes.${name}`, count, { nodes: { [name]: count } });
     }
-    // Some seeds combine many changes, and some have none.
     this.#drawOptions('options', options, this.#below('options', 5), (values) => ({ options: values }));
   }
 
@@ -127,18 +138,22 @@ class Draws {
   ): void {
     for (const [name, option] of Object.entries(table)) {
       const path = `${section}.${name}`;
-      if (!this.#isOpen(path) || this.#below(path, 4) < 4 - quarters) continue;
-      const value = this.#pick(path, alternativesOf(option));
-      this.#set(path, writeOption(option, value), changesFor({ [name]: value }));
+      if (!this.#isOpen(path)) continue;
+      const value = this.#pickSometimes(`draw ${path}`, quarters, alternativesOf(option));
+      if (value !== undefined) this.#set(path, writeOption(option, value), changesFor({ [name]: value }));
     }
   }
 
-  /** Swarm testing (Groce et al., ISSTA 2012). A kind of weight 0 is still allowed, so that strategies may aim it at rare moments. */
+  /**
+   * Swarm testing (Groce et al., ISSTA 2012): each seed omits some kinds of faults, because a run in which everything breaks at once
+   * hides bugs that a single kind would reveal. A kind of weight 0 is still allowed, so that strategies may aim it at rare moments.
+   */
   #drawKinds(): void {
-    if (!this.#isOpen('nemesis.swarm')) return;
+    if (!this.#isDrawn('nemesis.faults')) return;
     const faults = this.#scenario.nemesis!.faults.map((kind) => {
-      // Many protocols never read a clock.
-      const factor = this.#pick(`weight of ${kind.kind}`, [1, 0, 0, kind.kind === 'clock' ? 0 : 3]);
+      // Many protocols never read a clock, so wrong clocks are rarer unless the file asks for all kinds to be drawn.
+      const isRare = kind.kind === 'clock' && this.#isOpen('nemesis.faults');
+      const factor = this.#pick(`weight of ${kind.kind}`, [1, 0, 0, isRare ? 0 : 3]);
       return { ...kind, weight: kind.weight * factor };
     });
     const kinds = faults.filter(({ weight }) => weight > 0).map(({ kind }) => kind);
@@ -146,11 +161,23 @@ class Draws {
       this.#settings.push(createSetting('nemesis.faults', kinds, { nemesis: { faults } }));
   }
 
+  /** With `swarm: true`, the times of the file take the place of the protocol's timeouts as the scale of faults. */
+  #scaleFaultTimes(key: 'every' | 'lasts', factors: readonly number[]): void {
+    const path = `nemesis.${key}`;
+    const factor = this.#isDrawn(path) && !this.#isOpen(path) ? this.#pick(path, factors) : 1;
+    if (factor === 1) return;
+    const times: Record<string, unknown> & Distribution = { ...this.#scenario.nemesis![key] };
+    for (const field in times)
+      if (field.endsWith('Us')) times[field] = Math.round(Number(times[field]) * factor);
+    this.#settings.push(createSetting(path, writeDistribution(times), { nemesis: { [key]: times } }));
+  }
+
   /** Few protocols promise progress while a server is half connected. Unless the scenario asks for that, each one is either healed or down. */
   #drawCore(): void {
     const { nemesis } = this.#scenario;
     const mayKill =
-      allowsFault(nemesis!, 'kill') && nemesis!.targets.some((one) => one === 'one' || one === 'minority');
+      allowsFault(nemesis!, 'kill') &&
+      nemesis!.targets.some((target) => target === 'one' || target === 'minority');
     if (mayKill && this.#below('core', 2) === 1) this.#set('core', 'majority', { killsOutsideCore: true });
     else this.#set('core', 'all', { core: 'all' });
   }
@@ -262,7 +289,12 @@ class Draws {
   }
 
   #isOpen(path: string): boolean {
-    return this.#scenario.open!.includes(path);
+    return isOpen(this.#scenario, path);
+  }
+
+  /** Whether a setting varies between the values of this module. */
+  #isDrawn(path: string): boolean {
+    return this.#scenario.varied!.some((setting) => setting.path === path && !setting.alternatives);
   }
 
   #below(label: string, limit: number): number {
@@ -271,6 +303,16 @@ class Draws {
 
   #pick<T>(label: string, values: readonly T[]): T {
     return values[this.#below(label, values.length)]!;
+  }
+
+  /**
+   * Picks a value in so many quarters of the cases. A seed draws that share once for a whole group of settings. With independent
+   * choices, hardly any seed would combine the three or four changes that some bugs need.
+   */
+  #pickSometimes<T>(label: string, quarters: number, values: readonly T[]): T | undefined {
+    if (values.length === 0) return undefined;
+    const random = this.#choices.stream(label);
+    return random.below(4) < 4 - quarters ? undefined : random.pick(values);
   }
 
   /** Does nothing unless the setting is open. */

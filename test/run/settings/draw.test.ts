@@ -1,14 +1,14 @@
 /** What seeds draw when a scenario leaves it open. */
 import { describe, expect, test } from 'vitest';
-import type { Host } from '../../protocols/host.ts';
-import type { OptionTable } from '../../protocols/options.ts';
-import type { Protocol, Role } from '../../protocols/protocol.ts';
-import { catalogue as builtIn } from '../../scenarios/catalogue.ts';
-import { makePump } from '../../sim/guards/pump.ts';
-import { type Outcome, parseScenario, readScenario, simulate, writeScenario } from '../../sim/index.ts';
-import { withModule } from '../../sim/scenario/catalogue.ts';
-import { seedsBetween } from '../../sim/search/seeds.ts';
-import { toScript } from '../../sim/search/shrink/script.ts';
+import type { Host } from '../../../protocols/host.ts';
+import type { OptionTable } from '../../../protocols/options.ts';
+import type { Protocol, Role } from '../../../protocols/protocol.ts';
+import { catalogue as builtIn } from '../../../scenarios/catalogue.ts';
+import { makePump } from '../../../sim/guards/pump.ts';
+import { type Outcome, parseScenario, readScenario, simulate, writeScenario } from '../../../sim/index.ts';
+import { withModule } from '../../../sim/scenario/catalogue.ts';
+import { seedsBetween } from '../../../sim/search/seeds.ts';
+import { toScript } from '../../../sim/search/shrink/script.ts';
 
 type Value = string | number | null;
 type Wire = { ask(request: { key: string; value?: Value }): Value };
@@ -83,8 +83,8 @@ describe('random faults', () => {
     'faults: [{ at: 1s, kill: one }]',
     'workload: { type: kv, script: [{ client: c1, at: 1s, f: get, key: a }] }',
   ])('are not added to a scenario that says what happens: %s', (lines) => {
-    const { nemesis, open } = setUp(lines).scenario;
-    expect({ nemesis, open }).toEqual({ nemesis: undefined, open: undefined });
+    const { nemesis, varied } = setUp(lines).scenario;
+    expect({ nemesis, varied }).toEqual({ nemesis: undefined, varied: undefined });
   });
 
   test('strike a single server, although no majority can stay up', async () => {
@@ -125,7 +125,7 @@ vary: { workload.keys: [7] }`;
 
   test('only as many servers as the role allows, and none if the scenario names one', async () => {
     expect((await runsOf('', { role: { countMax: 4 } })).valuesOf('nodes.node')).toEqual(['4']);
-    expect(setUp('nemesis: { targets: [[n3]] }').scenario.open).not.toContain('nodes.node');
+    expect(setUp('nemesis: { targets: [[n3]] }').scenario.varied).not.toContainEqual({ path: 'nodes.node' });
   });
 
   test('small and large values of the options that declare them safe', async () => {

@@ -1,9 +1,11 @@
+/** What seeds draw from the values that a file lists under `vary`. */
 import { expect, test } from 'vitest';
-import { catalogue } from '../../scenarios/catalogue.ts';
-import { parseScenario, type Scenario, shrink, type Trial, writeScenario } from '../../sim/index.ts';
-import { Choices } from '../../sim/kernel/choices.ts';
-import { chooseSettings, hasSetting, withSettings } from '../../sim/scenario/settings.ts';
-import { outcomeOf } from '../determinism/runs.ts';
+import { catalogue } from '../../../scenarios/catalogue.ts';
+import { parseScenario, type Scenario, shrink, type Trial, writeScenario } from '../../../sim/index.ts';
+import { Choices } from '../../../sim/kernel/choices.ts';
+import { hasSetting, withSettings } from '../../../sim/run/settings/chosen.ts';
+import { drawSettings } from '../../../sim/run/settings/draw.ts';
+import { outcomeOf } from '../../determinism/runs.ts';
 
 function scenarioOf(lines: string): Scenario {
   const parsed = parseScenario(`schema: 1\nname: varied\nfaults: []${lines}`, { file: 'x.yaml', catalogue });
@@ -55,8 +57,10 @@ test('many seeds change nothing, and as many change everything', () => {
     'network.duplicate',
     'workload.keys',
   ];
-  const scenario = { ...varied, vary: paths.map((path) => ({ path, others: [{ value: 1, changes: {} }] })) };
-  const counts = seedsTo(300).map((seed) => chooseSettings(scenario, new Choices(seed)).length);
+  const alternatives = [{ value: 1, changes: {} }];
+  const scenario = { ...varied, varied: paths.map((path) => ({ path, alternatives, isRequested: true })) };
+  const options = { catalogue, timescales: undefined, contention: [1, 3] } as const;
+  const counts = seedsTo(300).map((seed) => drawSettings(scenario, new Choices(seed), options).length);
   // With independent choices, each of these would happen in one of 64 seeds.
   for (const extreme of [0, 6])
     expect(counts.filter((count) => count === extreme).length).toBeGreaterThan(40);
@@ -101,5 +105,5 @@ checks: [{ progress: { within: 1s } }]
   const needed = found!.record!.settings.filter((setting) => hasSetting(scenario, setting));
   expect(needed.map(({ path }) => path)).toEqual(['network.loss']);
   expect(writeScenario(scenario, catalogue)).toMatchObject({ network: { loss: '100%' } });
-  expect(scenario).not.toHaveProperty('vary');
+  expect(scenario).not.toHaveProperty('varied');
 });

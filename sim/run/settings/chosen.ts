@@ -1,0 +1,32 @@
+/** The settings that a seed has drawn. Reports show them, shrinking takes them back, and scripts contain those that remain. */
+import { changesTo, fieldsOf, merged } from '../../scenario/changes.ts';
+import type { Changes, Scenario } from '../../scenario/scenario.ts';
+
+/** A setting that a seed has changed. */
+export interface ChosenSetting {
+  /** As for `--set`: `options.electionTimeout`. */
+  readonly path: string;
+  /** As a scenario file writes it, on one line. */
+  readonly value: string;
+  readonly changes: Changes;
+}
+
+/** @param value as a scenario file writes it */
+export const createSetting = (path: string, value: unknown, changes: Changes): ChosenSetting => ({
+  path,
+  value: JSON.stringify(value).replaceAll('"', '').replaceAll(/[:,]/g, '$& '),
+  changes,
+});
+
+/** The scenario with these settings. Nothing in it varies any more. */
+export const withSettings = (
+  { varied: _, ...scenario }: Scenario,
+  settings: readonly ChosenSetting[],
+): Scenario => settings.reduce<Scenario>((changed, { changes }) => merged(changed, changes), scenario);
+
+/** Whether a shrunk scenario still has this setting. */
+export const hasSetting = (scenario: Scenario, setting: ChosenSetting): boolean =>
+  !isAboutPhases(setting) && fieldsOf(changesTo(withSettings(scenario, [setting]), scenario)).length === 0;
+
+/** A script has the phases that its run really had, so shrinking does not take such a setting back. */
+export const isAboutPhases = ({ path }: ChosenSetting): boolean => path === 'duration' || path === 'core';
