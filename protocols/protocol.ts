@@ -69,7 +69,7 @@ export interface Role {
   /** A single machine is called like the prefix, without a number: `api`. */
   readonly isNamed?: boolean;
   /** Faults are never aimed at its machines, which are not among the `peers` of others. */
-  readonly isSheltered?: boolean;
+  readonly isExemptFromFaults?: boolean;
   /** All machines of such roles use one disk together. */
   readonly sharesDisk?: boolean;
   /** The number of machines if a scenario does not say. */

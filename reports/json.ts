@@ -154,7 +154,7 @@ function jsonResult(scenario: string, outcome: Outcome, expected: boolean): Json
       'figures',
       'exposed',
     ),
-    ...pick(outcome, 'nondeterminismSource', 'unsupported', 'troubled', 'sometimes', 'isAborted'),
+    ...pick(outcome, 'nondeterminismSource', 'unsupported', 'unhealthy', 'sometimes', 'isAborted'),
   };
 }
 

@@ -2,7 +2,7 @@
 import type { SerialEvidence, SerialRow } from '../sim/index.ts';
 import { counted } from './numbers.ts';
 import { indented, type Style, wrapped } from './style.ts';
-import { answerText, questionText } from './words/counterexample.ts';
+import { answerText, invocationText } from './words/counterexample.ts';
 
 const rowsMax = 12;
 
@@ -20,7 +20,7 @@ export function serialLines(evidence: SerialEvidence, style: Style): string[] {
     const answer = serial!.type === 'ok' || isLabelled ? answerText(shown) : 'no answer';
     const who = operation === finalRead?.operation ? 'in the end' : operation.client;
     const text = wrapped(
-      `${who}: ${questionText(operation)}${answer === '' ? '' : ` → ${answer}`}`,
+      `${who}: ${invocationText(operation)}${answer === '' ? '' : ` → ${answer}`}`,
       6,
       4,
       columns,

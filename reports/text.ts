@@ -19,7 +19,7 @@ import {
 } from './result.ts';
 import { necessityLines, shrunkLine } from './shrunk.ts';
 import { indented, type Reporter, type Style, spoken, wrapped } from './style.ts';
-import { troubledLines } from './unhealthy.ts';
+import { unhealthyLines } from './unhealthy.ts';
 import { gapText, isLong } from './words/availability.ts';
 import { causeLines, differenceText } from './words/difference.ts';
 import { engineLimits } from './words/engines.ts';
@@ -118,7 +118,7 @@ function failed(result: Result, style: Style): string {
       ...violationsOf(finding).map((violation) => indented(violationText(violation), style, palette.bad)),
       ...finding.outcome.reasons.map((reason) => indented(reasonText(reason), style, palette.doubt)),
       ...counterexample(finding, style),
-      ...troubledLines(finding.outcome, style),
+      ...unhealthyLines(finding.outcome, style),
       replayLine(result, style),
       ...next('replay', finding.replay, style),
       ...next('page', finding.page, style),
@@ -133,8 +133,8 @@ function inconclusive(result: Result, style: Style): string {
   return lines(
     `${doubt('?')} ${summary(result, style)}`,
     ...result.sweep.reasons.map((reason) => indented(`inconclusive: ${reasonText(reason)}`, style, doubt)),
-    ...troubledLines(
-      result.sweep.outcomes.find(({ troubled }) => troubled),
+    ...unhealthyLines(
+      result.sweep.outcomes.find(({ unhealthy }) => unhealthy),
       style,
     ),
     cutShort(result, style),

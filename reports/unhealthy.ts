@@ -1,14 +1,14 @@
 /** Programs that died or served nobody, with their own output. */
-import type { Outcome, TroubledProgram } from '../sim/index.ts';
+import type { Outcome, UnhealthyProgram } from '../sim/index.ts';
 import { printable } from './printable.ts';
 import { indented, type Style } from './style.ts';
 
 const programsMax = 3;
 
 /** Copies of one program usually say the same, so of those that fared alike only the first is shown. */
-export function troubledLines(outcome: Outcome | undefined, style: Style): string[] {
+export function unhealthyLines(outcome: Outcome | undefined, style: Style): string[] {
   const told = new Map<string, string[]>();
-  for (const program of outcome?.troubled ?? []) {
+  for (const program of outcome?.unhealthy ?? []) {
     const { host, stdout, stderr } = program;
     const output = [...stdout, ...stderr].map((line) => style.palette.faint(`    │ ${printable(line)}`));
     const key = `${host.replace(/\d+$/, '')} ${fateOf(program)}`;
@@ -22,7 +22,7 @@ export function troubledLines(outcome: Outcome | undefined, style: Style): strin
   return [...told.values()].slice(0, programsMax).flat();
 }
 
-function fateOf({ exitStatus, listened }: TroubledProgram): string {
+function fateOf({ exitStatus, listened }: UnhealthyProgram): string {
   if (exitStatus === undefined) {
     if (listened.length === 0) return 'never listened on a port';
     const isLocal = listened.every((place) => / of (127\.|::1$)/.test(place));

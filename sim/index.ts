@@ -22,7 +22,7 @@ export * from './scenario/content.ts';
 export * from './scenario/hosts.ts';
 export * from './scenario/index.ts';
 export { asRegression } from './scenario/regression.ts';
-export type { Question, Reply, Session } from './scenario/session.ts';
+export type { Invocation, Reply, Session } from './scenario/session.ts';
 export * from './search/ablation.ts';
 export * from './search/comparison.ts';
 export type { Coverage, FileCoverage } from './search/coverage.ts';

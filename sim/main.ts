@@ -43,7 +43,7 @@ export type {
   Workload,
   WorkloadContext,
 } from './scenario/content.ts';
-export type { Question, Reply, Session } from './scenario/session.ts';
+export type { Invocation, Reply, Session } from './scenario/session.ts';
 export { listStrategies } from './search/seeds.ts';
 export { assertBody, type BodyOptions, type BodyResult, checkBody } from './testing/body.ts';
 export { assertHolds, type CheckOptions, check, SimulationError } from './testing/check.ts';

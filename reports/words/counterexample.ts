@@ -134,7 +134,7 @@ export function operationText(operation: Operation, isOverlapping = true): strin
     ...(type === 'fail' ? ['refused'] : type === 'info' ? [unknownText(operation)] : []),
   ];
   const ended = notes.length === 0 ? '' : ` (${notes.join(', ')})`;
-  return `${client ?? 'a client'}: ${questionText(operation)}${answer}${ended}`;
+  return `${client ?? 'a client'}: ${invocationText(operation)}${answer}${ended}`;
 }
 
 const unknownText = ({ returnUs }: Operation): string =>
@@ -147,7 +147,7 @@ export const answerText = ({ answer, output }: Pick<Operation, 'answer' | 'outpu
     .join(' ');
 
 /** `put "a" 25`. */
-export const questionText = ({
+export const invocationText = ({
   title,
   f,
   key,

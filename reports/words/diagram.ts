@@ -2,15 +2,15 @@
 import type { Operation } from '../../sim/index.ts';
 import type { Arrow, Mark } from '../diagram.ts';
 import { span } from '../numbers.ts';
-import { answerText, questionText, stepText } from './counterexample.ts';
+import { answerText, invocationText, stepText } from './counterexample.ts';
 import { messageText } from './messages.ts';
 
 export function markText(mark: Mark): string {
   switch (mark.type) {
     case 'call':
-      return `${mark.operation.client}: ${questionText(mark.operation)}`;
+      return `${mark.operation.client}: ${invocationText(mark.operation)}`;
     case 'return':
-      return `${mark.operation.client}: ${questionText(mark.operation)} → ${resultText(mark.operation)}`;
+      return `${mark.operation.client}: ${invocationText(mark.operation)} → ${resultText(mark.operation)}`;
     case 'event':
     case 'violation':
       return stepText(mark.step);

@@ -1,6 +1,6 @@
 /** Operations and violations for readers who know neither the protocol nor the names of its functions. */
 import type { Operation, Violation } from '../../sim/index.ts';
-import { operationText, questionText } from './counterexample.ts';
+import { invocationText, operationText } from './counterexample.ts';
 import { listed } from './faults.ts';
 import { valueText } from './values.ts';
 
@@ -95,7 +95,7 @@ const formatList = (names: unknown): string =>
 
 /** What a client asked for, without its name: `write 9 to "a"`. */
 export const plainRequest = (operation: Request): string =>
-  verbOf(operation)?.does ?? questionText(operation);
+  verbOf(operation)?.does ?? invocationText(operation);
 
 /** `c1 wrote 9 to "a"`, `c1 tried to write 9 to "a", but got no answer`. */
 export function plainOperation(operation: Operation): string {

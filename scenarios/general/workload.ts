@@ -2,12 +2,12 @@
 
 import type { Host } from '../../protocols/host.ts';
 import { duration, integer, type OptionsOf, type OptionTable } from '../../protocols/options.ts';
-import type { FinalReads, Question, Reply, Session, Workload, WorkloadContext } from '../../sim/index.ts';
+import type { FinalReads, Invocation, Reply, Session, Workload, WorkloadContext } from '../../sim/index.ts';
 import { think } from '../../sim/scenario/think.ts';
 import type { Ledger } from './promises.ts';
 
 /** Performs and records one operation. Resolves with undefined unless it was ok. */
-type Perform = (question: Question) => Promise<Reply | undefined>;
+type Perform = (invocation: Invocation) => Promise<Reply | undefined>;
 
 /** The context of one client. */
 type ClientContext<Client, Table extends OptionTable> = Omit<WorkloadContext<Client>, 'options'> & {
@@ -63,10 +63,10 @@ export function createWorkload<Client, const Table extends OptionTable, Name ext
       choose: (weights) => choose(weights, host),
     };
     const byName = new Map(Object.entries<Perform>(handlers(context)));
-    const perform: Perform = (question) => {
-      const handler = byName.get(question.f);
-      if (handler !== undefined) return handler(question);
-      throw new TypeError(`workload "${info.name}" has ${info.operations.join(', ')}, not "${question.f}"`);
+    const perform: Perform = (invocation) => {
+      const handler = byName.get(invocation.f);
+      if (handler !== undefined) return handler(invocation);
+      throw new TypeError(`workload "${info.name}" has ${info.operations.join(', ')}, not "${invocation.f}"`);
     };
     if (readBack) shared.offerReader?.(host, { perform, readBack: (reads) => readBack(reads, context) });
     return { context: own ? { ...context, ...own } : context, perform };
@@ -94,7 +94,7 @@ function choose<Name extends string>(weights: Readonly<Record<Name, number>>, { 
 
 /** A `run` for clients that perform one operation after each pause, until `stopAfter` if the workload has that option. */
 export const repeatedly =
-  <Context extends ClientContext<unknown, Record<never, never>>>(next: (context: Context) => Question) =>
+  <Context extends ClientContext<unknown, Record<never, never>>>(next: (context: Context) => Invocation) =>
   async (perform: Perform, context: Context): Promise<void> => {
     const { stopAfter = Number.POSITIVE_INFINITY }: { readonly stopAfter?: number } = context.options;
     while (context.elapsedMs() < stopAfter) {

@@ -43,7 +43,7 @@ export const maelstromProtocol = (start: StartNode): Protocol => ({
     // In Maelstrom, every node always reaches the services.
     services: {
       prefix: serviceHost.prefix,
-      isSheltered: true,
+      isExemptFromFaults: true,
       count: 1,
       countMax: 1,
       program: () => services,

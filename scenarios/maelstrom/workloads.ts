@@ -4,13 +4,13 @@
  */
 import type { Host } from '../../protocols/host.ts';
 import { integer, type OptionTable } from '../../protocols/options.ts';
-import type { Question, Reader, Reply, Workload, WorkloadContext } from '../../sim/index.ts';
+import type { Invocation, Reader, Reply, Workload, WorkloadContext } from '../../sim/index.ts';
 import { think } from '../../sim/scenario/think.ts';
 import { deadline } from '../general/workload.ts';
 import { type Request, requestClients } from './clients.ts';
 import { hasMessages, type Messages, quietMs } from './messages.ts';
 
-type Operate = (question: Question) => Promise<Reply | undefined>;
+type Operate = (invocation: Invocation) => Promise<Reply | undefined>;
 
 const writesUntil = deadline(
   0,
@@ -20,13 +20,13 @@ const writesUntil = deadline(
 interface Definition extends Pick<Workload, 'name' | 'about' | 'operations' | 'checks'> {
   readonly options?: OptionTable;
   /** The next operation of a client. */
-  choose(context: WorkloadContext<Request>, host: Host<never>, keys: Keys): Question;
+  choose(context: WorkloadContext<Request>, host: Host<never>, keys: Keys): Invocation;
   /** What each client does in the end, when the nodes have been left alone for ten seconds. */
   finish?(operate: Operate, host: Host<never>, keys: Keys): Promise<unknown>;
   /** For workloads without `finish`. */
   readBack?: Reader['readBack'];
   /** Performs the operations of one client session. */
-  perform(request: Request): (question: Question) => Promise<Reply>;
+  perform(request: Request): (invocation: Invocation) => Promise<Reply>;
 }
 
 function defined({
@@ -40,7 +40,7 @@ function defined({
   const performer = (context: WorkloadContext<Request>, host: Host<never>) => {
     const session = context.session(host);
     const run = perform(context.connect(host));
-    const operate = (question: Question) => session.operate(question, () => run(question));
+    const operate = (invocation: Invocation) => session.operate(invocation, () => run(invocation));
     if (readBack) context.offerReader?.(host, { perform: operate, readBack });
     return operate;
   };

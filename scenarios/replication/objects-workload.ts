@@ -1,6 +1,6 @@
 import { integer } from '../../protocols/options.ts';
 import { objectsClients } from '../../protocols/replication/main.ts';
-import type { Question, Reply } from '../../sim/index.ts';
+import type { Invocation, Reply } from '../../sim/index.ts';
 import {
   createWorkload,
   nothing,
@@ -28,8 +28,8 @@ export const objects = createWorkload({
     await readingKeys('sum', 'elements', 'fields')(reads);
   },
   handlers({ client, operate }) {
-    const recorded = (answer: (key: string, value: unknown) => Promise<Reply>) => (question: Question) =>
-      operate(question, () => answer(question.key ?? '', question.value));
+    const recorded = (answer: (key: string, value: unknown) => Promise<Reply>) => (invocation: Invocation) =>
+      operate(invocation, () => answer(invocation.key ?? '', invocation.value));
     return {
       add: recorded((key, amount) => client.add(key, amount as number).then(nothing)),
       sum: recorded((key) => client.sum(key).then((value) => ({ value }))),

@@ -1,5 +1,5 @@
 import { type SiblingsClient, siblingsClients } from '../../protocols/replication/main.ts';
-import type { Question, Value } from '../../sim/index.ts';
+import type { Invocation, Value } from '../../sim/index.ts';
 import {
   createWorkload,
   percentage,
@@ -32,7 +32,7 @@ export const siblings = createWorkload({
   handlers({ client: store, operate }) {
     const seen = new Map<string, Seen>();
     /** A write overwrites the values that its client has read last; with `{ value, over: [] }` it overwrites nothing. */
-    const write = ({ f, key = '', value: given }: Question) => {
+    const write = ({ f, key = '', value: given }: Invocation) => {
       const isBlind = isOverwriting(given) && given.over.length === 0;
       const { values: over, context } = isBlind ? unseen : (seen.get(key) ?? unseen);
       const value = f === 'delete' ? null : isOverwriting(given) ? given.value : (given as Value);
@@ -41,7 +41,7 @@ export const siblings = createWorkload({
         return {};
       });
     };
-    const get = ({ f, key = '' }: Question) =>
+    const get = ({ f, key = '' }: Invocation) =>
       operate({ f, key }, async () => {
         const found = await store.get(key);
         seen.set(key, found);

@@ -113,7 +113,7 @@ export async function loadMachines(
 const infrastructureRole = (name: string, create: () => (host: ProcessHost) => void): Role => ({
   prefix: name,
   isNamed: true,
-  isSheltered: true,
+  isExemptFromFaults: true,
   count: 1,
   program: () => create() as (host: Host<never>) => void,
 });

@@ -22,6 +22,7 @@ import { version } from '../installation.ts';
 import type { Loaded } from '../load/load.ts';
 import { countsOf } from '../scenario/alternatives.ts';
 import { hasQuorum, protocolsOf, runsProcesses } from '../scenario/machines/spec.ts';
+import { isOpen } from '../scenario/open.ts';
 import { bundleSimulator, type PageSimulator, pageText } from './page-simulator.ts';
 
 /** More seeds are not drawn one by one. */
@@ -132,13 +133,13 @@ export function setupOf({
 }
 
 /** Includes the servers that only some seeds have. */
-function rolesIn({ nodes: given, machines, open = [] }: Scenario, system: System): PageSetup['roles'] {
+function rolesIn({ nodes: given, machines, varied }: Scenario, system: System): PageSetup['roles'] {
   const roles = Object.entries(system.roles);
   if (roles.length < 2 || !hasQuorum(machines)) return {};
   const nodes = Object.fromEntries(
     roles.map(([name, role]) => [
       name,
-      Math.max(given[name] ?? role.count, ...(open.includes(`nodes.${name}`) ? countsOf(role) : [])),
+      Math.max(given[name] ?? role.count, ...(isOpen({ varied }, `nodes.${name}`) ? countsOf(role) : [])),
     ]),
   );
   const named = hostsOf(system, { nodes }).servers.map(({ id, role }) => [

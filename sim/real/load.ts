@@ -1,7 +1,7 @@
 /** Counts the operations of real clients, limits them, and knows when they are finished. */
 import type { Host, HostId } from '../../protocols/host.ts';
 import { measureAvailability } from '../check/availability.ts';
-import type { Availability, HistoryEvent, Question, Reply, Session } from '../index.ts';
+import type { Availability, HistoryEvent, Invocation, Reply, Session } from '../index.ts';
 import { Recorder } from '../run/recorder.ts';
 
 /** Why it ended: all operations were done, the time was up, the clients had finished, or nothing made progress. */
@@ -78,7 +78,7 @@ export class Load {
   session(host: Host<never>): Session {
     const recorded = this.#recorder.session(host);
     this.#clients.add(host.id);
-    return { operate: (question, run) => this.#operate(recorded, question, run) };
+    return { operate: (invocation, run) => this.#operate(recorded, invocation, run) };
   }
 
   /** Resolves when no operation is open and none will start, or after an interrupt. */
@@ -119,7 +119,7 @@ export class Load {
 
   async #operate(
     recorded: Session,
-    question: Question,
+    invocation: Invocation,
     run: () => Promise<Reply>,
   ): Promise<Reply | undefined> {
     const count = this.#count;
@@ -128,7 +128,7 @@ export class Load {
     count.open += 1;
     if (count.begun === this.#limits.operations) this.#end = 'operations';
     const startMs = performance.now();
-    const reply = await recorded.operate(question, run);
+    const reply = await recorded.operate(invocation, run);
     this.#movedMs = performance.now();
     if (reply !== undefined) this.#latenciesMs.push(this.#movedMs - startMs);
     count.open -= 1;

@@ -5,14 +5,12 @@ import { Choices, type ChoicesOptions } from '../kernel/choices.ts';
 import { limitsDefault } from '../kernel/loop.ts';
 import { type Catalogue, entryOf } from '../scenario/catalogue.ts';
 import type { FinishedRun } from '../scenario/content.ts';
-import { drawSettings } from '../scenario/draws.ts';
 import { changesMembers, hostsOf, operatorId, testHostId } from '../scenario/hosts.ts';
 import type { Scenario } from '../scenario/index.ts';
 import type { Machines } from '../scenario/machines/spec.ts';
 import { type System, systemOf } from '../scenario/machines/system.ts';
+import { withoutOpenSettings } from '../scenario/open.ts';
 import { selfModel } from '../scenario/serial.ts';
-import { type ChosenSetting, chooseSettings, withSettings } from '../scenario/settings.ts';
-import { type Timescales, withTimeToRecover } from '../scenario/timescales.ts';
 import { workloadOf } from '../scenario/workload-model.ts';
 import type { TraceEvent } from '../world/events.ts';
 import { Faults } from '../world/faults/faults.ts';
@@ -32,6 +30,9 @@ import { Phases } from './phases.ts';
 import { Recorder } from './recorder.ts';
 import { Recording } from './recording.ts';
 import { Recovery } from './recovery.ts';
+import { type ChosenSetting, withSettings } from './settings/chosen.ts';
+import { drawSettings } from './settings/draw.ts';
+import { type Timescales, withTimeToRecover } from './settings/timescales.ts';
 import type { Seed } from './strategy.ts';
 
 export interface BuildOptions {
@@ -139,7 +140,7 @@ export function buildRun(given: Scenario, seed: Seed, catalogue: Catalogue, opti
 const driverOf = ({ workload: { script } }: Scenario): Driver =>
   script === undefined ? workloadDriver : scriptDriver(script);
 
-/** What a seed draws or chooses in place of the scenario's values. The numbers of machines do not depend on `options.timescales`. */
+/** What a seed draws in place of the scenario's values. The numbers of machines do not depend on `options.timescales`. */
 export function settingsOf(
   scenario: Scenario,
   seed: Seed,
@@ -148,13 +149,11 @@ export function settingsOf(
   choices = createChoices(seed),
 ): ChosenSetting[] {
   const { contention = [1, 3] } = seed.strategy;
-  const drawn = drawsSettings(seed, options)
-    ? drawSettings(scenario, choices, { catalogue, timescales: options.timescales, contention })
-    : [];
-  return [...drawn, ...chooseSettings(scenario, choices)];
+  const varying = drawsSettings(seed, options) ? scenario : withoutOpenSettings(scenario);
+  return drawSettings(varying, choices, { catalogue, timescales: options.timescales, contention });
 }
 
-/** The body of a test counts on the machines and the timing that it has asked for. */
+/** Whether open settings are drawn. The body of a test counts on the machines and the timing that it has asked for. */
 export const drawsSettings = ({ strategy }: Seed, { driver }: BuildOptions): boolean =>
   driver?.controlsRun !== true && strategy.keepsDefaults !== true;
 
@@ -229,7 +228,7 @@ function createMachines(
     ({ id, role, isSpare }): WorldMachine => ({
       id,
       program: role.program(options as never),
-      role: role.isSheltered === true ? 'operator' : isSpare ? 'spare' : 'server',
+      role: role.isExemptFromFaults === true ? 'operator' : isSpare ? 'spare' : 'server',
       ...(role.sharesDisk === true && { sharesDisk: true }),
     }),
   );

@@ -2,9 +2,9 @@
 
 import { faultFreeScenario } from '../scenario/fault-free.ts';
 import type { Scenario } from '../scenario/index.ts';
-import type { Timescales } from '../scenario/timescales.ts';
 import { Timeouts } from '../world/timeouts.ts';
 import type { Run } from './build.ts';
+import type { Timescales } from './settings/timescales.ts';
 
 /** By scenario. It must only be shared by runs of the same programs. */
 export type TimescalesCache = WeakMap<Scenario, Timescales>;

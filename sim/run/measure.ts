@@ -8,7 +8,7 @@ import { finishedRun, type Run } from './build.ts';
 import { exercisedIn } from './exercised.ts';
 import { numbersIn } from './exposed.ts';
 import type { Outcome } from './outcome.ts';
-import { troubledIn } from './unhealthy.ts';
+import { unhealthyIn } from './unhealthy.ts';
 
 /** The parts of an outcome that are not the verdict. */
 type Description = Omit<Outcome, 'seed' | 'verdict' | 'violations' | 'reasons' | 'wallMs'>;
@@ -29,7 +29,7 @@ export function describeRun(run: Run, measurements: Measurements): Description {
     exercised: exercisedIn(run),
     sometimes: Object.assign(run.checks.sometimes(), run.assertions.sometimes),
     ...measurements,
-    ...troubledIn(run),
+    ...unhealthyIn(run),
     ...(world.hasPrinted && { hasPrinted: true }),
     ...(recording && {
       record: recording.finish(world, run.faults, {
@@ -61,7 +61,6 @@ export function measure(run: Run, operation: string | undefined): Measurements {
     faults: faults.counts(),
     drawn: Object.assign(
       Object.fromEntries(run.settings.map(({ path, value }) => [path, value])),
-      run.nemesis?.drawn,
       run.recovery.drawn,
       world.buggify?.drawn,
     ),

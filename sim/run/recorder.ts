@@ -1,7 +1,7 @@
 /** Records the operations of the clients: what they ask, when, and what they are answered. */
 import { type Host, type HostId, isRefused } from '../../protocols/host.ts';
 import { type History, type HistoryEvent, historyOf } from '../check/index.ts';
-import type { Question, Reply, Session } from '../scenario/session.ts';
+import type { Invocation, Reply, Session } from '../scenario/session.ts';
 
 const neverSettles = () => new Promise<never>(() => {});
 
@@ -60,7 +60,7 @@ export class Recorder {
     const session = this.#sessions++;
     const record = (
       type: HistoryEvent['type'],
-      { f, key, title, request }: Question,
+      { f, key, title, request }: Invocation,
       reply: Reply = {},
     ): void => {
       const event: Writable<HistoryEvent> = {
@@ -81,13 +81,13 @@ export class Recorder {
       this.#onEvent?.(host.id, event);
     };
     return {
-      operate: async (question, run) => {
+      operate: async (invocation, run) => {
         if (this.isClosed) return neverSettles();
-        record('invoke', question, { value: question.value });
+        record('invoke', invocation, { value: invocation.value });
         let isAbandoned = false;
         this.#abandon.set(host.id, () => {
           isAbandoned = true;
-          record('info', question);
+          record('info', invocation);
         });
         try {
           const reply = await run();
@@ -95,17 +95,17 @@ export class Recorder {
           if (isAbandoned) return neverSettles();
           this.#abandon.delete(host.id);
           this.ok += 1;
-          record('ok', question, reply);
+          record('ok', invocation, reply);
           return reply;
         } catch (error) {
           if (isAbandoned) return neverSettles();
           this.#abandon.delete(host.id);
           const { answer } = (error ?? {}) as Reply;
           if (isRefused(error)) {
-            record('fail', question, { answer });
+            record('fail', invocation, { answer });
             return undefined;
           }
-          record('info', question, { answer });
+          record('info', invocation, { answer });
           // The operation may still take effect, so the client continues with a new process id.
           process = this.#nextProcess();
           return undefined;

@@ -2,7 +2,7 @@
 import { hostsOf } from '../scenario/hosts.ts';
 import { entriesOf } from '../scenario/machines/spec.ts';
 import type { Run } from './build.ts';
-import type { Outcome, TroubledProgram } from './outcome.ts';
+import type { Outcome, UnhealthyProgram } from './outcome.ts';
 
 const linesMax = 12;
 const lineLengthMax = 300;
@@ -16,17 +16,17 @@ const endOf = (lines: readonly string[]): string[] =>
 const terminated = 143;
 
 /** Those that have exited with an error, and all of them if no client was ever served. */
-export function troubledIn({ world, recorder, scenario, system }: Run): Pick<Outcome, 'troubled'> {
+export function unhealthyIn({ world, recorder, scenario, system }: Run): Pick<Outcome, 'unhealthy'> {
   const isUnserved = recorder.ok === 0 && recorder.history().length > 0;
   const programs = entriesOf(scenario.machines, 'program').map(([name]) => system.roles[name]);
   const isProgram = (host: string) =>
     hostsOf(system, scenario).servers.some(({ id, role }) => id === host && programs.includes(role));
-  const troubled = world.serverMachines.flatMap(({ id, output, listened }): TroubledProgram[] => {
+  const unhealthy = world.serverMachines.flatMap(({ id, output, listened }): UnhealthyProgram[] => {
     const { exitStatus, stdout, stderr } = output;
     const hasDied = exitStatus !== undefined && exitStatus !== 0 && exitStatus !== terminated;
     if (!hasDied && !(isUnserved && isProgram(id))) return [];
     const ending = exitStatus !== undefined && { exitStatus };
     return [{ host: id, ...ending, listened: [...listened], stdout: endOf(stdout), stderr: endOf(stderr) }];
   });
-  return troubled.length === 0 ? {} : { troubled };
+  return unhealthy.length === 0 ? {} : { unhealthy };
 }

@@ -5,9 +5,9 @@ import { framesOf, whereIn } from '../guards/nondeterminism.ts';
 import type { Outcome, RunReason, Violation } from '../index.ts';
 import type { Loaded } from '../load/load.ts';
 import { settingsOf } from '../run/build.ts';
+import { withSettings } from '../run/settings/chosen.ts';
 import { hostsOf } from '../scenario/hosts.ts';
 import { systemOf } from '../scenario/machines/system.ts';
-import { withSettings } from '../scenario/settings.ts';
 import { parseSeed } from '../search/seed.ts';
 import type { AbortedJob } from '../threads/workers.ts';
 

@@ -1,5 +1,4 @@
-/** Adverse conditions of a scenario that are not faults, and how to remove them. */
-
+/** Conditions that make a run harder without being faults, and how to remove them. */
 import type { Ratio } from '../../protocols/host.ts';
 import type { LinkSpec } from '../world/spec.ts';
 import type { Scenario } from './index.ts';
@@ -18,16 +17,14 @@ const withLinks = (scenario: Scenario, change: Partial<LinkSpec>): Scenario => (
   network: { ...scenario.network, ...change },
 });
 
-/** @param path what the condition is about; seeds no longer vary or draw it, either */
+/** @param path what the condition is about; seeds no longer vary it, either */
 const condition = (name: string, path: string, remove: Condition['remove']): Condition => ({
   name,
   remove: (scenario) => {
-    const isAbout = (varied: string) => varied.startsWith(path) || path.startsWith(varied);
-    const vary = scenario.vary?.filter((variation) => !isAbout(variation.path));
-    const open = scenario.open?.filter((drawn) => !isAbout(drawn));
+    const isAbout = (other: string) => other.startsWith(path) || path.startsWith(other);
+    const varied = scenario.varied?.filter((setting) => !isAbout(setting.path));
     const removed = remove(scenario);
-    if (vary?.length === scenario.vary?.length && open?.length === scenario.open?.length) return removed;
-    return { ...(removed ?? scenario), ...(vary && { vary }), ...(open && { open }) };
+    return varied?.length === scenario.varied?.length ? removed : { ...(removed ?? scenario), varied };
   },
 });
 
@@ -62,6 +59,6 @@ export const conditions: readonly Condition[] = [
   },
   {
     name: 'varied settings',
-    remove: ({ vary, open, ...scenario }) => ((vary ?? open) === undefined ? undefined : scenario),
+    remove: ({ varied, ...scenario }) => (varied?.length ? scenario : undefined),
   },
 ];

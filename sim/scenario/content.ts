@@ -21,7 +21,7 @@ import type { Shutdown } from '../world/shutdown.ts';
 import type { MachineKind } from './machines/kind.ts';
 import type { Issue, Path } from './problem.ts';
 import type { WorkloadSpec } from './scenario.ts';
-import type { Question, Reply, Session } from './session.ts';
+import type { Invocation, Reply, Session } from './session.ts';
 
 /** The exports of such a module. */
 export interface Module {
@@ -62,7 +62,10 @@ export interface Workload<Client = unknown> {
    * Performs given operations in one session of a client, as its program would. Each promise resolves when the operation
    * has ended, whatever its result. Scripts and shrinking need it.
    */
-  performer?(context: WorkloadContext<Client>, host: Host<never>): (question: Question) => Promise<unknown>;
+  performer?(
+    context: WorkloadContext<Client>,
+    host: Host<never>,
+  ): (invocation: Invocation) => Promise<unknown>;
 }
 
 /** The keys that a workload adds to the section `workload`, besides its options. Their values are `WorkloadSpec.settings`. */
@@ -103,13 +106,13 @@ export interface SerialSupport<Client = unknown> {
   program(context: WorkloadContext<Client>, nextRound: (host: Host<never>) => Promise<Round>): AnyProgram;
   traitsOf(context: WorkloadContext<Client>, operation: Operation): OperationTraits;
   /** The operations that show the final state. */
-  finalReads(context: WorkloadContext<Client>, history: History): readonly ScriptedQuestion[];
+  finalReads(context: WorkloadContext<Client>, history: History): readonly ScriptedInvocation[];
 }
 
 /** How a client reads back, at the end of a run, what all clients were promised. */
 export interface Reader {
   /** Performs an operation in the session that the client has used all along. It must call `operate` before it awaits anything. */
-  perform(question: Question): Promise<Reply | undefined>;
+  perform(invocation: Invocation): Promise<Reply | undefined>;
   /** Asks for the reads, one at a time. It is called on one client, and again if all servers are restarted. */
   readBack(reads: FinalReads): Promise<unknown>;
 }
@@ -119,13 +122,13 @@ export interface FinalReads {
   /** The operations of all clients before the final reads. */
   readonly history: History;
   /** Repeats an operation until it succeeds. The run ends if none has succeeded for five seconds. */
-  ask(question: Question): Promise<Reply>;
+  ask(invocation: Invocation): Promise<Reply>;
   /** Performs an operation once. Resolves with undefined unless it was ok. */
-  attempt(question: Question): Promise<Reply | undefined>;
+  attempt(invocation: Invocation): Promise<Reply | undefined>;
 }
 
 /** An operation, and the client that performs it. */
-export interface ScriptedQuestion extends Question {
+export interface ScriptedInvocation extends Invocation {
   readonly client: HostId;
 }
 
@@ -260,8 +263,8 @@ export interface Data {
     text: string,
     parameters?: readonly unknown[],
   ): Result;
-  /** The calls to a stand-in that have taken effect, in order. A body in JSON or a form is parsed. */
-  calls(standIn: string): { method: string; path: string; body: unknown }[];
+  /** The calls to a mock that have taken effect, in order. A body in JSON or a form is parsed. */
+  calls(mock: string): { method: string; path: string; body: unknown }[];
 }
 
 export type DataInvariant = (data: Data) => unknown;

@@ -17,7 +17,6 @@ import { hasQuorum, type MachineSpec, unnamed } from './machines/spec.ts';
 import { type System, systemOf } from './machines/system.ts';
 import { isModulePath } from './module-path.ts';
 import { listed } from './nearest.ts';
-import { openSettings } from './open.ts';
 import { readOptions } from './options.ts';
 import type { Issue, Path, ProblemDetails } from './problem.ts';
 import type { CheckSpec, Scenario, WorkloadSpec } from './scenario.ts';
@@ -42,9 +41,7 @@ export function resolve(
   const resolved = resolver.resolve(written);
   const { issues } = resolver;
   if (resolved === undefined || issues.length > 0) return { scenario: undefined, issues };
-  const scenario = withoutMajority(resolved, written);
-  const open = openSettings(scenario, written, catalogue);
-  return { scenario: { ...scenario, ...(open.length > 0 && { open }) }, issues };
+  return { scenario: withoutMajority(resolved, written), issues };
 }
 
 class Resolver {

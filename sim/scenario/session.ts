@@ -2,7 +2,7 @@
 import type { Answer } from '../check/index.ts';
 
 /** An operation that a client asks for. */
-export interface Question {
+export interface Invocation {
   /** The function, as the model names it: `get`, `put`, `cas` and so on. */
   readonly f: string;
   /** Operations on different keys are checked independently. */
@@ -43,5 +43,5 @@ export interface Session {
    * other error. The `answer` of an error is recorded like that of a reply. Never rejects.
    * Resolves with undefined unless the operation was ok, and not at all if the client is killed.
    */
-  operate(question: Question, run: () => Promise<Reply>): Promise<Reply | undefined>;
+  operate(invocation: Invocation, run: () => Promise<Reply>): Promise<Reply | undefined>;
 }

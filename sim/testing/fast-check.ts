@@ -11,9 +11,9 @@ import { catalogue } from '../../scenarios/catalogue.ts';
 import {
   clientIds,
   hostsOf,
+  type Invocation,
   numbered,
   type Protocol,
-  type Question,
   type WrittenScenario,
 } from '../index.ts';
 import {
@@ -156,7 +156,7 @@ export interface WorkloadOptions {
   /** Default: 20. */
   readonly maxOperations?: number;
   /** Replaces the operations of the workload's own clients. */
-  readonly operations?: fc.Arbitrary<Question>;
+  readonly operations?: fc.Arbitrary<Invocation>;
 }
 
 /** The `workload` of a scenario as a script of operations. */
@@ -175,16 +175,17 @@ export interface ScriptedWorkload extends WorkloadValue {
 export function workload(name: string, options: WorkloadOptions = {}): fc.Arbitrary<ScriptedWorkload> {
   const { clients = 3, keys = 2, duration = '10s', maxOperations = 20, operations } = options;
   const key = fc.constantFrom(...Array.from({ length: keys }, (_, index) => `k${index + 1}`));
-  const question: fc.Arbitrary<DrawnQuestion> = operations?.map((own) => () => own) ?? questionsOf(name, key);
+  const invocation: fc.Arbitrary<DrawnQuestion> =
+    operations?.map((own) => () => own) ?? questionsOf(name, key);
   const client = fc.constantFrom(...clientIds(clients));
-  const operation = fc.record({ client, at: milliseconds(0, millisecondsIn(duration) - 1), question });
+  const operation = fc.record({ client, at: milliseconds(0, millisecondsIn(duration) - 1), invocation });
   // Without an operation, there is nothing to judge.
   const script = evenly(operation, maxOperations).filter(({ length }) => length > 0 || maxOperations === 0);
   return script.map((drawn) => ({
     type: name,
     clients,
     keys,
-    script: [...drawn].sort(byTime).map(({ question: ask, ...when }, index) => ({
+    script: [...drawn].sort(byTime).map(({ invocation: ask, ...when }, index) => ({
       ...when,
       ...ask(index + 1),
     })),
@@ -229,7 +230,7 @@ export interface ScenarioOptions extends Pick<FaultScheduleOptions, 'kinds' | 'm
   readonly maxOperations?: number;
   /** Default: the first one that the protocol has a client for. */
   readonly workload?: string;
-  readonly operations?: fc.Arbitrary<Question>;
+  readonly operations?: fc.Arbitrary<Invocation>;
   /** The time in which faults happen. Default: `4s`. */
   readonly duration?: string;
   /** The time for recovery. Default: `2s`. */

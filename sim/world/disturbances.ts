@@ -1,4 +1,4 @@
-/** Faults that programs inject themselves, as the stand-in for an outside service does when it fails a call. */
+/** Faults that programs inject themselves, as the mock for an outside service does when it fails a call. */
 export class Disturbances {
   /** When each was in force, in virtual microseconds. */
   readonly periods: { readonly fromUs: number; readonly toUs: number }[] = [];

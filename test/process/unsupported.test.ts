@@ -108,7 +108,7 @@ test.each([
   const workload = { clients: 1, rate: 2, requests: { home: 'GET http://api:8080/' } };
   const scenario = { machines, workload, duration: '2s' };
   const { outcomes, text } = await check(scenario as unknown as ScenarioValue, { seeds: 1, shrink: false });
-  expect(outcomes[0]?.troubled).toMatchObject([{ host: 'api', ...facts }]);
+  expect(outcomes[0]?.unhealthy).toMatchObject([{ host: 'api', ...facts }]);
   expect(text).toContain('stdout' in facts ? facts.stdout[0] : facts.stderr[0]);
 });
 

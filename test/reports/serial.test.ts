@@ -30,7 +30,7 @@ test('says who collided, with their statements side by side and the serial order
     faults: [],
     consistency: 'relaxed',
     ignore: [],
-    isAdverse: false,
+    hasHarshConditions: false,
     endUs: 20_000,
   } as const;
   const { violations } = (await serialEquivalence(

@@ -1,7 +1,7 @@
 /** What clients do with the requests that a scenario lists. */
 
-import type { Round, ScriptedQuestion, WorkloadContext } from '../../scenario/content.ts';
-import type { Question } from '../../scenario/session.ts';
+import type { Round, ScriptedInvocation, WorkloadContext } from '../../scenario/content.ts';
+import type { Invocation } from '../../scenario/session.ts';
 import { think } from '../../scenario/think.ts';
 import type { Flow, RequestPlan, RequestTemplate } from '../requests/plan.ts';
 import type { Bindings } from './memory.ts';
@@ -76,11 +76,11 @@ async function runFlow(
   user: User,
   { steps }: Flow,
   first: Bindings,
-  questionOf: (request: RequestTemplate) => Question,
+  invocationOf: (request: RequestTemplate) => Invocation,
 ) {
   let bindings = first;
   for (const request of steps) {
-    const sent = await user.perform(request, bindings, questionOf(request));
+    const sent = await user.perform(request, bindings, invocationOf(request));
     const goesOn = request !== steps.at(-1) && sent !== undefined && isSuccess(sent.response);
     if (!goesOn) return sent?.reply;
     bindings = lasting({ ...bindings, ...sent.bindings });
@@ -104,7 +104,7 @@ function choose({ host }: User, flows: readonly Flow[]): Flow | undefined {
 }
 
 /** Each listed read with all its values; for each client if they have logged in, since they may then see different things. */
-export function listedReads(context: WorkloadContext, plan: RequestPlan): ScriptedQuestion[] {
+export function listedReads(context: WorkloadContext, plan: RequestPlan): ScriptedInvocation[] {
   const { flows, observe, login } = plan;
   const variables = new Variables(context, plan);
   const reads = [...observe, ...flows.flatMap(({ steps }) => steps).filter(({ isRead }) => isRead)];

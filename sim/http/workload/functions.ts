@@ -2,7 +2,7 @@
 
 import type { Random } from '../../../protocols/host.ts';
 import type { History } from '../../check/index.ts';
-import type { ScriptedQuestion, SetUpFailure } from '../../scenario/content.ts';
+import type { ScriptedInvocation, SetUpFailure } from '../../scenario/content.ts';
 import type { Outgoing, Received } from '../messages.ts';
 import { isReadRequest } from '../requests/graphql.ts';
 import type { Identity } from './memory.ts';
@@ -152,7 +152,7 @@ const nameOf = ({ method, url }: Outgoing): string =>
   `${method} ${new URL(url).pathname.replace(/(?<=\/)(?!v\d+\/)[^/]*\d[^/]*/g, '*')}`.slice(0, 100);
 
 /** Every read that the function has made, once more. */
-export function repeatedReads(history: History): ScriptedQuestion[] {
+export function repeatedReads(history: History): ScriptedInvocation[] {
   const reads = history.flatMap(({ client = '', f, value }) => {
     const { label: _, ...rest } = value as Described;
     return rest.request !== undefined && isReadRequest(rest.request, true)

@@ -3,7 +3,7 @@
 import type { ProgramClient } from '../../../protocols/clients.ts';
 import type { Host } from '../../../protocols/host.ts';
 import type { WorkloadContext } from '../../scenario/content.ts';
-import type { Question, Reply, Session } from '../../scenario/session.ts';
+import type { Invocation, Reply, Session } from '../../scenario/session.ts';
 import { type Sender, sendWithRetries } from '../client/exchange.ts';
 import { bodyText, type Outgoing, type Received } from '../messages.ts';
 import { fill, type Template } from '../requests/fill.ts';
@@ -95,35 +95,35 @@ export class User {
   }
 
   /** Performs an operation of a script or of another run. Does nothing if it refers to a response that this run lacks. */
-  async repeat(question: Question): Promise<void> {
-    const { f, value } = question;
+  async repeat(invocation: Invocation): Promise<void> {
+    const { f, value } = invocation;
     const { label: _, request: template, ...bindings } = isDescribed(value) ? value : {};
     const { flows, observe } = this.plan;
     const request =
       template === undefined
         ? [...flows.flatMap(({ steps }) => steps), ...observe].find(({ name }) => name === f)!
         : unlisted(f, template, Object.keys(bindings));
-    await this.perform(request, bindings, question);
+    await this.perform(request, bindings, invocation);
   }
 
   /**
    * Sends a request and records it. Undefined if something that it needs was not captured.
    * @param given the variables that are chosen already
-   * @param question how it is recorded; with `model: self`, its bindings are added
+   * @param invocation how it is recorded; with `model: self`, its bindings are added
    * @param original what a function has given to `fetch`. It is sent as it is, and the template only serves to repeat it
    */
   async perform(
     request: RequestTemplate,
     given: Bindings,
-    question: Question,
+    invocation: Invocation,
     original?: Outgoing,
   ): Promise<Sent | undefined> {
-    const bindings = this.variables.bind(request, { ...given, ...modelValues(question) }, this.host);
+    const bindings = this.variables.bind(request, { ...given, ...modelValues(invocation) }, this.host);
     const values = bindings && this.memory.valuesOf(bindings);
     if (bindings === undefined || values === undefined) return undefined;
     const outgoing =
       original ?? fill(request, { ...this.variables.knownValues(this.host.id), ...values }, this.plan.target);
-    const described: Described = isDescribed(question.value) ? question.value : {};
+    const described: Described = isDescribed(invocation.value) ? invocation.value : {};
     this.#identity.operations += 1;
     const { label = `${this.host.id}.${this.#identity.operations}` } = described;
     const note: Note = { url: outgoing.url, isRead: request.isRead };
@@ -133,14 +133,14 @@ export class User {
     const isWhole = this.#recordsResponses || described.request !== undefined;
     const recorded = isWhole
       ? {
-          f: question.f,
+          f: invocation.f,
           title: titleOf(request, outgoing, bindings, this.plan.target),
           request: loggedFields(outgoing),
           value: { label, ...described, ...bindings },
         }
-      : question;
-    const { response, error, reply } = await this.#record(recorded, request, outgoing, note, question);
-    if (response === undefined || question.isUnanswered) return { label, bindings, error };
+      : invocation;
+    const { response, error, reply } = await this.#record(recorded, request, outgoing, note, invocation);
+    if (response === undefined || invocation.isUnanswered) return { label, bindings, error };
     note.response = response;
     note.isUsed ||= response.changesCookies;
     const captured = isSuccess(response) ? this.#capture(request, label, bindings, note) : {};
@@ -148,16 +148,16 @@ export class User {
   }
 
   async #record(
-    question: Question,
+    invocation: Invocation,
     { retries, resultAt }: RequestTemplate,
     outgoing: Outgoing,
     note: Note,
-    { isUnanswered = false, isUndisturbed = false }: Question,
+    { isUnanswered = false, isUndisturbed = false }: Invocation,
   ): Promise<Pick<Sent, 'response' | 'error' | 'reply'>> {
     const session = this.#idleSessions.pop() ?? this.#context.session(this.host);
     const { jar } = this.#identity;
     const result: { response?: Received; error?: unknown } = {};
-    const reply = await session.operate(question, async () => {
+    const reply = await session.operate(invocation, async () => {
       const response = await sendWithRetries(
         this.sender({ jar: isUnanswered ? jar.copy() : jar }),
         outgoing,
@@ -173,7 +173,7 @@ export class User {
         throw error;
       });
       result.response = response;
-      const { value } = question;
+      const { value } = invocation;
       if (isDescribed(value)) return wholeReply(response);
       return modelReply(response, { value, resultAt, wasRepeated: note.wasRepeated === true });
     });
@@ -212,7 +212,7 @@ const isDescribed = (value: unknown): value is Described =>
   typeof value === 'object' && value !== null && !Array.isArray(value);
 
 /** The variables that an operation of a model such as `kv` stands for. */
-function modelValues({ key, value }: Question): Bindings {
+function modelValues({ key, value }: Invocation): Bindings {
   const [from, to] = Array.isArray(value) ? value : [];
   const all = { key, from, to, value: isDescribed(value) ? undefined : value };
   return Object.fromEntries(Object.entries(all).filter(([, part]) => part !== undefined));

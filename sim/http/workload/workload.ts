@@ -100,7 +100,7 @@ function configure(
     },
     performer(context, host) {
       const user = userOn(context, host);
-      return (question) => user.repeat(question);
+      return (invocation) => user.repeat(invocation);
     },
     serial,
   };

@@ -58,8 +58,8 @@ export async function readFinalState(clients: Clients): Promise<ConcurrentRun> {
   const inTurn = new InTurn(clients);
   const finalReads: Call[] = [];
   await clients.on('c1', () => {}, atUs);
-  for (const question of reads.slice(0, readsMax)) {
-    const operation = await inTurn.perform(question, atUs, isTransient);
+  for (const invocation of reads.slice(0, readsMax)) {
+    const operation = await inTurn.perform(invocation, atUs, isTransient);
     if (operation === undefined) continue;
     if (isThrottled(operation)) omissions.push({ reason: 'refusal', path: [operation.f] });
     else finalReads.push(callOf(operation));
@@ -73,9 +73,7 @@ export async function readFinalState(clients: Clients): Promise<ConcurrentRun> {
     ...(ignore.length > 0 && { comparedPart: (f, output) => withoutSelected(f, output, ignore) }),
     omissions,
     hasSequences: world.machines.some(({ service }) => service?.hasSequences),
-    hasHarshConditions: conditions.some(
-      ({ remove }) => remove({ ...scenario, vary: undefined }) !== undefined,
-    ),
+    hasHarshConditions: conditions.some(({ remove }) => remove(scenario) !== undefined),
     endUs: world.nowUs,
   };
 }

@@ -1,8 +1,8 @@
 /** Has clients perform operations one at a time, outside the history of the run. */
 import type { HostId } from '../../../protocols/host.ts';
 import type { Operation } from '../../check/index.ts';
-import type { ScriptedQuestion } from '../../scenario/content.ts';
-import type { Question } from '../../scenario/session.ts';
+import type { ScriptedInvocation } from '../../scenario/content.ts';
+import type { Invocation } from '../../scenario/session.ts';
 import { Recorder } from '../recorder.ts';
 import type { Clients } from './clients.ts';
 
@@ -13,7 +13,7 @@ const retryUs = 250_000;
 export class InTurn {
   readonly #clients: Clients;
   readonly #recorder: Recorder;
-  readonly #performers = new Map<HostId, (question: Question) => Promise<unknown>>();
+  readonly #performers = new Map<HostId, (invocation: Invocation) => Promise<unknown>>();
 
   constructor(clients: Clients) {
     this.#clients = clients;
@@ -25,16 +25,16 @@ export class InTurn {
    * @param repeats whether it is tried again after such an attempt
    */
   async perform(
-    question: ScriptedQuestion,
+    invocation: ScriptedInvocation,
     atUs: number,
     repeats: (attempt: Operation) => boolean,
   ): Promise<Operation | undefined> {
-    const attempt = await this.#attempt(question, atUs);
+    const attempt = await this.#attempt(invocation, atUs);
     const isOver = attempt === undefined || attempt.return === null || !repeats(attempt);
-    return isOver ? attempt : this.perform(question, this.#clients.run.world.nowUs + retryUs, repeats);
+    return isOver ? attempt : this.perform(invocation, this.#clients.run.world.nowUs + retryUs, repeats);
   }
 
-  #attempt({ client, ...question }: ScriptedQuestion, atUs: number): Promise<Operation | undefined> {
+  #attempt({ client, ...invocation }: ScriptedInvocation, atUs: number): Promise<Operation | undefined> {
     const { context, run } = this.#clients;
     const { workload, world } = run;
     return this.#clients.on(
@@ -45,13 +45,13 @@ export class InTurn {
         const before = this.#recorder.history().length;
         const limit = this.#clients.on(client, () => false, world.nowUs + answerUsMax);
         const hasEnded = await Promise.race([
-          perform({ ...question, isUndisturbed: true }).then(() => true),
+          perform({ ...invocation, isUndisturbed: true }).then(() => true),
           limit,
         ]);
         // A session that still waits cannot take another operation.
         if (hasEnded) this.#performers.set(client, perform);
         else this.#performers.delete(client);
-        return this.#recorder.history().find(({ f }, index) => index >= before && f === question.f);
+        return this.#recorder.history().find(({ f }, index) => index >= before && f === invocation.f);
       },
       atUs,
     );

@@ -5,7 +5,7 @@
 import type { FinalReads, Reader } from '../../scenario/content.ts';
 import { readsBack } from '../../scenario/defaults.ts';
 import type { ReadBackKind } from '../../scenario/scenario.ts';
-import type { Question, Reply } from '../../scenario/session.ts';
+import type { Invocation, Reply } from '../../scenario/session.ts';
 import { alarm } from '../../world/host.ts';
 import type { Machine } from '../../world/machine.ts';
 import type { DriverContext } from '../driver.ts';
@@ -80,13 +80,13 @@ export class ReadBack {
 
   async #read(client: Machine, reader: Reader): Promise<void> {
     const sleep = (us: number) => alarm(client.incarnation!, us);
-    const attempt = async (question: Question) => {
-      const reply = await this.#recorder.admitting(() => reader.perform(question));
+    const attempt = async (invocation: Invocation) => {
+      const reply = await this.#recorder.admitting(() => reader.perform(invocation));
       if (reply !== undefined) this.#extendDeadline();
       return reply;
     };
-    const ask = async (question: Question, retryUs = retryUsMin): Promise<Reply> =>
-      (await attempt(question)) ?? sleep(retryUs).then(() => ask(question, 2 * retryUs));
+    const ask = async (invocation: Invocation, retryUs = retryUsMin): Promise<Reply> =>
+      (await attempt(invocation)) ?? sleep(retryUs).then(() => ask(invocation, 2 * retryUs));
     const reads: FinalReads = { history: this.#recorder.history(), attempt, ask };
     // From here on, this runs in turns of the client.
     await sleep(1);

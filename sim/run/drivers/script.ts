@@ -20,11 +20,11 @@ export const scriptDriver = (script: readonly ScriptedOperation[]): Driver => ({
       // Operations that were due while the client was down are skipped. Those that were due during the set-up are only late.
       const fromUs = clients.hasSetUp && boots === 1 ? 0 : world.nowUs;
       const perform = workload.performer!(clients.context, host);
-      for (const { client, atUs, ...question } of script) {
+      for (const { client, atUs, ...invocation } of script) {
         if (client !== host.id || atUs < fromUs) continue;
         // An alarm goes by the time of the run, whereas the clock of the client may be wrong.
         if (atUs > world.nowUs) await alarm(incarnation!, atUs - world.nowUs);
-        await perform(question);
+        await perform(invocation);
       }
     });
   },

@@ -11,7 +11,7 @@ export const serialSupportOf = (workload: ConfiguredWorkload): SerialSupport =>
       // Each operation waits for a round, in place of the time that its client would think.
       const session: WorkloadContext['session'] = (host) => {
         const { operate } = context.session(host);
-        return { operate: (question, run) => nextRound(host).then(() => operate(question, run)) };
+        return { operate: (invocation, run) => nextRound(host).then(() => operate(invocation, run)) };
       };
       return workload.program({ ...context, thinkUs: 0, session });
     },

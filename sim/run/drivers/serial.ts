@@ -2,7 +2,7 @@
 
 import type { Call, SerialAnswer, SerialVariant } from '../../check/index.ts';
 import { isThrottled, sequenceShift } from '../../check/index.ts';
-import type { ScriptedQuestion } from '../../scenario/content.ts';
+import type { ScriptedInvocation } from '../../scenario/content.ts';
 import type { Scenario } from '../../scenario/index.ts';
 import type { Driver } from '../driver.ts';
 import { Clients, slowSetUp } from './clients.ts';
@@ -11,7 +11,7 @@ import { InTurn } from './in-turn.ts';
 
 /** An operation of a serial run, as plain data. */
 export interface SerialStep {
-  readonly question: ScriptedQuestion;
+  readonly invocation: ScriptedInvocation;
   /** It begins at this time, or later if the pause after the one before is not over. */
   readonly atUs: number;
   readonly pauseUs: number;
@@ -41,7 +41,7 @@ export function stepsOf(
   const settleUs = Math.max(recoveryUs, pausesUs.usual) * (variant === 'slow' ? 2 : 1);
   const pauseUs = workload.consistency === 'eventual' ? settleUs : pausesUs[variant];
   const offsetUs = variant === 'shifted' ? shiftUs : 0;
-  const questionOf = (
+  const invocationOf = (
     { operation: { client = '', f, key, value, type } }: Call,
     mayBeUnanswered: boolean,
   ) => ({
@@ -53,18 +53,18 @@ export function stepsOf(
   });
   if (variant === 'probing')
     return calls.map((call) => ({
-      question: questionOf(call, true),
+      invocation: invocationOf(call, true),
       atUs: 0,
       pauseUs: call.isRead ? 0 : pauseUs,
     }));
   return [
     ...calls.map((call, index) => ({
-      question: questionOf(call, true),
+      invocation: invocationOf(call, true),
       atUs: offsetUs + Math.floor((call.operation.callUs ?? 0) / roundedUs) * roundedUs,
       pauseUs: index === calls.length - 1 ? settleUs : pauseUs,
     })),
     ...finalReads.map((call) => ({
-      question: questionOf(call, false),
+      invocation: invocationOf(call, false),
       atUs: offsetUs + durationUs + recoveryUs,
       pauseUs: 0,
     })),
@@ -102,17 +102,17 @@ export const serialDriver = (
     for (const { service } of isRenumbered ? world.machines : [])
       await service?.advanceSequences(sequenceShift);
     let freeUs = 0;
-    for (const { question, atUs, pauseUs } of steps) {
+    for (const { invocation, atUs, pauseUs } of steps) {
       const startUs = Math.max(atUs, freeUs, world.nowUs);
-      const isClient = world.clientMachines.includes(world.machine(question.client));
+      const isClient = world.clientMachines.includes(world.machine(invocation.client));
       const operation = isClient
         ? await inTurn.perform(
-            question,
+            invocation,
             startUs,
             (attempt) =>
               (attempt.type === 'fail' || isThrottled(attempt)) && world.nowUs < startUs + refusedUsMax,
           )
-        : await clients.on('c1', () => effectsOf(world, question.client), startUs);
+        : await clients.on('c1', () => effectsOf(world, invocation.client), startUs);
       const { type = 'fail', answer, output, title } = operation ?? {};
       answers.push({
         type,

@@ -1,9 +1,9 @@
 /** Random operations for the built-in workloads. */
 import * as fc from 'fast-check';
-import type { Question } from '../../index.ts';
+import type { Invocation } from '../../index.ts';
 
 /** Creates an operation. `place` is its position in the script, from 1, and makes written values unique. */
-export type DrawnQuestion = (place: number) => Question;
+export type DrawnQuestion = (place: number) => Invocation;
 
 /** Values shrink to the first one, the simplest. */
 const kinds: Readonly<Record<string, (key: fc.Arbitrary<string>) => fc.Arbitrary<DrawnQuestion>>> = {

@@ -50,7 +50,7 @@ async function verdictOf(
     faults: [],
     consistency: 'relaxed',
     ignore: [],
-    isAdverse: false,
+    hasHarshConditions: false,
     endUs: 99,
     ...changes,
   } as const;

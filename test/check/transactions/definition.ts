@@ -10,15 +10,15 @@ export type Order = 'none' | 'session' | 'realtime';
 
 type Store = ReadonlyMap<string | number, unknown>;
 
-export interface Question {
+export interface Invocation {
   readonly order: Order;
   /** By register: its values in the order in which they must be installed. */
   readonly versionOrders?: Readonly<Record<string, readonly unknown[]>>;
 }
 
 /** Whether the transactions could have run one after another. */
-export function isSerializable(history: readonly Operation[], question: Question): boolean {
-  return choices(history).some((chosen) => serial(chosen, new Map(), chosen, question));
+export function isSerializable(history: readonly Operation[], invocation: Invocation): boolean {
+  return choices(history).some((chosen) => serial(chosen, new Map(), chosen, invocation));
 }
 
 /**
@@ -26,8 +26,8 @@ export function isSerializable(history: readonly Operation[], question: Question
  * what was committed before its snapshot, and of two transactions that write the same key, one sees the other's
  * commit. If one must come before the other, it commits before the other's snapshot.
  */
-export function isSnapshotIsolated(history: readonly Operation[], question: Question): boolean {
-  return choices(history).some((chosen) => scheduled(chosen, new Map(), chosen, [], question, chosen));
+export function isSnapshotIsolated(history: readonly Operation[], invocation: Invocation): boolean {
+  return choices(history).some((chosen) => scheduled(chosen, new Map(), chosen, [], invocation, chosen));
 }
 
 /**
@@ -119,19 +119,19 @@ function serial(
   left: readonly Operation[],
   store: Store,
   all: readonly Operation[],
-  question: Question,
+  invocation: Invocation,
 ): boolean {
   if (left.length === 0) return true;
   return left.some((operation) => {
-    if (left.some((other) => other !== operation && precedes(other, operation, all, question.order)))
+    if (left.some((other) => other !== operation && precedes(other, operation, all, invocation.order)))
       return false;
-    const after = ran(operation, store, store, question);
+    const after = ran(operation, store, store, invocation);
     if (after === undefined) return false;
     return serial(
       left.filter((other) => other !== operation),
       after,
       all,
-      question,
+      invocation,
     );
   });
 }
@@ -148,31 +148,31 @@ function scheduled(
   store: Store,
   uncommitted: readonly Operation[],
   running: readonly Running[],
-  question: Question,
+  invocation: Invocation,
   all: readonly Operation[],
   /** Between two commits the order of the snapshots does not matter: only those from this one on may follow. */
   from = 0,
 ): boolean {
   if (uncommitted.length === 0) return true;
   const starts = waiting.some((operation, at) => {
-    if (at < from || uncommitted.some((other) => precedes(other, operation, all, question.order)))
+    if (at < from || uncommitted.some((other) => precedes(other, operation, all, invocation.order)))
       return false;
     if (ran(operation, store, store, { order: 'none' }) === undefined) return false;
     const still = waiting.filter((other) => other !== operation);
     const started = [...running, { operation, snapshot: store, overwritten: new Set<string | number>() }];
-    return scheduled(still, store, uncommitted, started, question, all, at);
+    return scheduled(still, store, uncommitted, started, invocation, all, at);
   });
   if (starts) return true;
   return running.some(({ operation, snapshot, overwritten }) => {
     const written = writesOf(operation);
     if (written.some((key) => overwritten.has(key))) return false;
-    const after = ran(operation, snapshot, store, question);
+    const after = ran(operation, snapshot, store, invocation);
     if (after === undefined) return false;
     const others = running
       .filter((other) => other.operation !== operation)
       .map((other) => ({ ...other, overwritten: new Set([...other.overwritten, ...written]) }));
     const rest = uncommitted.filter((other) => other !== operation);
-    return scheduled(waiting, after, rest, others, question, all);
+    return scheduled(waiting, after, rest, others, invocation, all);
   });
 }
 
@@ -190,7 +190,7 @@ function ran(
   { type, value, output }: Operation,
   snapshot: Store,
   store: Store,
-  { versionOrders }: Question,
+  { versionOrders }: Invocation,
 ): Store | undefined {
   const own = new Map(snapshot);
   const after = new Map(store);

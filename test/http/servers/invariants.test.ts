@@ -1,4 +1,4 @@
-/** Invariants about the data of services and stand-ins. */
+/** Invariants about the data of services and mocks. */
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { type BodyOptions, check, checkBody, type TestWorld } from '../../../sim/main.ts';
@@ -79,7 +79,7 @@ invariants:
   });
 });
 
-describe('about the calls to a stand-in', () => {
+describe('about the calls to a mock', () => {
   test('a function finds a double charge', async () => {
     const scenario = {
       machines: { shop: { run: fixture('shop.js'), env: { BUG: 'no-key' } }, payments },

@@ -1,4 +1,4 @@
-/** Stand-ins for outside HTTP APIs. */
+/** Mocks for outside HTTP APIs. */
 import { describe, expect, test } from 'vitest';
 import { formatScenario, parseScenario } from '../../../sim/index.ts';
 import { assertBody, type TestWorld } from '../../../sim/main.ts';
@@ -15,14 +15,10 @@ const routes = {
 };
 
 const inWorld = (faults: object, body: (world: TestWorld) => Promise<void>) =>
-  assertBody(
-    'a stand-in',
-    { machines: { shop, payments: { routes, faults } }, seeds: ['1'] },
-    async (world) => {
-      await world.sleep('100ms');
-      await body(world);
-    },
-  );
+  assertBody('a mock', { machines: { shop, payments: { routes, faults } }, seeds: ['1'] }, async (world) => {
+    await world.sleep('100ms');
+    await body(world);
+  });
 
 const effectsIn = (world: TestWorld) => world.exposed('payments')!.effects;
 
@@ -90,7 +86,7 @@ describe.each([
     workload: { model: 'self', ...workload },
   });
 
-  test('fails with the default faults of the stand-in', async () => {
+  test('fails with the default faults of the mock', async () => {
     expect(await violationOf(scenario(bug))).toMatchObject({ check: 'serial-equivalence' });
   });
 

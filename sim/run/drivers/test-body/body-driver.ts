@@ -16,7 +16,7 @@ import { type Host, type HostId, type Random, TimedOut } from '../../../../proto
 import type { History } from '../../../check/index.ts';
 import { testHostId } from '../../../scenario/hosts.ts';
 import { formatDuration, parseDuration } from '../../../scenario/index.ts';
-import type { Question, Reply, Session } from '../../../scenario/session.ts';
+import type { Invocation, Reply, Session } from '../../../scenario/session.ts';
 import { alarm } from '../../../world/host.ts';
 import type { Incarnation } from '../../../world/incarnation.ts';
 import type { Machine } from '../../../world/machine.ts';
@@ -170,8 +170,8 @@ class SimulatedTestWorld implements TestWorld {
     this.#clientHost(id);
     this.#connect(kvClients);
     const ask = (f: string, key: string, value: unknown, task: (store: KvClient) => Promise<Reply>) => {
-      const question = { f, key, ...(value !== undefined && { value }) };
-      return this.#record(id, question, (client) => task(this.#client(client, kvClients)));
+      const invocation = { f, key, ...(value !== undefined && { value }) };
+      return this.#record(id, invocation, (client) => task(this.#client(client, kvClients)));
     };
     return {
       get: async (key) =>
@@ -199,11 +199,11 @@ class SimulatedTestWorld implements TestWorld {
   }
 
   operate(
-    question: Question,
+    invocation: Invocation,
     task: (host: Host<never>) => Promise<Reply>,
     id: HostId = 'c1',
   ): Promise<Reply> {
-    return this.#record(id, question, ({ host }) => task(host));
+    return this.#record(id, invocation, ({ host }) => task(host));
   }
 
   fetch(resource: string, init?: RequestInit, id?: HostId): Promise<Response> {
@@ -340,10 +340,10 @@ class SimulatedTestWorld implements TestWorld {
   /** Runs a task as a recorded operation. Rejects if the task does. */
   async #record(
     id: HostId,
-    question: Question,
+    invocation: Invocation,
     task: (client: ClientHost) => Promise<Reply>,
   ): Promise<Reply> {
-    const { f, key } = question;
+    const { f, key } = invocation;
     const what = `${id}'s ${f}${key === undefined ? '' : ` "${key}"`}`;
     let thrown: { readonly error: unknown } | undefined;
     const reply = await this.#runOn(id, what, async (client) => {
@@ -356,7 +356,7 @@ class SimulatedTestWorld implements TestWorld {
           throw error;
         }
       };
-      const answer = await session.operate(question, run);
+      const answer = await session.operate(invocation, run);
       client.idle.push(session);
       return answer;
     });

@@ -3,7 +3,7 @@ import type { ClientKind, KvClient } from '../../../../protocols/clients.ts';
 import type { Host, HostId, Random } from '../../../../protocols/host.ts';
 import type { History } from '../../../check/index.ts';
 import type { WrittenScenario } from '../../../scenario/index.ts';
-import type { Question, Reply } from '../../../scenario/session.ts';
+import type { Invocation, Reply } from '../../../scenario/session.ts';
 import type { Output } from '../../../world/process-host.ts';
 import type { Fault, Storage } from '../../../world/spec.ts';
 
@@ -70,7 +70,7 @@ export interface TestWorld {
   /** Runs a task on a client machine, for instance with a client library of your own. */
   on<T>(id: HostId, task: (host: Host<never>) => T | Promise<T>): Promise<T>;
   /** Runs a task on a client machine, and records it in `history` as the operation `question`. */
-  operate(question: Question, task: (host: Host<never>) => Promise<Reply>, id?: HostId): Promise<Reply>;
+  operate(invocation: Invocation, task: (host: Host<never>) => Promise<Reply>, id?: HostId): Promise<Reply>;
 
   /**
    * Sends a request to a program from a client machine (default `c1`), and resolves when the whole response has arrived.
