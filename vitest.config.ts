@@ -14,7 +14,7 @@ const programs = [
   'test/package.test.ts',
   'test/packages/',
   'test/determinism/versions.test.ts',
-  'test/page/',
+  'test/pages/',
   'test/cli/',
   'test/testing/pools.test.ts',
   'test/protocols/real-hosts.test.ts',
@@ -26,6 +26,13 @@ const programs = [
   'test/scenario/fuzz.test.ts',
   'test/services/machines.test.ts',
   'test/services/server.test.ts',
+  'test/http/serial-equivalence.test.ts',
+  'test/http/verdicts/',
+  'test/http/models.test.ts',
+  'test/http/servers/mock.test.ts',
+  'test/runner/explore.test.ts',
+  'test/runner/mutation.test.ts',
+  'test/runner/report-file.test.ts',
 ];
 /** Sweeps over the built-in scenarios. They run with `SKERRY_LONG=1`, or with a few seeds if the command names them. */
 const sweeps = ['correct', 'faults', 'known-bad', 'pins', 'saved-failures', 'shrunk', 'swarm'].map(

@@ -25,9 +25,9 @@ type Rule = (source: Source) => string[];
 
 interface Layer {
   readonly name: string;
-  /** A folder, if it ends in `/`, or a file. */
-  readonly at: readonly string[];
-  /** Layers, files and npm packages; `*` stands for everything except what `never` names. */
+  /** A folder, if it ends in `/`, a file, or a pattern of paths. */
+  readonly at: readonly (string | RegExp)[];
+  /** Layers, files and npm packages. `packages` stands for any package, and `*` for everything except what `never` names. */
   readonly mayImport: readonly string[];
   /** What it may import types from. */
   readonly mayImportTypes?: readonly string[];
@@ -43,6 +43,10 @@ const interfaces = [
   'protocols/options.ts',
   'protocols/protocol.ts',
 ];
+
+const openApiPackages = ['@apidevtools/swagger-parser', 'fast-check'];
+const topLayers = ['sim/load', 'sim/pages', 'sim/runner', 'sim/real', 'sim/testing'];
+const outsideSkerry = ['example programs', 'test'];
 
 /** A file belongs to the first layer that contains its path. */
 const layers: readonly Layer[] = [
@@ -70,7 +74,17 @@ const layers: readonly Layer[] = [
   {
     name: 'sim/scenario',
     at: ['sim/scenario/'],
-    mayImport: ['sim/kernel', 'sim/world', 'sim/check', ...interfaces, 'yaml', 'zod'],
+    mayImport: [
+      'sim/kernel',
+      'sim/world',
+      'sim/check',
+      ...interfaces,
+      'protocols/system.ts',
+      'yaml',
+      'zod',
+      'jsonpath-rfc9535',
+      'jsonpath-rfc9535/parser',
+    ],
     isPortable: true,
   },
   {
@@ -151,33 +165,75 @@ const layers: readonly Layer[] = [
     isPortable: false,
   },
   {
-    name: 'sim/runner',
-    at: ['sim/runner/'],
-    mayImport: ['*'],
-    never: ['sim/cli', 'sim/main', 'sim/testing', 'sim/real'],
+    name: 'sim/http on Node',
+    at: [
+      'sim/http/openapi/',
+      /^sim\/http\/client\/(connections|fetch|on-machine)\.ts$/,
+      /^sim\/http\/servers\/(?!notation)/,
+    ],
+    mayImport: [
+      'sim/http',
+      'sim/kernel',
+      'sim/scenario',
+      'sim/guards',
+      'sim/loader',
+      'sim/process',
+      'node:',
+      'yaml',
+      ...openApiPackages,
+    ],
+    mayImportTypes: ['sim/world', 'protocols/host.ts'],
     isPortable: false,
   },
   {
-    name: 'sim/real',
-    at: ['sim/real/'],
-    mayImport: ['*'],
-    never: ['sim/cli', 'sim/main', 'sim/testing'],
-    isPortable: false,
+    name: 'sim/http',
+    at: ['sim/http/'],
+    mayImport: [
+      'sim/check',
+      'sim/scenario',
+      ...interfaces,
+      'protocols/assert.ts',
+      'protocols/hash.ts',
+      'zod',
+    ],
+    isPortable: true,
   },
+  // Each of these may import anything except the layers that follow it.
+  ...topLayers.map(
+    (name, index): Layer => ({
+      name,
+      at: [`${name}/`],
+      mayImport: ['*'],
+      never: [...topLayers.slice(index + 1), 'sim/main', 'sim/cli', ...outsideSkerry],
+      isPortable: false,
+    }),
+  ),
   {
-    name: 'sim/testing',
-    at: ['sim/testing/'],
+    name: 'sim/main',
+    at: ['sim/main.ts'],
     mayImport: ['*'],
-    never: ['sim/cli', 'sim/main'],
+    never: ['sim/cli', ...outsideSkerry],
     isPortable: false,
   },
-  { name: 'sim/main', at: ['sim/main.ts'], mayImport: ['*'], never: ['sim/cli'], isPortable: false },
-  { name: 'sim/cli', at: ['sim/cli/'], mayImport: ['*'], isPortable: false },
+  { name: 'sim/cli', at: ['sim/cli/'], mayImport: ['*'], never: outsideSkerry, isPortable: false },
+  {
+    // They are written as a user would write them, so they get at skerry through its package only.
+    name: 'example programs',
+    at: ['scenarios/packages/', /^scenarios\/programs\/[^/]+\//],
+    mayImport: ['packages'],
+    isPortable: false,
+  },
   {
     name: 'scenarios',
     at: ['scenarios/'],
     // Not all of `sim/index`, which loads the parser of scenario files in every worker.
-    mayImport: ['protocols', 'sim/check', 'sim/scenario/catalogue.ts', 'sim/world/clock.ts'],
+    mayImport: [
+      'protocols',
+      'sim/check',
+      'sim/http/index.ts',
+      'sim/world/clock.ts',
+      ...['catalogue', 'grace', 'think', 'with-options'].map((name) => `sim/scenario/${name}.ts`),
+    ],
     mayImportTypes: ['sim/index'],
     isPortable: true,
   },
@@ -205,7 +261,7 @@ const layers: readonly Layer[] = [
   {
     name: 'reports',
     at: ['reports/'],
-    mayImport: ['sim/run/exposed.ts'],
+    mayImport: ['sim/run/exposed.ts', 'sim/scenario/machines/spec.ts'],
     mayImportTypes: ['sim/index'],
     isPortable: true,
   },
@@ -214,7 +270,13 @@ const layers: readonly Layer[] = [
 
 const layerOf = (path: string): Layer | undefined =>
   layers.find(({ at }) =>
-    at.some((place) => (place.endsWith('/') ? path.startsWith(place) : path === place)),
+    at.some((place) =>
+      typeof place !== 'string'
+        ? place.test(path)
+        : place.endsWith('/')
+          ? path.startsWith(place)
+          : path === place,
+    ),
   );
 
 /** What ships never imports what tests it, and checkers do not know the simulator. */
@@ -227,6 +289,7 @@ const importsWhatItMay: Rule = (source) => {
     const fits = (allowed: string) =>
       allowed === other?.name ||
       allowed === target ||
+      (allowed === 'packages' && !specifier.startsWith('.')) ||
       (allowed === 'node:' && target.startsWith('node:')) ||
       (allowed === '*' && layer.never?.includes(other?.name ?? '') !== true);
     const isAllowed =
@@ -319,7 +382,7 @@ function isEmptyCollection({ initializer, type }: ts.VariableDeclaration, tree: 
 }
 
 /** Text for people. Facts have their own fields. */
-const sentences = ['message', 'reason', 'text', 'about', 'promise'];
+const sentences = ['message', 'reason', 'text', 'about', 'promise', 'title', 'hint'];
 const interpreters = [
   'match',
   'matchAll',
@@ -328,6 +391,7 @@ const interpreters = [
   'includes',
   'indexOf',
   'search',
+  'split',
   'test',
   'exec',
 ];
@@ -340,12 +404,13 @@ const readsNoSentences: Rule = ({ path, tree }) => {
   if (readsForeignErrors.includes(path)) return [];
   const isSentence = (node: ts.Node): boolean =>
     (ts.isPropertyAccessExpression(node) && sentences.includes(node.name.text)) ||
-    (ts.isIdentifier(node) && node.text === 'message');
+    (ts.isIdentifier(node) && ['message', 'title'].includes(node.text));
   const complaints: string[] = [];
   each(tree, (node) => {
     if (!ts.isCallExpression(node) || !ts.isPropertyAccessExpression(node.expression)) return;
     const { expression: receiver, name } = node.expression;
-    if (!interpreters.includes(name.text)) return;
+    const takesLines = name.text === 'split' && node.arguments[0]?.getText(tree) === String.raw`'\n'`;
+    if (!interpreters.includes(name.text) || takesLines) return;
     const sentence = [receiver, ...node.arguments].find(isSentence);
     if (sentence === undefined) return;
     const what = sentence.getText(tree);
@@ -354,7 +419,29 @@ const readsNoSentences: Rule = ({ path, tree }) => {
   return complaints;
 };
 
+const httpWords = /^(https?|urls?|headers|cookies?|graphql|json ?path)$/;
+
+/** What a request or a response means is decided in `sim/http`. The layers that it builds on only pass its results along. */
+const knowsNoHttp: Rule = ({ path, tree }) => {
+  if (!['sim/kernel', 'sim/world', 'sim/check', 'sim/run'].includes(layerOf(path)?.name ?? '')) return [];
+  const isHttpName = (name: string) =>
+    name.split(/(?<=[a-z])(?=[A-Z])/).some((word) => httpWords.test(word.toLowerCase()));
+  const isStatus = (node: ts.Node) => ts.isLiteralExpression(node) && /^[1-5]\d\d$/.test(node.text);
+  const isAboutAnswer = (node: ts.Node) => /status|label|answer/i.test(node.getText(tree));
+  const complaints: string[] = [];
+  each(tree, (node) => {
+    const isHttp = ts.isBinaryExpression(node)
+      ? isStatus(node.right) && isAboutAnswer(node.left)
+      : ts.isIdentifier(node)
+        ? isHttpName(node.text)
+        : ts.isStringLiteral(node) && /^(GET|HEAD|POST|PUT|PATCH|DELETE)\b|^https?:/.test(node.text);
+    if (isHttp) complaints.push(`${path}:${lineOf(tree, node)}: ${node.getText(tree)} belongs in sim/http`);
+  });
+  return complaints;
+};
+
 const rules = {
+  'the kernel, the world, the run and the checkers know nothing of HTTP': knowsNoHttp,
   'each layer imports only what the table allows': importsWhatItMay,
   'portable layers use no real time, randomness or I/O': touchesNothingReal,
   'no computation depends on the JavaScript engine': computesTheSameEverywhere,
@@ -408,8 +495,8 @@ async function allSources(): Promise<Source[]> {
   const sources: Source[] = [];
   for (const folder of ['protocols', 'sim', 'scenarios', 'reports', 'test']) {
     for (const path of await filesIn(`${folder}/`)) {
-      // These programs are written as a user would, and import what they like.
-      if (!/(?<!\.d)\.tsx?$/.test(path) || /^scenarios\/(packages|programs\/[^/]+)\//.test(path)) continue;
+      // Prisma writes its client next to the program that uses it.
+      if (!/(?<!\.d)\.tsx?$/.test(path) || path.includes('/generated/')) continue;
       sources.push(sourceOf(path, readFileSync(join(root, path), 'utf8')));
     }
   }
@@ -426,6 +513,27 @@ describe('the source code', async () => {
 
   test.each(Object.entries(rules))('%s', (_, rule) => {
     expect(sources.flatMap(rule)).toEqual([]);
+  });
+
+  test('each folder of tests belongs to a folder of the source, or tests skerry as a whole', () => {
+    const folders = (paths: readonly string[]) =>
+      new Set(paths.flatMap((path) => /^([^/]+)\//.exec(path)?.[1] ?? []));
+    const paths = sources.map(({ path }) => path);
+    const mirrored = folders(paths.map((path) => path.replace(/^sim\//, '')));
+    const tests = folders(
+      paths.flatMap((path) => (path.startsWith('test/') ? [path.slice('test/'.length)] : [])),
+    );
+    const asAWhole = [
+      'bench',
+      'contract',
+      'determinism',
+      'house',
+      'packages',
+      'probes',
+      'transcripts',
+      'zoo',
+    ];
+    expect([...tests].filter((folder) => !mirrored.has(folder)).sort()).toEqual(asAWhole);
   });
 
   test('no two layers import each other, even indirectly', () => {
@@ -475,6 +583,11 @@ describe('each rule detects violations', () => {
     ['reports/x.ts', `import chalk from 'chalk';`, '"chalk"'],
     ['sim/runner/x.ts', `import { run } from '../cli/run.ts';`, 'sim/cli/run.ts, of sim/cli'],
     ['sim/loader/x.ts', `import { sweep } from '../main.ts';`, 'sim/main.ts, of sim/main'],
+    ['sim/run/x.ts', `import { classify } from '../http/responses/classify.ts';`, 'of sim/http'],
+    ['sim/scenario/x.ts', `import type { MockSpec } from '../http/servers/notation.ts';`, 'of sim/http'],
+    ['sim/load/x.ts', `import { sweep } from '../runner/engine.ts';`, 'of sim/runner'],
+    ['sim/load/x.ts', `import '../../scenarios/programs/notes/api.ts';`, 'of example programs'],
+    ['scenarios/programs/notes/x.ts', `import '../../../sim/check/index.ts';`, 'of sim/check'],
     ['sim/utils/x.ts', ``, 'belongs to no layer'],
   ])('%s: %s', (path, text, complaint) => {
     expect(verdict(importsWhatItMay, path, text)).toContain(complaint);
@@ -529,10 +642,20 @@ describe('each rule detects violations', () => {
   test.each([
     "if (violation.message.includes('passed')) stop();",
     'const [, host] = /^n(\\d)/.exec(error.message) ?? [];',
+    "const [method] = operation.title.split(' ');",
     "const isMissing = problem.message.startsWith('there is no');",
   ])('a fact extracted from a sentence: %s', (text) => {
     expect(verdict(readsNoSentences, 'sim/search/x.ts', text)).toContain('for people');
     expect(verdict(readsNoSentences, 'reports/x.ts', text)).toBe('');
+  });
+
+  test.each([
+    'if (operation.status === 429) wait();',
+    "const isRead = method === 'GET';",
+    'const { baseUrl } = step;',
+  ])('knowledge of HTTP: %s', (text) => {
+    expect(verdict(knowsNoHttp, 'sim/check/x.ts', text)).toContain('belongs in sim/http');
+    expect(verdict(knowsNoHttp, 'sim/http/x.ts', text)).toBe('');
   });
 
   test('a cycle of three layers, and of the files in them', () => {

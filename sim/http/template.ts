@@ -44,12 +44,12 @@ export const asText = (value: unknown): string => (typeof value === 'string' ? v
 
 /**
  * Replaces the placeholders in a text. Those of unknown variables stay.
- * @param encode gets the text of each value, and its offset in the template
+ * @param encode gets the text of each value, its offset in the template, and the name of its variable
  */
 export function fillText(
   template: string,
   values: Values,
-  encode = (text: string, _offset: number) => text,
+  encode = (text: string, _offset: number, _variable: string) => text,
 ): string {
   return template.replace(
     placeholders,
@@ -57,7 +57,7 @@ export function fillText(
       const path = double ?? single;
       const isKept = isEscaped(backslashes) || !Object.hasOwn(values, nameIn(path));
       const kept = backslashes.slice(0, backslashes.length >> 1);
-      return kept + (isKept ? placeholder : encode(asText(valueAt(path, values)), offset));
+      return kept + (isKept ? placeholder : encode(asText(valueAt(path, values)), offset, nameIn(path)));
     },
   );
 }

@@ -23,6 +23,7 @@ import type { Loaded } from '../load/load.ts';
 import { countsOf } from '../scenario/alternatives.ts';
 import { hasQuorum, protocolsOf, runsProcesses } from '../scenario/machines/spec.ts';
 import { isOpen } from '../scenario/open.ts';
+import { workloadOf } from '../scenario/workload-model.ts';
 import { bundleSimulator, type PageSimulator, pageText } from './page-simulator.ts';
 
 /** More seeds are not drawn one by one. */
@@ -115,7 +116,7 @@ export function setupOf({
   catalogue,
 }: Pick<Loaded, 'name' | 'scenario' | 'catalogue'>): PageSetup {
   const system = systemOf(scenario, catalogue);
-  const workload = catalogue.workloads.get(scenario.workload.type);
+  const workload = workloadOf(scenario.workload, catalogue);
   const checks = scenario.checks.flatMap((check) => catalogue.checks.get(check.name) ?? []);
   return {
     name,
@@ -123,7 +124,7 @@ export function setupOf({
     seed: scenario.seeds[0] ?? '1',
     system: system.about,
     roles: rolesIn(scenario, system),
-    operations: (workload?.performer && workload.operations) ?? [],
+    operations: (workload.performer && workload.operations) ?? [],
     guarantees: Object.fromEntries(
       checks
         .filter(({ kind, everywhere }) => kind !== 'sometimes' && !everywhere)

@@ -3,8 +3,8 @@
 import { describe, expect, test } from 'vitest';
 import { catalogue } from '../../scenarios/catalogue.ts';
 import { CookieJar } from '../../sim/http/client/cookies.ts';
+import type { Received } from '../../sim/http/messages.ts';
 import { fill } from '../../sim/http/requests/fill.ts';
-import { isReadRequest } from '../../sim/http/requests/graphql.ts';
 import type { RequestSettings, WrittenFlow } from '../../sim/http/requests/notation.ts';
 import { planRequests } from '../../sim/http/requests/plan.ts';
 import { find } from '../../sim/http/responses/captures.ts';
@@ -24,6 +24,20 @@ describe('variables', () => {
     expect(sent({ request: 'POST /', form: { user: '{name}' } }).body).toBe('user=a%2Fb+c');
   });
 
+  test.each<[string | WrittenFlow, string]>([
+    [
+      { request: 'POST /', json: { query: '{seats{count} seat(n: {count}){name}}' } },
+      '{"query":"{seats{count} seat(n: 2){name}}"}',
+    ],
+    [
+      'POST / {"query": "mutation {book(who: \\"{name}\\") {count}}"}',
+      '{"query": "mutation {book(who: \\"a/b c\\") {count}}"}',
+    ],
+    [{ request: 'POST /', json: { query: '{name}' } }, '{"query":"a/b c"}'],
+  ])('are told from the selections of GraphQL in %j', (request, body) => {
+    expect(sent(request).body).toBe(body);
+  });
+
   test('keep their types in JSON', () => {
     const json = { amount: '{count}', note: ['{count} for {name}'] };
     expect(sent({ request: 'POST /', json }).body).toBe('{"amount":2,"note":["2 for a/b c"]}');
@@ -38,6 +52,8 @@ test.each([
   ['$.user.token', ['t']],
   ['items[1].id', [2]],
   ['jsonpath "$.items[*].id"', [1, 2]],
+  ['$..id', [1, 2]],
+  ['$.items[?@.id > 1].id', [2]],
   ['$.none[*].id', []],
   ['$.items[*].name', undefined],
   ['header Location', ['/a/1']],
@@ -55,8 +71,8 @@ test('a reference finds its element in a list that has another order, and other 
   const valueIn = (...lists: object[][]) => {
     const memory = new Memory();
     const answer = (body: object[]) => {
-      const response = { status: 200, headers: new Headers(), body, text: '', changesCookies: false };
-      memory.notes.set('list', { text: 'GET /', isRead: true, response });
+      const response = { headers: new Headers(), body, text: '' } as Received;
+      memory.notes.set('list', { url: 'http://api/', isRead: true, response });
     };
     answer(lists[0]!);
     const item = memory.referenceTo('list', '$.0.id');
@@ -94,7 +110,7 @@ test.each<[string | WrittenFlow, boolean]>([
   [{ request: 'POST /', json: { query: 'fragment F on Seat { id } mutation { book { ...F } }' } }, false],
   [{ request: 'POST /searches', json: { query: '{key}' } }, false],
 ])('whether %j only reads: %s', (request, isRead) => {
-  expect(isReadRequest(planRequests({ requests: { request } }).flows[0]!.steps[0]!)).toBe(isRead);
+  expect(planRequests({ requests: { request } }).flows[0]!.steps[0]!.isRead).toBe(isRead);
 });
 
 test('cookies are sent to their host and below their path, until they expire', () => {
@@ -130,6 +146,7 @@ test.each<[string, RequestSettings & Partial<WorkloadSpec>, string]>([
   ['a path without a target', { requests: { a: [get, 'GET /'] } }, 'requests.a.1'],
   ['a target that is no machine', { target: 'http://localhost:3000', requests: { a: 'GET /' } }, 'target'],
   ['two bodies', { requests: { a: { request: 'POST http://api/ 1', json: 2 } } }, 'requests.a'],
+  ['a result that is no path', { requests: { a: 'GET http://api/ -> items[' } }, 'requests.a'],
   ['a map without a request', { requests: { a: { weight: 2 } } }, 'requests.a'],
   ['a setting of model: self without it', { requests: { a: get }, ignore: ['x'] }, 'ignore'],
   [

@@ -1,4 +1,4 @@
-/** Services that are their own model, from the scenario to the verdict. */
+/** Services with `model: self`, from the scenario to the verdict. */
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
@@ -79,11 +79,13 @@ describe('a service with logins, sequences that skip, tokens and reads of two st
       withBugs(shop, 'unlocked', { setup, rounds: 2, requests: { cancel: null } }),
       true,
     );
-    expect(rows.map(({ operation }) => `${operation.f} ${operation.status}`)).toEqual([
+    expect(rows.map(({ operation }) => `${operation.f} ${operation.answer?.label}`)).toEqual([
       'book 201',
       'book 201',
     ]);
-    expect(rows.find(({ place }) => place === wrongPlace)!.serial).toMatchObject({ status: 409 });
+    expect(rows.find(({ place }) => place === wrongPlace)!.serial).toMatchObject({
+      answer: { label: '409' },
+    });
   });
 
   test('must not let a retry with the same idempotency key take effect twice', async () => {
@@ -116,7 +118,13 @@ describe('a service with logins, sequences that skip, tokens and reads of two st
     );
   });
 
-  test('is inconclusive if serial runs disagree, until that field is ignored', async () => {
+  test('passes with a field that varies by itself, and says that it was not compared', async () => {
+    const { verdict, outcomes } = await check(withBugs(shop, 'took'), { seeds: 2 });
+    expect(verdict).toBe('passed');
+    expect(outcomes[0]!.notCompared).toContainEqual({ reason: 'unstable', path: ['list', 'took'] });
+  });
+
+  test('is inconclusive if serial runs disagree about what writes have left, until that field is ignored', async () => {
     const { verdict, outcomes } = await check(withBugs(shop, 'luck'), { seeds: 1 });
     expect(verdict).toBe('inconclusive');
     expect(outcomes[0]!.reasons).toMatchObject([

@@ -1,7 +1,9 @@
 /** The report of a race. */
+
 import { expect, test } from 'vitest';
 import { counterexampleLines, violationText } from '../../reports/counterexample.ts';
 import { plainStyle } from '../../reports/style.ts';
+import { omissionLines } from '../../reports/words/omissions.ts';
 import { type Call, serialEquivalence } from '../../sim/check/index.ts';
 import type { Failed } from '../../sim/check/verdict.ts';
 import { buildCounterexample, type Outcome } from '../../sim/index.ts';
@@ -11,7 +13,15 @@ const booking = (client: number): Call => {
   const title = 'POST /bookings';
   return {
     isRead: false,
-    operation: { process: client, client: `c${client}`, f: 'book', title, type: 'ok', status: 201, ...times },
+    operation: {
+      process: client,
+      client: `c${client}`,
+      f: 'book',
+      title,
+      type: 'ok',
+      answer: { kind: 'success', label: '201' },
+      ...times,
+    },
   };
 };
 
@@ -29,15 +39,14 @@ test('says who collided, with their statements side by side and the serial order
     finalReads: [],
     faults: [],
     consistency: 'relaxed',
-    ignore: [],
     hasHarshConditions: false,
     endUs: 20_000,
   } as const;
   const { violations } = (await serialEquivalence(
     run,
     async () => [
-      { type: 'ok', status: 201 },
-      { type: 'ok', status: 409 },
+      { type: 'ok', answer: { kind: 'success', label: '201' } },
+      { type: 'ok', answer: { kind: 'conflict', label: '409' } },
     ],
     9,
   )) as Failed;
@@ -77,4 +86,21 @@ test('says who collided, with their statements side by side and the serial order
         c1: POST /bookings → 201
       ≠ c2: POST /bookings → 409"
   `);
+});
+
+test('lists what the runs of a sweep have not compared, each part once', () => {
+  const first = [
+    { reason: 'unrecorded', path: ['headers'] },
+    { reason: 'time', path: ['list', '*', 'at'] },
+  ] as const;
+  const second = [
+    ...first,
+    { reason: 'time', path: ['book', 'at'] },
+    { reason: 'overlap', path: ['list'] },
+  ] as const;
+  expect(omissionLines([{ notCompared: first }, {}, { notCompared: second }])).toEqual([
+    'times: book.at, list.*.at',
+    'reads during a write: list',
+    'headers',
+  ]);
 });

@@ -7,6 +7,8 @@ export interface Template
   extends Pick<RequestTemplate, 'method' | 'url' | 'headers' | 'body' | 'json' | 'form' | 'status'> {
   /** A body that is sent as it is, without a type unless the headers have one. */
   readonly base64?: string;
+  /** The variables that go into the URL without percent-encoding. */
+  readonly verbatim?: readonly string[];
 }
 
 /** @param target what precedes a URL that begins with `/` */
@@ -14,8 +16,8 @@ export function fill(template: Template, values: Values, target: string): Outgoi
   const { body, type } = contentOf(template, values);
   const headers = Object.entries(template.headers).map(([name, value]) => [name, fillText(value, values)]);
   // A variable at the beginning is a whole URL, such as a captured `Location`.
-  const url = fillText(template.url, values, (text, offset) =>
-    offset === 0 ? text : encodeURIComponent(text),
+  const url = fillText(template.url, values, (text, offset, variable) =>
+    offset === 0 || template.verbatim?.includes(variable) ? text : encodeURIComponent(text),
   );
   return {
     method: template.method,

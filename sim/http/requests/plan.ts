@@ -92,7 +92,7 @@ function templateOf(
   const step: FullStep = typeof written === 'string' ? { request: written } : written;
   const { capture = {}, retries = 0, status, form } = step;
   const [, method = '', address = '', inline, resultAt] =
-    /^(\S+) (\S+)(?: (?!-> \S+$)(.+?))?(?: -> (\S+))?$/s.exec(step.request) ?? [];
+    /^(\S+) ((?:\{\{ *[^\s{}]+ *\}\}|\S)+)(?: (?!-> \S+$)(.+?))?(?: -> (\S+))?$/s.exec(step.request) ?? [];
   const { url, body, json } = withEscapedSelections({ url: address, body: inline, json: step.json });
   const headers = Object.fromEntries(
     [...shared, ...Object.entries(step.headers ?? {})].map(([header, value]) => [

@@ -95,13 +95,15 @@ export class References {
   ): { readonly request: Template; readonly bindings: Bindings } {
     const bindings: Record<string, Reference> = {};
     const used = new Set<Source>();
-    /** @param written how the request has the text, if that differs */
-    const replace = (text: string, place: Place, written = text): string => {
+    const verbatim: string[] = [];
+    /** @param written how the request has the text, if it is in the URL */
+    const replace = (text: string, place: Place, written?: string): string => {
       const source = this.#sourceOf(text, place, `${f} ${place.name}`, turn, used);
-      if (source === undefined) return escapeTemplate(written);
+      if (source === undefined) return escapeTemplate(written ?? text);
       used.add(source);
       const name = `ref${Object.keys(bindings).length + 1}`;
       bindings[name] = this.#memory.referenceTo(source.from, source.at);
+      if (written === text && encodeURIComponent(text) !== text) verbatim.push(name);
       return `{${name}}`;
     };
     const url = urlTemplate(new URL(outgoing.url), replace);
@@ -116,6 +118,7 @@ export class References {
       url,
       headers: Object.fromEntries(headers),
       ...bodyTemplate(outgoing, replace),
+      ...(verbatim.length > 0 && { verbatim }),
     };
     return { request, bindings };
   }

@@ -8,10 +8,11 @@ import type { Violation } from '../../check/index.ts';
 import type { ChoicesOptions, Tape } from '../../kernel/choices.ts';
 import type { Outcome } from '../../run/outcome.ts';
 import type { ChosenSetting } from '../../run/settings/chosen.ts';
-import { type Catalogue, entryOf } from '../../scenario/catalogue.ts';
+import type { Catalogue } from '../../scenario/catalogue.ts';
 import type { Scenario, ScriptedOperation } from '../../scenario/index.ts';
 import { systemOf } from '../../scenario/machines/system.ts';
 import { asRegression } from '../../scenario/regression.ts';
+import { workloadOf } from '../../scenario/workload-model.ts';
 import type { TimedFault } from '../../world/spec.ts';
 import { parseSeed } from '../seed.ts';
 import { type ShrinkBudget, Spending, shrinkBudgetDefault } from './budget.ts';
@@ -108,11 +109,12 @@ export async function shrink(
 ): Promise<Shrunk | undefined> {
   const check = outcome.violations[0]?.check;
   if (check === undefined) return undefined;
-  const { workloads, checks } = options.catalogue;
-  const { type, script } = scenario.workload;
+  const { checks } = options.catalogue;
+  const { script } = scenario.workload;
   const search = (scriptsOperations: boolean) =>
     new Search(scenario, outcome, { check, scriptsOperations }, trial, options).run();
-  const isScriptable = entryOf('workload', workloads, type).performer !== undefined && script === undefined;
+  const isScriptable =
+    workloadOf(scenario.workload, options.catalogue).performer !== undefined && script === undefined;
   // A workload may do things between its operations that no script repeats. Its faults can still be shrunk.
   const withOperations = isScriptable && !checks.get(check)?.needsLoad ? await search(true) : undefined;
   return withOperations ?? search(false);

@@ -1,21 +1,32 @@
 /** Which answers of two runs count as the same. */
 import { expect, test } from 'vitest';
-import { Comparison, matchesPattern } from '../../../sim/check/serial/comparison.ts';
+import { Comparison, type Role } from '../../../sim/check/serial/comparison.ts';
 
 const [u1, u2, u3] = [1, 2, 3].map((digit) => `${digit}0000000-0000-4000-8000-000000000000`);
 
 /** Each pair is the output of one operation in both runs. */
 type Pairs = readonly (readonly [observed: unknown, serial: unknown])[];
 
-function isSame(pairs: Pairs, isOrdered = false): boolean {
-  const comparison = new Comparison({
-    isIgnored: () => false,
+/** As if serial runs had shown these fields to have these roles. */
+const roles: Readonly<Record<string, Role>> = {
+  id: 'sequence',
+  invoice: 'sequence',
+  parent: 'reference',
+  code: 'random',
+};
+
+const comparisonOf = (isOrdered: boolean) =>
+  new Comparison({
+    roleOf: (path) => roles[path.at(-1)!],
     isOrdered,
     given: new Set(['2026-03-01T10:00:00Z']),
   });
+
+function isSame(pairs: Pairs, isOrdered = false): boolean {
+  const comparison = comparisonOf(isOrdered);
   return pairs.every(
-    ([one, other]) =>
-      comparison.answers('f', { type: 'ok', output: one }, { type: 'ok', output: other }).length === 0,
+    ([observed, serial]) =>
+      comparison.answers('f', { type: 'ok', output: observed }, { type: 'ok', output: serial }).length === 0,
   );
 }
 
@@ -29,6 +40,8 @@ test.each<[string, Pairs]>([
   ['the times of a clock that is behind', [['2025-12-31T23:59:58Z', '2026-01-01T00:00:02Z'], ['Wed, 31 Dec 2025 23:59:58 GMT', 'Thu, 01 Jan 2026 00:00:02 GMT']]],
   ['tokens and entity tags', [[{ jwt: 'eyJhbGciOiJIUzI1.eyJpYXQiOjF9.a1', tag: 'W/"5d41402abc4b2a76"' }, { jwt: 'eyJhbGciOiJIUzI1.eyJpYXQiOjJ9.b2', tag: 'W/"7d793037a0760186"' }]]],
   ['lists in another order', [[[{ id: 1, n: 'a' }, { id: 2, n: 'b' }], [{ id: 1, n: 'b' }, { id: 2, n: 'a' }]]]],
+  ['a reference to a renamed id', [[{ id: 7 }, { id: 1 }], [{ parent: 7 }, { parent: 1 }]]],
+  ['ids with a prefix', [[{ invoice: 'INV-0007' }, { invoice: 'INV-0001' }]]],
   ['maps by id', [[{ 3: 'a', 5: 'b' }, { 1: 'b', 2: 'a' }]]],
 ])('%s are the same', (_, pairs) => {
   expect(isSame(pairs)).toBe(true);
@@ -38,7 +51,12 @@ test.each<[string, Pairs]>([
 test.each<[string, Pairs]>([
   ['counts', [[{ total: 1 }, { total: 2 }]]],
   ['counts in a text', [['1 seat left', '0 seat left']]],
-  ['an id that was issued twice, and two ids', [[{ invoiceNumber: 1 }, { invoiceNumber: 1 }], [{ invoiceNumber: 1 }, { invoiceNumber: 2 }]]],
+  ['an id that was issued twice, and two ids', [[{ invoice: 1 }, { invoice: 1 }], [{ invoice: 1 }, { invoice: 2 }]]],
+  ['numbers without a role, whatever they are called', [[{ number: 1, userId: 1 }, { number: 1, userId: 2 }]]],
+  ['an id that a list has twice, and two ids', [[[{ invoice: 1 }, { invoice: 1 }], [{ invoice: 1 }, { invoice: 2 }]]]],
+  ['ids with other prefixes', [[{ invoice: 'paid-1' }, { invoice: 'void-1' }]]],
+  ['references to ids that do not correspond', [[{ id: 7 }, { id: 1 }], [{ parent: 6 }, { parent: 1 }]]],
+  ['two random ids where there should be one', [[{ code: 'k3j2' }, { code: 'x9y8' }], [{ code: 'p0q1' }, { code: 'x9y8' }]]],
   ['a UUID with two partners', [[{ id: u1 }, { id: u2 }], [[{ id: u1 }], [{ id: u3 }]]]],
   ['a time that a client has sent, and another', [[{ due: '2026-03-01T10:00:00Z' }, { due: '2026-03-01T11:00:00Z' }]]],
   ['a subscription that was extended once, and twice', [[{ until: '2026-01-31T00:00:01Z' }, { until: '2026-03-02T00:00:01Z' }]]],
@@ -64,15 +82,16 @@ test('the order of lists counts on request', () => {
   ).toBe(false);
 });
 
-test('a pattern matches the end of a path', () => {
-  const matching = [
-    'rank',
-    'items.*.rank',
-    '$.items[*].rank',
-    'list.items.rank',
-    'items',
-    'ank',
-    'other.rank',
-  ].filter((pattern) => matchesPattern(['list', 'items', '*', 'rank'], pattern));
-  expect(matching).toEqual(['rank', 'items.*.rank', '$.items[*].rank', 'list.items.rank']);
+test('says which differences it has let pass, and why', () => {
+  const comparison = comparisonOf(false);
+  const output = (id: number, second: number, tags: string[]) => ({
+    type: 'ok' as const,
+    output: { id, at: `2026-01-01T00:00:0${second}Z`, same: '2026-01-01T00:00:00Z', tags },
+  });
+  expect(comparison.answers('f', output(2, 1, ['a', 'b']), output(1, 2, ['b', 'a']))).toEqual([]);
+  expect(comparison.omissions.map(({ reason, path }) => `${reason} ${path.join('.')}`)).toEqual([
+    'id f.id',
+    'time f.at',
+    'order f.tags',
+  ]);
 });

@@ -1,12 +1,19 @@
 /** Histories of a box office with two seats, which is its own model. */
 import { expect, test } from 'vitest';
 import {
+  type Answer,
   type Call,
   type ConcurrentRun,
   type RunSerially,
   type SerialAnswer,
   serialEquivalence,
 } from '../../../sim/check/index.ts';
+
+const kinds = { 400: 'rejected', 409: 'conflict', 429: 'busy', 500: 'error' } as const;
+const answerFor = (status: number): Answer => ({
+  kind: kinds[status as 400] ?? 'success',
+  label: String(status),
+});
 
 /** `book 1-4 201`: function, call and return, status (`?` for none), and the output of a read. `again` marks a retry. */
 function callOf(text: string, process: number): Call {
@@ -15,7 +22,7 @@ function callOf(text: string, process: number): Call {
   const type = status === '?' || Number(status) >= 500 ? 'info' : 'ok';
   const times = { call, return: end, callUs: call, returnUs: end };
   const answer = {
-    ...(status !== '?' && { status: Number(status) }),
+    ...(status !== '?' && { answer: answerFor(Number(status)) }),
     ...(f === 'count' && { output: Number(output) }),
   };
   return {
@@ -28,10 +35,10 @@ function callOf(text: string, process: number): Call {
 const boxOffice: RunSerially = async (calls) => {
   let sold = 0;
   return [...calls, callOf('count', 0)].map(({ isRead }): SerialAnswer => {
-    if (isRead) return { type: 'ok', status: 200, output: sold };
-    if (sold === 2) return { type: 'ok', status: 409 };
+    if (isRead) return { type: 'ok', answer: answerFor(200), output: sold };
+    if (sold === 2) return { type: 'ok', answer: answerFor(409) };
     sold += 1;
-    return { type: 'ok', status: 201 };
+    return { type: 'ok', answer: answerFor(201) };
   });
 };
 
@@ -49,7 +56,6 @@ async function verdictOf(
     finalReads,
     faults: [],
     consistency: 'relaxed',
-    ignore: [],
     hasHarshConditions: false,
     endUs: 99,
     ...changes,
@@ -105,15 +111,6 @@ test.each<Case>([
   expect(await verdictOf(history, sold, changes)).toBe('failed');
 });
 
-test.each([
-  [{ errors: [{ message: 'could not serialize' }], data: { book: null } }, 'passed'],
-  [{ errors: [{ message: 'no receipt' }], data: { book: { seat: 1 } } }, 'failed'],
-])('under contention, the GraphQL response %j has %s', async (output, verdict) => {
-  const [first, second] = ['book 1-4 201', 'book 2-3 200'].map(callOf) as [Call, Call];
-  const calls = [first, { ...second, operation: { ...second.operation, output } }];
-  expect(await verdictOf('book 1-2 201', 1, { calls })).toBe(verdict);
-});
-
 test('a run that was serial itself shows no race', async () => {
   expect(await verdictOf('book 1-2 201, book 3-4 201', 1)).toBe('inconclusive');
 });
@@ -121,7 +118,7 @@ test('a run that was serial itself shows no race', async () => {
 test('a system that needs time to settle is inconclusive', async () => {
   const lagging: RunSerially = async (calls, variant) =>
     (await boxOffice(calls, variant)).map((answer) =>
-      variant === 'hurried' && answer.status === 200 ? { ...answer, output: 0 } : answer,
+      variant === 'hurried' && answer.output !== undefined ? { ...answer, output: 0 } : answer,
     );
   expect(await verdictOf('book 1-4 201, book 2-3 201', 1, {}, lagging)).toBe('inconclusive');
 });

@@ -41,7 +41,11 @@ describe('a service fails', () => {
 
 describe('a sweep of a single seed is inconclusive', () => {
   test.each([
-    ['if no write succeeds', 'all-writes-refused/posts', { type: 'never-succeeded', f: 'add', status: 401 }],
+    [
+      'if no write succeeds',
+      'all-writes-refused/posts',
+      { type: 'never-succeeded', f: 'add', lastAnswer: '401' },
+    ],
     ['if every request is a 404', 'key-value/wrong-path', { type: 'never-succeeded', f: 'put' }],
     ['if every read is a 404', 'key-value/wrong-read-path', { type: 'never-succeeded', f: 'get' }],
     ['if only missing keys can be read', 'key-value/forbidden', { type: 'never-succeeded', f: 'get' }],

@@ -1,10 +1,10 @@
 /** Invariants about the data of services and mocks. */
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { type BodyOptions, check, checkBody, type TestWorld } from '../../../sim/main.ts';
-import { projectOf } from '../../process/projects.ts';
-import { hasServers, withoutServers } from '../../services/servers.ts';
-import { fixture, problemOf, sweepOf, violationOf } from './scenarios.ts';
+import { type BodyOptions, check, checkBody, type TestWorld } from '../../sim/main.ts';
+import { fixture, problemOf, sweepOf, violationOf } from '../http/servers/scenarios.ts';
+import { projectOf } from '../process/projects.ts';
+import { hasServers, withoutServers } from '../services/servers.ts';
 
 const named = (name: string) => `${fixture('invariants.ts')}#${name}`;
 const payments = { routes: { 'POST /charges': {} } };

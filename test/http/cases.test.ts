@@ -1,0 +1,97 @@
+/** Small services whose requests or responses were once changed or misread, from the scenario to the verdict. */
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { check, type ScenarioValue } from '../../sim/main.ts';
+import { projectOf } from '../process/projects.ts';
+
+/** A scenario with one program, whose handler gets the text of each request as `body`, and returns the JSON of the response. */
+function serving(handler: string, workload: object, others: object = {}): ScenarioValue {
+  const main = `
+    import { createServer } from 'node:http';
+    import { text } from 'node:stream/consumers';
+    import { setTimeout as sleep } from 'node:timers/promises';
+    const state = { count: 0, items: [] };
+    async function handle({ method, url }, body) { ${handler} }
+    createServer(async (request, response) => {
+      response.end(JSON.stringify(await handle(request, await text(request).catch(() => ''))));
+    }).listen(80);`;
+  const api = join(projectOf({ 'main.mjs': main }), 'main.mjs');
+  return { machines: { api, ...others }, workload: { target: 'http://api', ...workload } } as ScenarioValue;
+}
+
+test.each(['number', 'id', 'updatedAt'])(
+  'a lost update is found in a field called %s, and shrunk',
+  async (field) => {
+    const handler = `
+    if (method === 'GET') return { ${field}: state.count };
+    const old = state.count;
+    await sleep(20);
+    state.count = old + 1;`;
+    const workload = {
+      model: 'self',
+      rounds: 2,
+      requests: { add: 'POST /', read: { request: 'GET /', weight: 0 } },
+    };
+    const { failure } = await check(serving(handler, workload), { seeds: 20, bail: true });
+    expect(failure?.outcome.violations[0]).toMatchObject({
+      check: 'serial-equivalence',
+      evidence: { field: [field] },
+    });
+    expect(failure?.shrunk?.after.operations).toBe(2);
+  },
+);
+
+test('ids that skip are accepted under any name, and the outcome says so', async () => {
+  const handler = `
+    if (method === 'GET') return state.items;
+    // An attempt that meets another one uses up a number.
+    state.count += state.isBusy ? 2 : 1;
+    const item = { total: state.count };
+    state.isBusy = true;
+    await sleep(100);
+    state.isBusy = false;
+    state.items.push(item);
+    return item;`;
+  const workload = {
+    model: 'self',
+    rounds: 2,
+    requests: { add: 'POST /', list: { request: 'GET /', weight: 0 } },
+  };
+  const { verdict, outcomes } = await check(serving(handler, workload), { seeds: 2 });
+  expect(verdict).toBe('passed');
+  expect(outcomes[0]!.notCompared).toContainEqual({ reason: 'id', path: ['add', 'total'] });
+});
+
+test('a GraphQL service that refuses every mutation proves nothing', async () => {
+  const handler = `return body.includes('mutation') ? { data: null, errors: [{ message: 'no' }] } : { data: { seats: [] } };`;
+  const requests = {
+    book: { request: 'POST /', json: { query: 'mutation { book }' } },
+    list: { request: 'POST /', json: { query: '{seats{seat}}' } },
+  };
+  const { verdict, reasons } = await check(serving(handler, { model: 'self', requests }), { seeds: 1 });
+  expect({ verdict, reasons }).toMatchObject({
+    verdict: 'inconclusive',
+    reasons: [{ type: 'never-succeeded', f: 'book' }],
+  });
+});
+
+test('a capture may search the whole response', async () => {
+  const setup = [{ request: 'GET /', capture: { item: '$..id' } }];
+  const workload = { model: 'self', setup, requests: { read: 'GET /{item}' } };
+  expect((await check(serving('return { items: [{ id: 1 }] };', workload), { seeds: 1 })).verdict).toBe(
+    'passed',
+  );
+});
+
+test('an idle protocol beside a program does not make its runs longer', async () => {
+  const workload = { timeout: '8s', clients: 2, requests: { report: 'GET /' } };
+  const lengthWith = async (others: object) => {
+    const scenario = {
+      ...serving('await sleep(5000); return 1;', workload, others),
+      checks: ['requests-answered'],
+    };
+    const { outcomes } = await check(scenario, { seeds: 1, twice: false });
+    return outcomes[0]!.virtualUs;
+  };
+  expect(await lengthWith({ store: { protocol: 'raft', count: 1 } })).toBe(await lengthWith({}));
+});

@@ -1,0 +1,42 @@
+/** What responses mean. */
+import { expect, test } from 'vitest';
+import { classify } from '../../sim/http/responses/classify.ts';
+
+const rest = { method: 'POST', url: 'http://api/', headers: {} };
+const graphQl = { ...rest, body: '{"query":"mutation { book }"}' };
+const errors = [{ message: 'no' }];
+
+test.each([
+  [201, 'success'],
+  [302, 'success'],
+  [401, 'rejected'],
+  [404, 'missing'],
+  [409, 'conflict'],
+  [422, 'declined'],
+  [429, 'busy'],
+  [500, 'error'],
+  [503, 'unavailable'],
+])('the status %d is %s', (status, kind) => {
+  expect(classify(rest, { status, headers: new Headers(), body: null })).toEqual({
+    kind,
+    label: String(status),
+  });
+});
+
+test('a long wait after 429 is a quota, and an expected status is a success', () => {
+  const response = { status: 429, headers: new Headers({ 'retry-after': '60' }), body: null };
+  expect(classify(rest, response).kind).toBe('exhausted');
+  expect(classify({ ...rest, expectedStatus: 429 }, response).kind).toBe('success');
+});
+
+test.each([
+  ['GraphQL errors without data', graphQl, { errors }, 'failed'],
+  ['GraphQL errors beside data that is null', graphQl, { errors, data: { book: null } }, 'failed'],
+  ['the errors of a persisted query', rest, { errors, data: null }, 'failed'],
+  ['an error of JSON-RPC', rest, { jsonrpc: '2.0', error: { code: -32000 }, id: 1 }, 'failed'],
+  ['GraphQL errors beside a result', graphQl, { errors, data: { book: { seat: 1 } } }, 'success'],
+  ['a list that happens to be called errors', rest, { errors }, 'success'],
+  ['a result of JSON-RPC', rest, { jsonrpc: '2.0', result: 1, id: 1 }, 'success'],
+])('with the status 200: %s', (_, request, body, kind) => {
+  expect(classify(request, { status: 200, headers: new Headers(), body }).kind).toBe(kind);
+});
