@@ -22,11 +22,15 @@ export function unhealthyLines(outcome: Outcome | undefined, style: Style): stri
   return [...told.values()].slice(0, programsMax).flat();
 }
 
+/** `port 8080`, `port 8080 of 127.0.0.1`. */
+export const placeText = ({ port, address }: UnhealthyProgram['listened'][number]): string =>
+  address === undefined ? `port ${port}` : `port ${port} of ${address}`;
+
 function fateOf({ exitStatus, listened }: UnhealthyProgram): string {
   if (exitStatus === undefined) {
     if (listened.length === 0) return 'never listened on a port';
-    const isLocal = listened.every((place) => / of (127\.|::1$)/.test(place));
-    return `listened on ${listened.join(' and ')}${isLocal ? ', which other machines cannot reach (use 0.0.0.0)' : ''}`;
+    const isLocal = listened.every(({ address = '' }) => address.startsWith('127.') || address === '::1');
+    return `listened on ${listened.map(placeText).join(' and ')}${isLocal ? ', which other machines cannot reach (use 0.0.0.0)' : ''}`;
   }
   return `exited with status ${exitStatus}${listened.length === 0 ? ' before it listened on a port' : ''}`;
 }

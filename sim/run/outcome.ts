@@ -1,5 +1,6 @@
 /** The results of runs, as plain data. */
 
+import type { ListeningPlace } from '../world/process-host.ts';
 import type { HostId, Sketch } from '../../protocols/host.ts';
 import type { Availability, ClientGap, History, Omission, Violation } from '../check/index.ts';
 import type { Tape } from '../kernel/choices.ts';
@@ -251,8 +252,8 @@ export interface UnhealthyProgram {
   readonly host: string;
   /** With which it last ended by itself. Absent if it never did. */
   readonly exitStatus?: number;
-  /** Where it has listened at some time: `port 8080`, `port 8080 of 127.0.0.1`. */
-  readonly listened: readonly string[];
+  /** Where it has listened at some time. */
+  readonly listened: readonly ListeningPlace[];
   /** The last lines of its standard output. */
   readonly stdout: readonly string[];
   /** The last lines of its standard error. */

@@ -1,4 +1,5 @@
 /** What the machines of a world, and the programs on them, need of it. */
+import type { ListeningPlace } from './process-host.ts';
 import type { HostId } from '../../protocols/host.ts';
 import type { MessageFreezer } from '../../protocols/message.ts';
 import type { Choices } from '../kernel/choices.ts';
@@ -91,7 +92,7 @@ export interface MachineContext {
   readonly clock: MachineClock;
   readonly files: StoredFiles;
   readonly output: Output;
-  readonly listened: Set<string>;
+  readonly listened: ListeningPlace[];
   /** The disk faults in force. */
   readonly diskFaults: readonly DiskFaultHooks[];
   /** The DNS faults in force. Each decides whether a lookup fails. */

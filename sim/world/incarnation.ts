@@ -1,4 +1,5 @@
 /** One life of a program, from boot to crash or stop. */
+import type { ListeningPlace } from './process-host.ts';
 import type { HostId, Shape } from '../../protocols/host.ts';
 import type { MachineContext } from './context.ts';
 import type { Packet } from './packet.ts';
@@ -79,7 +80,9 @@ export class Incarnation {
 
   listens(address: string, port: number): void {
     const isEverywhere = address === '::' || address === '0.0.0.0';
-    this.machine.listened.add(isEverywhere ? `port ${port}` : `port ${port} of ${address}`);
+    const { listened } = this.machine;
+    const added: ListeningPlace = isEverywhere ? { port } : { port, address };
+    if (!listened.some((known) => known.port === port && known.address === added.address)) listened.push(added);
   }
 
   /** Runs the handler of one of its sockets. */

@@ -10,6 +10,7 @@
  * 5. Observers see what an incarnation exposes once more when it ends, even in the middle of a turn. So they have seen
  *    the state behind everything that it sent, and never see a state that only a dead incarnation had.
  */
+import type { ListeningPlace } from './process-host.ts';
 import type { AnyProgram, DiskError, DiskErrorCode, HostId } from '../../protocols/host.ts';
 import { hashText } from '../kernel/choices.ts';
 import type { EventHandle } from '../kernel/event-queue.ts';
@@ -44,8 +45,8 @@ export class Machine implements MachineContext {
   readonly clock = new MachineClock();
   readonly files: StoredFiles;
   readonly output: Output = { stdout: [], stderr: [] };
-  /** Where its programs have listened since the start of the run: `port 8080 of 127.0.0.1`. */
-  readonly listened = new Set<string>();
+  /** Where its programs have listened since the start of the run, each place once. */
+  readonly listened: ListeningPlace[] = [];
   readonly shutdowns: Shutdown[] = [];
   readonly diskFaults: DiskFaultHooks[] = [];
   readonly lookupFaults: (() => boolean)[] = [];

@@ -50,3 +50,10 @@ export interface Output extends Readonly<Record<OutputStream, string[]>> {
   /** With which a program last ended by itself; 128 and its number if a signal ended it. Undefined if none has. */
   exitStatus?: number;
 }
+
+/** Where a program has listened. */
+export interface ListeningPlace {
+  readonly port: number;
+  /** Absent if other machines can reach it at the usual address of its machine. */
+  readonly address?: string;
+}

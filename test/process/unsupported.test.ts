@@ -101,7 +101,7 @@ test.each([
   [
     'listens elsewhere',
     'require("http").createServer().listen(3000, () => console.log("up"));',
-    { listened: ['port 3000'], stdout: ['up'] },
+    { listened: [{ port: 3000 }], stdout: ['up'] },
   ],
 ])('a program that %s is reported with its own output', async (_, main, facts) => {
   const machines = { api: join(projectOf({ 'main.js': main }), 'main.js') };

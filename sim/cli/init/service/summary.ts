@@ -1,4 +1,5 @@
 /** Tells the user what a trial has shown to work, and what they must fill in. */
+import { placeText } from '../../../../reports/unhealthy.ts';
 import { stripVTControlCharacters } from 'node:util';
 import type { Palette } from '../../../../reports/palette.ts';
 import type { Database } from './environment.ts';
@@ -57,7 +58,7 @@ function troubleOf({ port, listened, unsupported, failure }: Trial): string | un
   if (failure !== undefined) return `has failed: ${failure}`;
   if (port !== undefined) return undefined;
   if (listened.length === 0) return 'did not listen on any port';
-  return `listens only on ${listened[0]}, which other machines cannot reach; make it listen on 0.0.0.0`;
+  return `listens only on ${placeText(listened[0]!)}, which other machines cannot reach; make it listen on 0.0.0.0`;
 }
 
 function attemptLine({ step, role, result, detail = '' }: Attempt): string {

@@ -1,4 +1,5 @@
 /** Runs a service once, simulated and without faults, to find its port and to try its requests. */
+import type { ListeningPlace } from '../../../world/process-host.ts';
 import { programClients } from '../../../../protocols/clients.ts';
 import { CookieJar } from '../../../http/client/cookies.ts';
 import { send } from '../../../http/client/exchange.ts';
@@ -27,8 +28,8 @@ export interface Trial {
   /** Absent if it has not listened where other machines can reach it. */
   readonly port?: number;
   readonly findings?: Findings;
-  /** Where it has listened: `port 8080 of 127.0.0.1`. */
-  readonly listened: readonly string[];
+  /** Where it has listened. */
+  readonly listened: readonly ListeningPlace[];
   /** Its standard error, or else its standard output. */
   readonly printed: readonly string[];
   readonly unsupported?: Unsupported;
@@ -103,11 +104,11 @@ async function tryOnce(
 }
 
 async function awaitPort(world: TestWorld, machine: Machine, preferred: number | undefined) {
-  const isSettled = () => machine.listened.size > 0 || machine.output.exitStatus !== undefined;
+  const isSettled = () => machine.listened.length > 0 || machine.output.exitStatus !== undefined;
   await world.until(isSettled, { within: startMs }).catch(() => {});
-  if (machine.listened.size === 0) return undefined;
+  if (machine.listened.length === 0) return undefined;
   await world.sleep(settleMs);
-  const ports = [...machine.listened].flatMap((place) => /^port (\d+)$/.exec(place)?.[1] ?? []).map(Number);
+  const ports = machine.listened.flatMap(({ port, address }) => (address === undefined ? [port] : []));
   return ports.find((port) => port === preferred) ?? ports[0];
 }
 

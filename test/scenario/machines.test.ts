@@ -1,0 +1,42 @@
+/** The kinds of machines, and what follows from them. */
+import { expect, test } from 'vitest';
+import { catalogue } from '../../scenarios/catalogue.ts';
+import { readScenario, writeScenario } from '../../sim/index.ts';
+import { check, type ScenarioValue } from '../../sim/main.ts';
+import { hasQuorum, runsProcesses, shortForm } from '../../sim/scenario/machines/spec.ts';
+import { loadInput } from '../../sim/testing/input.ts';
+import { projectOf } from '../process/projects.ts';
+
+test('the key protocol is the short form of one entry, and is written back as such', () => {
+  const parsed = readScenario({ schema: 1, name: 'short', protocol: 'raft' }, { file: '', catalogue });
+  expect(parsed.ok && parsed.scenario.machines).toEqual({ '': { kind: 'protocol', protocol: 'raft', options: {} } });
+  expect(parsed.ok && writeScenario(parsed.scenario, catalogue)).toMatchObject({ protocol: 'raft' });
+});
+
+test('entries of all kinds are read with their kind, and survive being written', async () => {
+  const machines = {
+    api: `${projectOf({ 'api.js': '' })}/api.js`,
+    locks: { protocol: 'locks/raft' },
+    lb: { balancer: 'http://api:80' },
+    mail: { routes: { 'POST /send': {} } },
+  };
+  const { loaded } = await loadInput({ machines }, {});
+  const { scenario } = loaded;
+  expect(Object.values(scenario.machines).map(({ kind }) => kind)).toEqual(['program', 'protocol', 'balancer', 'mock']);
+  expect([hasQuorum(scenario.machines), runsProcesses(scenario.machines)]).toEqual([false, true]);
+  const written = writeScenario(scenario, loaded.catalogue);
+  expect(readScenario(written, { file: '', catalogue: loaded.catalogue })).toEqual({ ok: true, scenario });
+});
+
+test('a program for Maelstrom has a quorum, but is a process', () => {
+  const machines = shortForm('./node.js#maelstrom');
+  expect([hasQuorum(machines), runsProcesses(machines)]).toEqual([true, true]);
+});
+
+test('a protocol that is the only entry is searched like one in the short form', async () => {
+  const scenario: ScenarioValue = { machines: { store: { protocol: 'raft' } }, workload: { type: 'kv' }, nemesis: { budget: { down: 'minority' } } };
+  const { verdict, outcomes } = await check(scenario, { seeds: 10, twice: false });
+  expect(verdict).toBe('passed');
+  expect(outcomes.map(({ seed }) => seed.split('+')[1])).toEqual(expect.arrayContaining(['messages', 'quorums']));
+  expect(outcomes.flatMap(({ drawn }) => Object.keys(drawn ?? {}))).toContain('workload.clients');
+});
