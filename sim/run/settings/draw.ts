@@ -73,9 +73,11 @@ class Draws {
 
   all(): ChosenSetting[] {
     if (isOpen(this.#scenario)) this.#drawOpenSettings();
-    this.#drawKinds();
-    this.#scaleFaultTimes('every', [1, 4, 2, 0.5, 0.25]);
-    this.#scaleFaultTimes('lasts', [1, 0.25, 0.5, 2]);
+    if (this.#scenario.nemesis !== undefined) {
+      this.#drawKinds();
+      this.#scaleFaultTimes('every', [1, 4, 2, 0.5, 0.25]);
+      this.#scaleFaultTimes('lasts', [1, 0.25, 0.5, 2]);
+    }
     const quarters = this.#choices.below(5, 'vary');
     for (const { path, alternatives = [] } of this.#scenario.varied!) {
       const picked = this.#pickSometimes(`vary ${path}`, quarters, alternatives);
