@@ -1,4 +1,4 @@
 extends: coordination/swarm
 protocol: zoo/coordination-counts-uptime
-seeds: [5]
+seeds: [10+events]
 expect: { verdict: failed, by: session-lasts, within: 200 }

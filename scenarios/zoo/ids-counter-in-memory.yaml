@@ -1,4 +1,4 @@
 extends: ids/counter
 protocol: zoo/ids-counter-in-memory
-seeds: [1]
+seeds: [2+events]
 expect: { verdict: failed, by: rising-ids }

@@ -1,4 +1,4 @@
 extends: ids/leased
 protocol: zoo/ids-lease-from-answer
-seeds: [2+events]
+seeds: [1]
 expect: { verdict: failed, by: worker-number-exclusive, within: 200 }

@@ -1,4 +1,4 @@
 extends: ids/leased
 protocol: zoo/ids-number-without-past
-seeds: [1]
+seeds: [12+firsts]
 expect: { verdict: failed, by: unique-ids, within: 200 }

@@ -1,4 +1,4 @@
 extends: ids/ranges
 protocol: zoo/ids-ranges-in-memory
-seeds: [1]
+seeds: [2+events]
 expect: { verdict: failed, by: unique-ids }

@@ -1,4 +1,4 @@
 extends: replication/multi-primary-members
 protocol: zoo/multi-primary-forgets-former-members
-seeds: [58+events]
+seeds: [8+quorums]
 expect: { verdict: failed, by: updates-kept, within: 2000 }

@@ -1,4 +1,4 @@
 extends: replication/multi-primary-objects
 protocol: zoo/multi-primary-reuses-slots
-seeds: [5]
+seeds: [4+firsts]
 expect: { verdict: failed, by: agrees }

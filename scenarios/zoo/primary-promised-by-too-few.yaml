@@ -1,4 +1,4 @@
 extends: replication/primary-few-acknowledgements
 protocol: zoo/primary-promised-by-too-few
-seeds: [8]
+seeds: [5+majorities]
 expect: { verdict: failed, by: leader-completeness, within: 200 }

@@ -1,4 +1,4 @@
 extends: raft/learners
 protocol: zoo/raft-counts-learners
-seeds: [7]
+seeds: [1]
 expect: { verdict: failed, by: leader-completeness, within: 200 }

@@ -1,4 +1,4 @@
 extends: shards/swarm
 protocol: zoo/shards-decide-in-memory
-seeds: [61+majorities]
+seeds: [22+messages]
 expect: { verdict: failed, by: transactions-linearizable, within: 500 }

@@ -1,4 +1,4 @@
 extends: shards/members
 protocol: zoo/shards-founded-again
-seeds: [4]
+seeds: [3+priorities]
 expect: { verdict: failed }

@@ -1,4 +1,4 @@
 extends: shards/ranges
 protocol: zoo/shards-split-while-locked
-seeds: [28+firsts]
+seeds: [3+priorities]
 expect: { verdict: failed, by: transactions-linearizable, within: 200 }

@@ -1,4 +1,4 @@
 extends: events/shipping
 protocol: zoo/shipping-dual-write
-seeds: [1]
+seeds: [4+firsts]
 expect: { verdict: failed, by: orders-announced }

@@ -1,4 +1,4 @@
 extends: ids/uuid
 protocol: zoo/uuid-same-entropy
-seeds: [1]
+seeds: [4+firsts]
 expect: { verdict: failed, by: unique-ids }
