@@ -1,12 +1,12 @@
 /** The results of runs, as plain data. */
 
-import type { ListeningPlace } from '../world/process-host.ts';
 import type { HostId, Sketch } from '../../protocols/host.ts';
 import type { Availability, ClientGap, History, Omission, Violation } from '../check/index.ts';
 import type { Tape } from '../kernel/choices.ts';
 import type { ReadBackKind, Scenario } from '../scenario/scenario.ts';
 import type { DamageTotals } from '../world/damage-ledger.ts';
 import type { FaultFacts, ScriptedFault, TraceEvent } from '../world/events.ts';
+import type { ListeningPlace } from '../world/process-host.ts';
 import type { FaultKind } from '../world/spec.ts';
 import type { RunReason } from './reason.ts';
 import type { ChosenSetting } from './settings/chosen.ts';

@@ -1,5 +1,5 @@
 /** What the machines of a world, and the programs on them, need of it. */
-import type { ListeningPlace } from './process-host.ts';
+
 import type { HostId } from '../../protocols/host.ts';
 import type { MessageFreezer } from '../../protocols/message.ts';
 import type { Choices } from '../kernel/choices.ts';
@@ -17,7 +17,7 @@ import type { HostEventFields, HostEventType } from './events.ts';
 import type { HandlerSites } from './handler-sites.ts';
 import type { Network } from './network.ts';
 import type { Packet } from './packet.ts';
-import type { Output, Run } from './process-host.ts';
+import type { ListeningPlace, Output, Run } from './process-host.ts';
 import type { Storage } from './spec.ts';
 
 /**

@@ -1,8 +1,9 @@
 /** One life of a program, from boot to crash or stop. */
-import type { ListeningPlace } from './process-host.ts';
+
 import type { HostId, Shape } from '../../protocols/host.ts';
 import type { MachineContext } from './context.ts';
 import type { Packet } from './packet.ts';
+import type { ListeningPlace } from './process-host.ts';
 import type { ShutdownPolicy, Stopping } from './shutdown.ts';
 import type { Sockets } from './sockets/api.ts';
 import type { Storage } from './spec.ts';
@@ -82,7 +83,8 @@ export class Incarnation {
     const isEverywhere = address === '::' || address === '0.0.0.0';
     const { listened } = this.machine;
     const added: ListeningPlace = isEverywhere ? { port } : { port, address };
-    if (!listened.some((known) => known.port === port && known.address === added.address)) listened.push(added);
+    if (!listened.some((known) => known.port === port && known.address === added.address))
+      listened.push(added);
   }
 
   /** Runs the handler of one of its sockets. */

@@ -10,7 +10,7 @@
  * 5. Observers see what an incarnation exposes once more when it ends, even in the middle of a turn. So they have seen
  *    the state behind everything that it sent, and never see a state that only a dead incarnation had.
  */
-import type { ListeningPlace } from './process-host.ts';
+
 import type { AnyProgram, DiskError, DiskErrorCode, HostId } from '../../protocols/host.ts';
 import { hashText } from '../kernel/choices.ts';
 import type { EventHandle } from '../kernel/event-queue.ts';
@@ -24,7 +24,7 @@ import type { LostWrites } from './events.ts';
 import { handleMessage, replyFailure, startProgram } from './host.ts';
 import { Incarnation } from './incarnation.ts';
 import type { Packet } from './packet.ts';
-import type { Output } from './process-host.ts';
+import type { ListeningPlace, Output } from './process-host.ts';
 import type { Service } from './service.ts';
 import type { Shutdown } from './shutdown.ts';
 import type { Storage } from './spec.ts';

@@ -9,7 +9,9 @@ import { projectOf } from '../process/projects.ts';
 
 test('the key protocol is the short form of one entry, and is written back as such', () => {
   const parsed = readScenario({ schema: 1, name: 'short', protocol: 'raft' }, { file: '', catalogue });
-  expect(parsed.ok && parsed.scenario.machines).toEqual({ '': { kind: 'protocol', protocol: 'raft', options: {} } });
+  expect(parsed.ok && parsed.scenario.machines).toEqual({
+    '': { kind: 'protocol', protocol: 'raft', options: {} },
+  });
   expect(parsed.ok && writeScenario(parsed.scenario, catalogue)).toMatchObject({ protocol: 'raft' });
 });
 
@@ -22,7 +24,12 @@ test('entries of all kinds are read with their kind, and survive being written',
   };
   const { loaded } = await loadInput({ machines }, {});
   const { scenario } = loaded;
-  expect(Object.values(scenario.machines).map(({ kind }) => kind)).toEqual(['program', 'protocol', 'balancer', 'mock']);
+  expect(Object.values(scenario.machines).map(({ kind }) => kind)).toEqual([
+    'program',
+    'protocol',
+    'balancer',
+    'mock',
+  ]);
   expect([hasQuorum(scenario.machines), runsProcesses(scenario.machines)]).toEqual([false, true]);
   const written = writeScenario(scenario, loaded.catalogue);
   expect(readScenario(written, { file: '', catalogue: loaded.catalogue })).toEqual({ ok: true, scenario });
@@ -34,9 +41,15 @@ test('a program for Maelstrom has a quorum, but is a process', () => {
 });
 
 test('a protocol that is the only entry is searched like one in the short form', async () => {
-  const scenario: ScenarioValue = { machines: { store: { protocol: 'raft' } }, workload: { type: 'kv' }, nemesis: { budget: { down: 'minority' } } };
+  const scenario: ScenarioValue = {
+    machines: { store: { protocol: 'raft' } },
+    workload: { type: 'kv' },
+    nemesis: { budget: { down: 'minority' } },
+  };
   const { verdict, outcomes } = await check(scenario, { seeds: 10, twice: false });
   expect(verdict).toBe('passed');
-  expect(outcomes.map(({ seed }) => seed.split('+')[1])).toEqual(expect.arrayContaining(['messages', 'quorums']));
+  expect(outcomes.map(({ seed }) => seed.split('+')[1])).toEqual(
+    expect.arrayContaining(['messages', 'quorums']),
+  );
   expect(outcomes.flatMap(({ drawn }) => Object.keys(drawn ?? {}))).toContain('workload.clients');
 });

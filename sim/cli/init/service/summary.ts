@@ -1,7 +1,8 @@
 /** Tells the user what a trial has shown to work, and what they must fill in. */
-import { placeText } from '../../../../reports/unhealthy.ts';
+
 import { stripVTControlCharacters } from 'node:util';
 import type { Palette } from '../../../../reports/palette.ts';
+import { placeText } from '../../../../reports/unhealthy.ts';
 import type { Database } from './environment.ts';
 import { programName, type ServiceProject } from './project.ts';
 import type { Trial } from './trial.ts';

@@ -1,5 +1,5 @@
 /** Runs a service once, simulated and without faults, to find its port and to try its requests. */
-import type { ListeningPlace } from '../../../world/process-host.ts';
+
 import { programClients } from '../../../../protocols/clients.ts';
 import { CookieJar } from '../../../http/client/cookies.ts';
 import { send } from '../../../http/client/exchange.ts';
@@ -12,6 +12,7 @@ import type { TestWorld } from '../../../run/drivers/test-body/test-world.ts';
 import type { Unsupported } from '../../../run/outcome.ts';
 import { faultFreeScenario } from '../../../scenario/fault-free.ts';
 import type { Machine } from '../../../world/machine.ts';
+import type { ListeningPlace } from '../../../world/process-host.ts';
 import type { Column } from './guesses.ts';
 import { type Candidates, type Findings, Visit } from './visit.ts';
 
