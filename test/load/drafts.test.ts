@@ -62,7 +62,7 @@ describe('merging', () => {
 
   test('null removes a key, and is reported if there is none to remove', async () => {
     const { scenario } = await changed('nemesis: null');
-    expect(scenario).toHaveProperty('protocol');
+    expect(scenario).toHaveProperty('machines');
     expect(scenario).not.toHaveProperty('nemesis');
     expect((await changed('nemsis: null')).problems).toEqual(['a.yaml:2:1 unknown-key']);
   });

@@ -1,6 +1,8 @@
 /** Published packages and a real database as their own model. */
+
 import { describe, expect, test } from 'vitest';
 import { check, type ScenarioValue } from '../../sim/main.ts';
+import { projectOf } from '../process/projects.ts';
 import { hasServers, withoutServers } from '../services/servers.ts';
 import { hasPackages, inPackages, withoutPackages } from './installed.ts';
 
@@ -20,6 +22,43 @@ describe.runIf(hasPackages)(`model: self (${withoutPackages})`, { timeout: 300_0
 
     test('accepts serialization failures, and the ids that they skip', async () => {
       expect((await check(scenario('serializable'), { seeds: 6 })).verdict).toBe('passed');
+    });
+
+    test('finds out which number comes from a sequence, although a read shows one in place of another', async () => {
+      const folder = projectOf({
+        'schema.sql': 'create table post (n serial primary key)',
+        'api.cjs': `
+          const pool = new (require(${JSON.stringify(inPackages('node_modules/pg'))}).Pool)({ host: 'db', user: 'postgres' });
+          let writers = 0;
+          require('node:http').createServer(async ({ method }, response) => {
+            if (method === 'POST') {
+              // Like an attempt that is rolled back, a write that meets another one uses up a number.
+              if (writers++ > 0) await pool.query("select nextval('post_n_seq')");
+              await pool.query('select pg_sleep(0.1)');
+              await pool.query('insert into post default values');
+              writers--;
+              return response.end();
+            }
+            const { rows } = await pool.query('select max(n) as latest, count(*) as total from post');
+            response.end(JSON.stringify(rows[0]));
+          }).listen(80);`,
+      });
+      const { verdict, outcomes } = await check(
+        {
+          machines: { db: { service: 'postgres', init: `${folder}/schema.sql` }, api: `${folder}/api.cjs` },
+          workload: {
+            model: 'self',
+            rounds: 2,
+            requests: { add: 'POST http://api/' },
+            observe: ['GET http://api/'],
+          },
+        },
+        { seeds: 1 },
+      );
+      expect(verdict).toBe('passed');
+      expect(outcomes[0]!.notCompared!.filter(({ reason }) => reason === 'id')).toEqual([
+        { reason: 'id', path: ['observe/1', 'latest'] },
+      ]);
     });
   });
 });

@@ -38,7 +38,7 @@ describe('a scenario', () => {
       schema: 1,
       name: 'a lease outlived',
       about: 'A client is paused for longer than its lease and comes back believing that it holds the lock.',
-      protocol: 'locks/redlock',
+      machines: shortForm('locks/redlock'),
       nodes: { instance: 5 },
       options: { leaseTtl: 2_000, retries: 5, fencing: false, backoff: 'linear', quorum: 0.5 },
       durationUs: 30_000_000,
