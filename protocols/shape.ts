@@ -53,7 +53,7 @@ export const count = integer(0);
 
 /** One of these values. */
 export const oneOf = <const V extends readonly (string | number)[]>(...values: V) =>
-  shapeOf<V[number]>(values.join(' or '), (value) => values.some((one) => one === value));
+  shapeOf<V[number]>(values.join(' or '), (value) => values.some((allowed) => allowed === value));
 
 /** Null, or a value that fits the shape. */
 export const nullable =
@@ -69,15 +69,15 @@ export const optional =
 
 /** A value that fits both. */
 export const both =
-  <A, B>(one: Shape<A>, other: Shape<B>): Shape<A & B> =>
+  <A, B>(left: Shape<A>, right: Shape<B>): Shape<A & B> =>
   (value) =>
-    one(value) ?? other(value);
+    left(value) ?? right(value);
 
 /** A value that fits one of two shapes. */
 export const either =
-  <A, B>(one: Shape<A>, other: Shape<B>): Shape<A | B> =>
+  <A, B>(left: Shape<A>, right: Shape<B>): Shape<A | B> =>
   (value) =>
-    one(value) && other(value);
+    left(value) && right(value);
 
 /** An array whose items all fit the shape. */
 export const list =

@@ -81,10 +81,12 @@ const serversOf = (naming: Naming, all: readonly HostId[]): HostId[] =>
 /** @param local has the files, the exposed state and the log; a client library must not replace those of its program */
 function hostIn(part: Part, machine: Host<never>, local: Host<never>, parts: readonly Part[]): Host<never> {
   const connect: ConnectTo = (name, kind) => {
-    const other = parts.find((one) => one.name === name);
+    const other = parts.find((candidate) => candidate.name === name);
     const library: Connect<unknown> | undefined = other?.protocol.clients[kind];
     if (other === undefined || library === undefined) {
-      const offering = parts.filter(({ protocol }) => kind in protocol.clients).map((one) => one.name);
+      const offering = parts
+        .filter(({ protocol }) => kind in protocol.clients)
+        .map((candidate) => candidate.name);
       const hint = offering.length === 0 ? 'none has' : `try ${offering.join(' or ')}`;
       throw new TypeError(`no protocol called "${name}" under machines has ${kind} clients: ${hint}`);
     }

@@ -1,5 +1,5 @@
 /** Draws a space-time diagram for terminals: a column for each machine, time downwards, and words at the right. */
-import type { Arrow, Diagram, Mark, Span } from './diagram.ts';
+import type { Arrow, ConditionSpan, Diagram, Mark } from './diagram.ts';
 import { moment } from './numbers.ts';
 import { type Style, wrapped } from './style.ts';
 import { arrowText, markText } from './words/diagram.ts';
@@ -138,11 +138,11 @@ function rowsOf({ marks, arrows }: Diagram): Row[] {
   const shown = marks.filter(({ type }) => type !== 'violation');
   const rows: Row[] = shown.map((mark) => ({ event: mark.event, atUs: mark.atUs, arrows: [], mark }));
   const overtaken = new Set(arrows.filter((arrow) => isOvertaken(arrow, shown, arrows)));
-  for (const own of broadcasts(arrows, overtaken)) {
-    const [{ from, sent }] = own;
-    const isSplit = overtaken.has(own[0]);
-    if (isSplit && isSenderIdle(own[0], shown, arrows)) {
-      rows.push({ ...own[0].ended, arrows: own, isAtArrival: true });
+  for (const broadcast of broadcasts(arrows, overtaken)) {
+    const [{ from, sent }] = broadcast;
+    const isSplit = overtaken.has(broadcast[0]);
+    if (isSplit && isSenderIdle(broadcast[0], shown, arrows)) {
+      rows.push({ ...broadcast[0].ended, arrows: broadcast, isAtArrival: true });
       continue;
     }
     const part = isSplit ? ({ part: 'departure' } as const) : {};
@@ -151,9 +151,9 @@ function rowsOf({ marks, arrows }: Diagram): Row[] {
       ({ event, mark, arrows }) =>
         event === sent.event && arrows.length === 0 && mark?.hosts.includes(from) === true,
     );
-    if (at >= 0) rows[at] = { ...rows[at]!, arrows: own, ...part };
-    else rows.push({ ...sent, arrows: own, ...part });
-    if (isSplit) rows.push({ ...own[0].ended, arrows: own, part: 'arrival' });
+    if (at >= 0) rows[at] = { ...rows[at]!, arrows: broadcast, ...part };
+    else rows.push({ ...sent, arrows: broadcast, ...part });
+    if (isSplit) rows.push({ ...broadcast[0].ended, arrows: broadcast, part: 'arrival' });
   }
   // Of the same event, what a message caused comes after the message.
   const rank = ({ part, isAtArrival }: Row) => (part === 'arrival' || isAtArrival ? 0 : 1);
@@ -239,7 +239,7 @@ function joined(rows: readonly Row[]): Row[] {
 }
 
 class Canvas {
-  readonly #spans: readonly Span[];
+  readonly #spans: readonly ConditionSpan[];
   readonly #lanes: readonly string[];
   readonly #gap: number;
   readonly #style: Style;
@@ -283,11 +283,11 @@ class Canvas {
   #cells(atUs: number): string[] {
     const { faint } = this.#style.palette;
     return this.#lanes.flatMap((lane) => {
-      const own = this.#spans.filter(
+      const covering = this.#spans.filter(
         ({ host, fromUs, untilUs }) => host === lane && fromUs <= atUs && atUs < untilUs,
       );
       const is = (['down', 'paused', 'cut off', 'busy'] as const).find((name) =>
-        own.some((span) => span.is === name),
+        covering.some((span) => span.is === name),
       );
       const line = this.sign(is ?? 'up');
       return [is === 'busy' ? line : faint(line), ...Array<string>(this.#gap - 1).fill(' ')];

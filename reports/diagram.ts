@@ -21,7 +21,7 @@ export interface Diagram {
   /** In the order in which they were sent. */
   readonly arrows: readonly Arrow[];
   /** Sorted by their start. */
-  readonly spans: readonly Span[];
+  readonly spans: readonly ConditionSpan[];
   readonly fromUs: number;
   readonly untilUs: number;
 }
@@ -68,7 +68,7 @@ export interface Arrow {
 }
 
 /** The condition of a machine for a while. */
-export interface Span {
+export interface ConditionSpan {
   readonly host: string;
   readonly fromUs: number;
   readonly untilUs: number;
@@ -247,11 +247,11 @@ function marksOf(step: CounterexampleStep, { trace }: Flow, untilUs: number): Ma
     case 'operation': {
       const { operation } = step;
       const { client = '', callUs = 0, returnUs } = operation;
-      const own = trace.filter(
+      const ofClient = trace.filter(
         (event): event is TraceEventOf<'operation'> => event.type === 'operation' && event.host === client,
       );
-      const [call] = own.filter(({ atUs, stage }) => atUs === callUs && stage === 'invoke');
-      const end = own.findLast(({ atUs, stage }) => atUs === returnUs && stage !== 'invoke');
+      const [call] = ofClient.filter(({ atUs, stage }) => atUs === callUs && stage === 'invoke');
+      const end = ofClient.findLast(({ atUs, stage }) => atUs === returnUs && stage !== 'invoke');
       const isOver = end !== undefined && end.atUs <= untilUs && operation.type !== 'info';
       return [
         ...(call === undefined
@@ -305,8 +305,8 @@ function selectedArrows(steps: readonly CounterexampleStep[], marks: readonly Ma
     if (step.type !== 'packet') continue;
     const { event, cause, type, from, to, message } = step.event;
     const sent = type === 'deliver' ? cause : event;
-    const own = [...flow.sentIn(sent), ...flow.sentIn(cause)];
-    add(own.filter((arrow) => arrow.from === from && arrow.to === to && arrow.message === message));
+    const packets = [...flow.sentIn(sent), ...flow.sentIn(cause)];
+    add(packets.filter((arrow) => arrow.from === from && arrow.to === to && arrow.message === message));
   }
   const paths: number[][] = [];
   const calls = marks.filter(({ type }) => type === 'call').length;
@@ -361,13 +361,13 @@ function spansOf(
   marks: readonly Mark[],
   lanes: readonly string[],
   untilUs: number,
-): Span[] {
-  const spans: Span[] = [];
-  const open = new Map<string, Pick<Span, 'host' | 'is' | 'fromUs'>>();
-  const begin = (host: string, is: Span['is'], fromUs: number, label = ''): void => {
+): ConditionSpan[] {
+  const spans: ConditionSpan[] = [];
+  const open = new Map<string, Pick<ConditionSpan, 'host' | 'is' | 'fromUs'>>();
+  const begin = (host: string, is: ConditionSpan['is'], fromUs: number, label = ''): void => {
     if (lanes.includes(host)) open.set(`${host} ${is} ${label}`, { host, is, fromUs });
   };
-  const end = (host: string, is: Span['is'], untilUs: number, label = ''): void => {
+  const end = (host: string, is: ConditionSpan['is'], untilUs: number, label = ''): void => {
     const span = open.get(`${host} ${is} ${label}`);
     if (span !== undefined) spans.push({ ...span, untilUs });
     open.delete(`${host} ${is} ${label}`);

@@ -111,7 +111,7 @@ export function groupFailures(results: readonly Result[]): FailureGroup[] {
   const all = [...groups].map(([title, { kind, found }]) => {
     const [smallest] = [...found].sort((left, right) => bySize(left.finding, right.finding));
     const { result, finding } = smallest!;
-    const failing = [...new Set(found.map((one) => one.result))];
+    const failing = [...new Set(found.map((entry) => entry.result))];
     return {
       ...kind,
       title,

@@ -57,7 +57,7 @@ export { notShrunkLines } from './shrunk.ts';
 export { logLines, stateText } from './state.ts';
 export { type StoredSweep, storedSweeps } from './stored.ts';
 export { type Reporter, type Style, wrapped } from './style.ts';
-export { type Command, sweepFailureText, testFailureText } from './test-failure.ts';
+export { type SuggestedCommand, sweepFailureText, testFailureText } from './test-failure.ts';
 export { traceLines } from './trace.ts';
 export { causeLines, differenceText } from './words/difference.ts';
 export { omissionLines } from './words/omissions.ts';

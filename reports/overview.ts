@@ -64,10 +64,13 @@ function coveragePoints(results: readonly Result[], style: Style): string[] {
 function slowest(results: readonly Result[], style: Style): string[] {
   const slow = results
     .flatMap(({ sweep }) => {
-      const first = sweep.outcomes.reduce((worst, one) => (one.wallMs > worst.wallMs ? one : worst), {
-        seed: '',
-        wallMs: 0,
-      });
+      const first = sweep.outcomes.reduce(
+        (worst, outcome) => (outcome.wallMs > worst.wallMs ? outcome : worst),
+        {
+          seed: '',
+          wallMs: 0,
+        },
+      );
       return first.seed === '' ? [] : [{ scenario: sweep.scenario, ...first }];
     })
     .sort((left, right) => right.wallMs - left.wallMs)

@@ -38,26 +38,26 @@ export function printableInColor(text: string): string {
  */
 export function withoutLineBreaks<T>(data: T): T {
   const changed = new Map<object, object>();
-  const visit = (value: unknown): unknown => {
+  const convert = (value: unknown): unknown => {
     if (typeof value === 'string') return value.search(lineBreak) < 0 ? value : onOneLine(value);
     if (typeof value !== 'object' || value === null) return value;
     const known = changed.get(value);
     if (known !== undefined) return known;
-    const result = Array.isArray(value) ? listOf(value, visit) : fieldsOf(value, visit);
+    const result = Array.isArray(value) ? listOf(value, convert) : fieldsOf(value, convert);
     // The reports compare operations by identity.
     if (result !== value) changed.set(value, result);
     return result;
   };
-  // `visit` returns data of the same shape.
-  return visit(data) as T;
+  // `convert` returns data of the same shape.
+  return convert(data) as T;
 }
 
-type Visit = (value: unknown) => unknown;
+type Convert = (value: unknown) => unknown;
 
-function listOf(list: readonly unknown[], visit: Visit): readonly unknown[] {
+function listOf(list: readonly unknown[], convert: Convert): readonly unknown[] {
   let result: unknown[] | undefined;
   for (const [index, value] of list.entries()) {
-    const shown = visit(value);
+    const shown = convert(value);
     if (shown === value) continue;
     result ??= [...list];
     result[index] = shown;
@@ -65,13 +65,13 @@ function listOf(list: readonly unknown[], visit: Visit): readonly unknown[] {
   return result ?? list;
 }
 
-function fieldsOf(value: object, visit: Visit): object {
+function fieldsOf(value: object, convert: Convert): object {
   // Bytes, maps and dates contain no text that is printed as it is.
   if (Object.getPrototypeOf(value) !== Object.prototype) return value;
   let isSame = true;
   const fields: [string, unknown][] = [];
   for (const [key, field] of Object.entries(value)) {
-    const [name, shown] = [onOneLine(key), visit(field)];
+    const [name, shown] = [onOneLine(key), convert(field)];
     if (name !== key || shown !== field) isSame = false;
     fields.push([name, shown]);
   }

@@ -103,8 +103,8 @@ export function reference({ schema, faults }: ReferenceOf): string {
   for (const [kind, { about, text, examples }] of faults) {
     lines.push('', `### ${kind}`, '', `*${about[0]!.toUpperCase()}${about.slice(1)}.* ${text}`, '');
     lines.push('```yaml', 'faults:', ...examples.map((example) => `  - ${example}`), '```', '');
-    const own = fault[kind];
-    if (own !== undefined) lines.push(...fields(own, 0));
+    const ofKind = fault[kind];
+    if (ofKind !== undefined) lines.push(...fields(ofKind, 0));
   }
   lines.push('', '## Values', '');
   for (const [name, title] of Object.entries(types)) {
@@ -150,7 +150,7 @@ function fields(schema: Schema, depth: number, above: Schema['properties'] = {})
   const known = entries.filter(isKnown).map(([key]) => `\`${key}\``);
   return [
     ...entries
-      .filter((own) => !isKnown(own))
+      .filter((property) => !isKnown(property))
       .flatMap(([key, value]) => entry(key, value, required.includes(key), depth, properties)),
     ...(known.length > 0 ? [`${indent}- ${known.join(', ')}: as above`] : []),
   ];

@@ -1,5 +1,5 @@
 /** How small a failure became, and which faults it needs. */
-import type { ShrinkObstacle, Shrunk, Size } from '../sim/index.ts';
+import type { NotShrunkReason, Shrunk, Size } from '../sim/index.ts';
 import { counted, grouped, moment, virtual } from './numbers.ts';
 import { indented, type Style } from './style.ts';
 import { faultName } from './words/faults.ts';
@@ -46,9 +46,9 @@ export function necessityLines({ necessity, scenario }: Shrunk, style: Style): s
  * Why a failure was not shrunk, and what to do next.
  * @param scenario as a word of a command, as is `seed`
  */
-export function notShrunkLines(obstacle: ShrinkObstacle, scenario: string, seed: string): string[] {
+export function notShrunkLines(reason: NotShrunkReason, scenario: string, seed: string): string[] {
   const words = `${scenario} --seed ${seed}`;
-  switch (obstacle) {
+  switch (reason) {
     case 'passes':
       return [
         `seed ${seed} violates no check, so there is nothing to shrink`,

@@ -64,9 +64,10 @@ function fieldsOf(now: MachineState): Fields {
   if (role !== undefined) fields.set('role', formatCell(role));
   for (const [name, value] of Object.entries(others)) {
     const parts = isRecord(value) ? Object.entries(value) : [];
-    const isFlat = parts.length > 0 && parts.length <= partsMax && parts.every(([, one]) => isScalar(one));
+    const isFlat =
+      parts.length > 0 && parts.length <= partsMax && parts.every(([, partValue]) => isScalar(partValue));
     if (!isFlat) fields.set(name, formatCell(value));
-    else for (const [part, one] of parts) fields.set(`${name}.${part}`, formatCell(one));
+    else for (const [part, partValue] of parts) fields.set(`${name}.${part}`, formatCell(partValue));
   }
   return fields;
 }
@@ -96,8 +97,8 @@ function formatTable(hosts: ReadonlyMap<string, Fields>, style: Style): string[]
     parts.at(-1)!.push({ host, width });
     left -= width + 2;
   }
-  const lineOf = (label: string, part: (typeof parts)[number], textOf: (host: string) => string) =>
-    `  ${faint(label.padEnd(labelWidth))}  ${part.map(({ host, width }) => textOf(host).padEnd(width)).join('  ')}`.trimEnd();
+  const lineOf = (label: string, part: (typeof parts)[number], cellOf: (host: string) => string) =>
+    `  ${faint(label.padEnd(labelWidth))}  ${part.map(({ host, width }) => cellOf(host).padEnd(width)).join('  ')}`.trimEnd();
   return [
     ...parts.flatMap((part) => [
       strong(lineOf('', part, (host) => host)),

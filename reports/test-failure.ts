@@ -11,7 +11,7 @@ import { reasonText } from './words/reasons.ts';
 import { unsupportedText } from './words/unsupported.ts';
 
 /** A command and what it is for. */
-export interface Command {
+export interface SuggestedCommand {
   readonly what: string;
   readonly command: string;
 }
@@ -22,7 +22,7 @@ export interface TestFailure {
   readonly finding: Finding & Pick<ReportedFinding, 'file' | 'page'>;
   /** How many seeds were to be run. */
   readonly seeds: number;
-  readonly commands: readonly Command[];
+  readonly commands: readonly SuggestedCommand[];
   /** What went wrong while the failure was examined or saved. */
   readonly warnings?: readonly string[];
   /** What to use instead of real time or randomness. Default: the suggestion of the guard. */
@@ -73,13 +73,13 @@ export function sweepFailureText(
   name: string,
   verdict: Sweep['verdict'],
   reasons: readonly string[],
-  commands: readonly Command[],
+  commands: readonly SuggestedCommand[],
 ): string {
   const lines = reasons.map((reason) => `  ${reason}`);
   return printableLines([`${name}: ${verdict}`, ...lines, ...commandLines(commands)]);
 }
 
-function commandLines(commands: readonly Command[]): string[] {
+function commandLines(commands: readonly SuggestedCommand[]): string[] {
   const width = Math.max(0, ...commands.map(({ what }) => what.length));
   return commands.map(({ what, command }) => `  ${`${what}:`.padEnd(width + 1)} ${command}`);
 }

@@ -147,8 +147,8 @@ async function familiesByName(families) {
   const needed = (family) => {
     const all = new Set([family]);
     // Workloads name their model and default checks. What is added here is visited, too.
-    for (const own of all) {
-      const names = contents.get(own).workloads.flatMap(({ model, checks }) => [model, ...checks]);
+    for (const familyName of all) {
+      const names = contents.get(familyName).workloads.flatMap(({ model, checks }) => [model, ...checks]);
       for (const owner of names.flatMap(ownersOf)) all.add(owner);
     }
     return [...all];

@@ -168,7 +168,7 @@ function page() {
   ]);
   const findsOf = (kind) =>
     ['finds', 'runs']
-      .map((field) => sum(branched.map((one) => one[kind][field])).toLocaleString('en'))
+      .map((field) => sum(branched.map((entry) => entry[kind][field])).toLocaleString('en'))
       .join(' of ');
   const medians = planted.map((attempts) =>
     median(attempts.map(({ check, ms }) => (check === undefined ? Number.MAX_VALUE : ms))),

@@ -83,6 +83,7 @@ export const noStatistics: Statistics = {
 
 export function sum(all: readonly Statistics[]): Statistics {
   const names = Object.keys(noStatistics) as (keyof Statistics)[];
-  const total = (name: keyof Statistics) => all.reduce((subtotal, one) => subtotal + one[name], 0);
+  const total = (name: keyof Statistics) =>
+    all.reduce((subtotal, statistics) => subtotal + statistics[name], 0);
   return Object.fromEntries(names.map((name) => [name, total(name)])) as Statistics;
 }

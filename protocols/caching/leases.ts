@@ -52,10 +52,10 @@ export class Leases {
   /** Ends a lease. Returns undefined if it has expired or is unknown. */
   redeem(key: string, token: number, nowMs: number): Lease | undefined {
     const leases = this.#leases.get(key) ?? [];
-    const lease = leases.find((one) => one.token === token);
+    const lease = leases.find((candidate) => candidate.token === token);
     this.#set(
       key,
-      leases.filter((one) => one !== lease),
+      leases.filter((other) => other !== lease),
     );
     return lease !== undefined && lease.untilMs > nowMs ? lease : undefined;
   }

@@ -149,10 +149,10 @@ const fits = (instance: ListedInstance, { version, health = 'healthy' }: Query):
 /** After a restart, an instance may still be listed under its former registration, too. */
 function latest(found: readonly Found[]): readonly Found[] {
   const byAddress = new Map<string, Found>();
-  for (const one of found) {
-    const place = `${one.instance.address}:${one.instance.port}`;
+  for (const entry of found) {
+    const place = `${entry.instance.address}:${entry.instance.port}`;
     const other = byAddress.get(place);
-    if (other === undefined || other.untilMs < one.untilMs) byAddress.set(place, one);
+    if (other === undefined || other.untilMs < entry.untilMs) byAddress.set(place, entry);
   }
   return [...byAddress.values()].sort((left, right) => (left.instance.id < right.instance.id ? -1 : 1));
 }

@@ -61,7 +61,7 @@ export function eventClient(
 ): EventClient {
   const cluster = new RaftClient(host, servers, options);
   const submit = (operation: EventOperation) => cluster.submit(operation);
-  const query = (one: EventQuery) => cluster.read(one);
+  const query = (request: EventQuery) => cluster.read(request);
   const partitions = (topic: string) => partitionsOf(topic, options);
   let consumers = 0;
   return {

@@ -235,11 +235,11 @@ export class EventMachine implements StateMachine<EventOperation, EventQuery> {
     const { topic, member, ttlMs } = operation;
     const group = this.#group(operation);
     group.join(member, ttlMs, this.#nowMs);
-    const own = group.shareOf(member, partitionsOf(topic, this.#options));
+    const share = group.shareOf(member, partitionsOf(topic, this.#options));
     const next = (name: string) => this.#rules.startOffset(group.committed.get(name), this.#end(name));
     return {
       generation: group.saved.generation,
-      offsets: Object.fromEntries(own.map((name) => [name, next(name)])),
+      offsets: Object.fromEntries(share.map((name) => [name, next(name)])),
     };
   }
 

@@ -219,7 +219,7 @@ export class LeaseClient implements LockClient {
 
   #reenter(key: string, options: LockOptions): HeldLock | undefined {
     if (options.reentrant !== true) return undefined;
-    const lock = this.held().find((one) => one.key === key && one.isShared === isShared(options));
+    const lock = this.held().find((held) => held.key === key && held.isShared === isShared(options));
     if (lock !== undefined) lock.depth += 1;
     return lock;
   }

@@ -22,7 +22,7 @@ type Vote = 'yes' | 'no' | 'unknown';
  */
 export function tally(votes: readonly Vote[], size: number): Vote | undefined {
   const needed = majority(size);
-  const count = (vote: Vote) => votes.filter((one) => one === vote).length;
+  const count = (vote: Vote) => votes.filter((cast) => cast === vote).length;
   const outstanding = size - votes.length;
   if (count('yes') >= needed) return 'yes';
   if (count('yes') + outstanding >= needed) return undefined;
@@ -114,7 +114,7 @@ export function redlock(
  */
 export function holderOf(infos: readonly LockInfo[], silent: number, size: number): LockInfo | null {
   const byOwner = infos.map(({ owner }) => infos.filter((info) => info.owner === owner));
-  const most = byOwner.reduce((best, own) => (own.length > best.length ? own : best), []);
+  const most = byOwner.reduce((best, ofOwner) => (ofOwner.length > best.length ? ofOwner : best), []);
   if (most.length >= majority(size)) {
     return most.reduce((first, info) => ((info.ttl ?? Infinity) < (first.ttl ?? Infinity) ? info : first));
   }

@@ -120,12 +120,12 @@ export class LockTable {
   ): Grant {
     this.purge(nowMs);
     const leases = this.#leasesOf(key, nowMs);
-    const own = leases.find((lease) => lease.owner === owner);
-    if (own !== undefined) {
+    const held = leases.find((lease) => lease.owner === owner);
+    if (held !== undefined) {
       // A fair client keeps asking, and counts its ttl from the request whose answer reaches it. An unfair request only
       // arrives twice if the network duplicated it, and then must not extend the lease.
       if (fair && ttlMs !== null) this.renew({ key, owner, ttlMs }, nowMs);
-      return { token: own.token };
+      return { token: held.token };
     }
     if (fair) this.#enqueue(key, owner, this.#waitersExpire ? endOf(ttlMs, nowMs) : null, shared);
     const queue = this.#state.waiting.filter((waiter) => waiter.key === key);
@@ -161,14 +161,14 @@ export class LockTable {
 
   /** Returns whether the owner holds the key. */
   renew({ key, owner, ttlMs }: RenewRequest, nowMs: number): boolean {
-    const lease = this.#leasesOf(key, nowMs).find((one) => one.owner === owner);
+    const lease = this.#leasesOf(key, nowMs).find((candidate) => candidate.owner === owner);
     if (lease === undefined) return false;
     const untilMs = nowMs + ttlMs;
     // A delayed request with a shorter ttl must not take back what a later one was granted.
     const isLonger = lease.untilMs === null || lease.untilMs <= untilMs;
     const renewed = { ...lease, renewals: lease.renewals + 1 };
-    const locked = this.#state.locked.map((one) => {
-      if (one !== lease) return one;
+    const locked = this.#state.locked.map((entry) => {
+      if (entry !== lease) return entry;
       return isLonger ? { ...renewed, ttlMs, untilMs } : renewed;
     });
     this.#change({ locked });
@@ -214,7 +214,8 @@ export class LockTable {
     const { lastTicket, waiting } = this.#state;
     const isWaiting = waiting.some((waiter) => waiter.key === key && waiter.owner === owner);
     if (isWaiting) {
-      const kept = (one: Waiter) => (one.key === key && one.owner === owner ? { ...one, untilMs } : one);
+      const kept = (waiter: Waiter) =>
+        waiter.key === key && waiter.owner === owner ? { ...waiter, untilMs } : waiter;
       this.#change({ waiting: waiting.map(kept) });
       return;
     }

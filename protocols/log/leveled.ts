@@ -75,13 +75,13 @@ export function leveledClient(
     offeredLevel(offered, consistency);
     return (await submit({ kind: 'put', key, value })).index;
   };
-  const get: LeveledClient['get'] = async (key, own) => (await read(key, own)).value;
+  const get: LeveledClient['get'] = async (key, overrides) => (await read(key, overrides)).value;
   return {
     ...createKvClient(get, async (operation) => (await submit(operation)).result),
     get,
     read,
     write,
-    put: async (key, value, own) => void (await write(key, value, own)),
+    put: async (key, value, overrides) => void (await write(key, value, overrides)),
     async delete(key, { consistency } = {}) {
       offeredLevel(offered, consistency);
       await submit({ kind: 'delete', key });

@@ -10,7 +10,7 @@ export function sketchOf({ log, commitIndex, state: { machine } }: Replica, time
   const first = Math.max(log.firstIndex, log.lastIndex - entriesMax + 1);
   const entries = Array.from({ length: log.lastIndex - first + 1 }, (_, offset) => {
     const { term, command } = log.at(first + offset)!;
-    return { term, text: textOf(command, machine instanceof KeyValues) };
+    return { term, text: commandText(command, machine instanceof KeyValues) };
   });
   return {
     log: { first, committed: commitIndex, entries },
@@ -19,7 +19,7 @@ export function sketchOf({ log, commitIndex, state: { machine } }: Replica, time
   };
 }
 
-function textOf(command: Command, isKeyValues: boolean): string {
+function commandText(command: Command, isKeyValues: boolean): string {
   if (command.kind === 'noop') return 'start';
   if (command.kind === 'register') return 'client';
   if (command.kind === 'configuration') return 'members';

@@ -137,7 +137,7 @@ class Member {
     this.#needsSync = needsSync;
     host.expose(
       (): SwimView => ({
-        incarnation: this.#own.incarnation,
+        incarnation: this.#ownState.incarnation,
         isMember: this.#isMember,
         isNew: !host.peers.includes(host.id),
         revision: this.#revision,
@@ -172,7 +172,7 @@ class Member {
     this.#startProbing();
   }
 
-  get #own(): MemberState {
+  get #ownState(): MemberState {
     return this.#members.get(this.#host.id)!;
   }
 
@@ -334,7 +334,7 @@ class Member {
 
   /** Recent updates, and any accusation against the receiver, so that it can refute. */
   #updatesFor(receiver: HostId): Update[] {
-    if (!this.#isMember) return [{ member: this.#host.id, ...this.#own }];
+    if (!this.#isMember) return [{ member: this.#host.id, ...this.#ownState }];
     const known = this.#members.get(receiver);
     const isAccused = known !== undefined && known.status !== 'alive';
     const { updatesMax } = this.#options;
@@ -379,8 +379,9 @@ class Member {
     const incarnation = refutation(this.#incarnation, claim);
     if (incarnation === undefined) {
       // Someone still has the old state, although the refutation is no longer repeated.
-      const own = this.#own;
-      if (claim.status !== 'alive' && own.incarnation > claim.incarnation) this.#announce(own.incarnation);
+      const current = this.#ownState;
+      if (claim.status !== 'alive' && current.incarnation > claim.incarnation)
+        this.#announce(current.incarnation);
       return;
     }
     this.#incarnation = incarnation;
@@ -394,9 +395,9 @@ class Member {
 
   #announce(incarnation: number): void {
     const { id } = this.#host;
-    const own: MemberState = { status: this.#isMember ? 'alive' : 'left', incarnation };
-    this.#set(id, own);
-    if (this.#isMember) this.#queue.add({ member: id, ...own });
+    const state: MemberState = { status: this.#isMember ? 'alive' : 'left', incarnation };
+    this.#set(id, state);
+    if (this.#isMember) this.#queue.add({ member: id, ...state });
   }
 
   #set(member: HostId, state: MemberState): void {

@@ -35,8 +35,12 @@ export function overrides(update: MemberState, known: MemberState): boolean {
 }
 
 /** The incarnation with which a member refutes a claim about itself; undefined if there is nothing to refute. */
-export function refutation(own: number, claim: MemberState): number | undefined {
-  if (claim.incarnation < own || (claim.status === 'alive' && claim.incarnation === own)) return undefined;
+export function refutation(ownIncarnation: number, claim: MemberState): number | undefined {
+  if (
+    claim.incarnation < ownIncarnation ||
+    (claim.status === 'alive' && claim.incarnation === ownIncarnation)
+  )
+    return undefined;
   return claim.incarnation + 1;
 }
 

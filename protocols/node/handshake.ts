@@ -30,6 +30,6 @@ export function computeProof(secret: string, by: 'from' | 'to', handshake: Hands
 
 /** Takes the same time wherever the proofs differ. */
 export function isSameProof(given: string | undefined, expected: string): boolean {
-  const [one, other] = [Buffer.from(given ?? ''), Buffer.from(expected)];
-  return one.length === other.length && timingSafeEqual(one, other);
+  const [left, right] = [Buffer.from(given ?? ''), Buffer.from(expected)];
+  return left.length === right.length && timingSafeEqual(left, right);
 }

@@ -329,7 +329,7 @@ export class Transport {
 
   /** Closes half of the connections from other hosts, those that have been silent for longest. */
   shed(): void {
-    const silent = [...this.#accepted].sort((one, other) => one.usedMs - other.usedMs);
+    const silent = [...this.#accepted].sort((left, right) => left.usedMs - right.usedMs);
     for (const connection of silent.slice(0, Math.ceil(silent.length / 2))) connection.destroy();
   }
 

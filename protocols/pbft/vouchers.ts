@@ -16,9 +16,9 @@ export class Vouchers {
   readonly #reports = new Map<HostId, Map<HostId, Report>>();
 
   report(reporter: HostId, author: HostId, change: ViewChange): void {
-    const own = this.#reports.get(author) ?? new Map<HostId, Report>();
-    own.set(reporter, { change, text: JSON.stringify(change) });
-    this.#reports.set(author, own);
+    const ofAuthor = this.#reports.get(author) ?? new Map<HostId, Report>();
+    ofAuthor.set(reporter, { change, text: JSON.stringify(change) });
+    this.#reports.set(author, ofAuthor);
   }
 
   has(reporter: HostId, author: HostId): boolean {

@@ -47,7 +47,7 @@ export function decompress(data: unknown): Message | undefined {
  */
 export function compressing<W extends Wire>(host: Host<W>, kinds: readonly (keyof W & string)[]): Host<W> {
   const plain = host as unknown as Host<Record<string, (request: unknown) => unknown>>;
-  const own: typeof plain = {
+  const wrapped: typeof plain = {
     id: host.id,
     peers: host.peers,
     clock: host.clock,
@@ -76,7 +76,7 @@ export function compressing<W extends Wire>(host: Host<W>, kinds: readonly (keyo
     buggify: (label) => host.buggify(label),
     log: (event, detail) => host.log(event, detail),
   };
-  return own as unknown as Host<W>;
+  return wrapped as unknown as Host<W>;
 }
 
 const whenDecompressed =

@@ -174,7 +174,7 @@ export class ShardMap {
     const starts = items
       .filter(({ key }) => key.startsWith('start/'))
       .map(({ key, value }): Start => [String(value), Number(key.slice('start/'.length))]);
-    this.#starts = [['', 0], ...starts.sort(([one], [other]) => (one < other ? -1 : 1))];
+    this.#starts = [['', 0], ...starts.sort(([left], [right]) => (left < right ? -1 : 1))];
     this.#moves = items
       .filter(({ key }) => key.startsWith('move/'))
       .map(({ key, value, revision: number }) => {

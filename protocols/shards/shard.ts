@@ -63,8 +63,8 @@ export class Shard {
     if (fresh === 'superseded') return { status: 'superseded' };
     if (fresh === 'repeated') return { status: 'done', result: last!.result as boolean | Decision | null };
     if (operation.kind === 'write' || operation.kind === 'prepare') {
-      const obstacle = this.#obstacle(operation.steps.map(({ key }) => key));
-      if (obstacle !== undefined) return obstacle;
+      const refusal = this.#splitOrLock(operation.steps.map(({ key }) => key));
+      if (refusal !== undefined) return refusal;
     }
     const result = this.#execute(session, operation);
     if (last === undefined) this.#sessions.open(session, index);
@@ -73,8 +73,8 @@ export class Shard {
   }
 
   read(wanted: Wanted): Found {
-    const obstacle = this.#obstacle(wanted);
-    if (obstacle !== undefined) return obstacle;
+    const refusal = this.#splitOrLock(wanted);
+    if (refusal !== undefined) return refusal;
     return {
       status: 'done',
       values: 'from' in wanted ? this.#within(wanted) : wanted.map((key) => this.#value(key)),
@@ -87,8 +87,8 @@ export class Shard {
    */
   split(split: Split, waits: boolean): Shard | Split | Locked {
     const wanted = { from: split.at, to: null };
-    const obstacle = this.#splitBefore([split.at]) ?? (waits ? this.#blocker(wanted) : undefined);
-    if (obstacle !== undefined) return obstacle;
+    const refusal = this.#splitBefore([split.at]) ?? (waits ? this.#blocker(wanted) : undefined);
+    if (refusal !== undefined) return refusal;
     const values = this.#within(wanted);
     const [before, after] = [true, false].map((isBefore) =>
       this.#splits.filter(({ at }) => at < split.at === isBefore),
@@ -114,7 +114,7 @@ export class Shard {
   load({ values, sessions, prepared, committed, splits }: SavedShard): void {
     this.#values.load(values);
     this.#sessions.load(sessions as readonly SavedSession[]);
-    for (const [transaction, one] of prepared) this.#prepared.set(transaction, one);
+    for (const [transaction, entry] of prepared) this.#prepared.set(transaction, entry);
     for (const transaction of committed) this.#committed.add(transaction);
     this.#splits = splits;
     this.#otherChanged();
@@ -164,11 +164,11 @@ export class Shard {
   /** The entries of a range, in the order of their keys. */
   #within(wanted: Wanted): readonly Entry[] {
     const entries = (this.#values.save() as readonly Entry[]).filter(([key]) => isOneOf(wanted, key));
-    return entries.sort(([one], [other]) => (one < other ? -1 : 1));
+    return entries.sort(([left], [right]) => (left < right ? -1 : 1));
   }
 
   /** Why these keys cannot be used here, or not now. */
-  #obstacle(wanted: Wanted): Split | Locked | undefined {
+  #splitOrLock(wanted: Wanted): Split | Locked | undefined {
     return this.#splitBefore(wanted) ?? this.#blocker(wanted);
   }
 

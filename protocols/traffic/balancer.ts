@@ -44,8 +44,8 @@ export const strategies = {
   },
   /** The less busy of two random ones (Mitzenmacher, *The Power of Two Choices in Randomized Load Balancing*, 2001). */
   'two-choices'(choice) {
-    const [one, other] = [anyOf(choice), anyOf(choice)];
-    return choice.inflight(other) < choice.inflight(one) ? other : one;
+    const [left, right] = [anyOf(choice), anyOf(choice)];
+    return choice.inflight(right) < choice.inflight(left) ? right : left;
   },
   /** The same server for the same key, as long as it is healthy. */
   'consistent-hash': ({ servers, key, weight }) =>

@@ -30,8 +30,8 @@ export function parseId(text: string): TransactionId | null {
   return { origin: match[1]!, incarnation: Number(match[2]), number: Number(match[3]) };
 }
 
-export const isAfter = (one: Position, other: Position): boolean =>
-  one.incarnation === other.incarnation ? one.number > other.number : one.incarnation > other.incarnation;
+export const isAfter = (left: Position, right: Position): boolean =>
+  left.incarnation === right.incarnation ? left.number > right.number : left.incarnation > right.incarnation;
 
 /**
  * All transactions of one machine up to this position are finished, except those in `open`: nothing will be done for

@@ -8,7 +8,7 @@ export type Sample = readonly [labels: Labels, value: number, atSeconds?: number
 export function metricText(name: string, type: string, help: string, samples: readonly Sample[]): string {
   return samples.length === 0
     ? ''
-    : headText(name, type, help) + samples.map((one) => sampleText(name, one)).join('');
+    : headText(name, type, help) + samples.map((sample) => sampleText(name, sample)).join('');
 }
 
 export const headText = (name: string, type: string, help: string): string =>

@@ -17,7 +17,9 @@ export const prometheusReporter: Reporter = {
     const samples = (of: (run: ShownRun) => Sample[]) => runs.flatMap(of);
     return [
       headText('skerry_operations', 'counter', 'Operations that have ended, by outcome.'),
-      ...samples((run) => overTime(run, endedBy)).map((one) => sampleText('skerry_operations_total', one)),
+      ...samples((run) => overTime(run, endedBy)).map((sample) =>
+        sampleText('skerry_operations_total', sample),
+      ),
       metricText(
         'skerry_latency_seconds',
         'gauge',
@@ -66,11 +68,12 @@ function overTime({ name, run: { outcome } }: ShownRun, series: Series): Sample[
 
 const endUs = ({ returnUs }: Operation): number => returnUs ?? Number.POSITIVE_INFINITY;
 const endedIn = ({ history, fromUs, toUs }: Interval): readonly Operation[] =>
-  history.filter((one) => endUs(one) > fromUs && endUs(one) <= toUs);
+  history.filter((operation) => endUs(operation) > fromUs && endUs(operation) <= toUs);
 
 const endedBy: Series = (['ok', 'fail', 'info'] as const).map((outcome) => [
   { outcome },
-  ({ history, toUs }) => history.filter((one) => one.type === outcome && endUs(one) <= toUs).length,
+  ({ history, toUs }) =>
+    history.filter((operation) => operation.type === outcome && endUs(operation) <= toUs).length,
 ]);
 
 const latencies: Series = [50, 99].map((percent) => [
@@ -78,7 +81,7 @@ const latencies: Series = [50, 99].map((percent) => [
   (interval) => {
     const taken = endedIn(interval)
       .filter(({ type }) => type === 'ok')
-      .map((one) => endUs(one) - (one.callUs ?? 0))
+      .map((operation) => endUs(operation) - (operation.callUs ?? 0))
       .sort((left, right) => left - right);
     const value = taken[Math.ceil((taken.length * percent) / 100) - 1];
     return value === undefined ? undefined : value / 1_000_000;
@@ -92,7 +95,9 @@ const availability: Series = [
       const ended = endedIn(interval);
       if (ended.length > 0) return ended.filter(({ type }) => type === 'ok').length / ended.length;
       const { history, fromUs, toUs } = interval;
-      const isWaiting = history.some((one) => (one.callUs ?? 0) <= fromUs && endUs(one) > toUs);
+      const isWaiting = history.some(
+        (operation) => (operation.callUs ?? 0) <= fromUs && endUs(operation) > toUs,
+      );
       return isWaiting ? 0 : undefined;
     },
   ],

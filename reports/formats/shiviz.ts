@@ -37,11 +37,11 @@ function formatLines({ name, run }: ShownRun): string[] {
     if (host === undefined) continue;
     const texts = events.flatMap((event) => formatEvent(event) ?? []);
     if (texts.length === 0 && !senders.has(number)) continue;
-    const own = latest.get(host) ?? {};
+    const previous = latest.get(host) ?? {};
     const received = events.some(({ type }) => type === 'deliver') ? (clocks.get(cause) ?? {}) : {};
-    const clock: Record<string, number> = { ...own };
+    const clock: Record<string, number> = { ...previous };
     for (const [other, count] of Object.entries(received)) clock[other] = Math.max(clock[other] ?? 0, count);
-    clock[host] = (own[host] ?? 0) + 1;
+    clock[host] = (previous[host] ?? 0) + 1;
     latest.set(host, clock);
     clocks.set(number, clock);
     lines.push(`${moment(atUs)} ${texts.join('; ') || 'timer'}`, `${host} ${JSON.stringify(clock)}`);

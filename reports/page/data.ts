@@ -4,7 +4,7 @@ import type { Outcome, RunReason, SweepReason, Violation } from '../../sim/index
 import type { CheckReport } from '../check.ts';
 import type { JsonFinding, JsonSweep } from '../json.ts';
 import type { Status } from '../result.ts';
-import type { Action } from './cluster/actions.ts';
+import type { TimedAction } from './cluster/actions.ts';
 import type { PageSetup } from './cluster/setup.ts';
 import type { CourseEntry, Lesson } from './lesson/lesson.ts';
 
@@ -21,7 +21,7 @@ export interface PageData {
   /** All lessons of a site. Without `lesson`, the page lists them. */
   readonly course?: readonly CourseEntry[];
   /** Why the page cannot simulate. Absent if it can. */
-  readonly obstacle?: string;
+  readonly whyNotRunnable?: string;
 }
 
 /** A run with everything that happened in it. */
@@ -75,7 +75,7 @@ export interface PageHistory
 
 /** What the page asks its simulator, and the answer. */
 export interface SimulationRequest extends Pick<PageSetup, 'name' | 'scenario' | 'seed'> {
-  readonly actions: readonly Action[];
+  readonly actions: readonly TimedAction[];
 }
 
 export type SimulationReply = { readonly run: PageRun } | { readonly error: string };

@@ -57,9 +57,9 @@ export function EventDetails({
         {effects.length > 0 && (
           <div>
             <dt>Led to</dt>
-            {effects.slice(0, effectsMax).map((own) => (
-              <dd key={own}>
-                <EventLink {...{ onSelect, model }} event={model.trace[own]!} />
+            {effects.slice(0, effectsMax).map((effect) => (
+              <dd key={effect}>
+                <EventLink {...{ onSelect, model }} event={model.trace[effect]!} />
               </dd>
             ))}
             {effects.length > effectsMax && <dd class="faint">and {effects.length - effectsMax} more</dd>}

@@ -22,10 +22,10 @@ const eventsMin = 100;
  * The text of a page of less than 2 MB, with as much of its runs as fits. It is larger only if something other than
  * their records fills it, such as hundreds of failures.
  */
-export function fitted(runs: readonly PageRun[], textOf: (runs: readonly PageRun[]) => string): string {
+export function fitted(runs: readonly PageRun[], render: (runs: readonly PageRun[]) => string): string {
   let most = Math.min(eventsMax, Math.max(0, ...runs.map(({ run }) => run?.trace.length ?? 0)));
   for (;;) {
-    const text = textOf(runs.map((run) => excerptOf(run, most)));
+    const text = render(runs.map((run) => excerptOf(run, most)));
     if (text.length < pageBytesMax || most <= eventsMin) return text;
     // A part of the page does not shrink, so aim lower.
     most = Math.max(eventsMin, Math.floor((0.75 * most * pageBytesMax) / text.length));
@@ -64,7 +64,7 @@ export function excerptOf(whole: PageRun, most: number): PageRun {
 function gapsOf(trace: readonly TraceEvent[], momentsUs: readonly number[], most: number): GapAt {
   const anchorsUs = trace.filter(({ type }) => anchors.has(type)).map(({ atUs }) => atUs);
   const centresUs = [0, ...momentsUs, ...anchorsUs].sort((left, right) => left - right);
-  const passed = (atUs: number) => countWhile(centresUs, (own) => own <= atUs);
+  const passed = (atUs: number) => countWhile(centresUs, (centreUs) => centreUs <= atUs);
   const distanceUs = (atUs: number) => {
     const next = passed(atUs);
     return Math.min(atUs - (centresUs[next - 1] ?? 0), (centresUs[next] ?? Number.POSITIVE_INFINITY) - atUs);
@@ -119,9 +119,9 @@ export function slimmed(runs: readonly PageRun[]): readonly PageRun[] {
     const { body: _, sentUs: __, dueUs: ___, ...rest } = event;
     return rest;
   };
-  return runs.map((own) =>
-    own.run === undefined
-      ? own
-      : { ...own, isSlim: true, run: { ...own.run, trace: own.run.trace.map(slim), sketches: [] } },
+  return runs.map((entry) =>
+    entry.run === undefined
+      ? entry
+      : { ...entry, isSlim: true, run: { ...entry.run, trace: entry.run.trace.map(slim), sketches: [] } },
   );
 }

@@ -207,9 +207,9 @@ function Arrow({
 
 /** Cut to the width of a lane. */
 function shortened(name: string, width: number): string {
-  const own = name.replace(/^operate$/, 'request');
+  const shownName = name.replace(/^operate$/, 'request');
   const most = Math.floor(width / 5.6);
-  return own.length <= most ? own : `${own.slice(0, most - 1)}…`;
+  return shownName.length <= most ? shownName : `${shownName.slice(0, most - 1)}…`;
 }
 
 /** Every sign has a shape of its own, so that colour is never the only difference. */

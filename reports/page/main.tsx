@@ -2,7 +2,7 @@
 import { type ComponentChildren, render } from 'preact';
 import { useEffect, useMemo, useState } from 'preact/hooks';
 import { grouped } from '../numbers.ts';
-import { type Action, readActions, writeActions } from './cluster/actions.ts';
+import { readActions, type TimedAction, writeActions } from './cluster/actions.ts';
 import { useBranch } from './cluster/branch.ts';
 import { Playground } from './cluster/playground.tsx';
 import type { PageSetup } from './cluster/setup.ts';
@@ -14,7 +14,7 @@ import { HistoryView } from './history.tsx';
 import { CourseView, courseTitle } from './lesson/course.tsx';
 import { LessonView } from './lesson/view.tsx';
 import { OperationsView } from './operations.tsx';
-import { type Route, readRoute, type View, writeRoute } from './route.ts';
+import { type PageRoute, readRoute, type View, writeRoute } from './route.ts';
 import { Simulation } from './simulation.ts';
 import { SweepView } from './sweep.tsx';
 import { TimeView } from './time.tsx';
@@ -30,10 +30,10 @@ const titles: Readonly<Record<View, string>> = {
 
 interface PageProps {
   readonly data: PageData;
-  readonly route: Route;
-  readonly go: (to: Partial<Route>) => void;
+  readonly route: PageRoute;
+  readonly go: (to: Partial<PageRoute>) => void;
   readonly simulation: Simulation;
-  readonly actions: readonly Action[];
+  readonly actions: readonly TimedAction[];
 }
 
 function App({ data }: { readonly data: PageData }) {
@@ -44,7 +44,7 @@ function App({ data }: { readonly data: PageData }) {
     return () => removeEventListener('hashchange', follow);
   }, []);
   const go = useMemo(
-    () => (to: Partial<Route>) => {
+    () => (to: Partial<PageRoute>) => {
       const current = readRoute(location.hash);
       const next = { ...current, ...to };
       // Steps from event to event would fill the history of the browser.
@@ -113,7 +113,7 @@ function LessonPage({ data, route, go, simulation, actions }: PageProps) {
         part={route.run}
         atUs={route.event}
         onPart={(run) => go({ run, event: undefined })}
-        onChange={(own, event) => go({ actions: writeActions(own), event })}
+        onChange={(newActions, event) => go({ actions: writeActions(newActions), event })}
       />
     </Frame>
   );
@@ -156,8 +156,8 @@ function RunPage({ data, route, go, simulation, actions, number, setup, recorded
   const views = Object.keys(titles) as View[];
   const shown = data.playground ? [...new Set<View>(['cluster', ...views])] : views;
   const view = run === undefined ? 'cluster' : (route.view ?? shown[0]!);
-  const change = (own: readonly Action[], event: number | undefined) =>
-    go({ run: number, view: 'cluster', actions: writeActions(own), event });
+  const change = (newActions: readonly TimedAction[], event: number | undefined) =>
+    go({ run: number, view: 'cluster', actions: writeActions(newActions), event });
   const open = (event: number) => go({ run: number, view: 'events', event });
   const tryWithout = (place: number) => {
     const { label = `fault ${place + 1}`, atUs = 0 } = setup.scenario.faults[place] ?? {};
@@ -188,13 +188,18 @@ function RunPage({ data, route, go, simulation, actions, number, setup, recorded
         </p>
       )}
       {view === 'cluster' && (
-        <Playground {...{ branch, actions }} obstacle={data.obstacle} atUs={route.event} onChange={change} />
+        <Playground
+          {...{ branch, actions }}
+          whyNotRunnable={data.whyNotRunnable}
+          atUs={route.event}
+          onChange={change}
+        />
       )}
       {run && view === 'counterexample' && (
         <CounterexampleView
           run={run}
           onOpen={open}
-          onTry={data.obstacle === undefined ? tryWithout : undefined}
+          onTry={data.whyNotRunnable === undefined ? tryWithout : undefined}
         />
       )}
       {run && view === 'events' && <EventsView run={run} event={route.event} onSelect={open} />}

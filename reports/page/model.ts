@@ -112,8 +112,8 @@ export class RunModel {
   effectsOf(event: number): readonly number[] {
     if (this.#effects === undefined) {
       const effects = new Map<number, number[]>();
-      for (const { event: own, cause, seq } of this.trace) {
-        if (cause < 0 || this.trace[seq - 1]?.event === own) continue;
+      for (const { event: eventNumber, cause, seq } of this.trace) {
+        if (cause < 0 || this.trace[seq - 1]?.event === eventNumber) continue;
         addTo(effects, cause, seq);
       }
       this.#effects = effects;

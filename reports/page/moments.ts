@@ -43,24 +43,25 @@ export function buildBoard(model: RunModel, steps: readonly CounterexampleStep[]
     if (step.type === 'packet') at(step.event.event, step.atUs).steps.push(step);
     if (step.type !== 'operation') continue;
     const { call, end } = index.operation(step.operation);
-    const own = end !== undefined && end.atUs === step.atUs ? end : call;
-    if (own !== undefined) at(own.event, own.atUs).steps.unshift(step);
+    const marked = end !== undefined && end.atUs === step.atUs ? end : call;
+    if (marked !== undefined) at(marked.event, marked.atUs).steps.unshift(step);
   }
   const order = [...moments.keys()].sort((left, right) => left - right);
   const places = new Map(order.map((event, place) => [event, place]));
   const isSmall = run.hosts.filter(({ isServer }) => isServer).length <= serversShown;
   const shown = new Set([
     ...involved,
-    ...[...moments.values()].flatMap(({ marks: own }) => own.map(({ host }) => host)),
+    ...[...moments.values()].flatMap(({ marks: momentMarks }) => momentMarks.map(({ host }) => host)),
   ]);
   const lanes = model.lanes.filter(
-    (host) => shown.has(host) || (isSmall && run.hosts.some((own) => own.host === host && own.isServer)),
+    (host) =>
+      shown.has(host) || (isSmall && run.hosts.some((entry) => entry.host === host && entry.isServer)),
   );
   return {
     lanes,
     moments: order.map((event) => {
-      const { marks: own, ...moment } = moments.get(event)!;
-      return { seq: index.firstOf(event)?.seq ?? 0, ...moment, marks: distinct(own) };
+      const { marks: momentMarks, ...moment } = moments.get(event)!;
+      return { seq: index.firstOf(event)?.seq ?? 0, ...moment, marks: distinct(momentMarks) };
     }),
     arrows: arrows.map((arrow) => placedArrow(arrow, places)),
     stretches: stretchesOf(model, steps, order).filter(({ host }) => lanes.includes(host)),
@@ -118,7 +119,7 @@ function stretchesOf(
 ): DiagramStretch[] {
   const place = (seq: number): number => {
     const event = trace[seq]?.event ?? Number.POSITIVE_INFINITY;
-    const next = order.findIndex((own) => own >= event);
+    const next = order.findIndex((candidate) => candidate >= event);
     if (next < 0) return order.length - 0.5;
     return order[next] === event ? next : next - 0.5;
   };

@@ -2,7 +2,7 @@
 const views = ['counterexample', 'cluster', 'events', 'operations', 'time', 'scenario'] as const;
 export type View = (typeof views)[number];
 
-export interface Route {
+export interface PageRoute {
   /** The number of the run, from 1; 0 is the overview of a sweep. In a lesson: its part. */
   readonly run: number;
   /** Undefined: the first view of the page. */
@@ -14,7 +14,7 @@ export interface Route {
 }
 
 /** Anything unknown leads to the first page. */
-export function readRoute(hash: string): Route {
+export function readRoute(hash: string): PageRoute {
   const [run = '', view = '', event = '', actions = ''] = hash.replace(/^#/, '').split('/');
   return {
     run: /^\d{1,6}$/.test(run) ? Number(run) : 0,
@@ -24,5 +24,5 @@ export function readRoute(hash: string): Route {
   };
 }
 
-export const writeRoute = ({ run, view, event, actions }: Route): string =>
+export const writeRoute = ({ run, view, event, actions }: PageRoute): string =>
   `#${[run, view, event, actions].join('/').replace(/\/+$/, '')}`;

@@ -1,5 +1,5 @@
 /** Runs simulations in a worker, from the code that is embedded in the page. */
-import type { Action } from './cluster/actions.ts';
+import type { TimedAction } from './cluster/actions.ts';
 import type { PageSetup } from './cluster/setup.ts';
 import type { PageRun, SimulationReply, SimulationRequest } from './data.ts';
 import { embedded } from './embedded.ts';
@@ -18,7 +18,7 @@ export class Simulation {
   readonly #kept = new Map<string, Promise<PageRun>>();
 
   /** @throws Error the program threw, or did not end */
-  run({ name, scenario, seed }: PageSetup, actions: readonly Action[]): Promise<PageRun> {
+  run({ name, scenario, seed }: PageSetup, actions: readonly TimedAction[]): Promise<PageRun> {
     const request: SimulationRequest = { name, scenario, seed, actions };
     const key = JSON.stringify(request);
     const run = this.#kept.get(key) ?? this.#last.then(() => this.#ask(request));

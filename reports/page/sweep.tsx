@@ -69,7 +69,7 @@ function Sweep({ sweep }: { readonly sweep: PageSweep }) {
       {violations.length > 0 && (
         <ul>
           {violations.map(({ check, seeds: violating }) => {
-            const shown = outcomes.find((one) => one.check === check && one.run !== undefined);
+            const shown = outcomes.find((outcome) => outcome.check === check && outcome.run !== undefined);
             return (
               <li key={check}>
                 <b>{spoken(check)}</b> was violated in {counted(violating, 'seed')}

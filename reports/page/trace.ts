@@ -102,8 +102,8 @@ export class TraceIndex {
   sendingOf(packet: PacketEvent): number {
     // A link loses and duplicates packets when they are sent; everything else happens on arrival.
     if (isAtOnce(packet)) return packet.seq;
-    const own = this.#first.get(packet.cause);
-    return own?.seq ?? 0;
+    const causeEvent = this.#first.get(packet.cause);
+    return causeEvent?.seq ?? 0;
   }
 
   underWayUs(packet: PacketEvent): number {

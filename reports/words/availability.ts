@@ -4,8 +4,8 @@ import type {
   ClientGap,
   ClientService,
   GapInRun,
-  Service,
   ServiceByPeriod,
+  ServiceLevel,
 } from '../../sim/index.ts';
 import { counted, virtual } from '../numbers.ts';
 import { faultName } from './faults.ts';
@@ -38,7 +38,7 @@ export function availabilityTexts({ withinUs, overall: { faultFree, faults } }: 
 }
 
 /** `99.8% of 1,234 operations succeeded within 1s; half took up to 3ms, 99% up to 20ms, all up to 45ms`. */
-function serviceText(service: Service, withinUs: number): string {
+function serviceText(service: ServiceLevel, withinUs: number): string {
   const { operations, latencyUsP50, latencyUsP99, latencyUsMax } = service;
   const served = `${share(service)} of ${counted(operations, 'operation')} succeeded within ${virtual(withinUs)}`;
   if (latencyUsP50 === null || latencyUsP99 === null || latencyUsMax === null) return served;
@@ -57,10 +57,13 @@ export function clientText({ client, faultFree, faults }: ClientService): string
   return `${client}: ${parts.join(', ')}; longest time without a success ${virtual(gapUsOf({ faultFree, faults }))}`;
 }
 
-const gapUsOf = ({ faultFree, faults }: { [Period in keyof ServiceByPeriod]: Service | undefined }): number =>
+const gapUsOf = ({
+  faultFree,
+  faults,
+}: { [Period in keyof ServiceByPeriod]: ServiceLevel | undefined }): number =>
   Math.max(faultFree?.gapUs ?? 0, faults?.gapUs ?? 0);
 
 /** Rounded down to a tenth of a percent, so that only everything is 100%. */
-function share({ inTime, operations }: Service): string {
+function share({ inTime, operations }: ServiceLevel): string {
   return `${Math.floor((inTime * 1000) / operations) / 10}%`;
 }

@@ -20,7 +20,7 @@ export function gradingText(outcomes: readonly Outcome[]): string {
   const betweenServers = Math.max(0, sent - sum(outcomes, clientMessages));
   const parts = [`messages per operation: ${(betweenServers / operations).toFixed(1)} between servers`];
   const sorted = (name: string) =>
-    outcomes.flatMap(({ figures }) => figures?.[name] ?? []).sort((one, other) => one - other);
+    outcomes.flatMap(({ figures }) => figures?.[name] ?? []).sort((left, right) => left - right);
   const [medians, maxima] = [sorted('stableLatencyUsP50'), sorted('stableLatencyUsMax')];
   if (medians.length > 0) {
     const median = milliseconds(medians[medians.length >> 1]!);

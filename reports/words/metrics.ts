@@ -19,8 +19,8 @@ const periods: Readonly<Record<string, string>> = {
 
 /** `faultFree.latencyUsP50` is `median latency without faults`. */
 export function metricName(metric: string): string {
-  const [, period = '', own = ''] = /^(?:(faultFree|faults|exposed|figures)\.)?(.*)$/s.exec(metric) ?? [];
-  return `${period === 'exposed' ? own : (names[own] ?? own)}${periods[period] ?? ''}`;
+  const [, period = '', name = ''] = /^(?:(faultFree|faults|exposed|figures)\.)?(.*)$/s.exec(metric) ?? [];
+  return `${period === 'exposed' ? name : (names[name] ?? name)}${periods[period] ?? ''}`;
 }
 
 export function metricValue(metric: string, value: number): string {

@@ -122,9 +122,9 @@ export function plainViolation(violation: Violation): string {
   const { evidence, about } = violation;
   const what = plainContradiction(violation);
   if (what === undefined) return violation.message;
-  const [obstacle] = evidence?.type === 'linearizability' ? evidence.next : [];
-  if (obstacle === undefined) return `${what}.`;
-  const { call } = obstacle.operation;
+  const [rejected] = evidence?.type === 'linearizability' ? evidence.next : [];
+  if (rejected === undefined) return `${what}.`;
+  const { call } = rejected.operation;
   const others = (about.operations ?? []).filter(
     (operation) => operation.call !== call && operation.type !== 'fail',
   );
@@ -147,10 +147,10 @@ export function plainContradiction({ evidence, about }: Violation): string | und
       ? `${plainOperation(only)}, which no earlier write explains${source}`
       : undefined;
   }
-  const [obstacle] = evidence.next;
-  const verb = obstacle && verbOf(obstacle.operation);
-  if (obstacle === undefined || verb === undefined) return undefined;
-  const { operation, why } = obstacle;
+  const [rejected] = evidence.next;
+  const verb = rejected && verbOf(rejected.operation);
+  if (rejected === undefined || verb === undefined) return undefined;
+  const { operation, why } = rejected;
   const place = operation.key === undefined ? '' : ` of ${JSON.stringify(operation.key)}`;
   return `${operation.client ?? 'a client'}'s ${verb.noun}${place} ${why}${source}`;
 }

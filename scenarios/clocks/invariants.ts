@@ -83,7 +83,9 @@ const clockCondition = always(
         const last = lastOf.get(host);
         lastOf.set(host, event);
         const befores = event.cause === undefined ? [last] : [event.cause, last];
-        const before = befores.find((one) => one !== undefined && !isLess(one.timestamp, event.timestamp));
+        const before = befores.find(
+          (candidate) => candidate !== undefined && !isLess(candidate.timestamp, event.timestamp),
+        );
         if (before === undefined) continue;
         const how = before === last ? 'was before' : 'sent the message received in';
         const message = `${inWords(before)}, ${how} ${inWords(event)}: of these stamps the former must be less`;
@@ -185,7 +187,7 @@ const hybridSound: Check = withOptions(
       { min: 0 },
     ),
   },
-  ({ ahead, own }) =>
+  ({ ahead, own: ownAhead }) =>
     always(
       'hybrid-clock-sound',
       'Hybrid clocks never go back, and are not far ahead unless their own wall clocks were.',
@@ -200,7 +202,7 @@ const hybridSound: Check = withOptions(
         const exempt = new Set<string>();
         return (observation) => {
           const { host, state, atUs } = observation;
-          if (state.physicalUsMax - epochUs - atUs > own * 1000) exempt.add(host);
+          if (state.physicalUsMax - epochUs - atUs > ownAhead * 1000) exempt.add(host);
           for (const event of reader.read(observation)?.events ?? []) {
             const shown = { ...observation, state: event };
             const violation =

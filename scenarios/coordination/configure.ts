@@ -80,8 +80,8 @@ const whole: Check = {
     /** By the value of a change: the first look that shows it. */
     const first = new Map<string | number, (typeof looks)[number]>();
     const keysOf = ({ values }: Look) => JSON.stringify(values.map(([key]) => key).sort());
-    for (const one of looks) {
-      const { operation, look } = one;
+    for (const entry of looks) {
+      const { operation, look } = entry;
       const values = new Set(look.values.map(([, value]) => value));
       const seen = `at revision ${look.revision}, ${operation.client} saw`;
       if (values.size > 1) {
@@ -90,7 +90,7 @@ const whole: Check = {
       }
       const [value] = values;
       if (value === undefined) continue;
-      const other = first.get(value) ?? one;
+      const other = first.get(value) ?? entry;
       first.set(value, other);
       if (keysOf(other.look) === keysOf(look)) continue;
       const message = `${seen} ${value} at ${keysOf(look)}, and ${other.operation.client} saw it at ${keysOf(other.look)}`;

@@ -79,8 +79,8 @@ export const coordinate = createWorkload({
       return { role: 'client', sessions: [{ ...(announced?.id === id && announced), id, remainingMs }] };
     });
 
-    const announce = async (own: Session) => {
-      announced = { id: own.id, ...(await store.put(`clients/${host.id}`, fresh(), own)) };
+    const announce = async (announcer: Session) => {
+      announced = { id: announcer.id, ...(await store.put(`clients/${host.id}`, fresh(), announcer)) };
     };
 
     const delivered = async (): Promise<Watched> => {
@@ -91,7 +91,7 @@ export const coordinate = createWorkload({
           return {
             from,
             to: watch.revision,
-            changes: changes.map((one) => [one.revision, one.key, one.value]),
+            changes: changes.map((change) => [change.revision, change.key, change.value]),
           };
         } catch (error) {
           if (!(error instanceof Compacted)) throw error;
@@ -133,7 +133,7 @@ export const coordinate = createWorkload({
       await think();
       const chosen = choose({ transactions, watches, sessions });
       if (chosen === 'transactions') {
-        const [one, other] = [random.below(keys.length, 'key'), random.below(keys.length, 'other key')];
+        const [left, right] = [random.below(keys.length, 'key'), random.below(keys.length, 'other key')];
         const value = random.chance([1, 5], 'delete') ? null : fresh();
         const known = last?.steps.at(-1);
         const premise: Premise[] = [];
@@ -143,7 +143,7 @@ export const coordinate = createWorkload({
         }
         const reply = await perform({
           f: 'transact',
-          value: [...premise, ['r', keys[one], null], ['w', keys[other], value]],
+          value: [...premise, ['r', keys[left], null], ['w', keys[right], value]],
         });
         last = reply?.value as Transacted | undefined;
       } else if (chosen === 'watches') {
@@ -157,8 +157,8 @@ export const coordinate = createWorkload({
 });
 
 async function transact(store: Coordination, asked: readonly (Step | Premise)[]): Promise<Transacted> {
-  const premises = asked.filter((one): one is Premise => one[0] === 'if');
-  const steps = asked.filter((one): one is Step => one[0] !== 'if');
+  const premises = asked.filter((part): part is Premise => part[0] === 'if');
+  const steps = asked.filter((part): part is Step => part[0] !== 'if');
   const actions = steps.map(([what, key, value]): Action => {
     if (what === 'r') return { kind: 'get', key };
     return value === null ? { kind: 'delete', key } : { kind: 'put', key, value };

@@ -73,17 +73,17 @@ const healthyFound: Check = withOptions(
       return {
         observe({ host, state, atUs }) {
           if (instanceIn(state)?.health === 'healthy') healthy.add(host);
-          else if (healthy.delete(host)) for (const own of missing.values()) own.delete(host);
+          else if (healthy.delete(host)) for (const missed of missing.values()) missed.delete(host);
           const caller = callerIn(state);
           if (caller === undefined) {
             missing.delete(host);
             return;
           }
-          const own = missing.get(host) ?? new Map<string, number>();
-          missing.set(host, own);
+          const missedByHost = missing.get(host) ?? new Map<string, number>();
+          missing.set(host, missedByHost);
           for (const instance of healthy) {
-            if (caller.found.includes(instance)) own.delete(instance);
-            else if (!own.has(instance)) own.set(instance, atUs);
+            if (caller.found.includes(instance)) missedByHost.delete(instance);
+            else if (!missedByHost.has(instance)) missedByHost.set(instance, atUs);
           }
         },
         judge(lastUs) {

@@ -14,18 +14,18 @@ export const votesCount = always(
     const servers = new Map<string, { readonly votes: Map<number, string>; last: number; role: string }>();
     return ({ host, state: view, atUs }) => {
       const { role, term, voted } = view;
-      const own = servers.get(host) ?? { votes: new Map(), last: 0, role: 'follower' };
-      servers.set(host, own);
-      if (voted !== null) own.votes.set(voted.term, voted.candidate);
-      own.last = Math.max(own.last, voted?.term ?? 0);
+      const server = servers.get(host) ?? { votes: new Map(), last: 0, role: 'follower' };
+      servers.set(host, server);
+      if (voted !== null) server.votes.set(voted.term, voted.candidate);
+      server.last = Math.max(server.last, voted?.term ?? 0);
       const violation = (message: string) => ({
         message,
         ...shownByStates([{ host, sinceUs: atUs, shows: { role, term } }], { epoch: term }),
       });
-      if (term < own.last)
-        return violation(`${host} has voted in term ${own.last}, and is back in term ${term}`);
-      const isElected = role === 'leader' && own.role !== 'leader';
-      own.role = role;
+      if (term < server.last)
+        return violation(`${host} has voted in term ${server.last}, and is back in term ${term}`);
+      const isElected = role === 'leader' && server.role !== 'leader';
+      server.role = role;
       if (!isElected) return undefined;
       // Of several votes that become durable at once, a server shows only the last.
       const { length } = [...servers.values()].filter(({ votes, last }) =>

@@ -54,7 +54,9 @@ function kv(host: Host<Wire>) {
       for (const { members: known } of answers) if (known.version > members.version) members = known;
       // The members have changed: ask again.
       if (members !== asked) continue;
-      return answers.map(({ stamped }) => stamped).reduce((best, one) => (isNewer(one, best) ? one : best));
+      return answers
+        .map(({ stamped }) => stamped)
+        .reduce((best, candidate) => (isNewer(candidate, best) ? candidate : best));
     }
   };
   return storeClient(async ({ f, key, value }) => {
@@ -73,7 +75,9 @@ function kv(host: Host<Wire>) {
 function operator(host: Host<Wire>, all: readonly HostId[]): MembersClient {
   const change = async (of: (servers: readonly HostId[]) => readonly HostId[]): Promise<void> => {
     const known = await some(all, majorityOf(all), (server) => host.call(server, 'members', null, within));
-    const { version, servers } = known.reduce((best, one) => (one.version > best.version ? one : best));
+    const { version, servers } = known.reduce((best, candidate) =>
+      candidate.version > best.version ? candidate : best,
+    );
     const changed = of(servers);
     if (changed.length === servers.length && changed.every((id) => servers.includes(id))) return;
     if (changed.length === 0) throw new Refused('the last server cannot be removed');

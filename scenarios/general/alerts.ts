@@ -49,11 +49,11 @@ function* numbersAt(
   [name, ...rest]: readonly string[],
   parents = '',
 ): Generator<readonly [name: string, value: number]> {
-  const own = parents.slice(1);
+  const path = parents.slice(1);
   if (name === undefined) {
-    if (typeof state === 'number' || typeof state === 'boolean') yield [own, Number(state)];
-    else if (Array.isArray(state)) yield [own, state.length];
-    else if (state instanceof Map || state instanceof Set) yield [own, state.size];
+    if (typeof state === 'number' || typeof state === 'boolean') yield [path, Number(state)];
+    else if (Array.isArray(state)) yield [path, state.length];
+    else if (state instanceof Map || state instanceof Set) yield [path, state.size];
     return;
   }
   if (typeof state !== 'object' || state === null) return;

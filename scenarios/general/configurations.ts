@@ -48,8 +48,8 @@ export const configurationsOverlap = always(
 );
 
 /** Whether every majority of one set shares a member with every majority of the other. */
-function overlap(one: readonly string[], other: readonly string[]): boolean {
-  const all = new Set([...one, ...other]).size;
+function overlap(left: readonly string[], right: readonly string[]): boolean {
+  const all = new Set([...left, ...right]).size;
 
-  return majority(one.length) + majority(other.length) > all;
+  return majority(left.length) + majority(right.length) > all;
 }

@@ -28,7 +28,9 @@ export const consistencyChecks: readonly Check[] = [...checkers.values()]
         const isEarlyRead = ({ f, callUs = 0 }: Operation) =>
           f === 'get' && (callUs < settledUs || callUs > unsettledUs);
         // An invalidation neither reads nor writes.
-        const operations = history.filter((one) => one.f !== 'invalidate' && !isEarlyRead(one));
+        const operations = history.filter(
+          (operation) => operation.f !== 'invalidate' && !isEarlyRead(operation),
+        );
         const isRead = ({ type, output }: Operation) => type === 'ok' && output !== undefined;
         if (!isScripted && !operations.some(isRead)) {
           return inconclusive('no read succeeded');

@@ -14,7 +14,7 @@ const end = ({ return: position }: Operation): number => position ?? Number.POSI
 
 /** Whether a write ended before a read began, and began after the end of every write that the read may have returned. */
 const isMissedBy = (read: Operation, returned: readonly Operation[]) => (write: Operation) =>
-  write.type === 'ok' && end(write) < read.call && returned.every((one) => end(one) < write.call);
+  write.type === 'ok' && end(write) < read.call && returned.every((source) => end(source) < write.call);
 
 /** The writes of a value. Every value is written once, and nothing has to be written for null. */
 const writersOf = ({ output }: Operation, writes: readonly Operation[]): readonly Operation[] =>
@@ -27,7 +27,7 @@ function readsIn(history: History): { readonly read: Operation; readonly missed:
     const writes = part.filter(({ f }) => f === 'put' || f === 'delete');
     const reads = part.filter(({ f, type }) => f === 'get' && type === 'ok');
     return reads
-      .sort((one, other) => one.call - other.call)
+      .sort((left, right) => left.call - right.call)
       .map((read) => ({ read, missed: writes.filter(isMissedBy(read, writersOf(read, writes))) }));
   });
 }

@@ -30,7 +30,9 @@ export interface Ledger {
 export const elementsOf =
   (f: string): Ledger['totalsOf'] =>
   (read) =>
-    read.f === f ? new Map((read.output as readonly unknown[]).map((one) => [String(one), 1])) : undefined;
+    read.f === f
+      ? new Map((read.output as readonly unknown[]).map((element) => [String(element), 1]))
+      : undefined;
 
 const name = 'promises-kept';
 

@@ -51,7 +51,7 @@ export function createWorkload<Client, const Table extends OptionTable, Name ext
 }: Definition<Client, Table, Name>) {
   const start = (shared: WorkloadContext<Client>, host: Host<never>) => {
     // Also in a script, or its connection would make other random choices than that of the run which it repeats.
-    const own = connectsTwice && { client: shared.connect(host) };
+    const secondConnection = connectsTwice && { client: shared.connect(host) };
     const context: ClientContext<Client, Table> = {
       host,
       ...shared,
@@ -69,7 +69,7 @@ export function createWorkload<Client, const Table extends OptionTable, Name ext
       throw new TypeError(`workload "${info.name}" has ${info.operations.join(', ')}, not "${invocation.f}"`);
     };
     if (readBack) shared.offerReader?.(host, { perform, readBack: (reads) => readBack(reads, context) });
-    return { context: own ? { ...context, ...own } : context, perform };
+    return { context: secondConnection ? { ...context, ...secondConnection } : context, perform };
   };
   return {
     ...info,

@@ -4,11 +4,11 @@ import type { GossipView } from '../../protocols/gossip/main.ts';
 import {
   always,
   deletedStaysDeleted,
-  type Entry,
   exposing,
   select,
   shownByStates,
   sometimes,
+  type TableEntry,
   where,
 } from '../../sim/check/index.ts';
 import type { Check } from '../../sim/index.ts';
@@ -23,7 +23,7 @@ const rankOf = ({ version, writer }: GossipEntry): string =>
 const deleted = deletedStaysDeleted(
   'deleted-stays-deleted',
   'An entry that a server has seen deleted does not reappear there unless it is written again.',
-  select(gossiper, function* ({ entries }): Iterable<Entry> {
+  select(gossiper, function* ({ entries }): Iterable<TableEntry> {
     for (const entry of entries.values()) {
       const isDeleted = entry.value === null;
       yield { key: entry.key, version: rankOf(entry), inWords: timestampText(entry), isDeleted };

@@ -75,7 +75,9 @@ const rising: Check = {
   kind: 'history',
   fits: ({ operations = ['generate'] }) => operations.every((f) => f === 'generate'),
   judge({ history }) {
-    const numbers = history.map((one) => (one.type === 'ok' ? { ...one, output: Number(one.output) } : one));
+    const numbers = history.map((operation) =>
+      operation.type === 'ok' ? { ...operation, output: Number(operation.output) } : operation,
+    );
     return linearizable(numbers, modelNamed('rising-ids'));
   },
 };

@@ -124,7 +124,7 @@ const lockReleased = sometimesOver(
       // A crash may lose a lock that was not durable.
       const by = `${host} ${incarnation}`;
       for (const [owner, lease] of granted) {
-        if (lease.by !== by || locked.some((one) => one.owner === owner)) continue;
+        if (lease.by !== by || locked.some((holder) => holder.owner === owner)) continue;
         hasHappened ||= atUs < lease.halfUs;
         granted.delete(owner);
       }
@@ -182,7 +182,8 @@ export const noOvertaking = always(
       for (const { key, owner, ticket, shared } of table.locked) {
         const overtaken = table.waiting.find(
           // Readers that follow each other are served together.
-          (one) => one.key === key && ticket !== null && one.ticket < ticket && !(shared && one.shared),
+          (waiter) =>
+            waiter.key === key && ticket !== null && waiter.ticket < ticket && !(shared && waiter.shared),
         );
         if (overtaken === undefined) continue;
         const message =

@@ -65,12 +65,16 @@ export const lockKept = alwaysOver(
       if (latest === undefined) return undefined;
       for (const [client, relied] of reliedOn) {
         for (const { key, owner, untilUs } of relied) {
-          if (untilUs <= atUs || latest.locked.some((one) => one.owner === owner && one.key === key))
+          if (untilUs <= atUs || latest.locked.some((holder) => holder.owner === owner && holder.key === key))
             continue;
           const message = `${client} relies on its lock on "${key}", of which ${latest.host} knows nothing`;
           const states = [
             { host: client, sinceUs: atUs, shows: { key, owner } },
-            { host: latest.host, sinceUs: atUs, shows: { locked: latest.locked.map((one) => one.owner) } },
+            {
+              host: latest.host,
+              sinceUs: atUs,
+              shows: { locked: latest.locked.map((holder) => holder.owner) },
+            },
           ];
           return { message, ...shownByStates(states, { key, ids: [owner] }) };
         }

@@ -81,7 +81,7 @@ export const lock = createWorkload({
     const { autoRenew, fair, limit, readers, ttlMax = 0 } = options;
     if (fair && !locks.canBeFair) throw new TypeError(notFair);
     const isReader = limit > 0 || (readers > 0 && host.random.below(100, 'reader') < readers);
-    const own = new Map<string, Lock>();
+    const heldLocks = new Map<string, Lock>();
     const habits: LockOptions = {
       autoRenew,
       fair,
@@ -127,12 +127,12 @@ export const lock = createWorkload({
         operate({ f, key }, async () => {
           const ttl = anyTtl();
           const given = await locks.acquire(key, { ...habits, ...(ttl !== undefined && { ttl }) });
-          own.set(key, given);
+          heldLocks.set(key, given);
           if (given.remaining() === 0) late = { key, owner: given.owner };
           return { value: given.token ?? given.owner };
         }),
       write: async ({ f, key = '', value }) => {
-        const lock = own.get(key);
+        const lock = heldLocks.get(key);
         if (lock === undefined || lock.remaining() === 0) return undefined;
         const workMs = drawnMs(host, options.work, 'work');
         if (workMs > 0) await host.clock.sleep(workMs);
@@ -143,12 +143,12 @@ export const lock = createWorkload({
         });
       },
       renew: async ({ f, key = '' }) => {
-        const lock = own.get(key);
+        const lock = heldLocks.get(key);
         if (lock === undefined) return undefined;
         return operate({ f, key }, async () => ({ ok: await locks.renew(lock, anyTtl()) }));
       },
       info: async ({ f, key = '' }) => {
-        const lock = own.get(key);
+        const lock = heldLocks.get(key);
         if (lock === undefined) return undefined;
         return operate({ f, key }, async () => {
           // The lock may be renewed in the meantime, after the service has looked.
@@ -161,9 +161,9 @@ export const lock = createWorkload({
         });
       },
       release: async ({ f, key = '' }) => {
-        const lock = own.get(key);
+        const lock = heldLocks.get(key);
         if (lock === undefined) return undefined;
-        own.delete(key);
+        heldLocks.delete(key);
         return operate({ f, key }, async () => ({ ok: await locks.release(lock) }));
       },
       unlock: async ({ f, key = '' }) =>

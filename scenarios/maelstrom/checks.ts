@@ -104,7 +104,9 @@ const messagesDelivered: Check = {
     if (eventLog(history).verdict === 'failed') return passed;
     const isDrained = history.some(({ f, key, client, callUs = 0 }) => {
       if (f !== 'assign' || key !== 'beginning') return false;
-      const last = history.findLast((one) => one.client === client && one.f === 'poll' && one.type === 'ok');
+      const last = history.findLast(
+        (operation) => operation.client === client && operation.f === 'poll' && operation.type === 'ok',
+      );
       return last !== undefined && last.callUs! >= callUs + drainedAfterUs && !hasMessages(last.output);
     });
     return isDrained ? verdict : inconclusive('no client has polled all logs to their end');

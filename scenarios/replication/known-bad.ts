@@ -56,7 +56,7 @@ export const knownBadPrimaries = [
   variant(
     'zoo/primary-asks-former-members',
     'A failover that counts the members which its coordinator knows, even if another server knows later ones.',
-    primarySecondaryWith({ electorate: (own) => own }),
+    primarySecondaryWith({ electorate: (self) => self }),
   ),
   variant(
     'zoo/primary-promoted-unfenced',

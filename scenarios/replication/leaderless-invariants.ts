@@ -97,10 +97,10 @@ const valuesKept = always(
     /** By server: its keys that are not deleted, and since when it has been their replica. */
     const keptBy = perMachine(() => new Map<string, number | undefined>());
     return ({ host, state: { versions, deleted, replicaSince }, atUs }) => {
-      const own = keptBy(host);
-      for (const [key, since] of own) {
+      const kept = keptBy(host);
+      for (const [key, since] of kept) {
         if (versions.has(key) && !deleted.has(key)) continue;
-        own.delete(key);
+        kept.delete(key);
         if (versions.has(key) || replicaSince(key) !== since) continue;
         return {
           message: `${host} has dropped "${key}", which was not deleted`,
@@ -108,7 +108,7 @@ const valuesKept = always(
         };
       }
       for (const key of versions.keys())
-        if (!deleted.has(key) && !own.has(key)) own.set(key, replicaSince(key));
+        if (!deleted.has(key) && !kept.has(key)) kept.set(key, replicaSince(key));
       return undefined;
     };
   },
@@ -125,8 +125,8 @@ const hintsDelivered = always(
     const last = new Map<string, ReadonlyMap<string, number>>();
     return ({ host, state, atUs }) => {
       const { times, owed } = state;
-      const own = storedBy(host);
-      for (const [key, time] of times) raise(own, key, time);
+      const storedByHost = storedBy(host);
+      for (const [key, time] of times) raise(storedByHost, key, time);
       const before = last.get(host);
       if (before === owed) return undefined;
       last.set(host, owed);
@@ -157,8 +157,8 @@ const majoritiesStore = always(
     const last = new Map<string, LeaderlessView['reported']>();
     return ({ host, state, atUs }) => {
       const { times, reported } = state;
-      const own = storedBy(host);
-      for (const [key, time] of times) raise(own, key, time);
+      const storedByHost = storedBy(host);
+      for (const [key, time] of times) raise(storedByHost, key, time);
       if (!reported || last.get(host) === reported) return undefined;
       last.set(host, reported);
       const { key, time, replicas } = reported;
@@ -220,8 +220,8 @@ const answersCurrent = always(
     return ({ host, incarnation, state, atUs }) => {
       const { stage, rounds } = state;
       const coordinator = `${host} ${incarnation}`;
-      const own = reachedBy(host);
-      if (!own.has(stage)) own.set(stage, new Map(begun));
+      const stages = reachedBy(host);
+      if (!stages.has(stage)) stages.set(stage, new Map(begun));
       begun.set(coordinator, rounds.begun);
       const { complete } = rounds;
       if (complete === null) return undefined;

@@ -30,10 +30,10 @@ export const moving = createWorkload({
         const [from, to] = [key, value as string].sort() as [string, string];
         const found = store.scan(from, `${to}\0`);
         // Each key is read at some moment during the scan, but not all of them at the same one.
-        const gets = keys.map((one, at) => {
-          if (one < from || one > to) return undefined;
-          return scanners[at]!.operate({ f: 'get', key: one }, async () => ({
-            value: (await found).get(one) ?? null,
+        const gets = keys.map((candidate, at) => {
+          if (candidate < from || candidate > to) return undefined;
+          return scanners[at]!.operate({ f: 'get', key: candidate }, async () => ({
+            value: (await found).get(candidate) ?? null,
           }));
         });
         return Promise.all(gets).then((replies) => replies[keys.indexOf(key)]);
@@ -102,11 +102,11 @@ async function transact(store: ShardedStore, steps: readonly Step[]): Promise<re
 }
 
 /** Reads two keys, writes two keys, or reads one and writes one, which may be the same. */
-function stepsOn(fresh: () => number, one: string, other: string, kind: number): Step[] {
+function stepsOn(fresh: () => number, firstKey: string, other: string, kind: number): Step[] {
   const [read, write] = [
-    ['r', one, null],
+    ['r', firstKey, null],
     ['w', other, fresh()],
   ] as const;
-  if (kind === 0 || one === other) return [read, write];
-  return kind === 1 ? [read, ['r', other, null]] : [['w', one, fresh()], write];
+  if (kind === 0 || firstKey === other) return [read, write];
+  return kind === 1 ? [read, ['r', other, null]] : [['w', firstKey, fresh()], write];
 }

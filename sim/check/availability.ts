@@ -31,7 +31,7 @@ export interface FaultTimeline {
 }
 
 /** How clients were served in some part of a run. */
-export interface Service {
+export interface ServiceLevel {
   /** The operations that count. One that was still open at the end counts only if it was late by then. */
   readonly operations: number;
   /** Those that succeeded in time. A refusal is not a success. */
@@ -51,9 +51,9 @@ export interface Service {
 /** Either part is absent if no operation belongs to it. */
 export interface ServiceByPeriod {
   /** Operations and gaps during which no fault was known to be in force. */
-  readonly faultFree?: Service;
+  readonly faultFree?: ServiceLevel;
   /** Operations and gaps during which a fault was in force, if only for a part of their time. */
-  readonly faults?: Service;
+  readonly faults?: ServiceLevel;
 }
 
 export interface ClientService extends ServiceByPeriod {
@@ -77,7 +77,7 @@ export interface Availability {
 }
 
 /** An operation as its client experienced it. */
-export interface Attempt extends PeriodUs {
+export interface ClientAttempt extends PeriodUs {
   readonly operation: Operation;
   /** `open`: it had no answer at the end, but was not late either. */
   readonly result: 'in time' | 'late' | 'open';
@@ -114,8 +114,8 @@ export function measureAvailability(
 
 /** Everything below takes the name of a client, or concerns all clients together. */
 export class Measurement {
-  readonly #attempts: readonly Attempt[];
-  readonly #byClient: ReadonlyMap<string, readonly Attempt[]>;
+  readonly #attempts: readonly ClientAttempt[];
+  readonly #byClient: ReadonlyMap<string, readonly ClientAttempt[]>;
   readonly #faults: readonly FaultPeriod[];
   readonly #gaps = new Map<string | undefined, readonly PeriodUs[]>();
 
@@ -135,9 +135,11 @@ export class Measurement {
   }
 
   /** Operations by call, for example for a chart. Those of a client that was stopped meanwhile are left out. */
-  attempts(during: During, client?: string): readonly Attempt[] {
-    const own = client === undefined ? this.#attempts : (this.#byClient.get(client) ?? []);
-    return during === 'all' ? own : own.filter(({ isDisturbed }) => isDisturbed === (during === 'faults'));
+  attempts(during: During, client?: string): readonly ClientAttempt[] {
+    const attempts = client === undefined ? this.#attempts : (this.#byClient.get(client) ?? []);
+    return during === 'all'
+      ? attempts
+      : attempts.filter(({ isDisturbed }) => isDisturbed === (during === 'faults'));
   }
 
   /**
@@ -155,7 +157,7 @@ export class Measurement {
   }
 
   /** Undefined if no operation belongs to that time. */
-  service(during: During, client?: string): Service | undefined {
+  service(during: During, client?: string): ServiceLevel | undefined {
     const judged = this.attempts(during, client).filter(({ result }) => result !== 'open');
     const [first] = judged;
     if (first === undefined) return undefined;
@@ -175,7 +177,7 @@ export class Measurement {
     };
   }
 
-  #attempt(operation: Operation, lastUs: number, withinUs: number): Attempt | undefined {
+  #attempt(operation: Operation, lastUs: number, withinUs: number): ClientAttempt | undefined {
     const { callUs: fromUs, returnUs, type } = operation;
     if (fromUs === undefined) return undefined;
     const toUs = returnUs ?? Math.max(fromUs, lastUs);
@@ -210,7 +212,7 @@ function lastUsOf(history: History): number {
   return last;
 }
 
-const isSuccess = ({ operation }: Attempt): boolean => operation.type === 'ok';
+const isSuccess = ({ operation }: ClientAttempt): boolean => operation.type === 'ok';
 
 const stops = ({ stopped }: FaultPeriod, client: string): boolean => stopped?.includes(client) === true;
 
@@ -218,14 +220,17 @@ const meet = (fault: PeriodUs, { fromUs, toUs }: PeriodUs): boolean =>
   fault.fromUs <= toUs && fromUs < fault.toUs;
 
 /** Separates attempts where the client was stopped, so that no gap extends over such a time. */
-function livesOf(attempts: readonly Attempt[], stopsUs: readonly number[]): (readonly Attempt[])[] {
+function livesOf(
+  attempts: readonly ClientAttempt[],
+  stopsUs: readonly number[],
+): (readonly ClientAttempt[])[] {
   if (stopsUs.length === 0) return [attempts];
   const lives = groupBy(attempts, ({ fromUs }) => stopsUs.filter((us) => us <= fromUs).length);
   return [...lives.values()];
 }
 
 /** @param attempts sorted by call */
-function gapsOf(attempts: readonly Attempt[]): PeriodUs[] {
+function gapsOf(attempts: readonly ClientAttempt[]): PeriodUs[] {
   if (attempts.length === 0) return [];
   const successesUs = attempts.filter(isSuccess).map(({ toUs }) => toUs);
   successesUs.sort((left, right) => left - right);

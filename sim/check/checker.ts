@@ -122,7 +122,7 @@ function valuesOf(
 /** What an option expects instead of a value; undefined if the value is allowed. */
 function expectedBy(option: PlainOption, value: unknown): string | undefined {
   if (option.type === 'choice') {
-    return option.of.some((one) => one === value) ? undefined : `one of ${option.of.join(', ')}`;
+    return option.of.some((allowed) => allowed === value) ? undefined : `one of ${option.of.join(', ')}`;
   }
   if (option.type === 'flag') return typeof value === 'boolean' ? undefined : 'true or false';
   if (option.type === 'share') {

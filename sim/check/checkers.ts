@@ -27,7 +27,7 @@ export const modelChecker = (model: Model): Checker =>
 /** @throws RangeError if the value cannot be a state of the model */
 function startingWith(model: Model, value: unknown): Model {
   if (value === undefined) return model;
-  const typeOf = (one: unknown): string => (Array.isArray(one) ? 'list' : typeof one);
+  const typeOf = (item: unknown): string => (Array.isArray(item) ? 'list' : typeof item);
   // A model that starts with null stores values of any type.
   if (model.initial === null || typeOf(model.initial) === typeOf(value)) return { ...model, initial: value };
   throw new RangeError(
@@ -40,9 +40,9 @@ function startingWith(model: Model, value: unknown): Model {
  * purpose.
  */
 export const checkers: ReadonlyMap<string, Checker> = new Map(
-  [...[...models.values()].map(modelChecker), ...transactionCheckers, ...consistencyCheckers].map((one) => [
-    one.name,
-    one,
+  [...[...models.values()].map(modelChecker), ...transactionCheckers, ...consistencyCheckers].map((entry) => [
+    entry.name,
+    entry,
   ]),
 );
 

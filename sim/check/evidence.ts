@@ -120,10 +120,10 @@ export interface LinearizabilityEvidence {
     readonly state: unknown;
   };
   /** The operations that would have to come next, and why the model allows none of them. */
-  readonly next: readonly Obstacle[];
+  readonly next: readonly RejectedOperation[];
 }
 
-export interface Obstacle {
+export interface RejectedOperation {
   readonly operation: Operation;
   /** The end of a sentence that begins with the operation. */
   readonly why: string;

@@ -12,8 +12,8 @@ export {
   type FaultPeriod,
   type FaultTimeline,
   measureAvailability,
-  type Service,
   type ServiceByPeriod,
+  type ServiceLevel,
 } from './availability.ts';
 export type { Checker, CheckerOption } from './checker.ts';
 export { checkers } from './checkers.ts';
@@ -95,10 +95,10 @@ export {
   quorumSizesProblem,
   successiveQuorumsMeet,
 } from './invariants/quorums.ts';
-export { type Effect, type Sagas, sagaOrder, sagasEnd } from './invariants/saga.ts';
+export { type SagaEffect, type Sagas, sagaOrder, sagasEnd } from './invariants/saga.ts';
 export { either, exposing, type Selector, select, where, withRole } from './invariants/selector.ts';
 export { serving } from './invariants/serving.ts';
-export { deletedStaysDeleted, type Entry, tableNeverGoesBack } from './invariants/tables.ts';
+export { deletedStaysDeleted, type TableEntry, tableNeverGoesBack } from './invariants/tables.ts';
 export { eventLog } from './jepsen/event-log.ts';
 export { setFull, stableLatenciesUs } from './jepsen/set-full.ts';
 export { uniqueIds } from './jepsen/unique-ids.ts';

@@ -17,7 +17,7 @@ export interface Command {
   readonly isService?: boolean;
   /** Names that its operands may have, besides files; for shell completion. */
   operands?(): Promise<readonly string[]>;
-  run(given: ParsedArgs, session: Session): Promise<ExitCode>;
+  run(given: ParsedArgs, session: CommandContext): Promise<ExitCode>;
 }
 
 export interface OptionSpec {
@@ -43,7 +43,7 @@ export interface OptionSpec {
 }
 
 /** What a command has to work with, apart from its arguments. */
-export interface Session {
+export interface CommandContext {
   readonly terminal: Terminal;
   /** Aborted by the first interrupt. */
   readonly signal: AbortSignal;

@@ -2,11 +2,11 @@
 import { counted } from '../../reports/index.ts';
 import { formatProblem } from '../index.ts';
 import { loadScenario } from '../load/load.ts';
-import type { ParsedArgs, Session } from './command.ts';
+import type { CommandContext, ParsedArgs } from './command.ts';
 import { type ExitCode, exitCodes } from './exit.ts';
 import { scenarioFiles } from './targets.ts';
 
-export async function dryRun(given: ParsedArgs, { terminal }: Session): Promise<ExitCode> {
+export async function dryRun(given: ParsedArgs, { terminal }: CommandContext): Promise<ExitCode> {
   const { palette, print } = terminal;
   const files = await scenarioFiles(given.positional);
   let invalid = 0;

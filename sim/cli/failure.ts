@@ -11,14 +11,14 @@ import { findFailingSeed, runFully, shrinkFailure } from '../runner/engine.ts';
 import { shellWord } from '../runner/shell.ts';
 import type { JobRunner } from '../runner/worker-pool.ts';
 import { blamed } from './blame.ts';
-import type { Session } from './command.ts';
+import type { CommandContext } from './command.ts';
 import { failingRun } from './regressions.ts';
 import { type ShrinkCost, shrinkingLine } from './shrinking.ts';
 import { oneScenario } from './targets.ts';
 import { badScenarios, UsageError } from './usage-error.ts';
 
 /** A run that a command names. */
-export interface Subject {
+export interface NamedRun {
   /** The scenario of the original run. */
   readonly loaded: Loaded;
   readonly seed: string;
@@ -35,7 +35,7 @@ export interface Subject {
 export async function loadSubject(
   target: string,
   given: { readonly seed?: string | undefined; readonly set?: readonly string[] | undefined },
-): Promise<Subject> {
+): Promise<NamedRun> {
   const { set = [] } = given;
   if (/\.json$/i.test(target) && given.seed === undefined && set.length === 0) {
     const { failure, original } = await loadFailure(target).catch(asUsageError);
@@ -67,7 +67,10 @@ export function asUsageError(error: unknown): never {
 }
 
 /** Warns if the scenario file, the program or skerry has changed since the failure was recorded. */
-export async function warnOfChanges({ failure, loaded }: Subject, { terminal }: Session): Promise<void> {
+export async function warnOfChanges(
+  { failure, loaded }: NamedRun,
+  { terminal }: CommandContext,
+): Promise<void> {
   if (failure === undefined) return;
   const warn = (text: string): void => terminal.say(terminal.sayPalette.doubt(`warning: ${text}`));
   const { file, hash, set } = failure.scenario;
@@ -125,9 +128,9 @@ export interface Reproduction {
  * can make either of them miss it.
  */
 export async function reproduce(
-  subject: Subject,
+  subject: NamedRun,
   options: ReproduceOptions,
-  session: Session,
+  session: CommandContext,
 ): Promise<Reproduction> {
   const { loaded, seed, failure } = subject;
   const { checks } = loaded.catalogue;
@@ -170,7 +173,7 @@ function withOutcome({ draws, necessity, ...kept }: KeptShrunk, outcome: Outcome
   return { ...sizes, check, outcome, necessity: [], ...learned };
 }
 
-function differences({ failure, loaded }: Subject, original: Outcome, shrunk?: Outcome): Nondeterminism[] {
+function differences({ failure, loaded }: NamedRun, original: Outcome, shrunk?: Outcome): Nondeterminism[] {
   if (failure?.program.hash !== loaded.programHash || failure.version !== version()) return [];
   const pairs = [
     [failure, original],
@@ -187,7 +190,7 @@ async function shrinkVisibly(
   loaded: Loaded,
   seed: string,
   { budget, pool }: ReproduceOptions,
-  { terminal, signal }: Session,
+  { terminal, signal }: CommandContext,
 ): Promise<Shrunk | undefined> {
   const replayed = Object.values(loaded.services ?? {}).find(({ replies }) => replies !== undefined);
   if (replayed !== undefined) {
@@ -201,7 +204,7 @@ async function shrinkVisibly(
     })
     .finally(line.stop);
   if (result.shrunk === undefined && !signal.aborted) {
-    const lines = notShrunkLines(result.obstacle, shellWord(loaded.file), shellWord(seed));
+    const lines = notShrunkLines(result.reason, shellWord(loaded.file), shellWord(seed));
     for (const text of lines) terminal.say(terminal.sayPalette.doubt(text));
   }
   return result.shrunk;

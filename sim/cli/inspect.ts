@@ -7,7 +7,7 @@ import { runGuarded } from '../load/guarded.ts';
 import type { Loaded } from '../load/load.ts';
 import type { Moment } from '../run/probe.ts';
 import { milliseconds } from './arguments.ts';
-import type { Session } from './command.ts';
+import type { CommandContext } from './command.ts';
 import { pauseInUserCode } from './debugger.ts';
 import { UsageError } from './usage-error.ts';
 
@@ -52,7 +52,7 @@ export async function inspectRun(
   { scenario, catalogue, isRealTime }: Loaded,
   seed: string,
   { awaitsDebugger, isReached }: InspectOptions,
-  { terminal }: Session,
+  { terminal }: CommandContext,
 ): Promise<void> {
   if (isRealTime) {
     throw new UsageError('--inspect cannot stop a program that runs as a child process');

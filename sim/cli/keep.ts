@@ -8,7 +8,7 @@ import { saveScenario } from '../load/save.ts';
 import { withWorkerPool } from '../runner/worker-pool.ts';
 import { systemName } from '../scenario/machines/spec.ts';
 import { quoted, shellWord } from './arguments.ts';
-import type { Command, ParsedArgs, Session } from './command.ts';
+import type { Command, CommandContext, ParsedArgs } from './command.ts';
 import { type ExitCode, exitCodes } from './exit.ts';
 import { loadSubject, reproduce } from './failure.ts';
 import { Regressions, regressionFolder } from './regressions.ts';
@@ -31,7 +31,7 @@ then reports call failures of the same kind known.`,
   run: keepCommand,
 };
 
-async function keepCommand(given: ParsedArgs, session: Session): Promise<ExitCode> {
+async function keepCommand(given: ParsedArgs, session: CommandContext): Promise<ExitCode> {
   given.atMost(2);
   const [target, name] = given.positional;
   if (target === undefined) {

@@ -10,7 +10,7 @@ type Location = NonNullable<Result['location']>;
 export function locate(result: Result): Location {
   const { sweep, scenario } = result;
   const isExpected = expectedIn(result);
-  const outcome = sweep.outcomes.find((one) => !isExpected(one));
+  const outcome = sweep.outcomes.find((candidate) => !isExpected(candidate));
   const [violation] = outcome?.violations ?? [];
   const evidence = violation?.evidence;
   const where =

@@ -6,9 +6,9 @@ import { ModuleError } from '../loader/module-error.ts';
 import { MergeConflict, Merger } from '../runner/merge.ts';
 import { readReport } from '../runner/report-file.ts';
 import { shellWord } from './arguments.ts';
-import type { Command, ParsedArgs, Session } from './command.ts';
+import type { Command, CommandContext, ParsedArgs } from './command.ts';
 import { codeOf, type ExitCode, exitCodes, exitCodesHelp, worst } from './exit.ts';
-import { Output, outputOptions } from './output.ts';
+import { outputOptions, ResultPrinter } from './output.ts';
 import { Regressions } from './regressions.ts';
 import { warnNotSaved } from './sweeps.ts';
 import type { Terminal } from './terminal.ts';
@@ -30,7 +30,7 @@ counts once. Of every group of failures, the smallest is reported and saved in .
   run: mergeCommand,
 };
 
-async function mergeCommand(given: ParsedArgs, { terminal }: Session): Promise<ExitCode> {
+async function mergeCommand(given: ParsedArgs, { terminal }: CommandContext): Promise<ExitCode> {
   if (given.positional.length === 0) {
     throw new UsageError(
       'no report was named',
@@ -41,7 +41,7 @@ async function mergeCommand(given: ParsedArgs, { terminal }: Session): Promise<E
   const merger = new Merger();
   for (const path of given.positional) add(merger, path, await reportIn(path));
   const results = merger.results();
-  const output = new Output(
+  const output = new ResultPrinter(
     given,
     terminal,
     results.map(({ sweep }) => ({ name: sweep.scenario })),

@@ -40,7 +40,7 @@ export const outputOptions: Readonly<Record<string, OptionSpec>> = {
 };
 
 /** Prints results as they arrive; `end` prints the summary and writes the files. */
-export class Output {
+export class ResultPrinter {
   readonly #terminal: Terminal;
   readonly #printed: readonly Reporter[];
   readonly #files: readonly {
@@ -91,10 +91,12 @@ export class Output {
   result(result: Result, loaded?: Loaded): void {
     const shown = withoutLineBreaks(result);
     this.#tell((reporter, style) => {
-      const own = reporter.isForPrograms ? result : shown;
+      const reported = reporter.isForPrograms ? result : shown;
       return (
-        reporter.result?.(reporter.name === 'github' ? { ...own, location: locate(result) } : own, style) ??
-        ''
+        reporter.result?.(
+          reporter.name === 'github' ? { ...reported, location: locate(result) } : reported,
+          style,
+        ) ?? ''
       );
     });
     if (this.hasPage && loaded !== undefined) this.#pageResults.push({ loaded, result });

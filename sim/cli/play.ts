@@ -17,7 +17,7 @@ import { coursePage, lessonPage, playgroundPage } from '../pages/page.ts';
 import { findFailingSeed, runFully } from '../runner/engine.ts';
 import { withWorkerPool } from '../runner/worker-pool.ts';
 import { near, quoted, shellWord } from './arguments.ts';
-import type { Command, ParsedArgs, Session } from './command.ts';
+import type { Command, CommandContext, ParsedArgs } from './command.ts';
 import { type ExitCode, exitCodes } from './exit.ts';
 import { checkSeed } from './seed.ts';
 import { oneScenario, scenarioNames, setOption } from './targets.ts';
@@ -57,7 +57,7 @@ ordinary programs can be watched, but not changed.`,
   run: playCommand,
 };
 
-async function playCommand(given: ParsedArgs, { terminal }: Session): Promise<ExitCode> {
+async function playCommand(given: ParsedArgs, { terminal }: CommandContext): Promise<ExitCode> {
   given.atMost(1);
   const [target] = given.positional;
   if (target === undefined) {
@@ -147,7 +147,7 @@ async function writeLessons(target: string, given: ParsedArgs, folder: string): 
   for (const [index, { lesson, scenarios }] of lessons.entries()) {
     const page = await lessonPage(lesson, scenarios, course);
     if (typeof page !== 'string')
-      throw new UsageError(`${files[index]} cannot run in a browser: ${page.obstacle}`);
+      throw new UsageError(`${files[index]} cannot run in a browser: ${page.whyNotRunnable}`);
     paths.push(await write(folder, lesson.name, page));
   }
   const index = course && (await write(folder, 'index', coursePage(course)));
@@ -162,7 +162,7 @@ async function checkedLesson(file: string, isTested: boolean): Promise<LoadedLes
   const mistakes = isTested
     ? []
     : await withWorkerPool(undefined, (pool) =>
-        rehearse(loaded, (own, seed) => runFully(own, seed, { pool })),
+        rehearse(loaded, (variant, seed) => runFully(variant, seed, { pool })),
       );
   if (mistakes.length === 0) return loaded;
   const hint = `skerry play ${shellWord(loaded.scenarios[0]!.file)} shows the run, with every event`;

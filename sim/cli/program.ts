@@ -3,7 +3,7 @@ import yargs, { type Argv, type FallbackCompletionFunction } from 'yargs';
 import { version } from '../installation.ts';
 import { ModuleError } from '../loader/module-error.ts';
 import { MissingPackageError } from '../loader/optional-packages.ts';
-import { type Command, ParsedArgs, type Session } from './command.ts';
+import { type Command, type CommandContext, ParsedArgs } from './command.ts';
 import { type CommandTable, commands } from './commands.ts';
 import { type ExitCode, exitCodes, exitCodesHelp, worst } from './exit.ts';
 import { sayInternalError } from './internal-error.ts';
@@ -63,7 +63,7 @@ export async function main(argv: readonly string[]): Promise<void> {
 }
 
 /** Runs the command line. Never throws: an error becomes an explanation and an exit code. */
-export async function program(argv: readonly string[], session: Session): Promise<ExitCode> {
+export async function program(argv: readonly string[], session: CommandContext): Promise<ExitCode> {
   try {
     if (/^completion (bash|zsh|fish)$/.test(argv.join(' '))) {
       // yargs takes the shell from the environment.
@@ -76,7 +76,7 @@ export async function program(argv: readonly string[], session: Session): Promis
   }
 }
 
-async function dispatch(argv: readonly string[], session: Session): Promise<ExitCode> {
+async function dispatch(argv: readonly string[], session: CommandContext): Promise<ExitCode> {
   const { terminal } = session;
   let reached: Reached = { path: [], commands };
   let suggestions: readonly string[] = [];
@@ -202,7 +202,7 @@ function parsedArgs(
   return new ParsedArgs(command, operands.map(String), new Map(values));
 }
 
-async function perform(command: Command, given: ParsedArgs, session: Session): Promise<ExitCode> {
+async function perform(command: Command, given: ParsedArgs, session: CommandContext): Promise<ExitCode> {
   const { signal, terminal } = session;
   if (command.isService) return command.run(given, session);
   signal.addEventListener('abort', () =>

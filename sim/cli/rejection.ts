@@ -43,9 +43,9 @@ export function explainRejection(
   if (empty !== undefined) return missingValue(command, long(empty));
   const [, flag] = /^Argument unexpected for: (.*)/.exec(message) ?? [];
   if (flag !== undefined) return new UsageError(`--${long(flag)} takes no value`);
-  const [, one, other] = /^Arguments (\S+) and (\S+) are mutually exclusive/.exec(message) ?? [];
-  if (one !== undefined)
-    return new UsageError(`--${one} and --${other} exclude each other`, 'Give one of them.');
+  const [, left, right] = /^Arguments (\S+) and (\S+) are mutually exclusive/.exec(message) ?? [];
+  if (left !== undefined)
+    return new UsageError(`--${left} and --${right} exclude each other`, 'Give one of them.');
   const [, option, value = ''] = /Argument: (\S+), Given: "(.*?)", /.exec(message) ?? [];
   if (option === undefined) return new UsageError(message, `${name} --help explains the options.`);
   const { choices = [] } = options[long(option)] ?? {};

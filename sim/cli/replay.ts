@@ -15,18 +15,18 @@ import { findPointOfNoReturn } from '../runner/point-of-no-return.ts';
 import { withReplies } from '../runner/recorded-services.ts';
 import { withWorkerPool } from '../runner/worker-pool.ts';
 import { milliseconds, shellWord } from './arguments.ts';
-import type { Command, ParsedArgs, Session } from './command.ts';
+import type { Command, CommandContext, ParsedArgs } from './command.ts';
 import { codeOf, type ExitCode, exitCodes } from './exit.ts';
 import {
   loadSubject,
+  type NamedRun,
   type ReproduceOptions,
   type Reproduction,
   reproduce,
   runOnce,
-  type Subject,
   warnOfChanges,
 } from './failure.ts';
-import { Output, outputOptions } from './output.ts';
+import { outputOptions, ResultPrinter } from './output.ts';
 import { printedLines } from './printed.ts';
 import { checkSeed } from './seed.ts';
 import { shrinkBudget } from './shrinking.ts';
@@ -108,7 +108,7 @@ Exit codes: 0 passed, 1 failed (even if the scenario expects that), 2 inconclusi
   run: replayCommand,
 };
 
-async function replayCommand(given: ParsedArgs, session: Session): Promise<ExitCode> {
+async function replayCommand(given: ParsedArgs, session: CommandContext): Promise<ExitCode> {
   given.atMost(1);
   const [target] = given.positional;
   if (target === undefined) {
@@ -146,7 +146,7 @@ async function replayCommand(given: ParsedArgs, session: Session): Promise<ExitC
 const isInspected = (given: ParsedArgs): boolean => given.flag('inspect') || given.flag('pause-at');
 
 /** A test body, or a protocol that is a value, exists only in its test. Whether the bug still exists is then inconclusive. */
-async function showIfOnlyInTest(target: string, { terminal }: Session): Promise<boolean> {
+async function showIfOnlyInTest(target: string, { terminal }: CommandContext): Promise<boolean> {
   // `loadSubject` reports what is wrong with other files.
   const { test } = (await readFailure(target).catch(() => undefined)) ?? {};
   if (test === undefined) return false;
@@ -160,7 +160,7 @@ async function showIfOnlyInTest(target: string, { terminal }: Session): Promise<
   return true;
 }
 
-function shrunkRunWanted(given: ParsedArgs, subject: Subject): ReproduceOptions['shrunk'] {
+function shrunkRunWanted(given: ParsedArgs, subject: NamedRun): ReproduceOptions['shrunk'] {
   const afresh = ['shrink', 'budget'].find((name) => given.flag(name));
   if (given.flag('no-shrink')) {
     if (afresh === undefined) return 'none';
@@ -172,17 +172,17 @@ function shrunkRunWanted(given: ParsedArgs, subject: Subject): ReproduceOptions[
 }
 
 /** A regression test was shrunk when it was kept. */
-const isRegression = ({ failure, loaded }: Subject): boolean =>
+const isRegression = ({ failure, loaded }: NamedRun): boolean =>
   failure === undefined && loaded.scenario.regression !== undefined;
 
 async function showResult(
-  subject: Subject,
+  subject: NamedRun,
   options: ReproduceOptions,
   given: ParsedArgs,
-  session: Session,
+  session: CommandContext,
 ): Promise<ExitCode> {
   const startMs = performance.now();
-  const output = new Output(given, session.terminal, [subject.loaded]);
+  const output = new ResultPrinter(given, session.terminal, [subject.loaded]);
   const reproduction = await reproduce(subject, options, session);
   const { loaded, outcome, recorded, nondeterministic } = reproduction;
   const hasFailed = outcome.verdict === 'failed';
@@ -222,10 +222,10 @@ async function showResult(
 }
 
 async function showState(
-  subject: Subject,
+  subject: NamedRun,
   { untilUs, ...options }: ReproduceOptions & { readonly untilUs: number },
   given: ParsedArgs,
-  session: Session,
+  session: CommandContext,
 ): Promise<ExitCode> {
   const { loaded, failure, words } = subject;
   const stored = options.shrunk === 'none' ? undefined : failure?.shrunk;
@@ -247,10 +247,10 @@ async function showState(
 
 /** The arguments that show the same run again. A newly shrunk failure is saved for that. */
 async function wordsToRepeat(
-  subject: Subject,
+  subject: NamedRun,
   { finding, isNewlyShrunk }: Reproduction,
   options: ReproduceOptions,
-  { terminal }: Session,
+  { terminal }: CommandContext,
 ): Promise<string> {
   const { loaded, failure, words } = subject;
   if (finding.shrunk === undefined) {
@@ -270,7 +270,7 @@ async function wordsToRepeat(
 /** Examines the run as it was found: in a shrunk run, little is left to chance. */
 async function pointOfNoReturn(
   { loaded, outcome }: Reproduction,
-  { terminal, signal }: Session,
+  { terminal, signal }: CommandContext,
 ): Promise<Pick<ReportedFinding, 'pointOfNoReturn'>> {
   const { faint, doubt } = terminal.sayPalette;
   const onRun = (runs: number): void =>
@@ -289,7 +289,7 @@ async function lookInside(
   loaded: Loaded,
   finding: ReportedFinding,
   given: ParsedArgs,
-  { terminal }: Session,
+  { terminal }: CommandContext,
 ): Promise<void> {
   const { history = [], trace = [], hosts = [] } = finding.run?.outcome.record ?? {};
   const machines = hosts.map(({ host }) => host);
@@ -304,7 +304,9 @@ async function lookInside(
       throw new UsageError(`the ${what} could not be written to ${path}: ${fileTrouble(error)}`);
     });
   };
-  await write('history', given.text('history'), () => history.map((one) => `${operationLine(one)}\n`));
+  await write('history', given.text('history'), () =>
+    history.map((operation) => `${operationLine(operation)}\n`),
+  );
   await write('trace', given.text('trace'), () => trace.map((event) => `${JSON.stringify(event)}\n`));
   await write('page', given.text('html'), async () =>
     (await import('../pages/page.ts')).findingPage(loaded, finding),

@@ -12,17 +12,17 @@ import {
   seedsDefault,
   shellWord,
 } from './arguments.ts';
-import type { Command, ParsedArgs, Session } from './command.ts';
+import type { Command, CommandContext, ParsedArgs } from './command.ts';
 import { dryRun } from './dry-run.ts';
 import { codeOf, type ExitCode, exitCodes, exitCodesHelp, worst } from './exit.ts';
 import { sayInternalError } from './internal-error.ts';
 import { jobsOption } from './options.ts';
-import { Output, outputOptions } from './output.ts';
+import { outputOptions, ResultPrinter } from './output.ts';
 import { sayPrinted } from './printed.ts';
 import { failingRun, Regressions } from './regressions.ts';
 import { checkSeed } from './seed.ts';
 import { shrinkBudget } from './shrinking.ts';
-import { type Context, type Plan, sweeps } from './sweeps.ts';
+import { type CommandPlan, type SweepResources, sweeps } from './sweeps.ts';
 import { loadScenarios, scenarioNames, setOption } from './targets.ts';
 import { fileTrouble, UsageError } from './usage-error.ts';
 
@@ -96,7 +96,7 @@ function parseShrinking(given: ParsedArgs): Shrinking {
   return { what: all ? 'all' : none ? 'nothing' : 'unexpected', budget };
 }
 
-function buildPlan(given: ParsedArgs): Plan {
+function buildPlan(given: ParsedArgs): CommandPlan {
   const shard = parseShard(given.text('shard'));
   const seeds = seedChoice(checkSeed(given.text('seed')), given.text('seeds'));
   const regressions = new Regressions();
@@ -130,23 +130,23 @@ function changesMax(given: ParsedArgs): number | undefined {
   return Number(text);
 }
 
-async function runCommand(given: ParsedArgs, session: Session): Promise<ExitCode> {
+async function runCommand(given: ParsedArgs, session: CommandContext): Promise<ExitCode> {
   const plan = buildPlan(given);
   if (given.flag('dry-run')) {
     // Rejects unknown reporters.
-    new Output(given, session.terminal, []);
+    new ResultPrinter(given, session.terminal, []);
     return dryRun(given, session);
   }
   const scenarios = [];
   for (const loaded of await loadScenarios(given.positional, plan)) scenarios.push(await failingRun(loaded));
-  const output = new Output(given, session.terminal, scenarios);
+  const output = new ResultPrinter(given, session.terminal, scenarios);
   const codes: ExitCode[] = [];
   const pool = new WorkerPool();
   const queue = await openQueue(given.text('queue'), plan, session);
   const journal = await openJournal(output.jsonPath, session);
-  const context: Context = {
+  const context: SweepResources = {
     pool,
-    around: (own) => journal?.around(queue ?? own) ?? queue ?? own,
+    around: (local) => journal?.around(queue ?? local) ?? queue ?? local,
   };
   let isFinished = false;
   try {
@@ -170,8 +170,8 @@ async function runCommand(given: ParsedArgs, session: Session): Promise<ExitCode
 
 async function openQueue(
   text: string | undefined,
-  { coverage }: Plan,
-  { terminal }: Session,
+  { coverage }: CommandPlan,
+  { terminal }: CommandContext,
 ): Promise<(JobRunner & { close(): void }) | undefined> {
   if (text === undefined) return undefined;
   if (coverage) throw new UsageError('coverage cannot be measured with --queue', 'Leave out one of them.');
@@ -194,7 +194,10 @@ async function openQueue(
  * The journal of a command that writes a JSON report; it lies next to the report.
  * @throws UsageError nothing can be written there: better now than after hours
  */
-async function openJournal(report: string | undefined, { terminal }: Session): Promise<Journal | undefined> {
+async function openJournal(
+  report: string | undefined,
+  { terminal }: CommandContext,
+): Promise<Journal | undefined> {
   if (report === undefined || report.startsWith('/dev/')) return undefined;
   const path = `${report}.journal`;
   const journal = await Journal.open(path).catch((error) => {
@@ -207,7 +210,7 @@ async function openJournal(report: string | undefined, { terminal }: Session): P
 }
 
 /** The codes for errors that ended runs; prints the first one that is a bug in skerry. */
-function codesOfErrors({ sweep }: Result, { terminal }: Session): ExitCode[] {
+function codesOfErrors({ sweep }: Result, { terminal }: CommandContext): ExitCode[] {
   const errors = sweep.outcomes
     .flatMap(({ reasons }) => reasons)
     .flatMap((reason) => (reason.type === 'aborted' && reason.cause === 'error' ? [reason] : []));

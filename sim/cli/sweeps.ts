@@ -4,17 +4,22 @@ import { notShrunkLines, printable, type Result, violationText } from '../../rep
 import type { SeedRequest } from '../index.ts';
 import type { Loaded } from '../load/load.ts';
 import { seedCommand } from '../runner/findings.ts';
-import { type Listener, type Plan as RunnerPlan, runScenarios, type Target } from '../runner/scenarios.ts';
+import {
+  type Plan as RunnerPlan,
+  runScenarios,
+  type ScenarioListener,
+  type Target,
+} from '../runner/scenarios.ts';
 import { shellWord } from '../runner/shell.ts';
 import { seedsOf } from '../search/seeds.ts';
-import type { Session } from './command.ts';
+import type { CommandContext } from './command.ts';
 import { Progress, Tally } from './progress.ts';
 import { shrinkingLine } from './shrinking.ts';
 import type { Terminal } from './terminal.ts';
 import { fileTrouble } from './usage-error.ts';
 
 /** What the command line asks for. */
-export interface Plan extends Omit<RunnerPlan, keyof Context> {
+export interface CommandPlan extends Omit<RunnerPlan, keyof SweepResources> {
   readonly asked: SeedRequest;
   readonly hasSeeds: boolean;
   /** The files and folders that the command names. */
@@ -22,7 +27,7 @@ export interface Plan extends Omit<RunnerPlan, keyof Context> {
   readonly set: readonly string[];
 }
 
-export type Context = Pick<RunnerPlan, 'pool' | 'around'>;
+export type SweepResources = Pick<RunnerPlan, 'pool' | 'around'>;
 
 /** A failure is announced if its result takes longer than this. */
 const announceAfterMs = 1_000;
@@ -31,9 +36,9 @@ const realTimeSeeds = 4;
 
 export async function* sweeps(
   scenarios: readonly Loaded[],
-  plan: Plan,
-  { terminal, signal }: Session,
-  context: Context,
+  plan: CommandPlan,
+  { terminal, signal }: CommandContext,
+  context: SweepResources,
 ): AsyncGenerator<{ readonly loaded: Loaded; readonly result: Result }> {
   for (const { name } of scenarios.filter(({ isRealTime }) => isRealTime)) {
     terminal.say(
@@ -41,7 +46,7 @@ export async function* sweeps(
     );
   }
   const announcements = new Map<Loaded, NodeJS.Timeout>();
-  const failed: Listener['failed'] = (loaded, { seed, violations }) => {
+  const failed: ScenarioListener['failed'] = (loaded, { seed, violations }) => {
     if (announcements.has(loaded)) return;
     const announce = () => {
       terminal.say(
@@ -69,13 +74,13 @@ export async function* sweeps(
   }
 }
 
-function createTarget(loaded: Loaded, plan: Plan): Target {
+function createTarget(loaded: Loaded, plan: CommandPlan): Target {
   const asked = requestFor(loaded, plan);
   const seeds = seedsOf(asked.seeds, loaded.scenario, asked.shard);
   return { loaded, asked, seeds, hasDefaultSeeds: !plan.hasSeeds };
 }
 
-function requestFor(loaded: Loaded, { asked, hasSeeds, named }: Plan): SeedRequest {
+function requestFor(loaded: Loaded, { asked, hasSeeds, named }: CommandPlan): SeedRequest {
   const { isRealTime, file } = loaded;
   const { regression } = loaded.scenario;
   // Other seeds of a regression test say little. They are for commands that name it, or its folder.
@@ -85,7 +90,7 @@ function requestFor(loaded: Loaded, { asked, hasSeeds, named }: Plan): SeedReque
   return isRealTime ? { ...asked, seeds: { kind: 'range', from: 1, to: realTimeSeeds } } : asked;
 }
 
-function createListener(terminal: Terminal): Listener {
+function createListener(terminal: Terminal): ScenarioListener {
   const warn = (text: string) => terminal.say(terminal.sayPalette.doubt(text));
   return {
     sweeping({ seeds, ...facts }) {
@@ -98,8 +103,8 @@ function createListener(terminal: Terminal): Listener {
       };
     },
     shrinking: ({ name }, seed) => shrinkingLine(terminal, name, seed),
-    notShrunk({ file }, seed, obstacle) {
-      for (const line of notShrunkLines(obstacle, shellWord(file), shellWord(seed))) warn(line);
+    notShrunk({ file }, seed, reason) {
+      for (const line of notShrunkLines(reason, shellWord(file), shellWord(seed))) warn(line);
     },
     notRepeated: (seed, error) => warn(`seed ${seed} could not be repeated: ${error.message}`),
     notSaved: (seed, error) => warnNotSaved(terminal, seed, error),

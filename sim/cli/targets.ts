@@ -40,15 +40,15 @@ export async function loadScenarios(
 
 /**
  * Loads a single scenario.
- * @param deed the verb for the error message: `replayed`
+ * @param verb the verb for the error message: `replayed`
  */
-export async function oneScenario(target: string, set: readonly string[], deed: string): Promise<Loaded> {
+export async function oneScenario(target: string, set: readonly string[], verb: string): Promise<Loaded> {
   const scenarios = await loadScenarios([target], { set });
   const [loaded] = scenarios;
   if (loaded !== undefined && scenarios.length === 1) return loaded;
   const names = scenarios.map(({ file }) => file).join(', ');
   throw new UsageError(
-    `${target} contains ${scenarios.length} scenarios, but only one can be ${deed} at a time`,
+    `${target} contains ${scenarios.length} scenarios, but only one can be ${verb} at a time`,
     names,
   );
 }

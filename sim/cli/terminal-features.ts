@@ -1,7 +1,7 @@
 /** The capabilities of an output stream: rewriting a line, width, and colour. */
 import type { WriteStream } from 'node:tty';
 
-export interface Terminal {
+export interface TerminalFeatures {
   /** Whether a progress line may be rewritten: only on a terminal, and not in CI. */
   readonly isLive: boolean;
   readonly columns: number;
@@ -16,7 +16,7 @@ const columnsDefault = 80;
 type Environment = Readonly<Record<string, string | undefined>>;
 type Stream = Partial<Pick<WriteStream, 'isTTY' | 'columns'>>;
 
-export function detectTerminal(stream: Stream, environment: Environment = process.env): Terminal {
+export function detectTerminal(stream: Stream, environment: Environment = process.env): TerminalFeatures {
   const isTerminal = stream.isTTY === true && environment.TERM !== 'dumb';
   const isCi = isSet(environment.CI);
   return {

@@ -212,7 +212,9 @@ function eventsOfFaults(faults: readonly TimedFault[], trace: readonly TraceEven
 
 /** The start of the recovery phase: it says which machines may be counted on. */
 function recoveryCandidates({ trace, options, seenUs }: Scene): Candidate[] {
-  const event = trace.find((own): own is TraceEventOf<'recovery'> => own.type === 'recovery');
+  const event = trace.find(
+    (candidate): candidate is TraceEventOf<'recovery'> => candidate.type === 'recovery',
+  );
   if (event === undefined || event.atUs >= seenUs || options.isMissing !== true) return [];
   const step = { type: 'recovery', atUs: event.atUs, event, unhealed: unhealedAt(event, trace) } as const;
   return [{ step, seq: event.seq, score: score.needed }];
@@ -222,21 +224,22 @@ function recoveryCandidates({ trace, options, seenUs }: Scene): Candidate[] {
 export function unhealedAt(event: TraceEventOf<'recovery'>, trace: readonly TraceEvent[]): Unhealed[] {
   const conditions = new Map<string, Unhealed['is']>();
   const partitions = new Map<string, readonly string[]>();
-  for (const own of trace) {
-    if (own.seq > event.seq) break;
-    if (own.type === 'kill' || own.type === 'halt') conditions.set(own.host, 'down');
-    if (own.type === 'pause') conditions.set(own.host, 'paused');
-    if (own.type === 'boot' || own.type === 'resume') conditions.set(own.host, 'up');
-    if (own.type === 'fault' && own.fault.kind === 'partition') partitions.set(own.label, own.hosts);
-    if (own.type === 'heal') partitions.delete(own.label);
+  for (const traced of trace) {
+    if (traced.seq > event.seq) break;
+    if (traced.type === 'kill' || traced.type === 'halt') conditions.set(traced.host, 'down');
+    if (traced.type === 'pause') conditions.set(traced.host, 'paused');
+    if (traced.type === 'boot' || traced.type === 'resume') conditions.set(traced.host, 'up');
+    if (traced.type === 'fault' && traced.fault.kind === 'partition')
+      partitions.set(traced.label, traced.hosts);
+    if (traced.type === 'heal') partitions.delete(traced.label);
   }
   const isPartitioned = (host: string) => [...partitions.values()].some((hosts) => hosts.includes(host));
   const startsAndExits = trace.filter(
-    (own) => own.seq > event.seq && (own.type === 'boot' || own.type === 'halt'),
+    (traced) => traced.seq > event.seq && (traced.type === 'boot' || traced.type === 'halt'),
   );
   const keepsExiting = (host: string) => {
-    const own = startsAndExits.filter((one) => 'host' in one && one.host === host);
-    return own.filter(({ type }) => type === 'halt').length > 1 && own.at(-1)!.type === 'halt';
+    const ofHost = startsAndExits.filter((traced) => 'host' in traced && traced.host === host);
+    return ofHost.filter(({ type }) => type === 'halt').length > 1 && ofHost.at(-1)!.type === 'halt';
   };
   return [...conditions].flatMap(([host, is]): Unhealed[] => {
     if (event.core.includes(host)) return keepsExiting(host) ? [{ host, is: 'unable to start' }] : [];
@@ -260,7 +263,7 @@ function operationCandidates(scene: Scene): Candidate[] {
     (event.stage === 'invoke' ? calls : returns).set(`${event.host} ${event.atUs}`, event);
   }
   const isInEvidence = ({ client, callUs }: Operation) =>
-    evidence.some((own) => own.client === client && own.callUs === callUs);
+    evidence.some((cited) => cited.client === client && cited.callUs === callUs);
   const others = record.history.filter((operation) => {
     const { client = '', key, output, callUs = 0 } = operation;
     if (isInEvidence(operation) || callUs > seenUs) return false;
@@ -270,7 +273,7 @@ function operationCandidates(scene: Scene): Candidate[] {
     if (!past.has(call.event)) return false;
     const isShown = (about.operations ?? []).length > 0;
     // A value that was read may come from anywhere.
-    if (evidence.some((own) => isSource(operation, own))) return true;
+    if (evidence.some((cited) => isSource(operation, cited))) return true;
     // Operations that contradict each other say enough.
     if (isShown && (evidence.length > 1 || !isSmall || key !== about.key)) return false;
     if (isSmall) return true;

@@ -45,7 +45,7 @@ export function buildCounterexample(
   const { evidence } = violation;
   // A race has its own operations and logs, so the usual ones must not take the room of faults.
   const others = candidates.filter(
-    (one) => !one.hasSurvived && (evidence?.type !== 'serial' || staysInRace(one)),
+    (candidate) => !candidate.hasSurvived && (evidence?.type !== 'serial' || staysInRace(candidate)),
   );
   const events = [...survivors, ...choose(others, Math.max(othersMin, stepsMax - 1 - survivors.length))];
   const chosen = (
@@ -91,9 +91,9 @@ export function choose(candidates: readonly Candidate[], most: number): Candidat
 }
 
 /** How much less a candidate counts after so many others of its group. */
-function penalty({ group, score: own }: Candidate, count: number): number {
+function penalty({ group, score: baseScore }: Candidate, count: number): number {
   if (group !== 'fault') return 1.5 * count;
-  return count >= faultsMax && own >= score.needed ? score.needed : 0;
+  return count >= faultsMax && baseScore >= score.needed ? score.needed : 0;
 }
 
 /** Whether a machine repeated itself. The same after a longer time may be what the violation is about. */

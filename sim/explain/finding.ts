@@ -81,7 +81,7 @@ export function withoutRecord({ record: _, ...outcome }: Outcome): Outcome {
  * Why a failure was not shrunk: the seed violates nothing, its script behaves differently, the small run varies, runs hang or
  * run out of memory, or the program is a child process.
  */
-export type ShrinkObstacle = 'passes' | 'script-differs' | 'not-deterministic' | 'lost' | 'real-time';
+export type NotShrunkReason = 'passes' | 'script-differs' | 'not-deterministic' | 'lost' | 'real-time';
 
 /** How two runs of one seed differed. */
 export interface Difference {

@@ -60,8 +60,8 @@ export async function pointOfNoReturn(
     if (failures === undefined) return false;
     for (const [index, atUs] of times.entries()) {
       const known = samples.get(atUs) ?? { atUs, runs: 0, failures: 0 };
-      const own = failures.slice(index * count, (index + 1) * count).filter(Boolean).length;
-      samples.set(atUs, { atUs, runs: known.runs + count, failures: known.failures + own });
+      const failed = failures.slice(index * count, (index + 1) * count).filter(Boolean).length;
+      samples.set(atUs, { atUs, runs: known.runs + count, failures: known.failures + failed });
     }
     return true;
   };

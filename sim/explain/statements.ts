@@ -51,7 +51,7 @@ export function statementsOfRace(periods: readonly Period[], endsWrongly: boolea
     .reverse();
   const hasConflict = (period: Period) => conflictIn(period) >= 0;
   const rank = (period: Period) => (endsWrongly && period === all[0] ? 0 : hasConflict(period) ? 1 : 2);
-  const [first = [], ...others] = all.toSorted((one, other) => rank(one) - rank(other));
+  const [first = [], ...others] = all.toSorted((left, right) => rank(left) - rank(right));
   const end = hasConflict(first)
     ? Math.max(statementsMax, conflictIn(first) + 1 + afterConflictMax)
     : first.length;
@@ -76,7 +76,7 @@ const tableWrittenBy = ({ text }: StatementEvent): string | undefined =>
   writtenTable.exec(text)?.[1]?.toLowerCase();
 
 const tablesWrittenIn = (period: Period): Set<string> =>
-  new Set(period.flatMap((one) => tableWrittenBy(one) ?? []));
+  new Set(period.flatMap((statement) => tableWrittenBy(statement) ?? []));
 
 /** The index of the first statement that writes a table which another connection has written; -1 if there is none. */
 function conflictIn(period: Period): number {
@@ -114,9 +114,9 @@ const isFault = ({ step }: Candidate): boolean =>
 function withoutRepetitions(events: readonly StatementEvent[]): StatementEvent[] {
   const following = new Map<string, string>();
   const isRepeated = ({ host, connection, stage, text, parameters, result, isError }: StatementEvent) => {
-    const [key, own] = [`${host} ${connection} ${stage}`, JSON.stringify([text, parameters, result])];
-    const isSame = following.get(key) === own && (isError === true || !writes.test(text));
-    following.set(key, own);
+    const [key, content] = [`${host} ${connection} ${stage}`, JSON.stringify([text, parameters, result])];
+    const isSame = following.get(key) === content && (isError === true || !writes.test(text));
+    following.set(key, content);
     return isSame;
   };
   return events

@@ -17,9 +17,9 @@ export function onPrint(next: Print | undefined): void {
 
 /** Outside the turns of machines, it is the real console. */
 export function createConsole(): object {
-  const own = Object.create(globalThis.console);
-  for (const [method, replacement] of replacements) own[method] = replacement;
-  return own;
+  const guarded = Object.create(globalThis.console);
+  for (const [method, replacement] of replacements) guarded[method] = replacement;
+  return guarded;
 }
 
 const replacements = methods.map((method) => [method, (...args: unknown[]) => write(method, args)] as const);

@@ -172,8 +172,8 @@ function forbid<F extends AnyFunction>(original: F, what: string, { instead, whe
   const wrapper = new Proxy(original, {
     apply(target, self, args) {
       if (armed !== undefined && (when === undefined || when(args, false))) {
-        const standIn = running()?.standIn(what);
-        if (standIn !== undefined) return Reflect.apply(standIn, self, args);
+        const substitute = running()?.substituteFor(what);
+        if (substitute !== undefined) return Reflect.apply(substitute, self, args);
         const error = caught(what, instead);
         if (error !== undefined) throw error;
       }
@@ -181,8 +181,8 @@ function forbid<F extends AnyFunction>(original: F, what: string, { instead, whe
     },
     construct(target, args, newTarget) {
       if (armed !== undefined && (when === undefined || when(args, true))) {
-        const standIn = running()?.standIn(`new ${what}`);
-        if (standIn !== undefined) return Reflect.apply(standIn, undefined, args) as object;
+        const substitute = running()?.substituteFor(`new ${what}`);
+        if (substitute !== undefined) return Reflect.apply(substitute, undefined, args) as object;
         const error = caught(`new ${what}`, instead);
         if (error !== undefined) throw error;
       }

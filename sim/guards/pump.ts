@@ -122,7 +122,7 @@ function takeOver(): () => void {
   const theirs = { nextTick: process.nextTick, queueMicrotask: globalThis.queueMicrotask };
   const { emitWarning } = realProcess;
   realProcess.emitWarning = (...args: unknown[]) =>
-    Reflect.apply(running()?.standIn('process.emitWarning') ?? emitWarning, realProcess, args);
+    Reflect.apply(running()?.substituteFor('process.emitWarning') ?? emitWarning, realProcess, args);
   process.nextTick = nextTickCaught;
   globalThis.queueMicrotask = queueMicrotaskCaught;
   return () => {

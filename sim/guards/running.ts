@@ -9,7 +9,7 @@ export interface RunningThread {
   /** A promise that was passed to `rejected` has got a handler. */
   handled(promise: unknown): void;
   /** What replaces a guarded function, by its name in `forbidden.ts`; undefined if it stays forbidden. */
-  standIn(name: string): ((...args: never[]) => unknown) | undefined;
+  substituteFor(name: string): ((...args: never[]) => unknown) | undefined;
   /** The environment variables of a program. */
   env?(): Readonly<Record<string, string | undefined>>;
   /** Puts what the thread has changed in shared objects in place, and takes it out again. Only programs have it. */

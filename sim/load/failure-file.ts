@@ -225,11 +225,13 @@ export async function ownFailurePath(
   { name, file, hash, set, owner }: FailureSource,
   seed: string,
 ): Promise<string> {
-  const own = failurePath(name, seed, owner ?? [near(resolve(file)), set ?? hash]);
-  if (owner !== undefined || set?.length) return own;
+  const specific = failurePath(name, seed, owner ?? [near(resolve(file)), set ?? hash]);
+  if (owner !== undefined || set?.length) return specific;
   const plain = failurePath(name, seed);
   const there = (await readFailure(plain).catch(() => undefined))?.scenario ?? { file, hash };
-  return resolve(there.file) === resolve(file) && (set !== undefined || there.hash === hash) ? plain : own;
+  return resolve(there.file) === resolve(file) && (set !== undefined || there.hash === hash)
+    ? plain
+    : specific;
 }
 
 /** Writes the failure file of a finding to `.skerry/failures`, and returns its path. */

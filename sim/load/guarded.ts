@@ -30,13 +30,13 @@ export async function runGuarded(
     const watch = new Watch(heartbeat !== undefined);
     try {
       const pump = await makePump({ guards: watch, ...(heartbeat && { heartbeat }) });
-      const own = typeof options === 'function' ? options() : options;
+      const resolved = typeof options === 'function' ? options() : options;
       const outcome = await simulate(
         scenario,
         seed,
         catalogue,
         realTime?.paced(pump) ?? pump,
-        Object.assign({}, own, watch.hooks),
+        Object.assign({}, resolved, watch.hooks),
       );
       if (watch.preparations.size === 0) return outcome;
     } finally {

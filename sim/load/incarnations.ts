@@ -16,14 +16,14 @@ export function perIncarnation({ exports, instance }: Pick<LoadedModule, 'export
   const exportsFor = (host: object): Exports => {
     const known = instances.get(host);
     if (known !== undefined) return known;
-    const own = instance();
-    instances.set(host, own);
-    return own;
+    const fresh = instance();
+    instances.set(host, fresh);
+    return fresh;
   };
-  const protocolAt = (own: Protocol, find: (exports: Exports) => Protocol): Protocol => ({
-    ...own,
+  const protocolAt = (original: Protocol, find: (exports: Exports) => Protocol): Protocol => ({
+    ...original,
     roles: Object.fromEntries(
-      Object.entries(own.roles).map(([name, role]) => {
+      Object.entries(original.roles).map(([name, role]) => {
         const program: typeof role.program = (options) => {
           // Invalid options are reported before the run.
           role.program(options);
@@ -33,17 +33,17 @@ export function perIncarnation({ exports, instance }: Pick<LoadedModule, 'export
       }),
     ),
     clients: Object.fromEntries(
-      Object.keys(own.clients).map((kind) => [
+      Object.keys(original.clients).map((kind) => [
         kind,
         (host: Host<never>, servers: readonly string[], options: never) =>
           find(exportsFor(host)).clients[kind]!(host, servers, options),
       ]),
     ),
   });
-  const workloadAt = (own: Workload, find: (exports: Exports) => Workload): Workload => ({
-    ...own,
+  const workloadAt = (original: Workload, find: (exports: Exports) => Workload): Workload => ({
+    ...original,
     program: (context) => (host: Host<never>) => find(exportsFor(host)).program(context)(host),
-    ...(own.performer && {
+    ...(original.performer && {
       performer: (context, host) => find(exportsFor(host)).performer!(context, host),
     }),
   });
@@ -52,16 +52,16 @@ export function perIncarnation({ exports, instance }: Pick<LoadedModule, 'export
   // An invalid entry is reported later, as it is.
   for (const name of ['protocol', 'default']) {
     if (validateModule({ protocols: [exports[name]] }) !== undefined) continue;
-    changed[name] = protocolAt(exports[name] as Protocol, (own) => own[name] as Protocol);
+    changed[name] = protocolAt(exports[name] as Protocol, (fresh) => fresh[name] as Protocol);
   }
   if (protocols !== undefined && validateModule({ protocols }) === undefined) {
     changed.protocols = (protocols as readonly Protocol[]).map((protocol, at) =>
-      protocolAt(protocol, (own) => (own.protocols as readonly Protocol[])[at]!),
+      protocolAt(protocol, (fresh) => (fresh.protocols as readonly Protocol[])[at]!),
     );
   }
   if (workloads !== undefined && validateModule({ workloads }) === undefined) {
     changed.workloads = (workloads as readonly Workload[]).map((workload, at) =>
-      workloadAt(workload, (own) => (own.workloads as readonly Workload[])[at]!),
+      workloadAt(workload, (fresh) => (fresh.workloads as readonly Workload[])[at]!),
     );
   }
   return { ...exports, ...changed };

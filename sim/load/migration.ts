@@ -10,10 +10,10 @@ import { ModuleError, near } from '../loader/module-error.ts';
 import type { Driver } from '../run/driver.ts';
 import { testHostId } from '../scenario/hosts.ts';
 import type { ProgramSpec, ServiceSpec } from '../scenario/machines/spec.ts';
-import type { Engine, Image, Instance } from '../services/engine.ts';
+import type { Image, Instance, ServiceEngine } from '../services/engine.ts';
 import { kinds } from '../services/kinds.ts';
 import { type ServicePlan, serviceProgram } from '../services/machine.ts';
-import type { Output } from '../world/process-host.ts';
+import type { ProgramOutput } from '../world/process-host.ts';
 import { runGuarded } from './guarded.ts';
 
 /** The machine of a migration program. */
@@ -32,7 +32,7 @@ interface MigrationRun {
   /** The name of the service. */
   readonly name: string;
   readonly spec: ServiceSpec;
-  readonly engine: Engine;
+  readonly engine: ServiceEngine;
   readonly program: ProgramSpec;
   readonly role: Role;
   readonly seed: string;
@@ -54,7 +54,7 @@ export async function migrate(run: MigrationRun, image: Image, context: Migratio
   const { dialect } = kinds[spec.service];
   // A run may start again, so these variables belong to its last attempt.
   let instance: Instance | undefined;
-  let output: Output | undefined;
+  let output: ProgramOutput | undefined;
   let result = image;
   const instantiate = () => {
     instance = engine.instantiate(image, spec);
@@ -103,7 +103,7 @@ export async function migrate(run: MigrationRun, image: Image, context: Migratio
 /** Waits for the migration to exit, shuts the service down, and ends the run. */
 const untilExit = (
   service: string,
-  onOutput: (output: Output) => unknown,
+  onOutput: (output: ProgramOutput) => unknown,
   onStopped: () => unknown,
 ): Driver => ({
   controlsRun: true,

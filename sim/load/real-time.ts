@@ -60,7 +60,7 @@ export class RealTime {
       macrotask: (task) => {
         const tasks = this.#tasks;
         this.#tasks = [];
-        for (const one of tasks) one();
+        for (const pending of tasks) pending();
         if (waits) setTimeout(task, 1);
         else pump.macrotask(task);
       },

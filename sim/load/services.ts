@@ -6,8 +6,8 @@ import type { LoadedModule } from '../loader/modules.ts';
 import type { Machines, ProgramSpec, ServiceSpec } from '../scenario/machines/spec.ts';
 import type { Problem } from '../scenario/problem.ts';
 import { embeddedEngine } from '../services/embedded/engine.ts';
-import { type Engine, type Image, type Instance, ServiceError } from '../services/engine.ts';
-import { buildImage, type Migration, readSteps, type Script, sharedImage } from '../services/init.ts';
+import { type Image, type Instance, type ServiceEngine, ServiceError } from '../services/engine.ts';
+import { buildImage, type InitScript, type Migration, readSteps, sharedImage } from '../services/init.ts';
 import { kinds } from '../services/kinds.ts';
 import { createLineFinder } from '../services/origin.ts';
 import { recorded, replaying } from '../services/replies.ts';
@@ -64,7 +64,7 @@ export async function loadService(
 }
 
 interface Step {
-  readonly task: (engine: Engine) => Script | Migration;
+  readonly task: (engine: ServiceEngine) => InitScript | Migration;
   readonly hash: string;
 }
 
@@ -122,7 +122,7 @@ export type MigrationResult =
 
 async function prepareInWorker(job: MigrationJob): Promise<Image> {
   const watched = await performWatched<MigrationResult>('migration-job', import.meta.url, job);
-  if ('obstacle' in watched) throw new ServiceError(`"init" has failed: ${watched.obstacle}`);
+  if ('reason' in watched) throw new ServiceError(`"init" has failed: ${watched.reason}`);
   const { result } = watched;
   if ('image' in result) return result.image;
   throw 'problems' in result
@@ -141,7 +141,7 @@ export async function prepareImage(
   return buildImage(engine, kinds[spec.service].dialect, spec, tasks);
 }
 
-async function findEngine(spec: ServiceSpec, folder: string): Promise<Engine> {
+async function findEngine(spec: ServiceSpec, folder: string): Promise<ServiceEngine> {
   if (spec.engine === 'embedded') return embeddedEngine(spec, folder);
   try {
     return kinds[spec.service].installed();
@@ -168,7 +168,7 @@ async function loadSteps(name: string, spec: ServiceSpec, context: MigrationCont
     const { role, module } = await loadRole(migrator, program, context.folder);
     const seed = String(steps.length + 1);
     const task =
-      (engine: Engine): Migration =>
+      (engine: ServiceEngine): Migration =>
       (image, current) =>
         migrate({ name, engine, spec: current, program, role, seed }, image, context);
     steps.push({ task, hash: module.hash });

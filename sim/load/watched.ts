@@ -3,8 +3,8 @@ import { framesOf, whereIn } from '../guards/nondeterminism.ts';
 import { runsFromSource } from '../installation.ts';
 import { type AbortedJob, WorkerError, Workers } from '../threads/workers.ts';
 
-/** `obstacle` says in words why there is no result. */
-export type Watched<Result> = { readonly result: Result } | { readonly obstacle: string };
+/** `reason` says in words why there is no result. */
+export type Watched<Result> = { readonly result: Result } | { readonly reason: string };
 
 /**
  * @param name of the module that exports `work`, without its ending
@@ -26,7 +26,7 @@ export async function performWatched<Result>(
         watched ??= { result: result! };
       },
       onAborted(_, abort) {
-        watched = { obstacle: obstacleOf(abort) };
+        watched = { reason: reasonOf(abort) };
         return undefined;
       },
     });
@@ -36,7 +36,7 @@ export async function performWatched<Result>(
   return watched!;
 }
 
-function obstacleOf({ cause, error }: AbortedJob): string {
+function reasonOf({ cause, error }: AbortedJob): string {
   if (cause === 'error' || cause === 'exit')
     throw new WorkerError(cause === 'error' ? 'work' : 'crash', error);
   const where = whereIn(framesOf(error.stack ?? ''));

@@ -6,9 +6,9 @@ import { isBuiltin } from 'node:module';
 import { dirname, extname, isAbsolute, join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { expectSlowEvent } from '../guards/pump.ts';
-import { type Environment, missError } from './environment.ts';
+import { type ModuleEnvironment, missError } from './environment.ts';
 import { foldersFrom, isInPackage, isPath } from './resolver.ts';
-import type { Source } from './sources.ts';
+import type { SourceFile } from './sources.ts';
 
 export interface CommonJsModule {
   id: string;
@@ -25,9 +25,9 @@ export interface CommonJsModule {
 
 /** How CommonJS reaches ES modules. */
 interface EsModules {
-  require(source: Source): unknown;
+  require(source: SourceFile): unknown;
   /** What `import()` is in a module. */
-  importFor(source: Source): unknown;
+  importFor(source: SourceFile): unknown;
 }
 
 export type CommonJs = ReturnType<typeof createCommonJs>;
@@ -35,7 +35,7 @@ export type CommonJs = ReturnType<typeof createCommonJs>;
 type Parent = Pick<CommonJsModule, 'filename'> & Partial<CommonJsModule>;
 type Extensions = Record<string, (module: CommonJsModule, path: string) => void>;
 
-export function createCommonJs(environment: Environment, esModules: EsModules) {
+export function createCommonJs(environment: ModuleEnvironment, esModules: EsModules) {
   const { sources, global, scope } = environment;
   /** The files that exist only on the program's own disk. */
   const written = new Set<string>();
@@ -45,7 +45,7 @@ export function createCommonJs(environment: Environment, esModules: EsModules) {
     static _cache: Record<string, CommonJsModule | undefined> = Object.create(null);
     static globalPaths: string[] = [];
     static _extensions: Extensions = Object.assign(Object.create(null), {
-      '.js': (module, path) => void module._compile(textOf(path), path),
+      '.js': (module, path) => void module._compile(readSource(path), path),
       '.json'(module, path) {
         module.exports = parseJson(path);
       },
@@ -133,15 +133,16 @@ export function createCommonJs(environment: Environment, esModules: EsModules) {
       const all = folders.map((folder) => sources.resolver.resolve(real, folder, 'require'));
       if (options?.paths === undefined && !isPath(specifier) && typeof all[0] !== 'string')
         all.push(
-          ...addedFolders(parent).map((one) =>
-            sources.resolver.resolve(join(one, specifier), one, 'require'),
+          ...addedFolders(parent).map((added) =>
+            sources.resolver.resolve(join(added, specifier), added, 'require'),
           ),
         );
-      const found = all.find((one) => typeof one === 'string') ?? all[0] ?? { miss: 'MODULE_NOT_FOUND' };
+      const found = all.find((resolved) => typeof resolved === 'string') ??
+        all[0] ?? { miss: 'MODULE_NOT_FOUND' };
       if (typeof found === 'string') return isAbsolute(found) ? environment.pathOf(found) : found;
-      const own = isPath(specifier) ? findWritten(resolve(dirname(from), specifier)) : undefined;
-      if (own === undefined) throw missError(found.miss, specifier, from, false);
-      return own;
+      const writtenFile = isPath(specifier) ? findWritten(resolve(dirname(from), specifier)) : undefined;
+      if (writtenFile === undefined) throw missError(found.miss, specifier, from, false);
+      return writtenFile;
     }
 
     static _initPaths(): void {
@@ -183,17 +184,17 @@ export function createCommonJs(environment: Environment, esModules: EsModules) {
     if (isInPackage(base)) return undefined;
     const path = ['', '.js', '.json', '/index.js']
       .map((end) => base + end)
-      .find((one) => environment.read(one) !== undefined);
+      .find((candidate) => environment.read(candidate) !== undefined);
     if (path !== undefined) written.add(path);
     return path;
   }
 
-  const textOf = (path: string): string =>
+  const readSource = (path: string): string =>
     (written.has(path) ? environment.read(path) : undefined) ?? sources.text(environment.fileOf(path));
 
   /** A program may have changed its own JSON files. Those of packages never change. */
   function parseJson(path: string): unknown {
-    const text = (isInPackage(path) ? undefined : environment.read(path)) ?? textOf(path);
+    const text = (isInPackage(path) ? undefined : environment.read(path)) ?? readSource(path);
     try {
       return global.JSON.parse(text.replace(/^\uFEFF/, ''));
     } catch (error) {
@@ -209,10 +210,10 @@ const packageFolders = new Map<string, readonly string[]>();
 
 function packageFoldersFrom(folder: string): readonly string[] {
   if (!packageFolders.has(folder)) {
-    const outer = foldersFrom(folder).filter((one) => !one.endsWith('node_modules'));
+    const outer = foldersFrom(folder).filter((ancestor) => !ancestor.endsWith('node_modules'));
     packageFolders.set(
       folder,
-      outer.map((one) => join(one, 'node_modules')),
+      outer.map((ancestor) => join(ancestor, 'node_modules')),
     );
   }
   return packageFolders.get(folder)!;

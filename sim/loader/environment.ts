@@ -1,11 +1,11 @@
 /** What a loader needs from the process or protocol whose modules it loads. */
-import type { Graph } from './graph.ts';
+import type { ModuleGraph } from './graph.ts';
 import type { Miss } from './resolver.ts';
-import type { Compiled, Sources } from './sources.ts';
+import type { Compiled, SourceFiles } from './sources.ts';
 
-export interface Environment {
-  readonly sources: Sources;
-  readonly graph: Graph;
+export interface ModuleEnvironment {
+  readonly sources: SourceFiles;
+  readonly graph: ModuleGraph;
   /** The global object of the realm in which modules run. */
   readonly global: typeof globalThis;
   /** Variables that every module gets besides the global ones. */

@@ -1,6 +1,6 @@
 /** One ES module in one process: its variables, and the order in which it runs (ECMA-262, "Cyclic Module Records"). */
 import type { Linked } from './graph.ts';
-import type { Source } from './sources.ts';
+import type { SourceFile } from './sources.ts';
 import { type Imported, names } from './syntax.ts';
 
 /** Something that an ES module can import. */
@@ -14,7 +14,7 @@ export interface Importable {
 }
 
 /** What the function of a module gets as `$module`; see `graph.ts`. */
-export interface Connections {
+export interface ModuleBindings {
   readonly live: object;
   declare(getters: readonly (() => unknown)[]): void;
   constant(index: number): unknown;
@@ -23,10 +23,10 @@ export interface Connections {
 type Body = () => unknown;
 
 export class EsModule implements Importable {
-  readonly #source: Source;
+  readonly #source: SourceFile;
   readonly #linked: Linked;
   readonly #around: (run: Body) => unknown;
-  readonly #create: (connections: Connections) => Body;
+  readonly #create: (connections: ModuleBindings) => Body;
   #requests: readonly Importable[] = [];
   readonly #getters = new Map<string, () => unknown>();
   #body: Body | undefined;
@@ -37,9 +37,9 @@ export class EsModule implements Importable {
 
   /** @param around runs the body */
   constructor(
-    source: Source,
+    source: SourceFile,
     linked: Linked,
-    create: (connections: Connections) => Body,
+    create: (connections: ModuleBindings) => Body,
     around: (run: Body) => unknown,
   ) {
     this.#around = around;
@@ -76,7 +76,7 @@ export class EsModule implements Importable {
     seen.add(this);
     return (
       this.#source.interface!.awaits ||
-      this.#requests.some((one) => one instanceof EsModule && one.awaits(seen))
+      this.#requests.some((request) => request instanceof EsModule && request.awaits(seen))
     );
   }
 
@@ -85,7 +85,9 @@ export class EsModule implements Importable {
     if (this.#state !== 'new') return this.#pending;
     this.#state = 'visiting';
     try {
-      const waiting = this.#requests.map((one) => one.evaluate()).filter((one) => one !== undefined);
+      const waiting = this.#requests
+        .map((request) => request.evaluate())
+        .filter((promise) => promise !== undefined);
       this.#state = 'started';
       this.#pending = waiting.length === 0 ? this.#run() : Promise.all(waiting).then(() => this.#run());
       return this.#pending;
@@ -115,12 +117,12 @@ export class EsModule implements Importable {
   }
 
   getter(name: string, seen: Importable[] = []): (() => unknown) | undefined {
-    const own = this.#getters.get(name);
-    if (own !== undefined) return own;
+    const getter = this.#getters.get(name);
+    if (getter !== undefined) return getter;
     const { exports, reexports, stars } = this.#source.interface!;
     // Through `require` or `import()`, others can see it before it has started.
-    if (exports.some(([one]) => one === name)) return () => this.#getters.get(name)?.();
-    const passed = reexports.find(([one]) => one === name);
+    if (exports.some(([exported]) => exported === name)) return () => this.#getters.get(name)?.();
+    const passed = reexports.find(([exported]) => exported === name);
     if (passed !== undefined) return this.#reader(passed[1]);
     if (name === 'default' || seen.includes(this)) return undefined;
     seen.push(this);

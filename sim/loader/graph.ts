@@ -5,7 +5,7 @@
 import { unguarded } from '../guards/guards.ts';
 import { SourceError } from './module-error.ts';
 import type { Resolution } from './resolver.ts';
-import { type Compiled, commonJsNames, kindOf, type Source, type Sources } from './sources.ts';
+import { type Compiled, commonJsNames, kindOf, type SourceFile, type SourceFiles } from './sources.ts';
 import { type Imported, names } from './syntax.ts';
 
 /** An ES module, ready to run. */
@@ -20,21 +20,21 @@ export interface Linked {
 /** The variable behind an export. `foreign`: it may come from a module of another kind, whose exports are not known yet. */
 type Origin = { readonly isReassigned: boolean } | 'foreign' | undefined;
 
-export class Graph {
-  readonly #sources: Sources;
+export class ModuleGraph {
+  readonly #sources: SourceFiles;
   readonly #isOutside: (file: string) => boolean;
-  readonly #requests = new WeakMap<Source, readonly Resolution[]>();
-  readonly #linked = new WeakMap<Source, Linked>();
-  readonly #cycles = new WeakMap<Source, boolean>();
+  readonly #requests = new WeakMap<SourceFile, readonly Resolution[]>();
+  readonly #linked = new WeakMap<SourceFile, Linked>();
+  readonly #cycles = new WeakMap<SourceFile, boolean>();
 
   /** @param isOutside whether Node itself loads a file */
-  constructor(sources: Sources, isOutside: (file: string) => boolean = () => false) {
+  constructor(sources: SourceFiles, isOutside: (file: string) => boolean = () => false) {
     this.#sources = sources;
     this.#isOutside = isOutside;
   }
 
   /** What each request of an ES module means. */
-  requestsOf(source: Source): readonly Resolution[] {
+  requestsOf(source: SourceFile): readonly Resolution[] {
     let found = this.#requests.get(source);
     if (found === undefined) {
       found = source.interface!.requests.map(({ specifier }) => this.resolve(specifier, source));
@@ -46,7 +46,7 @@ export class Graph {
   /** @param specifier of an import, which is a URL */
   resolve(
     specifier: string,
-    { folder, isLikeCommonJs }: Pick<Source, 'folder' | 'isLikeCommonJs'>,
+    { folder, isLikeCommonJs }: Pick<SourceFile, 'folder' | 'isLikeCommonJs'>,
   ): Resolution {
     const { resolver } = this.#sources;
     const path = /^[./]/.test(specifier) ? decodeURIComponent(specifier.replace(/[?#].*/, '')) : specifier;
@@ -58,7 +58,7 @@ export class Graph {
    * The ES module in a file; undefined if it is of another kind.
    * @throws SourceError
    */
-  moduleIn(file: Resolution): Source | undefined {
+  moduleIn(file: Resolution): SourceFile | undefined {
     if (typeof file !== 'string' || kindOf(file) !== 'code' || this.#isOutside(file)) return undefined;
     const source = this.#sources.get(file);
     return source.interface && source;
@@ -68,7 +68,7 @@ export class Graph {
    * @param scope further names that the module gets from outside
    * @throws SourceError it imports a name that is not exported, or needs a module with a syntax error
    */
-  link(source: Source, scope: string): Linked {
+  link(source: SourceFile, scope: string): Linked {
     let linked = this.#linked.get(source);
     if (linked === undefined) {
       linked = unguarded(() => this.#link(source, scope));
@@ -77,7 +77,7 @@ export class Graph {
     return linked;
   }
 
-  #link(source: Source, scope: string): Linked {
+  #link(source: SourceFile, scope: string): Linked {
     const { imports, reexports, exports, awaits } = source.interface!;
     if (!this.#cycles.has(source)) this.#findCycles(source, []);
     const isInCycle = this.#cycles.get(source)!;
@@ -87,7 +87,7 @@ export class Graph {
       const origin = this.#originOf(source, imported, []);
       return isInCycle || (typeof origin === 'object' && origin.isReassigned);
     };
-    const [live, constants] = [imports.filter(isLive), imports.filter((one) => !isLive(one))];
+    const [live, constants] = [imports.filter(isLive), imports.filter((binding) => !isLive(binding))];
     const parameters = [
       '$module',
       names.import,
@@ -115,7 +115,7 @@ export class Graph {
    * Tarjan, "Depth-first search and linear graph algorithms" (1972), section 4.
    * @returns the lowest index of `open` that the module reaches
    */
-  #findCycles(source: Source, open: Source[]): number {
+  #findCycles(source: SourceFile, open: SourceFile[]): number {
     const index = open.push(source) - 1;
     let lowest = Number.POSITIVE_INFINITY;
     for (const file of this.requestsOf(source)) {
@@ -129,14 +129,14 @@ export class Graph {
     return Number.POSITIVE_INFINITY;
   }
 
-  #mustExist(source: Source, imported: Imported): void {
+  #mustExist(source: SourceFile, imported: Imported): void {
     if (this.#originOf(source, imported, []) !== undefined) return;
     const { specifier, line, column } = source.interface!.requests[imported.from]!;
     const message = `The requested module '${specifier}' does not provide an export named '${imported.name}'`;
     throw new SourceError(message, source.file, line, column);
   }
 
-  #originOf(importer: Source, { from, name }: Imported, seen: string[]): Origin {
+  #originOf(importer: SourceFile, { from, name }: Imported, seen: string[]): Origin {
     if (name === null) return { isReassigned: false };
     const source = this.moduleIn(this.requestsOf(importer)[from]!);
     if (source === undefined) return 'foreign';
@@ -144,9 +144,9 @@ export class Graph {
     if (seen.includes(key)) return undefined;
     seen.push(key);
     const { exports, reexports, stars, reassigned } = source.interface!;
-    const own = exports.find(([one]) => one === name);
-    if (own !== undefined) return { isReassigned: reassigned.includes(own[1]) };
-    const passed = reexports.find(([one]) => one === name);
+    const declared = exports.find(([exported]) => exported === name);
+    if (declared !== undefined) return { isReassigned: reassigned.includes(declared[1]) };
+    const passed = reexports.find(([exported]) => exported === name);
     if (passed !== undefined) return this.#originOf(source, passed[1], seen);
     const origins =
       name === 'default' ? [] : stars.map((star) => this.#originOf(source, { from: star, name }, seen));

@@ -3,15 +3,15 @@ import { dirname, isAbsolute } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { expectSlowEvent } from '../guards/pump.ts';
 import { type CommonJs, createCommonJs } from './commonjs.ts';
-import { type Environment, missError } from './environment.ts';
-import { type Connections, EsModule, ForeignModule, type Importable } from './es-module.ts';
+import { type ModuleEnvironment, missError } from './environment.ts';
+import { EsModule, ForeignModule, type Importable, type ModuleBindings } from './es-module.ts';
 import type { Resolution } from './resolver.ts';
-import type { Source } from './sources.ts';
+import type { SourceFile } from './sources.ts';
 
-type Importer = Pick<Source, 'file' | 'folder' | 'isLikeCommonJs'>;
+type Importer = Pick<SourceFile, 'file' | 'folder' | 'isLikeCommonJs'>;
 
 export class Loader {
-  readonly #environment: Environment;
+  readonly #environment: ModuleEnvironment;
   /** By file, and the query of the URL with which it was imported. */
   readonly #esModules = new Map<string, EsModule>();
   readonly #foreign = new Map<string, ForeignModule>();
@@ -20,7 +20,7 @@ export class Loader {
   #commonJs: CommonJs | undefined;
   #main: string | undefined;
 
-  constructor(environment: Environment) {
+  constructor(environment: ModuleEnvironment) {
     this.#environment = environment;
   }
 
@@ -106,21 +106,21 @@ export class Loader {
   }
 
   /** Creates a module and all that it imports, without running any. */
-  #esModule(source: Source, query = ''): EsModule {
+  #esModule(source: SourceFile, query = ''): EsModule {
     const known = this.#esModules.get(source.file + query);
     if (known !== undefined) return known;
     expectSlowEvent();
     const { graph, scope, evaluate, loading } = this.#environment;
     const linked = graph.link(source, scope.names);
-    const create = (connections: Connections) => {
+    const create = (connections: ModuleBindings) => {
       const meta = source.mentionsMeta ? this.#metaOf(source, query) : undefined;
-      const own = [
+      const parameters = [
         connections,
         this.importFor(source),
         meta,
         ...(source.isTyped && source.mentionsCommonJs ? this.#commonJsOf(source) : []),
       ];
-      return evaluate(linked.compiled)(...own, ...scope.values) as () => unknown;
+      return evaluate(linked.compiled)(...parameters, ...scope.values) as () => unknown;
     };
     const module = new EsModule(source, linked, create, (run) => loading(source.file, run));
     this.#esModules.set(source.file + query, module);
@@ -136,7 +136,7 @@ export class Loader {
     return module;
   }
 
-  #metaOf(source: Source, query: string): object {
+  #metaOf(source: SourceFile, query: string): object {
     const { pathOf } = this.#environment;
     const filename = pathOf(source.file);
     const url = pathToFileURL(filename).href + query;
@@ -157,7 +157,7 @@ export class Loader {
   }
 
   /** The variables of CommonJS, for TypeScript that mixes both kinds. */
-  #commonJsOf({ file }: Source): unknown[] {
+  #commonJsOf({ file }: SourceFile): unknown[] {
     const filename = this.#environment.pathOf(file);
     const module = Object.assign(new this.commonJs.Module(filename), { filename });
     const require = this.commonJs.requireFor(module);
@@ -165,7 +165,7 @@ export class Loader {
     return [module.exports, require, module, filename, dirname(filename)];
   }
 
-  #require(source: Source): unknown {
+  #require(source: SourceFile): unknown {
     const module = this.#esModule(source);
     if (this.#required.has(module)) return this.#required.get(module);
     if (module.awaits()) {

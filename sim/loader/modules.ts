@@ -9,11 +9,11 @@ import { type Preparation, restartRun } from '../guards/restart.ts';
 import { packageRoot } from '../installation.ts';
 import type { Problem, ProblemDetails } from '../scenario/problem.ts';
 import type { Mutant } from '../search/mutation.ts';
-import { Graph } from './graph.ts';
+import { ModuleGraph } from './graph.ts';
 import { Loader } from './loader.ts';
 import { ModuleError, near, SourceError } from './module-error.ts';
 import { inSharedRealm } from './shared-realm.ts';
-import { type Source, Sources } from './sources.ts';
+import { type SourceFile, SourceFiles } from './sources.ts';
 import { survey } from './survey.ts';
 
 type Exports = Readonly<Record<string, unknown>>;
@@ -30,7 +30,7 @@ export interface LoadedModule {
   /** Its absolute path. */
   readonly file: string;
   /** The files that have been loaded so far. */
-  sources(): readonly Source[];
+  sources(): readonly SourceFile[];
   /** SHA-256 in hexadecimal of its own files, and of the versions of the packages that they name. */
   readonly hash: string;
   /** The source files, relative to the folder of `file`, sorted. */
@@ -41,11 +41,11 @@ export interface LoadedModule {
 
 /** Plants bugs in a file. They are numbered from `first`. */
 export type Plant = (
-  source: Source,
+  source: SourceFile,
   first: number,
 ) => Promise<{ readonly code: string; readonly mutants: readonly Mutant[] }>;
 
-export interface LoadOptions {
+export interface ModuleOptions {
   /** The module must have one of these exports. */
   readonly wanted?: readonly string[];
   /** The base of relative paths. Default: the working directory. */
@@ -66,7 +66,7 @@ export const isSkerry = (file: string): boolean => dirname(file) === bundled;
  * Loads a module. Stack traces name lines of its sources.
  * @throws ModuleError it is missing, has a syntax error, throws while loading, or lacks a wanted export
  */
-export async function loadModule(path: string, options: LoadOptions = {}): Promise<LoadedModule> {
+export async function loadModule(path: string, options: ModuleOptions = {}): Promise<LoadedModule> {
   const file = resolve(options.from ?? '.', path);
   const name = near(file);
   const entry = await realFile(file);
@@ -74,14 +74,19 @@ export async function loadModule(path: string, options: LoadOptions = {}): Promi
     const message = 'it is neither TypeScript nor JavaScript';
     throw new ModuleError([{ file: name, code: 'invalid-file', message, hint: suffixHint }]);
   }
-  const sources = new Sources();
-  const { hash, modules, own, outside } = survey(entry, sources, new Graph(sources, isSkerry), isSkerry);
-  const mutants = options.plant === undefined ? [] : await planted(own, sources, options.plant);
+  const sources = new SourceFiles();
+  const { hash, modules, projectSources, outside } = survey(
+    entry,
+    sources,
+    new ModuleGraph(sources, isSkerry),
+    isSkerry,
+  );
+  const mutants = options.plant === undefined ? [] : await planted(projectSources, sources, options.plant);
   const imported = new Map<string, object>();
-  for (const one of outside) imported.set(one, await import(pathToFileURL(one).href));
-  const ofNode = (one: string) =>
-    isSkerry(one) ? (imported.get(one) ?? createRequire(one)(one)) : undefined;
-  const graph = new Graph(sources, isSkerry);
+  for (const outsideFile of outside) imported.set(outsideFile, await import(pathToFileURL(outsideFile).href));
+  const ofNode = (specifier: string) =>
+    isSkerry(specifier) ? (imported.get(specifier) ?? createRequire(specifier)(specifier)) : undefined;
+  const graph = new ModuleGraph(sources, isSkerry);
   const run = () => new Loader(inSharedRealm({ sources, graph }, ofNode)).run(entry);
   const load = () =>
     whileLoading(async () => {
@@ -111,22 +116,26 @@ const stockSize = 64;
 /**
  * A machine cannot wait for a top-level `await`, which may take real time. So instances of such a module are made between runs,
  * and a run that finds none left starts again.
- * @param standIn what that run gets
+ * @param substitute what that run gets
  */
-function fromStock(create: () => Promise<Exports>, standIn: Exports): () => Exports {
+function fromStock(create: () => Promise<Exports>, substitute: Exports): () => Exports {
   const stock: Exports[] = [];
   const refill: Preparation = async (restarts) => {
     while (stock.length < stockSize << restarts) stock.push(await create());
   };
   return () => {
     if (stock.length === 0) restartRun(refill);
-    return stock.pop() ?? standIn;
+    return stock.pop() ?? substitute;
   };
 }
 
-async function planted(own: readonly Source[], sources: Sources, plant: Plant): Promise<Mutant[]> {
+async function planted(
+  projectSources: readonly SourceFile[],
+  sources: SourceFiles,
+  plant: Plant,
+): Promise<Mutant[]> {
   const all: Mutant[] = [];
-  for (const source of own) {
+  for (const source of projectSources) {
     const { code, mutants } = await plant(source, all.length);
     sources.replace(source, code);
     all.push(...mutants.map((mutant) => ({ ...mutant, file: near(mutant.file) })));

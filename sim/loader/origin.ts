@@ -5,7 +5,7 @@ import { fileURLToPath } from 'node:url';
 import { runInThisContext } from 'node:vm';
 
 /** A top-level variable of a module. */
-export interface Origin {
+export interface VariableOrigin {
   readonly file: string;
   readonly variable: string;
 }
@@ -16,7 +16,7 @@ const key = 'skerry.origin';
  * @param witness a function that is written in the module in question
  * @returns undefined if no variable around `witness` holds the value
  */
-export function originOf(value: object, witness: object): Origin | undefined {
+export function originOf(value: object, witness: object): VariableOrigin | undefined {
   const main: object = runInThisContext('globalThis');
   const session = new Session();
   session.connect();
@@ -35,20 +35,22 @@ export function originOf(value: object, witness: object): Origin | undefined {
     });
   Reflect.set(main, Symbol.for(key), { value, witness });
   try {
-    const own = (name: string) =>
+    const evaluate = (name: string) =>
       ask<Runtime.EvaluateReturnType>('Runtime.evaluate', {
         expression: `globalThis[Symbol.for('${key}')].${name}`,
       }).result;
-    const internals = propertiesOf(own('witness'))?.internalProperties ?? [];
-    const internal = (name: string) => internals.find((one) => one.name === name)?.value;
-    const scopes = (propertiesOf(internal('[[Scopes]]'))?.result ?? []).flatMap((one) => one.value ?? []);
+    const internals = propertiesOf(evaluate('witness'))?.internalProperties ?? [];
+    const internal = (name: string) => internals.find((property) => property.name === name)?.value;
+    const scopes = (propertiesOf(internal('[[Scopes]]'))?.result ?? []).flatMap((scope) => scope.value ?? []);
     const variables = scopes
       .filter(({ description }) => description !== 'Global')
       .reverse()
       .flatMap((scope) => propertiesOf(scope)?.result ?? []);
     // An inner variable may have the name of a top-level one.
-    const outermost = variables.filter((one) => variables.find(({ name }) => name === one.name) === one);
-    const { objectId } = own('value');
+    const outermost = variables.filter(
+      (candidate) => variables.find(({ name }) => name === candidate.name) === candidate,
+    );
+    const { objectId } = evaluate('value');
     const isValue = ({ value: other }: Runtime.PropertyDescriptor): boolean =>
       other?.type === 'object' &&
       other.objectId !== undefined &&

@@ -62,7 +62,7 @@ export class Resolver {
     if (!this.#tsconfigs.has(start)) {
       const files = isInPackage(start + sep)
         ? []
-        : foldersFrom(start).map((one) => join(one, 'tsconfig.json'));
+        : foldersFrom(start).map((ancestor) => join(ancestor, 'tsconfig.json'));
       const file = files.find(isFile);
       const find = (specifier: string, folder: string) => this.#inPackages(specifier, folder, 'require');
       this.#tsconfigs.set(start, file === undefined ? undefined : readTsconfig(file, find));
@@ -91,16 +91,22 @@ export class Resolver {
   }
 
   #imported(specifier: string, start: string, way: Way): Resolution {
-    const own = this.packageAround(start);
-    const target = own && mapped(own.manifest.imports ?? {}, specifier, way);
-    return own && target ? this.#find(target, own.folder, way) : { miss: 'ERR_PACKAGE_IMPORT_NOT_DEFINED' };
+    const enclosing = this.packageAround(start);
+    const target = enclosing && mapped(enclosing.manifest.imports ?? {}, specifier, way);
+    return enclosing && target
+      ? this.#find(target, enclosing.folder, way)
+      : { miss: 'ERR_PACKAGE_IMPORT_NOT_DEFINED' };
   }
 
   #inPackages(specifier: string, start: string, way: Way): Resolution {
     const { name, path } = splitSpecifier(specifier);
-    const own = this.packageAround(start);
-    const itself = own?.manifest.name === name && own.manifest.exports != null ? [own.folder] : [];
-    for (const folder of [...itself, ...foldersFrom(start).map((one) => join(one, 'node_modules', name))]) {
+    const enclosing = this.packageAround(start);
+    const itself =
+      enclosing?.manifest.name === name && enclosing.manifest.exports != null ? [enclosing.folder] : [];
+    for (const folder of [
+      ...itself,
+      ...foldersFrom(start).map((ancestor) => join(ancestor, 'node_modules', name)),
+    ]) {
       const exports = this.#manifestIn(folder)?.exports;
       if (exports != null) {
         const target = exported(exports, path, way);

@@ -6,16 +6,16 @@ import { createRequire } from 'node:module';
 import { pathToFileURL } from 'node:url';
 import { runInThisContext } from 'node:vm';
 import { createConsole } from '../guards/console.ts';
-import type { Environment } from './environment.ts';
+import type { ModuleEnvironment } from './environment.ts';
 import type { Compiled } from './sources.ts';
 
 const require = createRequire(import.meta.url);
-const functions = new WeakMap<Compiled, ReturnType<Environment['evaluate']>>();
+const functions = new WeakMap<Compiled, ReturnType<ModuleEnvironment['evaluate']>>();
 
 /** jest runs skerry in a context that only `eval` reaches. */
 const isMainRealm = runInThisContext('globalThis') === globalThis;
 
-function evaluate(compiled: Compiled): ReturnType<Environment['evaluate']> {
+function evaluate(compiled: Compiled): ReturnType<ModuleEnvironment['evaluate']> {
   if (!functions.has(compiled)) {
     const { script, text, file } = compiled;
     const named = `${text}\n//# sourceURL=${pathToFileURL(file)}`;
@@ -27,9 +27,9 @@ function evaluate(compiled: Compiled): ReturnType<Environment['evaluate']> {
 
 /** @param outside the modules that Node has loaded, by file */
 export function inSharedRealm(
-  { sources, graph }: Pick<Environment, 'sources' | 'graph'>,
+  { sources, graph }: Pick<ModuleEnvironment, 'sources' | 'graph'>,
   outside: (file: string) => object | undefined,
-): Environment {
+): ModuleEnvironment {
   const global = ownGlobal();
   return {
     sources,
@@ -52,15 +52,15 @@ const added = new Set<PropertyKey>();
 
 /** `globalThis.store ??= new Map()` must not outlive an incarnation either. */
 function ownGlobal(): object {
-  const isShared = (own: object, key: PropertyKey) => !(key in own) && !added.has(key);
+  const isShared = (target: object, key: PropertyKey) => !(key in target) && !added.has(key);
   return new Proxy(Object.create(null), {
-    get: (own, key) => (isShared(own, key) ? Reflect.get(globalThis, key) : own[key]),
-    has: (own, key) => key in own || (!added.has(key) && key in globalThis),
-    set(own, key, value) {
+    get: (target, key) => (isShared(target, key) ? Reflect.get(globalThis, key) : target[key]),
+    has: (target, key) => key in target || (!added.has(key) && key in globalThis),
+    set(target, key, value) {
       if (!(key in globalThis)) added.add(key);
       // So that a polyfill is also found by its bare name.
       if (added.has(key)) Reflect.set(globalThis, key, value);
-      return Reflect.set(own, key, value);
+      return Reflect.set(target, key, value);
     },
   });
 }

@@ -23,7 +23,7 @@ export const commonJsNames = 'exports, require, module, __filename, __dirname';
 const commonJsName = new RegExp(`\\b(${commonJsNames.replaceAll(', ', '|')}|eval)\\b`);
 
 /** One JavaScript or TypeScript file. */
-export class Source {
+export class SourceFile {
   readonly file: string;
   readonly folder: string;
   /** As it was written. */
@@ -52,8 +52,8 @@ export class Source {
     this.isLikeCommonJs = this.isTyped && format !== 'module';
     this.mentionsMeta = code.includes('import.meta');
     this.mentionsCommonJs = commonJsName.test(code);
-    const own = this.isTyped ? 'either' : format;
-    const { body, interface: found } = this.#plain(own) ?? translated(code, file, own);
+    const ownFormat = this.isTyped ? 'either' : format;
+    const { body, interface: found } = this.#plain(ownFormat) ?? translated(code, file, ownFormat);
     this.#body = body;
     this.interface = found;
   }
@@ -105,13 +105,13 @@ const translated = (code: string, file: string, format: Format): Translated =>
   rememberedSync('module', format + code, () => translate(code, file, format));
 
 /** The last version of each file that this thread has compiled. Tests load the same program again and again. */
-const latest = new Map<string, { readonly settings: string; readonly source: Source }>();
+const latest = new Map<string, { readonly settings: string; readonly source: SourceFile }>();
 
 /** Files stay as they were when they were first read, so that all runs see the same. */
-export class Sources {
+export class SourceFiles {
   readonly resolver = new Resolver();
   readonly #texts = new Map<string, string>();
-  readonly #sources = new Map<string, Source>();
+  readonly #sources = new Map<string, SourceFile>();
 
   /** The content of a file. */
   text(file: string): string {
@@ -128,7 +128,7 @@ export class Sources {
   }
 
   /** @throws SourceError */
-  get(file: string): Source {
+  get(file: string): SourceFile {
     let source = this.#sources.get(file);
     if (source === undefined) {
       source = this.fromText(file, this.text(file));
@@ -138,20 +138,20 @@ export class Sources {
   }
 
   /** The files that have been loaded so far. */
-  get all(): Source[] {
+  get all(): SourceFile[] {
     return [...this.#sources.values()];
   }
 
   /** Lets other JavaScript take the place of a file. */
-  replace({ file, text }: Source, code: string): void {
-    this.#sources.set(file, new Source(file, text, code, this.#formatOf(file)));
+  replace({ file, text }: SourceFile, code: string): void {
+    this.#sources.set(file, new SourceFile(file, text, code, this.#formatOf(file)));
   }
 
   /**
    * A module that is not on the real disk, or not in this form.
    * @throws SourceError
    */
-  fromText(file: string, text: string): Source {
+  fromText(file: string, text: string): SourceFile {
     return unguarded(() => {
       const format = this.#formatOf(file);
       const options = needsCompiler(file)
@@ -164,7 +164,7 @@ export class Sources {
       const code = options
         ? rememberedSync('code', settings + text, () => withoutTypes(plain, file, options))
         : plain;
-      const source = new Source(file, text, code, format);
+      const source = new SourceFile(file, text, code, format);
       if (options === undefined && !isInPackage(file)) registerSourceMap(file, text);
       latest.set(file, { settings, source });
       return source;

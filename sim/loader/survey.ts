@@ -1,12 +1,12 @@
 /** Looks at a program before it runs: which files it consists of, and whether they compile. */
 import { createHash } from 'node:crypto';
 import { dirname, relative, sep } from 'node:path';
-import type { Graph } from './graph.ts';
+import type { ModuleGraph } from './graph.ts';
 import { ModuleError, near, SourceError } from './module-error.ts';
 import { splitSpecifier } from './packages.ts';
 import { isInPackage, isPath, type Miss } from './resolver.ts';
-import { kindOf, type Source, type Sources } from './sources.ts';
-import type { Request } from './syntax.ts';
+import { kindOf, type SourceFile, type SourceFiles } from './sources.ts';
+import type { ModuleRequest } from './syntax.ts';
 
 /** What a program names literally. Modules with computed names are not known before it runs. */
 export interface Survey {
@@ -15,7 +15,7 @@ export interface Survey {
   /** Its own files, relative to the folder of the entry, sorted. */
   readonly modules: readonly string[];
   /** Those of them that contain code. */
-  readonly own: readonly Source[];
+  readonly projectSources: readonly SourceFile[];
   /** The files that it names, and that are no part of it. */
   readonly outside: readonly string[];
 }
@@ -30,15 +30,15 @@ const calls = /\b(require|import)\s*\(\s*(['"`])([^'"`\n$]+)\2\s*[,)]/g;
  */
 export function survey(
   entry: string,
-  sources: Sources,
-  graph: Graph,
+  sources: SourceFiles,
+  graph: ModuleGraph,
   isOutside: (file: string) => boolean,
 ): Survey {
   const files = new Set([entry]);
   const needed = new Set([entry]);
   const packages = new Set<string>();
   const outside = new Set<string>();
-  const own: Source[] = [];
+  const projectSources: SourceFile[] = [];
   const add = (file: string) => {
     if (isOutside(file)) outside.add(file);
     if (kindOf(file) === 'builtin' || outside.has(file)) return;
@@ -54,7 +54,7 @@ export function survey(
     if (kindOf(file) !== 'code') continue;
     try {
       const source = sources.get(file);
-      own.push(source);
+      projectSources.push(source);
       for (const [index, found] of (source.interface ? graph.requestsOf(source) : []).entries()) {
         const request = source.interface!.requests[index]!;
         if (typeof found === 'string') add(found);
@@ -79,12 +79,17 @@ export function survey(
     .sort();
   const contents = named.map(([name, file]) => [name, sources.text(file)]);
   const hash = createHash('sha256').update(JSON.stringify([contents, [...packages].sort()]));
-  return { hash: hash.digest('hex'), modules: named.map(([name]) => name), own, outside: [...outside] };
+  return {
+    hash: hash.digest('hex'),
+    modules: named.map(([name]) => name),
+    projectSources,
+    outside: [...outside],
+  };
 }
 
 const packageFolderOf = (file: string) => /^.*[\\/]node_modules[\\/](@[^\\/]+[\\/])?[^\\/]+/.exec(file)?.[0];
 
-function missing(miss: Miss, { specifier, line, column }: Request, file: string): SourceError {
+function missing(miss: Miss, { specifier, line, column }: ModuleRequest, file: string): SourceError {
   const error = (message: string, hint?: string) => new SourceError(message, file, line, column, hint);
   const { name } = splitSpecifier(specifier);
   if (miss === 'ERR_PACKAGE_PATH_NOT_EXPORTED') return error(`${name} exports no "${specifier}"`);

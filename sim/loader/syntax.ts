@@ -10,7 +10,7 @@ import { SourceError } from './module-error.ts';
 export const names = { import: '$imprt', meta: '$importMeta', default: '$deflt' } as const;
 
 /** A module that another one imports statically, and where it says so. */
-export interface Request {
+export interface ModuleRequest {
   readonly specifier: string;
   readonly line: number;
   readonly column: number;
@@ -26,7 +26,7 @@ export interface Imported {
 
 /** What an ES module imports and exports, as plain data. */
 export interface Interface {
-  readonly requests: Request[];
+  readonly requests: ModuleRequest[];
   /** By the name of the variable. */
   readonly imports: [local: string, Imported][];
   readonly exports: [name: string, local: string][];
@@ -63,7 +63,7 @@ export const mayImport = (code: string): boolean =>
 export function translate(code: string, file: string, format: 'commonjs' | 'module' | 'either'): Translated {
   const program = parsed(code, file, format);
   const edits: Edit[] = [];
-  const own: Interface = {
+  const moduleInterface: Interface = {
     requests: [],
     imports: [],
     exports: [],
@@ -81,19 +81,19 @@ export function translate(code: string, file: string, format: 'commonjs' | 'modu
       await: isAwaited,
     } = node as { left?: AnyNode; argument?: AnyNode; await?: boolean };
     const isNested = () => ancestors.some(({ type }) => /Function|PropertyDefinition/.test(type));
-    if (node.type === 'AwaitExpression' || isAwaited === true) own.awaits ||= !isNested();
+    if (node.type === 'AwaitExpression' || isAwaited === true) moduleInterface.awaits ||= !isNested();
     if (/^(Assignment|Update)Expression|^For(In|Of)/.test(node.type) && isNested()) {
       for (const name of variablesIn(left ?? argument)) assigned.add(name);
     }
   });
   if (program.sourceType === 'script') return { body: edited(code, edits) };
-  for (const statement of program.body) edits.push(...declare(statement, own, code));
-  const imports = new Map(own.imports);
-  const exports = own.exports.filter(([, local]) => !imports.has(local));
-  for (const [name, local] of own.exports)
-    if (imports.has(local)) own.reexports.push([name, imports.get(local)!]);
+  for (const statement of program.body) edits.push(...declare(statement, moduleInterface, code));
+  const imports = new Map(moduleInterface.imports);
+  const exports = moduleInterface.exports.filter(([, local]) => !imports.has(local));
+  for (const [name, local] of moduleInterface.exports)
+    if (imports.has(local)) moduleInterface.reexports.push([name, imports.get(local)!]);
   const reassigned = exports.map(([, local]) => local).filter((local) => assigned.has(local));
-  return { body: edited(code, edits), interface: { ...own, exports, reassigned } };
+  return { body: edited(code, edits), interface: { ...moduleInterface, exports, reassigned } };
 }
 
 function parsed(code: string, file: string, format: 'commonjs' | 'module' | 'either'): Program {
@@ -128,46 +128,48 @@ function importEdits(node: AnyNode, code: string): Edit[] {
 }
 
 /** Notes what a statement imports or exports, and returns the edits that remove the syntax for it. */
-function declare(statement: Program['body'][number], own: Interface, code: string): Edit[] {
+function declare(statement: Program['body'][number], moduleInterface: Interface, code: string): Edit[] {
   const request = ({ value, start }: Literal): number => {
     const { line, column } = getLineInfo(code, start);
-    return own.requests.push({ specifier: String(value), line, column: column + 1 }) - 1;
+    return moduleInterface.requests.push({ specifier: String(value), line, column: column + 1 }) - 1;
   };
   const remove = (end = statement.end) => [blank(code, statement.start, end, ';')];
   switch (statement.type) {
     case 'ImportDeclaration': {
       const from = request(statement.source);
-      for (const one of statement.specifiers) {
-        const whole = one.type === 'ImportDefaultSpecifier' ? 'default' : null;
-        own.imports.push([
-          one.local.name,
-          { from, name: one.type === 'ImportSpecifier' ? nameOf(one.imported) : whole },
+      for (const imported of statement.specifiers) {
+        const whole = imported.type === 'ImportDefaultSpecifier' ? 'default' : null;
+        moduleInterface.imports.push([
+          imported.local.name,
+          { from, name: imported.type === 'ImportSpecifier' ? nameOf(imported.imported) : whole },
         ]);
       }
       return remove();
     }
     case 'ExportAllDeclaration': {
       const from = request(statement.source);
-      if (statement.exported) own.reexports.push([nameOf(statement.exported), { from, name: null }]);
-      else own.stars.push(from);
+      if (statement.exported)
+        moduleInterface.reexports.push([nameOf(statement.exported), { from, name: null }]);
+      else moduleInterface.stars.push(from);
       return remove();
     }
     case 'ExportNamedDeclaration': {
       const { declaration, source, specifiers } = statement;
       const from = source ? request(source) : undefined;
       for (const { exported, local } of specifiers) {
-        if (from === undefined) own.exports.push([nameOf(exported), nameOf(local)]);
-        else own.reexports.push([nameOf(exported), { from, name: nameOf(local) }]);
+        if (from === undefined) moduleInterface.exports.push([nameOf(exported), nameOf(local)]);
+        else moduleInterface.reexports.push([nameOf(exported), { from, name: nameOf(local) }]);
       }
       const declared = declaration?.type === 'VariableDeclaration' ? declaration.declarations : [declaration];
-      for (const name of declared.flatMap((one) => variablesIn(one?.id))) own.exports.push([name, name]);
+      for (const name of declared.flatMap((declarator) => variablesIn(declarator?.id)))
+        moduleInterface.exports.push([name, name]);
       return remove(declaration?.start);
     }
     case 'ExportDefaultDeclaration': {
       const { declaration: value, start, end } = statement;
       const id =
         value.type === 'FunctionDeclaration' || value.type === 'ClassDeclaration' ? value.id : undefined;
-      own.exports.push(['default', id?.name ?? names.default]);
+      moduleInterface.exports.push(['default', id?.name ?? names.default]);
       if (id) return remove(value.start);
       if (value.type === 'FunctionDeclaration') {
         // It must stay a declaration, which exists before the module runs.

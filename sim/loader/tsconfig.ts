@@ -18,7 +18,7 @@ export interface Tsconfig {
 /** @param find resolves the name of a file in a package */
 export function readTsconfig(file: string, find: (specifier: string, folder: string) => unknown): Tsconfig {
   const folder = dirname(file);
-  const { extends: bases = [], compilerOptions: own = {} } = withComments(file);
+  const { extends: bases = [], compilerOptions: ownOptions = {} } = withComments(file);
   let all: Tsconfig = { options: {} };
   const add = (next: Tsconfig) => {
     all = { ...all, ...next, options: { ...all.options, ...next.options } };
@@ -27,12 +27,17 @@ export function readTsconfig(file: string, find: (specifier: string, folder: str
     const places = [base, `${base}.json`, `${base}/tsconfig.json`].map((name) =>
       /^[./]/.test(base) ? resolve(folder, name) : find(name, folder),
     );
-    const found = places.find((one) => typeof one === 'string' && one.endsWith('.json') && existsSync(one));
+    const found = places.find(
+      (place) => typeof place === 'string' && place.endsWith('.json') && existsSync(place),
+    );
     if (found !== undefined && found !== file) add(readTsconfig(found as string, find));
   }
   add({
-    options: { ...own, ...(own.baseUrl !== undefined && { baseUrl: resolve(folder, own.baseUrl) }) },
-    ...(own.paths && { pathsFolder: folder }),
+    options: {
+      ...ownOptions,
+      ...(ownOptions.baseUrl !== undefined && { baseUrl: resolve(folder, ownOptions.baseUrl) }),
+    },
+    ...(ownOptions.paths && { pathsFolder: folder }),
   });
   return all;
 }

@@ -69,9 +69,14 @@ function withDecoratedTypes(text: string, file: string, options: Tsconfig['optio
       1,
     );
   }
-  const own = { module: 'preserve', moduleResolution: 'bundler', sourceMap: true, inlineSourceMap: false };
+  const overrides = {
+    module: 'preserve',
+    moduleResolution: 'bundler',
+    sourceMap: true,
+    inlineSourceMap: false,
+  };
   const { options: compilerOptions } = ts.convertCompilerOptionsFromJson(
-    { target: 'es2022', ...options, ...own, importHelpers: false },
+    { target: 'es2022', ...options, ...overrides, importHelpers: false },
     '.',
   );
   // Compilers before version 5.4 do not know `preserve`.

@@ -7,7 +7,7 @@ import type { BuildFailure, Plugin } from 'esbuild';
 import { packageRoot } from '../installation.ts';
 
 /** The code of a simulator for browsers, or why there is none. */
-export type PageSimulator = { readonly code: string } | { readonly obstacle: string };
+export type PageSimulator = { readonly code: string } | { readonly whyNotRunnable: string };
 
 const builtFile = (name: string): URL => new URL(`dist/${name}`, packageRoot);
 
@@ -78,7 +78,7 @@ async function bundle(contents: string, module = fileURLToPath(packageRoot)): Pr
     const { errors } = error as BuildFailure;
     if (!Array.isArray(errors)) throw error;
     const { text = 'its protocol cannot be bundled for browsers', location } = errors[0] ?? {};
-    return { obstacle: location == null ? text : `${text} (${location.file}:${location.line})` };
+    return { whyNotRunnable: location == null ? text : `${text} (${location.file}:${location.line})` };
   }
 }
 

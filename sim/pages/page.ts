@@ -90,7 +90,7 @@ export async function playgroundPage(
   record: () => Promise<ReportedFinding>,
 ): Promise<string> {
   const simulator = await simulatorOf([loaded]);
-  const runs = 'obstacle' in simulator ? [pageRun(loaded, await record())] : [];
+  const runs = 'whyNotRunnable' in simulator ? [pageRun(loaded, await record())] : [];
   return pageWith(simulator, { runs, playground: { ...setupOf(loaded), seed } });
 }
 
@@ -102,9 +102,9 @@ export async function lessonPage(
   lesson: Lesson,
   scenarios: readonly Loaded[],
   course?: readonly CourseEntry[],
-): Promise<string | { readonly obstacle: string }> {
+): Promise<string | { readonly whyNotRunnable: string }> {
   const simulator = await simulatorOf(scenarios);
-  if ('obstacle' in simulator) return simulator;
+  if ('whyNotRunnable' in simulator) return simulator;
   return pageWith(simulator, { runs: [], lesson, ...(course && { course }) });
 }
 
@@ -151,20 +151,20 @@ function rolesIn({ nodes: given, machines, varied }: Scenario, system: System): 
 
 /** The text of a page that lists the lessons of a site. */
 export const coursePage = (course: readonly CourseEntry[]): string =>
-  pageText({ version: version(), runs: [], course }, { obstacle: 'it shows no run' });
+  pageText({ version: version(), runs: [], course }, { whyNotRunnable: 'it shows no run' });
 
 /** The text of a page about a recorded history. */
 export function historyPage(report: CheckReport): string {
   const { file, model, verdict, reason, operations, keys, violationCount } = report;
   const violations = report.violations.map(({ witnesses: _, ...violation }) => violation);
   const history: PageHistory = { file, model, verdict, operations, violationCount, violations, reason, keys };
-  return pageText({ version: version(), runs: [], history }, { obstacle: 'it shows no run' });
+  return pageText({ version: version(), runs: [], history }, { whyNotRunnable: 'it shows no run' });
 }
 
 function pageWith(simulator: PageSimulator, data: Omit<PageData, 'version'>): string {
-  const obstacle = 'obstacle' in simulator ? simulator.obstacle : undefined;
-  return fitted(obstacle === undefined ? slimmed(data.runs) : data.runs, (runs) =>
-    pageText({ version: version(), ...data, runs, obstacle }, simulator),
+  const whyNotRunnable = 'whyNotRunnable' in simulator ? simulator.whyNotRunnable : undefined;
+  return fitted(whyNotRunnable === undefined ? slimmed(data.runs) : data.runs, (runs) =>
+    pageText({ version: version(), ...data, runs, whyNotRunnable }, simulator),
   );
 }
 
@@ -173,8 +173,8 @@ async function simulatorOf(loaded: readonly Loaded[]): Promise<PageSimulator> {
   // The clients that loading adds for named entries use Node's sockets.
   const needsNode = ({ scenario, catalogue }: Loaded) =>
     runsProcesses(scenario.machines) || catalogue.clients !== undefined;
-  if (loaded.some(({ isInMemory }) => isInMemory)) return { obstacle: 'only its test can run it' };
-  if (loaded.some(needsNode)) return { obstacle: 'its programs need Node' };
+  if (loaded.some(({ isInMemory }) => isInMemory)) return { whyNotRunnable: 'only its test can run it' };
+  if (loaded.some(needsNode)) return { whyNotRunnable: 'its programs need Node' };
   const names = loaded.flatMap(({ scenario, catalogue: { workloads } }) => [
     ...protocolsOf(scenario.machines),
     scenario.workload.type,

@@ -24,8 +24,8 @@ export const createNodeHostModule = (machine: Host<never>, loop: EventLoop) => (
       );
     }
     const { entry, naming } = locate(peers);
-    const own = machine.mount<Wire>(entry);
-    return new ClientNode(new PartHost(own, own as Host<never>, naming), loop);
+    const mounted = machine.mount<Wire>(entry);
+    return new ClientNode(new PartHost(mounted, mounted as Host<never>, naming), loop);
   },
 });
 

@@ -40,7 +40,8 @@ function findInternals(): Internals {
   };
   const propertiesOf = ({ objectId }: Untyped) =>
     ask('Runtime.getProperties', { objectId, ownProperties: true });
-  const named = (properties: Untyped[], name: string) => properties.find((one) => one.name === name)?.value;
+  const named = (properties: Untyped[], name: string) =>
+    properties.find((property) => property.name === name)?.value;
   // jest gives each test file a copy.
   const process: NodeJS.Process = runInThisContext('process');
   const key = Symbol.for('skerry.internals');
@@ -70,8 +71,8 @@ function findInternals(): Internals {
 }
 
 /** A real module or binding with some of its members replaced. */
-export const derive = (real: object, own: object): Untyped =>
-  Object.create(real, Object.getOwnPropertyDescriptors(own));
+export const derive = (real: object, overrides: object): Untyped =>
+  Object.create(real, Object.getOwnPropertyDescriptors(overrides));
 
 /** `below` returns what there would be without this part: that of an earlier one, or the real one. */
 type Factories = Readonly<Record<string, (below: () => Untyped) => unknown>>;
@@ -168,15 +169,15 @@ export class NodeLibrary {
 
   /**
    * Makes the copy of a module. For entries of `modules` that change the copy afterwards.
-   * @param own replaces members of `primordials` for this module only
+   * @param overrides replaces members of `primordials` for this module only
    */
-  evaluate(id: string, own?: object): Untyped {
+  evaluate(id: string, overrides?: object): Untyped {
     const { process, primordials = {} } = this.#scope;
     this.#primordials ??= derive(nodeInternals().primordials, primordials);
     const globals = (id.startsWith('internal/deps/') && this.#scope.globals?.()) || {};
     const module = { exports: {} };
     this.#modules.set(id, module);
-    const seen = own === undefined ? this.#primordials : derive(this.#primordials!, own);
+    const seen = overrides === undefined ? this.#primordials : derive(this.#primordials!, overrides);
     const given = [module.exports, this.require, module, process, this.binding, seen];
     compile(id, Object.keys(globals))(...given, ...Object.values(globals));
     return module.exports;

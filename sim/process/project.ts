@@ -7,12 +7,12 @@ import { dirname, join, relative, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { unguarded } from '../guards/guards.ts';
 import { packageRoot, resolveOwn } from '../installation.ts';
-import { Graph } from '../loader/graph.ts';
+import { ModuleGraph } from '../loader/graph.ts';
 import { foldersFrom } from '../loader/resolver.ts';
-import { Sources } from '../loader/sources.ts';
+import { SourceFiles } from '../loader/sources.ts';
 
 /** The content of a file, or the names in a folder. */
-export type Found = Uint8Array | readonly string[];
+export type ProjectContent = Uint8Array | readonly string[];
 
 /** Where a program sees modules that are outside its project: `/.up2/shared/log.js` is `../../shared/log.js`. */
 const above = /^\/\.up(\d+)(?=\/|$)/;
@@ -34,19 +34,21 @@ const hasManifest = (folder: string): boolean => existsSync(join(folder, 'packag
 function installerOf(program: string, from: string): string | undefined {
   const at = program.indexOf(`${sep}node_modules${sep}`);
   if (at < 0) return undefined;
-  const [own, folder] = [fileURLToPath(packageRoot), program.slice(0, at)];
-  const isExample = program.startsWith(own) && folder.length < own.length - 1;
+  const [skerryRoot, folder] = [fileURLToPath(packageRoot), program.slice(0, at)];
+  const isExample = program.startsWith(skerryRoot) && folder.length < skerryRoot.length - 1;
   if (isExample || !hasManifest(folder)) return undefined;
-  return foldersFrom(from).find((one) => one.startsWith(folder + sep) && hasManifest(one)) ?? folder;
+  return (
+    foldersFrom(from).find((ancestor) => ancestor.startsWith(folder + sep) && hasManifest(ancestor)) ?? folder
+  );
 }
 
 export class Project {
-  readonly sources = new Sources();
-  readonly graph = new Graph(this.sources, (file) => file === nodeHostFile());
+  readonly sources = new SourceFiles();
+  readonly graph = new ModuleGraph(this.sources, (file) => file === nodeHostFile());
   readonly #root: string;
   /** The folder of the package that the program belongs to. */
   readonly #package: string;
-  readonly #known = new Map<string, Found | undefined>();
+  readonly #known = new Map<string, ProjectContent | undefined>();
   readonly #paths = new Map<string, string>();
   readonly #files = new Map<string, string>();
 
@@ -80,17 +82,19 @@ export class Project {
     let file = this.#files.get(path);
     if (file === undefined) {
       const outer = foldersFrom(this.#root).map((folder) => join(folder, path));
-      const isThere = (one: string) =>
-        typeof this.sources.resolver.resolve(one, this.#root, 'require') === 'string';
-      const own = this.#placesOf(path);
-      file = unguarded(() => [...own, ...outer].find((one) => existsSync(one) || isThere(one))) ?? own[0]!;
+      const isThere = (candidate: string) =>
+        typeof this.sources.resolver.resolve(candidate, this.#root, 'require') === 'string';
+      const places = this.#placesOf(path);
+      file =
+        unguarded(() => [...places, ...outer].find((place) => existsSync(place) || isThere(place))) ??
+        places[0]!;
       this.#files.set(path, file);
     }
     return file;
   }
 
   /** What is at a path. It stays as it was when a run first asked for it, so that all runs see the same. */
-  find(path: string): Found | undefined {
+  find(path: string): ProjectContent | undefined {
     if (!this.#known.has(path))
       this.#known.set(
         path,
@@ -112,7 +116,7 @@ export class Project {
       part === 'node_modules' ? `/${parts.slice(at).join('/')}` : [],
     );
     const leadsThere = (path: string) =>
-      realpathSync(this.#placesOf(path).find((one) => existsSync(one)) ?? '/') === file;
+      realpathSync(this.#placesOf(path).find((place) => existsSync(place)) ?? '/') === file;
     return candidates.find(leadsThere) ?? `/.up${steps}/${parts.slice(steps).join('/')}`;
   }
 
@@ -124,8 +128,10 @@ export class Project {
     return folders.map((folder) => join(folder, path));
   }
 
-  #read(path: string): Found | undefined {
-    const found = this.#placesOf(path).flatMap((place) => [read(place)].filter((one) => one !== undefined));
+  #read(path: string): ProjectContent | undefined {
+    const found = this.#placesOf(path).flatMap((place) =>
+      [read(place)].filter((content) => content !== undefined),
+    );
     const [nearest] = found;
     if (!Array.isArray(nearest)) return nearest;
     // Only the lists of packages are joined, not different versions of one.
@@ -135,7 +141,7 @@ export class Project {
   }
 }
 
-function read(place: string): Found | undefined {
+function read(place: string): ProjectContent | undefined {
   if (!existsSync(place)) return undefined;
   const stats = statSync(place);
   if (stats.isDirectory()) return readdirSync(place);

@@ -12,8 +12,8 @@ import { Lifetime } from './system/lifetime.ts';
 import { osPart } from './system/os.ts';
 import { performancePart } from './system/performance.ts';
 import { completeProcess, createEmptyProcess } from './system/process-object.ts';
-import { createStandIns } from './system/stand-ins.ts';
 import { addStdio, LineWriter } from './system/stdio.ts';
+import { createSubstitutes } from './system/substitutes.ts';
 import { type ProcessOptions, Supervision } from './system/supervision.ts';
 import type { Outputs, Thread } from './system/thread.ts';
 import { zlibPart } from './system/zlib.ts';
@@ -55,7 +55,7 @@ export function createRuntime(host: ProcessHost, options: ProcessOptions, contex
     rejected: (reason, promise) => lifetime.rejected(reason, promise),
     handled: (promise) => lifetime.handled(promise),
     idle: (isAgain) => lifetime.idle(isAgain),
-    standIn: createStandIns(process, loop),
+    substituteFor: createSubstitutes(process, loop),
     env: () => process.env,
   };
 

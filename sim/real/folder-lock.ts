@@ -11,7 +11,7 @@ import { z } from 'zod';
 
 /** Programs cannot create files with this name. */
 const prefix = '~lock-';
-const own = `${prefix}${process.pid}-${randomUUID().slice(0, 8)}`;
+const lockName = `${prefix}${process.pid}-${randomUUID().slice(0, 8)}`;
 
 /** Another process uses the folder. */
 export class FolderInUse extends Error {
@@ -35,14 +35,14 @@ type Mark = z.infer<typeof Mark>;
  */
 export async function lockFolder(folder: string): Promise<() => Promise<void>> {
   await mkdir(folder, { recursive: true });
-  const file = join(folder, own);
+  const file = join(folder, lockName);
   const mark: Mark = { pid: process.pid, life: lifeOf(process.pid) };
   await writeFile(file, JSON.stringify(mark), { flag: 'wx' }).catch((error: NodeJS.ErrnoException) => {
     throw error.code === 'EEXIST' ? new FolderInUse(folder, process.pid) : error;
   });
   const unlock = () => rm(file, { force: true });
   try {
-    const others = (await readdir(folder)).filter((name) => name.startsWith(prefix) && name !== own);
+    const others = (await readdir(folder)).filter((name) => name.startsWith(prefix) && name !== lockName);
     for (const name of others) await expectDead(folder, name);
   } catch (error) {
     await unlock();

@@ -6,14 +6,14 @@ import { z } from 'zod';
 /** Programs cannot create a file with this name. */
 const fileName = '~owner.json';
 
-const Owner = z.object({ protocol: z.string(), id: z.string() });
-export type Owner = z.infer<typeof Owner>;
+const FolderOwner = z.object({ protocol: z.string(), id: z.string() });
+export type FolderOwner = z.infer<typeof FolderOwner>;
 
 /** The folder belongs to another server. */
 export class FolderTaken extends Error {
   override readonly name = 'FolderTaken';
-  readonly owner: Owner;
-  constructor(owner: Owner) {
+  readonly owner: FolderOwner;
+  constructor(owner: FolderOwner) {
     super(`the files belong to ${owner.id} of ${owner.protocol}`);
     this.owner = owner;
   }
@@ -23,11 +23,11 @@ export class FolderTaken extends Error {
  * Claims a folder that has no owner yet. The caller must hold the lock of the folder.
  * @throws FolderTaken it belongs to another server
  */
-export async function claimFolder(folder: string, owner: Owner): Promise<void> {
+export async function claimFolder(folder: string, owner: FolderOwner): Promise<void> {
   const file = join(folder, fileName);
   // There may be no file, or an incomplete one that a crash has left.
   const known = await readFile(file, 'utf8')
-    .then((text) => Owner.parse(JSON.parse(text)))
+    .then((text) => FolderOwner.parse(JSON.parse(text)))
     .catch(() => undefined);
   if (known === undefined) await writeFile(file, JSON.stringify(owner));
   else if (known.protocol !== owner.protocol || known.id !== owner.id) throw new FolderTaken(known);

@@ -98,7 +98,7 @@ export async function runMaelstromNode({
     const connected = async () => {
       const host = await hostCalled(`${src}@${node}`);
       return new Promise<KvClient>((resolve) => {
-        void host.run((own) => resolve(connect(own, servers, options as never)));
+        void host.run((running) => resolve(connect(running, servers, options as never)));
       });
     };
     const client = clients.get(src) ?? connected();

@@ -28,10 +28,10 @@ export function answerOperators(
   about: Omit<ServerAbout, 'peers'>,
   view: () => object,
 ): void {
-  const own = host.mount<OperatorWire>(prefix);
-  own.accept({ about: shape.nothing, state: shape.nothing });
-  own.on('about', () => ({ ...about, peers: host.peers }));
-  own.on('state', () => ({ json: toJson(view()) }));
+  const mounted = host.mount<OperatorWire>(prefix);
+  mounted.accept({ about: shape.nothing, state: shape.nothing });
+  mounted.on('about', () => ({ ...about, peers: host.peers }));
+  mounted.on('state', () => ({ json: toJson(view()) }));
 }
 
 /** Why there is no reply: the server did not answer, or it was not started by `serve`. */

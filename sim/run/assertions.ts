@@ -48,7 +48,7 @@ export class Assertions {
     } else if (!isTrue) {
       const message = `${host} found "${name}" to be false`;
       // Programs that use the same disk can be the cause.
-      const others = this.#world.machines.filter((one) => one.id !== host && one.files === files);
+      const others = this.#world.machines.filter((machine) => machine.id !== host && machine.files === files);
       const hosts = [host, ...others.map(({ id }) => id)];
       // Above the caller are this function, and two of skerry/assert.
       const where = new Error().stack?.match(/(?<=^\s+at ).*/gm)?.[3];
@@ -86,9 +86,9 @@ function thrown(error: unknown): Pick<Violation, 'evidence'> & { readonly text: 
     const name = typeof error;
     return { text: `a thrown ${name}: ${formatThrown(error)}`, evidence: { type: 'error', name } };
   }
-  const { name, message: own, stack, cause } = error as Error;
+  const { name, message: ownMessage, stack, cause } = error as Error;
   // `fetch` says only that it failed.
-  const message = cause instanceof Error ? `${own}: ${cause.message}` : own;
+  const message = cause instanceof Error ? `${ownMessage}: ${cause.message}` : ownMessage;
   const frame = stack
     ?.split('\n')
     .find((line) => /^\s+at .*:\d+\)?$/.test(line) && !/node:|skerry\/dist/.test(line));

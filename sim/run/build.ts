@@ -15,7 +15,7 @@ import { workloadOf } from '../scenario/workload-model.ts';
 import type { TraceEvent } from '../world/events.ts';
 import { Faults } from '../world/faults/faults.ts';
 import { Nemesis } from '../world/faults/nemesis.ts';
-import { Script } from '../world/faults/script.ts';
+import { FaultScript } from '../world/faults/script.ts';
 import { HandlerSites } from '../world/handler-sites.ts';
 import { Membership } from '../world/membership.ts';
 import { World, type WorldMachine, type WorldObserver, type WorldSpec } from '../world/world.ts';
@@ -52,7 +52,7 @@ export interface BuildOptions {
 export interface Run extends DriverContext {
   readonly driver: Driver;
   readonly driving: ActiveDriver;
-  readonly script: Script;
+  readonly script: FaultScript;
   readonly checks: CheckRunner;
   readonly assertions: Assertions;
   readonly invariants: DataInvariants;
@@ -127,7 +127,7 @@ export function buildRun(given: Scenario, seed: Seed, catalogue: Catalogue, opti
   const run: Run = {
     driver,
     driving,
-    script: new Script(world, faults, scenario.faults, scenario.durationUs),
+    script: new FaultScript(world, faults, scenario.faults, scenario.durationUs),
     checks,
     invariants: new DataInvariants(scenario, catalogue, world),
     assertions: new Assertions(world, end),

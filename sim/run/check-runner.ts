@@ -267,7 +267,7 @@ export class CheckRunner {
     // A saved failure need not show anything.
     if (this.#scenario.regression !== undefined) return points;
     for (const { name } of this.#scenario.checks) {
-      const fold = this.#finally.get(name) ?? this.#always.find((one) => one.name === name)?.fold;
+      const fold = this.#finally.get(name) ?? this.#always.find((candidate) => candidate.name === name)?.fold;
       for (const [what, isTrue] of fold?.coverage?.() ?? []) points[`${name}: "${what}"`] = isTrue;
     }
     return points;
@@ -296,7 +296,7 @@ export class CheckRunner {
   /** The verdict of an `always` invariant without a violation. */
   #unviolated(name: string): Verdict {
     const { workload, atLeast } = this.#scenario;
-    const invariant = this.#always.find((one) => one.name === name);
+    const invariant = this.#always.find((candidate) => candidate.name === name);
     const problem = invariant?.fold.problem?.();
     if (problem !== undefined) return inconclusive(problem);
     // A script that says so may test that nothing happens.

@@ -42,9 +42,9 @@ export async function runTwice(
 /** The first difference between two recorded runs of one seed. */
 function differenceOf(first: Outcome, second: Outcome): Difference {
   const fingerprints = [first.fingerprint, second.fingerprint] as const;
-  const [one, two] = [first.record?.trace ?? [], second.record?.trace ?? []];
-  for (let index = 0; index < Math.max(one.length, two.length); index += 1) {
-    const events = [one[index], two[index]] as const;
+  const [left, right] = [first.record?.trace ?? [], second.record?.trace ?? []];
+  for (let index = 0; index < Math.max(left.length, right.length); index += 1) {
+    const events = [left[index], right[index]] as const;
     if (JSON.stringify(events[0]) !== JSON.stringify(events[1])) return { fingerprints, events };
   }
   return { fingerprints };

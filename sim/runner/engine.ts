@@ -4,10 +4,10 @@ import { availableParallelism } from 'node:os';
 import {
   type Difference,
   judgeSweep,
+  type NotShrunkReason,
   type Outcome,
   type RunSettings,
   type ShrinkBudget,
-  type ShrinkObstacle,
   type ShrinkProgress,
   type Shrunk,
   type Sweep,
@@ -253,11 +253,11 @@ interface ShrinkFailureOptions extends PoolOption {
 
 export type ShrinkResult =
   | { readonly outcome: Outcome; readonly shrunk: Shrunk }
-  | { readonly outcome: Outcome; readonly shrunk?: undefined; readonly obstacle: ShrinkObstacle };
+  | { readonly outcome: Outcome; readonly shrunk?: undefined; readonly reason: NotShrunkReason };
 
 /**
  * Shrinks the failure of a seed as far as the budget allows, and repeats the result: it has failed twice with the same
- * fingerprint. If that is not possible, `obstacle` says why. `budget.wallMs` is in real milliseconds; a budget of events gives the same
+ * fingerprint. If that is not possible, `reason` says why. `budget.wallMs` is in real milliseconds; a budget of events gives the same
  * result on every machine.
  */
 export async function shrinkFailure(
@@ -267,12 +267,12 @@ export async function shrinkFailure(
 ): Promise<ShrinkResult> {
   const { outcome, shrunk } = await shrinkSeed(loaded, seed, options);
   if (shrunk === undefined) {
-    if (outcome.isAborted) return { outcome, obstacle: 'lost' };
-    if (loaded.isRealTime) return { outcome, obstacle: 'real-time' };
-    return { outcome, obstacle: outcome.verdict === 'failed' ? 'script-differs' : 'passes' };
+    if (outcome.isAborted) return { outcome, reason: 'lost' };
+    if (loaded.isRealTime) return { outcome, reason: 'real-time' };
+    return { outcome, reason: outcome.verdict === 'failed' ? 'script-differs' : 'passes' };
   }
   const again = await runFully({ ...loaded, scenario: shrunk.scenario }, shrunk.seed, { pool: options.pool });
-  if (again.fingerprint !== shrunk.outcome.fingerprint) return { outcome, obstacle: 'not-deterministic' };
+  if (again.fingerprint !== shrunk.outcome.fingerprint) return { outcome, reason: 'not-deterministic' };
   return { outcome, shrunk };
 }
 

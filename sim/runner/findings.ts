@@ -3,7 +3,7 @@
 import { mkdir } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import type { ReportedFinding } from '../../reports/index.ts';
-import type { Finding, Outcome, Scenario, ShrinkBudget, ShrinkObstacle, ShrinkProgress } from '../index.ts';
+import type { Finding, NotShrunkReason, Outcome, Scenario, ShrinkBudget, ShrinkProgress } from '../index.ts';
 import { buildFinding, withoutRecord } from '../index.ts';
 import { type Failure, ownFailurePath, saveFailure } from '../load/failure-file.ts';
 import type { Loaded } from '../load/load.ts';
@@ -36,7 +36,7 @@ export interface Shrinking {
 
 export interface ExamineListener {
   shrinking?(loaded: Loaded, seed: string): { show(progress: ShrinkProgress): void; stop(): void };
-  notShrunk?(loaded: Loaded, seed: string, obstacle: ShrinkObstacle): void;
+  notShrunk?(loaded: Loaded, seed: string, reason: NotShrunkReason): void;
   notRepeated?(seed: string, error: Error): void;
   notSaved?(seed: string, error: unknown): void;
 }
@@ -65,8 +65,8 @@ export async function examineFailures(
   for (const outcome of chosen) {
     const finding = await examine(loaded, outcome, outcome === toShrink, options);
     const hidden = await findHiddenFailure(loaded, finding, outcomes, options);
-    for (const one of hidden === undefined ? [finding] : [finding, hidden])
-      findings.push({ ...one, ...(await save(loaded, one, options)) });
+    for (const reported of hidden === undefined ? [finding] : [finding, hidden])
+      findings.push({ ...reported, ...(await save(loaded, reported, options)) });
   }
   return findings;
 }
@@ -166,7 +166,7 @@ async function shrunkFailure(
     signal,
     pool,
   }).finally(() => line?.stop());
-  if (result.shrunk === undefined && !signal?.aborted) listener?.notShrunk?.(loaded, seed, result.obstacle);
+  if (result.shrunk === undefined && !signal?.aborted) listener?.notShrunk?.(loaded, seed, result.reason);
   return result.shrunk;
 }
 

@@ -46,9 +46,9 @@ export async function performJob(job: Job, program: Program, heartbeat?: Heartbe
   // A mutant is another program in the same catalogue.
   const caches = (job.mutant === undefined && sharedCaches.get(catalogue)) || createCaches();
   if (job.mutant === undefined) sharedCaches.set(catalogue, caches);
-  const simulate = (own: Scenario, ownSeed: string, options: () => RunOptions): Promise<Outcome> =>
+  const simulate = (variant: Scenario, ownSeed: string, options: () => RunOptions): Promise<Outcome> =>
     runGuarded(
-      own,
+      variant,
       ownSeed,
       catalogue,
       () => Object.assign({}, caches, driver && { driver }, options()),
@@ -63,7 +63,8 @@ export async function performJob(job: Job, program: Program, heartbeat?: Heartbe
     const shrunk = await (driver === undefined ? shrink : shrinkAroundBody)(
       scenario,
       outcome,
-      (own, ownSeed, record, replay) => simulate(own, ownSeed, () => ({ record, ...(replay && { replay }) })),
+      (variant, ownSeed, record, replay) =>
+        simulate(variant, ownSeed, () => ({ record, ...(replay && { replay }) })),
       {
         catalogue,
         budget,
@@ -76,8 +77,8 @@ export async function performJob(job: Job, program: Program, heartbeat?: Heartbe
     return { outcome, ...(shrunk && { shrunk }) };
   }
 
-  const run = (own: string, record: 'lean' | 'full', probe?: () => Probe) =>
-    simulate(scenario, own, () => Object.assign({}, settings, { record }, probe && { probe: probe() }));
+  const run = (runSeed: string, record: 'lean' | 'full', probe?: () => Probe) =>
+    simulate(scenario, runSeed, () => Object.assign({}, settings, { record }, probe && { probe: probe() }));
   const record = settings?.record ?? 'lean';
   const asAsked = (outcome: Outcome) => (record === 'full' ? outcome : withoutRecord(outcome));
   if (twice === 'after another') {

@@ -25,7 +25,7 @@ export async function withReplies(
   }
   return Object.fromEntries(
     Object.entries(loaded.services).map(([name, server]) => {
-      const transcripts = recorded.flatMap((own) => own[name] ?? []);
+      const transcripts = recorded.flatMap((byService) => byService[name] ?? []);
       return [name, { ...server, ...(transcripts.length > 0 && { replies: packReplies(transcripts) }) }];
     }),
   );

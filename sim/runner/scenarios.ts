@@ -35,11 +35,11 @@ export interface Plan
   readonly changesMax?: number | undefined;
   /** Record the first run if none fails, for reporters that show one. */
   readonly isRecorded?: boolean;
-  readonly listener?: Listener;
+  readonly listener?: ScenarioListener;
 }
 
 /** Is told what happens, and cannot change it. */
-export interface Listener extends ExamineListener {
+export interface ScenarioListener extends ExamineListener {
   /** A sweep of one scenario starts, or of several in turns. */
   sweeping?(sweep: SweepStart): SweepListener;
   /** A run has failed unexpectedly. It is examined when its sweep is over. */
@@ -127,11 +127,11 @@ async function inTurns(targets: readonly Target[], plan: Plan, budgetMs: number)
   const shared = { ...plan, signal, findsCode: true, around: () => allocation };
   const swept = await Promise.all(
     targets.map(async (target) => {
-      const one = await sweepScenario(target, shared, progress);
-      const hasFailed = one.sweep.verdict === 'failed' && !one.sweep.expected;
+      const result = await sweepScenario(target, shared, progress);
+      const hasFailed = result.sweep.verdict === 'failed' && !result.sweep.expected;
       if (failure.signal.aborted && !hasFailed) return [];
       if (plan.bail && hasFailed) failure.abort();
-      return [{ ...one, wallMs: allocation.spentMs(target.loaded) }];
+      return [{ ...result, wallMs: allocation.spentMs(target.loaded) }];
     }),
   );
   progress?.stop();

@@ -22,13 +22,13 @@ export const shrinkAroundBody: typeof shrink = async (scenario, outcome, trial, 
   const faults = record.faults.filter((line) => !isInjectedByBody(line));
   const hasOwnFaults = faults.length < record.faults.length;
   // The body may ask for the verdict of any of its checks.
-  const withChecks = (own: Scenario): Scenario => ({ ...own, checks: scenario.checks });
+  const withChecks = (variant: Scenario): Scenario => ({ ...variant, checks: scenario.checks });
   let nodes: string | undefined;
-  const attempt: Trial = async (own, ...rest) => {
-    const other = await trial(withChecks(own), ...rest);
-    nodes ??= JSON.stringify(own.nodes);
+  const attempt: Trial = async (variant, ...rest) => {
+    const other = await trial(withChecks(variant), ...rest);
+    nodes ??= JSON.stringify(variant.nodes);
     // A body that kills one server of three fails with a single server, too, but not because of the bug.
-    const isOtherCluster = hasOwnFaults && JSON.stringify(own.nodes) !== nodes;
+    const isOtherCluster = hasOwnFaults && JSON.stringify(variant.nodes) !== nodes;
     return isOtherCluster || !hasSameError(other, outcome) ? { ...other, violations: [] } : other;
   };
   const shrunk = await shrink(scenario, { ...outcome, record: { ...record, faults } }, attempt, options);
@@ -36,8 +36,8 @@ export const shrinkAroundBody: typeof shrink = async (scenario, outcome, trial, 
 };
 
 /** Every error of a body violates the same check, so only the message tells them apart. */
-const hasSameError = ({ violations: [one] }: Outcome, { violations: [other] }: Outcome): boolean =>
-  one?.check !== testCheck || one.message === other?.message;
+const hasSameError = ({ violations: [left] }: Outcome, { violations: [right] }: Outcome): boolean =>
+  left?.check !== testCheck || left.message === right?.message;
 
 /** The counterexample of a body contains its last operations, up to this many. */
 const operationsMax = 6;

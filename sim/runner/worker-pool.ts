@@ -81,10 +81,10 @@ export async function withWorkerPool<T>(
   use: (pool: JobRunner) => Promise<T>,
 ): Promise<T> {
   if (pool !== undefined) return use(pool);
-  const own = new WorkerPool();
+  const temporaryPool = new WorkerPool();
   try {
-    return await use(own);
+    return await use(temporaryPool);
   } finally {
-    await own.close();
+    await temporaryPool.close();
   }
 }

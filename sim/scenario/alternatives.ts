@@ -9,7 +9,7 @@ import type { Role } from '../../protocols/protocol.ts';
 export function countsOf({ count, countMin = 1, countMax = count < 3 ? count : Infinity }: Role): number[] {
   const fewest = Math.max(countMin, Math.min(count, 3));
   const counts = [0, 0, 0, 0, 0, 1, 1, 2].map((more) => Math.min(countMax, fewest + more));
-  return counts.every((one) => one === count) ? [] : counts;
+  return counts.every((other) => other === count) ? [] : counts;
 }
 
 /** Empty if the option does not vary. */

@@ -6,7 +6,7 @@
 import { isFunctionPath } from './invariants.ts';
 import { withPaths } from './machines/section.ts';
 import { withModulePath } from './module-path.ts';
-import { type Data, type DataMap, type Draft, isMap } from './source.ts';
+import { type DataMap, type Draft, isMap, type SourceData } from './source.ts';
 
 /** They describe the results of one scenario, and would be wrong for any other. */
 const notInherited = ['seeds', 'expect', 'regression'];
@@ -36,7 +36,7 @@ export function extend(draft: Draft, base: Draft, relocate: (path: string) => st
   };
 }
 
-export function mergePatch(inherited: Data | undefined, changes: Data): Data {
+export function mergePatch(inherited: SourceData | undefined, changes: SourceData): SourceData {
   // The keys of one distribution make no sense in another.
   if (!isMap(inherited) || !isMap(changes) || Object.hasOwn(changes, 'dist')) return changes;
   for (const [key, value] of Object.entries(changes)) {

@@ -89,8 +89,8 @@ export function inOrder(protocol: Protocol, ids: Iterable<HostId>): HostId[] {
     return role < 0 ? [prefixes.length, 0] : [role, number];
   };
   return [...ids].sort((a, b) => {
-    const [one, other] = [place(a), place(b)];
-    return one[0] - other[0] || one[1] - other[1] || (a < b ? -1 : 1);
+    const [left, right] = [place(a), place(b)];
+    return left[0] - right[0] || left[1] - right[1] || (a < b ? -1 : 1);
   });
 }
 

@@ -111,7 +111,7 @@ const unexpected = (input: unknown, expected: readonly string[], path: Path): Is
 function ofUnion(issue: z.core.$ZodIssueInvalidUnion, path: Path): Issue[] {
   const variant = issue.errors
     .filter((errors) => !errors.some(isOfOtherType))
-    .sort((one, other) => countUnknownKeys(one) - countUnknownKeys(other))[0];
+    .sort((left, right) => countUnknownKeys(left) - countUnknownKeys(right))[0];
   if (variant !== undefined) return variant.flatMap((inner) => issuesOf(inner, path));
   const inner = leaves(issue);
   const notation = inner.find(({ facts }) => facts?.notation !== undefined)?.facts?.notation;
@@ -122,7 +122,8 @@ function ofUnion(issue: z.core.$ZodIssueInvalidUnion, path: Path): Issue[] {
 }
 
 const countUnknownKeys = (errors: readonly ZodIssue[]): number =>
-  errors.flatMap((one) => (one.code === 'unrecognized_keys' && one.path.length === 0 ? one.keys : [])).length;
+  errors.flatMap((issue) => (issue.code === 'unrecognized_keys' && issue.path.length === 0 ? issue.keys : []))
+    .length;
 
 /** Whether an issue says that the value is of a type for which the schema is not meant. */
 function isOfOtherType(issue: ZodIssue): boolean {

@@ -9,11 +9,11 @@ import type { ProblemDetails } from './problem.ts';
 import { text } from './values.ts';
 
 /** The name of a field, or the index of an element. */
-export type Step = string | number;
+export type PathStep = string | number;
 
 /** A value that a path selects, and the steps that lead to it. */
 export interface Match {
-  readonly steps: readonly Step[];
+  readonly steps: readonly PathStep[];
   readonly value: unknown;
 }
 
@@ -21,7 +21,7 @@ export interface Match {
 const plainStep = /(?:^|\.)([^.[\]'"]+)|\.?\[(?:(\d+)|(\*)|("(?:[^"\\]|\\.)*")|'([^'\\]*)')\]/gy;
 
 /** The steps of such a path; undefined for any other. */
-export function stepsOf(path: string): Step[] | undefined {
+export function stepsOf(path: string): PathStep[] | undefined {
   const rest = path.replace(/^\$(?=$|[.[])/, '');
   const parts = [...rest.matchAll(plainStep)];
   if (parts.reduce((length, [part]) => length + part.length, 0) < rest.length) return undefined;
@@ -32,7 +32,7 @@ export function stepsOf(path: string): Step[] | undefined {
 }
 
 /** The path of one value, as people write it: `$.items[0].price`. A step `*` is a wildcard. */
-export const formatJsonPath = (steps: readonly Step[]): string =>
+export const formatJsonPath = (steps: readonly PathStep[]): string =>
   steps.reduce<string>((path, step) => {
     if (typeof step === 'number' || step === '*') return `${path}[${step}]`;
     return /^[a-z_]\w*$/i.test(step) ? `${path}.${step}` : `${path}[${JSON.stringify(step)}]`;
@@ -42,7 +42,7 @@ export const formatJsonPath = (steps: readonly Step[]): string =>
 function expressionOf(path: string): string {
   const steps = stepsOf(path);
   if (steps === undefined) return path.startsWith('$') ? path : `$${/^[.[]/.test(path) ? '' : '.'}${path}`;
-  const selectorOf = (step: Step) =>
+  const selectorOf = (step: PathStep) =>
     typeof step === 'number' ? `${step},"${step}"` : step === '*' ? step : JSON.stringify(step);
   return `$${steps.map((step) => `[${selectorOf(step)}]`).join('')}`;
 }
@@ -116,8 +116,8 @@ export function withoutSelected(f: string, answer: unknown, paths: readonly stri
   for (const { steps } of matches) {
     const parent = steps
       .slice(0, -1)
-      .reduce<unknown>((part, step) => (part as Record<Step, unknown> | undefined)?.[step], root);
-    if (parent !== undefined) delete (parent as Record<Step, unknown>)[steps.at(-1)!];
+      .reduce<unknown>((part, step) => (part as Record<PathStep, unknown> | undefined)?.[step], root);
+    if (parent !== undefined) delete (parent as Record<PathStep, unknown>)[steps.at(-1)!];
   }
   return root[f];
 }

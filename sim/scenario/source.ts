@@ -21,9 +21,9 @@ interface SourceLocation {
   readonly key?: Position;
 }
 
-export type Data = null | boolean | number | string | Data[] | DataMap;
+export type SourceData = null | boolean | number | string | SourceData[] | DataMap;
 export interface DataMap {
-  [key: string]: Data;
+  [key: string]: SourceData;
 }
 
 /** Keys with a special meaning in JavaScript. */
@@ -48,14 +48,14 @@ export interface Draft {
 
 export class Source {
   readonly file: string;
-  root: Data;
+  root: SourceData;
   #locations = new Map<string, SourceLocation>();
   /** If it extends another source: that one, and the data that its own file has. */
-  #inheritance: { readonly base: Source; readonly own: Data } | undefined;
+  #inheritance: { readonly base: Source; readonly ownRoot: SourceData } | undefined;
   /** Values set by `--set`, the latest last. `at` is the topmost part that did not exist before. */
   readonly #overrides: { readonly at: Path; readonly set: Path }[] = [];
 
-  constructor(file: string, root: Data = {}) {
+  constructor(file: string, root: SourceData = {}) {
     this.file = file;
     this.root = root;
   }
@@ -65,18 +65,18 @@ export class Source {
   }
 
   /** A source with the merged data of this one and its base, which locates each value in the file that has it. */
-  over(base: Source, merged: Data): Source {
+  over(base: Source, merged: SourceData): Source {
     const source = new Source(this.file, merged);
     source.#locations = this.#locations;
-    source.#inheritance = { base, own: this.root };
+    source.#inheritance = { base, ownRoot: this.root };
     return source;
   }
 
   /** Replaces the value at `path`, and creates maps and lists on the way. Returns a message if it cannot. */
-  override(path: Path, value: Data): string | undefined {
+  override(path: Path, value: SourceData): string | undefined {
     // A root that is not a map is reported later.
     if (!isMap(this.root)) return undefined;
-    let target: Data = this.root;
+    let target: SourceData = this.root;
     let created: Path | undefined;
     for (const [depth, step] of path.entries()) {
       const walked = formatPath(path.slice(0, depth));
@@ -88,7 +88,7 @@ export class Source {
       } else if (typeof step === 'number') {
         return `${walked || 'the scenario'} is a map, and ${step} is not one of its keys`;
       }
-      const parent = target as Record<string | number, Data>;
+      const parent = target as Record<string | number, SourceData>;
       if (depth === path.length - 1) parent[step] = value;
       else if (!Object.hasOwn(parent, step) || parent[step] === null) {
         created ??= path.slice(0, depth + 1);
@@ -111,7 +111,7 @@ export class Source {
       const [set, place] = [formatPath(override.set), formatPath(known)];
       return { file: `--set ${set}`, ...(place !== set && { path: place }), ...details };
     }
-    if (this.#inheritance && nearestValue(this.#inheritance.own, known).length < known.length) {
+    if (this.#inheritance && nearestValue(this.#inheritance.ownRoot, known).length < known.length) {
       const inherited = `inherited by ${this.file}`;
       const hint = details.hint === undefined ? inherited : `${details.hint}; ${inherited}`;
       return { ...this.#inheritance.base.locate(issue), hint };
@@ -127,7 +127,7 @@ export class Source {
 }
 
 /** The longest part of `path` that leads to a value. */
-function nearestValue(root: Data, path: Path): Path {
+function nearestValue(root: SourceData, path: Path): Path {
   let value: unknown = root;
   for (const [depth, step] of path.entries()) {
     if (typeof value !== 'object' || value === null || !Object.hasOwn(value, step))
@@ -146,7 +146,7 @@ export function readValue(value: unknown, file: string): Draft {
     problems.push({ file, ...(path.length > 0 && { path: formatPath(path) }), ...details });
   };
   let count = 0;
-  const copy = (part: unknown, path: Path): Data => {
+  const copy = (part: unknown, path: Path): SourceData => {
     count += 1;
     if (count > valuesMax || path.length > depthMax) {
       if (problems.length === 0)

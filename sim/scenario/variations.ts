@@ -4,7 +4,7 @@ import { changesTo, fieldsOf } from './changes.ts';
 import { unknownName } from './issues.ts';
 import { type Issue, type Path, parsePath } from './problem.ts';
 import { type Scenario, type VariedSetting, variedSections } from './scenario.ts';
-import type { Data } from './source.ts';
+import type { SourceData } from './source.ts';
 
 /**
  * @param scenario with the values of the file
@@ -13,7 +13,7 @@ import type { Data } from './source.ts';
 export function parseVariations(
   written: Readonly<Record<string, readonly unknown[]>>,
   scenario: Scenario,
-  read: (path: Path, value: Data) => { scenario: Scenario | undefined; issues: readonly Issue[] },
+  read: (path: Path, value: SourceData) => { scenario: Scenario | undefined; issues: readonly Issue[] },
 ): { readonly vary: readonly VariedSetting[]; readonly issues: readonly Issue[] } {
   const issues: Issue[] = [];
   const variedBy = new Map<string, string>();
@@ -31,7 +31,7 @@ export function parseVariations(
       return { path: key };
     }
     const alternatives = values.flatMap((value, index) => {
-      const other = read(path, value as Data);
+      const other = read(path, value as SourceData);
       const place = ['vary', key, index];
       issues.push(...other.issues.map((issue) => ({ ...issue, path: place })));
       if (other.scenario === undefined) return [];

@@ -16,13 +16,13 @@ import {
 } from 'yaml';
 import type { Path, Problem, ProblemDetails } from './problem.ts';
 import {
-  type Data,
   type DataMap,
   type Draft,
   depthMax,
   type Position,
   reserved,
   Source,
+  type SourceData,
   valuesMax,
 } from './source.ts';
 import { shown } from './units.ts';
@@ -103,7 +103,7 @@ class Reader {
     });
   }
 
-  #convert(node: Node | null, path: Path, key: Position | undefined, aliases = 0): Data {
+  #convert(node: Node | null, path: Path, key: Position | undefined, aliases = 0): SourceData {
     const value = this.#position(node?.range?.[0] ?? 0);
     this.source.setLocation(
       path,
@@ -161,7 +161,7 @@ class Reader {
     return map;
   }
 
-  #convertScalar(value: unknown, at: Position): Data {
+  #convertScalar(value: unknown, at: Position): SourceData {
     if (value === null || typeof value === 'boolean' || typeof value === 'string') return value;
     if (typeof value === 'number' && Number.isFinite(value)) {
       if (Number.isInteger(value) && !Number.isSafeInteger(value)) {

@@ -56,8 +56,8 @@ function hashState(machine: Machine, words: Map<string | boolean, number | undef
     const value = state[field];
     if (typeof value !== 'boolean' && (typeof value !== 'string' || value.length > wordLengthMax)) continue;
     if (!words.has(value)) words.set(value, word.test(String(value)) ? hashText(String(value)) : undefined);
-    const own = words.get(value);
-    if (own !== undefined) hash = combineHashes(hash, own);
+    const wordHash = words.get(value);
+    if (wordHash !== undefined) hash = combineHashes(hash, wordHash);
   }
   return hash;
 }

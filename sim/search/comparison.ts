@@ -57,7 +57,9 @@ export function comparisonRow(
 ): ComparisonRow {
   const unsafe: Record<string, number> = {};
   const late: Record<string, number> = {};
-  const violated = outcomes.flatMap(({ violations }) => [...new Set(violations.map((one) => one.check))]);
+  const violated = outcomes.flatMap(({ violations }) => [
+    ...new Set(violations.map((violation) => violation.check)),
+  ]);
   for (const check of violated) {
     const { kind, options = {} } = checks.get(check) ?? {};
     const counts = kind === 'eventually' || 'within' in options ? late : unsafe;
@@ -67,7 +69,7 @@ export function comparisonRow(
   const { faultFree, faults } = availability?.overall ?? {};
   const succeeded = (faultFree?.inTime ?? 0) + (faults?.inTime ?? 0);
   const perOperation = (amountOf: (outcome: Outcome) => number | undefined) =>
-    succeeded === 0 ? null : outcomes.reduce((sum, one) => sum + (amountOf(one) ?? 0), 0) / succeeded;
+    succeeded === 0 ? null : outcomes.reduce((sum, outcome) => sum + (amountOf(outcome) ?? 0), 0) / succeeded;
   const measured = new Set(outcomes.flatMap(({ figures = {} }) => Object.keys(figures)));
   return {
     fault,

@@ -56,20 +56,20 @@ export function exercisedIn({ history, hits }: Pick<RunRecord, 'history' | 'hits
 
 export function combinedCoverage(all: readonly Coverage[]): Coverage {
   /** Groups in the order of their keys. */
-  const grouped = <T>(of: (one: Coverage) => readonly T[], keyOf: (item: T) => string): T[][] => {
+  const grouped = <T>(of: (coverage: Coverage) => readonly T[], keyOf: (item: T) => string): T[][] => {
     const groups = groupBy(all.flatMap(of), keyOf);
     return [...groups.keys()].sort().map((key) => groups.get(key)!);
   };
   const operations = grouped(
-    (one) => one.operations,
+    (coverage) => coverage.operations,
     ({ f }) => f,
   );
   const faults = grouped(
-    (one) => one.faults,
+    (coverage) => coverage.faults,
     ({ kind, host }) => `${kind} ${host}`,
   );
   const files = grouped(
-    (one) => one.files,
+    (coverage) => coverage.files,
     ({ file }) => file,
   );
   return {
@@ -89,7 +89,7 @@ export function combinedCoverage(all: readonly Coverage[]): Coverage {
       file: same[0]!.file,
       lines: union(same.map(({ lines }) => lines)),
       faultFree: union(same.map(({ faultFree }) => faultFree)),
-      faults: union(same.map((one) => one.faults)),
+      faults: union(same.map((entry) => entry.faults)),
     })),
   };
 }

@@ -5,7 +5,7 @@ const exactMax = 1_000;
 const digits = 3;
 
 /** The order of the values makes no difference. */
-export class Distribution {
+export class Histogram {
   #counts = new Map<number, number>();
   #size = 0;
   #max = Number.NEGATIVE_INFINITY;
@@ -21,7 +21,7 @@ export class Distribution {
     if (this.#size !== exactMax + 1) return;
     const exact = this.#counts;
     this.#counts = new Map();
-    for (const [one, count] of exact) this.#count(one, count);
+    for (const [counted, count] of exact) this.#count(counted, count);
   }
 
   #count(value: number, count: number): void {
@@ -33,7 +33,7 @@ export class Distribution {
   percentile(percent: number): number | null {
     if (percent === 100 && this.#size > 0) return this.#max;
     let left = Math.max(1, Math.ceil((this.#size * percent) / 100));
-    for (const value of [...this.#counts.keys()].sort((one, other) => one - other)) {
+    for (const value of [...this.#counts.keys()].sort((first, right) => first - right)) {
       left -= this.#counts.get(value)!;
       if (left <= 0) return value;
     }

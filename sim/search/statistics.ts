@@ -1,16 +1,16 @@
 /** Numbers that describe single runs, and how they are distributed over the seeds of a sweep. */
-import type { Service, ServiceByPeriod } from '../check/index.ts';
+import type { ServiceByPeriod, ServiceLevel } from '../check/index.ts';
 import type { Outcome } from '../run/outcome.ts';
-import { Distribution } from './distribution.ts';
+import { Histogram } from './distribution.ts';
 import type { GapOfSeed, Percentiles, SweepAvailability } from './sweep-result.ts';
 
 /** Percentiles over all runs that have a number, by its name. Aborted runs have none. */
 export function metricsOf(outcomes: readonly Outcome[]): Record<string, Percentiles> {
-  const distributions = new Map<string, Distribution>();
+  const distributions = new Map<string, Histogram>();
   for (const outcome of outcomes) {
     if (outcome.isAborted) continue;
     for (const [name, value] of metricsIn(outcome)) {
-      const distribution = distributions.get(name) ?? new Distribution();
+      const distribution = distributions.get(name) ?? new Histogram();
       distributions.set(name, distribution);
       distribution.add(value);
     }
@@ -65,9 +65,9 @@ export function combinedAvailability(outcomes: readonly Outcome[]): SweepAvailab
     withinUs ??= availability.withinUs;
     overall.add(availability.overall);
     for (const { client, ...service } of availability.clients) {
-      const own = byClient.get(client) ?? new CombinedPeriods();
-      byClient.set(client, own);
-      own.add(service);
+      const periods = byClient.get(client) ?? new CombinedPeriods();
+      byClient.set(client, periods);
+      periods.add(service);
     }
     const { fromUs, toUs } = availability.longestGap;
     gaps.push({ place, lengthUs: toUs - fromUs });
@@ -108,12 +108,12 @@ class CombinedPeriods {
 class CombinedService {
   #operations = 0;
   #inTime = 0;
-  readonly #latenciesUsP50 = new Distribution();
-  readonly #latenciesUsP99 = new Distribution();
+  readonly #latenciesUsP50 = new Histogram();
+  readonly #latenciesUsP99 = new Histogram();
   #latencyUsMax: number | null = null;
-  #longest: Service | undefined;
+  #longest: ServiceLevel | undefined;
 
-  add(service: Service): void {
+  add(service: ServiceLevel): void {
     const { operations, inTime, latencyUsP50, latencyUsP99, latencyUsMax, gapUs } = service;
     this.#operations += operations;
     this.#inTime += inTime;
@@ -124,7 +124,7 @@ class CombinedService {
   }
 
   /** Undefined if nothing was added. */
-  result(): Service | undefined {
+  result(): ServiceLevel | undefined {
     if (this.#longest === undefined) return undefined;
     const { gapUs, gapFromUs } = this.#longest;
     return {

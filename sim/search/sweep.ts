@@ -96,7 +96,7 @@ function inconclusiveReasons(
       .filter(
         (of) =>
           medians[of] < required[of] &&
-          outcomes.filter((one) => mediansOf([one])[of] >= required[of]).length < busyMin,
+          outcomes.filter((outcome) => mediansOf([outcome])[of] >= required[of]).length < busyMin,
       )
       .map((of): SweepReason => ({ type: 'too-few', of, median: medians[of], required: required[of] })),
     ...(isFew ? [] : neverTrue).map((check): SweepReason => ({ type: 'never-true', check, seeds })),

@@ -5,7 +5,7 @@ import type { Endpoint, StreamSocket } from '../world/sockets/api.ts';
 import type { World } from '../world/world.ts';
 import type { Causes } from './causes.ts';
 import type { Decoder, Dialect } from './dialect.ts';
-import { type Connection, EngineLimit, type Peer, type Server, ServiceError } from './engine.ts';
+import { EngineLimit, type Peer, type Server, type ServerConnection, ServiceError } from './engine.ts';
 import { type FindLine, Origins } from './origin.ts';
 
 export interface Wiring {
@@ -30,7 +30,7 @@ export function acceptClient(wiring: Wiring, socket: StreamSocket, number: numbe
   const origins = world.isTraced ? new Origins(socket, wiring.causes) : undefined;
   const decoder = origins && decoderOf(wiring, client, number);
   const peer = peerOf(socket);
-  let connection: Connection | undefined;
+  let connection: ServerConnection | undefined;
   wiring.drive(() => {
     connection = server.accept(socket.remote, {
       ...peer,
@@ -57,7 +57,7 @@ export function acceptClient(wiring: Wiring, socket: StreamSocket, number: numbe
 }
 
 /** A connection that the server opens, such as that of a replica to its primary. */
-export function dial({ host, drive }: Wiring, to: Endpoint, connection: Connection): Peer {
+export function dial({ host, drive }: Wiring, to: Endpoint, connection: ServerConnection): Peer {
   let socket: StreamSocket;
   try {
     socket = host.sockets.connect(to);

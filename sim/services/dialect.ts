@@ -28,14 +28,14 @@ export interface Dialect {
   contents(query: (text: string, parameters?: readonly unknown[]) => unknown): Record<string, unknown>;
 }
 
-export interface Request {
+export interface ServiceRequest {
   readonly text: string;
   readonly parameters?: readonly unknown[];
   /** The rows for `COPY … FROM stdin`. */
   readonly input?: string;
 }
 
-export interface ScriptStatement extends Request {
+export interface ScriptStatement extends ServiceRequest {
   /** From 1. */
   readonly line: number;
 }
@@ -63,7 +63,7 @@ export type Done = (result: unknown) => void;
 
 /** A minimal client. Requests are answered in order. */
 export interface Client {
-  request(request: Request, done: Done): void;
+  request(request: ServiceRequest, done: Done): void;
   received(bytes: Buffer): void;
   /** Fails the requests that are left. */
   closed(): void;

@@ -2,7 +2,7 @@
 import type { ServiceSpec } from '../scenario/machines/spec.ts';
 import type { Endpoint } from '../world/sockets/api.ts';
 
-export interface Engine {
+export interface ServiceEngine {
   /** The server and its version: `Postgres 15.14`. */
   readonly title: string;
   /** The path of the server's program, if it is an installed one. */
@@ -19,7 +19,7 @@ export type Image = ReadonlyMap<string, Uint8Array | null>;
 /** The data of one service in one run. It outlives the servers that use it, one at a time. */
 export interface Instance {
   /** The server does nothing until `advance` is called. */
-  start(environment: Environment): Server;
+  start(environment: ServerEnvironment): Server;
   /**
    * Drops writes that were not synced. No server may be running.
    * @param below draws an integer from 0 up to the limit, exclusive
@@ -35,7 +35,7 @@ export interface Instance {
 }
 
 /** All that a server knows of the world. */
-export interface Environment {
+export interface ServerEnvironment {
   /** Determines the server's random bytes. */
   readonly seed: number;
   /** IPv4 addresses, by name. */
@@ -47,7 +47,7 @@ export interface Environment {
   /** Picks one of several processes that can run. */
   choose(count: number): number;
   /** The server opens a connection. */
-  dial(to: Endpoint, connection: Connection): Peer;
+  dial(to: Endpoint, connection: ServerConnection): Peer;
   /** The server has ended after `shutDown`. */
   stopped(): void;
 }
@@ -62,7 +62,7 @@ export interface Server {
   /** Does what is due by now. */
   advance(): void;
   /** Undefined if the server does not listen. */
-  accept(from: Endpoint, peer: Peer): Connection | undefined;
+  accept(from: Endpoint, peer: Peer): ServerConnection | undefined;
   /** Begins a graceful shutdown. */
   shutDown(): void;
   /** Like `kill -9` of all its processes. No peer is called afterwards. */
@@ -70,7 +70,7 @@ export interface Server {
 }
 
 /** The server's side of a connection. Its methods do nothing once the server has closed it. */
-export interface Connection {
+export interface ServerConnection {
   write(bytes: Uint8Array): void;
   /** The peer sends nothing more. */
   end(): void;

@@ -5,12 +5,12 @@ import { deserialize, serialize } from 'node:v8';
 import { ModuleError, near } from '../loader/module-error.ts';
 import type { InitProgram, ServiceSpec } from '../scenario/machines/spec.ts';
 import { type Dialect, QueryError, ScriptError } from './dialect.ts';
-import { type Engine, type Image, ServiceError } from './engine.ts';
+import { type Image, type ServiceEngine, ServiceError } from './engine.ts';
 import { writeAtomically } from './real/cache.ts';
 import { foldersOfProcess, temporaryFolder, writingFiles } from './real/temporary.ts';
 import { Standalone } from './standalone.ts';
 
-export interface Script {
+export interface InitScript {
   /** Absolute. */
   readonly file: string;
   readonly text: string;
@@ -31,8 +31,12 @@ const imagesMax = 4;
  * The scripts and programs of `init`, in order.
  * @throws ModuleError a file is missing
  */
-export function readSteps({ init }: ServiceSpec, dialect: Dialect, from: string): (Script | InitProgram)[] {
-  return init.flatMap((step): (Script | InitProgram)[] => {
+export function readSteps(
+  { init }: ServiceSpec,
+  dialect: Dialect,
+  from: string,
+): (InitScript | InitProgram)[] {
+  return init.flatMap((step): (InitScript | InitProgram)[] => {
     if (typeof step !== 'string') return [step];
     if (programEnding.test(extname(step))) return [{ run: step, args: [], env: {} }];
     return filesAt(resolve(from, step), dialect.scriptEnding).map((file) => ({
@@ -93,24 +97,24 @@ function writeImage(name: string, image: Image): Image {
  * @throws ServiceError the server does not start, for example because of a setting
  */
 export async function buildImage(
-  engine: Engine,
+  engine: ServiceEngine,
   dialect: Dialect,
   spec: ServiceSpec,
-  steps: readonly (Script | Migration)[],
+  steps: readonly (InitScript | Migration)[],
 ): Promise<Image> {
-  const own = { ...spec, settings: { ...spec.settings, ...dialect.preparationSettings } };
-  const { user: _, database: __, ...anonymous } = own;
+  const preparation = { ...spec, settings: { ...spec.settings, ...dialect.preparationSettings } };
+  const { user: _, database: __, ...anonymous } = preparation;
   const setUp = dialect.setUp(spec).map((text) => ({ file: spec.service, text }));
   // Each start has other random bytes, so that keys which steps generate do not collide.
   let seed = 0;
-  const afterScripts = (image: Image, scripts: readonly Script[]): Image => {
+  const afterScripts = (image: Image, scripts: readonly InitScript[]): Image => {
     if (seed > 0 && scripts.length === 0) return image;
     seed += 1;
-    const instance = engine.instantiate(image, own);
+    const instance = engine.instantiate(image, preparation);
     try {
       const server = new Standalone(instance, dialect, { seed });
       if (seed === 1) for (const script of setUp) runScript(server, anonymous, dialect, script);
-      for (const script of scripts) runScript(server, own, dialect, script);
+      for (const script of scripts) runScript(server, preparation, dialect, script);
       server.shutDown();
       return instance.snapshot();
     } finally {
@@ -118,16 +122,16 @@ export async function buildImage(
     }
   };
   let image = engine.emptyImage();
-  const scripts: Script[] = [];
+  const scripts: InitScript[] = [];
   for (const step of steps) {
-    if (typeof step === 'function') image = await step(afterScripts(image, scripts.splice(0)), own);
+    if (typeof step === 'function') image = await step(afterScripts(image, scripts.splice(0)), preparation);
     else scripts.push(step);
   }
   return afterScripts(image, scripts);
 }
 
 /** In a session of its own, so that what it sets does not affect the next. */
-function runScript(server: Standalone, spec: ServiceSpec, dialect: Dialect, script: Script): void {
+function runScript(server: Standalone, spec: ServiceSpec, dialect: Dialect, script: InitScript): void {
   const session = server.connect(spec);
   let line = 1;
   try {

@@ -1,7 +1,7 @@
 /** The kinds of service. */
 import type { ServiceSpec } from '../scenario/machines/spec.ts';
 import type { Dialect } from './dialect.ts';
-import type { Engine } from './engine.ts';
+import type { ServiceEngine } from './engine.ts';
 import type { ServicePlan } from './machine.ts';
 import { postgres } from './postgres/dialect.ts';
 import { installedPostgres } from './postgres/engine.ts';
@@ -12,11 +12,11 @@ import { Member } from './redis/replication.ts';
 interface Kind extends Pick<ServicePlan, 'supervise'> {
   readonly dialect: Dialect;
   /** @throws ServiceError the server is missing, or cannot be simulated on this computer */
-  readonly installed: () => Engine;
+  readonly installed: () => ServiceEngine;
 }
 
-function once(find: () => Engine): () => Engine {
-  let engine: Engine | undefined;
+function once(find: () => ServiceEngine): () => ServiceEngine {
+  let engine: ServiceEngine | undefined;
   return () => {
     engine ??= find();
     return engine;
@@ -25,5 +25,9 @@ function once(find: () => Engine): () => Engine {
 
 export const kinds: Readonly<Record<ServiceSpec['service'], Kind>> = {
   postgres: { dialect: postgres, installed: once(installedPostgres) },
-  redis: { dialect: redis, installed: once(installedRedis), supervise: (life) => new Member(life).start() },
+  redis: {
+    dialect: redis,
+    installed: once(installedRedis),
+    supervise: (runningServer) => new Member(runningServer).start(),
+  },
 };

@@ -11,9 +11,9 @@ import type { ServiceProgram, World } from '../world/world.ts';
 import { Causes } from './causes.ts';
 import { acceptClient, dial, type Wiring } from './connections.ts';
 import { type Dialect, QueryError } from './dialect.ts';
-import { EngineLimit, type Environment, type Instance, type Server, ServiceError } from './engine.ts';
+import { EngineLimit, type Instance, type Server, type ServerEnvironment, ServiceError } from './engine.ts';
 import type { FindLine } from './origin.ts';
-import { Session } from './session.ts';
+import { ServiceSession } from './session.ts';
 
 /** Everything that is the same in all runs. */
 export interface ServicePlan {
@@ -23,11 +23,11 @@ export interface ServicePlan {
   instantiate(): Instance;
   readonly findLine?: FindLine;
   /** Called after each boot, when the server has started. */
-  readonly supervise?: (life: Life) => void;
+  readonly supervise?: (runningServer: RunningServer) => void;
 }
 
 /** A server from its start to its end. */
-export interface Life extends Wiring {
+export interface RunningServer extends Wiring {
   /** Runs a command at once, in a session that is kept for that. */
   command(text: string): unknown;
 }
@@ -69,8 +69,8 @@ class ServiceMachine implements Service {
   #depth = 0;
   #connections = 0;
   /** For `query`; and the one for `queryNow`. */
-  #idle: Session[] = [];
-  #immediate: Session | undefined;
+  #idle: ServiceSession[] = [];
+  #immediate: ServiceSession | undefined;
   /** They reject the queries that are under way. */
   readonly #aborts = new Set<(error: Error) => void>();
 
@@ -92,11 +92,11 @@ class ServiceMachine implements Service {
       this.#instance ??= this.#plan.instantiate();
       const environment = this.#environment(
         host,
-        (to, connection) => dial(life, to, connection),
+        (to, connection) => dial(runningServer, to, connection),
         () => stopped(),
       );
       const server = this.#instance.start(environment);
-      const life: Life = {
+      const runningServer: RunningServer = {
         host,
         server,
         spec,
@@ -112,7 +112,7 @@ class ServiceMachine implements Service {
         { address: '0.0.0.0', port: Number(spec.settings.port ?? dialect.port) },
         (socket) => {
           this.#connections += 1;
-          acceptClient(life, socket, this.#connections);
+          acceptClient(runningServer, socket, this.#connections);
         },
         { isPublished: spec.replicaOf === undefined },
       );
@@ -125,7 +125,7 @@ class ServiceMachine implements Service {
           }),
       );
       server.advance();
-      if (this.#machine.up) supervise?.(life);
+      if (this.#machine.up) supervise?.(runningServer);
     });
   }
 
@@ -136,7 +136,7 @@ class ServiceMachine implements Service {
       this.#aborts.add(reject);
       const send = () => {
         this.#idle = this.#idle.filter(({ isClosed }) => !isClosed);
-        const session = this.#idle.pop() ?? new Session(server, this.#plan.dialect, this.#plan.spec);
+        const session = this.#idle.pop() ?? new ServiceSession(server, this.#plan.dialect, this.#plan.spec);
         session.request({ text, parameters }, (result) => {
           this.#aborts.delete(reject);
           this.#idle.push(session);
@@ -198,7 +198,7 @@ class ServiceMachine implements Service {
     this.#instance = undefined;
   }
 
-  #environment(host: ProcessHost, dial: Environment['dial'], stopped: () => void): Environment {
+  #environment(host: ProcessHost, dial: ServerEnvironment['dial'], stopped: () => void): ServerEnvironment {
     return {
       seed: host.random.below(2 ** 30, 'server seed'),
       addresses: Object.fromEntries(this.#world.names.map((name, index) => [name, addressOf(index)])),
@@ -215,9 +215,9 @@ class ServiceMachine implements Service {
     return uptimeUs + this.#machine.clock.elapsedUs(this.#world.nowUs);
   }
 
-  #session(server: Server): Session {
+  #session(server: Server): ServiceSession {
     if (this.#immediate?.isClosed !== false)
-      this.#immediate = new Session(server, this.#plan.dialect, this.#plan.spec);
+      this.#immediate = new ServiceSession(server, this.#plan.dialect, this.#plan.spec);
     return this.#immediate;
   }
 

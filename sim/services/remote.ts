@@ -1,6 +1,6 @@
 /** The traffic between a machine and its `Instance` as plain data, so that it can be recorded, replayed, or sent to another thread. */
 import type { Endpoint } from '../world/sockets/api.ts';
-import type { Connection, Environment, Instance, Peer, Server } from './engine.ts';
+import type { Instance, Peer, Server, ServerConnection, ServerEnvironment } from './engine.ts';
 
 /** Connections that a server accepts have positive numbers; those that it opens have negative ones. */
 type Request =
@@ -11,10 +11,10 @@ type Request =
   | { readonly type: 'end' | 'reset'; readonly connection: number };
 
 /** A call of a method of `Instance`, `Server` or `Connection`, with the time of the machine. */
-export type Call = Request & { readonly monotonicUs: number; readonly wallUs: number };
+export type RemoteCall = Request & { readonly monotonicUs: number; readonly wallUs: number };
 
 /** What a server does during a call. */
-export type Effect =
+export type ServerEffect =
   | { readonly type: 'received'; readonly connection: number; readonly bytes: Uint8Array }
   | { readonly type: 'closed'; readonly connection: number }
   | { readonly type: 'dial'; readonly connection: number; readonly to: Endpoint }
@@ -22,7 +22,7 @@ export type Effect =
   | { readonly type: 'stopped' };
 
 /** Carries out an effect, which may lead to further calls. Returns the number for a `draw`. */
-export type Apply = (effect: Effect) => number | undefined;
+export type Apply = (effect: ServerEffect) => number | undefined;
 
 export interface Remote extends Pick<Instance, 'snapshot' | 'release'> {
   /**
@@ -30,13 +30,13 @@ export interface Remote extends Pick<Instance, 'snapshot' | 'release'> {
    * @returns the deadline; the number of lost writes; for `accept`, 1 if the server listens
    * @throws ServiceError but never for `deadline` and `kill`
    */
-  call(call: Call, environment: Environment | undefined): number | undefined;
+  call(call: RemoteCall, environment: ServerEnvironment | undefined): number | undefined;
 }
 
 /** An instance whose methods become calls. */
 export function instanceOf(open: (apply: Apply) => Remote): Instance {
   const peers = new Map<number, Peer>();
-  let environment: Environment | undefined;
+  let environment: ServerEnvironment | undefined;
   let draw = (_limit: number) => 0;
   let accepted = 0;
   const remote = open((effect) => {
@@ -49,7 +49,7 @@ export function instanceOf(open: (apply: Apply) => Remote): Instance {
   });
   const call = (request: Request, monotonicUs = environment?.monotonicUs() ?? 0) =>
     remote.call({ ...request, monotonicUs, wallUs: environment?.wallUs() ?? 0 }, environment);
-  const connectionOf = (connection: number): Connection => ({
+  const connectionOf = (connection: number): ServerConnection => ({
     write: (bytes) => void call({ type: 'write', connection, bytes }),
     end: () => void call({ type: 'end', connection }),
     reset: () => void call({ type: 'reset', connection }),
@@ -74,10 +74,10 @@ export function instanceOf(open: (apply: Apply) => Remote): Instance {
     },
   };
   return {
-    start(own) {
-      environment = own;
-      draw = (count) => own.choose(count);
-      call({ type: 'start', seed: own.seed });
+    start(given) {
+      environment = given;
+      draw = (count) => given.choose(count);
+      call({ type: 'start', seed: given.seed });
       return server;
     },
     losePower(below, monotonicUs) {
@@ -92,7 +92,7 @@ export function instanceOf(open: (apply: Apply) => Remote): Instance {
 
 /** The inverse of `instanceOf`: calls become methods of an instance. */
 export function remoteOf(instance: Instance, apply: Apply): Remote {
-  const connections = new Map<number, Connection | undefined>();
+  const connections = new Map<number, ServerConnection | undefined>();
   let server!: Server;
   let dialled = 0;
   const draw = (limit: number) => apply({ type: 'draw', limit })!;
@@ -100,10 +100,10 @@ export function remoteOf(instance: Instance, apply: Apply): Remote {
     received: (bytes) => void apply({ type: 'received', connection, bytes }),
     closed: () => void apply({ type: 'closed', connection }),
   });
-  const dial: Environment['dial'] = (to, own) => {
+  const dial: ServerEnvironment['dial'] = (to, peer) => {
     dialled -= 1;
     const connection = dialled;
-    connections.set(connection, own);
+    connections.set(connection, peer);
     apply({ type: 'dial', connection, to });
     return peerOf(connection);
   };

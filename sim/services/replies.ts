@@ -7,7 +7,7 @@
 import { createHash } from 'node:crypto';
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { type Instance, ServiceError } from './engine.ts';
-import { type Apply, type Call, type Effect, instanceOf, remoteOf } from './remote.ts';
+import { type Apply, instanceOf, type RemoteCall, remoteOf, type ServerEffect } from './remote.ts';
 
 /** The entries of one instance in order, each as JSON: a call, its effects, each `draw` with its result, then the result of the call. */
 export type Transcript = readonly string[];
@@ -18,7 +18,7 @@ export type Transcripts = Record<string, Transcript[]>;
 type Result = { readonly type: 'result'; readonly value?: number | null };
 type Stored =
   | Result
-  | Exclude<Effect, { type: 'received' }>
+  | Exclude<ServerEffect, { type: 'received' }>
   | { type: 'received'; connection: number; bytes: string };
 
 const collectors = new Set<Transcripts>();
@@ -59,14 +59,14 @@ export function recorded(name: string, instance: Instance): Instance {
 }
 
 /** Requests only have to be recognized, so a digest stands for their bytes. */
-const callEntry = (call: Call): string =>
+const callEntry = (call: RemoteCall): string =>
   JSON.stringify(
     call.type === 'write'
       ? { ...call, bytes: createHash('sha256').update(call.bytes).digest('base64').slice(0, 12) }
       : call,
   );
 
-const effectEntry = (effect: Effect): string =>
+const effectEntry = (effect: ServerEffect): string =>
   JSON.stringify(
     effect.type === 'received' ? { ...effect, bytes: Buffer.from(effect.bytes).toString('base64') } : effect,
   );
@@ -132,7 +132,7 @@ class Player {
   }
 
   /** Undefined if no transcript has this call. */
-  play(call: Call): Result | undefined {
+  play(call: RemoteCall): Result | undefined {
     this.#follow(callEntry(call));
     for (;;) {
       const entry = this.#transcripts.find(({ length }) => length > this.#position)?.[this.#position];

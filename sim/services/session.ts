@@ -1,13 +1,13 @@
 /** A direct connection to a server, which bypasses the network. */
 import type { ServiceSpec } from '../scenario/machines/spec.ts';
-import { type Client, type Dialect, type Done, QueryError, type Request } from './dialect.ts';
-import type { Connection, Server } from './engine.ts';
+import { type Client, type Dialect, type Done, QueryError, type ServiceRequest } from './dialect.ts';
+import type { Server, ServerConnection } from './engine.ts';
 
 const loopback = { address: '127.0.0.1', port: 1 };
 
-export class Session {
+export class ServiceSession {
   readonly #client: Client;
-  readonly #connection: Connection | undefined;
+  readonly #connection: ServerConnection | undefined;
   isClosed = false;
 
   constructor(server: Server, dialect: Dialect, spec: ServiceSpec) {
@@ -20,14 +20,14 @@ export class Session {
   }
 
   /** `done` is called before this returns, unless the request has to wait. */
-  request(request: Request, done: Done): void {
+  request(request: ServiceRequest, done: Done): void {
     this.#client.request(request, done);
   }
 
   /**
    * @throws QueryError the request has failed, or has to wait; then the session is closed
    */
-  requestNow(request: Request): unknown {
+  requestNow(request: ServiceRequest): unknown {
     const results: unknown[] = [];
     this.request(request, (result) => results.push(result));
     if (results.length === 0) {

@@ -1,8 +1,8 @@
 /** A server outside a world, with a clock of its own and no network. It prepares images. */
 import type { ServiceSpec } from '../scenario/machines/spec.ts';
-import { type Dialect, QueryError, type Request } from './dialect.ts';
-import { type Environment, type Instance, type Server, ServiceError } from './engine.ts';
-import { Session } from './session.ts';
+import { type Dialect, QueryError, type ServiceRequest } from './dialect.ts';
+import { type Instance, type Server, type ServerEnvironment, ServiceError } from './engine.ts';
+import { ServiceSession } from './session.ts';
 
 /** The start of a run, less a second. */
 const startWallUs = Date.UTC(2026, 0, 1) * 1000 - 1_000_000;
@@ -19,7 +19,7 @@ export class Standalone {
   constructor(
     instance: Instance,
     dialect: Dialect,
-    options: Partial<Pick<Environment, 'seed' | 'choose' | 'turnMsMax'>> = {},
+    options: Partial<Pick<ServerEnvironment, 'seed' | 'choose' | 'turnMsMax'>> = {},
   ) {
     this.#dialect = dialect;
     this.server = instance.start({
@@ -41,15 +41,15 @@ export class Standalone {
     this.server.advance();
   }
 
-  connect(spec: ServiceSpec): Session {
-    return new Session(this.server, this.#dialect, spec);
+  connect(spec: ServiceSpec): ServiceSession {
+    return new ServiceSession(this.server, this.#dialect, spec);
   }
 
   /**
    * Lets time pass until there is a result.
    * @throws QueryError
    */
-  run(session: Session, request: Request): unknown {
+  run(session: ServiceSession, request: ServiceRequest): unknown {
     const results: unknown[] = [];
     session.request(request, (result) => results.push(result));
     this.#until(() => results.length > 0, 'a result');

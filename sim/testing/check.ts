@@ -1,5 +1,5 @@
 /** Runs scenarios in tests: `check` returns the result, `assertHolds` throws if it is not as expected. */
-import type { Command } from '../../reports/index.ts';
+import type { SuggestedCommand } from '../../reports/index.ts';
 import { callingLocation, type TestLocation } from './commands.ts';
 import { type InputOptions, loadInput, type ScenarioValue } from './input.ts';
 import { type CheckResult, runTest, type TestOptions } from './run-test.ts';
@@ -23,7 +23,7 @@ export class SimulationError extends Error {
   /** Undefined if the failure does not belong to a single seed. */
   readonly seed: string | undefined;
   /** Commands that repeat the failure. */
-  readonly commands: readonly Command[];
+  readonly commands: readonly SuggestedCommand[];
   constructor(message: string, { seed, commands = [], frames = [] }: Blame = {}) {
     super(message);
     this.seed = seed;
@@ -35,7 +35,7 @@ export class SimulationError extends Error {
 
 interface Blame {
   readonly seed?: string | undefined;
-  readonly commands?: readonly Command[];
+  readonly commands?: readonly SuggestedCommand[];
   /** Stack lines that replace those of this error. */
   readonly frames?: readonly string[];
 }

@@ -23,7 +23,7 @@ import {
   faultWithin,
   kindsDefault,
 } from './arbitraries/faults.ts';
-import { type DrawnQuestion, drawnWorkloads, questionsOf } from './arbitraries/operations.ts';
+import { type DrawnInvocation, drawnWorkloads, invocationsOf } from './arbitraries/operations.ts';
 import { byTime, milliseconds, millisecondsIn } from './arbitraries/times.ts';
 import type { ScenarioValue, ScriptLine, WorkloadValue } from './input.ts';
 
@@ -129,9 +129,9 @@ function networkOf(
 ): Topology['network'] {
   const size = servers.length;
   const slow = new Map<string, { from: HostId; to: HostId; latency: string }>();
-  for (const { from, to, latency: own } of size < 2 ? [] : links) {
-    const [one, other] = [servers[from % size]!, servers[(from + 1 + (to % (size - 1))) % size]!];
-    slow.set(`${one} ${other}`, { from: one, to: other, latency: own });
+  for (const { from, to, latency: linkLatency } of size < 2 ? [] : links) {
+    const [left, right] = [servers[from % size]!, servers[(from + 1 + (to % (size - 1))) % size]!];
+    slow.set(`${left} ${right}`, { from: left, to: right, latency: linkLatency });
   }
   const cut = far === undefined || size < 2 ? 0 : 1 + (far.at % (size - 1));
   return {
@@ -175,8 +175,8 @@ export interface ScriptedWorkload extends WorkloadValue {
 export function workload(name: string, options: WorkloadOptions = {}): fc.Arbitrary<ScriptedWorkload> {
   const { clients = 3, keys = 2, duration = '10s', maxOperations = 20, operations } = options;
   const key = fc.constantFrom(...Array.from({ length: keys }, (_, index) => `k${index + 1}`));
-  const invocation: fc.Arbitrary<DrawnQuestion> =
-    operations?.map((own) => () => own) ?? questionsOf(name, key);
+  const invocation: fc.Arbitrary<DrawnInvocation> =
+    operations?.map((given) => () => given) ?? invocationsOf(name, key);
   const client = fc.constantFrom(...clientIds(clients));
   const operation = fc.record({ client, at: milliseconds(0, millisecondsIn(duration) - 1), invocation });
   // Without an operation, there is nothing to judge.

@@ -9,7 +9,7 @@ import { loadCatalogue } from '../load/catalogue.ts';
 import { perIncarnation } from '../load/incarnations.ts';
 import { loadModule } from '../loader/modules.ts';
 import { originOf } from '../loader/origin.ts';
-import { Sources } from '../loader/sources.ts';
+import { SourceFiles } from '../loader/sources.ts';
 import { names } from '../loader/syntax.ts';
 import { validateModule } from '../scenario/validation.ts';
 
@@ -47,11 +47,12 @@ async function reloaded(protocol: Protocol): Promise<Protocol | undefined> {
   if (/\.(test|spec)\.\w+$/.test(file) || file === process.argv[1]) return undefined;
   // Test runners rename the variable of a default export.
   const local = /^__.*default/.test(variable) ? names.default : variable;
-  const [name] = new Sources().get(file).interface?.exports.find(([, one]) => one === local) ?? [];
+  const [name] =
+    new SourceFiles().get(file).interface?.exports.find(([, binding]) => binding === local) ?? [];
   if (name === undefined) return undefined;
   const { instance } = await loadModule(file);
-  const own = { exports: { protocol }, instance: () => ({ protocol: instance!()[name] }) };
-  return perIncarnation(own).protocol as Protocol;
+  const loaded = { exports: { protocol }, instance: () => ({ protocol: instance!()[name] }) };
+  return perIncarnation(loaded).protocol as Protocol;
 }
 
 const warned = new WeakSet<Protocol>();

@@ -22,7 +22,7 @@ import type { ScenarioValue } from './input.ts';
 import type { CheckResult } from './run-test.ts';
 
 /** The result of a matcher, as vitest and jest expect it. */
-export interface Match {
+export interface MatcherResult {
   readonly pass: boolean;
   message(): string;
 }
@@ -31,7 +31,7 @@ export interface Match {
 export type HistoryInput = History | readonly HistoryEvent[] | string;
 
 /** @throws RangeError there is no such model; HistoryError or TypeError the history is invalid */
-export function matchLinearizable(received: unknown, model: string | Model): Match {
+export function matchLinearizable(received: unknown, model: string | Model): MatcherResult {
   const wanted = typeof model === 'string' ? modelNamed(model) : model;
   const verdict = linearizable(historyIn(received), wanted);
   const evidence = verdict.verdict === 'failed' ? verdict.violations.flatMap(operationLines) : [];
@@ -70,7 +70,7 @@ export function matchHolds(
   received: unknown,
   check: string | undefined,
   options: CheckOptions,
-): Match | Promise<Match> {
+): MatcherResult | Promise<MatcherResult> {
   if (typeof received === 'string' || isScenario(received)) {
     return checkAt(location, received, { bail: true, ...options }).then((result) => {
       const match = matchSweep(result, check);
@@ -91,12 +91,12 @@ export function matchHolds(
 function matchSweep(
   { outcomes, checks, verdict, reasons, text }: CheckResult,
   check: string | undefined,
-): Match {
+): MatcherResult {
   if (check !== undefined && !checks.includes(check) && !outcomes.some((outcome) => breaks(outcome, check))) {
     throw new TypeError(`"${check}" was not judged; the checks were ${checks.join(', ') || 'none'}`);
   }
   const verdicts = outcomes.map((outcome) => ({ seed: outcome.seed, verdict: verdictOf(outcome, check) }));
-  const failed = verdicts.find((one) => one.verdict.verdict === 'failed');
+  const failed = verdicts.find((entry) => entry.verdict.verdict === 'failed');
   if (failed !== undefined) {
     return match(failed.verdict, `${name(check)} in seed ${failed.seed}`, text === '' ? [] : ['', text]);
   }
@@ -114,8 +114,9 @@ function verdictOf(outcome: Outcome, check: string | undefined): Verdict {
   const { verdict, violations, reasons } = outcome;
   if (verdict === 'passed') return { verdict };
   if (verdict === 'inconclusive') return { verdict, reason: reasonsText(reasons) };
-  const own = check === undefined ? violations : violations.filter((violation) => violation.check === check);
-  if (own.length > 0) return { verdict, violations: own };
+  const matching =
+    check === undefined ? violations : violations.filter((violation) => violation.check === check);
+  if (matching.length > 0) return { verdict, violations: matching };
   return { verdict: 'inconclusive', reason: `the run ended when ${violations[0]?.check} failed` };
 }
 
@@ -124,7 +125,7 @@ export async function matchDeterministic(
   location: TestLocation,
   received: unknown,
   options: CheckOptions,
-): Promise<Match> {
+): Promise<MatcherResult> {
   if (typeof received !== 'string' && !isScenario(received)) {
     throw new TypeError('toBeDeterministic runs a scenario: a file, or a value with a protocol');
   }
@@ -150,7 +151,7 @@ export async function matchDeterministic(
   };
 }
 
-function match(verdict: Verdict, what: string, more: readonly string[] = []): Match {
+function match(verdict: Verdict, what: string, more: readonly string[] = []): MatcherResult {
   const lines = verdictLines(verdict, what);
   return { pass: verdict.verdict === 'passed', message: () => printable([...lines, ...more].join('\n')) };
 }

@@ -2,13 +2,13 @@
 
 import { availableParallelism } from 'node:os';
 import {
-  type Command,
   causeLines,
   differenceText,
   isGood,
   type ReportedFinding,
   type Result,
   reasonText,
+  type SuggestedCommand,
   statusOf,
   sweepFailureText,
   testFailureText,
@@ -69,7 +69,7 @@ export interface CheckResult extends Sweep {
   /** The explanation for people: the message of `assertHolds`. Empty if `ok`. */
   readonly text: string;
   /** Commands that repeat the failure. Empty if `ok`. */
-  readonly commands: readonly Command[];
+  readonly commands: readonly SuggestedCommand[];
 }
 
 /** How kinds of tests differ. */

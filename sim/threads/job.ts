@@ -43,12 +43,12 @@ export type ToWorker =
   | { readonly type: 'shared'; readonly shared: unknown };
 
 /** How a job ended: with a result, or by throwing an error. */
-export type Report =
+export type JobReport =
   | { readonly index: number; readonly result: unknown }
   | { readonly index: number; readonly error: ErrorData };
 
 export type ToPool =
   /** For one parcel, which took this many real milliseconds. */
-  | { readonly type: 'reports'; readonly reports: readonly Report[]; readonly tookMs: number }
+  | { readonly type: 'reports'; readonly reports: readonly JobReport[]; readonly tookMs: number }
   /** The module did not load. */
   | { readonly type: 'unloaded'; readonly error: ErrorData };

@@ -1,7 +1,14 @@
 /** The code of a worker thread: performs jobs one after the other, and posts the results. */
 import { parentPort, workerData } from 'node:worker_threads';
 import { Heartbeat } from '../kernel/heartbeat.ts';
-import { errorAsData, type Report, type ToPool, type ToWorker, type Work, type WorkerSetup } from './job.ts';
+import {
+  errorAsData,
+  type JobReport,
+  type ToPool,
+  type ToWorker,
+  type Work,
+  type WorkerSetup,
+} from './job.ts';
 
 const { module, memory, shared: first } = workerData as WorkerSetup;
 const heartbeat = new Heartbeat(memory);
@@ -35,7 +42,7 @@ async function workOff(work: Work): Promise<void> {
       continue;
     }
     const startMs = performance.now();
-    const reports: Report[] = [];
+    const reports: JobReport[] = [];
     for (const { index, job } of next.jobs) {
       heartbeat.job = index;
       try {
@@ -55,7 +62,7 @@ async function workOff(work: Work): Promise<void> {
 }
 
 /** A job has failed if its result is not plain data. */
-function cloneable(report: Report): Report {
+function cloneable(report: JobReport): JobReport {
   try {
     return structuredClone(report);
   } catch (error) {

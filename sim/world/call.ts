@@ -4,7 +4,7 @@ import { copyMessage } from '../../protocols/message.ts';
 import type { EventHandle } from '../kernel/event-queue.ts';
 import { eventKind } from './context.ts';
 import type { Incarnation } from './incarnation.ts';
-import type { Call, CallConnection, Packet } from './packet.ts';
+import type { CallConnection, NetworkCall, Packet } from './packet.ts';
 
 /**
  * The refusal of a call. A handler that lets it through has not refused its own request: it may have done something
@@ -32,7 +32,7 @@ function withoutStack<T extends Error>(make: () => T): T {
 }
 
 /** Settles once, and never after the death of the incarnation that made the call. */
-export class PendingCall implements Call {
+export class PendingCall implements NetworkCall {
   readonly incarnation: Incarnation;
   connection: CallConnection | undefined = undefined;
   timeoutAtUs = 0;

@@ -16,7 +16,7 @@ import type { HostEventFields, HostEventType } from './events.ts';
 import type { HandlerSites } from './handler-sites.ts';
 import type { Network } from './network.ts';
 import type { Packet } from './packet.ts';
-import type { Output, Run } from './process-host.ts';
+import type { ProgramOutput, SharedRunState } from './process-host.ts';
 import type { Storage } from './spec.ts';
 
 /**
@@ -42,7 +42,7 @@ export interface DiskSamplers {
 }
 
 /** A world as its machines see it. Machines are given by index unless they have the type `HostId`. */
-export interface WorldContext extends Run {
+export interface WorldContext extends SharedRunState {
   readonly loop: Loop;
   readonly network: Network;
   readonly choices: Choices;
@@ -90,7 +90,7 @@ export interface MachineContext {
   readonly id: HostId;
   readonly clock: MachineClock;
   readonly files: StoredFiles;
-  readonly output: Output;
+  readonly output: ProgramOutput;
   readonly listened: Set<string>;
   /** The disk faults in force. */
   readonly diskFaults: readonly DiskFaultHooks[];

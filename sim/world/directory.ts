@@ -91,7 +91,7 @@ export class Directory {
 
   namesOf(file: StoredFile): string[] {
     const names: string[] = [];
-    for (const [name, one] of this.#current) if (one === file) names.push(name);
+    for (const [name, candidate] of this.#current) if (candidate === file) names.push(name);
     return names;
   }
 

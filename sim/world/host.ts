@@ -25,8 +25,8 @@ import { CallRefused, PendingCall } from './call.ts';
 import { eventKind, type MachineContext } from './context.ts';
 import { SimulatedDisk } from './host-disk.ts';
 import { type Handler, type Incarnation, neverSettles } from './incarnation.ts';
-import type { Call, MessageKind, MessageKinds, Packet, PacketRole } from './packet.ts';
-import type { OutputStream, ProcessHost, Run } from './process-host.ts';
+import type { MessageKind, MessageKinds, NetworkCall, Packet, PacketRole } from './packet.ts';
+import type { OutputStream, ProcessHost, SharedRunState } from './process-host.ts';
 import type { ShutdownPolicy } from './shutdown.ts';
 import type { Sockets } from './sockets/api.ts';
 
@@ -62,7 +62,7 @@ class SimulatedHost<W extends Wire> implements Host<W>, Omit<ProcessHost, keyof 
     return this.#incarnation.sockets;
   }
 
-  get run(): Run {
+  get run(): SharedRunState {
     return this.#incarnation.machine.world;
   }
 
@@ -296,7 +296,7 @@ function sendRequest(
   role: PacketRole,
   kind: MessageKind,
   body: unknown,
-  call: Call | undefined,
+  call: NetworkCall | undefined,
 ): boolean {
   const { machine } = incarnation;
   const { network, freezer } = machine.world;
@@ -357,7 +357,7 @@ function sendFrozen(
   role: PacketRole,
   kind: MessageKind,
   body: unknown,
-  call: Call | undefined,
+  call: NetworkCall | undefined,
 ): void {
   const { network, freezer, fingerprint } = machine.world;
   const { hash, hash2, bytes, holdsBytes } = freezer;

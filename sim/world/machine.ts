@@ -23,7 +23,7 @@ import type { LostWrites } from './events.ts';
 import { handleMessage, replyFailure, startProgram } from './host.ts';
 import { Incarnation } from './incarnation.ts';
 import type { Packet } from './packet.ts';
-import type { Output } from './process-host.ts';
+import type { ProgramOutput } from './process-host.ts';
 import type { Service } from './service.ts';
 import type { Shutdown } from './shutdown.ts';
 import type { Storage } from './spec.ts';
@@ -43,7 +43,7 @@ export class Machine implements MachineContext {
   readonly world: WorldContext;
   readonly clock = new MachineClock();
   readonly files: StoredFiles;
-  readonly output: Output = { stdout: [], stderr: [] };
+  readonly output: ProgramOutput = { stdout: [], stderr: [] };
   /** Where its programs have listened since the start of the run: `port 8080 of 127.0.0.1`. */
   readonly listened = new Set<string>();
   readonly shutdowns: Shutdown[] = [];

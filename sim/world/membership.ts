@@ -88,12 +88,12 @@ export class Membership {
    */
   end(isAllHealed: boolean): void {
     this.#hasGivenUp = !isAllHealed;
-    this.#pending = this.#pending.filter((one) => isAllHealed && this.#attempted.has(one));
+    this.#pending = this.#pending.filter((change) => isAllHealed && this.#attempted.has(change));
   }
 
   get #unconfirmed(): OperatorView['unconfirmed'] {
     if (this.#hasGivenUp) return null;
-    const attempted = this.#pending.filter((one) => this.#attempted.has(one));
+    const attempted = this.#pending.filter((change) => this.#attempted.has(change));
     return attempted.map(({ change, server }) => ({ change, server }));
   }
 
@@ -108,7 +108,7 @@ export class Membership {
         next.isDone = true;
         this.#confirmed = changed(this.#confirmed, next);
         this.#attempted.delete(next);
-        this.#pending = this.#pending.filter((one) => one !== next);
+        this.#pending = this.#pending.filter((change) => change !== next);
       } else await this.#host!.clock.sleep(retryMs);
     }
     this.#isBusy = false;

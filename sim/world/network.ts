@@ -18,7 +18,7 @@ import type { Sockets } from './sockets/api.ts';
 import { MessageTransport } from './sockets/messages.ts';
 import { Ports, type PortsContext } from './sockets/ports.ts';
 import { SegmentPath } from './sockets/segment-path.ts';
-import type { NetworkStack, Owner } from './sockets/stack.ts';
+import type { NetworkStack, SocketOwner } from './sockets/stack.ts';
 import type { NetworkSpec } from './spec.ts';
 import { type NetworkContext, type NetworkCounters, Wire } from './wire.ts';
 
@@ -61,7 +61,7 @@ export class Network {
   }
 
   /** The sockets of a new incarnation. */
-  socketsFor(machine: number, owner: Owner, lookupFails: () => boolean): Sockets {
+  socketsFor(machine: number, owner: SocketOwner, lookupFails: () => boolean): Sockets {
     const context: PortsContext = {
       path: this.#segments,
       aliases: this.aliases,

@@ -41,12 +41,12 @@ export interface Waiter {
 /** The connection that carries a call. */
 export interface CallConnection {
   /** Those that wait for a reply. */
-  readonly calls: Set<Call>;
+  readonly calls: Set<NetworkCall>;
   reply(packet: Packet): void;
 }
 
 /** A call as the network sees it. */
-export interface Call {
+export interface NetworkCall {
   /** Undefined for datagrams. */
   connection: CallConnection | undefined;
   /** When it times out, in virtual microseconds. */
@@ -64,7 +64,7 @@ export interface Packet {
   readonly from: number;
   readonly to: number;
   /** The call that the packet makes or replies to. */
-  readonly call: Call | undefined;
+  readonly call: NetworkCall | undefined;
   readonly body: unknown;
   /** Whether the body contains bytes, which cannot be frozen: each receiver needs a copy. */
   readonly holdsBytes: boolean;

@@ -32,9 +32,9 @@ export function losePower(directory: Directory, loss: PowerLoss): number {
     if (directory.get(name) !== file) loss.lost({ unsyncedChanges: 0, syncedBytes: file.claimedBytes }, name);
   }
   for (const [name, file] of directory.files()) {
-    const own = loseWrites(file, loss);
-    changesLost += own.unsyncedChanges;
-    if (own.unsyncedChanges > 0 || own.syncedBytes > 0) loss.lost(own, name);
+    const ofFile = loseWrites(file, loss);
+    changesLost += ofFile.unsyncedChanges;
+    if (ofFile.unsyncedChanges > 0 || ofFile.syncedBytes > 0) loss.lost(ofFile, name);
   }
   return changesLost;
 }

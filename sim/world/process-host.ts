@@ -5,7 +5,7 @@ import type { ShutdownPolicy } from './shutdown.ts';
 import type { Sockets } from './sockets/api.ts';
 
 /** What the machines of a run share. */
-export interface Run {
+export interface SharedRunState {
   /** Called when the run is over, to free what the garbage collector cannot. */
   readonly cleanUps: (() => void)[];
   readonly disturbances: Disturbances;
@@ -14,7 +14,7 @@ export interface Run {
 }
 
 export interface ProcessHost extends Host<never> {
-  readonly run: Run;
+  readonly run: SharedRunState;
   readonly sockets: Sockets;
   /** Resolves when the program ends, in whatever way. */
   readonly ended: Promise<void>;
@@ -46,7 +46,7 @@ export interface ProcessHost extends Host<never> {
 export type OutputStream = 'stdout' | 'stderr';
 
 /** What the programs on a machine have printed since the start of the run, as whole lines. */
-export interface Output extends Readonly<Record<OutputStream, string[]>> {
+export interface ProgramOutput extends Readonly<Record<OutputStream, string[]>> {
   /** With which a program last ended by itself; 128 and its number if a signal ended it. Undefined if none has. */
   exitStatus?: number;
 }

@@ -305,7 +305,7 @@ export class World implements WorldContext, NetworkContext, EventHandler {
   subscribe(subscriber: Subscriber): () => void {
     this.#subscribers = [...this.#subscribers, subscriber];
     return () => {
-      this.#subscribers = this.#subscribers.filter((own) => own !== subscriber);
+      this.#subscribers = this.#subscribers.filter((other) => other !== subscriber);
     };
   }
 

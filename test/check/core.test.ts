@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { type Operation, register } from '../../sim/check/index.ts';
-import { type Core, findCore } from '../../sim/check/linearizable/core.ts';
+import { findCore, type IllegalCore } from '../../sim/check/linearizable/core.ts';
 import { search } from '../../sim/check/linearizable/search.ts';
 import { hasLinearization, randomHistory, type Shape } from './brute-force.ts';
 import { timeline } from './timeline.ts';
@@ -8,12 +8,12 @@ import { timeline } from './timeline.ts';
 const budget = { steps: 1e6, words: 1e6 };
 
 /** The core of a history; undefined if it has a linearization. */
-function coreIn(history: readonly Operation[]): Core | undefined {
+function coreIn(history: readonly Operation[]): IllegalCore | undefined {
   const result = search(history, register, budget);
   return result.outcome === 'illegal' ? findCore(history, register, result, budget) : undefined;
 }
 
-const inShort = (core: Core | undefined): string[] | undefined =>
+const inShort = (core: IllegalCore | undefined): string[] | undefined =>
   core?.operations.map(({ f, value, output }) => `${f} ${value ?? output}`);
 
 // Each of these writes could explain a later read of 1.

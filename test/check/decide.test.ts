@@ -1,17 +1,17 @@
 import { describe, expect, test } from 'vitest';
 import { illegal, kv, linearizable, type Model, type Operation, register } from '../../sim/check/index.ts';
 import { decide } from '../../sim/check/linearizable/decide.ts';
-import type { Decision, Engine } from '../../sim/check/linearizable/engine.ts';
+import type { EngineDecision, LinearizabilityEngine } from '../../sim/check/linearizable/engine.ts';
 import { timeline } from './timeline.ts';
 
 const budget = { steps: 1e6, words: 1e6 };
-const undecided: Decision = { verdict: 'undecided', reason: 'a precondition is not satisfied' };
+const undecided: EngineDecision = { verdict: 'undecided', reason: 'a precondition is not satisfied' };
 
 describe('a key is decided by', () => {
   const history = timeline('c1: [write 1] [write 2 !] [read -> 1]');
   const [write, , read] = history as [Operation, Operation, Operation];
   const asked: [engine: string, operations: readonly Operation[]][] = [];
-  const engine = (name: string, decision: Decision, models = ['register']): Engine => ({
+  const engine = (name: string, decision: EngineDecision, models = ['register']): LinearizabilityEngine => ({
     name,
     models,
     judge(operations) {
@@ -19,7 +19,7 @@ describe('a key is decided by', () => {
       return decision;
     },
   });
-  const decided = (model: Model, ...engines: Engine[]) => {
+  const decided = (model: Model, ...engines: LinearizabilityEngine[]) => {
     asked.length = 0;
     return decide(history, model, budget, engines);
   };
@@ -40,7 +40,7 @@ describe('a key is decided by', () => {
     expect(asked).toEqual([]);
   });
   test('an engine that finds a contradiction', () => {
-    const decision: Decision = { verdict: 'illegal', rule: 'rule', why: 'because', conflict: [read] };
+    const decision: EngineDecision = { verdict: 'illegal', rule: 'rule', why: 'because', conflict: [read] };
     expect(decided(register, engine('no', decision))).toEqual({
       verdict: 'illegal',
       engine: 'no',

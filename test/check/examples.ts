@@ -9,8 +9,6 @@ import {
   cacheCoherent,
   checkers,
   deletedStaysDeleted,
-  type Effect,
-  type Entry,
   electionSafety,
   failuresDetected,
   goodputRecovers,
@@ -27,6 +25,7 @@ import {
   progress,
   quorumSizesMeet,
   type ReplicatedLog,
+  type SagaEffect,
   sagaOrder,
   sagasEnd,
   serving,
@@ -34,6 +33,7 @@ import {
   stateMachineSafety,
   successiveQuorumsMeet,
   sumConserved,
+  type TableEntry,
   tableNeverGoesBack,
   type Violation,
   viewsConverge,
@@ -119,7 +119,7 @@ const replicated: ReplicatedLog<Server> = {
   }),
 };
 
-const sagas = { effects: (state: unknown) => ({ latest: state as Effect[], before: 0 }), steps: () => 2 };
+const sagas = { effects: (state: unknown) => ({ latest: state as SagaEffect[], before: 0 }), steps: () => 2 };
 const bound = { withinUs: 3 * second };
 
 /** By the function that makes the invariant. */
@@ -158,7 +158,7 @@ export const violationsOfInvariants: Readonly<Record<string, () => Violation | u
     ),
   deletedStaysDeleted: () =>
     violationsIn(
-      deletedStaysDeleted('deleted', 'Deleted stays deleted.', (state) => state as Entry[]),
+      deletedStaysDeleted('deleted', 'Deleted stays deleted.', (state) => state as TableEntry[]),
       ['n1', [{ key: 'm', version: 2, isDeleted: true }]],
       ['n1', [{ key: 'm', version: 1, isDeleted: false }]],
     )[0],

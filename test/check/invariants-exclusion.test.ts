@@ -6,15 +6,15 @@ import {
   type Configuration,
   deletedStaysDeleted,
   disjointQuorums,
-  type Effect,
-  type Entry,
   type Holding,
   mutualExclusion,
   type NumberedConfiguration,
   quorumSizesProblem,
+  type SagaEffect,
   sagaOrder,
   sagasEnd,
   successiveQuorumsMeet,
+  type TableEntry,
   tableNeverGoesBack,
 } from '../../sim/check/index.ts';
 import { violationsOf } from './violations.ts';
@@ -104,8 +104,12 @@ describe('numbers by name that never go back', () => {
 });
 
 test('deleted stays deleted, even after the tombstone was dropped', () => {
-  const invariant = deletedStaysDeleted('deleted', 'Deleted stays deleted.', (state) => state as Entry[]);
-  const entry = (version: Entry['version'], isDeleted: boolean): Entry[] => [
+  const invariant = deletedStaysDeleted(
+    'deleted',
+    'Deleted stays deleted.',
+    (state) => state as TableEntry[],
+  );
+  const entry = (version: TableEntry['version'], isDeleted: boolean): TableEntry[] => [
     { key: 'm', version, isDeleted },
   ];
   expect(
@@ -234,14 +238,14 @@ describe('sagas (Garcia-Molina & Salem 1987, §2)', () => {
   const sagas = {
     effects: (state: unknown) =>
       Array.isArray(state)
-        ? { latest: state as Effect[], before: 0 }
-        : (state as { latest: Effect[]; before: number }),
+        ? { latest: state as SagaEffect[], before: 0 }
+        : (state as { latest: SagaEffect[]; before: number }),
     steps: () => 3,
   };
   const order = sagaOrder('saga-order', 'In order.', sagas);
   const ends = sagasEnd('sagas-end', 'All or nothing.', sagas);
-  const done = (step: number): Effect => ({ saga: 's', step, kind: 'done' });
-  const undone = (step: number): Effect => ({ saga: 's', step, kind: 'compensated' });
+  const done = (step: number): SagaEffect => ({ saga: 's', step, kind: 'done' });
+  const undone = (step: number): SagaEffect => ({ saga: 's', step, kind: 'compensated' });
   test('T1 … Tn', () => {
     expect(hostsIn(order, ['n1', [done(1), done(2)]], ['n2', [done(3)]])).toEqual([]);
     expect(endOf(ends, ['n1', [done(1), done(2)]], ['n2', [done(3)]])).toBe('passed');

@@ -78,7 +78,7 @@ test('play writes a page for a protocol, a scenario, and a lesson that passes it
 test('play records a run of ordinary programs, whose requests then travel in the page', async () => {
   const { out } = await skerry('play', 'programs/notes', '--seed', '1', '--set', 'duration=1s');
   const [, packed = ''] = /id="data">([^<]*)</.exec(readFileSync(join(folder, out.trim()), 'utf8')) ?? [];
-  const { runs, obstacle } = JSON.parse(gunzipSync(Buffer.from(packed, 'base64')).toString());
-  expect(obstacle).toContain('Node');
+  const { runs, whyNotRunnable } = JSON.parse(gunzipSync(Buffer.from(packed, 'base64')).toString());
+  expect(whyNotRunnable).toContain('Node');
   expect(new Playback(runs[0].run).flights.all.map(captionOf)).toContain('200 OK');
 });

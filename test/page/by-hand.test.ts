@@ -3,21 +3,21 @@ import { describe, expect, test } from 'vitest';
 import {
   type Action,
   branched,
-  type Deed,
   readActions,
+  type TimedAction,
   writeActions,
 } from '../../reports/page/cluster/actions.ts';
 import { captionOf, type Flight, middleOf, progressOf } from '../../reports/page/cluster/flights.ts';
 import { lookOf } from '../../reports/page/cluster/look.ts';
 import { Pace } from '../../reports/page/cluster/pace.ts';
 import { Playback } from '../../reports/page/cluster/playback.ts';
-import { Branches } from '../../reports/page/simulator/branches.ts';
+import { PlaygroundBranches } from '../../reports/page/simulator/branches.ts';
 import { catalogue } from '../../scenarios/catalogue.ts';
 import { parseScenario, type Scenario } from '../../sim/index.ts';
 import { sandboxOf } from '../../sim/load/sandbox.ts';
 import { loadedNamed, outcomeOf, recorded } from '../determinism/runs.ts';
 
-const branches = new Branches(catalogue, (scenario, seed) => recorded({ scenario }, seed));
+const branches = new PlaygroundBranches(catalogue, (scenario, seed) => recorded({ scenario }, seed));
 
 function parsed(text: string): Scenario {
   const result = parseScenario(text, { file: 'test.yaml', catalogue });
@@ -25,7 +25,7 @@ function parsed(text: string): Scenario {
   return result.scenario;
 }
 
-async function played(scenario: Scenario, actions: readonly Action[] = []) {
+async function played(scenario: Scenario, actions: readonly TimedAction[] = []) {
   const { run, file } = await branches.run({ name: 'test', scenario, seed: '1', actions });
   return { playback: new Playback(run!, actions), file: file! };
 }
@@ -63,7 +63,7 @@ describe.each([
     dueUs: flight.dueUs,
     byUs: 3_000,
   };
-  const deeds: Deed[] = [
+  const deeds: Action[] = [
     { type: 'kill', host: 'n1' },
     { type: 'pause', host: 'n1' },
     { type: 'isolate', host: 'n1' },
@@ -76,9 +76,9 @@ describe.each([
 
   test.each(deeds)(
     '$type changes the future but not the past, and its file is the same run',
-    async (deed) => {
+    async (action) => {
       const atUs = middleOf(flight);
-      const { playback, file } = await played(scenario, branched([], atUs, deed));
+      const { playback, file } = await played(scenario, branched([], atUs, action));
       expect(story(playback, atUs)).toEqual(story(original, atUs));
       expect(story(playback)).not.toEqual(story(original));
       const saved = parsed(file);
@@ -124,7 +124,7 @@ test('a delayed message stands still where it was caught, and arrives late', asy
 });
 
 test('acting in the past drops what was done later', () => {
-  const [first, second, other] = ['n1', 'n2', 'n3'].map((host): Deed => ({ type: 'kill', host }));
+  const [first, second, other] = ['n1', 'n2', 'n3'].map((host): Action => ({ type: 'kill', host }));
   const actions = branched(branched(branched([], 100, first!), 300, second!), 200, other!);
   expect(actions).toEqual([
     { ...first, atUs: 101 },

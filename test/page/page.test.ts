@@ -190,7 +190,7 @@ describe.skipIf(browserPath === undefined)('in a browser (skipped without Chromi
     const file = join(folder, 'hashes.ts');
     writeFileSync(file, `import { createHash } from 'node:crypto';\nexport const protocol = createHash;\n`);
     const simulator = await bundleSimulator([], new Map([['./hashes.ts', file]]));
-    expect(simulator).toMatchObject({ obstacle: expect.stringContaining('node:crypto') });
+    expect(simulator).toMatchObject({ whyNotRunnable: expect.stringContaining('node:crypto') });
     const data: PageData = { version: '1', runs: [embedded()], ...simulator };
     const { page } = await open(save(pageText(data, simulator)), { at: '1/cluster' });
     expect(await page.locator('main').innerText()).toContain('node:crypto');
@@ -284,7 +284,7 @@ describe.skipIf(browserPath === undefined)('in a browser (skipped without Chromi
       ),
     );
     const data = { version: hostile, runs: [{ ...run, file: hostile }] };
-    const dangerous = save(pageText(data, { obstacle: '' }));
+    const dangerous = save(pageText(data, { whyNotRunnable: '' }));
     for (const view of ['counterexample', 'events', 'operations', 'time', 'cluster', 'scenario']) {
       const { page } = await open(dangerous, { at: `1/${view}` });
       expect(await page.title()).not.toBe('hacked');
@@ -307,7 +307,7 @@ describe.skipIf(browserPath === undefined)('in a browser (skipped without Chromi
       })),
     ).flat();
     const data = { version: '1', runs: [{ ...run, events: 3_000_000, run: { ...run.run, trace: long } }] };
-    const big = save(pageText(data, { obstacle: '' }));
+    const big = save(pageText(data, { whyNotRunnable: '' }));
     const { page } = await open(big, { at: '1/events' });
     // Time on the processor, because other tests may run at the same time.
     const session = await page.context().newCDPSession(page);

@@ -4,7 +4,13 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { originalOf } from '../../sim/guards/guards.ts';
 import { nodeInternals } from '../../sim/process/node-library.ts';
-import { type Entry, globals, handMade, modules, namesIn } from '../../sim/process/realm/allow-list.ts';
+import {
+  type AllowListEntry,
+  globals,
+  handMade,
+  modules,
+  namesIn,
+} from '../../sim/process/realm/allow-list.ts';
 import { isRefusal } from '../../sim/process/realm/builtins.ts';
 import { printedBy, projectOf } from './projects.ts';
 
@@ -26,7 +32,8 @@ function offered(): Record<string, string[]> {
   return JSON.parse(execFileSync(process.execPath, ['--no-warnings', file], { encoding: 'utf8', env: {} }));
 }
 
-const entryOf = (name: string): Entry | undefined => (name === 'globalThis' ? globals : modules[name]);
+const entryOf = (name: string): AllowListEntry | undefined =>
+  name === 'globalThis' ? globals : modules[name];
 
 test('every module, member and global variable is simulated, pure or refused', () => {
   const unlisted = Object.entries(offered()).flatMap(([name, members]) => {

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
-import { Distribution } from '../../sim/search/distribution.ts';
+import { Histogram } from '../../sim/search/distribution.ts';
 
-const of = (values: readonly number[]): Distribution => {
-  const distribution = new Distribution();
+const of = (values: readonly number[]): Histogram => {
+  const distribution = new Histogram();
   for (const value of values) distribution.add(value);
   return distribution;
 };

@@ -4,7 +4,7 @@ import { EventKinds } from '../../sim/search/strategies/events/event-kinds.ts';
 import { AimedFaults } from '../../sim/search/strategies/events/events.ts';
 import { Faults } from '../../sim/world/faults/faults.ts';
 import { Nemesis } from '../../sim/world/faults/nemesis.ts';
-import { Script } from '../../sim/world/faults/script.ts';
+import { FaultScript } from '../../sim/world/faults/script.ts';
 import type { FaultKind, FaultOf, NemesisSpec } from '../../sim/world/spec.ts';
 import type { World } from '../../sim/world/world.ts';
 import { type LooseHost, ms, run, seconds, serversOf, worldOf } from './fixture.ts';
@@ -264,7 +264,9 @@ describe('a nemesis that waits for events', () => {
       ({ fault }) => fault.kind === 'kill' && fault.afterEffects?.some((n) => n > 0),
     );
     expect(interrupted.length).toBeGreaterThan(3);
-    const again = await arrivals((world, faults) => new Script(world, faults, lines, 3 * seconds).start());
+    const again = await arrivals((world, faults) =>
+      new FaultScript(world, faults, lines, 3 * seconds).start(),
+    );
     expect(again.arrived).toEqual(arrived);
   });
 
@@ -281,7 +283,9 @@ describe('a nemesis that waits for events', () => {
       });
     });
     expect(lines).toHaveLength(1);
-    const again = await arrivals((world, faults) => new Script(world, faults, lines, 3 * seconds).start());
+    const again = await arrivals((world, faults) =>
+      new FaultScript(world, faults, lines, 3 * seconds).start(),
+    );
     expect(again.arrived).toEqual(arrived);
   });
 });

@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import type { HostId } from '../../protocols/host.ts';
 import { chooseCore } from '../../sim/world/faults/core.ts';
 import { Faults } from '../../sim/world/faults/faults.ts';
-import { Script } from '../../sim/world/faults/script.ts';
+import { FaultScript } from '../../sim/world/faults/script.ts';
 import type { TimedFault } from '../../sim/world/spec.ts';
 import { idle, type LooseHost, ms, run, seconds, serversOf, worldOf } from './fixture.ts';
 
@@ -26,7 +26,7 @@ async function starts(line: Omit<TimedFault, 'fault'>, seed = 'test') {
   };
   const world = worldOf({ servers: { n1: elected, n2: chatter }, seed });
   const faults = new Faults(world);
-  const script = new Script(world, faults, [{ forUs: 20 * ms, ...line, fault: pause }], 2 * seconds);
+  const script = new FaultScript(world, faults, [{ forUs: 20 * ms, ...line, fault: pause }], 2 * seconds);
   script.start();
   await run(world);
   return { atMs: faults.started.map(({ line }) => line.atUs / ms), idle: script.idle() };

@@ -34,7 +34,7 @@ export const queueOf = (items: readonly Item[]): readonly QueueEntry[] =>
       const wish = JSON.parse(String(value)) as Wish;
       return { ...wish, name, owner: session ?? '', token };
     })
-    .sort((one, other) => one.token - other.token);
+    .sort((left, right) => left.token - right.token);
 
 /**
  * What has to change before a wish can be granted: the entry or folder to watch, or undefined if it can be granted now.

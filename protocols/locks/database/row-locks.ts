@@ -112,7 +112,7 @@ export class RowLocks {
 
 /** Removes a transaction from a queue. It may be there twice, because the network may duplicate its request. */
 function taken({ queue }: Row, transaction: string): Waiter[] {
-  const own = queue.filter((waiter) => waiter.transaction === transaction);
-  for (const waiter of own) queue.splice(queue.indexOf(waiter), 1);
-  return own;
+  const waiting = queue.filter((waiter) => waiter.transaction === transaction);
+  for (const waiter of waiting) queue.splice(queue.indexOf(waiter), 1);
+  return waiting;
 }

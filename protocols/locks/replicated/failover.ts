@@ -9,8 +9,8 @@ export type Position = {
 };
 
 /** Whether a server at position `one` has more than a server at `other`. */
-export const isAhead = (one: Position, other: Position): boolean =>
-  one.epoch > other.epoch || (one.epoch === other.epoch && one.offset > other.offset);
+export const isAhead = (left: Position, right: Position): boolean =>
+  left.epoch > right.epoch || (left.epoch === right.epoch && left.offset > right.offset);
 
 /**
  * Whether a primary may report a change that is durable on `copies` of `size` servers, itself included. It needs a
@@ -39,12 +39,13 @@ export interface Candidate extends Position {
  * to reach the others, or to write, and would otherwise be tried forever. Then the most advanced one wins.
  */
 export function nextPrimary(stopped: readonly Candidate[], size: number): string | null {
-  const isSafe = (one: Position) => stopped.filter((other) => !isAhead(other, one)).length >= majority(size);
-  const isBetter = (one: Candidate, other: Candidate) =>
-    one.triedIn < other.triedIn || (one.triedIn === other.triedIn && isAhead(one, other));
+  const isSafe = (position: Position) =>
+    stopped.filter((other) => !isAhead(other, position)).length >= majority(size);
+  const isBetter = (left: Candidate, right: Candidate) =>
+    left.triedIn < right.triedIn || (left.triedIn === right.triedIn && isAhead(left, right));
   const [first, ...others] = stopped.filter(isSafe);
   if (first === undefined) return null;
-  return others.reduce((best, one) => (isBetter(one, best) ? one : best), first).id;
+  return others.reduce((best, candidate) => (isBetter(candidate, best) ? candidate : best), first).id;
 }
 
 /**

@@ -197,24 +197,24 @@ export const capClient: Connect<DatedClient & LeaderClient & StatusClient<CapVie
   const anyHost = host as unknown as Host<never>;
   const client = store.connect(anyHost, servers);
   const { read, write, status, onMode } = createGate(host, servers, options, rules);
-  const find = (key: string, own?: VersionedRead): Promise<Dated> =>
+  const find = (key: string, overrides?: VersionedRead): Promise<Dated> =>
     read(
       // Enough servers vouch for the value.
-      async () => ({ ...(await client.read(key, own)), ageMs: 0 }),
-      async (server, ageMs) => ({ ...(await store.readAt(anyHost, server, key, own)), ageMs }),
+      async () => ({ ...(await client.read(key, overrides)), ageMs: 0 }),
+      async (server, ageMs) => ({ ...(await store.readAt(anyHost, server, key, overrides)), ageMs }),
     );
   return {
-    get: async (key, own) => (await find(key, own)).value,
-    async read(key, own) {
-      if (options.strategy !== 'ap') return find(key, own);
+    get: async (key, overrides) => (await find(key, overrides)).value,
+    async read(key, overrides) {
+      if (options.strategy !== 'ap') return find(key, overrides);
       // Each server answers alone, and only knows how old its own data are.
       const { ageMs, by } = await status();
-      const found = by === undefined ? find(key, own) : store.readAt(anyHost, by, key, own);
+      const found = by === undefined ? find(key, overrides) : store.readAt(anyHost, by, key, overrides);
       return { ...(await found), ageMs };
     },
-    write: (key, value, own) => write(() => client.write(key, value, own)),
-    put: (key, value, own) => write(() => client.put(key, value, own)),
-    delete: (key, own) => write(() => client.delete(key, own)),
+    write: (key, value, overrides) => write(() => client.write(key, value, overrides)),
+    put: (key, value, overrides) => write(() => client.put(key, value, overrides)),
+    delete: (key, overrides) => write(() => client.delete(key, overrides)),
     cas: (key, from, to) => write(() => client.cas(key, from, to)),
     onMode,
     onLeader(listener) {
@@ -282,8 +282,8 @@ export const capSiblingsClient: Connect<SiblingsClient> = (host, servers, option
   const gate = createGate(host, servers, options, rules);
   const { ask, change } = ofSeveralPrimaries(createStore(options).connectSiblings, host, servers, gate);
   return {
-    get: (key, own) => ask((map) => map.get(key, own)),
-    put: (key, value, context, own) => change((map) => map.put(key, value, context, own)),
-    delete: (key, context, own) => change((map) => map.delete(key, context, own)),
+    get: (key, overrides) => ask((map) => map.get(key, overrides)),
+    put: (key, value, context, overrides) => change((map) => map.put(key, value, context, overrides)),
+    delete: (key, context, overrides) => change((map) => map.delete(key, context, overrides)),
   };
 };

@@ -47,8 +47,8 @@ export function createDetector(
     }
     case 'gossip': {
       const group = host.mount<SwimWire>('group');
-      const own = { period: heartbeatInterval, pingTimeout: heartbeatInterval / 2, suspicion: timeoutMs };
-      inBackground(clock, swim.roles.node.program({ ...defaultsOf(swim.options), ...own })(group));
+      const timing = { period: heartbeatInterval, pingTimeout: heartbeatInterval / 2, suspicion: timeoutMs };
+      inBackground(clock, swim.roles.node.program({ ...defaultsOf(swim.options), ...timing })(group));
       // SWIM guarantees to notice a failure within this time, so its members were up then.
       /** The most servers that were ever in the group, which is larger than the store while there are spare ones. */
       let size = host.peers.length;

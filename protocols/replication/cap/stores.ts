@@ -58,11 +58,11 @@ export function createStore({
   attemptTimeout,
   requestTimeout,
 }: CapOptions): Store {
-  const own = { attemptTimeout, requestTimeout };
+  const timeouts = { attemptTimeout, requestTimeout };
   if (strategy === 'ap') {
     // The servers only notice the loss of a single write when they compare their data.
     const exchangeInterval = 2 * heartbeatInterval;
-    const options = { ...defaultsOf(multiPrimary.options), ...own, conflict, exchangeInterval };
+    const options = { ...defaultsOf(multiPrimary.options), ...timeouts, conflict, exchangeInterval };
     const connect: Store['connect'] = (host, servers) =>
       multiPrimary.clients.kv(storeHost(host), servers, options);
     return {
@@ -72,7 +72,7 @@ export function createStore({
       connectMembers: (host, servers) => multiPrimary.clients.members(storeHost(host), servers, options),
       connectObjects: (host, servers) => multiPrimary.clients.objects(storeHost(host), servers, options),
       connectSiblings: (host, servers) => multiPrimary.clients.siblings(storeHost(host), servers, options),
-      readAt: (host, server, key, own) => connect(host, [server]).read(key, own),
+      readAt: (host, server, key, overrides) => connect(host, [server]).read(key, overrides),
       async catchUp(host, other) {
         const store = host.mount<MultiPrimaryWire>('store');
         const asked = store.call(host.id, 'synchronize', { other }, { timeoutMs: requestTimeout });
@@ -81,10 +81,10 @@ export function createStore({
     };
   }
   return strategy === 'cp'
-    ? replicatedLog(raft, { ...defaultsOf(raft.options), ...own }, majority)
+    ? replicatedLog(raft, { ...defaultsOf(raft.options), ...timeouts }, majority)
     : replicatedLog(
         primarySecondary,
-        { ...defaultsOf(primarySecondary.options), ...own, mode: 'synchronous', reads: 'leased' },
+        { ...defaultsOf(primarySecondary.options), ...timeouts, mode: 'synchronous', reads: 'leased' },
         (servers) => servers,
       );
 }
@@ -109,8 +109,8 @@ function replicatedLog<Options extends RetryOptions>(
     availableMin,
     connect,
     connectMembers: (host, servers) => clients.members(storeHost(host), servers, options),
-    readAt: (host, server, key, own) =>
-      connect(host, [server]).read(key, { ...own, consistency: 'eventual' }),
+    readAt: (host, server, key, overrides) =>
+      connect(host, [server]).read(key, { ...overrides, consistency: 'eventual' }),
     // The log brings the server up to date; a read shows that there is someone who can.
     catchUp: async (host) =>
       (await answerOf(

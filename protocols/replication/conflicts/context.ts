@@ -29,7 +29,7 @@ function union(left: readonly number[], right: readonly number[]): readonly numb
   for (const all of [left, right]) {
     for (let at = 0; at < all.length; at += 2) runs.push([all[at]!, all[at + 1]!]);
   }
-  runs.sort(([one], [other]) => one - other);
+  runs.sort(([first], [second]) => first - second);
   const merged: number[] = [];
   for (const [first, last] of runs) {
     if (merged.length > 0 && first <= merged.at(-1)! + 1)

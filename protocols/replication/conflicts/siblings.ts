@@ -49,11 +49,11 @@ export const mergingWith = (merge: Merge): Resolution => ({
 /** Keeps each sibling unless the other side has seen it and no longer has it. */
 function merged(left: SiblingsState, right: SiblingsState): SiblingsState {
   const kept = new Map<string, Sibling>();
-  for (const [own, other] of [
+  for (const [side, other] of [
     [left, right],
     [right, left],
   ] as const) {
-    for (const sibling of own.siblings) {
+    for (const sibling of side.siblings) {
       const { writer, count } = sibling;
       const isOverwritten = hasSeen(other.context, writer, count) && !has(other, sibling);
       if (!isOverwritten) kept.set(`${writer} ${count}`, sibling);

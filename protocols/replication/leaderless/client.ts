@@ -66,13 +66,13 @@ export function siblingsClient(
     );
   };
 
-  const askOf = (key: string, own: OperationOptions = {}) => {
-    const consistency = offeredLevel<LeaderlessLevel>(offeredTo(options), own.consistency);
+  const askOf = (key: string, overrides: OperationOptions = {}) => {
+    const consistency = offeredLevel<LeaderlessLevel>(offeredTo(options), overrides.consistency);
     return { key, ...(consistency !== undefined && { consistency }) };
   };
 
-  const put: SiblingsClient['put'] = async (key, value, context, own) => {
-    const ask = askOf(key, own);
+  const put: SiblingsClient['put'] = async (key, value, context, overrides) => {
+    const ask = askOf(key, overrides);
     const deadlineMs = newDeadline();
     const stamp = await request('stamp', ask, deadlineMs);
     const state = resolution.written(stamp, value, context);
@@ -81,14 +81,14 @@ export function siblingsClient(
   };
 
   return {
-    async get(key, { atLeast, ...own } = {}) {
+    async get(key, { atLeast, ...overrides } = {}) {
       // The version of a key without any writes is empty.
       const isNeeded = atLeast !== undefined && Object.keys(atLeast).length > 0;
-      const ask = { ...askOf(key, own), ...(isNeeded && { atLeast: atLeast as Seen }) };
+      const ask = { ...askOf(key, overrides), ...(isNeeded && { atLeast: atLeast as Seen }) };
       return request('get', ask, newDeadline());
     },
     put,
-    delete: (key, context, own) => put(key, null, context, own),
+    delete: (key, context, overrides) => put(key, null, context, overrides),
   };
 }
 

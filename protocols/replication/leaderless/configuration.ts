@@ -59,7 +59,7 @@ export function successorOf(
   while (change === 'add') {
     const heaviest = byLoad(others).at(-1);
     if (heaviest === undefined || load(heaviest) <= load(server) + 1) break;
-    const range = ranges.find((one) => one.includes(heaviest) && !one.includes(server));
+    const range = ranges.find((candidate) => candidate.includes(heaviest) && !candidate.includes(server));
     if (range === undefined) break;
     range[range.indexOf(heaviest)] = server;
   }

@@ -28,8 +28,8 @@ const demands: Readonly<Record<LeaderlessLevel, Demands>> = {
 
 /** @param level that of an operation; by default, the options decide */
 export function demandsOf(options: LeaderlessOptions, level?: LeaderlessLevel): Demands {
-  const own = level ?? options.consistency;
-  if (own !== 'custom') return demands[own as LeaderlessLevel];
+  const chosen = level ?? options.consistency;
+  if (chosen !== 'custom') return demands[chosen as LeaderlessLevel];
   const [reads, writes] = [readLevelOf(options), writeLevelOf(options)];
   // A count does not say in which regions the result is missing.
   const writesBack = options.writeBack && !isRegional(reads) && !isRegional(writes);

@@ -4,7 +4,7 @@ import { compareStamps, type Sibling, type Stamp } from '../conflicts/resolution
 import type { Merge } from '../conflicts/siblings.ts';
 import { allValues, type Choose } from './parts.ts';
 
-const one = (value: Value): readonly Value[] => (value === null ? [] : [value]);
+const asList = (value: Value): readonly Value[] => (value === null ? [] : [value]);
 
 const first = (siblings: readonly Sibling[], order: (left: Stamp, right: Stamp) => number): Value =>
   [...siblings].sort((left, right) => order(stampOf(left), stampOf(right)))[0]?.value ?? null;
@@ -12,8 +12,8 @@ const first = (siblings: readonly Sibling[], order: (left: Stamp, right: Stamp) 
 const stampOf = ({ time = 0, writer, count }: Sibling): Stamp => ({ time, writer, count });
 
 export const conflictChoices = {
-  'last-write-wins': (siblings) => one(first(siblings, (left, right) => compareStamps(right, left))),
-  'first-write-wins': (siblings) => one(first(siblings, compareStamps)),
+  'last-write-wins': (siblings) => asList(first(siblings, (left, right) => compareStamps(right, left))),
+  'first-write-wins': (siblings) => asList(first(siblings, compareStamps)),
   siblings: allValues,
 } as const satisfies Readonly<Record<string, Choose>>;
 
@@ -22,5 +22,5 @@ export const choosingWith =
   (merge: Merge): Choose =>
   (siblings) => {
     const values = allValues(siblings);
-    return values.length < 2 ? values : one(merge(values));
+    return values.length < 2 ? values : asList(merge(values));
   };

@@ -126,25 +126,25 @@ export const registersClient: Connect<VersionedClient & StatusClient<PrimaryStat
   const connection = new Connection(host, primaries, options);
   // There is no other level.
   const check = ({ consistency }: OperationOptions = {}) => offeredLevel(['eventual'], consistency);
-  const read: VersionedClient['read'] = async (key, own) => {
-    check(own);
-    const parts = await connection.read('register', key, own?.atLeast);
+  const read: VersionedClient['read'] = async (key, overrides) => {
+    check(overrides);
+    const parts = await connection.read('register', key, overrides?.atLeast);
     const values = valuesOf(parts, choose).get('') ?? [];
     if (values.length > 1) {
       throw new Refused(`${JSON.stringify(key)} has ${values.length} siblings: use the client for siblings`);
     }
     return { value: values[0] ?? null, version: contextOf(parts) };
   };
-  const write: VersionedClient['write'] = async (key, value, own) => {
-    check(own);
+  const write: VersionedClient['write'] = async (key, value, overrides) => {
+    check(overrides);
     return connection.write('register', key, '', value);
   };
   return {
     read,
     write,
-    get: async (key, own) => (await read(key, own)).value,
-    put: async (key, value, own) => void (await write(key, value, own)),
-    delete: async (key, own) => void (await write(key, null, own)),
+    get: async (key, overrides) => (await read(key, overrides)).value,
+    put: async (key, value, overrides) => void (await write(key, value, overrides)),
+    delete: async (key, overrides) => void (await write(key, null, overrides)),
     cas: () => Promise.reject(new Refused('compare-and-set requires consensus, and a primary decides alone')),
     status: () => statusOf(host, primaries, options.attemptTimeout),
   };
@@ -153,8 +153,8 @@ export const registersClient: Connect<VersionedClient & StatusClient<PrimaryStat
 export const registerSiblingsClient: Connect<SiblingsClient> = (host, primaries, options, choose) => {
   const connection = new Connection(host, primaries, options);
   return {
-    async get(key, own) {
-      const parts = await connection.read('register', key, own?.atLeast);
+    async get(key, overrides) {
+      const parts = await connection.read('register', key, overrides?.atLeast);
       return { values: valuesOf(parts, choose).get('') ?? [], context: contextOf(parts) };
     },
     put: (key, value, context) => connection.write('register', key, '', value, context),

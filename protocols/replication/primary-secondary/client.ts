@@ -67,8 +67,8 @@ export function primarySecondaryClient(
     async status() {
       const status = await statusOf(host, servers, attemptTimeout);
       let latest = { epoch: 0, primary: null as HostId | null };
-      for (const one of Object.values(status.servers))
-        if (one?.primary && one.epoch > latest.epoch) latest = one;
+      for (const server of Object.values(status.servers))
+        if (server?.primary && server.epoch > latest.epoch) latest = server;
       return { ...status, primary: latest.primary, epoch: latest.epoch };
     },
     async promote(server) {

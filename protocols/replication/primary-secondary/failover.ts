@@ -49,15 +49,15 @@ export function mayBecomePrimary(pledge: Pledge, coordinator: HostId, epoch: num
 }
 
 /** A log that ends in a later epoch is fresher; if the epochs are equal, the longer log is. */
-export function isFresher(one: LogEnd, other: LogEnd): boolean {
-  if (one.lastTerm !== other.lastTerm) return one.lastTerm > other.lastTerm;
-  return one.lastIndex > other.lastIndex;
+export function isFresher(left: LogEnd, right: LogEnd): boolean {
+  if (left.lastTerm !== right.lastTerm) return left.lastTerm > right.lastTerm;
+  return left.lastIndex > right.lastIndex;
 }
 
 /** The server with the freshest log; the first one if several are equal. */
 export function freshest(ends: ReadonlyMap<HostId, LogEnd>): HostId {
   let best: readonly [HostId, LogEnd] | undefined;
-  for (const one of ends) if (best === undefined || isFresher(one[1], best[1])) best = one;
+  for (const end of ends) if (best === undefined || isFresher(end[1], best[1])) best = end;
   return best![0];
 }
 

@@ -181,7 +181,8 @@ export class Primary {
     }
     const { log } = this.#context.replica;
     const lags = [...this.#secondaries].map(
-      ([id, one]) => [id, one.lag.measure(one.storedTo, log.lastIndex, now, this.#sinceMs)] as const,
+      ([id, secondary]) =>
+        [id, secondary.lag.measure(secondary.storedTo, log.lastIndex, now, this.#sinceMs)] as const,
     );
     this.lags = Object.fromEntries(lags);
     for (const [, lag] of lags) this.lagAverage.add(lag);
@@ -203,14 +204,18 @@ export class Primary {
   /**
    * The largest value that enough servers have reached for no other primary to exist, in each configuration that may be in force.
    *
-   * @param own the value of this server
+   * @param reachedByPrimary the value of this server
    */
-  #reachedByEnough(own: number, reachedBy: (secondary: Progress) => number): number {
+  #reachedByEnough(reachedByPrimary: number, reachedBy: (secondary: Progress) => number): number {
     const { host, replica, options, rules } = this.#context;
     const reached = this.#context.rules.inForce(replica).map(({ voters }) => {
       const { confirmations } = rules.quorums(options, voters.length);
       const values = this.#others(voters).map(reachedBy);
-      return acknowledgedTo(own, values, voters.includes(host.id) ? confirmations - 1 : confirmations);
+      return acknowledgedTo(
+        reachedByPrimary,
+        values,
+        voters.includes(host.id) ? confirmations - 1 : confirmations,
+      );
     });
     return Math.min(...reached);
   }
@@ -347,11 +352,11 @@ export class Primary {
     const awaited = options.mode === 'synchronous' ? this.#inSync(others) : others;
     const stored = awaited.map(({ storedTo }) => storedTo);
     // The copy of a primary that is removed does not count.
-    const own = voters.includes(host.id) ? 1 : 0;
+    const ownVote = voters.includes(host.id) ? 1 : 0;
     const least =
       options.mode === 'synchronous'
-        ? Math.max(confirmations - own, stored.length)
-        : acknowledgements + 1 - own;
+        ? Math.max(confirmations - ownVote, stored.length)
+        : acknowledgements + 1 - ownVote;
     let reached = acknowledgedTo(replica.savedTo, stored, least);
     const isChanging = replica.configuration.index > replica.commitIndex;
     if (isChanging) {

@@ -43,11 +43,15 @@ function acknowledgementsOf(mode: string, asked: number, servers: number): numbe
 /**
  * The last index that the primary and the required number of secondaries have stored.
  *
- * @param own the last index that the primary has stored
+ * @param ownIndex the last index that the primary has stored
  * @param stored the last index that each secondary has stored
  */
-export function acknowledgedTo(own: number, stored: readonly number[], acknowledgements: number): number {
-  if (acknowledgements === 0) return own;
+export function acknowledgedTo(
+  ownIndex: number,
+  stored: readonly number[],
+  acknowledgements: number,
+): number {
+  if (acknowledgements === 0) return ownIndex;
   const descending = [...stored].sort((left, right) => right - left);
-  return Math.min(own, descending[acknowledgements - 1] ?? 0);
+  return Math.min(ownIndex, descending[acknowledgements - 1] ?? 0);
 }

@@ -292,9 +292,9 @@ class Coordinator {
     const ask = { transaction, decision: 'commit', horizon: this.#table.horizon } as const;
     const answers = await Promise.all(
       participants.map((participant) => {
-        const own = requests === undefined ? ask : { ...ask, request: requests[participant]! };
+        const addressed = requests === undefined ? ask : { ...ask, request: requests[participant]! };
         return pacedAnswer(this.#host.clock, timeoutMs, () =>
-          this.#host.call(participant, 'decide', own, { timeoutMs }),
+          this.#host.call(participant, 'decide', addressed, { timeoutMs }),
         );
       }),
     );
@@ -310,6 +310,6 @@ class Coordinator {
     this.#table.apply(record);
     if (!this.#journal.hasGrown) return;
     const { mayForget } = this.#rules;
-    this.#journal.rewrite(this.#table.records.filter((one) => !mayForget(one)).map(encodeJson));
+    this.#journal.rewrite(this.#table.records.filter((entry) => !mayForget(entry)).map(encodeJson));
   }
 }

@@ -41,7 +41,7 @@ export class Ballots {
   /** Adds to what is known about a transaction. */
   show(ballot: BallotView): void {
     const known = this.#latest.find(({ transaction }) => transaction === ballot.transaction);
-    const others = this.#latest.filter((one) => one !== known);
+    const others = this.#latest.filter((entry) => entry !== known);
     this.#latest = [...others, { ...known, ...ballot }].slice(-ballotsMax);
   }
 }

@@ -19,11 +19,11 @@ const eventOptions = defaultsOf(eventLog.options);
 const eventsFor = (host: Host<never>) =>
   eventLog.clients.events(host, host.peers.filter(isNode), eventOptions);
 
-const own = {
+const shopOptions = {
   cacheTtl: duration(2000, 'Time for which the storefront shows the same stock at most.'),
 } as const;
 
-type Options = OrderOptions & OptionsOf<typeof own>;
+type Options = OrderOptions & OptionsOf<typeof shopOptions>;
 
 const prefixes = { announcer: 'announcer', storefront: 'front' } as const;
 const firstOf = (prefix: string, servers: readonly HostId[]) =>
@@ -44,7 +44,7 @@ export const shop = {
   guarantee:
     `${orders.guarantee} Every order that is created is announced by exactly one event, and no other is. The storefront ` +
     'shows no stock that is older than cacheTtl. Richardson, Microservices Patterns, §3.3 (transactional outbox).',
-  options: { ...orders.options, ...orderOptions, ...own },
+  options: { ...orders.options, ...orderOptions, ...shopOptions },
   roles: {
     ...orders.roles,
     log: { ...eventLog.roles.node, program: () => eventLog.roles.node.program(eventOptions) },

@@ -166,7 +166,7 @@ export class Holdings {
     if (budget === undefined) return view;
     const { accounts, opening, perUnit } = budget;
     const each = this.#left.map((_, account) => this.leftIn(account));
-    const left = each.reduce((sum, one) => sum + one, 0);
+    const left = each.reduce((sum, amount) => sum + amount, 0);
     return { ...view, account: { opening: accounts * opening, left, each, perUnit } };
   }
 

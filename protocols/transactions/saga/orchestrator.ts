@@ -244,9 +244,9 @@ class Orchestrator {
   async #act({ saga, steps }: Progress, step: number, results: Results): Promise<string | undefined> {
     const { clock } = this.#host;
     const { stepTimeout, attempts: attemptsMax, backoff } = this.#options;
-    const one = steps[step - 1]!;
-    const { service, request, timeoutMs = stepTimeout, attempts = attemptsMax } = one;
-    const kind = kindOf(one);
+    const current = steps[step - 1]!;
+    const { service, request, timeoutMs = stepTimeout, attempts = attemptsMax } = current;
+    const kind = kindOf(current);
     let failure = '';
     const call = async (): Promise<StepAnswer> => {
       try {
@@ -260,7 +260,7 @@ class Orchestrator {
         throw error;
       }
     };
-    let pauseMs = one.backoffMs ?? backoff;
+    let pauseMs = current.backoffMs ?? backoff;
     for (let attempt = 1; kind === 'retriable' || attempt <= attempts; attempt++) {
       if (attempt > 1 && pauseMs > 0) {
         await clock.sleep(pauseMs);

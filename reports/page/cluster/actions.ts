@@ -8,7 +8,7 @@ import { listed } from '../../words/faults.ts';
 import { plainRequest } from '../../words/plain.ts';
 
 /** Names a message by its link, its kind, and the time at which it would arrive. */
-export interface MessageDeed {
+export interface MessageAction {
   readonly type: 'drop' | 'delay' | 'duplicate';
   readonly from: string;
   readonly to: string;
@@ -18,11 +18,11 @@ export interface MessageDeed {
   readonly byUs: number;
 }
 
-export type Deed =
+export type Action =
   | { readonly type: 'kill' | 'pause' | 'isolate'; readonly host: string }
   | { readonly type: 'cut'; readonly host: string; readonly others: readonly string[] }
   | { readonly type: 'skew'; readonly host: string; readonly byUs: number }
-  | MessageDeed
+  | MessageAction
   | ({ readonly type: 'request' } & Omit<ScriptedOperation, 'atUs'>)
   /** Ends a fault, by its label. `restart` and `resume` end it for one machine only. */
   | { readonly type: 'restart' | 'resume'; readonly label: string; readonly host: string }
@@ -30,7 +30,7 @@ export type Deed =
   /** Leaves out a fault of the scenario. */
   | { readonly type: 'skip'; readonly label: string };
 
-export type Action = Deed & { readonly atUs: number };
+export type TimedAction = Action & { readonly atUs: number };
 
 const faultTools = ['kill', 'pause', 'isolate', 'cut', 'skew', 'drop', 'delay', 'duplicate'] as const;
 export const tools = [...faultTools, 'request'] as const;
@@ -39,34 +39,34 @@ export type Tool = (typeof tools)[number];
 /** How a run can be changed. */
 export interface Editing {
   readonly tools: readonly Tool[];
-  readonly actions: readonly Action[];
+  readonly actions: readonly TimedAction[];
   /** @param atUs the time that a link to the new run shows */
-  onChange(actions: readonly Action[], atUs: number): void;
+  onChange(actions: readonly TimedAction[], atUs: number): void;
 }
 
 /** What the viewer may do now. */
-export interface Hands {
+export interface Controls {
   readonly tools: readonly Tool[];
   /** The functions that clients can be asked to perform. */
   readonly operations: readonly string[];
-  act(deed: Deed): void;
+  act(action: Action): void;
 }
 
-export const isFault = ({ type }: Deed): boolean => faultTools.some((tool) => tool === type);
+export const isFault = ({ type }: Action): boolean => faultTools.some((tool) => tool === type);
 
-export const isAboutMessage = <T extends Deed>(deed: T): deed is T & MessageDeed =>
-  deed.type === 'drop' || deed.type === 'delay' || deed.type === 'duplicate';
+export const isAboutMessage = <T extends Action>(action: T): action is T & MessageAction =>
+  action.type === 'drop' || action.type === 'delay' || action.type === 'duplicate';
 
 /** Adds an action right after a time. What was done later belongs to another branch, and is dropped. */
-export function branched(actions: readonly Action[], nowUs: number, deed: Deed): Action[] {
-  return [...actions.filter(({ atUs }) => atUs <= nowUs), { ...deed, atUs: Math.floor(nowUs) + 1 }];
+export function branched(actions: readonly TimedAction[], nowUs: number, action: Action): TimedAction[] {
+  return [...actions.filter(({ atUs }) => atUs <= nowUs), { ...action, atUs: Math.floor(nowUs) + 1 }];
 }
 
 /**
  * @param scenario its faults have fixed times
  * @throws Error there is a request, but the clients follow no script
  */
-export function withActions(scenario: Scenario, actions: readonly Action[]): Scenario {
+export function withActions(scenario: Scenario, actions: readonly TimedAction[]): Scenario {
   // Labels keep the random choices of a fault the same when its place changes.
   let faults = scenario.faults.map((line, index): TimedFault => ({ label: `fault ${index + 1}`, ...line }));
   let { script } = scenario.workload;
@@ -92,7 +92,10 @@ export function withActions(scenario: Scenario, actions: readonly Action[]): Sce
   return { ...scenario, faults, workload: { ...scenario.workload, ...(script && { script }) } };
 }
 
-function withRequest(script: readonly ScriptedOperation[] | undefined, action: Action & { type: 'request' }) {
+function withRequest(
+  script: readonly ScriptedOperation[] | undefined,
+  action: TimedAction & { type: 'request' },
+) {
   if (script === undefined) throw new Error('the clients of this workload cannot be given requests');
   const { type: _, ...operation } = action;
   // A client works through its operations in the order of the script.
@@ -101,39 +104,39 @@ function withRequest(script: readonly ScriptedOperation[] | undefined, action: A
 }
 
 /** The fault with an end. If that is for one of several machines, each of them gets a fault of its own. */
-function ended(line: TimedFault, action: Action): TimedFault[] {
+function ended(line: TimedFault, action: TimedAction): TimedFault[] {
   const { fault } = line;
   const forUs = action.atUs - (line.atUs ?? 0);
   const isSplit =
     'host' in action && (fault.kind === 'pause' || (fault.kind === 'kill' && !fault.afterEffects));
-  const end = (own: TimedFault): TimedFault => {
-    if (own.fault.kind !== 'kill') return { ...own, forUs };
-    const { restartAfterUs: _, ...kill } = own.fault;
-    return { ...own, forUs, fault: kill };
+  const end = (ending: TimedFault): TimedFault => {
+    if (ending.fault.kind !== 'kill') return { ...ending, forUs };
+    const { restartAfterUs: _, ...kill } = ending.fault;
+    return { ...ending, forUs, fault: kill };
   };
   if (!isSplit || typeof fault.targets === 'string' || fault.targets.length === 1) return [end(line)];
   return fault.targets.map((host) => {
-    const own = { ...line, label: `${line.label} ${host}`, fault: { ...fault, targets: [host] } };
-    return host === action.host ? end(own) : own;
+    const perHost = { ...line, label: `${line.label} ${host}`, fault: { ...fault, targets: [host] } };
+    return host === action.host ? end(perHost) : perHost;
   });
 }
 
 function faultOf(
-  deed: Extract<Deed, { type: 'kill' | 'pause' | 'isolate' | 'cut' | 'skew' }> | MessageDeed,
+  action: Extract<Action, { type: 'kill' | 'pause' | 'isolate' | 'cut' | 'skew' }> | MessageAction,
 ): Fault {
-  switch (deed.type) {
+  switch (action.type) {
     case 'kill':
-      return { kind: 'kill', targets: [deed.host], storage: 'lose-unsynced' };
+      return { kind: 'kill', targets: [action.host], storage: 'lose-unsynced' };
     case 'pause':
-      return { kind: 'pause', targets: [deed.host] };
+      return { kind: 'pause', targets: [action.host] };
     case 'isolate':
-      return { kind: 'partition', shape: 'isolate', targets: [deed.host] };
+      return { kind: 'partition', shape: 'isolate', targets: [action.host] };
     case 'cut':
-      return { kind: 'partition', shape: 'groups', groups: [[deed.host], deed.others] };
+      return { kind: 'partition', shape: 'groups', groups: [[action.host], action.others] };
     case 'skew':
-      return { kind: 'clock', targets: [deed.host], offsetUs: deed.byUs };
+      return { kind: 'clock', targets: [action.host], offsetUs: action.byUs };
     default: {
-      const { type, from, to, message, byUs } = deed;
+      const { type, from, to, message, byUs } = action;
       return {
         ...{ kind: 'packet', targets: [to], from, message, once: true },
         loss: [type === 'drop' ? 1 : 0, 1],
@@ -144,30 +147,30 @@ function faultOf(
   }
 }
 
-export function deedText(deed: Deed): string {
-  switch (deed.type) {
+export function actionText(action: Action): string {
+  switch (action.type) {
     case 'kill':
-      return `Crash ${deed.host}`;
+      return `Crash ${action.host}`;
     case 'pause':
-      return `Pause ${deed.host}`;
+      return `Pause ${action.host}`;
     case 'isolate':
-      return `Cut ${deed.host} off from the other servers`;
+      return `Cut ${action.host} off from the other servers`;
     case 'cut':
-      return `Cut ${deed.host} off from ${listed(deed.others)}`;
+      return `Cut ${action.host} off from ${listed(action.others)}`;
     case 'skew':
-      return `Set the clock of ${deed.host} ${deed.byUs < 0 ? 'back' : 'ahead'} by ${span(Math.abs(deed.byUs))}`;
+      return `Set the clock of ${action.host} ${action.byUs < 0 ? 'back' : 'ahead'} by ${span(Math.abs(action.byUs))}`;
     case 'drop':
-      return `Drop ${deed.message} from ${deed.from} to ${deed.to}`;
+      return `Drop ${action.message} from ${action.from} to ${action.to}`;
     case 'delay':
-      return `Delay ${deed.message} from ${deed.from} to ${deed.to} by ${span(deed.byUs)}`;
+      return `Delay ${action.message} from ${action.from} to ${action.to} by ${span(action.byUs)}`;
     case 'duplicate':
-      return `Duplicate ${deed.message} from ${deed.from} to ${deed.to}`;
+      return `Duplicate ${action.message} from ${action.from} to ${action.to}`;
     case 'request':
-      return `Let ${deed.client} ${plainRequest(deed)}`;
+      return `Let ${action.client} ${plainRequest(action)}`;
     case 'restart':
-      return `Restart ${deed.host}`;
+      return `Restart ${action.host}`;
     case 'resume':
-      return `Resume ${deed.host}`;
+      return `Resume ${action.host}`;
     case 'repair':
       return 'Repair a fault';
     case 'skip':
@@ -178,7 +181,7 @@ export function deedText(deed: Deed): string {
 /** The fields that each type of action must have: `s` text, `n` a whole number, `l` a list of texts. */
 const onHost = { host: 's' };
 const onMessage = { from: 's', to: 's', message: 's', dueUs: 'n', byUs: 'n' };
-const fields: Readonly<Record<Action['type'], Readonly<Record<string, string>>>> = {
+const fields: Readonly<Record<TimedAction['type'], Readonly<Record<string, string>>>> = {
   ...{
     kill: onHost,
     pause: onHost,
@@ -196,18 +199,18 @@ const fields: Readonly<Record<Action['type'], Readonly<Record<string, string>>>>
   skip: { label: 's' },
 };
 
-function isAction(value: unknown): value is Action {
-  const own = (value ?? {}) as Readonly<Record<string, unknown>>;
-  if (typeof own.type !== 'string' || !Object.hasOwn(fields, own.type)) return false;
-  return Object.entries({ atUs: 'n', ...fields[own.type as Action['type']] }).every(([name, kind]) => {
-    const part = own[name];
+function isAction(value: unknown): value is TimedAction {
+  const given = (value ?? {}) as Readonly<Record<string, unknown>>;
+  if (typeof given.type !== 'string' || !Object.hasOwn(fields, given.type)) return false;
+  return Object.entries({ atUs: 'n', ...fields[given.type as TimedAction['type']] }).every(([name, kind]) => {
+    const part = given[name];
     if (kind === 'l') return Array.isArray(part) && part.every((item) => typeof item === 'string');
     return kind === 'n' ? Number.isSafeInteger(part) : typeof part === 'string';
   });
 }
 
 /** Actions as a part of an address. */
-export function writeActions(actions: readonly Action[]): string {
+export function writeActions(actions: readonly TimedAction[]): string {
   if (actions.length === 0) return '';
   const bytes = new TextEncoder().encode(JSON.stringify(actions));
   return btoa(String.fromCharCode(...bytes))
@@ -217,11 +220,11 @@ export function writeActions(actions: readonly Action[]): string {
 }
 
 /** Undefined if the text is damaged, for example because a link was cut off. */
-export function readActions(text: string): Action[] | undefined {
+export function readActions(text: string): TimedAction[] | undefined {
   if (text === '') return [];
   try {
-    const bytes = Uint8Array.from(atob(text.replaceAll('_', '/').replaceAll('-', '+')), (own) =>
-      own.charCodeAt(0),
+    const bytes = Uint8Array.from(atob(text.replaceAll('_', '/').replaceAll('-', '+')), (character) =>
+      character.charCodeAt(0),
     );
     const actions: unknown = JSON.parse(new TextDecoder().decode(bytes));
     return Array.isArray(actions) && actions.every(isAction) ? actions : undefined;

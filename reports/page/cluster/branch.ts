@@ -2,7 +2,7 @@
 import { useEffect, useMemo, useState } from 'preact/hooks';
 import type { PageRun } from '../data.ts';
 import type { Simulation } from '../simulation.ts';
-import type { Action } from './actions.ts';
+import type { TimedAction } from './actions.ts';
 import type { PageSetup } from './setup.ts';
 
 export interface Branch {
@@ -10,7 +10,7 @@ export interface Branch {
   /** While another run is being simulated: the one before, if it has the same setup. */
   readonly run: PageRun | undefined;
   /** Those that have led to `run`. */
-  readonly actions: readonly Action[];
+  readonly actions: readonly TimedAction[];
   readonly isBusy: boolean;
   readonly error: string | undefined;
 }
@@ -21,7 +21,7 @@ type Result = Pick<Branch, 'setup' | 'run' | 'actions' | 'error'>;
 export function useBranch(
   simulation: Simulation,
   setup: PageSetup,
-  actions: readonly Action[],
+  actions: readonly TimedAction[],
   recorded?: PageRun,
 ): Branch {
   const [result, setResult] = useState<Result>();

@@ -5,7 +5,7 @@ import { useState } from 'preact/hooks';
 import { protocolsOf } from '../../../sim/scenario/machines/spec.ts';
 import { offer } from '../save.ts';
 import { CommandLine, seconds, useCopy } from '../text.tsx';
-import { deedText, type Editing } from './actions.ts';
+import { actionText, type Editing } from './actions.ts';
 import type { Branch } from './branch.ts';
 import type { Player } from './player.ts';
 
@@ -40,7 +40,7 @@ export function ByHand({ branch: { run, setup, isBusy }, editing, player, childr
               <li key={index} class={action.atUs > player.nowUs ? 'later' : ''}>
                 <button type="button" onClick={() => player.seek(action.atUs)}>
                   <time>{seconds(action.atUs)}</time>
-                  <span>{deedText(action)}</span>
+                  <span>{actionText(action)}</span>
                 </button>
               </li>
             ))}

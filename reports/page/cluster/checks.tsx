@@ -2,7 +2,7 @@
 import { spoken } from '../../style.ts';
 import { plainContradiction } from '../../words/plain.ts';
 import { capitalized, Named } from '../text.tsx';
-import type { Scene } from './scene.ts';
+import type { ClusterScene } from './scene.ts';
 import type { PageSetup } from './setup.ts';
 import { withoutOwnerIds } from './words.ts';
 
@@ -10,7 +10,7 @@ export function Checks({
   scene: { playback, nowUs },
   setup,
 }: {
-  readonly scene: Scene;
+  readonly scene: ClusterScene;
   readonly setup: PageSetup;
 }) {
   const violations = playback.violations.filter(({ atUs }) => atUs <= nowUs);

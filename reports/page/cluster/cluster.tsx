@@ -2,7 +2,7 @@
 import type { ComponentChildren } from 'preact';
 import { useEffect, useMemo, useState } from 'preact/hooks';
 import type { Operation } from '../../../sim/index.ts';
-import { branched, type Deed, type Editing, type Hands } from './actions.ts';
+import { type Action, branched, type Controls, type Editing } from './actions.ts';
 import type { Branch } from './branch.ts';
 import { ByHand } from './by-hand.tsx';
 import { Checks } from './checks.tsx';
@@ -12,7 +12,7 @@ import { Panels, Story } from './panels.tsx';
 import { Playback } from './playback.ts';
 import { type Player, prefersStillness } from './player.ts';
 import { RequestForm } from './request.tsx';
-import { type Scene, type Selection, sceneAt } from './scene.ts';
+import { type ClusterScene, type Selection, sceneAt } from './scene.ts';
 import { Stage } from './stage.tsx';
 import { Timeline } from './timeline.tsx';
 
@@ -52,7 +52,7 @@ export function Cluster({
   const hasPanels = playback?.hasPanels === true && !isCrowd(playback.servers);
   // On a phone, the inspector would cover what the action does.
   const makeRoom = () => matchMedia('(max-width: 900px)').matches && setSelection(undefined);
-  const hands = scene && editing && handsOf(scene, branch, editing, player, makeRoom);
+  const controls = scene && editing && controlsOf(scene, branch, editing, player, makeRoom);
   return (
     <div
       class={`cluster ${hasPanels ? 'with-panels' : ''} ${isLesson ? 'taught' : ''}`}
@@ -79,19 +79,20 @@ export function Cluster({
             The run could not be simulated: {branch.error}
           </p>
         )}
-        {scene && selection && <Inspector {...{ scene, selection, hands, onSelect }} />}
+        {scene && selection && <Inspector {...{ scene, selection, controls, onSelect }} />}
         {scene && editing && (
           <ByHand {...{ branch, editing, player }}>
-            {hands === undefined && (
+            {controls === undefined && (
               <p class="faint">The time for faults is over. Go back to change something.</p>
             )}
-            {hands && !selection && <Invitation tools={hands.tools} />}
-            {hands && !(selection?.type === 'machine' && scene.playback.clients.includes(selection.host)) && (
-              <RequestForm
-                {...{ scene, hands }}
-                clients={scene.playback.clients.filter((host) => host !== 'operator')}
-              />
-            )}
+            {controls && !selection && <Invitation tools={controls.tools} />}
+            {controls &&
+              !(selection?.type === 'machine' && scene.playback.clients.includes(selection.host)) && (
+                <RequestForm
+                  {...{ scene, controls }}
+                  clients={scene.playback.clients.filter((host) => host !== 'operator')}
+                />
+              )}
           </ByHand>
         )}
         {scene && <Checks scene={scene} setup={branch.setup} />}
@@ -101,16 +102,16 @@ export function Cluster({
   );
 }
 
-const toolsByTarget: Readonly<Record<string, Hands['tools']>> = {
+const toolsByTarget: Readonly<Record<string, Controls['tools']>> = {
   'a machine': ['kill', 'pause', 'isolate', 'skew'],
   'a link': ['cut'],
   'a message': ['drop', 'delay', 'duplicate'],
 };
 
 /** Names only what the tools can be used on. */
-function Invitation({ tools }: Pick<Hands, 'tools'>) {
+function Invitation({ tools }: Pick<Controls, 'tools'>) {
   const targets = Object.entries(toolsByTarget)
-    .filter(([, own]) => own.some((tool) => tools.includes(tool)))
+    .filter(([, targetTools]) => targetTools.some((tool) => tools.includes(tool)))
     .map(([target]) => target);
   if (targets.length === 0) return null;
   const list = new Intl.ListFormat('en-GB', { type: 'disjunction' }).format(targets);
@@ -118,25 +119,25 @@ function Invitation({ tools }: Pick<Hands, 'tools'>) {
 }
 
 /** Undefined when it is too late: faults occur only in the safety phase. */
-function handsOf(
-  { nowUs, playback }: Scene,
+function controlsOf(
+  { nowUs, playback }: ClusterScene,
   { setup }: Branch,
   editing: Editing,
   player: Player,
   onAct: () => void,
-): Hands | undefined {
+): Controls | undefined {
   if (nowUs + 1 >= playback.safetyEndUs) return undefined;
   return {
     tools: editing.tools,
     operations: setup.operations,
-    act(deed: Deed) {
-      const actions = branched(editing.actions, nowUs, deed);
+    act(action: Action) {
+      const actions = branched(editing.actions, nowUs, action);
       const { atUs } = actions.at(-1)!;
       onAct();
       player.shift(atUs);
       editing.onChange(actions, atUs);
-      if (deed.type !== 'request' || player.isPlaying || prefersStillness()) return;
-      const isAsked = ({ client, callUs = 0 }: Operation) => client === deed.client && callUs >= atUs;
+      if (action.type !== 'request' || player.isPlaying || prefersStillness()) return;
+      const isAsked = ({ client, callUs = 0 }: Operation) => client === action.client && callUs >= atUs;
       player.play(({ run }) => run.history.find(isAsked)?.returnUs ?? undefined);
     },
   };

@@ -3,7 +3,7 @@ import { addTo, countWhile } from '../../../sim/check/collections.ts';
 import type { LossReason, TraceEvent, TraceEventOf } from '../../../sim/index.ts';
 import { short } from '../short.ts';
 import { TraceIndex } from '../trace.ts';
-import { type Action, isAboutMessage } from './actions.ts';
+import { isAboutMessage, type TimedAction } from './actions.ts';
 
 type Arrival = TraceEventOf<'deliver' | 'lost'>;
 
@@ -27,7 +27,7 @@ export interface Flight extends Pick<Arrival, 'from' | 'to' | 'message' | 'role'
 }
 
 /** What the run says about machines and links at a time. */
-export interface Surroundings {
+export interface ClusterConditions {
   isDown(host: string, atUs: number): boolean;
   isCut(from: string, to: string, atUs: number): boolean;
   /** Whether it is a client that waits for the result of an operation. */
@@ -47,7 +47,7 @@ export class Flights {
   readonly #quick: readonly Flight[];
   readonly #slow: readonly Flight[];
 
-  constructor(trace: readonly TraceEvent[], actions: readonly Action[], around: Surroundings) {
+  constructor(trace: readonly TraceEvent[], actions: readonly TimedAction[], conditions: ClusterConditions) {
     const index = new TraceIndex(trace);
     const arrivals = trace.filter(
       (event): event is Arrival =>
@@ -59,9 +59,9 @@ export class Flights {
       .filter((us) => us > 0);
     this.latencyUs = times.sort((left, right) => left - right)[Math.floor(times.length / 2)] ?? 10_000;
     this.all = arrivals
-      .map((event) => flightOf(event, sentUsOf(event), this.latencyUs, actions, around))
+      .map((event) => flightOf(event, sentUsOf(event), this.latencyUs, actions, conditions))
       .sort((left, right) => left.sentUs - right.sentUs);
-    markRoutine(this.all, around);
+    markRoutine(this.all, conditions);
     const isSlow = ({ sentUs, endUs }: Flight) => endUs - sentUs > 7 * this.latencyUs;
     this.#quick = this.all.filter((flight) => !isSlow(flight));
     this.#slow = this.all.filter(isSlow);
@@ -92,8 +92,8 @@ function flightOf(
   event: Arrival,
   sentUs: number,
   latencyUs: number,
-  actions: readonly Action[],
-  around: Surroundings,
+  actions: readonly TimedAction[],
+  conditions: ClusterConditions,
 ): Flight {
   const { from, to, message, role, atUs } = event;
   const dueUs = atUs === sentUs ? sentUs + latencyUs : Math.min(atUs, event.dueUs ?? atUs);
@@ -101,9 +101,9 @@ function flightOf(
   const byHand = actions.find(
     (action) => isAboutMessage(action) && action.dueUs === dueUs && action.from === from && action.to === to,
   );
-  const isRefused = event.type === 'deliver' && around.isDown(to, atUs);
+  const isRefused = event.type === 'deliver' && conditions.isDown(to, atUs);
   const loss = event.type === 'lost' ? event.why : isRefused ? 'killed' : undefined;
-  const isLostHalfway = loss === 'cut' ? around.isCut(from, to, partUs(0.5)) : loss !== 'killed';
+  const isLostHalfway = loss === 'cut' ? conditions.isCut(from, to, partUs(0.5)) : loss !== 'killed';
   const stopUs = byHand?.atUs ?? partUs(loss !== undefined && isLostHalfway ? 0.5 : door);
   const isCopy = byHand?.type === 'duplicate' && atUs > dueUs;
   return {
@@ -112,13 +112,13 @@ function flightOf(
     isBytes: event.ports !== undefined,
     endUs: loss === undefined || atUs > partUs(1) ? atUs : stopUs,
     shownUs: isCopy ? stopUs : sentUs,
-    isBounced: (role === 'refusal' || role === 'reset') && around.isDown(from, sentUs),
+    isBounced: (role === 'refusal' || role === 'reset') && conditions.isDown(from, sentUs),
     isRoutine: false,
   };
 }
 
 /** Requests are routine if they look like many others, and serve no client. Replies are what their requests are. */
-function markRoutine(flights: readonly Flight[], { isAsking }: Surroundings): void {
+function markRoutine(flights: readonly Flight[], { isAsking }: ClusterConditions): void {
   const isReply = ({ role }: Flight) => role !== 'send' && role !== 'call';
   const byForm = new Map<string, Flight[]>();
   for (const flight of flights) {

@@ -6,17 +6,17 @@ import { lossTexts } from '../../words/events.ts';
 import { faultName } from '../../words/faults.ts';
 import { Contents } from '../contents.tsx';
 import { seconds } from '../text.tsx';
-import type { Deed, Hands } from './actions.ts';
+import type { Action, Controls } from './actions.ts';
 import { captionOf, type Flight } from './flights.ts';
 import { isCrowd } from './layout.ts';
 import type { MachineNow } from './playback.ts';
 import { RequestForm } from './request.tsx';
-import { cutOf, isSameFlight, type Link, type Scene, type Selection } from './scene.ts';
+import { type ClusterScene, cutOf, type HostPair, isSameFlight, type Selection } from './scene.ts';
 
 interface PartProps {
-  readonly scene: Scene;
+  readonly scene: ClusterScene;
   /** Undefined if the run can only be watched. */
-  readonly hands: Hands | undefined;
+  readonly controls: Controls | undefined;
   readonly onSelect: (selection: Selection | undefined, isByKeyboard?: boolean) => void;
 }
 
@@ -37,29 +37,32 @@ export function Inspector({ selection, ...props }: PartProps & { readonly select
       {selection.type === 'message' && (
         <MessagePart
           {...props}
-          flight={scene.flights.find((own) => isSameFlight(own, selection.flight)) ?? selection.flight}
+          flight={
+            scene.flights.find((candidate) => isSameFlight(candidate, selection.flight)) ?? selection.flight
+          }
         />
       )}
     </section>
   );
 }
 
-/** Offers a deed if its tool is allowed. Repairs always are. */
+/** Offers an action if its tool is allowed. Repairs always are. */
 function Offer({
-  hands,
-  deed,
+  controls,
+  action,
   children,
-}: Pick<PartProps, 'hands'> & { readonly deed: Deed; readonly children: ComponentChildren }) {
-  const isRepair = 'label' in deed;
-  if (hands === undefined || !(isRepair || hands.tools.some((tool) => tool === deed.type))) return null;
+}: Pick<PartProps, 'controls'> & { readonly action: Action; readonly children: ComponentChildren }) {
+  const isRepair = 'label' in action;
+  if (controls === undefined || !(isRepair || controls.tools.some((tool) => tool === action.type)))
+    return null;
   return (
-    <button type="button" class={isRepair ? 'mends' : 'breaks'} onClick={() => hands.act(deed)}>
+    <button type="button" class={isRepair ? 'mends' : 'breaks'} onClick={() => controls.act(action)}>
       {children}
     </button>
   );
 }
 
-function MachinePart({ machine, scene, hands }: PartProps & { readonly machine: MachineNow }) {
+function MachinePart({ machine, scene, controls }: PartProps & { readonly machine: MachineNow }) {
   const { host, isServer, status, look, state, faults, timer } = machine;
   const labelOf = (kind: string) => faults.find(({ fault }) => fault.kind === kind)?.label;
   const [killed, paused] = [labelOf('kill'), labelOf('pause')];
@@ -77,49 +80,53 @@ function MachinePart({ machine, scene, hands }: PartProps & { readonly machine: 
       </h2>
       <div class="offers">
         <Offer
-          hands={status === 'down' && !killed ? undefined : hands}
-          deed={killed ? { type: 'restart', host, label: killed } : { type: 'kill', host }}
+          controls={status === 'down' && !killed ? undefined : controls}
+          action={killed ? { type: 'restart', host, label: killed } : { type: 'kill', host }}
         >
           {killed ? 'Restart' : 'Crash'}
         </Offer>
         <Offer
-          hands={status === 'down' ? undefined : hands}
-          deed={paused ? { type: 'resume', host, label: paused } : { type: 'pause', host }}
+          controls={status === 'down' ? undefined : controls}
+          action={paused ? { type: 'resume', host, label: paused } : { type: 'pause', host }}
         >
           {paused ? 'Resume' : 'Pause'}
         </Offer>
         {isServer &&
           scene.playback.servers.length > 1 &&
           !faults.some(({ fault }) => fault.kind === 'partition' && fault.shape === 'isolate') && (
-            <Offer hands={hands} deed={{ type: 'isolate', host }}>
+            <Offer controls={controls} action={{ type: 'isolate', host }}>
               Cut off from servers
             </Offer>
           )}
-        <Offer hands={hands} deed={{ type: 'skew', host, byUs: -skewUs }}>
+        <Offer controls={controls} action={{ type: 'skew', host, byUs: -skewUs }}>
           Clock −1 s
         </Offer>
-        <Offer hands={hands} deed={{ type: 'skew', host, byUs: skewUs }}>
+        <Offer controls={controls} action={{ type: 'skew', host, byUs: skewUs }}>
           Clock +1 s
         </Offer>
         {others.map(({ label, fault }) => (
-          <Offer key={label} hands={hands} deed={{ type: 'repair', label }}>
+          <Offer key={label} controls={controls} action={{ type: 'repair', label }}>
             End {faultName({ fault })}
           </Offer>
         ))}
       </div>
-      {hands?.tools.includes('cut') && !isCrowd(scene.playback.servers) && (
+      {controls?.tools.includes('cut') && !isCrowd(scene.playback.servers) && (
         <div class="offers">
           Cut the link to
           {peers
             .filter((other) => cutOf(scene, [host, other.host]) === undefined)
             .map((other) => (
-              <Offer key={other.host} hands={hands} deed={{ type: 'cut', host, others: [other.host] }}>
+              <Offer
+                key={other.host}
+                controls={controls}
+                action={{ type: 'cut', host, others: [other.host] }}
+              >
                 {other.host}
               </Offer>
             ))}
         </div>
       )}
-      {!isServer && hands && <RequestForm key={host} {...{ scene, hands }} clients={[host]} />}
+      {!isServer && controls && <RequestForm key={host} {...{ scene, controls }} clients={[host]} />}
       {leftUs > 0 && (
         <p class="faint">
           Its {timer?.kind === 'lease' ? 'lease' : 'timer'} ends in {span(Math.ceil(leftUs / 1000) * 1000)}.
@@ -145,7 +152,7 @@ function Folded({ summary, children }: { readonly summary: string; readonly chil
   );
 }
 
-function LinkPart({ link, scene, hands }: PartProps & { readonly link: Link }) {
+function LinkPart({ link, scene, controls }: PartProps & { readonly link: HostPair }) {
   const [host, other] = link;
   const cut = cutOf(scene, link);
   return (
@@ -155,8 +162,8 @@ function LinkPart({ link, scene, hands }: PartProps & { readonly link: Link }) {
       </h2>
       <div class="offers">
         <Offer
-          hands={hands}
-          deed={cut ? { type: 'repair', label: cut.label } : { type: 'cut', host, others: [other] }}
+          controls={controls}
+          action={cut ? { type: 'repair', label: cut.label } : { type: 'cut', host, others: [other] }}
         >
           {cut ? `End ${faultName(cut)}` : 'Cut it'}
         </Offer>
@@ -165,12 +172,16 @@ function LinkPart({ link, scene, hands }: PartProps & { readonly link: Link }) {
   );
 }
 
-function MessagePart({ flight, scene: { nowUs, playback }, hands }: PartProps & { readonly flight: Flight }) {
+function MessagePart({
+  flight,
+  scene: { nowUs, playback },
+  controls,
+}: PartProps & { readonly flight: Flight }) {
   const { from, to, message, sentUs, dueUs, endUs, loss, body } = flight;
   const isUnderWay = sentUs <= nowUs && nowUs < Math.min(dueUs, endUs);
   // Connections repeat what is lost, and drop copies.
   const isOnConnection = playback.run.scenario.network.transport === 'stream';
-  const own = isUnderWay ? hands : undefined;
+  const activeControls = isUnderWay ? controls : undefined;
   const named = { from, to, message, dueUs };
   const fate = nowUs < endUs ? '' : loss ? ` It ${lossTexts[loss]}.` : ` It arrived at ${seconds(endUs)}.`;
   return (
@@ -182,17 +193,20 @@ function MessagePart({ flight, scene: { nowUs, playback }, hands }: PartProps & 
         </span>
       </h2>
       <div class="offers">
-        <Offer hands={isOnConnection ? undefined : own} deed={{ type: 'drop', ...named, byUs: 0 }}>
+        <Offer
+          controls={isOnConnection ? undefined : activeControls}
+          action={{ type: 'drop', ...named, byUs: 0 }}
+        >
           Drop
         </Offer>
         <Offer
-          hands={isOnConnection ? undefined : own}
-          deed={{ type: 'duplicate', ...named, byUs: playback.flights.latencyUs }}
+          controls={isOnConnection ? undefined : activeControls}
+          action={{ type: 'duplicate', ...named, byUs: playback.flights.latencyUs }}
         >
           Duplicate
         </Offer>
         {delaysUs.map((byUs) => (
-          <Offer key={byUs} hands={own} deed={{ type: 'delay', ...named, byUs }}>
+          <Offer key={byUs} controls={activeControls} action={{ type: 'delay', ...named, byUs }}>
             Delay {span(byUs)}
           </Offer>
         ))}
@@ -210,14 +224,14 @@ export function Choices({
   scene,
   onSelect,
   isPlaying,
-}: Omit<PartProps, 'hands'> & { readonly isPlaying: boolean }) {
+}: Omit<PartProps, 'controls'> & { readonly isPlaying: boolean }) {
   const flights = scene.flights
     .filter(({ endUs }) => endUs > scene.nowUs)
     .sort((left, right) => Number(left.isRoutine) - Number(right.isRoutine));
   const [isWhole, setWhole] = useState(false);
   if (isCrowd(scene.playback.servers)) {
     const choose = (host: string) =>
-      scene.machines.some((own) => own.host === host) && onSelect({ type: 'machine', host }, true);
+      scene.machines.some((machine) => machine.host === host) && onSelect({ type: 'machine', host }, true);
     return (
       <label class="under-way">
         Find a server{' '}

@@ -11,7 +11,7 @@ export interface Place extends Point {
   readonly caption: 'above' | 'below' | 'left' | 'right' | undefined;
 }
 
-export interface Layout {
+export interface ClusterLayout {
   readonly width: number;
   readonly height: number;
   /** The size of the font. */
@@ -31,8 +31,8 @@ export const isCrowd = (servers: readonly string[]): boolean => servers.length >
 export function layOut(
   servers: readonly string[],
   clients: readonly string[],
-  { width, height, em }: Omit<Layout, 'places'>,
-): Layout {
+  { width, height, em }: Omit<ClusterLayout, 'places'>,
+): ClusterLayout {
   const isNarrow = width < narrowEm * em;
   const radius = em * (isNarrow || servers.length > 7 ? 1.4 : 1.9);
   // Beside the corners of a small cluster, there is room for long descriptions.

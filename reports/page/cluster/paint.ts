@@ -1,14 +1,14 @@
 /** Paints what is numerous or moves: links, messages, and the dots of a crowd. */
 import { captionOf, type Flight, progressOf } from './flights.ts';
-import { between, distanceToLine, isCrowd, type Layout, type Place, type Point } from './layout.ts';
+import { between, type ClusterLayout, distanceToLine, isCrowd, type Place, type Point } from './layout.ts';
 import type { MachineNow } from './playback.ts';
 import {
+  type ClusterScene,
   cutOf,
+  type HostPair,
   isSameFlight,
-  type Link,
   linksOf,
   pointOf,
-  type Scene,
   type Selection,
   sidesOf,
 } from './scene.ts';
@@ -20,15 +20,15 @@ const captionsMax = 12;
 
 export class Painter {
   readonly #pen: CanvasRenderingContext2D;
-  readonly #layout: Layout;
-  readonly #scene: Scene;
+  readonly #layout: ClusterLayout;
+  readonly #scene: ClusterScene;
   readonly #style: CSSStyleDeclaration;
   readonly #colours = new Map<string, string>();
   /** Where captions are already. */
   readonly #taken: (Point & { readonly width: number })[] = [];
 
   /** Clears the canvas. */
-  constructor(canvas: HTMLCanvasElement, layout: Layout, scene: Scene) {
+  constructor(canvas: HTMLCanvasElement, layout: ClusterLayout, scene: ClusterScene) {
     const [width, height] = [layout.width, layout.height].map((size) => Math.round(size * devicePixelRatio));
     if (canvas.width !== width || canvas.height !== height) Object.assign(canvas, { width, height });
     this.#pen = canvas.getContext('2d')!;
@@ -66,25 +66,27 @@ export class Painter {
   /** An island under the machines. Two of them are joined unless a machine of another side is in the way. */
   #side(hosts: readonly string[], colour: string): void {
     const { places, em } = this.#layout;
-    const own = hosts.flatMap((host) => places.get(host) ?? []);
+    const members = hosts.flatMap((host) => places.get(host) ?? []);
     const isFew = !isCrowd(this.#scene.playback.servers);
     const margin = isFew ? 1.1 * em : 2;
-    for (const place of own) this.#circle(place, place.radius + margin, colour);
+    for (const place of members) this.#circle(place, place.radius + margin, colour);
     if (!isFew) return;
-    const others = [...places.values()].filter((place) => !own.includes(place));
-    const isClear = (one: Place, other: Place) =>
-      others.every((place) => distanceToLine(place, one, other) > 2 * (place.radius + margin));
-    const pairs = own.flatMap((one, index) => own.slice(index + 1).map((other) => [one, other] as const));
-    const joined = pairs.filter(([one, other]) => isClear(one, other));
-    for (const [one, other] of joined)
-      this.#line(one, other, colour, 2 * (Math.min(one.radius, other.radius) + margin));
-    if (own.length !== 3 || joined.length !== 3) return;
+    const others = [...places.values()].filter((place) => !members.includes(place));
+    const isClear = (left: Place, right: Place) =>
+      others.every((place) => distanceToLine(place, left, right) > 2 * (place.radius + margin));
+    const pairs = members.flatMap((left, index) =>
+      members.slice(index + 1).map((right) => [left, right] as const),
+    );
+    const joined = pairs.filter(([left, right]) => isClear(left, right));
+    for (const [left, right] of joined)
+      this.#line(left, right, colour, 2 * (Math.min(left.radius, right.radius) + margin));
+    if (members.length !== 3 || joined.length !== 3) return;
     this.#pen.beginPath();
-    for (const { x, y } of own) this.#pen.lineTo(x, y);
+    for (const { x, y } of members) this.#pen.lineTo(x, y);
     this.#pen.fill();
   }
 
-  #link(link: Link, isChosen: boolean): void {
+  #link(link: HostPair, isChosen: boolean): void {
     const { places, em } = this.#layout;
     const [from, to] = [places.get(link[0])!, places.get(link[1])!];
     const at = (part: number) => between(from, to, part);

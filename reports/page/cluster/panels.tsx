@@ -5,7 +5,7 @@ import { Named, seconds } from '../text.tsx';
 import { isCrowd } from './layout.ts';
 import { hues } from './paint.ts';
 import type { MachineNow } from './playback.ts';
-import type { Scene } from './scene.ts';
+import type { ClusterScene } from './scene.ts';
 import { lockText, storyText, withoutOwnerIds } from './words.ts';
 
 const logColumns = 10;
@@ -13,7 +13,7 @@ const transactionsMax = 3;
 const storyLines = 5;
 
 interface PanelProps {
-  readonly scene: Scene;
+  readonly scene: ClusterScene;
 }
 
 export function Panels({ scene }: PanelProps) {

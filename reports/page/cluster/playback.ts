@@ -2,7 +2,7 @@
 import { countWhile } from '../../../sim/check/collections.ts';
 import type { FaultFacts, Operation, TraceEvent, Violation } from '../../../sim/index.ts';
 import type { PageRun } from '../data.ts';
-import type { Action } from './actions.ts';
+import type { TimedAction } from './actions.ts';
 import { Flights, middleOf } from './flights.ts';
 import { type Drawn, type Look, lookOf, type State } from './look.ts';
 import { Track } from './track.ts';
@@ -89,7 +89,7 @@ export class Playback {
   readonly #seenCut = new Set<string>();
 
   /** @param actions those that have led to the run */
-  constructor(run: Recorded, actions: readonly Action[] = []) {
+  constructor(run: Recorded, actions: readonly TimedAction[] = []) {
     const { trace, hosts, outcome } = run;
     this.run = run;
     this.servers = hosts.filter(({ isServer }) => isServer).map(({ host }) => host);
@@ -157,10 +157,10 @@ export class Playback {
       if (fault.kind !== 'partition') return false;
       switch (fault.shape) {
         case 'groups': {
-          const [own, other] = [from, to].map((host) =>
+          const [left, right] = [from, to].map((host) =>
             fault.groups.findIndex((group) => group.includes(host)),
           );
-          return own !== other && own !== -1 && other !== -1;
+          return left !== right && left !== -1 && right !== -1;
         }
         case 'one-way':
           return fault.from.includes(from) && fault.to.includes(to);
@@ -177,7 +177,7 @@ export class Playback {
 
   /** The stop after or before a time. */
   stopFrom(atUs: number, direction: 1 | -1): number {
-    const before = countWhile(this.stopsUs, (own) => (direction === 1 ? own <= atUs : own < atUs));
+    const before = countWhile(this.stopsUs, (stopUs) => (direction === 1 ? stopUs <= atUs : stopUs < atUs));
     return direction === 1 ? (this.stopsUs[before] ?? this.endUs) : (this.stopsUs[before - 1] ?? 0);
   }
 
@@ -296,7 +296,7 @@ function followLease(
 }
 
 function nextTimer({ firedUs }: MachineTracks, atUs: number): Timer | undefined {
-  const fired = countWhile(firedUs, (own) => own <= atUs);
+  const fired = countWhile(firedUs, (timeUs) => timeUs <= atUs);
   const dueUs = firedUs[fired];
   return dueUs === undefined ? undefined : { kind: 'next', dueUs, ofUs: dueUs - (firedUs[fired - 1] ?? 0) };
 }

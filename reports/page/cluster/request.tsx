@@ -1,12 +1,12 @@
 /** The form with which a client is asked to send a request. */
 import { useState } from 'preact/hooks';
-import type { Hands } from './actions.ts';
-import type { Scene } from './scene.ts';
+import type { Controls } from './actions.ts';
+import type { ClusterScene } from './scene.ts';
 import { verbOf } from './words.ts';
 
 interface RequestFormProps {
-  readonly scene: Scene;
-  readonly hands: Hands;
+  readonly scene: ClusterScene;
+  readonly controls: Controls;
   readonly clients: readonly string[];
 }
 
@@ -14,16 +14,16 @@ interface RequestFormProps {
 const keyOnly = ['get', 'delete', 'acquire', 'release', 'renew', 'invalidate'];
 const samples: Readonly<Record<string, unknown>> = { cas: [1, 2] };
 
-export function RequestForm({ scene, hands, clients }: RequestFormProps) {
+export function RequestForm({ scene, controls, clients }: RequestFormProps) {
   const [typed, setTyped] = useState<{ client?: string; f?: string; key?: string; value?: string }>({});
-  const { operations } = hands;
-  if (!hands.tools.includes('request') || operations.length === 0 || clients.length === 0) return null;
-  const { client = clients[0]!, f = operations.find((own) => own === 'put') ?? operations[0]! } = typed;
+  const { operations } = controls;
+  if (!controls.tools.includes('request') || operations.length === 0 || clients.length === 0) return null;
+  const { client = clients[0]!, f = operations.find((name) => name === 'put') ?? operations[0]! } = typed;
   const suggested = suggestionFor(f, scene);
   const { key = suggested.key, value = suggested.value } = typed;
   const send = (event: Event) => {
     event.preventDefault();
-    hands.act({ type: 'request', client, f, ...(key && { key }), ...(value && { value: parsed(value) }) });
+    controls.act({ type: 'request', client, f, ...(key && { key }), ...(value && { value: parsed(value) }) });
     setTyped({ client, f, ...(typed.key && { key: typed.key }) });
   };
   return (
@@ -35,8 +35,8 @@ export function RequestForm({ scene, hands, clients }: RequestFormProps) {
           value={client}
           onChange={({ currentTarget }) => setTyped({ ...typed, client: currentTarget.value })}
         >
-          {clients.map((own) => (
-            <option key={own}>{own}</option>
+          {clients.map((name) => (
+            <option key={name}>{name}</option>
           ))}
         </select>
       )}
@@ -45,9 +45,9 @@ export function RequestForm({ scene, hands, clients }: RequestFormProps) {
         value={f}
         onChange={({ currentTarget }) => setTyped({ client, f: currentTarget.value })}
       >
-        {operations.map((own) => (
-          <option key={own} value={own}>
-            {verbOf(own)}
+        {operations.map((name) => (
+          <option key={name} value={name}>
+            {verbOf(name)}
           </option>
         ))}
       </select>
@@ -76,11 +76,14 @@ export function RequestForm({ scene, hands, clients }: RequestFormProps) {
 /** Arguments like those that the run has, with a number that was not written yet. Undefined: the function takes none. */
 function suggestionFor(
   f: string,
-  { playback: { run } }: Scene,
+  { playback: { run } }: ClusterScene,
 ): { key: string | undefined; value: string | undefined } {
   const known = [...run.history, ...(run.scenario.workload.script ?? [])];
   const example = known.find((operation) => operation.f === f);
-  const key = example === undefined ? (known.find((own) => own.key !== undefined)?.key ?? 'x') : example.key;
+  const key =
+    example === undefined
+      ? (known.find((operation) => operation.key !== undefined)?.key ?? 'x')
+      : example.key;
   if (example === undefined ? keyOnly.includes(f) : example.value === undefined)
     return { key, value: undefined };
   const sample = example?.value ?? (Object.hasOwn(samples, f) ? samples[f] : 0);

@@ -1,16 +1,16 @@
 /** Everything that is on the stage at one time, and what lies under a pointer. */
 import { type Flight, progressOf } from './flights.ts';
-import { between, distance, distanceToLine, isCrowd, type Layout, type Point } from './layout.ts';
+import { between, type ClusterLayout, distance, distanceToLine, isCrowd, type Point } from './layout.ts';
 import type { MachineNow, Playback } from './playback.ts';
 
-export type Link = readonly [one: string, other: string];
+export type HostPair = readonly [left: string, right: string];
 
 export type Selection =
   | { readonly type: 'machine'; readonly host: string }
-  | { readonly type: 'link'; readonly link: Link }
+  | { readonly type: 'link'; readonly link: HostPair }
   | { readonly type: 'message'; readonly flight: Flight };
 
-export interface Scene {
+export interface ClusterScene {
   readonly playback: Playback;
   readonly nowUs: number;
   /** Servers first. */
@@ -18,7 +18,7 @@ export interface Scene {
   readonly flights: readonly Flight[];
 }
 
-export const sceneAt = (playback: Playback, nowUs: number): Scene => ({
+export const sceneAt = (playback: Playback, nowUs: number): ClusterScene => ({
   playback,
   nowUs,
   machines: [...playback.servers, ...playback.clients].map((host) => playback.machineAt(host, nowUs)),
@@ -26,25 +26,27 @@ export const sceneAt = (playback: Playback, nowUs: number): Scene => ({
 });
 
 /** The links that are drawn: all between a few servers, and those of a client that it has used lately. None in a crowd. */
-export function linksOf({ playback, nowUs, machines, flights }: Scene): Link[] {
+export function linksOf({ playback, nowUs, machines, flights }: ClusterScene): HostPair[] {
   const { servers, clients } = playback;
   if (isCrowd(servers)) return [];
   const used = new Set(flights.flatMap(({ from, to }) => [`${from} ${to}`, `${to} ${from}`]));
   // A partition into sides is drawn as such, and needs no line for each client.
   const isCutAlone = (server: string, client: string) =>
     (playback.cutBy(server, client, nowUs)?.hosts.length ?? machines.length) <= 2;
-  return servers.flatMap((one, index): Link[] => [
-    ...servers.slice(index + 1).map((other): Link => [one, other]),
-    ...clients.flatMap((client): Link[] =>
-      used.has(`${one} ${client}`) || playback.lastAsked(client, nowUs) === one || isCutAlone(one, client)
-        ? [[one, client]]
+  return servers.flatMap((server, index): HostPair[] => [
+    ...servers.slice(index + 1).map((other): HostPair => [server, other]),
+    ...clients.flatMap((client): HostPair[] =>
+      used.has(`${server} ${client}`) ||
+      playback.lastAsked(client, nowUs) === server ||
+      isCutAlone(server, client)
+        ? [[server, client]]
         : [],
     ),
   ]);
 }
 
 /** The sides of the latest partition that has any, unless it merely cuts one link. */
-export function sidesOf({ playback, nowUs }: Scene): readonly (readonly string[])[] {
+export function sidesOf({ playback, nowUs }: ClusterScene): readonly (readonly string[])[] {
   const all = playback.faultsAt(nowUs).flatMap(({ fault, hosts }) => {
     if (fault.kind !== 'partition') return [];
     if (fault.shape === 'groups') return hosts.length > 2 ? [fault.groups] : [];
@@ -54,18 +56,18 @@ export function sidesOf({ playback, nowUs }: Scene): readonly (readonly string[]
 }
 
 /** The partition that cuts a link in either direction. */
-export const cutOf = ({ playback, nowUs }: Scene, [one, other]: Link) =>
-  playback.cutBy(one, other, nowUs) ?? playback.cutBy(other, one, nowUs);
+export const cutOf = ({ playback, nowUs }: ClusterScene, [left, right]: HostPair) =>
+  playback.cutBy(left, right, nowUs) ?? playback.cutBy(right, left, nowUs);
 
 /** Messages keep to the right, so that those in opposite directions pass each other. */
-export function pointOf(flight: Flight, nowUs: number, { places, em }: Layout): Point | undefined {
+export function pointOf(flight: Flight, nowUs: number, { places, em }: ClusterLayout): Point | undefined {
   const [from, to] = [places.get(flight.from), places.get(flight.to)];
   const aside = from?.caption && to?.caption ? 0.4 * em : 0;
   return from && to && between(from, to, progressOf(flight, nowUs), aside);
 }
 
 /** A message, a dot of a crowd, or a link. Other machines are elements, and get their own events. */
-export function selectionAt(point: Point, scene: Scene, layout: Layout): Selection | undefined {
+export function selectionAt(point: Point, scene: ClusterScene, layout: ClusterLayout): Selection | undefined {
   const { places, em } = layout;
   const nearest = <T>(items: readonly T[], reach: number, distanceOf: (item: T) => number): T | undefined => {
     const near = items.map((item) => ({ item, away: distanceOf(item) })).filter(({ away }) => away <= reach);
@@ -74,13 +76,13 @@ export function selectionAt(point: Point, scene: Scene, layout: Layout): Selecti
   const dots = [...places].filter(([, { caption }]) => caption === undefined);
   const dot = nearest(dots, em, ([, place]) => distance(point, place));
   if (dot !== undefined) return { type: 'machine', host: dot[0] };
-  const flight = nearest(scene.flights, 1.5 * em, (own) => {
-    const at = pointOf(own, scene.nowUs, layout);
+  const flight = nearest(scene.flights, 1.5 * em, (candidate) => {
+    const at = pointOf(candidate, scene.nowUs, layout);
     return at === undefined ? Number.POSITIVE_INFINITY : distance(point, at);
   });
   if (flight !== undefined) return { type: 'message', flight };
-  const link = nearest(linksOf(scene), 0.7 * em, ([one, other]) =>
-    distanceToLine(point, places.get(one)!, places.get(other)!),
+  const link = nearest(linksOf(scene), 0.7 * em, ([left, right]) =>
+    distanceToLine(point, places.get(left)!, places.get(right)!),
   );
   return link && { type: 'link', link };
 }

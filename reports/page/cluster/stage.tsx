@@ -6,7 +6,7 @@ import { useSize } from '../width.ts';
 import { isCrowd, layOut, type Place } from './layout.ts';
 import { hues, Painter } from './paint.ts';
 import type { MachineNow } from './playback.ts';
-import { type Scene, type Selection, selectionAt } from './scene.ts';
+import { type ClusterScene, type Selection, selectionAt } from './scene.ts';
 import type { PageSetup } from './setup.ts';
 import { lockText, operationText } from './words.ts';
 
@@ -16,7 +16,7 @@ const linesMax = 3;
 const sizeOf = (machines: number): string => (machines <= 2 ? 'largest' : machines <= 5 ? 'larger' : '');
 
 export interface StageProps {
-  readonly scene: Scene;
+  readonly scene: ClusterScene;
   readonly selection: Selection | undefined;
   readonly onSelect: (selection: Selection | undefined, isByKeyboard?: boolean) => void;
   readonly roles: PageSetup['roles'];
@@ -67,7 +67,7 @@ export function Stage({ scene, selection, onSelect, roles, spotlight }: StagePro
 interface MachineProps {
   readonly machine: MachineNow;
   readonly place: Place;
-  readonly scene: Scene;
+  readonly scene: ClusterScene;
   /** Its role in the scenario. */
   readonly job: string | undefined;
   readonly isChosen: boolean;
@@ -170,7 +170,7 @@ function troubleText({ fault }: FaultFacts): string[] {
 }
 
 /** How many servers of a crowd store what. */
-function Census({ scene: { machines, playback } }: { readonly scene: Scene }) {
+function Census({ scene: { machines, playback } }: { readonly scene: ClusterScene }) {
   const servers = machines.filter(({ isServer }) => isServer);
   const groups = Map.groupBy(servers, ({ status, look }) =>
     status === 'up' ? (look.values[0] ?? 'no value') : status,

@@ -1,7 +1,7 @@
 /** The buttons and the slider that move through time. */
 import { useMemo } from 'preact/hooks';
 import { seconds } from '../text.tsx';
-import type { Action } from './actions.ts';
+import type { TimedAction } from './actions.ts';
 import { useKeys } from './keys.ts';
 import type { Playback } from './playback.ts';
 import type { Player } from './player.ts';
@@ -19,7 +19,7 @@ const icons = {
 interface TimelineProps {
   readonly playback: Playback;
   readonly player: Player;
-  readonly actions: readonly Action[];
+  readonly actions: readonly TimedAction[];
   /** Marks would give away what a lesson asks. */
   readonly hidesFuture: boolean;
 }
@@ -95,7 +95,7 @@ function IconButton(props: {
   );
 }
 
-function marksOf({ faults, violations, run: { history } }: Playback, actions: readonly Action[]) {
+function marksOf({ faults, violations, run: { history } }: Playback, actions: readonly TimedAction[]) {
   const marks: { kind: string; fromUs: number; toUs?: number }[] = [
     ...faults.slice(0, marksMax).map(({ fromUs, untilUs }) => ({ kind: 'lasting', fromUs, toUs: untilUs })),
     ...(history.length > marksMax ? [] : history).map(({ callUs = 0 }) => ({

@@ -17,6 +17,6 @@ export class Track<T> {
 
   /** The value after everything that happened up to and including this time. */
   at(atUs: number): T | undefined {
-    return this.#values[countWhile(this.#timesUs, (own) => own <= atUs) - 1];
+    return this.#values[countWhile(this.#timesUs, (timeUs) => timeUs <= atUs) - 1];
   }
 }

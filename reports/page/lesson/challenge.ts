@@ -1,17 +1,17 @@
 /** Judges challenges, and solves them. */
-import { type Action, branched, type Deed, isFault } from '../cluster/actions.ts';
+import { type Action, branched, isFault, type TimedAction } from '../cluster/actions.ts';
 import type { Playback } from '../cluster/playback.ts';
-import { type Moment, momentOf, startOf, withNames } from './cues.ts';
+import { type CueMoment, momentOf, startOf, withNames } from './cues.ts';
 import type { Challenge, Goal, Move } from './lesson.ts';
 
 /** Where the reader begins. */
-export const openingOf = ({ from }: Challenge, playback: Playback): Moment =>
+export const openingOf = ({ from }: Challenge, playback: Playback): CueMoment =>
   (from && momentOf(from, playback, startOf(playback))) ?? startOf(playback);
 
 /** When a run reaches a goal; undefined if it never does. */
 export function reachedUs({ violates, happens = [], never }: Goal, playback: Playback): number | undefined {
   const start = startOf(playback);
-  const last = happens.reduce<Moment | undefined>(
+  const last = happens.reduce<CueMoment | undefined>(
     (before, cue) => before && momentOf(cue, playback, before),
     start,
   );
@@ -24,7 +24,7 @@ export function reachedUs({ violates, happens = [], never }: Goal, playback: Pla
 }
 
 /** Whether the actions keep to the rules of a challenge. A link may contain any. */
-export const isFair = ({ faultsMax, tools }: Challenge, actions: readonly Action[]): boolean =>
+export const isFair = ({ faultsMax, tools }: Challenge, actions: readonly TimedAction[]): boolean =>
   actions.filter(isFault).length <= faultsMax &&
   actions.every(({ type }) => ['restart', 'resume', 'repair', ...tools].includes(type));
 
@@ -35,29 +35,29 @@ export const isFair = ({ faultsMax, tools }: Challenge, actions: readonly Action
  */
 export async function solve(
   challenge: Challenge,
-  play: (actions: readonly Action[]) => Promise<Playback>,
-): Promise<Action[]> {
-  let actions: Action[] = [];
-  let last: Moment | undefined;
+  play: (actions: readonly TimedAction[]) => Promise<Playback>,
+): Promise<TimedAction[]> {
+  let actions: TimedAction[] = [];
+  let last: CueMoment | undefined;
   for (const [index, move] of challenge.solution.entries()) {
     const playback = await play(actions);
     const moment = momentOf(move.at ?? {}, playback, last ?? openingOf(challenge, playback));
-    const deed = moment && deedOf(move, moment, playback);
-    if (moment === undefined || deed === undefined)
+    const action = moment && actionOf(move, moment, playback);
+    if (moment === undefined || action === undefined)
       throw new Error(`move ${index + 1} of the solution is not possible`);
-    actions = branched(actions, moment.atUs, deed);
+    actions = branched(actions, moment.atUs, action);
     last = { ...moment, atUs: actions.at(-1)!.atUs };
   }
   return actions;
 }
 
-function deedOf(
+function actionOf(
   move: Move,
-  { atUs, names, flight, host: own = '' }: Moment,
+  { atUs, names, flight, host: momentHost = '' }: CueMoment,
   playback: Playback,
-): Deed | undefined {
+): Action | undefined {
   const { do: type, byUs = 0, f = '', key, value } = move;
-  const host = withNames(move.host ?? own, names);
+  const host = withNames(move.host ?? momentHost, names);
   switch (type) {
     case 'cut':
       return { type, host, others: (move.others ?? []).map((other) => withNames(other, names)) };

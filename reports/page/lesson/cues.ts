@@ -1,9 +1,9 @@
 /** Finds the moments that a lesson talks about. They are given by what happens, so that they fit every run of its scenario. */
 import { type Flight, middleOf } from '../cluster/flights.ts';
 import type { Playback } from '../cluster/playback.ts';
-import type { Cue, Step } from './lesson.ts';
+import type { Cue, LessonStep } from './lesson.ts';
 
-export interface Moment {
+export interface CueMoment {
   readonly atUs: number;
   readonly host?: string | undefined;
   readonly flight?: Flight;
@@ -11,17 +11,22 @@ export interface Moment {
   readonly names: Readonly<Record<string, string>>;
 }
 
-export const startOf = ({ startUs }: Playback): Moment => ({ atUs: startUs, names: {} });
+export const startOf = ({ startUs }: Playback): CueMoment => ({ atUs: startUs, names: {} });
 
 /** Replaces `{leader}` by the machine of that name. */
-export const withNames = (text: string, names: Moment['names']): string =>
+export const withNames = (text: string, names: CueMoment['names']): string =>
   text.replace(/\{(\w+)\}/g, (whole, name: string) => (Object.hasOwn(names, name) ? names[name]! : whole));
 
 /** The first moment after another one that fits a cue; undefined if there is none. */
-export function momentOf(cue: Cue, playback: Playback, after: Moment): Moment | undefined {
+export function momentOf(cue: Cue, playback: Playback, after: CueMoment): CueMoment | undefined {
   const [host, to] = [cue.host, cue.to].map((name) => name && withNames(name, after.names));
   const fitting = candidatesOf(cue, playback)
-    ?.filter((own) => own.atUs > after.atUs && (!host || own.host === host) && (!to || own.flight?.to === to))
+    ?.filter(
+      (candidate) =>
+        candidate.atUs > after.atUs &&
+        (!host || candidate.host === host) &&
+        (!to || candidate.flight?.to === to),
+    )
     .sort((left, right) => left.atUs - right.atUs);
   const found = fitting === undefined ? { atUs: after.atUs, host } : fitting[(cue.count ?? 1) - 1];
   if (found === undefined) return undefined;
@@ -32,7 +37,10 @@ export function momentOf(cue: Cue, playback: Playback, after: Moment): Moment | 
   };
 }
 
-function candidatesOf(cue: Cue, { run, flights, violations }: Playback): Omit<Moment, 'names'>[] | undefined {
+function candidatesOf(
+  cue: Cue,
+  { run, flights, violations }: Playback,
+): Omit<CueMoment, 'names'>[] | undefined {
   const fits = (value: unknown) => Object.entries(cue.with ?? {}).every((field) => contains(value, field));
   if (cue.event !== undefined) {
     return run.trace
@@ -68,12 +76,16 @@ function contains(value: unknown, [name, wanted]: readonly [string, unknown]): b
 }
 
 export interface Passage {
-  readonly from: Moment;
-  readonly until: Moment;
+  readonly from: CueMoment;
+  readonly until: CueMoment;
 }
 
 /** The part of a run that a step plays; undefined if the run lacks one of the moments up to there. */
-export function passageOf(steps: readonly Step[], index: number, playback: Playback): Passage | undefined {
+export function passageOf(
+  steps: readonly LessonStep[],
+  index: number,
+  playback: Playback,
+): Passage | undefined {
   const { setup, from: start, until: end } = steps[index]!;
   const before =
     steps[index - 1]?.setup === setup ? passageOf(steps, index - 1, playback)?.until : startOf(playback);

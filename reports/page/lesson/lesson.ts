@@ -10,7 +10,7 @@ export interface Lesson {
   readonly title: string;
   readonly intro: Html;
   readonly prediction: Prediction;
-  readonly steps: readonly Step[];
+  readonly steps: readonly LessonStep[];
   readonly challenge: Challenge;
   /** What steps and the challenge run. */
   readonly setups: readonly PageSetup[];
@@ -24,7 +24,7 @@ export interface Prediction {
   readonly answer: Html;
 }
 
-export interface Step {
+export interface LessonStep {
   readonly title: string;
   readonly html: Html;
   /** A place in `Lesson.setups`. Steps with the same one continue each other. */

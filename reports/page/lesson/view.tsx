@@ -1,7 +1,7 @@
 /** A lesson: a prediction, narrated steps, the answer, and a challenge. All play on the same stage. */
 import type { ComponentChildren } from 'preact';
 import { useEffect, useMemo, useState } from 'preact/hooks';
-import { type Action, isFault } from '../cluster/actions.ts';
+import { isFault, type TimedAction } from '../cluster/actions.ts';
 import { useBranch } from '../cluster/branch.ts';
 import { Cluster, usePlayback } from '../cluster/cluster.tsx';
 import { useKeys } from '../cluster/keys.ts';
@@ -9,10 +9,10 @@ import { Playback } from '../cluster/playback.ts';
 import { type Player, usePlayer } from '../cluster/player.ts';
 import type { Simulation } from '../simulation.ts';
 import { isFair, openingOf, reachedUs, solve } from './challenge.ts';
-import { type Moment, passageOf, withNames } from './cues.ts';
+import { type CueMoment, passageOf, withNames } from './cues.ts';
 import type { Challenge, CourseEntry, Html, Lesson } from './lesson.ts';
 
-const none: readonly Action[] = [];
+const none: readonly TimedAction[] = [];
 
 interface LessonProps {
   readonly lesson: Lesson;
@@ -21,10 +21,10 @@ interface LessonProps {
   /** 0 is the prediction; the steps, the answer and the challenge follow. */
   readonly part: number;
   /** Of the challenge, as is the time that the address names. */
-  readonly actions: readonly Action[];
+  readonly actions: readonly TimedAction[];
   readonly atUs: number | undefined;
   readonly onPart: (part: number) => void;
-  readonly onChange: (actions: readonly Action[], atUs: number) => void;
+  readonly onChange: (actions: readonly TimedAction[], atUs: number) => void;
 }
 
 export function LessonView({
@@ -62,7 +62,8 @@ export function LessonView({
   const names = passage?.until.names ?? {};
   const isStep = part > 0 && !isAnswer && !isChallenge;
   const showSolution = async () => {
-    const play = async (own: readonly Action[]) => new Playback((await simulation.run(setup, own)).run!, own);
+    const play = async (taken: readonly TimedAction[]) =>
+      new Playback((await simulation.run(setup, taken)).run!, taken);
     const solution = await solve(challenge, play);
     const endUs = reachedUs(challenge.goal, await play(solution));
     onChange(solution, solution[0]!.atUs - 1);
@@ -137,15 +138,15 @@ function Progress({
         {part > 0 && part <= steps.length ? `${names[part]} of ${steps.length}` : names[part]}
       </span>
       <div class="progress">
-        {names.map((name, own) => (
+        {names.map((name, position) => (
           <button
             key={name}
             type="button"
-            class={own <= part ? 'reached' : ''}
+            class={position <= part ? 'reached' : ''}
             title={name}
             aria-label={name}
-            aria-current={own === part ? 'step' : undefined}
-            onClick={() => onPart(own)}
+            aria-current={position === part ? 'step' : undefined}
+            onClick={() => onPart(position)}
           />
         ))}
       </div>
@@ -154,7 +155,7 @@ function Progress({
 }
 
 /** The policy of the page lets no markup run anything, and lessons cannot contain any of their own. */
-function Prose({ html, names = {} }: { readonly html: Html; readonly names?: Moment['names'] }) {
+function Prose({ html, names = {} }: { readonly html: Html; readonly names?: CueMoment['names'] }) {
   const escaped = Object.entries(names).map(([name, host]) => [name, host.replace(/[<>&"]/g, '')]);
   const __html = withNames(html, Object.fromEntries(escaped));
   return <div class="told" dangerouslySetInnerHTML={{ __html }} />;
@@ -163,7 +164,7 @@ function Prose({ html, names = {} }: { readonly html: Html; readonly names?: Mom
 function Told(props: {
   readonly title: string;
   readonly html: Html;
-  readonly names: Moment['names'];
+  readonly names: CueMoment['names'];
   readonly children?: ComponentChildren;
 }) {
   return (
@@ -223,10 +224,10 @@ function Answer({ lesson: { prediction }, guess }: GuessProps) {
 
 interface AttemptProps {
   readonly challenge: Challenge;
-  readonly actions: readonly Action[];
+  readonly actions: readonly TimedAction[];
   readonly playback: Playback | undefined;
   readonly player: Player;
-  readonly names: Moment['names'];
+  readonly names: CueMoment['names'];
   readonly onSolve: () => Promise<void>;
 }
 

@@ -12,7 +12,7 @@ import type { PageRun, SimulationRequest } from '../data.ts';
 /** Runs a scenario, and records everything. */
 type Simulate = (scenario: Scenario, seed: string) => Promise<Outcome>;
 
-export class Branches {
+export class PlaygroundBranches {
   readonly #catalogue: Catalogue;
   readonly #simulate: Simulate;
   /** By scenario and seed. */

@@ -2,7 +2,7 @@
 import type { Catalogue } from '../../../sim/scenario/catalogue.ts';
 import { simulate } from '../../../sim/search/simulate.ts';
 import type { SimulationReply, SimulationRequest } from '../data.ts';
-import { Branches } from './branches.ts';
+import { PlaygroundBranches } from './branches.ts';
 import { browserPump } from './pump.ts';
 
 export { createCatalogue, withModule } from '../../../sim/scenario/catalogue.ts';
@@ -10,7 +10,7 @@ export { createCatalogue, withModule } from '../../../sim/scenario/catalogue.ts'
 /** Answers requests. The page sends the next one when it has the answer. */
 export function serve(catalogue: Catalogue): void {
   const pump = browserPump();
-  const branches = new Branches(catalogue, (scenario, seed) =>
+  const branches = new PlaygroundBranches(catalogue, (scenario, seed) =>
     simulate(scenario, seed, catalogue, pump, { record: 'full' }),
   );
   addEventListener('message', async ({ data }: MessageEvent<SimulationRequest>) => {

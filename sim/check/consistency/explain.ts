@@ -4,20 +4,23 @@ import { show } from '../plain.ts';
 import { shownByOperations, type Violation } from '../verdict.ts';
 import { calledAt, named, namedWithKey, returnedAt } from '../wording.ts';
 import type { Edge } from './order.ts';
-import { pathTo, type Step } from './past.ts';
+import { type CausalStep, pathTo } from './past.ts';
 import type { Access, Registers } from './registers.ts';
 
 /** How to call an access: without its key if that is the same for all. */
 type NameOf = (access: Access) => string;
 
 /** A statement about some accesses. */
-export interface Statement {
+export interface AccessStatement {
   readonly about: readonly Access[];
   words(nameOf: NameOf): string;
 }
 
-const statement = (about: readonly (Access | undefined)[], words: Statement['words']): Statement => ({
-  about: about.filter((one) => one !== undefined),
+const statement = (
+  about: readonly (Access | undefined)[],
+  words: AccessStatement['words'],
+): AccessStatement => ({
+  about: about.filter((access) => access !== undefined),
   words,
 });
 
@@ -29,17 +32,17 @@ const sourceOf = (nameOf: NameOf, { writer }: Access): string =>
   writer === undefined ? 'the initial value' : `the value of ${nameOf(writer)}`;
 
 /** A read returned a value although its session knew a newer one. */
-export const missedNewer = (read: Access, newer: Access): Statement =>
+export const missedNewer = (read: Access, newer: Access): AccessStatement =>
   statement([read, read.writer, newer], (nameOf) => `${missed(nameOf, read, newer)}, which is newer`);
 
 const missed = (nameOf: NameOf, read: Access, known: Access): string =>
   `${withTime(nameOf, read)} returned ${sourceOf(nameOf, read)}, although its session knew ${nameOf(known)}`;
 
 /** Why a write is in the causal past of a read, or of another write. */
-export const whyKnown = (registers: Registers, write: Access, later: Access): Statement[] =>
+export const whyKnown = (registers: Registers, write: Access, later: Access): AccessStatement[] =>
   (pathTo(registers, write, later) ?? []).map(stepOf);
 
-const stepOf = ({ kind, from, to }: Step): Statement =>
+const stepOf = ({ kind, from, to }: CausalStep): AccessStatement =>
   statement([from, to], (nameOf) =>
     kind === 'session'
       ? `${nameOf(from)} came before ${nameOf(to)} in the same session`
@@ -47,10 +50,10 @@ const stepOf = ({ kind, from, to }: Step): Statement =>
   );
 
 /** The same, by the kind of path that a session guarantee is about. */
-function whyKnownBy(check: string, registers: Registers, write: Access, read: Access): Statement[] {
+function whyKnownBy(check: string, registers: Registers, write: Access, read: Access): AccessStatement[] {
   if (check === 'monotonic-writes') return (pathTo(registers, write, read, 1) ?? []).map(stepOf);
   if (check !== 'writes-follow-reads') return whyKnown(registers, write, read);
-  let best: Step[] = [];
+  let best: CausalStep[] = [];
   for (const earlier of registers.accesses) {
     if (earlier.writer !== write || earlier.session === read.session) continue;
     const steps = pathTo(registers, earlier, read, 1);
@@ -61,7 +64,7 @@ function whyKnownBy(check: string, registers: Registers, write: Access, read: Ac
 }
 
 /** Why one access comes before another, if real time or a session says so. */
-function whyBefore({ accesses, sessions }: Registers, edge: Edge): Statement[] {
+function whyBefore({ accesses, sessions }: Registers, edge: Edge): AccessStatement[] {
   const [from, to] = [accesses[edge.from], accesses[edge.to]];
   // Nodes past the accesses are initial values, which come before everything.
   if (from === undefined || to === undefined) return [];
@@ -91,10 +94,10 @@ function whyBefore({ accesses, sessions }: Registers, edge: Edge): Statement[] {
 interface Shown {
   readonly read: Access;
   /** If this is the only such read, it is stale. */
-  readonly isStale: Statement;
+  readonly isStale: AccessStatement;
   /** Otherwise, it implies an order. */
-  readonly implies: Statement;
-  readonly why: readonly Statement[];
+  readonly implies: AccessStatement;
+  readonly why: readonly AccessStatement[];
 }
 
 function shownBy(check: string, registers: Registers, edge: Edge): Shown | undefined {
@@ -102,7 +105,7 @@ function shownBy(check: string, registers: Registers, edge: Edge): Shown | undef
   const [read, older] = [accesses[edge.via], accesses[edge.from]];
   if (read === undefined || !isShownByRead(edge)) return undefined;
   const earlier = sessions[read.session]?.findLast(
-    (one) => !one.isWrite && one.key === read.key && one.place < read.place,
+    (access) => !access.isWrite && access.key === read.key && access.place < read.place,
   );
   const order = (nameOf: NameOf): string =>
     `so ${older === undefined ? 'the initial value' : nameOf(older)} came before ` +
@@ -143,7 +146,7 @@ export function cycleViolation(
 ): Violation {
   const { accesses } = registers;
   const shown = cycle.map((edge) => shownBy(check, registers, edge));
-  const reads = shown.filter((one) => one !== undefined);
+  const reads = shown.filter((access) => access !== undefined);
   const [only, ...others] = reads;
   const isAlone = only !== undefined && others.length === 0;
   const message = isAlone
@@ -174,8 +177,8 @@ export function cycleViolation(
 
 export function buildViolation(
   check: string,
-  message: Statement,
-  explanation: readonly Statement[],
+  message: AccessStatement,
+  explanation: readonly AccessStatement[],
   evidence: { readonly rule: ReadRule; readonly cycle?: readonly OrderStep[] },
 ): Violation {
   const accesses = [message, ...explanation].flatMap(({ about }) => about);

@@ -50,7 +50,7 @@ export function findOrder(
   const stored: number[] = [];
   const byProcess = new Map<number, Step[]>();
   const detached: Step[][] = [];
-  for (const operation of history.toSorted((one, other) => one.call - other.call)) {
+  for (const operation of history.toSorted((first, right) => first.call - right.call)) {
     const { key: name, process, type, f, value, output } = operation;
     const key = keys.get(name) ?? keys.size;
     if (key === keys.size) {
@@ -71,12 +71,13 @@ export function findOrder(
       isRefused,
       isOptional,
     };
-    const own = byProcess.get(process);
-    const last = own?.at(-1);
+    const ofProcess = byProcess.get(process);
+    const last = ofProcess?.at(-1);
     // Nothing has to wait for an operation of unknown outcome.
     if (last?.isOptional) detached.push([last]);
-    if (own === undefined || last?.isOptional) byProcess.set(process, [...(own?.slice(0, -1) ?? []), step]);
-    else own.push(step);
+    if (ofProcess === undefined || last?.isOptional)
+      byProcess.set(process, [...(ofProcess?.slice(0, -1) ?? []), step]);
+    else ofProcess.push(step);
   }
   const processes = [...byProcess.values(), ...detached];
   /** By value: operations to come that find it for certain, that may find it, and that may write it. */
@@ -155,7 +156,7 @@ export function findOrder(
       const step = nextOf(process);
       return step !== undefined && mayWrite(step);
     });
-    able.sort((one, other) => nextOf(one)!.operation.call - nextOf(other)!.operation.call);
+    able.sort((first, right) => nextOf(first)!.operation.call - nextOf(right)!.operation.call);
     choices.push({ done: done.length, processes: able, next: 0 });
   };
   enter();

@@ -127,7 +127,7 @@ export function walk(
 }
 
 /** A step of a causal path: to a later access of the same session, or from a write to a read of it. */
-export interface Step {
+export interface CausalStep {
   readonly kind: 'session' | 'reads from';
   readonly from: Access;
   readonly to: Access;
@@ -142,7 +142,7 @@ export function pathTo(
   from: Access,
   to: Access,
   readsMin: 0 | 1 = 0,
-): Step[] | undefined {
+): CausalStep[] | undefined {
   // Backwards from the end. By session: the latest place reached so far; everything before it is reached as well.
   const reached = new Map<number, number>();
   /** The next access on the way to the end: of a write its read, of a read the place from which it was reached. */
@@ -171,8 +171,8 @@ export function pathTo(
   return undefined;
 }
 
-function stepsOf(from: Access, end: Access, to: Access, next: ReadonlyMap<Access, Access>): Step[] {
-  const steps: Step[] = from === end ? [] : [{ kind: 'session', from, to: end }];
+function stepsOf(from: Access, end: Access, to: Access, next: ReadonlyMap<Access, Access>): CausalStep[] {
+  const steps: CausalStep[] = from === end ? [] : [{ kind: 'session', from, to: end }];
   let at = end;
   while (at !== to) {
     const read = next.get(at);

@@ -80,7 +80,7 @@ function violationBy(history: History, initial: unknown, isOver: () => boolean):
     return findOrder(rest, initial, budget, () => left--) === 'none';
   });
   const core = closed(few, history);
-  const byCall = core.toSorted((one, other) => one.call - other.call);
+  const byCall = core.toSorted((first, right) => first.call - right.call);
   const byProcess = groupBy(byCall, ({ process }) => process);
   const listed = core.slice(0, namedMax).map(namedWithKey).join(', ');
   const more = core.length > namedMax ? ` and ${core.length - namedMax} others` : '';
@@ -92,7 +92,8 @@ function violationBy(history: History, initial: unknown, isOver: () => boolean):
       ...[...byProcess.values()]
         .filter(({ length }) => length > 1)
         .map(
-          (own) => `One process did, in this order: ${own.slice(0, namedMax).map(namedWithKey).join('; ')}.`,
+          (ofProcess) =>
+            `One process did, in this order: ${ofProcess.slice(0, namedMax).map(namedWithKey).join('; ')}.`,
         ),
       'No sequence that keeps these orders lets every read return what was written last.',
     ],

@@ -212,32 +212,32 @@ interface OwnWrites {
 function ownWritesFirst(session: readonly Access[], registers: Registers, order: Precedence): void {
   const ofKey = new Map<number, OwnWrites>();
   for (const access of session) {
-    let own = ofKey.get(access.key);
-    if (own === undefined) {
-      own = { base: -1, since: [], gathering: -1, gathered: 0 };
-      ofKey.set(access.key, own);
+    let accesses = ofKey.get(access.key);
+    if (accesses === undefined) {
+      accesses = { base: -1, since: [], gathering: -1, gathered: 0 };
+      ofKey.set(access.key, accesses);
     }
     if (access.isWrite) {
-      if (isDone(access)) own.since.push(access.at);
+      if (isDone(access)) accesses.since.push(access.at);
       continue;
     }
     const node = nodeOf(registers, access);
     const put = (earlier: number): void => order.add(earlier, node, 'overwritten', access.at);
-    if (own.base !== -1) put(own.base);
+    if (accesses.base !== -1) put(accesses.base);
     const { writer } = access;
     if (writer?.session === access.session && writer.place < access.place) {
-      for (const earlier of own.since) put(earlier);
+      for (const earlier of accesses.since) put(earlier);
       ofKey.set(access.key, { base: node, since: [], gathering: -1, gathered: 0 });
       continue;
     }
-    for (const earlier of own.since.slice(own.gathered)) {
+    for (const earlier of accesses.since.slice(accesses.gathered)) {
       const more = order.gathering();
-      if (own.gathering !== -1) order.add(own.gathering, more, 'overwritten', access.at);
+      if (accesses.gathering !== -1) order.add(accesses.gathering, more, 'overwritten', access.at);
       order.add(earlier, more, 'overwritten', access.at);
-      own.gathering = more;
+      accesses.gathering = more;
     }
-    own.gathered = own.since.length;
-    if (own.gathering !== -1) put(own.gathering);
+    accesses.gathered = accesses.since.length;
+    if (accesses.gathering !== -1) put(accesses.gathering);
   }
 }
 

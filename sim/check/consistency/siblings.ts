@@ -70,7 +70,9 @@ function writesIn(part: readonly Operation[]): Write[] {
   }
   for (const write of writes) {
     const { over } = write.operation.value as Argument;
-    write.over = over.map((value) => byValue.get(canonical(value))).filter((one) => one !== undefined);
+    write.over = over
+      .map((value) => byValue.get(canonical(value)))
+      .filter((overwritten) => overwritten !== undefined);
   }
   return writes;
 }

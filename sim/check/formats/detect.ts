@@ -1,5 +1,5 @@
 /** All formats, and how to recognize them. */
-import type { Format, Head } from './format.ts';
+import type { FileHead, Format } from './format.ts';
 import { jepsenEdn } from './jepsen-edn.ts';
 import { jsonLines } from './json-lines.ts';
 import { maelstrom } from './maelstrom.ts';
@@ -13,7 +13,7 @@ export const formats: ReadonlyMap<string, Format> = new Map(
 
 const linesMax = 100;
 
-export function headOf(text: string, isMaelstrom = false): Head {
+export function headOf(text: string, isMaelstrom = false): FileHead {
   const lines: string[] = [];
   for (const line of text.replace(/^\uFEFF/, '').split('\n', linesMax * 4)) {
     if (line.trim() !== '' && !/^\s*;/.test(line)) lines.push(line.replace(/\r$/, ''));
@@ -23,6 +23,6 @@ export function headOf(text: string, isMaelstrom = false): Head {
 }
 
 /** The format of a file with this beginning; undefined if it is not recognized. */
-export function detected(head: Head): Format | undefined {
+export function detected(head: FileHead): Format | undefined {
   return [...formats.values()].find((format) => format.looksLike(head));
 }

@@ -34,7 +34,7 @@ export class Unreadable extends Error {
 const keptMax = 10;
 
 /** Keeps the first ten mistakes and counts the others. */
-export class Findings {
+export class HistoryProblems {
   readonly kept: HistoryProblem[] = [];
   count = 0;
 

@@ -1,5 +1,5 @@
 /** What all formats of recorded histories have in common. */
-import type { Recording } from './recording.ts';
+import type { HistoryRecording } from './recording.ts';
 
 export interface FormatOptions {
   /** Whether values are `[key value]`, as jepsen.independent writes them. Undefined: not known. */
@@ -19,12 +19,12 @@ export interface Format {
   /** A typical line. */
   readonly example: string;
   /** Whether the beginning of a file looks like this format. */
-  looksLike(head: Head): boolean;
-  reader(recording: Recording, options: FormatOptions): FormatReader;
+  looksLike(head: FileHead): boolean;
+  reader(recording: HistoryRecording, options: FormatOptions): FormatReader;
 }
 
 /** The beginning of a file. */
-export interface Head {
+export interface FileHead {
   /** Its first lines that are neither empty nor comments, at most a hundred. The last one may be incomplete. */
   readonly lines: readonly string[];
   /** Whether the file is in the folder of a Maelstrom test. */

@@ -16,7 +16,7 @@ import {
   type FormatReader,
   keyText,
 } from './format.ts';
-import type { RecordedEvent, Recording } from './recording.ts';
+import type { HistoryRecording, RecordedEvent } from './recording.ts';
 import { UnnamedProcesses, withUsualNames } from './transactions.ts';
 
 export const jepsenEdn: Format = {
@@ -31,7 +31,7 @@ export const jepsenEdn: Format = {
 const isJson = (lines: readonly string[]): boolean => /^\s*\[?\s*[{[]\s*"/.test(lines.slice(0, 3).join(' '));
 
 /** Passes every map in an EDN text to `events`. */
-export function ednReader(recording: Recording, events: JepsenEvents): FormatReader {
+export function ednReader(recording: HistoryRecording, events: JepsenEvents): FormatReader {
   const reader = new EdnReader({
     form: (value, place) => {
       if (typeof value === 'object' && value !== null && !Array.isArray(value)) {
@@ -70,7 +70,7 @@ export interface JepsenOp {
 
 /** Adds events in Jepsen's format to a recording. */
 export class JepsenEvents {
-  readonly #recording: Recording;
+  readonly #recording: HistoryRecording;
   readonly #independent: boolean | undefined;
   readonly #withOutcome: (op: JepsenOp, event: RecordedEvent) => RecordedEvent;
   /** The number of invocations, of those whose value could be a key with a value, and the line of the first. */
@@ -81,7 +81,7 @@ export class JepsenEvents {
 
   /** @param withOutcome returns the event with the type that its error implies */
   constructor(
-    recording: Recording,
+    recording: HistoryRecording,
     { independent }: FormatOptions,
     withOutcome: (op: JepsenOp, event: RecordedEvent) => RecordedEvent = (_, event) => event,
   ) {

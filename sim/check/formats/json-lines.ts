@@ -27,7 +27,7 @@ import {
 import { shown } from './jepsen-edn.ts';
 import { JsonList } from './json-list.ts';
 import { Lines } from './lines.ts';
-import { queries, type RecordedEvent, type RecordedOperation, type Recording } from './recording.ts';
+import { type HistoryRecording, queries, type RecordedEvent, type RecordedOperation } from './recording.ts';
 import { UnnamedProcesses, withUsualNames } from './transactions.ts';
 
 export const jsonLines: Format = {
@@ -49,7 +49,7 @@ const isJsonList = (lines: readonly string[]): boolean => /^\s*\[\s*\{\s*"/.test
 /** The first list of objects inside an object, with its name. */
 const firstList = /^\uFEFF?\s*\{[^[\]]*"([a-z_]\w*)"\s*:\s*\[\s*\{/i;
 
-function listReader({ findings }: Recording, reader: JsonLines): FormatReader {
+function listReader({ findings }: HistoryRecording, reader: JsonLines): FormatReader {
   const list = new JsonList((text, line, column) => reader.line(text, line, column));
   return {
     push: (text) => list.push(text),
@@ -78,7 +78,7 @@ const unconditional: ReadonlySet<string> = new Set([
 const shapes = { event: 'an event (with "type")', operation: 'an operation (with "call" and "return")' };
 
 class JsonLines {
-  readonly #recording: Recording;
+  readonly #recording: HistoryRecording;
   #shape: keyof typeof shapes | undefined;
   #shapeLine = 0;
   readonly #unnamed = new UnnamedProcesses();
@@ -90,7 +90,7 @@ class JsonLines {
   #isFirst = true;
   #isOver = false;
 
-  constructor(recording: Recording, list: string | undefined) {
+  constructor(recording: HistoryRecording, list: string | undefined) {
     this.#recording = recording;
     this.#list = list;
   }

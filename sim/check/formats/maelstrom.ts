@@ -13,7 +13,7 @@ import type { Format, FormatReader } from './format.ts';
 import { readerByHead } from './format.ts';
 import { ednReader, JepsenEvents, type JepsenOp } from './jepsen-edn.ts';
 import { Lines } from './lines.ts';
-import type { RecordedEvent, Recording } from './recording.ts';
+import type { HistoryRecording, RecordedEvent } from './recording.ts';
 
 export const maelstrom: Format = {
   name: 'maelstrom',
@@ -32,7 +32,7 @@ export const maelstrom: Format = {
 const isRow = (line: string): boolean => /^(\d+|:\w+)\s+:(invoke|ok|fail|info)\s/.test(line);
 
 /** Reads the columns of history.txt. */
-function tableReader(recording: Recording, events: JepsenEvents): FormatReader {
+function tableReader(recording: HistoryRecording, events: JepsenEvents): FormatReader {
   const edn = new EdnReader({ form: () => {}, error: () => {} });
   const lines = new Lines((text, line) => {
     if (text.trim() === '') return;

@@ -11,7 +11,7 @@ import { EdnError, EdnReader } from './edn.ts';
 import { Unreadable } from './findings.ts';
 import { type EventType, eventTypes, type Format } from './format.ts';
 import { Lines } from './lines.ts';
-import type { RecordedEvent, Recording } from './recording.ts';
+import type { HistoryRecording, RecordedEvent } from './recording.ts';
 
 export const porcupineEtcd: Format = {
   name: 'porcupine-etcd',
@@ -26,7 +26,7 @@ export const porcupineEtcd: Format = {
 
 const entry = /\bjepsen\.util\s*(?:-|:)\s+(?<who>\S+)\s+:(?<type>\S+)\s+:(?<f>\S+)(?:\s+(?<rest>.*))?$/;
 
-function readLine(text: string, line: number, recording: Recording, edn: EdnReader): void {
+function readLine(text: string, line: number, recording: HistoryRecording, edn: EdnReader): void {
   if (text.trim() === '') return;
   if (!/\bjepsen\.util\b/.test(text)) {
     recording.skip('line of the log');

@@ -4,7 +4,7 @@ import { detected, formats, headOf } from './detect.ts';
 import type { HistoryProblem } from './findings.ts';
 import type { Format, FormatOptions, FormatReader } from './format.ts';
 import { jsonLines } from './json-lines.ts';
-import { type Recorded, Recording } from './recording.ts';
+import { HistoryRecording, type Recorded } from './recording.ts';
 
 /** How `readHistory` interprets a text. */
 export interface ReadOptions extends FormatOptions {
@@ -37,7 +37,7 @@ const headLength = 1 << 16;
 /** Reads a history from pieces of text. */
 export class HistoryReader {
   readonly #options: ReadOptions;
-  readonly #recording = new Recording();
+  readonly #recording = new HistoryRecording();
   #format: Format | undefined;
   #reader: FormatReader | undefined;
   #head = '';
@@ -138,8 +138,9 @@ function historyFrom(
       const found = new Map<Operation, readonly [number, number | undefined]>();
       operations.forEach((operation, at) => {
         if (!calls.has(operation.call)) return;
-        for (const one of wanted) {
-          if (isSame(one, operation)) found.set(one, [lines[at * 2] ?? 0, lines[at * 2 + 1] || undefined]);
+        for (const candidate of wanted) {
+          if (isSame(candidate, operation))
+            found.set(candidate, [lines[at * 2] ?? 0, lines[at * 2 + 1] || undefined]);
         }
       });
       return found;

@@ -7,7 +7,7 @@
  */
 import { groupBy } from '../collections.ts';
 import type { Operation } from '../history.ts';
-import { Findings } from './findings.ts';
+import { HistoryProblems } from './findings.ts';
 
 /** Functions without an argument: a value recorded with them is the answer. */
 export const queries: ReadonlySet<string> = new Set([
@@ -49,7 +49,7 @@ export interface Recorded {
   readonly lines: Float64Array;
   /** What was left out, described in the singular, with its count. */
   readonly skipped: ReadonlyMap<string, number>;
-  readonly findings: Findings;
+  readonly findings: HistoryProblems;
 }
 
 type Draft = { -readonly [Field in keyof Operation]: Operation[Field] };
@@ -71,8 +71,8 @@ const nemesisEvent = 'event of the nemesis';
 const sequentialHint = 'a process does one thing at a time: give the other operation its own process';
 const textsMax = 1_000_000;
 
-export class Recording {
-  readonly findings = new Findings();
+export class HistoryRecording {
+  readonly findings = new HistoryProblems();
   readonly #operations: Draft[] = [];
   #lines = new Float64Array(1024);
   readonly #skipped = new Map<string, number>();

@@ -57,7 +57,7 @@ export class UnnamedProcesses {
   of(type: EventType, value: unknown): number {
     const request = requestIn(value);
     if (type !== 'invoke') {
-      const at = this.#pending.findIndex((one) => one.request === request);
+      const at = this.#pending.findIndex((pending) => pending.request === request);
       const [invoked] = this.#pending.splice(Math.max(0, at), 1);
       if (invoked !== undefined) return invoked.process;
     }
@@ -69,4 +69,6 @@ export class UnnamedProcesses {
 
 /** A transaction without what it read. */
 const requestIn = (value: unknown): string =>
-  Array.isArray(value) ? canonical(value.map(([f, key, one]) => [f, key, f === 'r' ? null : one])) : '';
+  Array.isArray(value)
+    ? canonical(value.map(([f, key, argument]) => [f, key, f === 'r' ? null : argument]))
+    : '';

@@ -54,13 +54,13 @@ export function viewsConverge(
     countsDown: false,
     revision,
     judge(views, atUs) {
-      const [one, ...others] = views;
-      const other = others.find(([, text]) => text !== one?.[1]);
-      if (one === undefined || others.length === 0) {
+      const [first, ...others] = views;
+      const other = others.find(([, text]) => text !== first?.[1]);
+      if (first === undefined || others.length === 0) {
         return inconclusive(`fewer than two machines exposed a ${noun} at the end`);
       }
       if (other === undefined) return passed;
-      const states = [one, other].map(([host, text]): ShownState => {
+      const states = [first, other].map(([host, text]): ShownState => {
         return { host, sinceUs: atUs, shows: { [noun]: JSON.parse(text) } };
       });
       const shown = states.map(({ host, shows }) => `${host} has ${show(shows[noun])}`).join(', and ');
@@ -129,11 +129,11 @@ export function sumConserved(
     judge(amounts, atUs) {
       if (amounts.size === 0) return inconclusive(`no machine exposed its ${noun}`);
       let sum = 0;
-      for (const one of amounts.values()) sum += one;
+      for (const share of amounts.values()) sum += share;
       if (sum === expected) return passed;
-      const parts = [...amounts].map(([host, one]) => `${host} has ${one}`).join(', ');
+      const parts = [...amounts].map(([host, share]) => `${host} has ${share}`).join(', ');
       const message = `the ${noun} adds up to ${sum} instead of ${expected} at the end, at ${showUs(atUs)}: ${parts}`;
-      const states = [...amounts].map(([host, one]) => ({ host, sinceUs: atUs, shows: { [noun]: one } }));
+      const states = [...amounts].map(([host, share]) => ({ host, sinceUs: atUs, shows: { [noun]: share } }));
       return failed({ check: name, message, ...shownByStates(states), atUs });
     },
   });

@@ -1,5 +1,11 @@
 /** Whether clients were served: often enough in time, and never without a success for too long. */
-import { type Attempt, type During, type FaultTimeline, Measurement, type Service } from '../availability.ts';
+import {
+  type ClientAttempt,
+  type During,
+  type FaultTimeline,
+  Measurement,
+  type ServiceLevel,
+} from '../availability.ts';
 import type { History } from '../history.ts';
 import { showUs } from '../plain.ts';
 import { failed, inconclusive, passed, shownByOperations, type Verdict, type Violation } from '../verdict.ts';
@@ -56,8 +62,8 @@ const nothing = {
 const periods = { all: '', 'fault-free': ' without a fault', faults: ' during faults' } as const;
 
 function tooFew(
-  { inTime, operations }: Service,
-  attempts: readonly Attempt[],
+  { inTime, operations }: ServiceLevel,
+  attempts: readonly ClientAttempt[],
   { withinUs, share, during = 'all' }: AvailableOptions,
   client: string | undefined,
 ): Violation[] {
@@ -75,8 +81,8 @@ function tooFew(
 }
 
 function tooLong(
-  { gapUs, gapFromUs }: Service,
-  attempts: readonly Attempt[],
+  { gapUs, gapFromUs }: ServiceLevel,
+  attempts: readonly ClientAttempt[],
   { gapUs: gapUsMax = Number.POSITIVE_INFINITY, during = 'all' }: AvailableOptions,
   client: string | undefined,
 ): Violation[] {
@@ -86,11 +92,11 @@ function tooLong(
   const message =
     `${who} successful operation${periods[during]} from ${showUs(gapFromUs)} to ${showUs(toUs)}, which is longer than ` +
     showUs(gapUsMax);
-  const own = attempts.filter((attempt) => attempt.toUs > gapFromUs && attempt.fromUs < toUs);
-  return [{ ...buildViolation(message, own), atUs: toUs }];
+  const inGap = attempts.filter((attempt) => attempt.toUs > gapFromUs && attempt.fromUs < toUs);
+  return [{ ...buildViolation(message, inGap), atUs: toUs }];
 }
 
-function buildViolation(message: string, attempts: readonly Attempt[]): Violation {
+function buildViolation(message: string, attempts: readonly ClientAttempt[]): Violation {
   const operations = attempts.slice(0, operationsMax).map(({ operation }) => operation);
   return { check: name, message, ...shownByOperations(operations) };
 }

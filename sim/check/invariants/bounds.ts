@@ -8,7 +8,7 @@ import { alwaysOver, type Invariant, type LivenessCheck, perMachine } from './in
 import { type Beginning, RunTime } from './run-time.ts';
 import type { Selector } from './selector.ts';
 
-export interface Bound {
+export interface TimeBound {
   readonly withinUs: number;
   /** When the clock starts at the earliest, such as the end of all faults. Default: 0. */
   readonly fromUs?: number;
@@ -42,7 +42,7 @@ export function pendingAtMost(
   name: string,
   about: string,
   noun: string,
-  { withinUs, fromUs = 0 }: Bound,
+  { withinUs, fromUs = 0 }: TimeBound,
   pending: Selector<Iterable<string | Pending>>,
 ): Invariant {
   const reads = (state: unknown) => pending(state) !== undefined;
@@ -54,14 +54,14 @@ export function pendingAtMost(
       const { names, open } = ledger;
       const update = ++ledger.updates;
       let present = 0;
-      for (const one of now) {
-        const what = typeof one === 'string' ? one : one.name;
+      for (const duty of now) {
+        const what = typeof duty === 'string' ? duty : duty.name;
         const last = names.get(what);
         if (last === update) continue;
         present++;
         names.set(what, update);
         if (last !== undefined) continue;
-        const subject = typeof one === 'string' ? undefined : one.about;
+        const subject = typeof duty === 'string' ? undefined : duty.about;
         open.set(what, { ...ledger.time.begin(atUs, fromUs), about: subject });
       }
       if (present === names.size) return;
@@ -73,10 +73,10 @@ export function pendingAtMost(
     }
 
     return ({ host, up, stalled = false, state, atUs }) => {
-      const own = ledgerOf(host);
-      own.time.update(up && !stalled, atUs, fromUs);
-      update(own, (state !== undefined ? pending(state) : undefined) ?? [], atUs);
-      if (own.open.size > 0) busy.set(host, own);
+      const hostLedger = ledgerOf(host);
+      hostLedger.time.update(up && !stalled, atUs, fromUs);
+      update(hostLedger, (state !== undefined ? pending(state) : undefined) ?? [], atUs);
+      if (hostLedger.open.size > 0) busy.set(host, hostLedger);
       else busy.delete(host);
       for (const [at, ledger] of busy) {
         for (const [what, beginning] of ledger.open) {

@@ -53,15 +53,21 @@ export function vectorClockProblem<Stamp>(
       const happenedBefore = past[before] === 1;
       const isStampLess = isLess(earlier.stamp, event.stamp);
       if (isStampLess === happenedBefore && (happenedBefore || !isLess(event.stamp, earlier.stamp))) continue;
-      const [one, two] = [inWords(earlier, before), inWords(event, at)];
+      const [left, right] = [inWords(earlier, before), inWords(event, at)];
       if (happenedBefore) {
-        return { message: `${one} happened before ${two}, but its stamp is not less`, events: [before, at] };
+        return {
+          message: `${left} happened before ${right}, but its stamp is not less`,
+          events: [before, at],
+        };
       }
       if (isStampLess) {
-        const message = `${one} and ${two} are concurrent, but the stamp of the first is less`;
+        const message = `${left} and ${right} are concurrent, but the stamp of the first is less`;
         return { message, events: [before, at] };
       }
-      return { message: `${two} did not happen before ${one}, but its stamp is less`, events: [at, before] };
+      return {
+        message: `${right} did not happen before ${left}, but its stamp is less`,
+        events: [at, before],
+      };
     }
   }
   return undefined;

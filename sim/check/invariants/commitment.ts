@@ -103,7 +103,7 @@ export function atomicCommitment(
 function reversal(id: string, before: Vote, after: Vote) {
   const { host, vote, atUs } = after;
   const words = `${host} voted ${vote} at ${showUs(atUs)}, having voted ${before.vote} at ${showUs(before.atUs)}`;
-  const states = [before, after].map((one) => ({ host, sinceUs: one.atUs, shows: { vote: one.vote } }));
+  const states = [before, after].map((cast) => ({ host, sinceUs: cast.atUs, shows: { vote: cast.vote } }));
   return { message: `transaction ${show(id)}: ${words} (AC2)`, ...shownByStates(states, { ids: [id] }) };
 }
 
@@ -122,18 +122,18 @@ function conflictOf(
   isFailureFree: boolean,
 ): Conflict | undefined {
   const decided = `${host} decided to ${decision} at ${showUs(atUs)}`;
-  const own = decisions.get(host);
-  if (own !== undefined) {
-    const words = `${decided}, having decided to ${own.decision} at ${showUs(own.atUs)}`;
-    return { rule: 'AC2', words, others: [own] };
+  const previous = decisions.get(host);
+  if (previous !== undefined) {
+    const words = `${decided}, having decided to ${previous.decision} at ${showUs(previous.atUs)}`;
+    return { rule: 'AC2', words, others: [previous] };
   }
-  const other = [...decisions.values()].find((one) => one.decision !== decision);
+  const other = [...decisions.values()].find((entry) => entry.decision !== decision);
   if (other !== undefined) {
     const words = `${decided}, but ${other.host} had decided to ${other.decision} at ${showUs(other.atUs)}`;
     return { rule: 'AC1', words, others: [other] };
   }
   const no = [...votes.values()].find(({ vote }) => vote === 'no');
-  const silent = participants?.find((one) => !votes.has(one));
+  const silent = participants?.find((participant) => !votes.has(participant));
   if (decision === 'commit') {
     if (no !== undefined) {
       const words = `${decided}, although ${no.host} had voted no at ${showUs(no.atUs)}`;

@@ -144,7 +144,7 @@ class Watch<View> {
     const commit: Commit = { term, index, hash: log.prefixHashAt(index), host, atUs };
     this.#commits.set(term, commit);
     if (this.#leaderTermMax <= term) return undefined;
-    const leader = this.#leaders.find((one) => one.term > term && !contained(one, commit));
+    const leader = this.#leaders.find((candidate) => candidate.term > term && !contained(candidate, commit));
     return leader === undefined ? undefined : { commit, leader };
   }
 }

@@ -64,17 +64,17 @@ export function failuresDetected(name: string, about: string, detector: Detector
 
     return (observation) => {
       const { host, up, stalled = false, state, atUs } = observation;
-      const own = members.get(host) ?? new Member();
-      members.set(host, own);
-      own.time.update(up && !stalled, atUs);
+      const known = members.get(host) ?? new Member();
+      members.set(host, known);
+      known.time.update(up && !stalled, atUs);
       const isChanged = hasChanged(observation);
       if (!up) {
-        own.beliefs.clear();
-        own.mistakes.clear();
+        known.beliefs.clear();
+        known.mistakes.clear();
         wentDown(host, atUs);
       } else {
         cameBack(host);
-        if (isChanged) update(own, state, atUs);
+        if (isChanged) update(known, state, atUs);
       }
       // Deadlines are checked with every observation of any machine, so that a member that is stuck is noticed.
       for (const [member, { time, beliefs, mistakes }] of downSinceUs.size === 0 ? [] : members) {

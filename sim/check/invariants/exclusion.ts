@@ -39,7 +39,7 @@ export function mutualExclusion(
     return ({ host, state, atUs }) => {
       const now = state !== undefined ? [...(holdings(state, atUs) ?? [])] : [];
       for (const resource of heldBy.get(host) ?? []) {
-        if (!now.some((one) => one.resource === resource)) holdersOf.get(resource)?.delete(host);
+        if (!now.some((current) => current.resource === resource)) holdersOf.get(resource)?.delete(host);
       }
       if (now.length === 0 && !heldBy.has(host)) return undefined;
       heldBy.set(host, new Set(now.map(({ resource }) => resource)));
@@ -49,18 +49,19 @@ export function mutualExclusion(
         holdersOf.set(resource, holders);
         const before = holders.get(host);
         const sinceUs = before === undefined || isOver(before, atUs) ? atUs : before.sinceUs;
-        const own: Holder = { ...holding, host, sinceUs };
-        holders.set(host, own);
-        if (isOver(own, atUs)) continue;
+        const holder: Holder = { ...holding, host, sinceUs };
+        holders.set(host, holder);
+        if (isOver(holder, atUs)) continue;
         let shared = 1;
         for (const other of holders.values()) {
           if (other.host === host || isOver(other, atUs)) continue;
-          if (other.isShared === true && own.isShared === true && ++shared <= (own.limit ?? shared)) continue;
+          if (other.isShared === true && holder.isShared === true && ++shared <= (holder.limit ?? shared))
+            continue;
           const holding = shared > 1 ? `are two of ${shared} holders of` : 'both hold';
           const message =
             `${other.host} and ${host} ${holding} ${show(resource)} at ${showUs(atUs)}: ${other.host} ` +
-            `${formatPeriod(other)}, and ${host} ${formatPeriod(own)}`;
-          return { message, ...shownByStates([other, own].map(stateOf), { key: resource }) };
+            `${formatPeriod(other)}, and ${host} ${formatPeriod(holder)}`;
+          return { message, ...shownByStates([other, holder].map(stateOf), { key: resource }) };
         }
       }
       return undefined;
@@ -94,7 +95,7 @@ export function atMostOneInFlight(name: string, about: string, loads: Selector<I
             .map(() => ({ host: at, sinceUs: atUs, shows: { loading: key } })),
         );
         if (states.length < 2) continue;
-        const places = states.map((one) => one.host).join(' and ');
+        const places = states.map((holder) => holder.host).join(' and ');
         const message = `${states.length} loads of ${show(key)} are in flight at ${showUs(atUs)}, on ${places}`;
         return { message, ...shownByStates(states, { key }) };
       }

@@ -35,10 +35,10 @@ export function electionSafety<View>(name: string, about: string, leadership: Le
       last.epoch = epoch;
       last.incarnation = incarnation;
 
-      const own = { host, incarnation, sinceUs: atUs };
+      const claim = { host, incarnation, sinceUs: atUs };
       const first = holders.get(epoch);
       if (first === undefined) {
-        holders.set(epoch, own);
+        holders.set(epoch, claim);
         return undefined;
       }
       if (first.host === host && first.incarnation === incarnation) return undefined;
@@ -49,7 +49,7 @@ export function electionSafety<View>(name: string, about: string, leadership: Le
           ? `${host} became ${holder} of ${span} ${epoch} twice: at ${since}, and again after a restart at ${now}`
           : `${first.host} and ${host} were both ${holder} of ${span} ${epoch}: ${first.host} since ` +
             `${since}, ${host} since ${now}`;
-      const states = [first, own].map(({ host: at, sinceUs, incarnation: life }) => ({
+      const states = [first, claim].map(({ host: at, sinceUs, incarnation: life }) => ({
         host: at,
         sinceUs,
         shows: { role: holder, [span]: epoch, incarnation: life },

@@ -119,29 +119,29 @@ export function successiveQuorumsMeet(
       if (lastOf.get(host) === shown.groups) return undefined;
       lastOf.set(host, shown.groups);
       const { number } = shown;
-      const own: Known = { number, groups: shown.groups.map((group) => [...group]), host, sinceUs: atUs };
-      const next = known.findIndex((one) => one.number >= number);
+      const current: Known = { number, groups: shown.groups.map((group) => [...group]), host, sinceUs: atUs };
+      const next = known.findIndex((entry) => entry.number >= number);
       const place = next === -1 ? known.length : next;
       const same = known[place];
       if (same?.number === number) {
-        if (canonical(sorted(same.groups)) === canonical(sorted(own.groups))) return undefined;
+        if (canonical(sorted(same.groups)) === canonical(sorted(current.groups))) return undefined;
         const message =
           `${same.host} and ${host} have different configurations ${number}: ${groupsText(same.groups)} at ` +
-          `${showUs(same.sinceUs)}, and ${groupsText(own.groups)} at ${showUs(atUs)}`;
-        return { message, ...shownByStates([same, own].map(stateOf), { epoch: number }) };
+          `${showUs(same.sinceUs)}, and ${groupsText(current.groups)} at ${showUs(atUs)}`;
+        return { message, ...shownByStates([same, current].map(stateOf), { epoch: number }) };
       }
       const neighbours = [known[place - 1], same];
-      known.splice(place, 0, own);
+      known.splice(place, 0, current);
       for (const other of neighbours) {
         if (other === undefined) continue;
-        const disjoint = disjointQuorums(own.groups, other.groups);
+        const disjoint = disjointQuorums(current.groups, other.groups);
         if (disjoint === undefined) continue;
         const [ours, theirs] = disjoint.map((quorum) => quorum.join(', '));
         const message =
-          `configuration ${number} of ${host} (${groupsText(own.groups)}, at ${showUs(atUs)}) and ` +
+          `configuration ${number} of ${host} (${groupsText(current.groups)}, at ${showUs(atUs)}) and ` +
           `configuration ${other.number} of ${other.host} (${groupsText(other.groups)}, at ` +
           `${showUs(other.sinceUs)}) have disjoint quorums: ${ours} and ${theirs}`;
-        return { message, ...shownByStates([other, own].map(stateOf), { epoch: number }) };
+        return { message, ...shownByStates([other, current].map(stateOf), { epoch: number }) };
       }
       return undefined;
     };

@@ -14,7 +14,7 @@ import {
 import type { Selector } from './selector.ts';
 
 /** A step of a saga that was done, or compensated. */
-export interface Effect {
+export interface SagaEffect {
   readonly saga: string;
   /** From 1. */
   readonly step: number;
@@ -22,7 +22,7 @@ export interface Effect {
 }
 
 interface Effects {
-  readonly latest: readonly Effect[];
+  readonly latest: readonly SagaEffect[];
   readonly before: number;
 }
 
@@ -77,7 +77,7 @@ class Progress {
     return undefined;
   }
 
-  #add({ saga, step, kind }: Effect, host: string, atUs: number): string | undefined {
+  #add({ saga, step, kind }: SagaEffect, host: string, atUs: number): string | undefined {
     let steps = this.sagas.get(saga);
     if (steps === undefined) {
       steps = new Map();
@@ -90,7 +90,7 @@ class Progress {
       if (before?.isDone) return repeated(before);
       const stage = this.#stage(saga, step);
       const undone = [...steps].find(
-        ([other, one]) => one.isCompensated && this.#stage(saga, other) !== stage,
+        ([other, progress]) => progress.isCompensated && this.#stage(saga, other) !== stage,
       );
       if (undone === undefined) return undefined;
       return `although step ${undone[0]} had been compensated at ${showUs(undone[1].atUs)}`;
@@ -100,7 +100,7 @@ class Progress {
     if (before === undefined) return 'although the step had not been done';
     const stage = this.#stage(saga, step);
     const later = [...steps].find(
-      ([other, one]) => this.#stage(saga, other) > stage && one.isDone && !one.isCompensated,
+      ([other, progress]) => this.#stage(saga, other) > stage && progress.isDone && !progress.isCompensated,
     );
     if (later === undefined) return undefined;
     return `before that of step ${later[0]}, which had been done at ${showUs(later[1].atUs)}`;
@@ -134,7 +134,7 @@ export function sagasEnd(name: string, about: string, sagas: Sagas): FinalInvari
         const violations: Violation[] = [];
         for (const [saga, steps] of progress.sagas) {
           const left = [...steps]
-            .filter(([, one]) => one.isDone && !one.isCompensated)
+            .filter(([, record]) => record.isDone && !record.isCompensated)
             .sort(([a], [b]) => a - b);
           const count = sagas.steps(saga);
           if (left.length === 0 || left.length === count) continue;

@@ -64,7 +64,7 @@ export function tableNeverGoesBack(name: string, about: string, table: NumberTab
 }
 
 /** An entry as a machine exposes it. */
-export interface Entry {
+export interface TableEntry {
   readonly key: string;
   /** Grows with every change of the entry, deletion included. Strings grow as JavaScript compares them. */
   readonly version: number | string;
@@ -80,12 +80,12 @@ export interface Entry {
 export function deletedStaysDeleted(
   name: string,
   about: string,
-  entries: Selector<Iterable<Entry>>,
+  entries: Selector<Iterable<TableEntry>>,
   revision?: Revision,
 ): Invariant {
   const reads = (state: unknown) => hasAny(entries(state));
   return alwaysOver(name, about, reads, () => {
-    const deletionsOf = perMachine(() => new Map<string, Entry & { readonly sinceUs: number }>());
+    const deletionsOf = perMachine(() => new Map<string, TableEntry & { readonly sinceUs: number }>());
     const hasChanged = changes(revision);
     return (observation) => {
       const { host, state, atUs } = observation;
@@ -114,4 +114,4 @@ export function deletedStaysDeleted(
   });
 }
 
-const versionText = ({ version, inWords = String(version) }: Entry): string => inWords;
+const versionText = ({ version, inWords = String(version) }: TableEntry): string => inWords;

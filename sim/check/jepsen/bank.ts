@@ -71,7 +71,7 @@ export function bank(history: History, options: BankOptions = {}): BankVerdict {
           ...shownByOperations([read]),
           check: 'bank',
           message: `a read by ${formatCaller(read)}, which returned at ${returnedAt(read)}, ${problem}`,
-          about: shownByOperations([before, read, after].filter((one) => one !== null)).about,
+          about: shownByOperations([before, read, after].filter((operation) => operation !== null)).about,
           evidence,
         };
       });
@@ -120,9 +120,10 @@ const sum = (balances: Balances): number => Object.values(balances).reduce((left
 function neighbours(read: Operation, right: readonly Operation[]): Pick<BankEvidence, 'before' | 'after'> {
   let before: Operation | null = null;
   let after: Operation | null = null;
-  for (const one of right) {
-    if (endOf(one) < read.call && (before === null || endOf(one) > endOf(before))) before = one;
-    if (one.call > endOf(read) && (after === null || one.call < after.call)) after = one;
+  for (const candidate of right) {
+    if (endOf(candidate) < read.call && (before === null || endOf(candidate) > endOf(before)))
+      before = candidate;
+    if (candidate.call > endOf(read) && (after === null || candidate.call < after.call)) after = candidate;
   }
   return { before, after };
 }

@@ -80,7 +80,7 @@ export function eventLog(history: History, { complete = false }: EventLogOptions
   const counts = {
     operations: history.length,
     sent: history.reduce((sum, operation) => sum + sent(operation).length, 0),
-    polled: [...partitions.values()].reduce((sum, one) => sum + one.polled.size, 0),
+    polled: [...partitions.values()].reduce((sum, partition) => sum + partition.polled.size, 0),
   };
   if (violations.length > 0) return { ...failed(...violations.slice(0, violationsMax)), ...counts };
   if (counts.polled === 0 && !(complete && counts.sent > 0)) {
@@ -166,7 +166,7 @@ function lostIn({ at, polled, received }: Partition, complete: boolean): Violati
   const lost = [...at.values()].filter(({ offset }) => offset < end && !polled.has(offset));
   return lost.slice(0, violationsMax).map((sighting) => {
     const { partition, offset, event, operation } = sighting;
-    const later = received.find((one) => one.offset > offset);
+    const later = received.find((message) => message.offset > offset);
     const readOn =
       later === undefined
         ? 'the partition was read to its end'

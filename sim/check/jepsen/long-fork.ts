@@ -89,10 +89,10 @@ interface Seen {
 /** What a transaction saw of the writes of others, once per key, keys in a fixed order. */
 function readsIn(operation: Operation, written: Map<Key, unknown>, violations: Violation[]): Seen[] {
   const seen = new Map<Key, Seen>();
-  const own = new Set<Key>();
+  const writtenKeys = new Set<Key>();
   for (const [f, key, value] of microOperations(operation)) {
-    if (f !== 'r') own.add(key);
-    if (f !== 'r' || own.has(key) || seen.has(key)) continue;
+    if (f !== 'r') writtenKeys.add(key);
+    if (f !== 'r' || writtenKeys.has(key) || seen.has(key)) continue;
     const isWritten = value !== null && value !== undefined;
     if (isWritten && canonical(written.get(key)) !== canonical(value)) {
       violations.push(thinAirRead(operation, key, value));

@@ -108,13 +108,13 @@ export function stableLatenciesUs(history: History): number[] {
     const { f, output } = operation;
     if (f === 'add') registerAdd(operation, at, elements);
     else if (Array.isArray(output))
-      reads.push({ operation, names: new Set(output.map((one) => canonical(one))) });
+      reads.push({ operation, names: new Set(output.map((element) => canonical(element))) });
   }
   follow(elements, reads);
   return [...elements.values()]
     .filter((element) => ['stable', 'stale'].includes(fateOf(element).fate))
     .map(({ knownBy, lastAbsent }) => Math.max(0, (lastAbsent?.callUs ?? 0) - (knownBy?.returnUs ?? 0)))
-    .sort((one, other) => one - other);
+    .sort((left, right) => left - right);
 }
 
 function registerAdd(operation: Operation, at: number, elements: Map<string, Element>): void {
@@ -180,7 +180,7 @@ function fateOf(element: Element): { fate: Fate; shownBy?: Operation } {
 
 function buildViolation(fate: ElementEvidence['fate'], element: Element, read: Operation): Violation {
   const { value, add = null, knownBy = null, lastPresent = null, lastAbsent = null } = element;
-  const operations = [add, knownBy, lastPresent, lastAbsent, read].filter((one) => one !== null);
+  const operations = [add, knownBy, lastPresent, lastAbsent, read].filter((operation) => operation !== null);
   return {
     ...shownByOperations([read]),
     check: 'set-full',

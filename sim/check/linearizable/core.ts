@@ -9,7 +9,7 @@ import { type SearchBudget, type SearchResult, search } from './search.ts';
  * effect at any time after its call, or never. That is a weaker statement than the history, so the history has none
  * either.
  */
-export interface Core {
+export interface IllegalCore {
   readonly operations: readonly Operation[];
   /** The number of other operations that change the state. */
   readonly others: number;
@@ -37,7 +37,7 @@ export function findCore(
   model: Model,
   result: SearchResult,
   budget: SearchBudget,
-): Core {
+): IllegalCore {
   const last = result.frontier;
   if (last === undefined) throw new RangeError('a history with a linearization has no core');
   const known = knownAt(endOf(last), history, model);
@@ -55,7 +55,7 @@ export function coreAmong(
   conflict: readonly Operation[],
   model: Model,
   budget: SearchBudget,
-): Core | undefined {
+): IllegalCore | undefined {
   const certain = conflict.filter(({ type }) => type === 'ok');
   const [last] = certain.toSorted((left, right) => endOf(right) - endOf(left));
   if (last === undefined) return undefined;
@@ -66,9 +66,9 @@ export function coreAmong(
   return core === undefined ? later : smaller(core, later);
 }
 
-const isSmall = (core: Core): boolean => core.isMinimal && core.operations.length <= smallSize;
+const isSmall = (core: IllegalCore): boolean => core.isMinimal && core.operations.length <= smallSize;
 
-const smaller = (core: Core, other: Core | undefined): Core =>
+const smaller = (core: IllegalCore, other: IllegalCore | undefined): IllegalCore =>
   other !== undefined && other.operations.length < core.operations.length ? other : core;
 
 /** The operations on a key, as far as a contradiction may need them. */
@@ -145,7 +145,7 @@ function shrink(
   pinned: readonly Operation[],
   model: Model,
   attempts: Attempts,
-): Core {
+): IllegalCore {
   let left = known;
   let result = failed;
   for (let size = Math.ceil(left.certain.length / 2); ; size = Math.ceil(size / 2)) {
@@ -183,7 +183,7 @@ function widened(
   conflict: readonly Operation[],
   model: Model,
   attempts: Attempts,
-): Core | undefined {
+): IllegalCore | undefined {
   const chosen = new Set(conflict);
   const begin = Math.min(...conflict.map(({ call }) => call));
   const distance = (operation: Operation): number =>
@@ -209,7 +209,12 @@ function widened(
  * lock. In a linearization, nothing after it depends on what came before it. So if the operations that were called after it returned cannot follow it, those that had returned before
  * it was called are not part of the contradiction.
  */
-function coreAfterCut(known: Known, last: Operation, model: Model, budget: SearchBudget): Core | undefined {
+function coreAfterCut(
+  known: Known,
+  last: Operation,
+  model: Model,
+  budget: SearchBudget,
+): IllegalCore | undefined {
   const attempts = new Attempts(model, budget);
   for (const cut of cutsBefore(last, known.certain, model)) {
     const later = known.certain.filter((operation) => operation === cut || operation.call > endOf(cut));

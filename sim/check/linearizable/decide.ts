@@ -5,7 +5,7 @@
 import type { Operation } from '../history.ts';
 import type { Model } from '../models/index.ts';
 import { earliest } from './earliest.ts';
-import type { Engine, Illegal } from './engine.ts';
+import type { Illegal, LinearizabilityEngine } from './engine.ts';
 import { engines } from './engines/index.ts';
 import type { RegisterHistory } from './engines/register-history.ts';
 import { type SearchBudget, type SearchResult, search } from './search.ts';
@@ -40,7 +40,7 @@ export function decide(
   history: readonly Operation[],
   model: Model,
   budget: SearchBudget,
-  available: readonly Engine[] = engines,
+  available: readonly LinearizabilityEngine[] = engines,
 ): Decided {
   let hasFailed = false;
   let hasSucceeded = false;

@@ -1,7 +1,7 @@
 /** From a contradiction to the first one: what had been called when an operation returned, and was already wrong. */
 import { endOf, type Operation } from '../history.ts';
 import type { Model } from '../models/index.ts';
-import type { Engine, Illegal } from './engine.ts';
+import type { Illegal, LinearizabilityEngine } from './engine.ts';
 
 /** The operations that engines may be asked about again, for each key. */
 const workMax = 2_000_000;
@@ -28,7 +28,7 @@ const until = (history: readonly Operation[], time: number): Operation[] =>
 export function earliest(
   history: readonly Operation[],
   model: Model,
-  judge: Engine['judge'],
+  judge: LinearizabilityEngine['judge'],
   found: Illegal,
 ): Illegal {
   const last = Math.max(...found.conflict.map(endOf).filter(Number.isFinite));
@@ -44,6 +44,6 @@ export function earliest(
     else low = middle + 1;
   }
   if (first === found) return found;
-  const own = new Set(history);
-  return { ...first, conflict: first.conflict.filter((operation) => own.has(operation)) };
+  const included = new Set(history);
+  return { ...first, conflict: first.conflict.filter((operation) => included.has(operation)) };
 }

@@ -7,7 +7,7 @@ import type { Operation } from '../history.ts';
 import type { Model } from '../models/index.ts';
 import type { RegisterHistory } from './engines/register-history.ts';
 
-export type Decision =
+export type EngineDecision =
   | { readonly verdict: 'linearizable' }
   | Illegal
   /** The preconditions are not satisfied, or the budget ran out. */
@@ -36,12 +36,12 @@ export interface EngineLimits {
 }
 
 /** Sound, and complete for the histories that satisfy its preconditions. */
-export interface Engine {
+export interface LinearizabilityEngine {
   readonly name: string;
   /** The names of the models that it knows. */
   readonly models: readonly string[];
   /** Judges the operations on one key, in any order and without those that failed. */
-  judge(history: readonly Operation[], model: Model, limits?: EngineLimits): Decision;
+  judge(history: readonly Operation[], model: Model, limits?: EngineLimits): EngineDecision;
 }
 
 /** @param operations may contain duplicates */

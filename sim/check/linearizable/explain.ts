@@ -1,22 +1,22 @@
 /** Contradictions as evidence and in words. */
-import type { LinearizabilityEvidence, Obstacle } from '../evidence.ts';
+import type { LinearizabilityEvidence, RejectedOperation } from '../evidence.ts';
 import { endOf, type Operation } from '../history.ts';
 import type { Model } from '../models/index.ts';
 import { counted, same, show } from '../plain.ts';
 import { shownByOperations, type Violation } from '../verdict.ts';
 import { calledAt, formatAction, named, returnedAt } from '../wording.ts';
-import type { Core } from './core.ts';
+import type { IllegalCore } from './core.ts';
 import type { SearchResult } from './search.ts';
 
 /** A contradiction that was found and, if the budget allowed it, shrunk to a core. */
-export interface Contradiction {
+export interface HistoryContradiction {
   readonly engine: string;
   /** Of an engine: the rule that was violated, and a sentence about it. */
   readonly rule?: string;
   readonly why?: string;
   /** The failed search of all operations on the key, if there was one. */
   readonly result: SearchResult | undefined;
-  readonly core: Core | undefined;
+  readonly core: IllegalCore | undefined;
   /** The operations that an engine found, in case there is no core. */
   readonly conflict: readonly Operation[];
 }
@@ -30,13 +30,15 @@ export function buildViolation(
   key: string | undefined,
   history: readonly Operation[],
   model: Model,
-  { engine, rule, why, result, core, conflict }: Contradiction,
+  { engine, rule, why, result, core, conflict }: HistoryContradiction,
 ): Violation {
   const operations = (core?.operations ?? conflict).toSorted((left, right) => left.call - right.call);
   // Everything that is said refers to the core, if there is one.
   const searched = core?.result ?? result;
   const next =
-    searched === undefined ? [] : obstacles(core === undefined ? history : operations, model, searched);
+    searched === undefined
+      ? []
+      : rejectedOperations(core === undefined ? history : operations, model, searched);
   const failed = failedSource(history, operations);
   const { about, atUs } = shownByOperations([
     ...(failed === undefined ? [] : [failed]),
@@ -105,11 +107,11 @@ function prefixOf(
 }
 
 /** The certain operations that were called before the frontier returned and have no place, by return. */
-function obstacles(
+function rejectedOperations(
   history: readonly Operation[],
   model: Model,
   { order, frontier, state }: SearchResult,
-): Obstacle[] {
+): RejectedOperation[] {
   const placed = new Set(order);
   const deadline = frontier === undefined ? Number.NEGATIVE_INFINITY : endOf(frontier);
   return history
@@ -118,10 +120,10 @@ function obstacles(
     .map((operation) => ({ operation, why: model.why(state, operation) }));
 }
 
-/** Why the first obstacle cannot come next, and what it contradicts. */
-function reasonOf(obstacle: Obstacle | undefined, core: readonly Operation[]): string | undefined {
-  if (obstacle === undefined) return undefined;
-  const { operation, why } = obstacle;
+/** Why the first rejected operation cannot come next, and what it contradicts. */
+function reasonOf(rejected: RejectedOperation | undefined, core: readonly Operation[]): string | undefined {
+  if (rejected === undefined) return undefined;
+  const { operation, why } = rejected;
   const others = core.filter((other) => other !== operation).slice(0, namedMax);
   const conflict = others.length === 0 ? '' : `; it contradicts ${others.map(named).join(', ')}`;
   return (
@@ -130,7 +132,7 @@ function reasonOf(obstacle: Obstacle | undefined, core: readonly Operation[]): s
   );
 }
 
-function explain(core: readonly Operation[], model: Model, { cut, result }: Core): string[] {
+function explain(core: readonly Operation[], model: Model, { cut, result }: IllegalCore): string[] {
   const steps = orderedByTime(core.slice(0, coreMax)).map(
     ([before, after]) =>
       `${named(before)} comes before ${named(after)}: it returned at ${returnedAt(before)}, and the other ` +
@@ -144,13 +146,13 @@ function explain(core: readonly Operation[], model: Model, { cut, result }: Core
   }
   const order = result.order.slice(-prefixMax).map(formatAction);
   const when = order.length === 0 ? 'At the start' : `After ${order.join(', ')}`;
-  for (const { operation, why } of obstacles(core, model, result)) {
+  for (const { operation, why } of rejectedOperations(core, model, result)) {
     steps.push(`${when} the state is ${show(result.state)}: ${named(operation)} ${why}.`);
   }
   return steps;
 }
 
-function conclusion(core: readonly Operation[], { others }: Core): string[] {
+function conclusion(core: readonly Operation[], { others }: IllegalCore): string[] {
   const steps = [
     core.length === 1
       ? 'So it cannot have happened.'

@@ -7,7 +7,7 @@ import { canonical } from '../plain.ts';
  * Arrays are indexed by operation: first the certain ones (`ok`) by call, then the optional ones (`info`). Operations
  * that failed, and optional ones that cannot help to explain an answer, are left out.
  */
-export interface Layout {
+export interface HistoryLayout {
   readonly operations: readonly Operation[];
   /** The number of certain operations. */
   readonly certain: number;
@@ -32,7 +32,7 @@ export interface Layout {
   readonly optionalWords: number;
 }
 
-export function layOut(history: readonly Operation[], model: Model): Layout {
+export function layOut(history: readonly Operation[], model: Model): HistoryLayout {
   const byCall = (left: Operation, right: Operation): number => left.call - right.call;
   const ok = history.filter(({ type }) => type === 'ok').sort(byCall);
   const matters = model.mattering?.(history) ?? (() => true);
@@ -61,7 +61,7 @@ function twinsOf(
   operations: readonly Operation[],
   byReturn: Int32Array,
   { isPersonal = false }: Model,
-): Pick<Layout, 'identity' | 'twin'> {
+): Pick<HistoryLayout, 'identity' | 'twin'> {
   const numbers = new Map<string, number>();
   const identity = new Int32Array(operations.length);
   const twin = new Int32Array(operations.length);
@@ -84,7 +84,7 @@ function bitsOf(
   call: Float64Array,
   returned: Float64Array,
   byReturn: Int32Array,
-): Pick<Layout, 'bit' | 'certainWords' | 'optionalWords'> {
+): Pick<HistoryLayout, 'bit' | 'certainWords' | 'optionalWords'> {
   const certain = byReturn.length;
   const bit = new Int32Array(call.length);
   const free: number[] = [];

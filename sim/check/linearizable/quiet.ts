@@ -113,7 +113,7 @@ export function quietKeys(history: History, model: Model): Quiet | undefined {
       ? []
       : left.size === keyStates.size
         ? history
-        : history.filter((one) => left.has(model.key(one)));
+        : history.filter((operation) => left.has(model.key(operation)));
   return { keys, operations, others: groupBy(others, model.key) };
 }
 

@@ -24,7 +24,7 @@ import type { Operation } from '../history.ts';
 import type { Model } from '../models/index.ts';
 import type { Budget } from '../verdict.ts';
 import { Configurations, mix } from './configurations.ts';
-import { type Layout, layOut } from './layout.ts';
+import { type HistoryLayout, layOut } from './layout.ts';
 import { lost, Transitions } from './transitions.ts';
 
 export interface SearchBudget {
@@ -72,7 +72,7 @@ interface Choice {
 }
 
 class Search {
-  readonly #layout: Layout;
+  readonly #layout: HistoryLayout;
   readonly #model: Model;
   readonly #budget: SearchBudget;
   readonly #transitions: Transitions;
@@ -103,7 +103,7 @@ class Search {
   #longestState = 0;
   #shared = 0;
 
-  constructor(layout: Layout, model: Model, budget: SearchBudget) {
+  constructor(layout: HistoryLayout, model: Model, budget: SearchBudget) {
     const { operations, certain, identity, certainWords, optionalWords } = layout;
     this.#layout = layout;
     this.#model = model;
@@ -167,8 +167,8 @@ class Search {
     const { isReadOnly, byReturn } = this.#layout;
     const first = byReturn[this.#frontier]!;
     if (!isReadOnly[first]) yield first;
-    for (const one of this.#bound(first) ?? this.#called()) {
-      if (one !== first && !isReadOnly[one] && !this.#hasEarlierTwin(one)) yield one;
+    for (const candidate of this.#bound(first) ?? this.#called()) {
+      if (candidate !== first && !isReadOnly[candidate] && !this.#hasEarlierTwin(candidate)) yield candidate;
     }
   }
 
@@ -176,11 +176,19 @@ class Search {
   *#called(): Generator<number, void> {
     const { operations, certain, call } = this.#layout;
     const deadline = this.#deadline;
-    for (let one = this.#next[certain]!; one !== certain && call[one]! <= deadline; one = this.#next[one]!) {
-      yield one;
+    for (
+      let candidate = this.#next[certain]!;
+      candidate !== certain && call[candidate]! <= deadline;
+      candidate = this.#next[candidate]!
+    ) {
+      yield candidate;
     }
-    for (let one = certain; one < operations.length && call[one]! <= deadline; one++) {
-      if (this.#isPlaced[one] === 0) yield one;
+    for (
+      let candidate = certain;
+      candidate < operations.length && call[candidate]! <= deadline;
+      candidate++
+    ) {
+      if (this.#isPlaced[candidate] === 0) yield candidate;
     }
   }
 
@@ -190,10 +198,10 @@ class Search {
     const { commute } = this.#model;
     if (commute === undefined) return undefined;
     const bound = [first];
-    let others = [...this.#called()].filter((one) => one !== first);
+    let others = [...this.#called()].filter((candidate) => candidate !== first);
     // The list grows while it is walked.
-    for (const one of bound) {
-      const canWait = (other: number): boolean => commute(operations[one]!, operations[other]!);
+    for (const candidate of bound) {
+      const canWait = (other: number): boolean => commute(operations[candidate]!, operations[other]!);
       bound.push(...others.filter((other) => !canWait(other)));
       others = others.filter(canWait);
     }
@@ -210,12 +218,12 @@ class Search {
   #placeReads(): void {
     const { certain, call, isReadOnly } = this.#layout;
     for (
-      let one = this.#next[certain]!;
-      one !== certain && call[one]! <= this.#deadline;
-      one = this.#next[one]!
+      let candidate = this.#next[certain]!;
+      candidate !== certain && call[candidate]! <= this.#deadline;
+      candidate = this.#next[candidate]!
     ) {
-      if (isReadOnly[one] && this.#transitions.after(this.#state, one) === this.#state)
-        this.#place(one, this.#state);
+      if (isReadOnly[candidate] && this.#transitions.after(this.#state, candidate) === this.#state)
+        this.#place(candidate, this.#state);
     }
   }
 
@@ -242,16 +250,24 @@ class Search {
   #matters(state: number): boolean {
     const { operations, certain, call, isOverwrite } = this.#layout;
     const deadline = this.#deadline;
-    const isDifferent = (one: number): boolean => {
-      if (isOverwrite[one]) return false;
-      const to = this.#transitions.after(state, one);
-      return to >= 0 && to !== this.#transitions.after(this.#state, one);
+    const isDifferent = (candidate: number): boolean => {
+      if (isOverwrite[candidate]) return false;
+      const to = this.#transitions.after(state, candidate);
+      return to >= 0 && to !== this.#transitions.after(this.#state, candidate);
     };
-    for (let one = this.#next[certain]!; one !== certain && call[one]! <= deadline; one = this.#next[one]!) {
-      if (isDifferent(one)) return true;
+    for (
+      let candidate = this.#next[certain]!;
+      candidate !== certain && call[candidate]! <= deadline;
+      candidate = this.#next[candidate]!
+    ) {
+      if (isDifferent(candidate)) return true;
     }
-    for (let one = certain; one < operations.length && call[one]! <= deadline; one++) {
-      if (this.#isPlaced[one] === 0 && isDifferent(one)) return true;
+    for (
+      let candidate = certain;
+      candidate < operations.length && call[candidate]! <= deadline;
+      candidate++
+    ) {
+      if (this.#isPlaced[candidate] === 0 && isDifferent(candidate)) return true;
     }
     return false;
   }
@@ -262,9 +278,14 @@ class Search {
     const { certain, call } = this.#layout;
     const deadline = this.#deadline;
     let later = 0;
-    for (let one = this.#next[certain]!; one !== certain && later < foresight; one = this.#next[one]!) {
-      if (call[one]! > deadline) later++;
-      if (this.#transitions.after(this.#state, one) === lost && !this.#mayFollowOverwrite(one)) return true;
+    for (
+      let candidate = this.#next[certain]!;
+      candidate !== certain && later < foresight;
+      candidate = this.#next[candidate]!
+    ) {
+      if (call[candidate]! > deadline) later++;
+      if (this.#transitions.after(this.#state, candidate) === lost && !this.#mayFollowOverwrite(candidate))
+        return true;
     }
     return false;
   }
@@ -273,11 +294,15 @@ class Search {
   #mayFollowOverwrite(operation: number): boolean {
     const { operations, certain, call, returned, isOverwrite } = this.#layout;
     const end = returned[operation]!;
-    for (let one = this.#next[certain]!; one !== certain && call[one]! <= end; one = this.#next[one]!) {
-      if (isOverwrite[one]) return true;
+    for (
+      let candidate = this.#next[certain]!;
+      candidate !== certain && call[candidate]! <= end;
+      candidate = this.#next[candidate]!
+    ) {
+      if (isOverwrite[candidate]) return true;
     }
-    for (let one = certain; one < operations.length && call[one]! <= end; one++) {
-      if (isOverwrite[one] && this.#isPlaced[one] === 0) return true;
+    for (let candidate = certain; candidate < operations.length && call[candidate]! <= end; candidate++) {
+      if (isOverwrite[candidate] && this.#isPlaced[candidate] === 0) return true;
     }
     return false;
   }
@@ -343,7 +368,7 @@ class Search {
   #result(outcome: SearchResult['outcome'], budget?: Budget): SearchResult {
     this.#remember();
     const { operations, byReturn } = this.#layout;
-    const order = Array.from(this.#longest.subarray(0, this.#longestDepth), (one) => operations[one]!);
+    const order = Array.from(this.#longest.subarray(0, this.#longestDepth), (index) => operations[index]!);
     return {
       outcome,
       ...(budget !== undefined && { budget }),

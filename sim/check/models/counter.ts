@@ -25,7 +25,7 @@ export const counter: Model = defineModel({
     return operation.type !== 'ok' || operation.output === state ? state : illegal;
   },
   isReadOnly: (operation) => operation.f === 'read' || amountOf(operation) === 0,
-  commute: (one, other) => one.f !== 'read' && other.f !== 'read',
+  commute: (left, right) => left.f !== 'read' && right.f !== 'read',
   why: (state, { output }) => `returned ${show(output)} although the sum was ${show(state)}`,
 });
 

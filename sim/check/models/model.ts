@@ -50,7 +50,7 @@ export interface Model {
    * Whether two operations can always be exchanged: if one is legal and then the other, so are they the other way
    * round, and lead to the same state. Default: false.
    */
-  commute?(one: Operation, other: Operation): boolean;
+  commute?(left: Operation, right: Operation): boolean;
   /**
    * Returns a function that replaces states which the answers in a history cannot tell apart by one of them, so that a
    * search has fewer states to explore. Default: none are replaced.

@@ -40,9 +40,9 @@ export const multiRegister: Model = defineModel({
     return Object.fromEntries(after);
   },
   isReadOnly: (operation) => !accessesOf(operation).some(({ isWrite }) => isWrite),
-  commute(one, other) {
-    const keys = new Set(accessesOf(one).map(({ key }) => key));
-    return !accessesOf(other).some(({ key }) => keys.has(key));
+  commute(left, right) {
+    const keys = new Set(accessesOf(left).map(({ key }) => key));
+    return !accessesOf(right).some(({ key }) => keys.has(key));
   },
   // A write may as well not have happened if none of its values was ever read.
   mattering(history) {
@@ -84,7 +84,7 @@ export function accessesOf({ f, type, value, output }: Operation): Access[] {
       : [];
   }
   return ((type === 'ok' ? output : value) as readonly (readonly unknown[])[])
-    .map(([what, key, one]) => ({ isWrite: what === 'w', key: idOf(key), value: one }))
+    .map(([what, key, argument]) => ({ isWrite: what === 'w', key: idOf(key), value: argument }))
     .filter(({ isWrite }) => isWrite || type === 'ok');
 }
 

@@ -47,7 +47,7 @@ function container({ name, about, put, take, problem, isSorted = false, add }: D
       }
       return ({ f, value }) => f === take || taken.has(canonical(value));
     },
-    commute: (one, other) => isSorted && one.f === put && other.f === put,
+    commute: (left, right) => isSorted && left.f === put && right.f === put,
     why(state, { output }) {
       const [next] = state as readonly unknown[];
       const expected = next === undefined ? `the ${name} was empty` : `${show(next)} was next`;

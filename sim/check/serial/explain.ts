@@ -5,7 +5,7 @@ import { type Call, type Obligation, overlaps } from './calls.ts';
 import type { Mismatch, SerialAnswer } from './comparison.ts';
 import type { FieldPath } from './fields.ts';
 import type { Omission } from './omissions.ts';
-import type { Attempt, Fit } from './orders.ts';
+import type { Fit, OrderAttempt } from './orders.ts';
 
 export const serialEquivalenceCheck = 'serial-equivalence';
 
@@ -35,7 +35,7 @@ interface Explained {
 export function violationOf(
   { calls, finalReads, endUs }: Explained,
   obligations: readonly Obligation[],
-  { order, fit }: Attempt<SerialFit>,
+  { order, fit }: OrderAttempt<SerialFit>,
   orders: number,
 ): Violation {
   const wrong = fit.wrong!;

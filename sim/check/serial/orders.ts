@@ -23,7 +23,7 @@ export interface Fit {
   readonly distance: number;
 }
 
-export interface Attempt<F extends Fit> {
+export interface OrderAttempt<F extends Fit> {
   readonly order: Order;
   readonly fit: F;
 }
@@ -31,7 +31,7 @@ export interface Attempt<F extends Fit> {
 export type Search<F extends Fit> =
   | { readonly result: 'found'; readonly order: Order; readonly fit: F }
   /** `refuted`: no order fits. `too many`: there are more orders than may be tried. */
-  | { readonly result: 'refuted' | 'too many'; readonly attempts: readonly Attempt<F>[] };
+  | { readonly result: 'refuted' | 'too many'; readonly attempts: readonly OrderAttempt<F>[] };
 
 /** @param attempt the answers up to a place in an order must not depend on what follows */
 export async function findOrder<F extends Fit>(
@@ -40,7 +40,7 @@ export async function findOrder<F extends Fit>(
   attemptsMax: number,
 ): Promise<Search<F>> {
   const orders = new Orders(intervals);
-  const attempts: Attempt<F>[] = [];
+  const attempts: OrderAttempt<F>[] = [];
   for (
     let order: Order | undefined = orders.likeliest();
     order !== undefined;
@@ -94,7 +94,7 @@ class Orders {
     prefix[wrongAt < order.length ? 'isRefuted' : 'wasTried'] = true;
   }
 
-  next(attempts: readonly Attempt<Fit>[]): Order | undefined {
+  next(attempts: readonly OrderAttempt<Fit>[]): Order | undefined {
     const least = Math.min(...attempts.map(({ fit }) => fit.distance));
     const best = attempts.filter(({ fit }) => fit.distance === least).slice(0, startsMax);
     for (const changesOf of [this.#toggles, this.#moves]) {
@@ -106,7 +106,7 @@ class Orders {
   }
 
   /** The order without one of its optional operations, or with one more. */
-  readonly #toggles = ({ order }: Attempt<Fit>): Order[] =>
+  readonly #toggles = ({ order }: OrderAttempt<Fit>): Order[] =>
     this.#all
       .filter((index) => this.#intervals[index]!.isOptional)
       .map((index) => {
@@ -115,7 +115,7 @@ class Orders {
       });
 
   /** The order with one operation in another place, beginning with those just before the first wrong answer. */
-  readonly #moves = ({ order, fit }: Attempt<Fit>): Order[] =>
+  readonly #moves = ({ order, fit }: OrderAttempt<Fit>): Order[] =>
     order
       .slice(0, fit.wrongAt! + 1)
       .reverse()

@@ -17,7 +17,7 @@ import { Comparison, type Mismatch, type SerialAnswer } from './comparison.ts';
 import { disagreementText, type SerialFit, titleOf, violationOf } from './explain.ts';
 import { keyOf, leavesOf, scalarsIn } from './fields.ts';
 import { distinctOmissions, type Omission } from './omissions.ts';
-import { type Attempt, findOrder, type Order } from './orders.ts';
+import { findOrder, type Order, type OrderAttempt } from './orders.ts';
 import { type Performed, probingCalls, type Roles, rolesAfterShift, rolesInProbe } from './roles.ts';
 import { lookRandom, lookVolatile, numberedOf } from './shapes.ts';
 
@@ -143,7 +143,7 @@ class Judge {
     return findOrder(this.#obligations, (order) => this.#attempt(order), ordersMax);
   }
 
-  #accept({ order, fit }: Attempt<SerialFit>): SerialVerdict {
+  #accept({ order, fit }: OrderAttempt<SerialFit>): SerialVerdict {
     if (this.#disagreement !== undefined) return disagreeing(this.#disagreement);
     const compared = new Set(
       this.#demandsOf(order).flatMap(({ source, demands }) => (demands === 'answer' ? [source] : [])),
@@ -232,7 +232,7 @@ class Judge {
   }
 
   /** Performs the experiments of `roles.ts`, as long as there are orders whose first wrong answer has a wrong value. */
-  async #findSequences(attempts: readonly Attempt<SerialFit>[]): Promise<void> {
+  async #findSequences(attempts: readonly OrderAttempt<SerialFit>[]): Promise<void> {
     const suspects = () =>
       attempts
         .map(({ order, fit }) => ({ order, fit: this.#fit(order, fit.answers) }))
@@ -255,7 +255,7 @@ class Judge {
     if (suspect !== undefined) await this.#probe(suspect);
   }
 
-  async #probe({ order, fit }: Attempt<SerialFit>): Promise<void> {
+  async #probe({ order, fit }: OrderAttempt<SerialFit>): Promise<void> {
     const { calls, finalReads } = this.#run;
     const hasNumbers = ({ operation }: Call) =>
       leavesOf(operation.output, [], this.#given).some(({ value }) => numberedOf(value));
@@ -374,9 +374,9 @@ const disagreeing = ({ call, mismatch }: Disagreement): Verdict =>
   inconclusive(disagreementText(call, mismatch));
 
 /** The order that explains the most before it goes wrong. */
-function closestOf(attempts: readonly Attempt<SerialFit>[]): Attempt<SerialFit> {
-  const unexplained = ({ order, fit }: Attempt<SerialFit>) => order.length - fit.wrong!.at;
-  const rank = (left: Attempt<SerialFit>, right: Attempt<SerialFit>) =>
+function closestOf(attempts: readonly OrderAttempt<SerialFit>[]): OrderAttempt<SerialFit> {
+  const unexplained = ({ order, fit }: OrderAttempt<SerialFit>) => order.length - fit.wrong!.at;
+  const rank = (left: OrderAttempt<SerialFit>, right: OrderAttempt<SerialFit>) =>
     unexplained(left) - unexplained(right) || left.fit.distance - right.fit.distance;
   return attempts.toSorted(rank)[0]!;
 }

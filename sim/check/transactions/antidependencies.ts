@@ -2,7 +2,7 @@
 import { type GraphBuilder, rw, through } from './graph.ts';
 
 /** A transaction, and the version that it read or installed. */
-export interface Access {
+export interface VersionAccess {
   readonly transaction: number;
   readonly version: number;
 }
@@ -16,8 +16,8 @@ const pairsPerEdgeMax = 4;
  */
 export function addAntidependencies(
   builder: GraphBuilder,
-  readers: readonly Access[],
-  writers: readonly Access[],
+  readers: readonly VersionAccess[],
+  writers: readonly VersionAccess[],
 ): void {
   if (readers.length * writers.length <= pairsPerEdgeMax * (readers.length + writers.length)) {
     for (const reader of readers) {
@@ -31,8 +31,9 @@ export function addAntidependencies(
   const backwards = chain(builder, writers.toReversed()).reverse();
   const places = new Map(writers.map(({ transaction }, at) => [transaction, at]));
   for (const { transaction, version } of readers) {
-    const own = places.get(transaction);
-    const entries = own === undefined ? [forwards[0]] : [forwards[own + 1], backwards[own - 1]];
+    const position = places.get(transaction);
+    const entries =
+      position === undefined ? [forwards[0]] : [forwards[position + 1], backwards[position - 1]];
     for (const waypoint of entries) {
       if (waypoint !== undefined) builder.edge(transaction, waypoint, rw, version);
     }
@@ -40,7 +41,7 @@ export function addAntidependencies(
 }
 
 /** One waypoint for each writer, from which it and all later writers are reachable. */
-function chain(builder: GraphBuilder, writers: readonly Access[]): number[] {
+function chain(builder: GraphBuilder, writers: readonly VersionAccess[]): number[] {
   let previous: number | undefined;
   return writers.map(({ transaction, version }) => {
     const waypoint = builder.waypoint();

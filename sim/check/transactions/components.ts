@@ -6,7 +6,7 @@
  * anti-dependency, and no anti-dependency leaves the second one. A component of states then has a cycle without two
  * adjacent anti-dependencies.
  */
-import { type Graph, GraphBuilder, rw, through, ww } from './graph.ts';
+import { type DependencyGraph, GraphBuilder, rw, through, ww } from './graph.ts';
 import { StepBudget } from './step-budget.ts';
 
 /** The walks to consider. */
@@ -22,7 +22,7 @@ export interface Walk {
 export const nodeOf = ({ isSpaced }: Walk, state: number): number => (isSpaced ? state >> 1 : state);
 
 /** The state to which an edge leads, or -1 if the walk may not follow it. */
-export function follow({ targets, kinds }: Graph, walk: Walk, state: number, edge: number): number {
+export function follow({ targets, kinds }: DependencyGraph, walk: Walk, state: number, edge: number): number {
   const kind = kinds[edge]!;
   if ((kind & (walk.kinds | through)) === 0) return -1;
   const target = targets[edge]!;
@@ -39,7 +39,11 @@ export interface Components {
 }
 
 /** The components that contain a cycle; undefined if the budget is too small. */
-export function components(graph: Graph, walk: Walk, stepBudget: StepBudget): Components | undefined {
+export function components(
+  graph: DependencyGraph,
+  walk: Walk,
+  stepBudget: StepBudget,
+): Components | undefined {
   if (!stepBudget.afford(graph.nodes + graph.targets.length)) return undefined;
   const { offsets } = graph;
   const states = walk.isSpaced ? graph.nodes * 2 : graph.nodes;

@@ -4,13 +4,13 @@
  * examples, and whether a cycle is recognized as G-single.
  */
 import { type Components, components, type Walk } from './components.ts';
-import { type EdgeKind, type Graph, induced, realTime, rw, session, wr, ww } from './graph.ts';
+import { type DependencyGraph, type EdgeKind, induced, realTime, rw, session, wr, ww } from './graph.ts';
 import type { CycleAnomalyName } from './levels.ts';
 import { Paths, type Within } from './paths.ts';
 import type { StepBudget } from './step-budget.ts';
 
 /** A dependency between two transactions, without waypoints. */
-export interface Step {
+export interface CycleStep {
   readonly from: number;
   readonly to: number;
   readonly kind: EdgeKind;
@@ -22,7 +22,7 @@ export interface Step {
 export interface Cycle {
   readonly name: CycleAnomalyName;
   /** Each step ends where the next one starts, and the last one where the first one starts. */
-  readonly steps: readonly Step[];
+  readonly steps: readonly CycleStep[];
 }
 
 const dependencies = ww | wr | rw;
@@ -44,7 +44,7 @@ const examplesMax = 10;
 const shorteningSteps = 2_000_000;
 
 /** If the budget is exhausted afterwards, there may be other kinds of cycles. */
-export function findCycles(whole: Graph, stepBudget: StepBudget): readonly Cycle[] {
+export function findCycles(whole: DependencyGraph, stepBudget: StepBudget): readonly Cycle[] {
   const tangled = components(
     whole,
     { kinds: dependencies | session | realTime, isSpaced: false },
@@ -76,12 +76,12 @@ interface Start {
 
 class Search {
   readonly found: Cycle[] = [];
-  readonly #graph: Graph;
+  readonly #graph: DependencyGraph;
   readonly #paths: Paths;
   readonly #known = new Set<string>();
   #shorteningLeft = 0;
 
-  constructor(graph: Graph) {
+  constructor(graph: DependencyGraph) {
     this.#graph = graph;
     this.#paths = new Paths(graph);
   }
@@ -145,7 +145,7 @@ class Search {
       this.#shorteningLeft -= this.#paths.steps;
       if (path === undefined) continue;
       best = [edge, ...path];
-      const hops = path.filter((one) => this.#targetOf(one) >= 0).length;
+      const hops = path.filter((hop) => this.#targetOf(hop) >= 0).length;
       if (hops <= 1) break;
       hopsMax = hops - 1;
     }
@@ -170,9 +170,9 @@ class Search {
   }
 
   /** Joins the edges that lead to, between and from waypoints. The first edge starts at a transaction. */
-  #steps(edges: readonly number[]): Step[] {
+  #steps(edges: readonly number[]): CycleStep[] {
     const { kinds, before, after } = this.#graph;
-    const steps: Step[] = [];
+    const steps: CycleStep[] = [];
     let from = this.#targetOf(edges.at(-1)!);
     let entry: number | undefined;
     for (const edge of edges) {
@@ -188,7 +188,7 @@ class Search {
 }
 
 /** The name of a cycle, by its kinds of edges. */
-function nameOf(steps: readonly Step[]): CycleAnomalyName {
+function nameOf(steps: readonly CycleStep[]): CycleAnomalyName {
   const has = (kind: EdgeKind): boolean => steps.some((step) => step.kind === kind);
   const suffix = has(realTime) ? '-realtime' : has(session) ? '-process' : '';
   const antidependencies = steps.filter(({ kind }) => kind === rw).length;

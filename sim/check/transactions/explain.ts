@@ -3,12 +3,12 @@ import type { Anomaly, Dependency, DependencyKind } from '../evidence.ts';
 import type { Operation } from '../history.ts';
 import { show } from '../plain.ts';
 import { calledAt, formatCaller, returnedAt } from '../wording.ts';
-import type { Cycle, Step } from './cycles.ts';
+import type { Cycle, CycleStep } from './cycles.ts';
 import { realTime, rw, session, type through, wr, ww } from './graph.ts';
 import { microOperations, type TransactionWorkload } from './transaction.ts';
 import type { Versions } from './versions.ts';
 
-const kindNames: Readonly<Record<Exclude<Step['kind'], typeof through>, DependencyKind>> = {
+const kindNames: Readonly<Record<Exclude<CycleStep['kind'], typeof through>, DependencyKind>> = {
   [ww]: 'ww',
   [wr]: 'wr',
   [rw]: 'rw',
@@ -53,7 +53,7 @@ export function describeCycle(
     };
     const version = step.after >= 0 ? step.after : step.before;
     if (version < 0) return dependency;
-    const valueAt = (one: number): unknown => (one < 0 ? null : versions.valueAt(one));
+    const valueAt = (index: number): unknown => (index < 0 ? null : versions.valueAt(index));
     const [before, after] = [valueAt(step.before), valueAt(step.after)];
     return { ...dependency, key: versions.keyOf(version), before, after };
   });
@@ -66,7 +66,7 @@ export function describeCycle(
 }
 
 function formatReason(
-  { kind, from, to, before, after }: Step,
+  { kind, from, to, before, after }: CycleStep,
   first: string,
   second: string,
   versions: Versions,
@@ -74,8 +74,8 @@ function formatReason(
 ): string {
   if (kind === session) return `${formatCaller(versions.operation(from))} called ${first} before ${second}`;
   if (kind === realTime) {
-    const [one, other] = [versions.operation(from), versions.operation(to)];
-    return `${first} returned at ${returnedAt(one)}, before ${second} was called at ${calledAt(other)}`;
+    const [left, right] = [versions.operation(from), versions.operation(to)];
+    return `${first} returned at ${returnedAt(left)}, before ${second} was called at ${calledAt(right)}`;
   }
   const key = show(versions.keyOf(after));
   const [old, value] = [before, after].map((version) => show(versions.valueAt(version)));

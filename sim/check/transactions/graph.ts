@@ -17,7 +17,7 @@ export const through = 32;
 
 export type EdgeKind = typeof ww | typeof wr | typeof rw | typeof session | typeof realTime | typeof through;
 
-export interface Graph {
+export interface DependencyGraph {
   readonly nodes: number;
   /** The transaction that a node stands for, or -1 for a waypoint. */
   transactionOf(node: number): number;
@@ -70,7 +70,7 @@ export class GraphBuilder {
   }
 
   /** Edges are sorted by source; those of one source keep the order in which they were added. */
-  build(): Graph {
+  build(): DependencyGraph {
     const { transactions } = this;
     const [nodes, edges] = [this.#nodes, this.#edges];
     const offsets = new Int32Array(nodes + 1);
@@ -113,7 +113,7 @@ export class GraphBuilder {
 }
 
 /** The subgraph of some nodes, with all edges between them. */
-export function induced(graph: Graph, keep: readonly number[]): Graph {
+export function induced(graph: DependencyGraph, keep: readonly number[]): DependencyGraph {
   const { offsets, targets, kinds, before, after } = graph;
   const renamed = new Int32Array(graph.nodes).fill(-1);
   for (const [at, node] of keep.entries()) renamed[node] = at;

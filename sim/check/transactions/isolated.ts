@@ -11,9 +11,9 @@ import type { Inference, InferenceStrength } from './inference.ts';
 import {
   type AnomalyName,
   type IsolationLevel,
+  type IsolationLevels,
   isolationLevelNamed,
   isolationLevels,
-  type Levels,
   levelsFrom,
   levelsGiven,
   type ScheduleRules,
@@ -39,7 +39,7 @@ interface Report {
   /** The number found of each name; of cycles, one per component counts. */
   readonly counts: Readonly<Partial<Record<AnomalyName, number>>>;
   /** The levels that are ruled out, and those that remain possible as far as the inference goes. */
-  readonly levels: Levels;
+  readonly levels: IsolationLevels;
   readonly inference: Inference & { readonly strength: InferenceStrength };
   readonly operations: number;
   /** The edges of the dependency graph by kind. For real time, edges to and from waypoints in time count. */

@@ -101,12 +101,12 @@ const forbidden: Readonly<Record<IsolationLevel, readonly AnomalyName[]>> = {
 };
 
 /** The levels that some anomalies rule out, and those that remain possible, from weak to strong. */
-export interface Levels {
+export interface IsolationLevels {
   readonly ruledOut: readonly IsolationLevel[];
   readonly possible: readonly IsolationLevel[];
 }
 
-export function levelsGiven(anomalies: Iterable<AnomalyName>): Levels {
+export function levelsGiven(anomalies: Iterable<AnomalyName>): IsolationLevels {
   const found = new Set(anomalies);
   const ruledOut = new Set<IsolationLevel>();
   // From weak to strong: the weaker levels of each level have been decided.

@@ -9,7 +9,7 @@
 import type { Operation } from '../history.ts';
 import { same, show } from '../plain.ts';
 import type { Anomalies } from './anomalies.ts';
-import { type Access, addAntidependencies } from './antidependencies.ts';
+import { addAntidependencies, type VersionAccess } from './antidependencies.ts';
 import { introduction } from './explain.ts';
 import { type GraphBuilder, rw, wr, ww } from './graph.ts';
 import type { Inference } from './inference.ts';
@@ -28,7 +28,7 @@ interface ListRead {
   /** Whether it agrees with what the transaction itself did before. */
   readonly isConsistent: boolean;
   /** The number of the transaction's own writes of this key before the read. */
-  readonly own: number;
+  readonly ownWriteCount: number;
   /** All versions that the transaction writes to this key, also after the read. */
   readonly writes: readonly number[];
 }
@@ -95,8 +95,8 @@ function readOf(
   list: readonly unknown[],
   { writes, last }: Progress,
 ): ListRead {
-  const own = writes.length;
-  const length = list.length - own;
+  const ownWriteCount = writes.length;
+  const length = list.length - ownWriteCount;
   const endsInOwn =
     length >= 0 && writes.every((version, at) => same(list[length + at], versions.valueAt(version)));
   const continuesLast =
@@ -108,7 +108,7 @@ function readOf(
     length: endsInOwn ? length : list.length,
     isFirst: last === undefined,
     isConsistent: endsInOwn && continuesLast,
-    own,
+    ownWriteCount,
     writes,
   };
 }
@@ -127,11 +127,11 @@ function describeInternal(
   read: ListRead,
   last: ListRead | undefined,
 ) {
-  const own = read.writes.slice(0, read.own).map((version) => versions.valueAt(version));
+  const ownValues = read.writes.slice(0, read.ownWriteCount).map((version) => versions.valueAt(version));
   const expected =
     last === undefined
-      ? `a list that ends with ${show(own)}, which it had appended`
-      : show([...last.list.slice(0, last.length), ...own]);
+      ? `a list that ends with ${show(ownValues)}, which it had appended`
+      : show([...last.list.slice(0, last.length), ...ownValues]);
   return {
     message: `${introduction([operation])} T1 read ${show(key)} as ${show(read.list)} instead of ${expected}.`,
     transactions: [operation],
@@ -249,7 +249,9 @@ class ListOfKey {
     const place = this.#order.findIndex((version) => this.#isAborted(version));
     const version = this.#order[place];
     if (version === undefined) return undefined;
-    const onTop = this.#order.findIndex((one, at) => at > place && one >= 0 && !this.#isAborted(one));
+    const onTop = this.#order.findIndex(
+      (candidate, at) => at > place && candidate >= 0 && !this.#isAborted(candidate),
+    );
     if (onTop >= 0) {
       const [aborted, committed] = [this.#longest[place], this.#longest[onTop]];
       this.#report('dirty-update', this.#reader, [aborted, committed], () => {
@@ -297,8 +299,8 @@ class ListOfKey {
   }
 
   /** A transaction must not read what it appends only later. */
-  #checkFuture({ transaction, writes, own }: ListRead, isRead: (version: number) => boolean): void {
-    const version = writes.find((one, at) => at >= own && isRead(one));
+  #checkFuture({ transaction, writes, ownWriteCount }: ListRead, isRead: (version: number) => boolean): void {
+    const version = writes.find((written, at) => at >= ownWriteCount && isRead(written));
     if (version === undefined) return;
     this.#report(
       'future-read',
@@ -319,9 +321,9 @@ class ListOfKey {
       // Of a given order there is no reader, but there are the writers of its elements.
       const shownBy =
         reader < 0
-          ? this.#versions.given(this.#keyId, values).map((one) => this.#versions.writerOf(one))
+          ? this.#versions.given(this.#keyId, values).map((given) => this.#versions.writerOf(given))
           : [reader];
-      const transactions = shownBy.map((one) => this.#versions.operation(one));
+      const transactions = shownBy.map((index) => this.#versions.operation(index));
       const key = show(this.#key);
       const what = values.length === 1 ? show(values[0]) : 'a list';
       const subject =
@@ -346,7 +348,7 @@ class ListOfKey {
       return false;
     }
     const unread = this.#unread();
-    let last: Access | undefined;
+    let last: VersionAccess | undefined;
     for (const version of this.#order) {
       const transaction = version < 0 ? -1 : this.#versions.committedWriterOf(version);
       // A version that was not committed has no place in the order.
@@ -365,8 +367,8 @@ class ListOfKey {
    * Committed writes that are not in the longest list. They come after it, in unknown order; one version per
    * transaction.
    */
-  #unread(): Access[] {
-    const unread: Access[] = [];
+  #unread(): VersionAccess[] {
+    const unread: VersionAccess[] = [];
     for (const version of this.#versions.ofKey(this.#keyId).written) {
       const transaction = this.#versions.committedWriterOf(version);
       if (transaction < 0 || this.#placeOf.has(version)) continue;
@@ -384,9 +386,9 @@ class ListOfKey {
    * Puts every reader after the writer of the version that it read, and before the writer of the next one. Readers of
    * the last version come before all unread writers.
    */
-  #connectReads(builder: GraphBuilder, unread: readonly Access[]): void {
+  #connectReads(builder: GraphBuilder, unread: readonly VersionAccess[]): void {
     /** By place: the first committed version from there on. */
-    const next = new Array<Access | undefined>(this.#order.length + 1).fill(undefined);
+    const next = new Array<VersionAccess | undefined>(this.#order.length + 1).fill(undefined);
     for (const [back, version] of this.#order.toReversed().entries()) {
       const place = this.#order.length - 1 - back;
       const transaction = version < 0 ? -1 : this.#versions.committedWriterOf(version);
@@ -394,7 +396,7 @@ class ListOfKey {
     }
     const { initial } = this.#versions.ofKey(this.#keyId);
     const updates = new LostUpdates(this.#versions, this.#anomalies);
-    const tail: Access[] = [];
+    const tail: VersionAccess[] = [];
     for (const { transaction, length, isFirst, isConsistent, writes } of this.#prefixes) {
       const version = length === 0 ? initial : this.#order[length - 1]!;
       if (version >= 0) this.#connectRead(builder, transaction, version);

@@ -28,7 +28,7 @@ export class LostUpdates {
     }
     const key = this.#versions.keyOf(version);
     const value = this.#versions.valueAt(version);
-    const transactions = [other, transaction].map((one) => this.#versions.operation(one));
+    const transactions = [other, transaction].map((index) => this.#versions.operation(index));
     this.#anomalies.add('lost-update', () => ({
       message:
         `${introduction(transactions)} Both read ${show(key)} with ${show(value)} as the last write and then ` +

@@ -1,6 +1,6 @@
 /** Shortest walks in a graph of transactions, by breadth-first search. Waypoints cost nothing. */
 import { type Components, follow, nodeOf, type Walk } from './components.ts';
-import type { Graph } from './graph.ts';
+import type { DependencyGraph } from './graph.ts';
 
 /** One component, in which a walk must stay. */
 export interface Within extends Pick<Components, 'of'> {
@@ -9,7 +9,7 @@ export interface Within extends Pick<Components, 'of'> {
 
 /** Searches one graph repeatedly; the arrays are reused. */
 export class Paths {
-  readonly #graph: Graph;
+  readonly #graph: DependencyGraph;
   /** By state: the last search that reached it, and from which state and by which edge. */
   readonly #reachedIn: Int32Array;
   readonly #cameFrom: Int32Array;
@@ -18,7 +18,7 @@ export class Paths {
   /** The edges followed by the last search. */
   steps = 0;
 
-  constructor(graph: Graph) {
+  constructor(graph: DependencyGraph) {
     this.#graph = graph;
     this.#reachedIn = new Int32Array(graph.nodes * 2);
     this.#cameFrom = new Int32Array(graph.nodes * 2);

@@ -9,7 +9,7 @@
  */
 import { show } from '../plain.ts';
 import type { Anomalies } from './anomalies.ts';
-import { type Access, addAntidependencies } from './antidependencies.ts';
+import { addAntidependencies, type VersionAccess } from './antidependencies.ts';
 import { introduction } from './explain.ts';
 import { type GraphBuilder, wr, ww } from './graph.ts';
 import type { Inference, KeyAssumption } from './inference.ts';
@@ -62,7 +62,7 @@ export function inferFromRegisters(
 class Registers {
   /** What each committed transaction did to each of its keys. */
   readonly touches: Touch[] = [];
-  readonly #readers: Access[][];
+  readonly #readers: VersionAccess[][];
   readonly #versions: Versions;
   readonly #anomalies: Anomalies;
 
@@ -87,7 +87,7 @@ class Registers {
   }
 
   /** The transactions that read a version from outside. */
-  readonly readersOf = (version: number): readonly Access[] => this.#readers[version]!;
+  readonly readersOf = (version: number): readonly VersionAccess[] => this.#readers[version]!;
 
   #progressOf(transaction: number): Map<number, Progress> {
     const progress = new Map<number, Progress>();

@@ -11,7 +11,7 @@
 import { endOf } from '../history.ts';
 import { mix } from '../linearizable/configurations.ts';
 import type { Analysis } from './analysis.ts';
-import { type Graph, realTime, rw, session, through, wr } from './graph.ts';
+import { type DependencyGraph, realTime, rw, session, through, wr } from './graph.ts';
 import type { ScheduleRules } from './levels.ts';
 import type { StepBudget } from './step-budget.ts';
 
@@ -95,7 +95,7 @@ function link(before: Event, after: Event): void {
   after.waitsFor += 1;
 }
 
-function* edgesOf({ nodes, offsets, targets, kinds, after }: Graph) {
+function* edgesOf({ nodes, offsets, targets, kinds, after }: DependencyGraph) {
   for (let from = 0; from < nodes; from++) {
     for (let edge = offsets[from]!; edge < offsets[from + 1]!; edge++) {
       yield { from, to: targets[edge]!, kind: kinds[edge]!, version: after[edge]! };

@@ -67,7 +67,7 @@ function without(history: History, removed: History): Operation[] {
     for (const step of microOperations(operation)) if (step[0] !== 'r') lost.add(versionsIn(step)[0]!);
   };
   const readsLost = (step: MicroOperation) =>
-    step[0] === 'r' && versionsIn(step).some((one) => lost.has(one));
+    step[0] === 'r' && versionsIn(step).some((version) => lost.has(version));
   removed.forEach(remove);
   for (let count = -1; count < gone.size; ) {
     count = gone.size;
@@ -79,4 +79,4 @@ function without(history: History, removed: History): Operation[] {
 
 /** The value of a step together with its key. A list may also be the elements that were appended one by one. */
 const versionsIn = ([, key, value]: MicroOperation): string[] =>
-  [value, ...(Array.isArray(value) ? value : [])].map((one) => JSON.stringify([key, identity(one)]));
+  [value, ...(Array.isArray(value) ? value : [])].map((part) => JSON.stringify([key, identity(part)]));

@@ -5,7 +5,7 @@ import type { Operation } from '../history.ts';
 import { endOf } from '../history.ts';
 import { show } from '../plain.ts';
 import type { Anomalies } from './anomalies.ts';
-import { type Access, addAntidependencies } from './antidependencies.ts';
+import { addAntidependencies, type VersionAccess } from './antidependencies.ts';
 import { componentsAmong } from './components.ts';
 import { introduction } from './explain.ts';
 import { type GraphBuilder, ww } from './graph.ts';
@@ -131,7 +131,7 @@ export class VersionOrder {
   }
 
   /** Adds the dependencies of one key, and returns whether its versions have a completely known order. */
-  connect(keyId: number, readersOf: (version: number) => readonly Access[]): boolean {
+  connect(keyId: number, readersOf: (version: number) => readonly VersionAccess[]): boolean {
     const { initial, written } = this.#versions.ofKey(keyId);
     const installed = written.filter((version) => this.#isInstalled(version));
     this.#readersBefore(readersOf(initial), installed);
@@ -150,7 +150,7 @@ export class VersionOrder {
     return this.#versions.committedWriterOf(version) >= 0 && this.#versions.isFinal(version);
   }
 
-  #readersBefore(readers: readonly Access[], versions: readonly number[]): void {
+  #readersBefore(readers: readonly VersionAccess[], versions: readonly number[]): void {
     const writers = versions
       .filter((version) => this.#isInstalled(version))
       .map((version) => ({ transaction: this.#versions.committedWriterOf(version), version }));

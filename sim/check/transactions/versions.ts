@@ -130,7 +130,7 @@ export class Versions {
   }
 
   get committedCount(): number {
-    return this.isCommitted.reduce((sum, one) => sum + one, 0);
+    return this.isCommitted.reduce((sum, flag) => sum + flag, 0);
   }
 
   #add(version: Version): number {

@@ -12,7 +12,7 @@ import { readFailure } from '../../load/failure-file.ts';
 import { pathsOf } from '../../scenario/machines/section.ts';
 import { hasQuorum, protocolsOf } from '../../scenario/machines/spec.ts';
 import { quoted } from '../arguments.ts';
-import type { Command, ParsedArgs, Session } from '../command.ts';
+import type { Command, CommandContext, ParsedArgs } from '../command.ts';
 import { type ExitCode, exitCodes } from '../exit.ts';
 import { asUsageError } from '../failure.ts';
 import { fileTrouble, UsageError } from '../usage-error.ts';
@@ -40,7 +40,7 @@ Exit codes: 0 found, 1 not found, 64 bad arguments, 130 interrupted.`,
   run: bisectCommand,
 };
 
-async function bisectCommand(given: ParsedArgs, { terminal, signal }: Session): Promise<ExitCode> {
+async function bisectCommand(given: ParsedArgs, { terminal, signal }: CommandContext): Promise<ExitCode> {
   given.atMost(1);
   const [file] = given.positional;
   const good = given.text('good');

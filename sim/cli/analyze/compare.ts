@@ -10,7 +10,7 @@ import { systemOf } from '../../scenario/machines/system.ts';
 import { seedsOf } from '../../search/seeds.ts';
 import { jobCount, seedChoice, seedsDefault } from '../arguments.ts';
 import { blamed } from '../blame.ts';
-import type { Command, ParsedArgs, Session } from '../command.ts';
+import type { Command, CommandContext, ParsedArgs } from '../command.ts';
 import { type ExitCode, exitCodes } from '../exit.ts';
 import { jobsOption, jsonOption } from '../options.ts';
 import { Progress, Tally } from '../progress.ts';
@@ -68,7 +68,7 @@ interface Trial extends Variant {
 
 type Swept = Trial & { readonly outcomes: readonly Outcome[] };
 
-async function compareCommand(given: ParsedArgs, session: Session): Promise<ExitCode> {
+async function compareCommand(given: ParsedArgs, session: CommandContext): Promise<ExitCode> {
   const { terminal } = session;
   const isJson = given.text('reporter') === 'json';
   const subjects = await subjectsOf(given);
@@ -84,7 +84,7 @@ async function compareCommand(given: ParsedArgs, session: Session): Promise<Exit
   if (given.flag('ablate')) {
     const swept = await sweepAll(trials, given, session);
     const ablations = subjects.flatMap((subject) => {
-      const [baseline, ...others] = swept.filter((one) => one.subject === subject);
+      const [baseline, ...others] = swept.filter((entry) => entry.subject === subject);
       return baseline === undefined ? [] : [ablationOf(subject.name, baseline.outcomes, others)];
     });
     return print({ ablations }, ablations.map((ablation) => ablationText(ablation, terminal)).join('\n\n'));
@@ -103,7 +103,7 @@ async function compareCommand(given: ParsedArgs, session: Session): Promise<Exit
 async function sweepAll(
   trials: readonly Trial[],
   given: ParsedArgs,
-  { terminal, signal }: Session,
+  { terminal, signal }: CommandContext,
 ): Promise<Swept[]> {
   const choice = seedChoice(undefined, given.text('seeds'));
   const jobs = jobCount(given.text('jobs'));

@@ -7,7 +7,7 @@ import { type MutationProgress, mutateModule } from '../../runner/mutation/mutat
 import { systemName, unnamed } from '../../scenario/machines/spec.ts';
 import { seedsOf } from '../../search/seeds.ts';
 import { jobCount, milliseconds, seedChoice, shellWord } from '../arguments.ts';
-import type { Command, ParsedArgs, Session } from '../command.ts';
+import type { Command, CommandContext, ParsedArgs } from '../command.ts';
 import { codeOfVerdict, type ExitCode, exitCodes } from '../exit.ts';
 import { jobsOption, jsonOption } from '../options.ts';
 import { Progress } from '../progress.ts';
@@ -53,7 +53,7 @@ export const mutate: Command = {
   run: mutateCommand,
 };
 
-async function mutateCommand(given: ParsedArgs, session: Session): Promise<ExitCode> {
+async function mutateCommand(given: ParsedArgs, session: CommandContext): Promise<ExitCode> {
   const isJson = given.text('reporter') === 'json';
   const seeds = given.text('seeds') ?? mutationSeeds;
   const choice = seedChoice(undefined, seeds);

@@ -7,7 +7,7 @@ import { formats } from '../../check/formats/detect.ts';
 import { operationLine } from '../../check/formats/write.ts';
 import { writeWhole } from '../../loader/whole-file.ts';
 import { milliseconds, reporting, sentence, shellWord } from '../arguments.ts';
-import type { Command, ParsedArgs, Session } from '../command.ts';
+import type { Command, CommandContext, ParsedArgs } from '../command.ts';
 import { codeOfVerdict, type ExitCode } from '../exit.ts';
 import { fileTrouble, UsageError } from '../usage-error.ts';
 import { HistoryFileError } from './histories/files.ts';
@@ -74,7 +74,7 @@ Exit codes: 0 passed, 1 failed, 2 inconclusive, 64 bad arguments or history, 70 
   run: checkCommand,
 };
 
-async function checkCommand(given: ParsedArgs, session: Session): Promise<ExitCode> {
+async function checkCommand(given: ParsedArgs, session: CommandContext): Promise<ExitCode> {
   given.atMost(1);
   const [path] = given.positional;
   if (path === undefined) {
@@ -186,7 +186,7 @@ function nextOf(
 async function writeCore(
   path: string | undefined,
   { violations }: CheckReport,
-  { terminal }: Session,
+  { terminal }: CommandContext,
 ): Promise<void> {
   if (path === undefined) return;
   const [first] = violations;

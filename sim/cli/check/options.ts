@@ -54,14 +54,14 @@ export function givenOptions(
   { name: checker, options }: Checker,
 ): Record<string, unknown> {
   const values: Record<string, unknown> = {};
-  const known = new Set([...checkers.values()].flatMap((one) => Object.keys(one.options)));
+  const known = new Set([...checkers.values()].flatMap((entry) => Object.keys(entry.options)));
   for (const name of known) {
     const flag = dashed(name);
     if (!given.flag(flag)) continue;
     const option = Object.hasOwn(options, name) ? options[name] : undefined;
     if (option === undefined) {
-      const own = Object.keys(options).map((one) => `--${dashed(one)}`);
-      const hint = own.length === 0 ? 'It has no options.' : `Its options: ${own.join(', ')}`;
+      const flags = Object.keys(options).map((optionName) => `--${dashed(optionName)}`);
+      const hint = flags.length === 0 ? 'It has no options.' : `Its options: ${flags.join(', ')}`;
       throw new UsageError(`--${flag} is not an option of ${checker}, but of ${takersOf(name)}`, hint);
     }
     values[name] = option.type === 'flag' ? true : valueFrom(flag, option, given.text(flag) ?? '');

@@ -26,7 +26,7 @@ import type { Chosen } from '../../real/protocol.ts';
 import { milliseconds, quoted, sentence, shellWord } from '../arguments.ts';
 import { judgeFile } from '../check/histories/judging.ts';
 import { buildReport, checkerNamed, refuse } from '../check/report.ts';
-import type { Command, ParsedArgs, Session } from '../command.ts';
+import type { Command, CommandContext, ParsedArgs } from '../command.ts';
 import { codeOfVerdict, type ExitCode, exitCodes, worst } from '../exit.ts';
 import { jsonOption, serversOption } from '../options.ts';
 import type { Terminal } from '../terminal.ts';
@@ -117,7 +117,7 @@ interface Plan {
   readonly checker: Checker | undefined;
 }
 
-async function driveCommand(given: ParsedArgs, session: Session): Promise<ExitCode> {
+async function driveCommand(given: ParsedArgs, session: CommandContext): Promise<ExitCode> {
   given.atMost(1);
   const plan = await buildPlan(given);
   const reporter = given.text('reporter') ?? 'default';
@@ -180,9 +180,9 @@ async function buildPlan(given: ParsedArgs): Promise<Plan> {
 function createChecker({ catalogue }: Chosen, workload: Workload, name: string | undefined): Checker {
   if (name !== undefined) return checkerNamed(name);
   const isJudged = ({ checks }: Workload) =>
-    checks.some((one) => catalogue.checks.get(one)?.kind === 'history');
+    checks.some((checkName) => catalogue.checks.get(checkName)?.kind === 'history');
   const names = workload.model !== undefined && isJudged(workload) ? [workload.model] : workload.checks;
-  const checker = names.map((one) => checkers.get(one)).find((one) => one !== undefined);
+  const checker = names.map((checkName) => checkers.get(checkName)).find((found) => found !== undefined);
   if (checker !== undefined) return checker;
   throw new UsageError(
     `--check: the workload ${quoted(workload.name)} has no default model`,
@@ -207,7 +207,7 @@ function workloadNamed({ protocol, catalogue }: Chosen, name: string | undefined
   if (workload === undefined) {
     const hint = hintFor(
       name,
-      served.map((one) => one.name),
+      served.map((entry) => entry.name),
     );
     throw new UsageError(
       `there is no workload ${quoted(name)}`,
@@ -231,7 +231,7 @@ function operationCount(text: string | undefined): number | undefined {
 async function driveServers(
   given: ParsedArgs,
   { chosen, workload, servers, load, workloadOptions }: Plan,
-  { terminal, signal }: Session,
+  { terminal, signal }: CommandContext,
   onEvent: (event: HistoryEvent) => void,
 ): Promise<Driven> {
   const { protocol } = chosen;
@@ -242,11 +242,11 @@ async function driveServers(
     .list('set')
     .flatMap((word) => (word.startsWith(protocolPrefix) ? word.slice(protocolPrefix.length) : []));
   // Report invalid options before waiting for the servers.
-  const own = (abouts: Abouts) => {
+  const describe = (abouts: Abouts) => {
     const theirs = [...abouts.values()].find((about) => about !== undefined)?.options;
     return parseOptionValues(words, protocol.options, protocol, theirs);
   };
-  own(new Map());
+  describe(new Map());
   const security = await loadSecurity(given);
   let progress: NodeJS.Timeout | undefined;
   try {
@@ -266,7 +266,7 @@ async function driveServers(
       waitMs: milliseconds('budget wait', given.text('budget wait')) ?? defaults.waitMs,
       options: (abouts) => {
         checkAbouts(protocol.name, servers, abouts);
-        return own(abouts);
+        return describe(abouts);
       },
       onWaiting: (missing) => {
         terminal.say(terminal.sayPalette.faint(`waiting for ${listed(missing)}`));
@@ -336,7 +336,7 @@ function codeOfDrive({ end, ok, uncaught }: Driven): ExitCode {
 }
 
 /** Undefined after an interrupt. */
-async function judgedHistory(checker: Checker, history: string, { signal }: Session) {
+async function judgedHistory(checker: Checker, history: string, { signal }: CommandContext) {
   if (signal.aborted) return undefined;
   const startMs = performance.now();
   const judged = await judgeFile({ path: history, checker: checker.name, format: 'json-lines', signal });

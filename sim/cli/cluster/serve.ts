@@ -7,7 +7,7 @@ import { isModulePath, type NamedRole, type OptionValues } from '../../index.ts'
 import { FolderInUse } from '../../real/folder-lock.ts';
 import { FolderTaken } from '../../real/folder-owner.ts';
 import { isFatal, ListenError, type Served, serve as start } from '../../real/serve.ts';
-import type { Command, ParsedArgs, Session } from '../command.ts';
+import type { Command, CommandContext, ParsedArgs } from '../command.ts';
 import { type ExitCode, exitCodes } from '../exit.ts';
 import { jsonOption, protocolOption, serversOption } from '../options.ts';
 import { fileTrouble, UsageError } from '../usage-error.ts';
@@ -71,7 +71,7 @@ Exit codes: 0 shut down on request, 1 the protocol's program failed, 64 bad argu
   run: serveCommand,
 };
 
-async function serveCommand(given: ParsedArgs, session: Session): Promise<ExitCode> {
+async function serveCommand(given: ParsedArgs, session: CommandContext): Promise<ExitCode> {
   given.atMost(1);
   const { name, protocol } = await protocolNamed(given.positional[0], usage);
   const id = required(given, 'id', 'which server is this?');
@@ -132,7 +132,7 @@ async function lifeOf(
   served: Served,
   rejected: Promise<string>,
   log: ServerLog,
-  { signal }: Session,
+  { signal }: CommandContext,
 ): Promise<ExitCode> {
   const stopped = new Promise<undefined>((resolve) => {
     signal.addEventListener('abort', () => resolve(undefined), { once: true });
@@ -164,9 +164,9 @@ function programOf({ role }: NamedRole, options: OptionValues, name: string): An
   }
 }
 
-function listenAddress(text: string | undefined, own: string | undefined): Address {
+function listenAddress(text: string | undefined, ownAddress: string | undefined): Address {
   const what = text === undefined ? '--servers' : '--listen';
-  const address = text ?? own;
+  const address = text ?? ownAddress;
   if (address !== undefined) return parseAddress(address, what);
   throw new UsageError(
     '--listen is missing: which address should it listen on?',

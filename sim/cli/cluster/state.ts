@@ -2,7 +2,7 @@
 import { listed } from '../../index.ts';
 import { stateOf } from '../../real/state.ts';
 import { milliseconds } from '../arguments.ts';
-import type { Command, ParsedArgs, Session } from '../command.ts';
+import type { Command, CommandContext, ParsedArgs } from '../command.ts';
 import { type ExitCode, exitCodes } from '../exit.ts';
 import { UsageError } from '../usage-error.ts';
 import { loadSecurity, securityOptions } from './security.ts';
@@ -28,7 +28,7 @@ export const state: Command = {
   run: stateCommand,
 };
 
-async function stateCommand(given: ParsedArgs, { terminal, signal }: Session): Promise<ExitCode> {
+async function stateCommand(given: ParsedArgs, { terminal, signal }: CommandContext): Promise<ExitCode> {
   const servers = parseAddresses(given.positional, 'skerry cluster state');
   const ids = Object.keys(servers);
   if (ids.length === 0) {

@@ -1,8 +1,8 @@
 /** `skerry cluster work`: performs runs for `skerry run --queue`. */
 import { counted } from '../../../reports/index.ts';
-import { type Refusal, workForQueue } from '../../runner/queue/worker.ts';
+import { type WorkerRefusal, workForQueue } from '../../runner/queue/worker.ts';
 import { jobCount } from '../arguments.ts';
-import type { Command, ParsedArgs, Session } from '../command.ts';
+import type { Command, CommandContext, ParsedArgs } from '../command.ts';
 import { type ExitCode, exitCodes } from '../exit.ts';
 import { jobsOption } from '../options.ts';
 import { queueTrouble, queueUrl } from '../queue.ts';
@@ -24,7 +24,7 @@ whose program is another one refuses to work. Workers may come and go at any tim
   run: workCommand,
 };
 
-async function workCommand(given: ParsedArgs, { terminal, signal }: Session): Promise<ExitCode> {
+async function workCommand(given: ParsedArgs, { terminal, signal }: CommandContext): Promise<ExitCode> {
   given.atMost(1);
   const url = queueUrl(given.positional[0] ?? '', 'skerry cluster work');
   const jobs = jobCount(given.text('jobs'));
@@ -44,7 +44,7 @@ async function workCommand(given: ParsedArgs, { terminal, signal }: Session): Pr
   return exitCodes.ok;
 }
 
-function refused({ scenario, version, error }: Refusal): UsageError {
+function refused({ scenario, version, error }: WorkerRefusal): UsageError {
   if (error !== undefined) return badScenarios(error.problems);
   const what = version === undefined ? 'its program differs from the one here' : `it needs skerry ${version}`;
   return new UsageError(

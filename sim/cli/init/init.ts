@@ -2,12 +2,12 @@
 import { mkdir, stat, writeFile } from 'node:fs/promises';
 import { basename, dirname, join, relative } from 'node:path';
 import { quoted } from '../arguments.ts';
-import type { Command, ParsedArgs, Session } from '../command.ts';
+import type { Command, CommandContext, ParsedArgs } from '../command.ts';
 import { type ExitCode, exitCodes } from '../exit.ts';
 import { defaultScenario } from '../targets.ts';
 import type { Terminal } from '../terminal.ts';
 import { fileTrouble, UsageError } from '../usage-error.ts';
-import { asRelative, type Invocation, isFile, startProgram } from './service/commands.ts';
+import { asRelative, isFile, type NodeCommand, startProgram } from './service/commands.ts';
 import { serviceFolders } from './service/workspaces.ts';
 import { starterProtocol, starterScenario, starterTest } from './starter.ts';
 
@@ -27,7 +27,7 @@ but not .env. It then runs the service in a simulation, and tries each request o
   run: initCommand,
 };
 
-async function initCommand(given: ParsedArgs, { terminal }: Session): Promise<ExitCode> {
+async function initCommand(given: ParsedArgs, { terminal }: CommandContext): Promise<ExitCode> {
   given.atMost(1);
   const [path] = given.positional;
   const service = path === undefined ? findService() : { program: programAt(path), folder: '.' };
@@ -40,25 +40,25 @@ async function initCommand(given: ParsedArgs, { terminal }: Session): Promise<Ex
  * The service of the working directory, or else that of the only package in it that has one. That package becomes the working directory.
  * @throws UsageError several packages have one
  */
-function findService(): { readonly program: Invocation | undefined; readonly folder: string } {
+function findService(): { readonly program: NodeCommand | undefined; readonly folder: string } {
   const program = startProgram();
   // A script may start the program of a package inside, whose files then say more.
   const [folder, ...others] = serviceFolders().filter(
-    (own) => program === undefined || program.run.startsWith(`./${own}/`),
+    (candidate) => program === undefined || program.run.startsWith(`./${candidate}/`),
   );
   if (folder === undefined) return { program, folder: '.' };
   const hint = 'Run skerry init in the folder of one, or name its program: skerry init src/main.ts';
   if (others.length > 0)
     throw new UsageError(`there are services in ${[folder, ...others].join(', ')}`, hint);
   process.chdir(folder);
-  const own = startProgram() ?? (program && { ...program, run: asRelative(relative(folder, program.run)) });
-  if (own === undefined)
+  const start = startProgram() ?? (program && { ...program, run: asRelative(relative(folder, program.run)) });
+  if (start === undefined)
     throw new UsageError(`no script in ${folder}/package.json starts a Node program`, hint);
-  return { program: own, folder };
+  return { program: start, folder };
 }
 
 /** Undefined if the path is the name of a new protocol. */
-function programAt(path: string): Invocation | undefined {
+function programAt(path: string): NodeCommand | undefined {
   if (isFile(path)) return { run: asRelative(path), args: [], env: {} };
   if (/\.[cm]?[jt]s$/.test(path)) throw new UsageError(`${path} could not be read: it does not exist`);
   return undefined;

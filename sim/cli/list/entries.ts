@@ -28,9 +28,9 @@ export type Kind =
   | 'models'
   | 'reporters'
   | 'zoo';
-export type Layout = Pick<Style, 'palette' | 'columns'>;
+export type ListStyle = Pick<Style, 'palette' | 'columns'>;
 
-export interface Entry {
+export interface ListEntry {
   readonly kind: Kind;
   /** Entries of different kinds may share a name. */
   readonly name: string;
@@ -38,19 +38,19 @@ export interface Entry {
   readonly family?: string;
   /** One sentence. */
   about(): string | Promise<string>;
-  page(layout: Layout): string[] | Promise<string[]>;
+  page(layout: ListStyle): string[] | Promise<string[]>;
 }
 
-export async function allEntries(): Promise<Entry[]> {
+export async function allEntries(): Promise<ListEntry[]> {
   const owners = new Map<object, string>();
   for (const [family, { protocols = [], workloads = [], checks = [] }] of Object.entries(families)) {
-    for (const own of [...protocols, ...workloads, ...checks]) owners.set(own, family);
+    for (const member of [...protocols, ...workloads, ...checks]) owners.set(member, family);
   }
   const entries = <T extends { readonly name: string; readonly about: string }>(
     kind: Kind,
     values: Iterable<T>,
-    details: (value: T, layout: Layout) => string[],
-  ): Entry[] =>
+    details: (value: T, layout: ListStyle) => string[],
+  ): ListEntry[] =>
     [...values].map((value) => ({
       kind: value.name.startsWith('zoo/') ? 'zoo' : kind,
       name: value.name,
@@ -76,7 +76,7 @@ export async function allEntries(): Promise<Entry[]> {
   ];
 }
 
-const scenarioEntry = ({ name, file }: BuiltInScenario): Entry => ({
+const scenarioEntry = ({ name, file }: BuiltInScenario): ListEntry => ({
   kind: 'scenarios',
   name,
   family: name.split('/')[0],
@@ -93,14 +93,14 @@ const scenarioEntry = ({ name, file }: BuiltInScenario): Entry => ({
   ],
 });
 
-const protocolPage = ({ guarantee, roles, options, clients }: Protocol, layout: Layout): string[] => [
+const protocolPage = ({ guarantee, roles, options, clients }: Protocol, layout: ListStyle): string[] => [
   ...paragraph(`Guarantee: ${guarantee}`, layout),
   ...section('Roles', rolesOf(roles), layout),
   ...section('Options', optionRows(options), layout),
   ...paragraph(`Clients: ${Object.keys(clients).join(', ')}`, layout),
 ];
 
-const workloadPage = (workload: Workload, layout: Layout): string[] => [
+const workloadPage = (workload: Workload, layout: ListStyle): string[] => [
   ...paragraph(
     workload.notation !== undefined
       ? 'Clients send the requests that the scenario lists as workload.requests to its machines. With model: self, the service is its own model.'
@@ -112,12 +112,12 @@ const workloadPage = (workload: Workload, layout: Layout): string[] => [
   ...section('Options', optionRows(workload.options), layout),
 ];
 
-const checkPage = (check: Check, layout: Layout): string[] => [
+const checkPage = (check: Check, layout: ListStyle): string[] => [
   ...paragraph(whenJudged(check), layout),
   ...section('Options', [...optionRows(check.options), ...anyOptionRows(check)], layout),
 ];
 
-const checkerPage = ({ name, vocabulary, options }: Checker, layout: Layout): string[] => [
+const checkerPage = ({ name, vocabulary, options }: Checker, layout: ListStyle): string[] => [
   ...paragraph(`Checks a recorded history: skerry check history.jsonl --model ${name}`, layout),
   ...section('Functions', Object.entries(vocabulary), layout),
   ...section(
@@ -129,7 +129,7 @@ const checkerPage = ({ name, vocabulary, options }: Checker, layout: Layout): st
 
 function faultPage(
   { name, text, examples }: FaultPage & { readonly name: string },
-  layout: Layout,
+  layout: ListStyle,
 ): string[] {
   const { palette } = layout;
   return [
@@ -196,15 +196,18 @@ const rolesOf = (roles: Protocol['roles']): [string, string][] =>
     return [name, `${prefix}1, ${prefix}2 …; ${count} unless the scenario says otherwise${atLeast}${atMost}`];
   });
 
-const title = (what: string, about: string, { palette, columns }: Layout): string =>
+const title = (what: string, about: string, { palette, columns }: ListStyle): string =>
   `${palette.strong(what)}  ${wrapped(about, 2, what.length + 2, columns)}`;
 
-export const paragraph = (text: string, { columns }: Layout): string[] => ['', wrapped(text, 0, 0, columns)];
+export const paragraph = (text: string, { columns }: ListStyle): string[] => [
+  '',
+  wrapped(text, 0, 0, columns),
+];
 
 export function section(
   heading: string,
   rows: readonly (readonly [string, string])[],
-  layout: Layout,
+  layout: ListStyle,
 ): string[] {
   if (rows.length === 0) return [];
   const width = Math.max(...rows.map(([name]) => name.length));

@@ -1,10 +1,10 @@
 /** `skerry list`: everything that is built in, from an overview down to the page of one entry. */
 import { listed } from '../../index.ts';
 import { near, quoted } from '../arguments.ts';
-import type { Command, ParsedArgs, Session } from '../command.ts';
+import type { Command, CommandContext, ParsedArgs } from '../command.ts';
 import { type ExitCode, exitCodes } from '../exit.ts';
 import { UsageError } from '../usage-error.ts';
-import { allEntries, type Entry, type Kind, type Layout, paragraph, section } from './entries.ts';
+import { allEntries, type Kind, type ListEntry, type ListStyle, paragraph, section } from './entries.ts';
 
 const kinds: Readonly<Record<Kind, string>> = {
   protocols: 'what each guarantees, and its options',
@@ -37,7 +37,7 @@ const entriesMax = 45;
 const suggestionsMax = 6;
 const columnsDefault = 80;
 
-async function listCommand(given: ParsedArgs, { terminal }: Session): Promise<ExitCode> {
+async function listCommand(given: ParsedArgs, { terminal }: CommandContext): Promise<ExitCode> {
   const [first, second] = given.positional;
   const kind = first !== undefined && Object.hasOwn(kinds, first) ? first : undefined;
   given.atMost(kind === undefined ? 1 : 2);
@@ -53,7 +53,7 @@ async function listCommand(given: ParsedArgs, { terminal }: Session): Promise<Ex
   return exitCodes.ok;
 }
 
-function overview(entries: readonly Entry[], layout: Layout): string[] {
+function overview(entries: readonly ListEntry[], layout: ListStyle): string[] {
   const familiesOf = (kind: Kind) => [...byFamily(entries.filter((entry) => entry.kind === kind)).keys()];
   const families = familiesOf('protocols');
   const folders = familiesOf('scenarios').filter((name) => !families.includes(name) && !(name in kinds));
@@ -70,11 +70,11 @@ function overview(entries: readonly Entry[], layout: Layout): string[] {
 }
 
 /** All entries of a kind, by family if they have one. */
-async function kindLines(kind: string, entries: readonly Entry[], layout: Layout): Promise<string[]> {
+async function kindLines(kind: string, entries: readonly ListEntry[], layout: ListStyle): Promise<string[]> {
   const families = [...byFamily(entries)];
   const heading = `${capitalized(kind)} by family`;
   const counts = families.map(([family, { length }]) => `${family} (${length})`);
-  const names = families.map(([family, own]) => [family, joinedNames(own)] as const);
+  const names = families.map(([family, members]) => [family, joinedNames(members)] as const);
   const lines =
     families.length === 0
       ? await described(capitalized(kind), entries, layout)
@@ -92,7 +92,12 @@ async function kindLines(kind: string, entries: readonly Entry[], layout: Layout
 }
 
 /** Where a name stands for both a family and an entry, the entry needs its kind: `list protocols raft`. */
-async function lookUp(name: string, kind: string | undefined, entries: readonly Entry[], layout: Layout) {
+async function lookUp(
+  name: string,
+  kind: string | undefined,
+  entries: readonly ListEntry[],
+  layout: ListStyle,
+) {
   const members = entries.filter(({ family }) => family === name);
   const named = entries.filter((entry) => entry.name === name);
   if (members.length > 0 && (kind === undefined || named.length === 0)) {
@@ -104,16 +109,19 @@ async function lookUp(name: string, kind: string | undefined, entries: readonly 
 
 async function familyLines(
   family: string,
-  members: readonly Entry[],
-  namesakes: readonly Entry[],
-  layout: Layout,
+  members: readonly ListEntry[],
+  namesakes: readonly ListEntry[],
+  layout: ListStyle,
 ) {
   const ofKind = (kind: string) => members.filter((entry) => entry.kind === kind);
   const [first = '', ...others] = Object.keys(kinds).filter((kind) => ofKind(kind).length > 0);
   const rows = others.map((kind) => {
-    const own = ofKind(kind);
-    const isLong = kind === 'zoo' || own.length > entriesMax / 2;
-    return [kind, isLong ? `${own.length}: skerry list ${kind} ${family}` : joinedNames(own)] as const;
+    const matching = ofKind(kind);
+    const isLong = kind === 'zoo' || matching.length > entriesMax / 2;
+    return [
+      kind,
+      isLong ? `${matching.length}: skerry list ${kind} ${family}` : joinedNames(matching),
+    ] as const;
   });
   const [entry] = ofKind(first);
   const steps = [
@@ -129,7 +137,11 @@ async function familyLines(
 }
 
 /** One line for each entry. Terminals get only what fits; in a pipe, the text is wrapped. */
-async function described(heading: string, entries: readonly Entry[], layout: Layout): Promise<string[]> {
+async function described(
+  heading: string,
+  entries: readonly ListEntry[],
+  layout: ListStyle,
+): Promise<string[]> {
   if (entries.length > entriesMax) {
     return [layout.palette.strong(heading), ...paragraph(joinedNames(entries), wrapping(layout))];
   }
@@ -144,7 +156,7 @@ async function described(heading: string, entries: readonly Entry[], layout: Lay
 function grid(
   heading: string,
   cells: readonly string[],
-  { palette, columns = columnsDefault }: Layout,
+  { palette, columns = columnsDefault }: ListStyle,
 ): string[] {
   const width = widest(cells) + 2;
   const perLine = Math.max(1, Math.floor(columns / width));
@@ -154,7 +166,7 @@ function grid(
   return ['', palette.strong(heading), ...lines.map((line) => `  ${line.join('')}`.trimEnd())];
 }
 
-const next = ({ palette }: Layout, ...commands: readonly string[]): string[] => [
+const next = ({ palette }: ListStyle, ...commands: readonly string[]): string[] => [
   '',
   `More: ${commands
     .slice(0, 3)
@@ -162,8 +174,8 @@ const next = ({ palette }: Layout, ...commands: readonly string[]): string[] => 
     .join(', ')}`,
 ];
 
-function byFamily(entries: readonly Entry[]): Map<string, Entry[]> {
-  const families = new Map<string, Entry[]>();
+function byFamily(entries: readonly ListEntry[]): Map<string, ListEntry[]> {
+  const families = new Map<string, ListEntry[]>();
   for (const entry of entries) {
     if (entry.family !== undefined)
       families.set(entry.family, [...(families.get(entry.family) ?? []), entry]);
@@ -175,7 +187,8 @@ function unknownName(name: string, names: readonly string[]): UsageError {
   // `transactions/saga` contains `saga`.
   const longer = names.filter(
     (known) =>
-      !known.startsWith('zoo/') && known.split('/').some((own) => own === name || own.startsWith(`${name}-`)),
+      !known.startsWith('zoo/') &&
+      known.split('/').some((segment) => segment === name || segment.startsWith(`${name}-`)),
   );
   const shown = longer.length > suggestionsMax ? [...longer.slice(0, suggestionsMax), 'more'] : longer;
   return new UsageError(
@@ -185,11 +198,11 @@ function unknownName(name: string, names: readonly string[]): UsageError {
   );
 }
 
-const namesOf = (entries: readonly Entry[]): string[] => [
+const namesOf = (entries: readonly ListEntry[]): string[] => [
   ...new Set(entries.flatMap(({ kind, family, name }) => [kind, family ?? name, name])),
 ];
-const joinedNames = (entries: readonly Entry[]): string => entries.map(({ name }) => name).join(', ');
+const joinedNames = (entries: readonly ListEntry[]): string => entries.map(({ name }) => name).join(', ');
 /** Lists of names are wrapped in pipes, too. */
-const wrapping = ({ palette, columns = columnsDefault }: Layout): Layout => ({ palette, columns });
+const wrapping = ({ palette, columns = columnsDefault }: ListStyle): ListStyle => ({ palette, columns });
 const widest = (texts: readonly string[]): number => Math.max(0, ...texts.map(({ length }) => length));
 const capitalized = (word: string): string => word.charAt(0).toUpperCase() + word.slice(1);

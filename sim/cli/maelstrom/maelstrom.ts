@@ -6,7 +6,7 @@ import { createInterface } from 'node:readline';
 import { writeWhole } from '../../loader/whole-file.ts';
 import { faultKinds } from '../../scenario/faults/kinds.ts';
 import { parseOptionValues, protocolNamed } from '../cluster/servers.ts';
-import type { Command, ParsedArgs, Session } from '../command.ts';
+import type { Command, CommandContext, ParsedArgs } from '../command.ts';
 import { type ExitCode, exitCodes } from '../exit.ts';
 import { protocolOption } from '../options.ts';
 import { run } from '../run.ts';
@@ -124,7 +124,7 @@ export const maelstromNode: Command = {
   run: nodeCommand,
 };
 
-async function testCommand(given: ParsedArgs, session: Session): Promise<ExitCode> {
+async function testCommand(given: ParsedArgs, session: CommandContext): Promise<ExitCode> {
   given.atMost(0);
   const workload = workloadOf(given);
   const bin = given.text('bin');
@@ -144,7 +144,7 @@ async function testCommand(given: ParsedArgs, session: Session): Promise<ExitCod
 }
 
 /** Runs until Maelstrom closes the standard input. */
-async function nodeCommand(given: ParsedArgs, { terminal, signal }: Session): Promise<ExitCode> {
+async function nodeCommand(given: ParsedArgs, { terminal, signal }: CommandContext): Promise<ExitCode> {
   given.atMost(1);
   const { runMaelstromNode } = await import('../../real/maelstrom.ts');
   const usage = 'skerry maelstrom node raft';

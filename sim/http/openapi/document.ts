@@ -126,7 +126,7 @@ function mistakeOf(error: Error & { readonly details?: readonly Detail[] }, docu
       ({ keyword, params }) =>
         !['oneOf', 'anyOf', 'if'].includes(keyword) && params.missingProperty !== '$ref',
     )
-    .sort((one, other) => depth(other) - depth(one));
+    .sort((left, right) => depth(right) - depth(left));
   if (detail === undefined) {
     const message = error.message.split('\n')[0]!;
     return { offset: brokenReference(document, error.message) ?? 0, message };
@@ -183,11 +183,15 @@ function operationsOf({ paths = {}, servers, basePath }: Api): ApiOperation[] {
   const base = (basePath ?? servers?.[0]?.url.replace(/^[^/]*\/\/[^/]*/, '') ?? '').replace(/\/$/, '');
   return Object.entries(paths).flatMap(([path, item]) =>
     methods.flatMap((verb): ApiOperation[] => {
-      const { operationId, parameters: own = [], requestBody, responses } = item[verb] ?? {};
-      const isOverridden = ({ name }: Parameter) => own.some((other) => other.name === name);
-      const parameters = [...(item.parameters ?? []).filter((shared) => !isOverridden(shared)), ...own];
+      const { operationId, parameters: ownParameters = [], requestBody, responses } = item[verb] ?? {};
+      const isOverridden = ({ name }: Parameter) => ownParameters.some((other) => other.name === name);
+      const parameters = [
+        ...(item.parameters ?? []).filter((shared) => !isOverridden(shared)),
+        ...ownParameters,
+      ];
       const json =
-        schemaIn(requestBody?.content, /json/) ?? parameters.find((one) => one.in === 'body')?.schema;
+        schemaIn(requestBody?.content, /json/) ??
+        parameters.find((parameter) => parameter.in === 'body')?.schema;
       const form = schemaIn(requestBody?.content, /x-www-form-urlencoded/);
       const body = json
         ? ({ key: 'json', schema: json } as const)
@@ -218,9 +222,9 @@ const schemaIn = (content: Content | undefined, type: RegExp): Schema | undefine
   Object.entries(content ?? {}).find(([name]) => type.test(name))?.[1].schema;
 
 /** A schema as one alternative: all parts of `allOf`, and the first of `oneOf` or `anyOf` that is not null. */
-export function flattened({ allOf = [], oneOf, anyOf, ...own }: Schema): Schema {
+export function flattened({ allOf = [], oneOf, anyOf, ...direct }: Schema): Schema {
   const chosen = (oneOf ?? anyOf ?? []).filter(({ type }) => type !== 'null').slice(0, 1);
-  const parts = [...[...allOf, ...chosen].map(flattened), own];
+  const parts = [...[...allOf, ...chosen].map(flattened), direct];
   const properties = parts.flatMap((part) => part.properties ?? []);
   return Object.assign(
     {},

@@ -4,7 +4,7 @@ import { ModuleError } from '../../loader/module-error.ts';
 import { importOptional } from '../../loader/optional-packages.ts';
 import { mergePatch } from '../../scenario/extends.ts';
 import type { ProblemDetails } from '../../scenario/problem.ts';
-import { type Data, type DataMap, type Draft, isMap } from '../../scenario/source.ts';
+import { type DataMap, type Draft, isMap, type SourceData } from '../../scenario/source.ts';
 import { type ApiOperation, readOperations } from './document.ts';
 import { Generator } from './generator.ts';
 
@@ -36,7 +36,7 @@ export async function expandOpenApi(
       ? error
       : new ModuleError([source.locate({ path, ...fileProblem(error) })]);
   });
-  const own = isMap(workload.requests) ? workload.requests : {};
+  const written = isMap(workload.requests) ? workload.requests : {};
   const before = [workload.setup, workload.login].flatMap((steps) => (Array.isArray(steps) ? steps : []));
   const hasBase = (operation: ApiOperation) =>
     String(workload.target).replace(/\/$/, '').endsWith(operation.base);
@@ -44,7 +44,8 @@ export async function expandOpenApi(
     .map((operation) => (hasBase(operation) ? { ...operation, base: '' } : operation))
     .filter(
       (operation) =>
-        own[operation.name] !== null && (operation.name in own || !isLogin(operation, workload.login)),
+        written[operation.name] !== null &&
+        (operation.name in written || !isLogin(operation, workload.login)),
     );
   const variables = isMap(workload.variables) ? workload.variables : {};
   const given = new Set([...Object.keys(variables), ...before.flatMap(capturedBy)]);
@@ -52,11 +53,11 @@ export async function expandOpenApi(
 
   const { line, column } = source.locate({ path, code: 'missing', message: '' });
   for (const name of Object.keys(generated.requests)) {
-    if (line && column && !(name in own))
+    if (line && column && !(name in written))
       source.setLocation(['workload', 'requests', name], { value: { line, column } });
   }
   // A null that removes nothing stays, so that a misspelt name is reported.
-  const changes = Object.entries(own).filter(
+  const changes = Object.entries(written).filter(
     ([name, value]) => value !== null || !all.some((operation) => operation.name === name),
   );
   workload.requests = mergePatch(generated.requests, Object.fromEntries(changes));
@@ -64,11 +65,11 @@ export async function expandOpenApi(
   delete workload.openapi;
 }
 
-const capturedBy = (step: Data): string[] =>
+const capturedBy = (step: SourceData): string[] =>
   isMap(step) && isMap(step.capture) ? Object.keys(step.capture) : [];
 
 /** Clients that signed up or logged in again with generated values would lose their sessions. */
-function isLogin({ method, base, path }: ApiOperation, login: Data | undefined): boolean {
+function isLogin({ method, base, path }: ApiOperation, login: SourceData | undefined): boolean {
   const lines = (Array.isArray(login) ? login : []).map((step) =>
     String(isMap(step) ? (step as DataMap).request : step),
   );

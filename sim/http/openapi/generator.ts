@@ -1,16 +1,16 @@
 /** Writes the operations of an OpenAPI document as the `requests` and `variables` of a scenario. */
 import type * as FastCheck from 'fast-check';
-import type { Data, DataMap } from '../../scenario/source.ts';
+import type { DataMap, SourceData } from '../../scenario/source.ts';
 import { builtInVariables } from '../requests/plan.ts';
 import { type ApiOperation, flattened, type Parameter, type Schema } from './document.ts';
 import { poolOf } from './pools.ts';
-import { isIdName, type Source, sourcesByLink, sourcesByName, wantedBy } from './sources.ts';
+import { type CaptureSource, isIdName, sourcesByLink, sourcesByName, wantedBy } from './sources.ts';
 
 const depthMax = 5;
 
 export class Generator {
   readonly requests: Record<string, DataMap> = {};
-  readonly variables: Record<string, Data> = {};
+  readonly variables: Record<string, SourceData> = {};
   readonly #operations: readonly ApiOperation[];
   readonly #given: ReadonlySet<string>;
   readonly #fc: typeof FastCheck;
@@ -29,16 +29,23 @@ export class Generator {
   #request(operation: ApiOperation): DataMap {
     const { method, base, path, parameters, body } = operation;
     const variableFor = (parameter: Parameter) => this.#parameter(operation, parameter);
-    const needed = (place: string) => parameters.filter((one) => one.in === place && one.required);
+    const needed = (place: string) =>
+      parameters.filter((parameter) => parameter.in === place && parameter.required);
     const address = path.replace(/\{(.+?)\}/g, (_, name) =>
-      variableFor(needed('path').find((one) => one.name === name) ?? { name, in: 'path' }),
+      variableFor(needed('path').find((parameter) => parameter.name === name) ?? { name, in: 'path' }),
     );
-    const query = needed('query').map((one) => `${encodeURIComponent(one.name)}=${variableFor(one)}`);
-    const key = parameters.find((one) => one.in === 'header' && /^(x-)?idempotency-key$/i.test(one.name));
+    const query = needed('query').map(
+      (parameter) => `${encodeURIComponent(parameter.name)}=${variableFor(parameter)}`,
+    );
+    const key = parameters.find(
+      (parameter) => parameter.in === 'header' && /^(x-)?idempotency-key$/i.test(parameter.name),
+    );
     const headers = [
       // The scenario says how to log in.
-      ...needed('header').flatMap((one) =>
-        one === key || /^authorization$/i.test(one.name) ? [] : [[one.name, variableFor(one)]],
+      ...needed('header').flatMap((parameter) =>
+        parameter === key || /^authorization$/i.test(parameter.name)
+          ? []
+          : [[parameter.name, variableFor(parameter)]],
       ),
       ...(key === undefined ? [] : [[key.name, '{uuid}']]),
     ];
@@ -63,7 +70,7 @@ export class Generator {
   }
 
   /** An object has its required fields, or all if it requires none. A list has as few elements as it may, and at least one. */
-  #value(operation: ApiOperation, name: string, given: Schema, depth: number): Data {
+  #value(operation: ApiOperation, name: string, given: Schema, depth: number): SourceData {
     if (this.#given.has(name)) return `{${name}}`;
     const schema = flattened(given);
     const { items, properties, required = [], minItems = 1 } = schema;
@@ -86,7 +93,7 @@ export class Generator {
     return this.#captured(`${wanted.resource}_id`, others) ?? this.#pooled(`${wanted.resource}_id`, schema);
   }
 
-  #captured(variable: string, sources: readonly Source[]): string | undefined {
+  #captured(variable: string, sources: readonly CaptureSource[]): string | undefined {
     if (this.#given.has(variable)) return `{${variable}}`;
     if (sources.length === 0) return undefined;
     const isFree = (name: string) =>
@@ -103,11 +110,12 @@ export class Generator {
 
   /** Fields with the same name and schema share their values. */
   #pooled(variable: string, schema: Schema): string {
-    const pool = poolOf(variable, schema, this.#fc) as Data[];
+    const pool = poolOf(variable, schema, this.#fc) as SourceData[];
     const isCaptured = (name: string) => [...this.#captures.values()].some((capture) => name in capture);
     const name = firstName(
       variable,
-      (own) => !isCaptured(own) && JSON.stringify(this.variables[own] ?? pool) === JSON.stringify(pool),
+      (candidate) =>
+        !isCaptured(candidate) && JSON.stringify(this.variables[candidate] ?? pool) === JSON.stringify(pool),
     );
     this.variables[name] = pool;
     return `{${name}}`;

@@ -22,7 +22,7 @@ export function poolOf(name: string, schema: Schema, fc: typeof FastCheck): unkn
 }
 
 function arbitraryOf(name: string, schema: Schema, fc: typeof FastCheck): FastCheck.Arbitrary<unknown> {
-  const type = [schema.type].flat().find((own) => own !== 'null');
+  const type = [schema.type].flat().find((candidate) => candidate !== 'null');
   if (type === 'boolean') return fc.boolean();
   return type === 'integer' || type === 'number' ? numbers(name, schema, fc) : texts(name, schema, fc);
 }

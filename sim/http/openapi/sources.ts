@@ -3,7 +3,7 @@ import { formatJsonPath } from '../../scenario/json-path.ts';
 import { type ApiOperation, flattened, type Schema, stepsOf } from './document.ts';
 
 /** Where a value can be captured. */
-export interface Source {
+export interface CaptureSource {
   readonly operation: ApiOperation;
   readonly query: string;
 }
@@ -64,7 +64,7 @@ export function fieldsIn(
 }
 
 /** The operations that create such a value. If there are none, those that list the existing ones. */
-export function sourcesByName(wanted: Field, operations: readonly ApiOperation[]): Source[] {
+export function sourcesByName(wanted: Field, operations: readonly ApiOperation[]): CaptureSource[] {
   const exact = sourcesOf(
     wanted,
     ({ resource, field }) => resource === wanted.resource && field === wanted.field,
@@ -80,22 +80,26 @@ function sourcesOf(
   wanted: Field,
   isWanted: (field: Field) => boolean,
   operations: readonly ApiOperation[],
-): Source[] {
+): CaptureSource[] {
   const needsIt = (operation: ApiOperation) =>
-    operation.parameters.some((one) => one.in === 'path' && isWanted(wantedBy(operation, one.name)));
+    operation.parameters.some(
+      (parameter) => parameter.in === 'path' && isWanted(wantedBy(operation, parameter.name)),
+    );
   const found = operations
     .filter((operation) => operation.result !== undefined && !needsIt(operation))
     .flatMap((operation) => {
-      const own = resourceOf(operation.path);
-      const query = fieldsIn(operation.result!, '$', own).find(isWanted)?.query;
+      const ownResource = resourceOf(operation.path);
+      const query = fieldsIn(operation.result!, '$', ownResource).find(isWanted)?.query;
       // An order repeats the id of its pet, but does not create one.
       const isEcho = Object.keys(flattened(operation.body?.schema ?? {}).properties ?? {}).some(
-        (name) => isIdName(name) && isWanted(fieldOf(name, own)),
+        (name) => isIdName(name) && isWanted(fieldOf(name, ownResource)),
       );
-      return query === undefined || isEcho ? [] : [{ operation, query, isOwn: own === wanted.resource }];
+      return query === undefined || isEcho
+        ? []
+        : [{ operation, query, isOwn: ownResource === wanted.resource }];
     });
   const of = (method: string, isOwn: boolean) =>
-    found.filter((one) => one.operation.method === method && one.isOwn === isOwn);
+    found.filter((candidate) => candidate.operation.method === method && candidate.isOwn === isOwn);
   return [of('POST', true), of('GET', true), of('POST', false)].find((some) => some.length > 0) ?? [];
 }
 
@@ -104,7 +108,7 @@ export function sourcesByLink(
   target: ApiOperation,
   parameter: string,
   operations: readonly ApiOperation[],
-): Source[] {
+): CaptureSource[] {
   const reference = ['paths', target.path, target.method.toLowerCase()].join(' ');
   return operations.flatMap((operation) =>
     operation.links.flatMap(({ operationId, operationRef = '', parameters = {} }) => {

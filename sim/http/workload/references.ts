@@ -4,7 +4,7 @@
  * so it only counts if the function was seen to read it.
  */
 import type { WorkloadContext } from '../../scenario/content.ts';
-import { formatJsonPath, type Step, select } from '../../scenario/json-path.ts';
+import { formatJsonPath, type PathStep, select } from '../../scenario/json-path.ts';
 import { bodyText, type Outgoing, parsed, type Received } from '../messages.ts';
 import type { Template } from '../requests/fill.ts';
 import { escapeTemplate } from '../template.ts';
@@ -13,7 +13,7 @@ import type { Bindings, Memory, Reference } from './memory.ts';
 /** A value in a response that later requests may use. */
 interface Source extends Reference {
   readonly text: string;
-  readonly steps: readonly Step[];
+  readonly steps: readonly PathStep[];
 }
 
 /** Where a request has a value. */
@@ -53,7 +53,7 @@ export class References {
   /** The response for a function. It notes which of its values the function reads. */
   watched(from: string, { status, headers, bytes, body }: Received): Response {
     const { received, read } = this.#observations;
-    const sourceOf = (at: string, value: unknown, steps: readonly Step[] = []): Source[] =>
+    const sourceOf = (at: string, value: unknown, steps: readonly PathStep[] = []): Source[] =>
       typeof value === 'string' || typeof value === 'number'
         ? [{ from, at, text: String(value), steps }]
         : [];
@@ -215,7 +215,7 @@ function withGetters(json: unknown, sources: readonly Source[], note: (source: S
     }
     const parent = source.steps
       .slice(0, -1)
-      .reduce((part, step) => part[step] as typeof part, json as Record<Step, unknown>);
+      .reduce((part, step) => part[step] as typeof part, json as Record<PathStep, unknown>);
     const value = parent[key];
     Object.defineProperty(parent, key, {
       get() {

@@ -5,7 +5,7 @@ import { basename, dirname, join } from 'node:path';
 import { Marked, type Token, type Tokens } from 'marked';
 import { parse, YAMLError } from 'yaml';
 import type { z } from 'zod';
-import type { Challenge, Html, Lesson, Prediction, Step } from '../../../reports/page/lesson/lesson.ts';
+import type { Challenge, Html, Lesson, LessonStep, Prediction } from '../../../reports/page/lesson/lesson.ts';
 import type { Problem } from '../../index.ts';
 import { type Loaded, loadScenario } from '../../load/load.ts';
 import { formatPath } from '../../scenario/problem.ts';
@@ -79,7 +79,7 @@ class LessonReader {
       throw this.#mistake(1, 'the lesson has too few sections', hint);
     }
     const prediction = this.#prediction(question);
-    const steps: Step[] = [];
+    const steps: LessonStep[] = [];
     for (const section of rest) steps.push(await this.#step(section, steps.at(-1)));
     const challenge = await this.#challenge(last);
     const name = basename(this.#file, '.md');
@@ -112,7 +112,7 @@ class LessonReader {
     };
   }
 
-  async #step(section: Section, before: Step | undefined): Promise<Step> {
+  async #step(section: Section, before: LessonStep | undefined): Promise<LessonStep> {
     const { scenario, set, ...cues } = this.#block(section, stepBlock, 'until: { event: leader elected }');
     const continues = before !== undefined && scenario === undefined && set === undefined;
     return {

@@ -1,9 +1,9 @@
 /** Goes through a lesson as its page would, so that its author hears of mistakes before a class does. */
-import type { Action } from '../../../reports/page/cluster/actions.ts';
+import type { TimedAction } from '../../../reports/page/cluster/actions.ts';
 import { Playback } from '../../../reports/page/cluster/playback.ts';
 import { isFair, reachedUs, solve } from '../../../reports/page/lesson/challenge.ts';
 import { momentOf, passageOf, startOf } from '../../../reports/page/lesson/cues.ts';
-import { Branches } from '../../../reports/page/simulator/branches.ts';
+import { PlaygroundBranches } from '../../../reports/page/simulator/branches.ts';
 import type { Outcome } from '../../index.ts';
 import type { Loaded } from '../../load/load.ts';
 import type { LoadedLesson } from './lesson-file.ts';
@@ -17,9 +17,10 @@ export async function rehearse(
   record: (loaded: Loaded, seed: string) => Promise<Outcome>,
 ): Promise<string[]> {
   const branches = scenarios.map(
-    (loaded) => new Branches(loaded.catalogue, (scenario, seed) => record({ ...loaded, scenario }, seed)),
+    (loaded) =>
+      new PlaygroundBranches(loaded.catalogue, (scenario, seed) => record({ ...loaded, scenario }, seed)),
   );
-  const play = async (setup: number, actions: readonly Action[]) =>
+  const play = async (setup: number, actions: readonly TimedAction[]) =>
     new Playback((await branches[setup]!.run({ ...setups[setup]!, actions })).run!, actions);
   const mistakes: string[] = [];
   for (const setup of new Set(steps.map((step) => step.setup))) {
@@ -32,7 +33,7 @@ export async function rehearse(
     return [...mistakes, 'the moment at which the challenge begins does not come'];
   }
   if (reachedUs(challenge.goal, untouched) !== undefined) mistakes.push('the challenge solves itself');
-  const attempt = (actions: readonly Action[]) =>
+  const attempt = (actions: readonly TimedAction[]) =>
     actions.length === 0 ? Promise.resolve(untouched) : play(challenge.setup, actions);
   try {
     const solution = await solve(challenge, attempt);

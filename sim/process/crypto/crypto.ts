@@ -16,7 +16,7 @@ import {
 } from './generators.ts';
 import { clearErrors, jobClass, mapped, type Prepare, realBinding, realJob } from './jobs.ts';
 import { memoized } from './memo.ts';
-import type { Sources } from './randomness.ts';
+import type { RandomSources } from './randomness.ts';
 import { ciphertextFor, signatureFor } from './schemes.ts';
 
 /** The others define classes that Node's native code knows, or only compute. */
@@ -26,14 +26,14 @@ const copies = /^(crypto|internal\/crypto\/(?!(keys|util|x509|webidl|hashnames|c
 const keyArguments = (): number =>
   String(nodeInternals().require('internal/crypto/sig').Sign.prototype.sign).includes('namedCurve') ? 5 : 4;
 
-export const cryptoPart = (loop: EventLoop, sources: Sources): LibraryPart => ({
+export const cryptoPart = (loop: EventLoop, sources: RandomSources): LibraryPart => ({
   copies,
   bindings: { crypto: () => createBinding(loop, sources) },
 });
 
 let jobNames: readonly string[] | undefined;
 
-function createBinding(loop: EventLoop, sources: Sources): object {
+function createBinding(loop: EventLoop, sources: RandomSources): object {
   const real = realBinding();
   clearErrors();
   const randomFillSync = (target: ArrayBufferView, offset: number, size: number) =>
@@ -87,7 +87,7 @@ function takeKey(args: Untyped[], type: 'Private' | 'Public'): KeyObject {
   return type === 'Private' ? privateKeyOf(handle) : publicKeyOf(handle);
 }
 
-function signJob(args: Untyped[], sources: Sources): ReturnType<Prepare> {
+function signJob(args: Untyped[], sources: RandomSources): ReturnType<Prepare> {
   const { kSignJobModeSign, kSigEncP1363 } = realBinding();
   const [mode, ...rest] = args;
   const compute = realJob('SignJob', args);
@@ -103,12 +103,12 @@ function signJob(args: Untyped[], sources: Sources): ReturnType<Prepare> {
       padding,
       isPlain: encoding === kSigEncP1363,
     };
-    const own = signatureFor(signing, sources.stream());
-    return own === undefined ? signature : arrayBufferOf(own);
+    const computed = signatureFor(signing, sources.stream());
+    return computed === undefined ? signature : arrayBufferOf(computed);
   });
 }
 
-function signClass(sources: Sources) {
+function signClass(sources: RandomSources) {
   const real = realBinding();
   return class Sign extends real.Sign {
     readonly #data: Uint8Array[] = [];
@@ -136,7 +136,7 @@ function signClass(sources: Sources) {
   };
 }
 
-function publicEncrypt(args: Untyped[], sources: Sources): Buffer {
+function publicEncrypt(args: Untyped[], sources: RandomSources): Buffer {
   const ciphertext = realBinding().publicEncrypt(...args);
   const key = takeKey(args, 'Public');
   const [data, padding, hash, label, maskHash] = args;
@@ -144,7 +144,7 @@ function publicEncrypt(args: Untyped[], sources: Sources): Buffer {
   return ciphertextFor(encrypting, sources.stream()) ?? ciphertext;
 }
 
-function cipherJob(args: Untyped[], sources: Sources): ReturnType<Prepare> {
+function cipherJob(args: Untyped[], sources: RandomSources): ReturnType<Prepare> {
   const [mode, handle, data, , hash, label] = args;
   const compute = realJob('RSACipherJob', args);
   if (mode !== realBinding().kWebCryptoCipherEncrypt) return compute;

@@ -17,7 +17,7 @@ import {
 } from './keys.ts';
 import { memoized } from './memo.ts';
 import { findPrime, type PrimeShape } from './primes.ts';
-import { ByteStream, type Sources } from './randomness.ts';
+import { ByteStream, type RandomSources } from './randomness.ts';
 
 const keyClasses = (): Untyped => nodeInternals().require('internal/crypto/keys');
 
@@ -36,14 +36,14 @@ export const viewOf = (data: ArrayBuffer | ArrayBufferView): Uint8Array =>
 export const arrayBufferOf = (bytes: Uint8Array): ArrayBuffer => new Uint8Array(bytes).buffer;
 
 /** Large primes take so long to find that all runs share them. */
-const shared = <T>(sources: Sources, what: string, compute: (stream: ByteStream) => T): T => {
+const shared = <T>(sources: RandomSources, what: string, compute: (stream: ByteStream) => T): T => {
   const key = `${sources.unique()} ${what}`;
   return memoized(key, () => compute(new ByteStream(key)));
 };
 
 const sharedBitsMin = 256;
 
-function primeOf(sources: Sources, shape: PrimeShape): bigint | undefined {
+function primeOf(sources: RandomSources, shape: PrimeShape): bigint | undefined {
   if (shape.bits < sharedBitsMin) return findPrime(sources.stream(), shape);
   return shared(sources, [shape.bits, shape.safe, shape.add, shape.rem].join(), (stream) =>
     findPrime(stream, shape),
@@ -61,7 +61,7 @@ const knownGroups: Readonly<Record<number, string>> = {
 };
 
 /** A prime for which 2 generates a large subgroup. Finding one takes seconds or minutes, so a known one is preferred. */
-function groupPrime(sources: Sources, bits: number): Buffer {
+function groupPrime(sources: RandomSources, bits: number): Buffer {
   if (bits in knownGroups) return new (realBinding().DiffieHellmanGroup)(knownGroups[bits]).getPrime();
   return bytesOf(primeOf(sources, { bits, safe: true, add: 24n, rem: 23n })!);
 }
@@ -106,7 +106,7 @@ function webPair(publicKey: unknown, privateKey: unknown, [algorithm, ...rest]: 
 const template = (name: string, args: readonly unknown[]) =>
   mapped(realJob(name, [...args, ...asHandles]), ([, handle]) => privateKeyOf(handle));
 
-export function generatingJobs(sources: Sources): Record<string, Prepare> {
+export function generatingJobs(sources: RandomSources): Record<string, Prepare> {
   const like = (name: string, args: readonly unknown[]) =>
     mapped(template(name, args), (key) => keyLike(key, sources.stream()));
   const simple = ['EcKeyPairGenJob', 'NidKeyPairGenJob'];
@@ -161,7 +161,7 @@ export function generatingJobs(sources: Sources): Record<string, Prepare> {
 }
 
 /** The classes for key agreement. */
-export function agreementClasses(sources: Sources): object {
+export function agreementClasses(sources: RandomSources): object {
   const real = realBinding();
   class DiffieHellman extends real.DiffieHellman {
     constructor(prime: unknown, generator: unknown) {

@@ -6,15 +6,15 @@ import type { EventLoop } from '../loop/event-loop.ts';
 import { nodeInternals, type Untyped } from '../node-library.ts';
 
 /** An error or a result, as a synchronous job returns it. */
-export type Outcome = readonly [error: unknown, result?: Untyped];
+export type JobOutcome = readonly [error: unknown, result?: Untyped];
 
 /** Throws if the arguments are invalid. Otherwise, returns the function that computes. */
-export type Prepare = (args: Untyped[], isWeb: boolean) => () => Outcome;
+export type Prepare = (args: Untyped[], isWeb: boolean) => () => JobOutcome;
 
 export const realBinding = (): Untyped => nodeInternals().binding('crypto');
 
 /** Lets Node do the work. */
-export function realJob(name: string, args: readonly unknown[]): () => Outcome {
+export function realJob(name: string, args: readonly unknown[]): () => JobOutcome {
   const real = realBinding();
   const job = new real[name](real.kCryptoJobSync, ...args);
   return () => job.run();
@@ -29,7 +29,7 @@ const scratch = new Uint8Array(1);
 export const clearErrors = (): void => void realJob('RandomBytesJob', [scratch, 0, 1])();
 
 /** Changes the result of a job that has succeeded. */
-export const mapped = (compute: () => Outcome, change: (result: Untyped) => unknown) => (): Outcome => {
+export const mapped = (compute: () => JobOutcome, change: (result: Untyped) => unknown) => (): JobOutcome => {
   const outcome = compute();
   return outcome[0] === undefined ? [undefined, change(outcome[1])] : outcome;
 };
@@ -37,9 +37,9 @@ export const mapped = (compute: () => Outcome, change: (result: Untyped) => unkn
 export function jobClass(name: string, prepare: Prepare, loop: EventLoop): unknown {
   const { kCryptoJobSync, kCryptoJobAsync } = realBinding();
   return class Job {
-    ondone?: (...outcome: Outcome) => void;
+    ondone?: (...outcome: JobOutcome) => void;
     readonly #mode: number;
-    readonly #compute: () => Outcome;
+    readonly #compute: () => JobOutcome;
 
     /** From Node 24 on, `crypto.subtle` has a third mode, in which `run` returns a promise. */
     constructor(mode: number, ...args: unknown[]) {
@@ -48,7 +48,7 @@ export function jobClass(name: string, prepare: Prepare, loop: EventLoop): unkno
       this.#compute = prepare(args, mode !== kCryptoJobSync && mode !== kCryptoJobAsync);
     }
 
-    run(): Outcome | Promise<unknown> | undefined {
+    run(): JobOutcome | Promise<unknown> | undefined {
       const outcome = this.#compute();
       if (this.#mode === kCryptoJobSync) return outcome;
       if (this.#mode === kCryptoJobAsync) return void loop.pool(name, () => this.ondone!(...outcome));

@@ -37,14 +37,14 @@ export class ByteStream {
 }
 
 /** Where a thread gets its random bytes from. */
-export interface Sources {
+export interface RandomSources {
   stream(): ByteStream;
   /** A text that no other call returns in the same run, and that is the same in other runs. */
   unique(): string;
 }
 
 /** @param name is unique in the run, so that two threads differ even when shrinking has simplified all choices */
-export function sourcesOf(random: Random, name: string): Sources {
+export function sourcesOf(random: Random, name: string): RandomSources {
   let stream: ByteStream | undefined;
   let count = 0;
   return {

@@ -2,10 +2,10 @@
 import { isUtf8 } from 'node:buffer';
 import { nodeInternals } from '../node-library.ts';
 
-export type Path = string | Uint8Array;
+export type PathArgument = string | Uint8Array;
 
 /** Names need not be UTF-8. The other bytes of such a path become lone surrogates, as in Python's `surrogateescape`. */
-export function textOf(path: Path): string {
+export function decodePath(path: PathArgument): string {
   if (typeof path === 'string') return path;
   const bytes = Buffer.from(path);
   if (isUtf8(bytes)) return bytes.toString();

@@ -2,12 +2,12 @@
 import { constants } from 'node:fs';
 import type { StoredFiles } from '../../world/disk.ts';
 import { nodeInternals } from '../node-library.ts';
-import { checkDescriptor, modeOf, numbersOf, type Path, textOf } from './arguments.ts';
+import { checkDescriptor, decodePath, modeOf, numbersOf, type PathArgument } from './arguments.ts';
 import { type Descriptors, deviceAt } from './descriptors.ts';
 import { Errno, errno } from './errors.ts';
 import { blockBytes, type Inode } from './inodes.ts';
 import { step } from './requests.ts';
-import type { Entry, FileTree } from './tree.ts';
+import type { ExistingPath, FileTree } from './tree.ts';
 
 const { S_IFMT, X_OK } = constants;
 
@@ -28,10 +28,10 @@ const owners: Change = (inode, uid, gid) => ({
 });
 
 export function attributeCalls(tree: FileTree, descriptors: Descriptors, files: StoredFiles) {
-  const find = (path: string, follows = true): Entry =>
+  const find = (path: string, follows = true): ExistingPath =>
     descriptors.isDevice(path) ? { path: '', inode: deviceAt(path) } : tree.existing(path, follows);
 
-  function findIfAny(path: string, follows = true): Entry | undefined {
+  function findIfAny(path: string, follows = true): ExistingPath | undefined {
     try {
       return find(path, follows);
     } catch (error) {
@@ -41,27 +41,28 @@ export function attributeCalls(tree: FileTree, descriptors: Descriptors, files: 
   }
 
   /** For calls that report every error as a missing file. */
-  const probe = <T>(path: Path, result: (found: Entry | undefined) => T) =>
-    step('read', { syscall: 'access', path: textOf(path) }, () => {
+  const probe = <T>(path: PathArgument, result: (found: ExistingPath | undefined) => T) =>
+    step('read', { syscall: 'access', path: decodePath(path) }, () => {
       try {
-        return result(find(textOf(path)));
+        return result(find(decodePath(path)));
       } catch (error) {
         if (error instanceof Errno) return result(undefined);
         throw error;
       }
     });
 
-  const stat = (syscall: string) => (path: Path, isBig: unknown, _: unknown, throwIfNoEntry?: boolean) =>
-    step('read', { syscall, path: textOf(path) }, () => {
-      const entry = (throwIfNoEntry === false ? findIfAny : find)(textOf(path), syscall === 'stat');
-      return entry && numbersOf(tree.stat(entry), isBig);
-    });
+  const stat =
+    (syscall: string) => (path: PathArgument, isBig: unknown, _: unknown, throwIfNoEntry?: boolean) =>
+      step('read', { syscall, path: decodePath(path) }, () => {
+        const entry = (throwIfNoEntry === false ? findIfAny : find)(decodePath(path), syscall === 'stat');
+        return entry && numbersOf(tree.stat(entry), isBig);
+      });
 
   const byPath =
     (syscall: string, change: Change, follows: boolean) =>
-    (path: Path, ...values: number[]) =>
-      step('write', { syscall, path: textOf(path) }, () => {
-        const entry = find(textOf(path), follows);
+    (path: PathArgument, ...values: number[]) =>
+      step('write', { syscall, path: decodePath(path) }, () => {
+        const entry = find(decodePath(path), follows);
         tree.update(entry, change(entry.inode, ...values));
       });
 
@@ -78,19 +79,19 @@ export function attributeCalls(tree: FileTree, descriptors: Descriptors, files: 
   return {
     stat: stat('stat'),
     lstat: stat('lstat'),
-    existsSync: (path: Path) => probe(path, (found) => found !== undefined),
-    internalModuleStat: (path: Path) =>
+    existsSync: (path: PathArgument) => probe(path, (found) => found !== undefined),
+    internalModuleStat: (path: PathArgument) =>
       probe(path, (found) => (found === undefined ? errno('ENOENT').errno : Number(found.inode.isFolder))),
-    access(path: Path, mode: unknown) {
+    access(path: PathArgument, mode: unknown) {
       const isToExecute = (modeOf(mode) & X_OK) !== 0;
-      return step('read', { syscall: 'access', path: textOf(path) }, () => {
-        const { inode } = find(textOf(path));
+      return step('read', { syscall: 'access', path: decodePath(path) }, () => {
+        const { inode } = find(decodePath(path));
         if (isToExecute && !inode.isFolder && (inode.mode & 0o111) === 0) throw errno('EACCES');
       });
     },
-    statfs: (path: Path, isBig: unknown) =>
-      step('read', { syscall: 'statfs', path: textOf(path) }, () => {
-        find(textOf(path));
+    statfs: (path: PathArgument, isBig: unknown) =>
+      step('read', { syscall: 'statfs', path: decodePath(path) }, () => {
+        find(decodePath(path));
         return numbersOf(statfsFields(files), isBig);
       }),
     chmod: byPath('chmod', permissions, true),

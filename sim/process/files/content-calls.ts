@@ -1,7 +1,15 @@
 /** The functions of Node's binding `fs` that open files, or work on open ones. */
 import { constants } from 'node:fs';
 import type { DiskOperation } from '../../world/disk-faults.ts';
-import { bytesOf, checkDescriptor, modeOf, numbersOf, type Path, positionOf, textOf } from './arguments.ts';
+import {
+  bytesOf,
+  checkDescriptor,
+  decodePath,
+  modeOf,
+  numbersOf,
+  type PathArgument,
+  positionOf,
+} from './arguments.ts';
 import type { Descriptors } from './descriptors.ts';
 import { errno } from './errors.ts';
 import { type Steps, step } from './requests.ts';
@@ -15,8 +23,8 @@ export function contentCalls(tree: FileTree, descriptors: Descriptors) {
     return step(operation, { syscall }, run);
   }
 
-  function open(path: Path, flags: number, permissions: number): Steps<number> {
-    const call = { syscall: 'open', path: textOf(path) };
+  function open(path: PathArgument, flags: number, permissions: number): Steps<number> {
+    const call = { syscall: 'open', path: decodePath(path) };
     const changes = (flags & (O_CREAT | O_TRUNC)) !== 0;
     return step(changes ? 'write' : 'read', call, () => descriptors.open(call.path, flags, permissions));
   }
@@ -44,7 +52,12 @@ export function contentCalls(tree: FileTree, descriptors: Descriptors) {
   const readRest = (fd: number) => descriptors.read(fd, descriptors.entry(fd).inode.size, null);
 
   /** Runs `use` with a file that is open already, or with one that is closed afterwards. */
-  function* opened<T>(file: Path | number, flags: number, mode: number, use: (fd: number) => Steps<T>) {
+  function* opened<T>(
+    file: PathArgument | number,
+    flags: number,
+    mode: number,
+    use: (fd: number) => Steps<T>,
+  ) {
     if (typeof file === 'number') return yield* use(file);
     const fd = yield* open(file, flags, mode);
     try {
@@ -55,9 +68,9 @@ export function contentCalls(tree: FileTree, descriptors: Descriptors) {
   }
 
   /** Like libuv, it creates the copy before it writes to it. */
-  function* copyFile(from: Path, to: Path, mode: unknown): Steps<void> {
+  function* copyFile(from: PathArgument, to: PathArgument, mode: unknown): Steps<void> {
     const bits = modeOf(mode);
-    const call = { syscall: 'copyfile', path: textOf(from), dest: textOf(to) };
+    const call = { syscall: 'copyfile', path: decodePath(from), dest: decodePath(to) };
     const fds: number[] = [];
     const start = () => {
       fds.push(descriptors.open(call.path, O_RDONLY, 0));
@@ -86,7 +99,7 @@ export function contentCalls(tree: FileTree, descriptors: Descriptors) {
     readBuffers,
     read: (fd: number, buffer: ArrayBufferView, offset: number, length: number, position: unknown) =>
       readBuffers(fd, [bytesOf(buffer).subarray(offset, offset + length)], position),
-    readFileUtf8: (file: Path | number, flags: number) =>
+    readFileUtf8: (file: PathArgument | number, flags: number) =>
       opened(file, flags, 0o666, (fd) => on(fd, 'read', 'read', () => Buffer.from(readRest(fd)).toString())),
     writeBuffer(fd: number, buffer: ArrayBufferView, offset: unknown, length: unknown, position: unknown) {
       const rest = bytesOf(buffer).subarray(typeof offset === 'number' ? offset : 0);
@@ -98,7 +111,7 @@ export function contentCalls(tree: FileTree, descriptors: Descriptors) {
       const bytes = Buffer.from(text, Buffer.isEncoding(encoding) ? encoding : 'utf8');
       return write(fd, bytesOf(bytes), position);
     },
-    writeFileUtf8: (file: Path | number, text: string, flags: number, mode: number) =>
+    writeFileUtf8: (file: PathArgument | number, text: string, flags: number, mode: number) =>
       opened(file, flags, mode, function* (fd) {
         yield* write(fd, bytesOf(Buffer.from(text)), null);
       }),

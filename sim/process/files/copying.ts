@@ -1,14 +1,14 @@
 /** The parts of `fs.cpSync` that are native since Node 22. */
 import type realFs from 'node:fs';
 import { posix } from 'node:path';
-import { type Path, textOf, withCode } from './arguments.ts';
+import { decodePath, type PathArgument, withCode } from './arguments.ts';
 
 /** @param module returns the `fs` of the process */
 export function copyingCalls(module: () => typeof realFs, cwd: () => string) {
   return {
-    cpSyncCheckPaths(from: Path, to: Path, dereference: boolean, recursive: boolean): void {
+    cpSyncCheckPaths(from: PathArgument, to: PathArgument, dereference: boolean, recursive: boolean): void {
       const fs = module();
-      const [source, dest] = [textOf(from), textOf(to)];
+      const [source, dest] = [decodePath(from), decodePath(to)];
       const stat = dereference ? fs.statSync : fs.lstatSync;
       const [original, old] = [stat(source), stat(dest, { throwIfNoEntry: false })];
       const refuse = (code: string, message: string) => withCode(new Error(message), code);

@@ -4,7 +4,7 @@ import type { ImmediateDisk } from '../../world/immediate-disk.ts';
 import type { StoredFile } from '../../world/stored-file.ts';
 import { errno } from './errors.ts';
 import { Inode, statFields } from './inodes.ts';
-import { type Caller, type Entry, type FileTree, storedName } from './tree.ts';
+import { type Caller, type ExistingPath, type FileTree, storedName } from './tree.ts';
 
 const { O_APPEND, O_CREAT, O_DIRECTORY, O_DSYNC, O_EXCL, O_NOFOLLOW, O_RDONLY, O_RDWR, O_TRUNC, O_WRONLY } =
   constants;
@@ -147,7 +147,7 @@ export class Descriptors {
     if (open.path !== '') this.#caller.log({ syscall: 'fsync', path: open.path });
   }
 
-  #find(path: string, flags: number, permissions: number): Entry {
+  #find(path: string, flags: number, permissions: number): ExistingPath {
     const has = (flag: number) => (flags & flag) !== 0;
     const isNew = has(O_CREAT) && has(O_EXCL);
     if (has(O_CREAT) && path.endsWith('/')) throw errno('EISDIR');
@@ -168,7 +168,7 @@ export class Descriptors {
     return entry;
   }
 
-  #modified(entry: Entry): void {
+  #modified(entry: ExistingPath): void {
     this.#tree.update(entry, { modifiedMs: this.#caller.nowMs() });
   }
 }

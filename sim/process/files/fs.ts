@@ -4,7 +4,7 @@ import type { ProcessHost } from '../../world/process-host.ts';
 import { derive, nodeInternals } from '../node-library.ts';
 import type { Project } from '../project.ts';
 import type { Runtime } from '../runtime.ts';
-import type { Path } from './arguments.ts';
+import type { PathArgument } from './arguments.ts';
 import { attributeCalls } from './attribute-calls.ts';
 import { contentCalls } from './content-calls.ts';
 import { copyingCalls } from './copying.ts';
@@ -35,7 +35,7 @@ export function addFiles(user: FileUser, host: ProcessHost, project: Pick<Projec
     modules: {
       'internal/blob': () =>
         derive(nodeInternals().require('internal/blob'), {
-          createBlobFromFilePath: (path: Path, given: { readonly type: string }) =>
+          createBlobFromFilePath: (path: PathArgument, given: { readonly type: string }) =>
             new Blob([library.require('fs').readFileSync(path)], given),
         }),
     },
@@ -58,7 +58,7 @@ function createBindings(user: FileUser, host: ProcessHost, project: Pick<Project
     ...content,
     ...attributeCalls(tree, descriptors, files),
     ...nameCalls(tree, host.random),
-    *openFileHandle(path: Path, flags: number, mode: number) {
+    *openFileHandle(path: PathArgument, flags: number, mode: number) {
       return new NativeFileHandle(yield* content.open(path, flags, mode), content, requests);
     },
   });

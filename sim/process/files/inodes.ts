@@ -9,7 +9,7 @@ const { S_IFDIR, S_IFLNK, S_IFMT, S_IFREG } = constants;
 const installedMs = Date.UTC(2025, 11, 1);
 
 /** As inotify tells it. `name` is that of an entry of the folder, or undefined for the watched file itself. */
-export type Listener = (event: 'rename' | 'change', name: string | undefined) => void;
+export type WatchListener = (event: 'rename' | 'change', name: string | undefined) => void;
 
 /** Its attributes survive a power loss, as long as the file has a name. Times are by the clock of the machine. */
 export class Inode {
@@ -27,7 +27,7 @@ export class Inode {
   target = '';
   /** Whether it has ever had a second name. */
   isLinked = false;
-  readonly listeners = new Set<Listener>();
+  readonly listeners = new Set<WatchListener>();
 
   constructor(number: number, file: StoredFile, mode: number) {
     this.number = number;
@@ -48,7 +48,7 @@ export class Inode {
     return this.isSymbolicLink ? Buffer.byteLength(this.target) : this.file.current.length;
   }
 
-  notify(...event: Parameters<Listener>): void {
+  notify(...event: Parameters<WatchListener>): void {
     for (const listener of this.listeners) listener(...event);
   }
 }

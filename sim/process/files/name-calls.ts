@@ -2,22 +2,22 @@
 import { constants } from 'node:fs';
 import { posix } from 'node:path';
 import type { Random } from '../../../protocols/host.ts';
-import { encoded, type Path, textOf } from './arguments.ts';
+import { decodePath, encoded, type PathArgument } from './arguments.ts';
 import { errno } from './errors.ts';
 import { type Requests, type Steps, step } from './requests.ts';
-import type { Entry, FileTree } from './tree.ts';
+import type { ExistingPath, FileTree } from './tree.ts';
 
 const { UV_DIRENT_DIR, UV_DIRENT_FILE, UV_DIRENT_LINK } = constants as unknown as Record<string, number>;
 const letters = 'abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789';
 
-const typeOf = ({ inode }: Entry) =>
+const typeOf = ({ inode }: ExistingPath) =>
   inode.isFolder ? UV_DIRENT_DIR : inode.isSymbolicLink ? UV_DIRENT_LINK : UV_DIRENT_FILE;
-const nameOf = ({ path }: Entry, encoding: unknown) => encoded(posix.basename(path), encoding);
+const nameOf = ({ path }: ExistingPath, encoding: unknown) => encoded(posix.basename(path), encoding);
 
-const change = <T>(syscall: string, path: Path, run: (path: string) => T) =>
-  step('write', { syscall, path: textOf(path) }, () => run(textOf(path)));
-const look = <T>(syscall: string, path: Path, run: (path: string) => T) =>
-  step('read', { syscall, path: textOf(path) }, () => run(textOf(path)));
+const change = <T>(syscall: string, path: PathArgument, run: (path: string) => T) =>
+  step('write', { syscall, path: decodePath(path) }, () => run(decodePath(path)));
+const look = <T>(syscall: string, path: PathArgument, run: (path: string) => T) =>
+  step('read', { syscall, path: decodePath(path) }, () => run(decodePath(path)));
 
 export function nameCalls(tree: FileTree, random: Random) {
   /** Returns the first folder that it has created. */
@@ -34,16 +34,16 @@ export function nameCalls(tree: FileTree, random: Random) {
     return first ?? path;
   }
 
-  function* removeAll(path: Path): Steps<void> {
+  function* removeAll(path: PathArgument): Steps<void> {
     const found = yield* look('rm', path, (given) => tree.resolve(given, false));
     if (found.inode === undefined) return;
     if (!found.inode.isFolder) return yield* change('rm', path, (given) => tree.unlink(given));
-    for (const below of tree.list(found as Entry)) yield* removeAll(below.path);
+    for (const below of tree.list(found as ExistingPath)) yield* removeAll(below.path);
     yield* change('rm', path, (given) => tree.rmdir(given));
   }
 
-  const withTwoPaths = (syscall: 'rename' | 'link' | 'symlink') => (from: Path, to: Path) => {
-    const call = { syscall, path: textOf(from), dest: textOf(to) };
+  const withTwoPaths = (syscall: 'rename' | 'link' | 'symlink') => (from: PathArgument, to: PathArgument) => {
+    const call = { syscall, path: decodePath(from), dest: decodePath(to) };
     return step('write', call, () => tree[syscall](call.path, call.dest));
   };
 
@@ -51,40 +51,40 @@ export function nameCalls(tree: FileTree, random: Random) {
     rename: withTwoPaths('rename'),
     link: withTwoPaths('link'),
     symlink: withTwoPaths('symlink'),
-    unlink: (path: Path) => change('unlink', path, (given) => tree.unlink(given)),
-    rmdir: (path: Path) => change('rmdir', path, (given) => tree.rmdir(given)),
+    unlink: (path: PathArgument) => change('unlink', path, (given) => tree.unlink(given)),
+    rmdir: (path: PathArgument) => change('rmdir', path, (given) => tree.rmdir(given)),
     rmSync: removeAll,
-    mkdir: (path: Path, permissions = 0o777, isRecursive = false) =>
+    mkdir: (path: PathArgument, permissions = 0o777, isRecursive = false) =>
       change('mkdir', path, (given) =>
         isRecursive ? mkdirAll(given, permissions) : void tree.mkdir(given, permissions),
       ),
-    mkdtemp: (prefix: Path, encoding: unknown) =>
-      change('mkdtemp', `${textOf(prefix)}XXXXXX`, () => {
+    mkdtemp: (prefix: PathArgument, encoding: unknown) =>
+      change('mkdtemp', `${decodePath(prefix)}XXXXXX`, () => {
         const suffix = Array.from({ length: 6 }, () => letters[random.below(letters.length, 'mkdtemp')]);
-        const path = textOf(prefix) + suffix.join('');
+        const path = decodePath(prefix) + suffix.join('');
         tree.mkdir(path, 0o700);
         return encoded(path, encoding);
       }),
-    readdir: (path: Path, encoding: unknown, withTypes: boolean) =>
+    readdir: (path: PathArgument, encoding: unknown, withTypes: boolean) =>
       look('scandir', path, (given) => {
         const entries = tree.list(tree.existing(given));
         const names = entries.map((entry) => nameOf(entry, encoding));
         return withTypes ? [names, entries.map(typeOf)] : names;
       }),
-    readlink: (path: Path, encoding: unknown) =>
+    readlink: (path: PathArgument, encoding: unknown) =>
       look('readlink', path, (given) => {
         const { inode } = tree.existing(given, false);
         if (!inode.isSymbolicLink) throw errno('EINVAL');
         return encoded(inode.target, encoding);
       }),
-    realpath: (path: Path, encoding: unknown) =>
+    realpath: (path: PathArgument, encoding: unknown) =>
       look('realpath', path, (given) => encoded(tree.existing(given).path, encoding)),
   };
 }
 
 /** The binding `fs_dir`. An open folder lists what was in it when it was opened. */
 export function folderBinding(tree: FileTree, requests: Requests): object {
-  const opendir = (path: Path) =>
+  const opendir = (path: PathArgument) =>
     look('opendir', path, (given) => {
       const entries = tree.list(tree.existing(given));
       const next = (encoding: unknown, count: number) =>

@@ -7,13 +7,13 @@ import type { ImmediateDisk } from '../../world/immediate-disk.ts';
 import { errorFor, type SystemCall } from './errors.ts';
 
 /** What the disk does in one go. */
-export interface Step {
+export interface DiskStep {
   readonly operation: DiskOperation;
   readonly call: SystemCall;
   readonly run: () => unknown;
 }
 
-export type Steps<T> = Generator<Step, T, unknown>;
+export type Steps<T> = Generator<DiskStep, T, unknown>;
 
 export function* step<T>(operation: DiskOperation, call: SystemCall, run: () => T): Steps<T> {
   return (yield { operation, call, run }) as T;
@@ -44,7 +44,7 @@ export class Requests {
     return (...args) => {
       const steps = operation(...(args as never[]));
       if (args.includes(kUsePromises)) return this.promised(steps);
-      const request = args.find((one) => one instanceof FSReqCallback);
+      const request = args.find((argument) => argument instanceof FSReqCallback);
       if (request === undefined) return this.atOnce(steps);
       return this.#inTime(
         steps,
@@ -74,7 +74,7 @@ export class Requests {
 
   #inTime<T>(
     steps: Steps<T>,
-    next: IteratorResult<Step, T>,
+    next: IteratorResult<DiskStep, T>,
     succeed: (result: T) => void,
     fail: (error: unknown) => void,
   ): void {
@@ -83,7 +83,7 @@ export class Requests {
       return;
     }
     this.#awaitDisk(next.value.operation, () => {
-      let after: IteratorResult<Step, T>;
+      let after: IteratorResult<DiskStep, T>;
       try {
         after = withoutStacks(() => this.#take(steps, next.value));
       } catch (error) {
@@ -94,7 +94,7 @@ export class Requests {
     });
   }
 
-  #take<T>(steps: Steps<T>, { operation, call, run }: Step): IteratorResult<Step, T> {
+  #take<T>(steps: Steps<T>, { operation, call, run }: DiskStep): IteratorResult<DiskStep, T> {
     let result: unknown;
     try {
       this.#disk.attempt(operation, call.syscall, call.path ?? '');

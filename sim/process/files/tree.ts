@@ -17,14 +17,14 @@ const { S_IFDIR, S_IFLNK, S_IFMT } = constants;
 const [nameBytesMax, pathBytesMax, linksFollowedMax] = [255, 4095, 40];
 
 /** What a path leads to. The folder that contains it exists. */
-export interface Place {
+export interface ResolvedPath {
   /** Absolute, and without symbolic links. */
   readonly path: string;
   readonly inode: Inode | undefined;
 }
 
 /** A place where there is something. */
-export interface Entry extends Place {
+export interface ExistingPath extends ResolvedPath {
   readonly inode: Inode;
 }
 
@@ -43,7 +43,8 @@ const folderNamed = (path: string): string => (path === '/' ? path : `${path}/`)
 const parentOf = (path: string): string => path.slice(0, path.lastIndexOf('/')) || '/';
 
 /** The name under which the disk stores it. */
-export const storedName = ({ path, inode }: Entry): string => (inode.isFolder ? folderNamed(path) : path);
+export const storedName = ({ path, inode }: ExistingPath): string =>
+  inode.isFolder ? folderNamed(path) : path;
 
 /** All methods throw `Errno`. */
 export class FileTree {
@@ -61,7 +62,7 @@ export class FileTree {
   }
 
   /** @param follows whether a symbolic link at the end of the path is followed; see path_resolution(7) */
-  resolve(given: string, follows = true): Place {
+  resolve(given: string, follows = true): ResolvedPath {
     if (given === '') throw errno('ENOENT');
     if (given.length > pathBytesMax) throw errno('ENAMETOOLONG');
     const wantsFolder = given.endsWith('/');
@@ -85,28 +86,28 @@ export class FileTree {
     return place;
   }
 
-  existing(given: string, follows = true): Entry {
+  existing(given: string, follows = true): ExistingPath {
     const place = this.resolve(given, follows);
     if (place.inode === undefined) throw errno('ENOENT');
-    return place as Entry;
+    return place as ExistingPath;
   }
 
   /** A name that a file has now, if it has any. Files move, so `lastPath` is only a hint. */
-  locate(inode: Inode, lastPath: string): Entry | undefined {
+  locate(inode: Inode, lastPath: string): ExistingPath | undefined {
     const last = { path: lastPath, inode };
     if (this.#files.file(storedName(last)) === inode.file) return last;
     const [name] = this.#files.namesOf(inode.file);
     return name === undefined ? undefined : { path: inode.isFolder ? name.slice(0, -1) : name, inode };
   }
 
-  stat(entry: Entry): number[] {
+  stat(entry: ExistingPath): number[] {
     const { inode } = entry;
     if (inode.isFolder) return statFields(inode, 2);
     return statFields(inode, inode.isLinked ? this.#files.namesOf(inode.file).length : 1);
   }
 
   /** @param mode type and permissions, before the umask */
-  create({ path, inode: old }: Place, mode: number, syscall: string): Entry {
+  create({ path, inode: old }: ResolvedPath, mode: number, syscall: string): ExistingPath {
     if (old !== undefined) throw errno('EEXIST');
     const isFolder = (mode & S_IFMT) === S_IFDIR;
     const inode = this.#table.get(this.#files.create(isFolder ? folderNamed(path) : path), isFolder);
@@ -118,7 +119,7 @@ export class FileTree {
     return { path, inode };
   }
 
-  mkdir(given: string, permissions: number): Entry {
+  mkdir(given: string, permissions: number): ExistingPath {
     const place = this.resolve(given.replace(/(?<=.)\/+$/, ''), false);
     return this.create(place, S_IFDIR | (permissions & 0o7777), 'mkdir');
   }
@@ -156,7 +157,7 @@ export class FileTree {
   }
 
   /** What is in a folder, sorted by name. */
-  list({ path, inode }: Entry): Entry[] {
+  list({ path, inode }: ExistingPath): ExistingPath[] {
     if (!inode.isFolder) throw errno('ENOTDIR');
     this.#adoptBelow(path);
     const folder = folderNamed(path);
@@ -164,7 +165,7 @@ export class FileTree {
     return names
       .map((name) => name.replace('/', ''))
       .sort()
-      .map((name) => this.#at(folder + name) as Entry);
+      .map((name) => this.#at(folder + name) as ExistingPath);
   }
 
   rename(oldPath: string, newPath: string): void {
@@ -177,7 +178,7 @@ export class FileTree {
       // Linux checks this before it compares the types.
       if (from.path.startsWith(folderNamed(to.path))) throw errno('ENOTEMPTY');
       if (!inode.isFolder) throw errno('EISDIR');
-      if (this.list(to as Entry).length > 0) throw errno('ENOTEMPTY');
+      if (this.list(to as ExistingPath).length > 0) throw errno('ENOTEMPTY');
     } else if (to.inode !== undefined && inode.isFolder) throw errno('ENOTDIR');
     if (inode.isFolder) this.#moveFolder(from.path, to.path);
     else this.#files.rename(from.path, to.path);
@@ -190,13 +191,13 @@ export class FileTree {
   }
 
   /** Changes attributes, and tells those who watch. */
-  update({ path, inode }: Entry, attributes: Partial<Inode>): void {
+  update({ path, inode }: ExistingPath, attributes: Partial<Inode>): void {
     Object.assign(inode, attributes).changedMs = this.#caller.nowMs();
     inode.notify('change', undefined);
     if (path !== '') this.#at(parentOf(path)).inode?.notify('change', posix.basename(path));
   }
 
-  #at(path: string): Place {
+  #at(path: string): ResolvedPath {
     this.#adopt(path);
     const file = this.#files.file(path);
     const found = file ?? this.#files.file(folderNamed(path));
@@ -211,7 +212,7 @@ export class FileTree {
     }
   }
 
-  #remove(entry: Entry, syscall: string): void {
+  #remove(entry: ExistingPath, syscall: string): void {
     this.#files.remove(storedName(entry));
     this.#unlinked(entry.inode);
     this.#entryChanged(entry.path);

@@ -1,9 +1,9 @@
 /** The handles below `fs.watch`, which is told of changes as by inotify, and `fs.watchFile`, which polls. */
 import { posix } from 'node:path';
 import type { EventLoop } from '../loop/event-loop.ts';
-import { encoded, numbersOf, type Path, textOf } from './arguments.ts';
+import { decodePath, encoded, numbersOf, type PathArgument } from './arguments.ts';
 import { Errno } from './errors.ts';
-import type { Listener } from './inodes.ts';
+import type { WatchListener } from './inodes.ts';
 import type { AwaitDisk } from './requests.ts';
 import type { FileTree } from './tree.ts';
 
@@ -70,10 +70,10 @@ export const createFSEvent = (tree: FileTree, tools: WatchTools): unknown =>
       return this.hold !== undefined;
     }
 
-    start(path: Path, isPersistent: boolean, _: boolean, encoding: unknown): number {
-      const found = orErrno(() => tree.existing(textOf(path)));
+    start(path: PathArgument, isPersistent: boolean, _: boolean, encoding: unknown): number {
+      const found = orErrno(() => tree.existing(decodePath(path)));
       if (typeof found === 'number') return found;
-      const listener: Listener = (event, name = posix.basename(textOf(path))) => {
+      const listener: WatchListener = (event, name = posix.basename(decodePath(path))) => {
         const last = this.#events.at(-1);
         // inotify joins equal events that have not been read.
         if (last?.[0] === event && last[1] === name) return;
@@ -121,9 +121,9 @@ export const createStatWatcher = (tree: FileTree, tools: WatchTools): unknown =>
       this.#isBig = isBig;
     }
 
-    start(path: Path, intervalMs: number): number {
+    start(path: PathArgument, intervalMs: number): number {
       const poll = () => {
-        if (this.hold !== undefined) this.#compare(orErrno(() => tree.stat(tree.existing(textOf(path)))));
+        if (this.hold !== undefined) this.#compare(orErrno(() => tree.stat(tree.existing(decodePath(path)))));
       };
       const timer = tools.loop.timers.setInterval(poll, intervalMs);
       this.keep({ ref: () => timer.ref(), unref: () => timer.unref(), release: () => timer.close() });

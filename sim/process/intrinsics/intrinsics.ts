@@ -5,7 +5,7 @@ import { adaptIntl } from './locale.ts';
 import { timeZoneOf } from './time-zone.ts';
 
 /** What they show instead. */
-interface Surroundings {
+interface IntrinsicSources {
   now(): number;
   random(): number;
   /** The value of the environment variable `TZ`. */
@@ -13,7 +13,7 @@ interface Surroundings {
 }
 
 /** Changes those of a new context. */
-export function adaptIntrinsics(global: Global, { now, random, timeZone }: Surroundings): void {
+export function adaptIntrinsics(global: Global, { now, random, timeZone }: IntrinsicSources): void {
   const zoneOf = () => {
     const zone = timeZoneOf(timeZone());
     if (!zone.isReal) adaptSharedDates();

@@ -27,7 +27,7 @@ export function addAsyncHooks(library: NodeLibrary, loop: EventLoop): void {
   const resourceOf = (key: symbol, args: readonly unknown[]): unknown =>
     key === before_symbol || key === after_symbol ? internal.executionAsyncResource() : args[3];
   const realOf = (hook: Untyped) => {
-    const own = (key: symbol) =>
+    const callbackOf = (key: symbol) =>
       hook[key] &&
       ((...args: unknown[]) => {
         if ((running() ?? loop.owner) !== loop.owner) return;
@@ -42,10 +42,10 @@ export function addAsyncHooks(library: NodeLibrary, loop: EventLoop): void {
     return nodeInternals()
       .require('async_hooks')
       .createHook({
-        init: own(init_symbol),
-        before: own(before_symbol),
-        after: own(after_symbol),
-        promiseResolve: own(promise_resolve_symbol),
+        init: callbackOf(init_symbol),
+        before: callbackOf(before_symbol),
+        after: callbackOf(after_symbol),
+        promiseResolve: callbackOf(promise_resolve_symbol),
       });
   };
   const methods = {

@@ -103,7 +103,7 @@ export class EventLoop {
       },
     });
     const fail = (error: unknown) => this.#host.uncaught(error);
-    this.owner = { uncaught: fail, rejected: fail, handled() {}, standIn: () => undefined };
+    this.owner = { uncaught: fail, rejected: fail, handled() {}, substituteFor: () => undefined };
     this.#host.onTurn(() => this.#afterEvent());
   }
 

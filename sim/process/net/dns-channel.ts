@@ -5,7 +5,7 @@
 import type { ProcessHost } from '../../world/process-host.ts';
 import { type DnsAnswer, type DnsRecord, type RecordType, recordTypes } from './dns-message.ts';
 import { askServers, type QuerySettings } from './dns-query.ts';
-import { canonical, isIPv6, type Request, type Status, type System, statusOf } from './system.ts';
+import { canonical, isIPv6, type SocketProcess, statusOf, type UvRequest, type UvStatus } from './system.ts';
 
 /** How long clients may remember an address, as with Docker's DNS server. */
 const ttl = 600;
@@ -22,14 +22,14 @@ export function lookUp(host: ProcessHost, name: string): string[] | undefined {
   return [...addresses.slice(first), ...addresses.slice(0, first)];
 }
 
-export class Channel {
-  readonly #system: System;
+export class DnsChannel {
+  readonly #system: SocketProcess;
   /** For each query that has no answer yet, a function that cancels it. */
   readonly #pending = new Set<() => void>();
   #settings: QuerySettings;
 
   /** @param timeoutMs -1 for the default, as is 0 for `timeoutMsMax` */
-  constructor(system: System, timeoutMs: number, rounds: number, timeoutMsMax = 0) {
+  constructor(system: SocketProcess, timeoutMs: number, rounds: number, timeoutMsMax = 0) {
     this.#system = system;
     this.#settings = {
       servers: [{ address: '10.0.255.254', port: 53 }],
@@ -43,7 +43,7 @@ export class Channel {
     return this.#settings.servers.map(({ address, port }) => [address, port]);
   }
 
-  setServers(given: readonly (readonly [family: 4 | 6, address: string, port: number])[]): Status {
+  setServers(given: readonly (readonly [family: 4 | 6, address: string, port: number])[]): UvStatus {
     if (this.#pending.size > 0) return queriesArePending;
     const servers = given.map(([family, address, port]) => ({ address: canonical(address, family)!, port }));
     this.#settings = { ...this.#settings, servers };
@@ -65,7 +65,7 @@ export class Channel {
     for (const cancel of [...this.#pending]) cancel();
   }
 
-  getHostByAddr(request: Request, given: string): Status {
+  getHostByAddr(request: UvRequest, given: string): UvStatus {
     const address = canonical(given, 4) ?? canonical(given, 6);
     if (address === undefined) return statusOf('EINVAL');
     return this.#ask(request, [reversedName(address), 'PTR'], () => {
@@ -75,7 +75,7 @@ export class Channel {
   }
 
   /** Node calls it as `queryA`, `queryAaaa` and so on. */
-  query(request: Request, name: string, type: RecordType): Status {
+  query(request: UvRequest, name: string, type: RecordType): UvStatus {
     return this.#ask(request, [name, type], () => {
       const addresses = lookUp(this.#system.host, name);
       if (addresses === undefined) return 'ESERVFAIL';
@@ -85,7 +85,7 @@ export class Channel {
   }
 
   /** @param outside what a server outside the world answers */
-  #ask(request: Request, question: readonly [string, RecordType], outside: () => DnsAnswer): Status {
+  #ask(request: UvRequest, question: readonly [string, RecordType], outside: () => DnsAnswer): UvStatus {
     const { host, loop } = this.#system;
     const complete = loop.request('QUERYWRAP', (answer: DnsAnswer) =>
       request.oncomplete(...resultsOf(answer, question[1])),
@@ -111,9 +111,9 @@ export class Channel {
 
 for (const type of Object.keys(recordTypes) as RecordType[]) {
   Reflect.set(
-    Channel.prototype,
+    DnsChannel.prototype,
     `query${type[0]}${type.slice(1).toLowerCase()}`,
-    function (this: Channel, request: Request, name: string) {
+    function (this: DnsChannel, request: UvRequest, name: string) {
       return this.query(request, name, type);
     },
   );
@@ -123,7 +123,7 @@ for (const type of Object.keys(recordTypes) as RecordType[]) {
 function resultsOf(answer: DnsAnswer, type: RecordType): unknown[] {
   if (typeof answer === 'string') return [answer];
   const types = type === 'ANY' ? Object.keys(recordTypes) : [type];
-  const records = types.flatMap((one) => answer.filter((record) => record.type === one));
+  const records = types.flatMap((wanted) => answer.filter((record) => record.type === wanted));
   if (records.length === 0) return ['ENODATA'];
   if (type === 'ANY') return [0, records];
   const values = records.map(

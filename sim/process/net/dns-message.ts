@@ -160,7 +160,7 @@ function readRecord(reader: Reader): DnsRecord[] {
   const [number, , ttl, length] = [2, 2, 4, 2].map((bytes) => reader.number(bytes));
   const end = reader.at + length!;
   const type = (Object.keys(fieldsOf) as (keyof typeof fieldsOf)[]).find(
-    (one) => recordTypes[one] === number,
+    (name) => recordTypes[name] === number,
   );
   const records = type === undefined ? [] : [{ ...fieldsOf[type](reader, end, ttl!), type }];
   reader.bytes(end - reader.at);

@@ -39,9 +39,9 @@ export function askServers(
     }
     stop();
     const server = servers[count % servers.length]!;
-    const own = host.sockets.bindDatagrams({ address: '::', port: 0 });
-    socket = own;
-    own.handler = {
+    const datagrams = host.sockets.bindDatagrams({ address: '::', port: 0 });
+    socket = datagrams;
+    datagrams.handler = {
       received(bytes) {
         const answer = decodeAnswer(id, Buffer.from(bytes));
         if (answer !== undefined) finish(answer);
@@ -51,8 +51,8 @@ export function askServers(
     const waitMs = Math.min(timeoutMs << Math.min(Math.floor(count / servers.length), 8), timeoutMsMax);
     timer = host.clock.after(waitMs, () => ask(count + 1, 'ETIMEOUT'));
     const status = attempt(() => {
-      own.connect(server);
-      own.send(question, server);
+      datagrams.connect(server);
+      datagrams.send(question, server);
     });
     if (status !== 0) ask(count + 1, 'ECONNREFUSED');
   };

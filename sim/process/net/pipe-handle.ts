@@ -2,7 +2,7 @@
 import { unsupported } from '../../guards/unsupported.ts';
 import { nodeInternals } from '../node-library.ts';
 import { StreamHandle } from './stream-handle.ts';
-import { Request, type Status, type System, statusOf } from './system.ts';
+import { type SocketProcess, statusOf, UvRequest, type UvStatus } from './system.ts';
 
 /** The size of `sun_path`. */
 const pathBytesMax = 108;
@@ -15,12 +15,12 @@ class PipeHandle extends StreamHandle {
   /** The path that it is bound to, and its name in the world. */
   #bound: { readonly path: string; readonly key: string } | undefined;
 
-  constructor(system: System, isServer: boolean) {
+  constructor(system: SocketProcess, isServer: boolean) {
     super(system, isServer ? 'PIPESERVERWRAP' : 'PIPEWRAP', 'PipeWrap');
     this.#isServer = isServer;
   }
 
-  open(): Status {
+  open(): UvStatus {
     if (this.#isServer) return statusOf('EINVAL');
     return unsupported(
       'a net.Socket for a standard stream',
@@ -28,7 +28,7 @@ class PipeHandle extends StreamHandle {
     );
   }
 
-  bind(path: string): Status {
+  bind(path: string): UvStatus {
     if (path === '' || Buffer.byteLength(path) > pathBytesMax) return statusOf('EINVAL');
     const status = this.#withFiles((fs) => {
       if (!isAbstract(path)) fs.writeFileSync(path, '', { flag: 'wx', mode: 0o755 });
@@ -42,13 +42,13 @@ class PipeHandle extends StreamHandle {
         : status;
   }
 
-  listen(backlog: number): Status {
+  listen(backlog: number): UvStatus {
     if (this.#bound === undefined) return statusOf('EINVAL');
     const at = { path: this.#bound.key };
     return this.startListening((accept) => this.system.host.sockets.listen(at, accept, { backlog }));
   }
 
-  connect(request: Request, path: string): Status {
+  connect(request: UvRequest, path: string): UvStatus {
     let key = '';
     const isValid = path !== '' && Buffer.byteLength(path) <= pathBytesMax;
     const status = isValid
@@ -66,7 +66,7 @@ class PipeHandle extends StreamHandle {
   }
 
   /** @param access `UV_READABLE`, `UV_WRITABLE` or both, for everyone */
-  fchmod(access: number): Status {
+  fchmod(access: number): UvStatus {
     const { UV_READABLE, UV_WRITABLE } = nodeInternals().binding('pipe_wrap').constants;
     const added = (access & UV_READABLE ? 0o444 : 0) | (access & UV_WRITABLE ? 0o222 : 0);
     const { path } = this.#bound!;
@@ -89,7 +89,7 @@ class PipeHandle extends StreamHandle {
     return `inode ${this.system.library.require('fs').statSync(path).ino}`;
   }
 
-  #withFiles(task: (fs: typeof import('node:fs')) => void): Status {
+  #withFiles(task: (fs: typeof import('node:fs')) => void): UvStatus {
     try {
       task(this.system.library.require('fs'));
       return 0;
@@ -101,12 +101,12 @@ class PipeHandle extends StreamHandle {
   }
 }
 
-export function createPipeBinding(system: System): object {
+export function createPipeBinding(system: SocketProcess): object {
   const { constants } = nodeInternals().binding('pipe_wrap');
   class Pipe extends PipeHandle {
     constructor(type: number) {
       super(system, type === constants.SERVER);
     }
   }
-  return { Pipe, PipeConnectWrap: Request, constants };
+  return { Pipe, PipeConnectWrap: UvRequest, constants };
 }

@@ -1,8 +1,8 @@
 /** The binding `cares_wrap`. The names of machines are the only ones, and they have only IPv4 addresses. */
 import type { ProcessHost } from '../../world/process-host.ts';
 import { derive, nodeInternals } from '../node-library.ts';
-import { Channel, lookUp } from './dns-channel.ts';
-import { isIPv6, Request, type Status, type System, statusOf } from './system.ts';
+import { DnsChannel, lookUp } from './dns-channel.ts';
+import { isIPv6, type SocketProcess, statusOf, UvRequest, type UvStatus } from './system.ts';
 
 /** The names that `/etc/services` has for the usual ports. */
 const services: Readonly<Record<number, string>> = {
@@ -19,7 +19,12 @@ const services: Readonly<Record<number, string>> = {
 };
 
 /** Completes a request after a moment, with the results of `answer`. */
-function answerLater({ loop }: System, type: string, request: Request, answer: () => unknown[]): Status {
+function answerLater(
+  { loop }: SocketProcess,
+  type: string,
+  request: UvRequest,
+  answer: () => unknown[],
+): UvStatus {
   loop.work(type, answer, (error, results) => {
     if (results === undefined) throw error;
     request.oncomplete(...results);
@@ -46,21 +51,21 @@ function addressInfo(
   return found.length === 0 ? [statusOf('EAI_NONAME'), null] : [0, found];
 }
 
-export function createResolverBinding(system: System): object {
+export function createResolverBinding(system: SocketProcess): object {
   const { host } = system;
-  class ChannelWrap extends Channel {
+  class ChannelWrap extends DnsChannel {
     constructor(timeoutMs: number, tries: number, timeoutMsMax?: number) {
       super(system, timeoutMs, tries, timeoutMsMax);
     }
   }
   return derive(nodeInternals().binding('cares_wrap'), {
     ChannelWrap,
-    GetAddrInfoReqWrap: Request,
-    GetNameInfoReqWrap: Request,
-    QueryReqWrap: Request,
-    getaddrinfo: (request: Request, name: string, family: number, hints: number, order: unknown) =>
+    GetAddrInfoReqWrap: UvRequest,
+    GetNameInfoReqWrap: UvRequest,
+    QueryReqWrap: UvRequest,
+    getaddrinfo: (request: UvRequest, name: string, family: number, hints: number, order: unknown) =>
       answerLater(system, 'GETADDRINFOREQWRAP', request, () => addressInfo(host, name, family, hints, order)),
-    getnameinfo: (request: Request, address: string, port: number) =>
+    getnameinfo: (request: UvRequest, address: string, port: number) =>
       answerLater(system, 'GETNAMEINFOREQWRAP', request, () => {
         const name = host.sockets.nameOf(address);
         return name === undefined

@@ -2,7 +2,7 @@
 import { derive } from '../node-library.ts';
 import { createPipeBinding } from './pipe-handle.ts';
 import { createResolverBinding } from './resolver.ts';
-import type { System } from './system.ts';
+import type { SocketProcess } from './system.ts';
 import { createTcpBinding } from './tcp-handle.ts';
 import { createUdpBinding } from './udp-handle.ts';
 
@@ -10,7 +10,7 @@ import { createUdpBinding } from './udp-handle.ts';
 const guessHandleType = (descriptor: number): string => (descriptor <= 2 ? 'PIPE' : 'INVALID');
 
 /** Adds them to the library of the process. Returns them by name; nothing is created before the program asks for it. */
-export function addSockets(system: System) {
+export function addSockets(system: SocketProcess) {
   const { library } = system;
   library.add({
     copies: /^(net|dgram|dns|dns\/promises|internal\/(dgram|dns\/\w+|stream_base_commons))$/,

@@ -1,7 +1,7 @@
 /** What the handles of TCP and Unix sockets have in common: a stream of libuv on a socket of the world. */
-import type { Listener, SocketErrorCode, StreamSocket } from '../../world/sockets/api.ts';
+import type { ListeningSocket, SocketErrorCode, StreamSocket } from '../../world/sockets/api.ts';
 import { nodeInternals } from '../node-library.ts';
-import { attempt, LoopHandle, Request, type Status, statusOf } from './system.ts';
+import { attempt, LoopHandle, statusOf, UvRequest, type UvStatus } from './system.ts';
 
 /** Node passes the sizes of reads and writes through an array in this binding. */
 interface StreamBinding {
@@ -24,11 +24,11 @@ function streamBinding(): StreamBinding {
 /** A write that has not fitted into the send buffer. */
 interface PendingWrite {
   rest: Uint8Array;
-  readonly complete: (status: Status) => void;
+  readonly complete: (status: UvStatus) => void;
 }
 
 /** Later versions of Node pass no request, and expect one back if the write has to wait. */
-type WriteResult = Status | Request;
+type WriteResult = UvStatus | UvRequest;
 
 export abstract class StreamHandle extends LoopHandle {
   readonly isStreamBase = true;
@@ -36,17 +36,17 @@ export abstract class StreamHandle extends LoopHandle {
   bytesWritten = 0;
   /** Set by Node's JavaScript. `onread` returns the next buffer if the program provides them. */
   onread: ((this: StreamHandle, data?: ArrayBufferLike) => Uint8Array | undefined) | undefined;
-  onconnection: ((status: Status, handle: StreamHandle) => void) | undefined;
+  onconnection: ((status: UvStatus, handle: StreamHandle) => void) | undefined;
   socket: StreamSocket | undefined;
-  protected listener: Listener | undefined;
+  protected listener: ListeningSocket | undefined;
   #isReading = false;
   /** What has been read from the socket but not passed on: data, and at last the status for its end or failure. */
-  readonly #inbox: (Uint8Array | Status)[] = [];
+  readonly #inbox: (Uint8Array | UvStatus)[] = [];
   #userBuffer: Uint8Array | undefined;
   readonly #writes: PendingWrite[] = [];
-  #connected: ((status: Status) => void) | undefined;
+  #connected: ((status: UvStatus) => void) | undefined;
   /** Set from `shutdown` until FIN is sent. */
-  #shutDown: ((status: Status) => void) | undefined;
+  #shutDown: ((status: UvStatus) => void) | undefined;
 
   /** A handle for a connection that this one has accepted. */
   protected abstract newHandle(): StreamHandle;
@@ -59,7 +59,7 @@ export abstract class StreamHandle extends LoopHandle {
     return this.#shutDown !== undefined;
   }
 
-  setBlocking(): Status {
+  setBlocking(): UvStatus {
     return 0;
   }
 
@@ -67,7 +67,7 @@ export abstract class StreamHandle extends LoopHandle {
     this.#userBuffer = buffer;
   }
 
-  readStart(): Status {
+  readStart(): UvStatus {
     if (this.isClosed) return statusOf('EINVAL');
     if (this.socket === undefined) return statusOf('ENOTCONN');
     this.#setReading(true);
@@ -75,12 +75,12 @@ export abstract class StreamHandle extends LoopHandle {
     return 0;
   }
 
-  readStop(): Status {
+  readStop(): UvStatus {
     this.#setReading(false);
     return 0;
   }
 
-  writeBuffer(request: Request | null, bytes: Uint8Array): WriteResult {
+  writeBuffer(request: UvRequest | null, bytes: Uint8Array): WriteResult {
     if (!ArrayBuffer.isView(bytes)) {
       throw Object.assign(new TypeError('Second argument must be a buffer'), {
         code: 'ERR_INVALID_ARG_TYPE',
@@ -100,15 +100,17 @@ export abstract class StreamHandle extends LoopHandle {
     if (kLastWriteWasAsync !== undefined) streamBaseState[kLastWriteWasAsync] = Number(waits);
     if (kLastWriteErr !== undefined) streamBaseState[kLastWriteErr] = 0;
     if (!waits) return status;
-    const own = request ?? Object.assign(new Request(), { writeStatus: null });
-    const complete = this.system.loop.request('WRITEWRAP', (result: Status) => own.oncomplete(result));
+    const writeRequest = request ?? Object.assign(new UvRequest(), { writeStatus: null });
+    const complete = this.system.loop.request('WRITEWRAP', (result: UvStatus) =>
+      writeRequest.oncomplete(result),
+    );
     this.#writes.push({ rest, complete });
-    return request === null ? own : 0;
+    return request === null ? writeRequest : 0;
   }
 
   /** @param chunks unless `areBuffers`, each is followed by its encoding */
   writev(
-    request: Request | null,
+    request: UvRequest | null,
     chunks: readonly (Uint8Array | string)[],
     areBuffers: boolean,
   ): WriteResult {
@@ -120,31 +122,33 @@ export abstract class StreamHandle extends LoopHandle {
     return this.writeBuffer(request, Buffer.concat(buffers));
   }
 
-  writeUtf8String(request: Request | null, text: string): WriteResult {
+  writeUtf8String(request: UvRequest | null, text: string): WriteResult {
     return this.writeBuffer(request, Buffer.from(text));
   }
 
-  writeLatin1String(request: Request | null, text: string): WriteResult {
+  writeLatin1String(request: UvRequest | null, text: string): WriteResult {
     return this.writeBuffer(request, Buffer.from(text, 'latin1'));
   }
 
-  writeAsciiString(request: Request | null, text: string): WriteResult {
+  writeAsciiString(request: UvRequest | null, text: string): WriteResult {
     return this.writeLatin1String(request, text);
   }
 
-  writeUcs2String(request: Request | null, text: string): WriteResult {
+  writeUcs2String(request: UvRequest | null, text: string): WriteResult {
     return this.writeBuffer(request, Buffer.from(text, 'ucs2'));
   }
 
-  shutdown(request: Request): Status {
+  shutdown(request: UvRequest): UvStatus {
     if (this.socket === undefined || this.isClosed || this.isShuttingDown) return statusOf('ENOTCONN');
-    this.#shutDown = this.system.loop.request('SHUTDOWNWRAP', (status: Status) => request.oncomplete(status));
+    this.#shutDown = this.system.loop.request('SHUTDOWNWRAP', (status: UvStatus) =>
+      request.oncomplete(status),
+    );
     this.#writeOn();
     return 0;
   }
 
   /** Passes connections on to `onconnection`. */
-  protected startListening(listen: (accept: (socket: StreamSocket) => void) => Listener): Status {
+  protected startListening(listen: (accept: (socket: StreamSocket) => void) => ListeningSocket): UvStatus {
     return attempt(() => {
       this.listener ??= listen((socket) => {
         const handle = this.newHandle();
@@ -155,7 +159,7 @@ export abstract class StreamHandle extends LoopHandle {
     });
   }
 
-  protected startConnecting(type: string, request: Request, connect: () => StreamSocket): Status {
+  protected startConnecting(type: string, request: UvRequest, connect: () => StreamSocket): UvStatus {
     if (this.socket !== undefined) return statusOf(this.#connected === undefined ? 'EISCONN' : 'EALREADY');
     const status = attempt(() => this.attach(connect()));
     if (status === 0) this.#connected = this.whenConnected(type, request);
@@ -163,8 +167,8 @@ export abstract class StreamHandle extends LoopHandle {
   }
 
   /** Node removes `oncomplete` when it gives up one address for the next. */
-  protected whenConnected(type: string, request: Request): (status: Status) => void {
-    return this.system.loop.request(type, (status: Status) =>
+  protected whenConnected(type: string, request: UvRequest): (status: UvStatus) => void {
+    return this.system.loop.request(type, (status: UvStatus) =>
       request.oncomplete?.(status, this, request, status === 0, status === 0),
     );
   }
@@ -190,12 +194,12 @@ export abstract class StreamHandle extends LoopHandle {
     this.#endWrites(statusOf('ECANCELED'));
   }
 
-  #endConnecting(status: Status): void {
+  #endConnecting(status: UvStatus): void {
     this.#connected?.(status);
     this.#connected = undefined;
   }
 
-  #endWrites(status: Status): void {
+  #endWrites(status: UvStatus): void {
     for (const { complete } of this.#writes.splice(0)) complete(status);
     this.#shutDown?.(status);
     this.#shutDown = undefined;
@@ -218,7 +222,7 @@ export abstract class StreamHandle extends LoopHandle {
     else this.socket?.pause();
   }
 
-  #receive(item: Uint8Array | Status): void {
+  #receive(item: Uint8Array | UvStatus): void {
     this.#inbox.push(item);
     this.poll(() => this.#passOn());
   }

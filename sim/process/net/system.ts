@@ -11,25 +11,25 @@ import { type NodeLibrary, nodeInternals } from '../node-library.ts';
 const isIP = originalOf(net.isIP);
 
 /** The process that a socket belongs to. */
-export interface System {
+export interface SocketProcess {
   readonly host: ProcessHost;
   readonly loop: EventLoop;
   readonly library: NodeLibrary;
 }
 
 /** The result of a function of libuv: 0, or the negative number of an error. */
-export type Status = number;
+export type UvStatus = number;
 
 /** An operation that ends later. Node's JavaScript sets `oncomplete`. */
-export class Request {
+export class UvRequest {
   declare oncomplete: (...results: unknown[]) => void;
 }
 
 /** @param code such as `EPIPE` */
-export const statusOf = (code: string): Status => nodeInternals().binding('uv')[`UV_${code}`];
+export const statusOf = (code: string): UvStatus => nodeInternals().binding('uv')[`UV_${code}`];
 
 /** Turns the `SocketError` of a system call into its status. */
-export function attempt(call: () => void): Status {
+export function attempt(call: () => void): UvStatus {
   try {
     call();
     return 0;
@@ -50,7 +50,7 @@ export function canonical(address: string, family: 4 | 6): string | undefined {
 }
 
 /** Fills in the result of `getsockname` or `getpeername`. */
-export function describeEndpoint(out: object, { address, port }: Endpoint): Status {
+export function describeEndpoint(out: object, { address, port }: Endpoint): UvStatus {
   Object.assign(out, { address, family: isIPv6(address) ? 'IPv6' : 'IPv4', port });
   return 0;
 }
@@ -59,7 +59,7 @@ export function describeEndpoint(out: object, { address, port }: Endpoint): Stat
 export class LoopHandle {
   /** Simulated sockets have no file descriptors, like those of Windows. */
   readonly fd = -1;
-  protected readonly system: System;
+  protected readonly system: SocketProcess;
   protected isClosed = false;
   /** Runs a task in the poll phase, in the async context in which the handle was created, unless it is closed by then. */
   protected readonly poll: (task: () => void) => void;
@@ -67,7 +67,7 @@ export class LoopHandle {
   readonly #asyncId: number = nodeInternals().require('internal/async_hooks').newAsyncId();
 
   /** @param type as `async_hooks` shows it; `name` as `process.getActiveResourcesInfo` does */
-  constructor(system: System, type: string, name: string) {
+  constructor(system: SocketProcess, type: string, name: string) {
     this.system = system;
     system.loop.sockets.add(this);
     this.#reference = system.loop.handle(name);

@@ -7,10 +7,10 @@ import {
   attempt,
   canonical,
   describeEndpoint,
-  Request,
-  type Status,
-  type System,
+  type SocketProcess,
   statusOf,
+  UvRequest,
+  type UvStatus,
 } from './system.ts';
 
 /** `net.ipv4.tcp_keepalive_*`, which apply if the program names no idle time. */
@@ -22,68 +22,68 @@ class TcpHandle extends StreamHandle {
   #keepAlive: Parameters<StreamSocket['setKeepAlive']> = [undefined];
   #typeOfService = 0;
 
-  constructor(system: System, isServer: boolean) {
+  constructor(system: SocketProcess, isServer: boolean) {
     super(system, isServer ? 'TCPSERVERWRAP' : 'TCPWRAP', isServer ? 'TCPServerWrap' : 'TCPSocketWrap');
   }
 
-  open(): Status {
+  open(): UvStatus {
     return unsupported('a TCP socket from a file descriptor', 'connect to a port, or listen on one');
   }
 
-  bind(address: string, port: number, flags = 0): Status {
+  bind(address: string, port: number, flags = 0): UvStatus {
     return this.#bind(canonical(address, 4), port, flags);
   }
 
-  bind6(address: string, port: number, flags = 0): Status {
+  bind6(address: string, port: number, flags = 0): UvStatus {
     return this.#bind(canonical(address, 6), port, flags);
   }
 
-  listen(backlog: number): Status {
+  listen(backlog: number): UvStatus {
     const at = this.#bound ?? { address: '0.0.0.0', port: 0 };
     return this.startListening((accept) =>
       this.system.host.sockets.listen(at, accept, { ...this.#options, backlog }),
     );
   }
 
-  connect(request: Request, address: string, port: number): Status {
+  connect(request: UvRequest, address: string, port: number): UvStatus {
     return this.#connect(request, canonical(address, 4), port);
   }
 
-  connect6(request: Request, address: string, port: number): Status {
+  connect6(request: UvRequest, address: string, port: number): UvStatus {
     return this.#connect(request, canonical(address, 6), port);
   }
 
   /** Closes the handle with RST. */
-  reset(closed: () => void): Status {
+  reset(closed: () => void): UvStatus {
     const status = this.isShuttingDown ? statusOf('EINVAL') : 0;
     if (status === 0) this.socket?.reset();
     this.close(closed);
     return status;
   }
 
-  getsockname(out: object): Status {
+  getsockname(out: object): UvStatus {
     const local = this.socket?.local ?? this.listener?.local ?? this.#bound;
     return local === undefined || this.isClosed ? statusOf('EBADF') : describeEndpoint(out, local);
   }
 
-  getpeername(out: object): Status {
+  getpeername(out: object): UvStatus {
     if (this.isClosed) return statusOf('EBADF');
     return this.socket === undefined ? statusOf('ENOTCONN') : describeEndpoint(out, this.socket.remote);
   }
 
   /** Data is always sent at once. */
-  setNoDelay(): Status {
+  setNoDelay(): UvStatus {
     return 0;
   }
 
-  setKeepAlive(isOn: boolean, idleSeconds = 0, intervalSeconds = 0, probes = 0): Status {
-    const own = [idleSeconds * 1000, (intervalSeconds || 1) * 1000, probes || 10] as const;
-    this.#keepAlive = isOn ? [...(idleSeconds > 0 ? own : keepAliveDefaults)] : [undefined];
+  setKeepAlive(isOn: boolean, idleSeconds = 0, intervalSeconds = 0, probes = 0): UvStatus {
+    const keepAlive = [idleSeconds * 1000, (intervalSeconds || 1) * 1000, probes || 10] as const;
+    this.#keepAlive = isOn ? [...(idleSeconds > 0 ? keepAlive : keepAliveDefaults)] : [undefined];
     this.socket?.setKeepAlive(...this.#keepAlive);
     return 0;
   }
 
-  setTypeOfService(type: number): Status {
+  setTypeOfService(type: number): UvStatus {
     this.#typeOfService = type;
     return 0;
   }
@@ -98,7 +98,7 @@ class TcpHandle extends StreamHandle {
   }
 
   /** As in libuv, a port that is in use is noticed only by `listen` and `connect`. */
-  #bind(address: string | undefined, port: number, flags: number): Status {
+  #bind(address: string | undefined, port: number, flags: number): UvStatus {
     if (address === undefined || this.#bound !== undefined) return statusOf('EINVAL');
     const { UV_TCP_IPV6ONLY, UV_TCP_REUSEPORT = 0 } = nodeInternals().binding('tcp_wrap').constants;
     this.#options = {
@@ -110,7 +110,7 @@ class TcpHandle extends StreamHandle {
     });
   }
 
-  #connect(request: Request, address: string | undefined, port: number): Status {
+  #connect(request: UvRequest, address: string | undefined, port: number): UvStatus {
     if (address === undefined) return statusOf('EINVAL');
     return this.startConnecting('TCPCONNECTWRAP', request, () => {
       const socket = this.system.host.sockets.connect({ address, port }, this.#bound);
@@ -120,12 +120,12 @@ class TcpHandle extends StreamHandle {
   }
 }
 
-export function createTcpBinding(system: System): object {
+export function createTcpBinding(system: SocketProcess): object {
   const { constants } = nodeInternals().binding('tcp_wrap');
   class TCP extends TcpHandle {
     constructor(type: number) {
       super(system, type === constants.SERVER);
     }
   }
-  return { TCP, TCPConnectWrap: Request, constants };
+  return { TCP, TCPConnectWrap: UvRequest, constants };
 }

@@ -8,10 +8,10 @@ import {
   describeEndpoint,
   isIPv6,
   LoopHandle,
-  Request,
-  type Status,
-  type System,
+  type SocketProcess,
   statusOf,
+  UvRequest,
+  type UvStatus,
 } from './system.ts';
 
 type Family = 4 | 6;
@@ -25,46 +25,46 @@ class UdpHandle extends LoopHandle {
   #socket: DatagramSocket | undefined;
   #sendBufferBytes = bufferBytes;
 
-  constructor(system: System) {
+  constructor(system: SocketProcess) {
     super(system, 'UDPWRAP', 'UDPWrap');
   }
 
-  open(): Status {
+  open(): UvStatus {
     return unsupported('a UDP socket from a file descriptor', 'bind it to a port');
   }
 
-  bind(address: string, port: number, flags: number): Status {
+  bind(address: string, port: number, flags: number): UvStatus {
     return this.#bind(canonical(address, 4), port, flags);
   }
 
-  bind6(address: string, port: number, flags: number): Status {
+  bind6(address: string, port: number, flags: number): UvStatus {
     return this.#bind(canonical(address, 6), port, flags);
   }
 
-  connect(address: string, port: number): Status {
+  connect(address: string, port: number): UvStatus {
     return this.#connect(4, address, port);
   }
 
-  connect6(address: string, port: number): Status {
+  connect6(address: string, port: number): UvStatus {
     return this.#connect(6, address, port);
   }
 
-  disconnect(): Status {
+  disconnect(): UvStatus {
     if (this.#socket?.peer === undefined) return statusOf('ENOTCONN');
     this.#socket.peer = undefined;
     return 0;
   }
 
   /** Returns one more than the number of bytes if it has sent them. A connected socket is given no port and address. */
-  send(_: Request, chunks: ArrayBufferView[], _count: number, port: unknown, address: unknown): Status {
+  send(_: UvRequest, chunks: ArrayBufferView[], _count: number, port: unknown, address: unknown): UvStatus {
     return this.#send(4, chunks, port, address);
   }
 
-  send6(_: Request, chunks: ArrayBufferView[], _count: number, port: unknown, address: unknown): Status {
+  send6(_: UvRequest, chunks: ArrayBufferView[], _count: number, port: unknown, address: unknown): UvStatus {
     return this.#send(6, chunks, port, address);
   }
 
-  recvStart(): Status {
+  recvStart(): UvStatus {
     const status = this.#autoBind(4);
     if (status !== 0) return status;
     this.setActive(true);
@@ -75,29 +75,29 @@ class UdpHandle extends LoopHandle {
     return 0;
   }
 
-  recvStop(): Status {
+  recvStop(): UvStatus {
     this.setActive(false);
     if (this.#socket !== undefined) this.#socket.handler = undefined;
     return 0;
   }
 
-  getsockname(out: object): Status {
+  getsockname(out: object): UvStatus {
     return this.#withSocket(({ local }) => describeEndpoint(out, local));
   }
 
-  getpeername(out: object): Status {
+  getpeername(out: object): UvStatus {
     const peer = this.#socket?.peer;
     return peer === undefined ? statusOf('ENOTCONN') : describeEndpoint(out, peer);
   }
 
-  setBroadcast(isOn: number): Status {
+  setBroadcast(isOn: number): UvStatus {
     return this.#withSocket((socket) => {
       socket.broadcasts = isOn !== 0;
       return 0;
     });
   }
 
-  setMulticastLoopback(isOn: number): Status {
+  setMulticastLoopback(isOn: number): UvStatus {
     return this.#withSocket((socket) => {
       socket.loopsBack = isOn !== 0;
       return 0;
@@ -105,32 +105,32 @@ class UdpHandle extends LoopHandle {
   }
 
   /** All machines are one hop apart. */
-  setTTL(hops: number): Status {
+  setTTL(hops: number): UvStatus {
     return hops < 1 || hops > 255 ? statusOf('EINVAL') : this.#withSocket(() => 0);
   }
 
-  setMulticastTTL(hops: number): Status {
+  setMulticastTTL(hops: number): UvStatus {
     return hops < -1 || hops > 255 ? statusOf('EINVAL') : this.#withSocket(() => 0);
   }
 
-  setMulticastInterface(address: string): Status {
-    const own = anyFamily(address);
-    if (own === undefined) return statusOf('EINVAL');
-    if (isIPv6(own)) return this.#withSocket(() => 0);
+  setMulticastInterface(address: string): UvStatus {
+    const localAddress = anyFamily(address);
+    if (localAddress === undefined) return statusOf('EINVAL');
+    if (isIPv6(localAddress)) return this.#withSocket(() => 0);
     return this.#withSocket(() =>
-      attempt(() => this.system.host.sockets.localEndpoint({ address: own, port: 1 })),
+      attempt(() => this.system.host.sockets.localEndpoint({ address: localAddress, port: 1 })),
     );
   }
 
-  addMembership(group: string, interfaceAddress?: string): Status {
+  addMembership(group: string, interfaceAddress?: string): UvStatus {
     return this.#changeGroups(group, interfaceAddress, true);
   }
 
-  dropMembership(group: string, interfaceAddress?: string): Status {
+  dropMembership(group: string, interfaceAddress?: string): UvStatus {
     return this.#changeGroups(group, interfaceAddress, false);
   }
 
-  addSourceSpecificMembership(source: string, group: string): Status {
+  addSourceSpecificMembership(source: string, group: string): UvStatus {
     if (anyFamily(source) === undefined || !isMulticast(anyFamily(group) ?? '')) return statusOf('EINVAL');
     return unsupported(
       'dgram.Socket.addSourceSpecificMembership',
@@ -138,7 +138,7 @@ class UdpHandle extends LoopHandle {
     );
   }
 
-  dropSourceSpecificMembership(source: string, group: string): Status {
+  dropSourceSpecificMembership(source: string, group: string): UvStatus {
     return statusOf(
       anyFamily(source) === undefined || anyFamily(group) === undefined ? 'EINVAL' : 'EADDRNOTAVAIL',
     );
@@ -182,11 +182,11 @@ class UdpHandle extends LoopHandle {
     this.#socket = undefined;
   }
 
-  #withSocket(task: (socket: DatagramSocket) => Status): Status {
+  #withSocket(task: (socket: DatagramSocket) => UvStatus): UvStatus {
     return this.#socket === undefined ? statusOf('EBADF') : task(this.#socket);
   }
 
-  #bind(address: string | undefined, port: number, flags: number): Status {
+  #bind(address: string | undefined, port: number, flags: number): UvStatus {
     if (address === undefined || this.#socket !== undefined) return statusOf('EINVAL');
     const { binding } = nodeInternals();
     const { UV_UDP_IPV6ONLY, UV_UDP_REUSEPORT = 0 } = binding('udp_wrap').constants;
@@ -198,17 +198,17 @@ class UdpHandle extends LoopHandle {
     });
   }
 
-  #autoBind(family: Family): Status {
+  #autoBind(family: Family): UvStatus {
     return this.#socket === undefined ? this.#bind(family === 4 ? '0.0.0.0' : '::', 0, 0) : 0;
   }
 
-  #connect(family: Family, given: string, port: number): Status {
+  #connect(family: Family, given: string, port: number): UvStatus {
     const address = canonical(given, family);
     const status = address === undefined ? statusOf('EINVAL') : this.#autoBind(family);
     return status === 0 ? attempt(() => this.#socket!.connect({ address: address!, port })) : status;
   }
 
-  #send(family: Family, chunks: ArrayBufferView[], port: unknown, given: unknown): Status {
+  #send(family: Family, chunks: ArrayBufferView[], port: unknown, given: unknown): UvStatus {
     const address = typeof given === 'string' ? canonical(given, family) : undefined;
     const to = address === undefined ? this.#socket?.peer : { address, port: Number(port) };
     if (to === undefined) return statusOf(typeof given === 'string' ? 'EINVAL' : 'EDESTADDRREQ');
@@ -224,17 +224,17 @@ class UdpHandle extends LoopHandle {
     this.onmessage!(bytes.length, this, Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length), sender);
   }
 
-  #changeGroups(given: string, interfaceAddress: string | undefined, joins: boolean): Status {
+  #changeGroups(given: string, interfaceAddress: string | undefined, joins: boolean): UvStatus {
     const group = anyFamily(given);
-    const own = typeof interfaceAddress === 'string' ? anyFamily(interfaceAddress) : '::';
-    if (group === undefined || !isMulticast(group) || own === undefined) return statusOf('EINVAL');
-    if (attempt(() => this.system.host.sockets.localEndpoint({ address: own, port: 1 })) !== 0)
+    const localAddress = typeof interfaceAddress === 'string' ? anyFamily(interfaceAddress) : '::';
+    if (group === undefined || !isMulticast(group) || localAddress === undefined) return statusOf('EINVAL');
+    if (attempt(() => this.system.host.sockets.localEndpoint({ address: localAddress, port: 1 })) !== 0)
       return statusOf('ENODEV');
     const status = this.#autoBind(isIPv6(group) ? 6 : 4);
     if (status !== 0) return status;
     const { groups } = this.#socket!;
     // A socket may join a group once on each interface.
-    if (groups.has(group) === joins && (!joins || own === '::'))
+    if (groups.has(group) === joins && (!joins || localAddress === '::'))
       return statusOf(joins ? 'EADDRINUSE' : 'EADDRNOTAVAIL');
     if (joins) groups.add(group);
     else groups.delete(group);
@@ -248,11 +248,11 @@ const isMulticast = (address: string): boolean =>
 
 const anyFamily = (address: string): string | undefined => canonical(address, 4) ?? canonical(address, 6);
 
-export function createUdpBinding(system: System): object {
+export function createUdpBinding(system: SocketProcess): object {
   class UDP extends UdpHandle {
     constructor() {
       super(system);
     }
   }
-  return { UDP, SendWrap: Request, constants: nodeInternals().binding('udp_wrap').constants };
+  return { UDP, SendWrap: UvRequest, constants: nodeInternals().binding('udp_wrap').constants };
 }

@@ -4,7 +4,7 @@
  * Names are separated by spaces.
  */
 
-export interface Entry {
+export interface AllowListEntry {
   /** Each process has its own. If it turns out to be Node's, it is refused. */
   readonly simulated?: string;
   /** They reach nothing outside the process. A process may have its own nevertheless. */
@@ -27,7 +27,7 @@ const performanceClasses = `Performance PerformanceEntry PerformanceMark Perform
   PerformanceObserverEntryList PerformanceResourceTiming`;
 
 /** Those of JavaScript itself belong to the context of the process, and are not listed. */
-export const globals: Entry = {
+export const globals: AllowListEntry = {
   simulated: `process global console setTimeout clearTimeout setInterval clearInterval setImmediate clearImmediate performance crypto
     fetch WebSocket navigator BroadcastChannel MessageChannel MessagePort CompressionStream DecompressionStream
     structuredClone FormData Headers Request Response CloseEvent EventSource ${performanceClasses}`,
@@ -42,23 +42,23 @@ const withSync = (names: string): string => names.replace(/\S+/g, '$& $&Sync');
 const fileOperations = `access appendFile chmod chown copyFile cp glob lchmod lchown link lstat lutimes mkdir mkdtemp open opendir
   readdir readFile readlink realpath rename rm rmdir stat statfs symlink truncate unlink utimes writeFile`;
 
-const dns: Entry = {
+const dns: AllowListEntry = {
   simulated: `lookup lookupService Resolver getServers setServers getDefaultResultOrder setDefaultResultOrder resolve resolve4 resolve6
     resolveAny resolveCaa resolveCname resolveMx resolveNaptr resolveNs resolvePtr resolveSoa resolveSrv resolveTlsa resolveTxt
     reverse promises`,
 };
 
-const assert: Entry = {
+const assert: AllowListEntry = {
   pure: `AssertionError CallTracker Assert fail ok equal notEqual deepEqual notDeepEqual deepStrictEqual notDeepStrictEqual
     partialDeepStrictEqual strictEqual notStrictEqual throws rejects doesNotThrow doesNotReject ifError match doesNotMatch strict`,
 };
 
-const path: Entry = {
+const path: AllowListEntry = {
   simulated: 'resolve relative toNamespacedPath _makeLong win32 posix',
   pure: 'normalize isAbsolute join dirname basename extname format parse matchesGlob',
 };
 
-const util: Entry = {
+const util: AllowListEntry = {
   simulated: 'debug debuglog isDeepStrictEqual isPartialDeepStrictEqual log parseArgs styleText',
   pure: `_errnoException _exceptionWithHostPort _extend aborted callbackify convertProcessSignalToExitCode debounce deprecate diff format
     formatWithOptions getCallSite getCallSites getSystemErrorMap getSystemErrorMessage getSystemErrorName inherits inspect isArray
@@ -68,7 +68,7 @@ const util: Entry = {
   refused: 'setTraceSigInt',
 };
 
-const inspector: Entry = {
+const inspector: AllowListEntry = {
   simulated: 'url close console',
   refused: 'open waitForDebugger Session Network NetworkResources DOMStorage',
   instead: 'to debug a program, replay its seed with node --inspect-brk',
@@ -82,7 +82,7 @@ const compressions = compressors.replace(/\b\w/g, (letter) => letter.toLowerCase
 const readableStatics = 'ReadableState _fromList from fromWeb toWeb wrap';
 
 /** By name, without `node:`. Numbers, strings, symbols and `constants` are always pure. */
-export const modules: Readonly<Record<string, Entry>> = {
+export const modules: Readonly<Record<string, AllowListEntry>> = {
   _http_agent: { simulated: 'Agent globalAgent', pure: 'hasPendingRead' },
   _http_client: { simulated: 'ClientRequest' },
   _http_common: {

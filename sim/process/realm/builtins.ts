@@ -2,7 +2,7 @@
 import { originalOf, unguarded } from '../../guards/guards.ts';
 import { insteadDefault, unsupported } from '../../guards/unsupported.ts';
 import { nodeInternals } from '../node-library.ts';
-import { type Entry, globals, handMade, modules, namesIn } from './allow-list.ts';
+import { type AllowListEntry, globals, handMade, modules, namesIn } from './allow-list.ts';
 import { type Global, mainGlobal } from './intrinsics.ts';
 import { watch } from './shared-objects.ts';
 
@@ -17,20 +17,21 @@ export const isRefusal = (value: unknown): boolean => refusals.has(value as obje
 
 /**
  * @param name without `node:`
- * @param own what the process simulates of it; Node's module or undefined if nothing
+ * @param simulated what the process simulates of it; Node's module or undefined if nothing
  */
-export function completeModule(name: string, own: object | undefined): object {
-  if (handMade.includes(name)) return own!;
+export function completeModule(name: string, simulated: object | undefined): object {
+  if (handMade.includes(name)) return simulated!;
   const entry = modules[name] ?? { isAvoided: true };
   const real: object | undefined = entry.isAvoided
     ? undefined
     : unguarded(() => nodeInternals().require(name));
   // `events` and `stream` are classes, which must be the ones that Node's other modules extend.
-  if (typeof real === 'function' && own === real) {
+  if (typeof real === 'function' && simulated === real) {
     watch(real);
     return real;
   }
-  const module = (own === real ? undefined : own) ?? (name === 'test' ? refusal('node:test', entry) : {});
+  const module =
+    (simulated === real ? undefined : simulated) ?? (name === 'test' ? refusal('node:test', entry) : {});
   if (!plans.has(name))
     plans.set(
       name,
@@ -54,7 +55,7 @@ const membersOf = (module: object): string[] =>
 const isData = (key: string, value: unknown): boolean =>
   key === 'constants' || (value != null && Object(value) !== value);
 
-function planFor(name: string, entry: Entry, real: object, sample: object): Step[] {
+function planFor(name: string, entry: AllowListEntry, real: object, sample: object): Step[] {
   const [simulated, pure] = [entry.simulated, entry.pure].map((list) => new Set(namesIn(list))) as [
     Set<string>,
     Set<string>,
@@ -123,7 +124,7 @@ function shared(owner: object, key: string): unknown {
 }
 
 /** Looking at it is fine, and so is extending it: packages do both without ever using it. */
-function refusal(capability: string, { instead = insteadDefault }: Entry): object {
+function refusal(capability: string, { instead = insteadDefault }: AllowListEntry): object {
   function refused(): never {
     return unsupported(capability, instead);
   }
@@ -132,7 +133,7 @@ function refusal(capability: string, { instead = insteadDefault }: Entry): objec
 }
 
 /** @param real what Node has there; of an object, the methods are refused */
-function refusalFor(capability: string, entry: Entry, real: unknown): unknown {
+function refusalFor(capability: string, entry: AllowListEntry, real: unknown): unknown {
   if (real === null) return null;
   const refused = refusal(capability, entry);
   if (typeof real === 'function') return refused;
@@ -168,12 +169,12 @@ const enumerableGlobals = new Set(Object.keys(mainGlobal));
 
 /**
  * Adds Node's global variables to a new context.
- * @param own those that the process simulates; getters are called on first use
+ * @param simulated those that the process simulates; getters are called on first use
  */
-export function completeGlobals(global: Global, own: object): void {
-  for (const name of new Set([...nodeGlobals, ...Object.keys(own)])) {
+export function completeGlobals(global: Global, simulated: object): void {
+  for (const name of new Set([...nodeGlobals, ...Object.keys(simulated)])) {
     const create = () => {
-      if (name in own) return Reflect.get(own, name);
+      if (name in simulated) return Reflect.get(simulated, name);
       return pureGlobals.has(name) ? shared(mainGlobal, name) : refusalFor(name, globals, undefined);
     };
     defineLazy(global, name, create, enumerableGlobals.has(name));

@@ -67,11 +67,11 @@ function hasInstance(this: Class, value: unknown): boolean {
 function join(global: Global): void {
   if (names.has(global.Object.prototype)) return;
   for (const name of classes) {
-    const own = classIn(global, name);
-    names.set(own.prototype, name);
+    const realmClass = classIn(global, name);
+    names.set(realmClass.prototype, name);
     // The other errors inherit from `Error`.
     if (name !== 'Error' && errors.includes(name)) continue;
-    Reflect.defineProperty(own, Symbol.hasInstance, {
+    Reflect.defineProperty(realmClass, Symbol.hasInstance, {
       value: hasInstance,
       configurable: true,
       writable: true,
@@ -90,12 +90,14 @@ export class Intrinsics {
   /** @param global that of a new context */
   constructor(global: Global) {
     if (!names.has(mainGlobal.Object.prototype)) disguiseNodeErrors();
-    for (const one of [mainGlobal, globalThis, global]) join(one);
+    for (const realmGlobal of [mainGlobal, globalThis, global]) join(realmGlobal);
     this.#prototypes = new Map(classes.map((name) => [name, classIn(global, name).prototype]));
     this.#constructors = disguised.map(({ name }) => classIn(global, name));
     for (const owner of [global.Object, global.Reflect]) {
       const original = owner.getPrototypeOf;
-      owner.getPrototypeOf = { getPrototypeOf: (value: object) => this.#own(original(value)) }.getPrototypeOf;
+      owner.getPrototypeOf = {
+        getPrototypeOf: (value: object) => this.#counterpartOf(original(value)),
+      }.getPrototypeOf;
     }
     // Older versions of Node add these to the main realm only.
     for (const name of ['dispose', 'asyncDispose']) {
@@ -131,7 +133,7 @@ export class Intrinsics {
     }
   }
 
-  #own(prototype: object | null): object | null {
+  #counterpartOf(prototype: object | null): object | null {
     const name = prototype === null ? undefined : names.get(prototype);
     return name === undefined ? prototype : this.#prototypes.get(name)!;
   }
@@ -143,8 +145,8 @@ export class Intrinsics {
     for (const value of found) {
       if (typeof value !== 'object' || value === null || types.isProxy(value) || names.has(value)) continue;
       const prototype = getPrototypeOf(value);
-      const own = this.#own(prototype);
-      if (own !== prototype && setPrototypeOf(value, own)) moved.push([value, prototype!]);
+      const counterpart = this.#counterpartOf(prototype);
+      if (counterpart !== prototype && setPrototypeOf(value, counterpart)) moved.push([value, prototype!]);
       if (ArrayBuffer.isView(value)) continue;
       if (types.isMap(value)) Map.prototype.forEach.call(value, (item, key) => [item, key].forEach(add));
       if (types.isSet(value)) Set.prototype.forEach.call(value, add);
@@ -163,7 +165,10 @@ const disguised = ['Object', 'Function', 'Error', 'TypeError', 'RangeError'].map
 /** The classes of Node's errors name their base class as their `constructor`. From now on, they name its disguise. */
 function disguiseNodeErrors(): void {
   const { codes } = nodeInternals().require('internal/errors');
-  for (const { prototype } of Object.values<Untyped>(codes).flatMap((one) => [one, ...Object.values(one)])) {
+  for (const { prototype } of Object.values<Untyped>(codes).flatMap((errorClass) => [
+    errorClass,
+    ...Object.values(errorClass),
+  ])) {
     if (Object.getOwnPropertyDescriptor(prototype ?? {}, 'constructor')?.get === undefined) continue;
     const base = prototype.constructor.prototype;
     Reflect.defineProperty(prototype, 'constructor', { get: () => base.constructor });

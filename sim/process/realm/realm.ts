@@ -4,7 +4,7 @@ import { dirname } from 'node:path';
 import stream from 'node:stream';
 import { inspect } from 'node:util';
 import { constants, createContext } from 'node:vm';
-import type { Environment } from '../../loader/environment.ts';
+import type { ModuleEnvironment } from '../../loader/environment.ts';
 import { Loader } from '../../loader/loader.ts';
 import { names } from '../../loader/syntax.ts';
 import type { Untyped } from '../node-library.ts';
@@ -56,10 +56,13 @@ export class Realm {
     keepReversible(global);
     adaptCallSites(global, (name) => project.knownPathOf(name));
     simulated.adapt(global);
-    const own = { global, structuredClone: (...all: [unknown]) => intrinsics.adopt(structuredClone(...all)) };
+    const realmGlobals = {
+      global,
+      structuredClone: (...all: [unknown]) => intrinsics.adopt(structuredClone(...all)),
+    };
     completeGlobals(
       global,
-      Object.defineProperties(own, Object.getOwnPropertyDescriptors(simulated.globals)),
+      Object.defineProperties(realmGlobals, Object.getOwnPropertyDescriptors(simulated.globals)),
     );
     Object.defineProperties(global, {
       [Symbol.toStringTag]: { value: 'global', configurable: true },
@@ -102,9 +105,9 @@ export class Realm {
     const name = specifier.replace(/^node:/, '');
     if (!this.#builtins.has(name)) {
       const isAvoided = allowList[name]?.isAvoided ?? allowList[name] === undefined;
-      const own =
+      const simulated =
         this.#factories[name]?.() ?? (isAvoided ? undefined : this.#simulated.runtime.library.require(name));
-      this.#builtins.set(name, completeModule(name, own as object | undefined));
+      this.#builtins.set(name, completeModule(name, simulated as object | undefined));
     }
     return this.#builtins.get(name);
   }
@@ -115,7 +118,7 @@ export class Realm {
     return this.#builtins.get('skerry/node') as object | undefined;
   }
 
-  #environment(): Environment {
+  #environment(): ModuleEnvironment {
     const project = this.#project;
     const addons = new Addons(project, this.#simulated.runtime.loop);
     return {

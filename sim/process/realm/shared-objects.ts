@@ -20,7 +20,7 @@ interface Watched {
 }
 
 const objects = new WeakSet<object>();
-const calm = new Set<Watched>();
+const uncontested = new Set<Watched>();
 const contested = new Set<Watched>();
 let isInSlice = false;
 /** Whether a process has started since shared objects were last accepted as they were. */
@@ -35,7 +35,7 @@ export function watch(value: unknown, depth = depthMax): void {
   const object = value as object;
   if (ArrayBuffer.isView(object)) return;
   objects.add(object);
-  if (!Object.isFrozen(object)) calm.add(new WatchedObject(object));
+  if (!Object.isFrozen(object)) uncontested.add(new WatchedObject(object));
   watch(Reflect.getPrototypeOf(object), depth);
   // Most functions are no classes, and nothing uses their prototypes.
   if (typeof object === 'function' && /^[A-Z]/.test(object.name)) watch(object.prototype, 0);
@@ -52,10 +52,10 @@ export function watchSetting<T>(get: () => T, set: (value: T) => void): void {
       usual = get();
     },
     undo() {
-      const own = get();
-      if (own === usual) return undefined;
+      const current = get();
+      if (current === usual) return undefined;
       set(usual);
-      return () => set(own);
+      return () => set(current);
     },
   });
 }
@@ -85,13 +85,13 @@ export class OwnChanges {
 function beginSlice(): void {
   isInSlice = true;
   // Between runs, a test runner may have changed something.
-  if (hasNewProcess) for (const watched of [...calm, ...contested]) watched.accept();
+  if (hasNewProcess) for (const watched of [...uncontested, ...contested]) watched.accept();
   afterSlice(() => {
     isInSlice = false;
     hasNewProcess = false;
-    const changed = [...calm].filter((watched) => watched.undo() !== undefined);
+    const changed = [...uncontested].filter((watched) => watched.undo() !== undefined);
     for (const watched of changed) {
-      calm.delete(watched);
+      uncontested.delete(watched);
       contested.add(watched);
     }
     if (changed.length > 0) restartRun(() => {});
@@ -120,7 +120,9 @@ class WatchedObject implements Watched {
       else this.#usual.set(key, descriptor);
     }
     this.#keys = [...this.#usual.keys()];
-    this.#values = [...this.#usual.values()].map((one) => ('value' in one! ? one.value : accessor));
+    this.#values = [...this.#usual.values()].map((descriptor) =>
+      'value' in descriptor! ? descriptor.value : accessor,
+    );
   }
 
   undo(): (() => void) | undefined {
@@ -175,19 +177,19 @@ class WatchedObject implements Watched {
 }
 
 /** What is permanent could not be taken out again. So in shared objects, a process defines only configurable properties. */
-export function keepReversible({ Object: own, Reflect: reflect }: typeof globalThis): void {
-  const { defineProperty, defineProperties, freeze } = own;
+export function keepReversible({ Object: realmObject, Reflect: reflect }: typeof globalThis): void {
+  const { defineProperty, defineProperties, freeze } = realmObject;
   const define = reflect.defineProperty;
   const loose = (target: object, key: PropertyKey, descriptor: PropertyDescriptor): PropertyDescriptor =>
     objects.has(target) && Reflect.getOwnPropertyDescriptor(target, key)?.configurable !== false
       ? { ...descriptor, configurable: true }
       : descriptor;
-  Object.assign(own, {
+  Object.assign(realmObject, {
     defineProperty: (target, key, descriptor) =>
       defineProperty(target, key, loose(target as object, key, descriptor)),
     defineProperties(target, all) {
       if (!objects.has(target as object)) return defineProperties(target, all);
-      for (const key of Reflect.ownKeys(all)) own.defineProperty(target, key, all[key]!);
+      for (const key of Reflect.ownKeys(all)) realmObject.defineProperty(target, key, all[key]!);
       return target;
     },
     freeze: (target: object) => (objects.has(target) ? target : freeze(target)),

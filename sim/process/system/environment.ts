@@ -1,9 +1,9 @@
 /** `process.env`: as in Node, everything that is stored in it becomes a string. */
 
-export type Environment = Record<string, string | undefined>;
+export type ProcessEnvironment = Record<string, string | undefined>;
 
-export function createEnvironment(initial: Readonly<Environment>): Environment {
-  const set = (variables: Environment, name: string | symbol, value: unknown): true => {
+export function createEnvironment(initial: Readonly<ProcessEnvironment>): ProcessEnvironment {
+  const set = (variables: ProcessEnvironment, name: string | symbol, value: unknown): true => {
     const [key, text] = [`${name as string}`, `${value}`];
     if (key !== '') variables[key] = text;
     return true;

@@ -6,7 +6,7 @@ import { parseEnv } from 'node:util';
 import { insteadDefault, unsupported } from '../../guards/unsupported.ts';
 import type { EventLoop } from '../loop/event-loop.ts';
 import { derive, type NodeLibrary, nodeInternals, type Untyped } from '../node-library.ts';
-import { createEnvironment, type Environment } from './environment.ts';
+import { createEnvironment, type ProcessEnvironment } from './environment.ts';
 import { bootMs, createCredentials, homeFolder, memoryBytes } from './os.ts';
 import { createReport } from './report.ts';
 
@@ -27,7 +27,7 @@ const memory = {
 export interface ProcessParts {
   /** From the path of the program on. */
   readonly argv: readonly string[];
-  readonly env: Readonly<Environment>;
+  readonly env: Readonly<ProcessEnvironment>;
   readonly loop: EventLoop;
   readonly library: NodeLibrary;
   /** Sends a signal to this process. */

@@ -30,11 +30,11 @@ const stepMs = 0.05;
 const blockedMsMax = 600_000;
 
 /** Each thread has its own objects for the same memory, so only changing it shows whether two cells are the same. */
-function isSame(one: Cell, other: Cell): boolean {
-  const [value, before] = [load(...one), load(...other)];
-  store(...one, ~value);
-  const after = load(...other);
-  store(...one, value);
+function isSame(left: Cell, right: Cell): boolean {
+  const [value, before] = [load(...left), load(...right)];
+  store(...left, ~value);
+  const after = load(...right);
+  store(...left, value);
   return after !== before;
 }
 

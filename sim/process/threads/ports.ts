@@ -40,12 +40,12 @@ export class End {
 
   static pair(): [End, End] {
     const [left, right] = [new End(), new End()];
-    for (const [one, other] of [
+    for (const [first, second] of [
       [left, right],
       [right, left],
     ] as const) {
-      one.peers = () => [other];
-      one.onClose = () => other.close();
+      first.peers = () => [second];
+      first.onClose = () => second.close();
     }
     return [left, right];
   }

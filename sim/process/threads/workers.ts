@@ -8,7 +8,7 @@ import { insteadDefault, unsupported } from '../../guards/unsupported.ts';
 import type { Handle } from '../active-handles.ts';
 import type { EventLoop } from '../loop/event-loop.ts';
 import { nodeInternals, type Untyped } from '../node-library.ts';
-import { createEnvironment, type Environment } from '../system/environment.ts';
+import { createEnvironment, type ProcessEnvironment } from '../system/environment.ts';
 import type { Ending } from '../system/lifetime.ts';
 import type { Outputs, Thread } from '../system/thread.ts';
 import type { Waiting } from './atomics.ts';
@@ -47,7 +47,7 @@ interface Options {
   readonly name?: string;
   readonly argv?: readonly unknown[];
   readonly execArgv?: readonly string[];
-  readonly env?: Environment | typeof SHARE_ENV;
+  readonly env?: ProcessEnvironment | typeof SHARE_ENV;
   readonly workerData?: unknown;
   readonly transferList?: readonly unknown[];
   readonly stdin?: boolean;
@@ -62,16 +62,15 @@ interface Parent extends Thread {
   spawn(start: WorkerStart): Thread;
 }
 
-/** @param own how this thread was started; undefined for the main thread */
+/** @param ownStart how this thread was started; undefined for the main thread */
 export function createWorkerThreads(
   thread: Omit<Parent, 'environmentData'>,
-  own: WorkerStart | undefined,
+  ownStart: WorkerStart | undefined,
 ): object {
   const { loop, threads } = thread;
-  const [workerData, environmentData] = (own ? unpack(own.parcel, loop).data : [null, new Map()]) as [
-    unknown,
-    Map<unknown, unknown>,
-  ];
+  const [workerData, environmentData] = (
+    ownStart ? unpack(ownStart.parcel, loop).data : [null, new Map()]
+  ) as [unknown, Map<unknown, unknown>];
   const parent = { ...thread, environmentData };
   return {
     ...createChannels(loop, threads.broadcasts),
@@ -80,10 +79,10 @@ export function createWorkerThreads(
         super(parent, file, options);
       }
     },
-    isMainThread: own === undefined,
-    threadId: own?.id ?? 0,
-    threadName: own?.name ?? '',
-    parentPort: own === undefined ? null : createPort(own.parentEnd, loop),
+    isMainThread: ownStart === undefined,
+    threadId: ownStart?.id ?? 0,
+    threadName: ownStart?.name ?? '',
+    parentPort: ownStart === undefined ? null : createPort(ownStart.parentEnd, loop),
     workerData,
     resourceLimits: {},
     getEnvironmentData: (key: unknown) => environmentData.get(key),

@@ -3,7 +3,7 @@ import { type NodeLibrary, nodeInternals, type Untyped } from '../node-library.t
 
 type Pem = string | ArrayBufferView;
 
-const textOf = (pem: Pem): string =>
+const pemText = (pem: Pem): string =>
   typeof pem === 'string' ? pem : Buffer.from(pem.buffer, pem.byteOffset, pem.byteLength).toString();
 
 let Context: Untyped;
@@ -21,7 +21,7 @@ const createContextClass = (): Untyped =>
 
     addCACert(pem: Pem): void {
       super.addCACert(pem);
-      this.trusted.push(textOf(pem));
+      this.trusted.push(pemText(pem));
     }
 
     addRootCerts(): void {
@@ -52,7 +52,7 @@ export function createAuthorities(library: NodeLibrary): object {
     getSystemCACertificates: () => [],
     getUserRootCertificates: () => [...(defaults ?? [])],
     resetRootCertStore(certificates: readonly Pem[]) {
-      defaults = [...certificates].map(textOf);
+      defaults = [...certificates].map(pemText);
     },
     startLoadingCertificatesOffThread() {},
   };

@@ -37,8 +37,8 @@ interface Evidence {
 /** Returns why the peer is not trusted at this time, if it is not. */
 export function judge({ peer, found, trusted, nowMs }: Evidence): Error | null | undefined {
   const chain: Certificate[] = [];
-  for (let one = peer; one?.raw !== undefined && !chain.includes(one); one = one.issuerCertificate)
-    chain.push(one);
+  for (let link = peer; link?.raw !== undefined && !chain.includes(link); link = link.issuerCertificate)
+    chain.push(link);
   if (chain.some(({ valid_to }) => nowMs > parse(valid_to))) return errorOf('CERT_HAS_EXPIRED');
   if (chain.some(({ valid_from }) => nowMs < Math.min(startMs, parse(valid_from))))
     return errorOf('CERT_NOT_YET_VALID');
@@ -55,7 +55,7 @@ const errorOf = (code: Problem): Error => Object.assign(new Error(problems[code]
 
 function parseCertificates(pem: string): X509Certificate[] {
   const found = pem.match(/-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g) ?? [];
-  return found.map((one) => new X509Certificate(one));
+  return found.map((encoded) => new X509Certificate(encoded));
 }
 
 /** Adds the issuer of each certificate up to one that issued itself. Returns why the last one is not trusted. */
@@ -71,7 +71,8 @@ function extend(
       return path.length === 1 ? 'DEPTH_ZERO_SELF_SIGNED_CERT' : 'SELF_SIGNED_CERT_IN_CHAIN';
     }
     const issuer = [...trusted, ...chain].find(
-      (one) => !path.includes(one) && last.checkIssued(one) && last.verify(one.publicKey),
+      (candidate) =>
+        !path.includes(candidate) && last.checkIssued(candidate) && last.verify(candidate.publicKey),
     );
     if (issuer === undefined)
       return path.length === 1 ? 'UNABLE_TO_VERIFY_LEAF_SIGNATURE' : 'UNABLE_TO_GET_ISSUER_CERT';

@@ -1,12 +1,12 @@
 /** The modules `http` and `https` of a simulated process: Node's own, on its sockets and its clock. */
-import type { System } from '../net/system.ts';
+import type { SocketProcess } from '../net/system.ts';
 import type { LibraryPart } from '../node-library.ts';
 import { createParserBinding } from './http-parser.ts';
 
 // Captured at load, because guards replace it during a run.
 const RealDate = Date;
 
-export function httpPart({ host, loop, library }: System): LibraryPart {
+export function httpPart({ host, loop, library }: SocketProcess): LibraryPart {
   /** For the header `Date`. */
   function MachineDate(): Date {
     return new RealDate(loop.clock.now());

@@ -1,7 +1,7 @@
 /** Follows the HTTP requests of a program: for its log, and for the check `requests-answered`. */
 import { EventEmitter } from 'node:events';
 import type http from 'node:http';
-import type { System } from '../net/system.ts';
+import type { SocketProcess } from '../net/system.ts';
 import { Unanswered } from '../net/unanswered.ts';
 import type { Untyped } from '../node-library.ts';
 
@@ -29,10 +29,10 @@ interface Observer {
 /** The threads of a process share one. */
 const observers = new WeakMap<object, Observer>();
 
-function observerOf(host: System['host']): Observer {
+function observerOf(host: SocketProcess['host']): Observer {
   if (!observers.has(host)) {
-    const own = host.mount<Record<string, never>>('http');
-    observers.set(host, { log: (...args) => own.log(...args), unanswered: new Unanswered(own) });
+    const mounted = host.mount<Record<string, never>>('http');
+    observers.set(host, { log: (...args) => mounted.log(...args), unanswered: new Unanswered(mounted) });
   }
   return observers.get(host)!;
 }
@@ -51,7 +51,7 @@ function watchBody(request: http.IncomingMessage): Pick<Answered, 'body'> {
 }
 
 /** Returns a function that logs a request which Node does not publish. */
-export function observeRequests({ host, library }: System): (request: Answered) => void {
+export function observeRequests({ host, library }: SocketProcess): (request: Answered) => void {
   const observer = () => observerOf(host);
   const subscribe = (name: string, listener: (message: Untyped) => void) =>
     library.require('diagnostics_channel').subscribe(name, listener);

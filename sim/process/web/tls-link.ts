@@ -1,9 +1,9 @@
 /** Connects OpenSSL, which only computes, with a simulated socket. */
-import type { System } from '../net/system.ts';
+import type { SocketProcess } from '../net/system.ts';
 import { nodeInternals, type Untyped } from '../node-library.ts';
 import { type Hello, readHello } from './client-hello.ts';
 import { RecordExchange } from './tls-records.ts';
-import { emitRead, type Status, Transport, uv } from './transport.ts';
+import { emitRead, Transport, type TransportStatus, uv } from './transport.ts';
 
 export class TlsLink {
   /** Node's native `TLSWrap`. */
@@ -14,11 +14,11 @@ export class TlsLink {
   readonly #below: Untyped;
   readonly #transport: Transport;
   readonly #exchange: RecordExchange;
-  readonly #inbox: (Buffer | Status)[] = [];
+  readonly #inbox: (Buffer | TransportStatus)[] = [];
   #isHeld = false;
 
   /** @param args those of Node's `wrap`: the socket's handle, the secure context, whether this is the server, and more */
-  constructor({ host, library }: System, [handle, ...rest]: Untyped[]) {
+  constructor({ host, library }: SocketProcess, [handle, ...rest]: Untyped[]) {
     const { binding } = nodeInternals();
     this.#exchange = new RecordExchange(host.run);
     this.#transport = new Transport(handle, library, {
@@ -49,21 +49,22 @@ export class TlsLink {
     this.#receive([]);
   }
 
-  #write(request: object, parts: Buffer[]): Status {
+  #write(request: object, parts: Buffer[]): TransportStatus {
     const placeholders = this.#exchange.send(parts);
     // OpenSSL's wrapper must have returned before the write ends.
-    const finish = (status: Status) => process.nextTick(() => this.#below.finishWrite(request, status));
+    const finish = (status: TransportStatus) =>
+      process.nextTick(() => this.#below.finishWrite(request, status));
     if (placeholders.length === 0) finish(0);
     else this.#transport.write(placeholders, finish);
     return 0;
   }
 
-  #receive(items: readonly (Buffer | Status)[]): void {
+  #receive(items: readonly (Buffer | TransportStatus)[]): void {
     this.#inbox.push(...items);
     while (!this.#isHeld && this.#inbox.length > 0) {
       const first = this.#inbox[0]!;
       const hello = this.questions.size > 0 && typeof first !== 'number' ? readHello(first) : undefined;
-      if (typeof first === 'number') this.#end(this.#inbox.shift() as Status);
+      if (typeof first === 'number') this.#end(this.#inbox.shift() as TransportStatus);
       else if (hello !== undefined) this.#ask(hello);
       else this.#below.readBuffer(this.#takeRecords());
     }
@@ -86,7 +87,7 @@ export class TlsLink {
     this.tls[callback](hello);
   }
 
-  #end(status: Status): void {
+  #end(status: TransportStatus): void {
     if (status === uv().UV_EOF) this.#below.emitEOF();
     else emitRead(this.tls, status);
   }

@@ -1,11 +1,11 @@
 /** The module `tls` of a simulated process: Node's own, with the real OpenSSL, on simulated sockets. */
-import type { System } from '../net/system.ts';
+import type { SocketProcess } from '../net/system.ts';
 import { derive, type LibraryPart, nodeInternals, type Untyped } from '../node-library.ts';
 import { createAuthorities } from './authorities.ts';
 import { judge } from './certificates.ts';
 import { TlsLink } from './tls-link.ts';
 
-export function tlsPart(system: System): LibraryPart {
+export function tlsPart(system: SocketProcess): LibraryPart {
   return {
     copies: /^(tls|_tls_\w+|internal\/(tls\/.*|js_stream_socket))$/,
     modules: {
@@ -35,7 +35,7 @@ function repeatableErrors(errors: Untyped): object {
   return derive(errors, { ErrnoException });
 }
 
-function createWrap(system: System): object {
+function createWrap(system: SocketProcess): object {
   const Native = nodeInternals().binding('tls_wrap').TLSWrap;
   const links = new WeakMap<object, TlsLink>();
 

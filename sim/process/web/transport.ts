@@ -2,16 +2,20 @@
 import { type NodeLibrary, nodeInternals, type Untyped } from '../node-library.ts';
 
 /** The result of a function of libuv: 0, or the negative number of an error. */
-export type Status = number;
+export type TransportStatus = number;
 
 /** Node passes the sizes of reads and writes through an array in this binding. */
 export const streamBinding = (): Untyped => nodeInternals().binding('stream_wrap');
 
-export const uv = (): Readonly<Record<`UV_${'EOF' | 'EPIPE' | 'ECANCELED'}`, Status>> =>
+export const uv = (): Readonly<Record<`UV_${'EOF' | 'EPIPE' | 'ECANCELED'}`, TransportStatus>> =>
   nodeInternals().binding('uv');
 
 /** Tells the JavaScript that owns a handle of data, or of the status that ends the data. */
-export function emitRead(handle: Untyped, result: Uint8Array | Status, onread = handle.onread): void {
+export function emitRead(
+  handle: Untyped,
+  result: Uint8Array | TransportStatus,
+  onread = handle.onread,
+): void {
   const { streamBaseState, kReadBytesOrError, kArrayBufferOffset } = streamBinding();
   const isStatus = typeof result === 'number';
   streamBaseState[kReadBytesOrError] = isStatus ? result : result.length;
@@ -19,10 +23,10 @@ export function emitRead(handle: Untyped, result: Uint8Array | Status, onread = 
   onread?.call(handle, isStatus ? undefined : result.buffer);
 }
 
-export interface Reader {
+export interface TransportReader {
   received(bytes: Buffer): void;
   /** The end of the data, or an error. */
-  ended(status: Status): void;
+  ended(status: TransportStatus): void;
 }
 
 export class Transport {
@@ -31,7 +35,7 @@ export class Transport {
   readonly #ownersOnread: unknown;
 
   /** From now on, what the handle reads goes to `reader`. */
-  constructor(handle: Untyped, library: NodeLibrary, reader: Reader) {
+  constructor(handle: Untyped, library: NodeLibrary, reader: TransportReader) {
     const { streamBaseState, kReadBytesOrError, kArrayBufferOffset } = streamBinding();
     this.#handle = handle;
     this.#streams = library.require('internal/stream_base_commons');
@@ -44,7 +48,7 @@ export class Transport {
   }
 
   /** @param done may be called at once */
-  write(bytes: Uint8Array, done: (status: Status) => void): void {
+  write(bytes: Uint8Array, done: (status: TransportStatus) => void): void {
     const { writeGeneric, kHandle } = this.#streams;
     writeGeneric({ [kHandle]: this.#handle }, bytes, 'buffer', (error?: NodeJS.ErrnoException | null) =>
       done(error?.errno ?? 0),
@@ -52,7 +56,7 @@ export class Transport {
   }
 
   /** Sends FIN. `done` is called later, unless the result is an error. */
-  shutDown(done: (status: Status) => void): Status {
+  shutDown(done: (status: TransportStatus) => void): TransportStatus {
     const request = new (streamBinding().ShutdownWrap)();
     Object.assign(request, { handle: this.#handle, oncomplete: done });
     const status = this.#handle.shutdown(request);
@@ -62,7 +66,7 @@ export class Transport {
   }
 
   /** Passes the end of the data on to the socket that the handle belongs to. */
-  passOn(status: Status): void {
+  passOn(status: TransportStatus): void {
     emitRead(this.#handle, status, this.#ownersOnread);
   }
 }

@@ -5,7 +5,7 @@ import { tokenizer } from 'acorn';
 import { packageRoot } from '../../installation.ts';
 import { near } from '../../loader/module-error.ts';
 import { isInPackage } from '../../loader/resolver.ts';
-import type { Compiled, Source } from '../../loader/sources.ts';
+import type { Compiled, SourceFile } from '../../loader/sources.ts';
 
 /** The lines with code of one source file, and those that were executed. */
 export interface ExecutedLines {
@@ -33,7 +33,7 @@ export class LineCounter {
   }
 
   /** What was executed since the last call. */
-  async take(sources: readonly Source[]): Promise<ExecutedLines[]> {
+  async take(sources: readonly SourceFile[]): Promise<ExecutedLines[]> {
     const scripts = await new Promise<Profiler.ScriptCoverage[]>((resolve, reject) => {
       this.#session.post('Profiler.takePreciseCoverage', (error, taken) =>
         error === null ? resolve(taken.result) : reject(error),
@@ -45,7 +45,7 @@ export class LineCounter {
       if (compiled === undefined) return [];
       const ranges = scripts
         .filter(({ url }) => url === pathToFileURL(source.file).href || url === source.file)
-        .flatMap(({ functions }) => functions.flatMap((one) => one.ranges))
+        .flatMap(({ functions }) => functions.flatMap((counted) => counted.ranges))
         .sort((left, right) => left.startOffset - right.startOffset || right.endOffset - left.endOffset);
       if (!this.#words.has(compiled)) this.#words.set(compiled, wordsOf(compiled));
       return linesOf(this.#words.get(compiled)!, ranges);
@@ -64,12 +64,12 @@ function linesOf(words: readonly Word[], ranges: readonly Profiler.CoverageRange
       around.push(ranges[next]!);
     }
     while (around.length > 0 && around.at(-1)!.endOffset <= offset) around.pop();
-    const own = files.get(file) ?? { lines: new Set(), executed: new Set() };
-    files.set(file, own);
-    own.lines.add(line);
-    if ((around.at(-1)?.count ?? 0) > 0) own.executed.add(line);
+    const coverage = files.get(file) ?? { lines: new Set(), executed: new Set() };
+    files.set(file, coverage);
+    coverage.lines.add(line);
+    if ((around.at(-1)?.count ?? 0) > 0) coverage.executed.add(line);
   }
-  return [...files].map(([file, own]) => ({ file, ...own }));
+  return [...files].map(([file, coverage]) => ({ file, ...coverage }));
 }
 
 /** Brackets and semicolons alone are not code that runs, nor are comments and imports. */
@@ -83,5 +83,5 @@ function wordsOf({ file, text, headLength }: Compiled): Word[] {
 }
 
 const ofSkerry = ['protocols/', 'sim/', 'dist/'].map((folder) => fileURLToPath(new URL(folder, packageRoot)));
-const isUsers = ({ file }: Source): boolean =>
+const isUsers = ({ file }: SourceFile): boolean =>
   !isInPackage(file) && !ofSkerry.some((folder) => file.startsWith(folder));

@@ -7,17 +7,17 @@
 import { type Expression, getLineInfo, type Node, type PrivateIdentifier, parse, type Super } from 'acorn';
 import { simple } from 'acorn-walk';
 import { packageRoot, runsFromSource } from '../../installation.ts';
-import type { Source } from '../../loader/sources.ts';
+import type { SourceFile } from '../../loader/sources.ts';
 import type { Mutant, MutationKind } from '../../search/mutation.ts';
 import { activeMutant } from '../job-data.ts';
-import { replacementsIn, type Span } from './stryker.ts';
+import { type CodeSpan, replacementsIn } from './stryker.ts';
 
 interface Change {
   readonly kind: MutationKind;
   /** The code to report. */
-  readonly shown: Span;
+  readonly shown: CodeSpan;
   /** Where `before` and `after` are inserted. */
-  readonly around: Span;
+  readonly around: CodeSpan;
   /** @param isActive an expression */
   before(isActive: string): string;
   readonly after: string;
@@ -38,13 +38,13 @@ const preamble = [
 
 /** @param first the number of its first mutant */
 export async function plantMutants(
-  source: Source,
+  source: SourceFile,
   first: number,
 ): Promise<{ readonly code: string; readonly mutants: readonly Mutant[] }> {
   const { code, file } = source;
   if (ofSkerry.some((folder) => file.startsWith(folder))) return { code, mutants: [] };
   const place = placesIn(source);
-  const placeOf = ({ start, end }: Span) => place(start, code.slice(start, end));
+  const placeOf = ({ start, end }: CodeSpan) => place(start, code.slice(start, end));
   const program = parse(code, {
     ecmaVersion: 'latest',
     sourceType: source.interface ? 'module' : 'script',
@@ -90,7 +90,7 @@ function changesIn(program: Node): Change[] {
   let changes: Change[] = [];
   const add = (
     kind: MutationKind,
-    around: Span,
+    around: CodeSpan,
     before: Change['before'],
     after: string,
     more: Partial<Change> = {},
@@ -162,7 +162,7 @@ const ofSkerry = runsFromSource
   : [];
 
 /** Finds places of the compiled code in the user's file. */
-function placesIn({ file, code, text: original }: Source) {
+function placesIn({ file, code, text: original }: SourceFile) {
   const lines = original.split('\n');
   return (offset: number, text: string): Omit<Mutant, 'kind'> => {
     // Parentheses have no places of their own, so they are looked for before the token that follows them.

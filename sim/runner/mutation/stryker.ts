@@ -5,13 +5,13 @@ import { importOptional } from '../../loader/optional-packages.ts';
 import type { MutationKind } from '../../search/mutation.ts';
 
 /** Offsets in the code. */
-export interface Span {
+export interface CodeSpan {
   readonly start: number;
   readonly end: number;
 }
 
 /** An expression, and another one to evaluate in its place. */
-interface Replacement extends Span {
+interface Replacement extends CodeSpan {
   readonly kind: MutationKind;
   readonly replacement: string;
 }
@@ -35,13 +35,13 @@ const excludedMutations = [
  * @param parts only these are mutated
  * @throws MissingPackageError Stryker cannot be used
  */
-export const replacementsIn = (code: string, parts: readonly Span[]): Promise<readonly Replacement[]> =>
+export const replacementsIn = (code: string, parts: readonly CodeSpan[]): Promise<readonly Replacement[]> =>
   // Stryker takes a second to load, and each worker needs the result.
   remembered('mutants', [created, kindOf, JSON.stringify(parts), code].join('\n'), () =>
     created(code, parts),
   );
 
-async function created(code: string, parts: readonly Span[]): Promise<Replacement[]> {
+async function created(code: string, parts: readonly CodeSpan[]): Promise<Replacement[]> {
   const stryker = await importOptional(
     'mutation testing',
     [{ name: '@stryker-mutator/instrumenter', major: 9 }],

@@ -30,7 +30,7 @@ export interface Task {
   readonly programHash: string;
 }
 
-export type Answer = { readonly first: number } & (
+export type BatchAnswer = { readonly first: number } & (
   | { readonly results: readonly JobResult[] }
   /** The jobs could not be performed. */
   | { readonly error: ErrorData }

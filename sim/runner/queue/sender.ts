@@ -7,9 +7,9 @@ import { version } from '../../installation.ts';
 import type { Loaded } from '../../load/load.ts';
 import type { JobBatch, JobRunner } from '../worker-pool.ts';
 import {
-  type Answer,
   aliveKey,
   answerQueue,
+  type BatchAnswer,
   isReachable,
   openRedis,
   type RedisAccess,
@@ -58,7 +58,7 @@ export class QueueRunner implements JobRunner {
       end = (error) => (error === undefined ? resolve() : reject(error));
     });
     const answers = silenced(
-      new bullmq.Worker<Answer>(
+      new bullmq.Worker<BatchAnswer>(
         answerQueue(sweep),
         async ({ data }) => {
           // A task is repeated if its worker was slow to answer.

@@ -7,9 +7,9 @@ import { errorAsData } from '../../threads/job.ts';
 import type { JobResult } from '../job-data.ts';
 import { WorkerPool } from '../worker-pool.ts';
 import {
-  type Answer,
   aliveKey,
   answerQueue,
+  type BatchAnswer,
   isReachable,
   openRedis,
   silenced,
@@ -18,7 +18,7 @@ import {
 } from './redis.ts';
 
 /** Why a worker cannot help with a sweep: its program is another one than that of the command. */
-export interface Refusal {
+export interface WorkerRefusal {
   readonly scenario: string;
   /** The version of skerry that the sweep needs, if it is another one. */
   readonly version?: string;
@@ -39,13 +39,13 @@ const stalledCheckMs = 5_000;
 export async function workForQueue(
   url: string,
   options: { readonly jobs: number; readonly signal: AbortSignal; onTask(task: Task): void },
-): Promise<Refusal | undefined> {
+): Promise<WorkerRefusal | undefined> {
   const { bullmq, connection } = await openRedis(url);
   const pools = Array.from({ length: options.jobs }, () => new WorkerPool());
   const idle = [...pools];
-  const answers = new Map<string, Queue<Answer>>();
-  const programs = new Map<string, Promise<Loaded | Refusal>>();
-  let refusal: Refusal | undefined;
+  const answers = new Map<string, Queue<BatchAnswer>>();
+  const programs = new Map<string, Promise<Loaded | WorkerRefusal>>();
+  let refusal: WorkerRefusal | undefined;
   let stop = () => {};
   const stopped = new Promise<void>((resolve) => {
     stop = resolve;
@@ -70,7 +70,7 @@ export async function workForQueue(
     if (!(await isNeeded())) return;
     let queue = answers.get(task.sweep);
     if (queue === undefined) {
-      queue = silenced(new bullmq.Queue<Answer>(answerQueue(task.sweep), { connection }));
+      queue = silenced(new bullmq.Queue<BatchAnswer>(answerQueue(task.sweep), { connection }));
       answers.set(task.sweep, queue);
     }
     await queue.add('answer', answer, { removeOnComplete: true });
@@ -99,7 +99,7 @@ export async function workForQueue(
   return refusal;
 }
 
-async function programOf(task: Task): Promise<Loaded | Refusal> {
+async function programOf(task: Task): Promise<Loaded | WorkerRefusal> {
   const { name, file, scenario, programHash } = task;
   if (task.version !== version()) return { scenario: name, version: task.version };
   try {
@@ -115,7 +115,7 @@ async function resultsOf(
   { first, jobs, watchdogMs }: Task,
   loaded: Loaded,
   pool: WorkerPool,
-): Promise<Answer> {
+): Promise<BatchAnswer> {
   const results: JobResult[] = [];
   try {
     await pool.run(loaded, {

@@ -5,7 +5,7 @@ import type { Fault, FaultKind, FaultOf, Targets } from '../../world/spec.ts';
 import { type Context, report } from '../issues.ts';
 import { listed } from '../nearest.ts';
 import type { Path } from '../problem.ts';
-import { type Data, isMap } from '../source.ts';
+import { isMap, type SourceData } from '../source.ts';
 
 export interface FaultNotation<K extends FaultKind = FaultKind, W = unknown> {
   readonly kind: K;
@@ -23,7 +23,8 @@ export interface FaultNotation<K extends FaultKind = FaultKind, W = unknown> {
 }
 
 /** Infers the types of a notation. */
-export const notation = <K extends FaultKind, W>(own: FaultNotation<K, W>): FaultNotation<K, W> => own;
+export const notation = <K extends FaultKind, W>(definition: FaultNotation<K, W>): FaultNotation<K, W> =>
+  definition;
 
 export interface Mention {
   readonly host: HostId;
@@ -38,7 +39,7 @@ export function mentionsOf(
   of: FaultNotation,
   fault: Fault,
   path: Path,
-  written: Data | undefined,
+  written: SourceData | undefined,
 ): Mention[] {
   if (of.mentions !== undefined) return of.mentions(fault, path);
   if (!('targets' in fault)) return [];

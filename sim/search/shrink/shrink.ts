@@ -294,7 +294,7 @@ class Search {
       needed = [];
       for (const line of this.#best.faults) {
         if (needed.length === necessityMax || this.#options.isStopped?.()) break;
-        const scenario = { ...this.#best, faults: this.#best.faults.filter((own) => own !== line) };
+        const scenario = { ...this.#best, faults: this.#best.faults.filter((other) => other !== line) };
         const outcome = await this.#attempt(scenario, this.#seed);
         if (this.#isSame(outcome)) this.#accept(scenario, this.#seed, outcome);
         else needed.push(line);

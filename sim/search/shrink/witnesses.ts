@@ -7,20 +7,20 @@ type Operations = readonly ScriptedOperation[];
 /** Subsets to try, the smallest first. None is empty or complete. */
 export function witnessScripts(script: Operations, violation: Violation | undefined): Operations[] {
   const { operations = [], hosts = [], key, ids = [] } = violation?.about ?? {};
-  const isInEvidence = (own: ScriptedOperation) =>
+  const isInEvidence = (scripted: ScriptedOperation) =>
     operations.some(
       ({ client, f, key, value }) =>
-        client === own.client &&
-        f === own.f &&
-        key === own.key &&
-        JSON.stringify(value) === JSON.stringify(own.value),
+        client === scripted.client &&
+        f === scripted.f &&
+        key === scripted.key &&
+        JSON.stringify(value) === JSON.stringify(scripted.value),
     );
-  const isOfKey = (own: ScriptedOperation) =>
-    own.key !== undefined && (own.key === key || ids.includes(own.key));
-  const isOfClient = (own: ScriptedOperation) => hosts.includes(own.client);
+  const isOfKey = (scripted: ScriptedOperation) =>
+    scripted.key !== undefined && (scripted.key === key || ids.includes(scripted.key));
+  const isOfClient = (scripted: ScriptedOperation) => hosts.includes(scripted.client);
   const filters = [
     isInEvidence,
-    (own: ScriptedOperation) => isOfKey(own) && isOfClient(own),
+    (scripted: ScriptedOperation) => isOfKey(scripted) && isOfClient(scripted),
     isOfKey,
     isOfClient,
   ];

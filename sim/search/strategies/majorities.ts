@@ -18,7 +18,7 @@ import { allowsFault } from '../../world/faults/permissions.ts';
 import type { Packet } from '../../world/packet.ts';
 import type { Timeouts } from '../../world/timeouts.ts';
 import { onAcknowledgedWrite, replicasAmong, restartInstantly, startThinned, watchTimeouts } from './aim.ts';
-import { allowedFates, type Fate, MessageFaults, type Span } from './message-faults.ts';
+import { allowedFates, type Fate, type FaultSpan, MessageFaults } from './message-faults.ts';
 
 export const majorities: Strategy = {
   name: 'majorities',
@@ -90,7 +90,7 @@ class Rounds {
     const random = stage.world.choices.stream('majorities');
     const isOneCluster = hasQuorum(stage.scenario.machines);
     const allowed = isOneCluster ? allowedFates(nemesis) : [];
-    const create = (wanted: readonly Fate[], spans: readonly Span[]) =>
+    const create = (wanted: readonly Fate[], spans: readonly FaultSpan[]) =>
       new MessageFaults(stage, nemesis, {
         fates: wanted.filter((fate) => allowed.includes(fate)),
         spans,

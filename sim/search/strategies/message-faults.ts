@@ -13,7 +13,7 @@ export type Fate = 'lost' | 'held' | 'copied' | 'sender restarts';
 /** What a message, or its copy, is held across. */
 export const spans = ['timeout', 'retry', 'restart', 'election', 'write'] as const;
 
-export type Span = (typeof spans)[number];
+export type FaultSpan = (typeof spans)[number];
 
 /** What a nemesis may do to a message. */
 export function allowedFates({ permissions }: Nemesis): Fate[] {
@@ -32,7 +32,7 @@ interface Style {
   /** They must be allowed. If there are none, nothing happens. */
   readonly fates: readonly Fate[];
   /** If there are none, messages are held until `releaseAll`. */
-  readonly spans: readonly Span[];
+  readonly spans: readonly FaultSpan[];
   /** Whether servers may be isolated to bring about what a message waits for. */
   readonly isolates: boolean;
 }
@@ -113,7 +113,7 @@ export class MessageFaults {
     // A call takes the first reply, and ignores all others.
     if (
       (isReply(packet) && fate === 'copied') ||
-      ![sender, receiver].some((one) => nemesis.permissions.mayStrike(one))
+      ![sender, receiver].some((host) => nemesis.permissions.mayStrike(host))
     )
       return;
     world.at(world.nowUs + 1, () => {
@@ -141,7 +141,7 @@ export class MessageFaults {
     return this.#timeouts.all.at(-1) ?? this.#nemesis.typicalGapUs;
   }
 
-  #holdAcross(span: Span, held: Held): void {
+  #holdAcross(span: FaultSpan, held: Held): void {
     const { world } = this.#stage;
     const { packet, random, release } = held;
     switch (span) {
@@ -191,10 +191,16 @@ export class MessageFaults {
   }
 
   /** Releases a message after a few later ones of its kind have reached the same machine. */
-  #awaitSuccessors({ packet: own, random, release }: Held, counts: (packet: Packet) => boolean): void {
+  #awaitSuccessors({ packet: heldPacket, random, release }: Held, counts: (packet: Packet) => boolean): void {
     let left = random.pick([1, 1, 2, 3]);
     this.#onArrival.push((packet) => {
-      if (packet !== own && packet.kind === own.kind && packet.to === own.to && counts(packet)) left -= 1;
+      if (
+        packet !== heldPacket &&
+        packet.kind === heldPacket.kind &&
+        packet.to === heldPacket.to &&
+        counts(packet)
+      )
+        left -= 1;
       if (left === 0) release();
       return left === 0;
     });

@@ -10,7 +10,7 @@ import { allowsFault } from '../../world/faults/permissions.ts';
 import type { Packet } from '../../world/packet.ts';
 import type { World } from '../../world/world.ts';
 import { replicasAmong, restartAfterSending, startThinned } from './aim.ts';
-import { allowedFates, type Fate, MessageFaults, type Span } from './message-faults.ts';
+import { allowedFates, type Fate, type FaultSpan, MessageFaults } from './message-faults.ts';
 import { starveMessages } from './starvation.ts';
 
 export const quorums: Strategy = {
@@ -51,7 +51,7 @@ const fateMixes: readonly (readonly Fate[])[] = [
   ['lost', 'held', 'held', 'held'],
 ];
 
-const spanMixes: readonly (readonly Span[])[] = [['retry'], ['write'], ['retry', 'write', 'timeout']];
+const spanMixes: readonly (readonly FaultSpan[])[] = [['retry'], ['write'], ['retry', 'write', 'timeout']];
 
 /** Calls `task` when a machine has sent requests of one kind to all other replicas at the same instant. */
 function onBroadcast(

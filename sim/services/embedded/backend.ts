@@ -1,7 +1,7 @@
 /** The one backend of PGlite: the process that serves a connection in a real Postgres. */
 import { createRequire } from 'node:module';
 import { Framer, integer, message, protocolVersion } from '../postgres/wire.ts';
-import type { Surroundings } from './messages.ts';
+import type { AdapterContext } from './messages.ts';
 
 interface PGlite {
   execProtocolRawStream(bytes: Uint8Array, options: { onRawData(bytes: Uint8Array): void }): Promise<void>;
@@ -26,7 +26,7 @@ export class Backend {
 
   /** @param data undefined for a new cluster */
   static open(
-    { entry, spec, loading }: Surroundings,
+    { entry, spec, loading }: AdapterContext,
     data: Uint8Array | undefined,
     database: string,
   ): Promise<Backend> {

@@ -5,11 +5,11 @@ import { gunzipSync, gzipSync } from 'node:zlib';
 import { version as ownVersion, runsFromSource } from '../../installation.ts';
 import { findOptional, MissingPackageError } from '../../loader/optional-packages.ts';
 import type { ServiceSpec } from '../../scenario/machines/spec.ts';
-import { type Engine, EngineLimit, type Image, ServiceError } from '../engine.ts';
+import { EngineLimit, type Image, type ServiceEngine, ServiceError } from '../engine.ts';
 import { cachedFile, digest } from '../real/cache.ts';
-import { type Apply, type Effect, instanceOf, type Remote } from '../remote.ts';
+import { type Apply, instanceOf, type Remote, type ServerEffect } from '../remote.ts';
 import type { Creation } from './messages.ts';
-import { Thread } from './thread.ts';
+import { ServerThread } from './thread.ts';
 
 /** The adapters rely on details of these releases. */
 const packages = {
@@ -29,14 +29,14 @@ let workerEntry: Promise<URL> | undefined;
  * @param from the folder of the scenario, from which the package is looked for
  * @throws ServiceError the package is missing, or the service needs what it cannot do
  */
-export async function embeddedEngine(spec: ServiceSpec, from: string): Promise<Engine> {
+export async function embeddedEngine(spec: ServiceSpec, from: string): Promise<ServiceEngine> {
   checkSpec(spec);
   const { entry, version } = findPackage(spec.service, from);
   workerEntry ??= findWorker();
   const worker = await workerEntry;
   const title = `${packages[spec.service].title} ${version}`;
-  const open = (own: ServiceSpec, data: Uint8Array | undefined, apply: Apply) =>
-    openRemote(Thread.take(worker), { type: 'create', entry, spec: own, data }, apply);
+  const open = (instanceSpec: ServiceSpec, data: Uint8Array | undefined, apply: Apply) =>
+    openRemote(ServerThread.take(worker), { type: 'create', entry, spec: instanceSpec, data }, apply);
   const initdb = (path: string) => {
     const remote = open(
       { kind: 'service', service: 'postgres', init: [], settings: {} },
@@ -54,7 +54,8 @@ export async function embeddedEngine(spec: ServiceSpec, from: string): Promise<E
         : new Map([
             [dataFile, gunzipSync(readFileSync(cachedFile(`pglite-${digest(title, ownVersion())}`, initdb)))],
           ]),
-    instantiate: (image, own) => instanceOf((apply) => open(own, image.get(dataFile) ?? undefined, apply)),
+    instantiate: (image, instanceSpec) =>
+      instanceOf((apply) => open(instanceSpec, image.get(dataFile) ?? undefined, apply)),
   };
 }
 
@@ -82,10 +83,10 @@ async function findWorker(): Promise<URL> {
   return new URL(await bundle(fileURLToPath(new URL('./worker.ts', import.meta.url))));
 }
 
-function openRemote(thread: Thread, creation: Creation, apply: Apply): Remote {
+function openRemote(thread: ServerThread, creation: Creation, apply: Apply): Remote {
   thread.ask(creation);
   /** A call from inside an effect first applies those that are left, so that their order stays. */
-  const pending: Effect[] = [];
+  const pending: ServerEffect[] = [];
   let deadlineUs = Number.POSITIVE_INFINITY;
   let isKilled = false;
   return {

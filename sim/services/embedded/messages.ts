@@ -1,7 +1,7 @@
 /** What a machine and the thread of its embedded server exchange. */
 import type { MessagePort } from 'node:worker_threads';
 import type { ServiceSpec } from '../../scenario/machines/spec.ts';
-import type { Call, Effect } from '../remote.ts';
+import type { RemoteCall, ServerEffect } from '../remote.ts';
 
 export interface Setup {
   readonly port: MessagePort;
@@ -21,12 +21,12 @@ export interface Creation {
   readonly data: Uint8Array | undefined;
 }
 
-export type Question = Call | Creation | { readonly type: 'snapshot' | 'release' };
+export type Question = RemoteCall | Creation | { readonly type: 'snapshot' | 'release' };
 
-export type Answer =
+export type ThreadAnswer =
   | {
       readonly type: 'done';
-      readonly effects: Effect[];
+      readonly effects: ServerEffect[];
       readonly deadlineUs: number;
       readonly data?: Uint8Array;
     }
@@ -34,8 +34,8 @@ export type Answer =
   | { readonly type: 'refused' | 'failed'; readonly text: string };
 
 /** What the adapter of a package gets from its thread. */
-export interface Surroundings extends Creation {
-  emit(effect: Effect): void;
+export interface AdapterContext extends Creation {
+  emit(effect: ServerEffect): void;
   /** Ends the thread, even from inside code that catches errors. */
   refuse(what: string): never;
   /** In virtual time. Returns a function that cancels the timer. */

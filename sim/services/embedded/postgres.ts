@@ -2,9 +2,9 @@
  * PGlite as an embedded Postgres. It has one backend, so the connections take turns: each has it until its transaction ends. Prepared
  * statements get names of their own. Other state of a session cannot be kept apart, and is refused if another session would see it.
  */
-import { Fields, Framer, message, protocolVersion } from '../postgres/wire.ts';
+import { FieldReader, Framer, message, protocolVersion } from '../postgres/wire.ts';
 import { Backend, type Message } from './backend.ts';
-import type { Adapter, Surroundings } from './messages.ts';
+import type { Adapter, AdapterContext } from './messages.ts';
 
 interface Client {
   readonly connection: number;
@@ -49,7 +49,7 @@ const fatal = (code: string, text: string): Message => ({
 export class EmbeddedPostgres implements Adapter {
   /** They would interrupt whichever session has the backend. */
   readonly hasTimers = false;
-  readonly #around: Surroundings;
+  readonly #context: AdapterContext;
   readonly #clients = new Map<number, Client>();
   /** Those with messages, in the order of their arrival, with the function that cancels their time limit. */
   readonly #waiting = new Map<Client, () => void>();
@@ -59,8 +59,8 @@ export class EmbeddedPostgres implements Adapter {
   #owner: Client | undefined;
   #isInTransaction = false;
 
-  constructor(around: Surroundings) {
-    this.#around = around;
+  constructor(context: AdapterContext) {
+    this.#context = context;
   }
 
   async start(): Promise<void> {}
@@ -96,12 +96,12 @@ export class EmbeddedPostgres implements Adapter {
   }
 
   async snapshot(): Promise<Uint8Array> {
-    this.#backend ??= await Backend.open(this.#around, this.#around.data, 'postgres');
+    this.#backend ??= await Backend.open(this.#context, this.#context.data, 'postgres');
     return this.#backend.dump();
   }
 
-  async #greet(client: Client, fields: Fields): Promise<void> {
-    const { emit, refuse } = this.#around;
+  async #greet(client: Client, fields: FieldReader): Promise<void> {
+    const { emit, refuse } = this.#context;
     const code = fields.integer(4);
     if (code === cancelRequest) return this.#drop(client);
     // A request for encryption.
@@ -118,16 +118,16 @@ export class EmbeddedPostgres implements Adapter {
   }
 
   async #backendFor(database: string): Promise<Backend> {
-    const { spec, data, refuse } = this.#around;
+    const { spec, data, refuse } = this.#context;
     if (this.#backend?.database === database) return this.#backend;
     if (database !== 'postgres' && database !== spec.database) refuse(`a further database, "${database}",`);
     if ([...this.#clients.values()].some(({ user }) => user !== undefined)) refuse('two databases at once');
-    this.#backend = await Backend.open(this.#around, (await this.#backend?.dump()) ?? data, database);
+    this.#backend = await Backend.open(this.#context, (await this.#backend?.dump()) ?? data, database);
     return this.#backend;
   }
 
   #enqueue(client: Client, next: Message): void {
-    const { after, refuse } = this.#around;
+    const { after, refuse } = this.#context;
     client.inbox.push(next);
     const giveUp = () => refuse('a query while another transaction stays open');
     if (!this.#waiting.has(client)) this.#waiting.set(client, after(waitMsMax, giveUp));
@@ -136,7 +136,8 @@ export class EmbeddedPostgres implements Adapter {
   async #serve(): Promise<void> {
     for (;;) {
       const client = [...this.#waiting.keys()].find(
-        (own) => !this.#isInTransaction || own === this.#owner || own.inbox[0]!.type === terminate.type,
+        (candidate) =>
+          !this.#isInTransaction || candidate === this.#owner || candidate.inbox[0]!.type === terminate.type,
       );
       if (client === undefined) return;
       const next = client.inbox.shift()!;
@@ -156,8 +157,8 @@ export class EmbeddedPostgres implements Adapter {
     const [backend, owner] = [this.#backend!, this.#owner];
     if (owner !== undefined) {
       const row = (await backend.query(sessionState)).find(({ type }) => type === 'D');
-      const state = owner.hasSettings ? 'SET' : row && String(new Fields(row.body).values()[0]);
-      if (state !== undefined) this.#around.refuse(`${state} while other connections are used`);
+      const state = owner.hasSettings ? 'SET' : row && String(new FieldReader(row.body).values()[0]);
+      if (state !== undefined) this.#context.refuse(`${state} while other connections are used`);
     }
     this.#owner = client;
     if (owner?.user === client.user) return true;
@@ -170,10 +171,10 @@ export class EmbeddedPostgres implements Adapter {
 
   async #forward(client: Client, next: Message): Promise<void> {
     const { type } = next;
-    const fields = new Fields(next.body);
+    const fields = new FieldReader(next.body);
     const ownName = (name: string) => `${client.connection} ${name}`;
     const parts: (string | Buffer)[] = [];
-    if (type === 'Q') this.#inspect(client, new Fields(next.body).text());
+    if (type === 'Q') this.#inspect(client, new FieldReader(next.body).text());
     else if (type === 'B') parts.push(fields.text(), ownName(fields.text()));
     else if ((type === 'D' || type === 'C') && next.body.toString('latin1', 0, 1) === 'S')
       parts.push(fields.take(1), ownName(fields.text()));
@@ -186,32 +187,32 @@ export class EmbeddedPostgres implements Adapter {
     }
     const answer = await this.#backend!.send(message(type, ...parts, fields.rest()));
     // After an error, PGlite can say that it is ready before it has been asked.
-    const ready = type === 'Q' || type === 'S' ? answer.findLast((own) => own.type === 'Z') : undefined;
+    const ready = type === 'Q' || type === 'S' ? answer.findLast((reply) => reply.type === 'Z') : undefined;
     this.#isInTransaction = ready?.body.toString() !== 'I';
     this.#reply(
       client,
-      answer.filter((own) => own.type !== 'Z' || own === ready),
+      answer.filter((reply) => reply.type !== 'Z' || reply === ready),
     );
   }
 
   #inspect(client: Client, sql: string): void {
     const text = sql.replace(comment, ' ');
     const [, what] = refusedStatements.find(([pattern]) => pattern.test(text)) ?? [];
-    if (what !== undefined) this.#around.refuse(what);
+    if (what !== undefined) this.#context.refuse(what);
     if (!this.#isInTransaction && this.#clients.size > 1 && readsSequence.test(text))
-      this.#around.refuse('currval or lastval outside a transaction');
+      this.#context.refuse('currval or lastval outside a transaction');
     client.hasSettings ||= changesSettings.test(text);
   }
 
   #reply({ connection }: Client, messages: readonly Message[]): void {
     const bytes = new Uint8Array(Buffer.concat(messages.map(({ type, body }) => message(type, body))));
-    if (bytes.length > 0) this.#around.emit({ type: 'received', connection, bytes });
+    if (bytes.length > 0) this.#context.emit({ type: 'received', connection, bytes });
   }
 
   async #drop(client: Client): Promise<void> {
     this.#stopWaiting(client);
     this.#clients.delete(client.connection);
-    this.#around.emit({ type: 'closed', connection: client.connection });
+    this.#context.emit({ type: 'closed', connection: client.connection });
     if (client !== this.#owner) return;
     // Sync would commit an implicit transaction. After an error, everything before it is ignored.
     for (const bytes of [message('Q', 'rollback'), message('S'), message('Q', 'rollback')])

@@ -2,7 +2,7 @@
 import { createRequire } from 'node:module';
 import { setImmediate as settled } from 'node:timers/promises';
 import { deserialize, serialize } from 'node:v8';
-import type { Adapter, Surroundings } from './messages.ts';
+import type { Adapter, AdapterContext } from './messages.ts';
 
 interface Entry {
   readonly key: Buffer;
@@ -49,19 +49,19 @@ const missingCommand =
 
 export class EmbeddedRedis implements Adapter {
   readonly hasTimers = true;
-  readonly #around: Surroundings;
+  readonly #context: AdapterContext;
   readonly #transports = new Map<number, Transport>();
   /** What the next server starts with. */
   #saved: Uint8Array;
   #running: { readonly redis: Package; readonly state: State; readonly executor: unknown } | undefined;
 
-  constructor(around: Surroundings) {
-    this.#around = around;
-    this.#saved = around.data ?? serialize([]);
+  constructor(context: AdapterContext) {
+    this.#context = context;
+    this.#saved = context.data ?? serialize([]);
   }
 
   async start(): Promise<void> {
-    const { entry, spec } = this.#around;
+    const { entry, spec } = this.#context;
     // Its module has counters and its time of start, so each server gets its own.
     const require = createRequire(entry);
     Reflect.deleteProperty(require.cache, entry);
@@ -75,7 +75,7 @@ export class EmbeddedRedis implements Adapter {
   }
 
   accept(connection: number, clientAddress: string): void {
-    const { emit, refuse } = this.#around;
+    const { emit, refuse } = this.#context;
     const { redis, state, executor } = this.#running!;
     const transport = new redis.InMemoryConnectionTransport();
     transport.write = (bytes) => {
@@ -104,7 +104,7 @@ export class EmbeddedRedis implements Adapter {
   async stop(isGraceful: boolean): Promise<void> {
     if (this.#running === undefined) return;
     const { state } = this.#running;
-    if (isGraceful || this.#around.spec.settings.appendonly === 'yes')
+    if (isGraceful || this.#context.spec.settings.appendonly === 'yes')
       this.#saved = serialize(state.databases.map((database) => database.entriesSnapshot()));
     for (const transport of [...this.#transports.values()]) transport.close();
     await settled();
@@ -126,8 +126,10 @@ export class EmbeddedRedis implements Adapter {
     };
     lua.runRedisCommand = (args) => {
       const isRounded = (arg: Buffer) =>
-        arg.length < 24 && roundedNumber.test(arg.toString()) && !given.some((own) => own.equals(arg));
-      if (args.some(isRounded)) this.#around.refuse('a number of more than 14 digits in a Lua script');
+        arg.length < 24 &&
+        roundedNumber.test(arg.toString()) &&
+        !given.some((original) => original.equals(arg));
+      if (args.some(isRounded)) this.#context.refuse('a number of more than 14 digits in a Lua script');
       return run(args);
     };
   }

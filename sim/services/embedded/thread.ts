@@ -3,15 +3,15 @@ import { MessageChannel, type MessagePort, receiveMessageOnPort, Worker } from '
 import { unguarded } from '../../guards/guards.ts';
 import { expectSlowEvent } from '../../guards/pump.ts';
 import { EngineLimit, ServiceError } from '../engine.ts';
-import { type Answer, type Question, type Setup, slots } from './messages.ts';
+import { type Question, type Setup, slots, type ThreadAnswer } from './messages.ts';
 
 /** For questions that run no query. */
 const loadingMsMax = 300_000;
 
 /** Starting one costs more than a run, so threads are used again. */
-const idle: Thread[] = [];
+const idle: ServerThread[] = [];
 
-export class Thread {
+export class ServerThread {
   readonly #worker: Worker;
   readonly #port: MessagePort;
   readonly #flags = new Int32Array(new SharedArrayBuffer(8));
@@ -19,8 +19,8 @@ export class Thread {
   #error: ServiceError | undefined;
 
   /** @param entry the URL of worker.ts, as JavaScript */
-  static take(entry: URL): Thread {
-    return idle.pop() ?? unguarded(() => new Thread(entry));
+  static take(entry: URL): ServerThread {
+    return idle.pop() ?? unguarded(() => new ServerThread(entry));
   }
 
   private constructor(entry: URL) {
@@ -36,7 +36,7 @@ export class Thread {
    * @param turnMsMax how much real time the server may take
    * @throws ServiceError then every later question throws it, too
    */
-  ask(question: Question, turnMsMax = loadingMsMax): Extract<Answer, { type: 'done' }> {
+  ask(question: Question, turnMsMax = loadingMsMax): Extract<ThreadAnswer, { type: 'done' }> {
     if (this.#error !== undefined) throw this.#error;
     expectSlowEvent();
     const answer = unguarded(() => this.#exchange(question, turnMsMax));
@@ -56,12 +56,12 @@ export class Thread {
     idle.push(this);
   }
 
-  #exchange(question: Question, turnMsMax: number): Answer | undefined {
+  #exchange(question: Question, turnMsMax: number): ThreadAnswer | undefined {
     const flags = this.#flags;
     Atomics.store(flags, slots.hasAnswered, 0);
     this.#port.postMessage(question);
     Atomics.wait(flags, slots.hasAnswered, 0, turnMsMax);
     if (Atomics.load(flags, slots.isLoading) === 1) Atomics.wait(flags, slots.hasAnswered, 0, loadingMsMax);
-    return receiveMessageOnPort(this.#port)?.message as Answer | undefined;
+    return receiveMessageOnPort(this.#port)?.message as ThreadAnswer | undefined;
   }
 }

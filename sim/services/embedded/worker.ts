@@ -4,19 +4,26 @@
  */
 import { setImmediate as settled } from 'node:timers/promises';
 import { workerData } from 'node:worker_threads';
-import type { Call, Effect } from '../remote.ts';
+import type { RemoteCall, ServerEffect } from '../remote.ts';
 import { Globals } from './globals.ts';
-import { type Adapter, type Answer, type Creation, type Question, type Setup, slots } from './messages.ts';
+import {
+  type Adapter,
+  type Creation,
+  type Question,
+  type Setup,
+  slots,
+  type ThreadAnswer,
+} from './messages.ts';
 import { EmbeddedPostgres } from './postgres.ts';
 import { EmbeddedRedis } from './redis.ts';
 
 const { port, flags } = workerData as Setup;
 const globals = new Globals(() => refuse('a statement that sleeps or waits for a lock'));
-const effects: Effect[] = [];
+const effects: ServerEffect[] = [];
 let created: Creation | undefined;
 let adapter: Adapter | undefined;
 
-function answer(message: Answer): void {
+function answer(message: ThreadAnswer): void {
   port.postMessage(message);
   Atomics.store(flags, slots.hasAnswered, 1);
   Atomics.notify(flags, slots.hasAnswered);
@@ -54,7 +61,7 @@ function create(creation: Creation): void {
   globals.hasTimers = adapter.hasTimers;
 }
 
-async function perform(call: Call, server: Adapter): Promise<void> {
+async function perform(call: RemoteCall, server: Adapter): Promise<void> {
   globals.setTime(call.monotonicUs, call.wallUs);
   switch (call.type) {
     case 'start':

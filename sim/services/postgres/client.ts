@@ -1,7 +1,7 @@
 /** A Postgres client for `init` and for direct queries. A result is the rows of the last statement, as objects. */
 import type { ServiceSpec } from '../../scenario/machines/spec.ts';
-import { type Client, type Done, QueryError, type Request } from '../dialect.ts';
-import { type Fields, Framer, integer, message, protocolVersion } from './wire.ts';
+import { type Client, type Done, QueryError, type ServiceRequest } from '../dialect.ts';
+import { type FieldReader, Framer, integer, message, protocolVersion } from './wire.ts';
 
 const bigint = (text: string) => (Number.isSafeInteger(Number(text)) ? Number(text) : text);
 
@@ -22,9 +22,9 @@ export class PostgresClient implements Client {
   readonly #startup: Buffer;
   readonly #framer = new Framer();
   /** The first one has been sent, unless the session is starting. */
-  readonly #queue: { readonly request: Request; readonly done: Done }[] = [];
+  readonly #queue: { readonly request: ServiceRequest; readonly done: Done }[] = [];
   #state: 'new' | 'starting' | 'open' | 'closed' = 'new';
-  #columns: ReturnType<Fields['columns']> = [];
+  #columns: ReturnType<FieldReader['columns']> = [];
   #rows: object[] = [];
   #result: object[] | QueryError = [];
 
@@ -33,7 +33,7 @@ export class PostgresClient implements Client {
     this.#startup = message('', integer(protocolVersion, 4), 'user', user, 'database', database, '');
   }
 
-  request(request: Request, done: Done): void {
+  request(request: ServiceRequest, done: Done): void {
     this.#queue.push({ request, done });
     if (this.#state === 'closed') this.closed();
     else if (this.#state === 'new') {
@@ -58,7 +58,7 @@ export class PostgresClient implements Client {
     for (const { done } of this.#queue.splice(0)) done(error);
   }
 
-  #handle(type: string, fields: Fields): void {
+  #handle(type: string, fields: FieldReader): void {
     if (type === 'T') this.#columns = fields.columns();
     else if (type === 'D') this.#rows.push(this.#rowOf(fields.values()));
     else if (type === 'C') this.#result = this.#rows.splice(0);
@@ -92,7 +92,7 @@ export class PostgresClient implements Client {
   }
 }
 
-function encode({ text, parameters = [] }: Request): Buffer {
+function encode({ text, parameters = [] }: ServiceRequest): Buffer {
   if (parameters.length === 0) return message('Q', text);
   const none = integer(0, 2);
   return Buffer.concat([

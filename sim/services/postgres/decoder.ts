@@ -1,6 +1,6 @@
 /** Turns the bytes of a Postgres connection into statements with their results. */
 import { type Decoder, type Statement, shownText, shownValue } from '../dialect.ts';
-import { type Fields, Framer, protocolVersion } from './wire.ts';
+import { type FieldReader, Framer, protocolVersion } from './wire.ts';
 
 const rowsShown = 3;
 
@@ -71,7 +71,7 @@ export class PostgresDecoder implements Decoder {
     return first?.type === 'parse' && second?.type === 'execute' ? second : first;
   }
 
-  #request(type: string, fields: Fields, place: Pick<Sent, 'where'>): void {
+  #request(type: string, fields: FieldReader, place: Pick<Sent, 'where'>): void {
     if (type === 'Q') this.#expect('query', { text: shownText(fields.text()), ...place });
     else if (type === 'S') this.#expect('sync', { text: '(implicit commit)', ...place });
     else if (type === 'E') this.#expect('execute', this.#portals.get(fields.text()) ?? this.#latest);
@@ -95,7 +95,7 @@ export class PostgresDecoder implements Decoder {
     if (!this.#isSkipping) this.#pending.push({ type, sent });
   }
 
-  #reply(type: string, fields: Fields): void {
+  #reply(type: string, fields: FieldReader): void {
     const [first] = this.#pending;
     const { text } = first === undefined || first.type === 'sync' ? this.#latest : first.sent;
     if (type === '1' && first?.type === 'parse') this.#pending.shift();
@@ -115,13 +115,13 @@ export class PostgresDecoder implements Decoder {
     }
   }
 
-  #rowOf(fields: Fields, text: string): string {
+  #rowOf(fields: FieldReader, text: string): string {
     const names = this.#columns.get(text) ?? [];
     const values = fields.values().map((value, index) => `${names[index] ?? index + 1}: ${shown(value)}`);
     return `(${values.join(', ')})`;
   }
 
-  #failed({ severity, code, message }: ReturnType<Fields['error']>): void {
+  #failed({ severity, code, message }: ReturnType<FieldReader['error']>): void {
     const running = this.#running();
     this.#results.push(`${severity} ${code}: ${message}`);
     this.#isError = true;

@@ -6,7 +6,7 @@ import { dirname, join } from 'node:path';
 import { deserialize, serialize } from 'node:v8';
 import { gunzipSync, gzipSync } from 'node:zlib';
 import type { ServiceSpec } from '../../scenario/machines/spec.ts';
-import { type Engine, type Image, ServiceError } from '../engine.ts';
+import { type Image, type ServiceEngine, ServiceError } from '../engine.ts';
 import { cachedFile, digest } from '../real/cache.ts';
 import { findProgram, realInstance, versionText } from '../real/instance.ts';
 import { libraryPath, withLibrary } from '../real/library.ts';
@@ -58,7 +58,7 @@ const required = (major: number): Record<string, string> => ({
 });
 
 /** @throws ServiceError it is not installed, or cannot be simulated here */
-export function installedPostgres(): Engine {
+export function installedPostgres(): ServiceEngine {
   const library = libraryPath();
   const found = findProgram(['postgres'], versionedFolders());
   if (found === undefined) throw new ServiceError('Postgres is not installed', install);

@@ -1,7 +1,7 @@
 /** Messages of Postgres' frontend/backend protocol, version 3 (PostgreSQL manual, "Message Formats"). */
 
 /** Reads the fields of one message in order. Past its end, they are zero or empty. */
-export class Fields {
+export class FieldReader {
   readonly #bytes: Buffer;
   #at = 0;
 
@@ -82,14 +82,17 @@ export class Framer {
   }
 
   /** @param hasType false for the first messages of a client */
-  next(hasType = true): { readonly type: string; readonly fields: Fields } | undefined {
+  next(hasType = true): { readonly type: string; readonly fields: FieldReader } | undefined {
     const unread = this.#unread;
     const start = hasType ? 1 : 0;
     if (unread.length < start + 4) return undefined;
     const end = start + Math.max(4, unread.readUInt32BE(start));
     if (unread.length < end) return undefined;
     this.#unread = unread.subarray(end);
-    return { type: unread.toString('latin1', 0, start), fields: new Fields(unread.subarray(start + 4, end)) };
+    return {
+      type: unread.toString('latin1', 0, start),
+      fields: new FieldReader(unread.subarray(start + 4, end)),
+    };
   }
 }
 

@@ -30,7 +30,7 @@ export const turnKind = {
 export const chunkBytes = 1 << 15;
 
 /** What a process tells the controller. The meaning of the numbers depends on the kind. */
-export interface Report {
+export interface ProcessReport {
   readonly kind: number;
   readonly a: bigint;
   readonly b: number;
@@ -39,7 +39,7 @@ export interface Report {
 }
 
 /** Why a process runs. */
-export interface Turn {
+export interface ProcessTurn {
   readonly kind: number;
   readonly a?: number;
   readonly b?: number;
@@ -50,7 +50,7 @@ const reportBytes = 32;
 const turnBytes = 40;
 const scratch = Buffer.alloc(1 << 16);
 
-export class Channel {
+export class ControlChannel {
   readonly #turns: number;
   readonly #reports: number;
   #unread: Buffer = Buffer.alloc(0);
@@ -62,7 +62,7 @@ export class Channel {
   }
 
   /** Does nothing if the process has ended. */
-  give({ kind, a = 0, b = 0, bytes }: Turn, monotonicUs: number, wallUs: number): void {
+  give({ kind, a = 0, b = 0, bytes }: ProcessTurn, monotonicUs: number, wallUs: number): void {
     const size = bytes?.length ?? 0;
     scratch.writeInt32LE(kind, 0);
     scratch.writeInt32LE(size, 4);
@@ -80,7 +80,7 @@ export class Channel {
   }
 
   /** Blocks until there is a report. Undefined when the process has ended. */
-  next(): Report | undefined {
+  next(): ProcessReport | undefined {
     const header = this.#take(reportBytes);
     const bytes = header && this.#take(header.readInt32LE(4));
     if (header === undefined || bytes === undefined) return undefined;

@@ -11,8 +11,22 @@ import { closeSync, constants, openSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { unguarded } from '../../guards/guards.ts';
 import type { Endpoint } from '../../world/sockets/api.ts';
-import { type Connection, type Environment, type Peer, type Server, ServiceError } from '../engine.ts';
-import { Channel, chunkBytes, openAtOnce, type Report, reportKind, type Turn, turnKind } from './channel.ts';
+import {
+  type Peer,
+  type Server,
+  type ServerConnection,
+  type ServerEnvironment,
+  ServiceError,
+} from '../engine.ts';
+import {
+  ControlChannel,
+  chunkBytes,
+  openAtOnce,
+  type ProcessReport,
+  type ProcessTurn,
+  reportKind,
+  turnKind,
+} from './channel.ts';
 import { withLibrary } from './library.ts';
 import { diskFull, firstPid, isNearlyFull, serverAccount } from './temporary.ts';
 import type { UnsyncedWrites } from './unsynced.ts';
@@ -31,10 +45,10 @@ export interface Launch {
 interface Process {
   readonly pid: number;
   readonly parent: Process | undefined;
-  readonly channel: Channel;
+  readonly channel: ControlChannel;
   deadlineUs: number;
   /** The turns that it is owed. */
-  readonly turns: Turn[];
+  readonly turns: ProcessTurn[];
 }
 
 interface Link {
@@ -43,7 +57,7 @@ interface Link {
   /** The processes that have its socket open, oldest first. The oldest gets the input. */
   holders: Process[];
   /** What the socket has not taken yet. */
-  readonly input: Turn[];
+  readonly input: ProcessTurn[];
   isCongested: boolean;
   /** What the peer has not received yet. */
   readonly output: Buffer[];
@@ -56,7 +70,7 @@ export class RealServer implements Server {
   readonly #launch: Launch;
   readonly #workspace: Workspace;
   readonly #unsynced: UnsyncedWrites;
-  readonly #environment: Environment;
+  readonly #environment: ServerEnvironment;
   readonly #processes = new Map<number, Process>();
   readonly #links = new Map<number, Link>();
   /** Calls of peers that wait for the server to come to rest. */
@@ -68,7 +82,12 @@ export class RealServer implements Server {
   #isStarting = true;
   #aheadUs = 0;
 
-  constructor(launch: Launch, workspace: Workspace, unsynced: UnsyncedWrites, environment: Environment) {
+  constructor(
+    launch: Launch,
+    workspace: Workspace,
+    unsynced: UnsyncedWrites,
+    environment: ServerEnvironment,
+  ) {
     this.#launch = launch;
     this.#workspace = workspace;
     this.#unsynced = unsynced;
@@ -89,7 +108,7 @@ export class RealServer implements Server {
     this.#settle();
   }
 
-  accept(from: Endpoint, peer: Peer): Connection | undefined {
+  accept(from: Endpoint, peer: Peer): ServerConnection | undefined {
     const first = this.#processes.get(firstPid);
     if (first === undefined || !this.#isListening) return undefined;
     this.#accepted += 1;
@@ -154,7 +173,7 @@ export class RealServer implements Server {
 
   #addProcess(pid: number, parent: Process | undefined): Process {
     const path = join(this.#workspace.folder, String(pid));
-    const process = { pid, parent, channel: new Channel(path), deadlineUs: 0, turns: [] };
+    const process = { pid, parent, channel: new ControlChannel(path), deadlineUs: 0, turns: [] };
     this.#processes.set(pid, process);
     if (parent !== undefined) for (const ending of ['turns', 'reports']) rmSync(`${path}.${ending}`);
     for (const { holders } of this.#links.values()) {
@@ -169,8 +188,8 @@ export class RealServer implements Server {
     return link;
   }
 
-  #connectionOf(link: Link): Connection {
-    const give = (turns: readonly Turn[]) => {
+  #connectionOf(link: Link): ServerConnection {
+    const give = (turns: readonly ProcessTurn[]) => {
       link.input.push(...turns);
       this.#settle();
     };
@@ -225,7 +244,7 @@ export class RealServer implements Server {
     return false;
   }
 
-  #run(process: Process, turn: Turn): void {
+  #run(process: Process, turn: ProcessTurn): void {
     process.channel.give(turn, this.#monotonicUs(), this.#environment.wallUs());
     // It may read what has filled its sockets.
     for (const link of this.#links.values()) if (link.holders[0] === process) link.isCongested = false;
@@ -233,7 +252,7 @@ export class RealServer implements Server {
   }
 
   /** Handles the reports of a process until it parks or ends. */
-  #listenTo(process: Process, turn?: Turn): void {
+  #listenTo(process: Process, turn?: ProcessTurn): void {
     const startMs = performance.now();
     let isDiskFull = false;
     let report = process.channel.next();
@@ -253,7 +272,7 @@ export class RealServer implements Server {
     this.#ended(process);
   }
 
-  #handle({ kind, a, b, c, bytes }: Report, process: Process, turn: Turn | undefined): void {
+  #handle({ kind, a, b, c, bytes }: ProcessReport, process: Process, turn: ProcessTurn | undefined): void {
     const id = Number(a);
     const link = this.#links.get(id);
     switch (kind) {

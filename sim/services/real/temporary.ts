@@ -21,24 +21,24 @@ let account: { readonly uid?: number; readonly gid?: number } | undefined;
 
 export function temporaryFolder(): string {
   if (folder !== undefined) return folder;
-  const own = mkdtempSync(join(parentFolder(), prefix()));
-  const janitor = spawn('/bin/sh', ['-c', janitorScript, own], {
+  const created = mkdtempSync(join(parentFolder(), prefix()));
+  const janitor = spawn('/bin/sh', ['-c', janitorScript, created], {
     detached: true,
     stdio: ['pipe', 'ignore', 'ignore'],
   });
   janitor.unref();
   (janitor.stdin as Socket).unref();
   // The account of the servers must be able to pass through it.
-  chmodSync(own, 0o711);
-  folder = own;
-  return own;
+  chmodSync(created, 0o711);
+  folder = created;
+  return created;
 }
 
 /** The temporary folders of all threads of this process. */
 export function foldersOfProcess(): string[] {
-  const [parent, own] = [parentFolder(), prefix()];
+  const [parent, ownPrefix] = [parentFolder(), prefix()];
   return readdirSync(parent)
-    .filter((name) => name.startsWith(own))
+    .filter((name) => name.startsWith(ownPrefix))
     .map((name) => join(parent, name))
     .filter((path) => statSync(path, { throwIfNoEntry: false })?.uid === process.getuid!());
 }

@@ -38,7 +38,7 @@ export class UnsyncedWrites {
   lose(workspace: Workspace, below: (limit: number) => number, nowUs: number): number {
     let lost = 0;
     // By name, because inodes differ from run to run.
-    for (const name of [...workspace.entries()].map(([own]) => own).sort()) {
+    for (const name of [...workspace.entries()].map(([entryName]) => entryName).sort()) {
       const path = `${workspace.data}/${name}`;
       const stats = statSync(path, { bigint: true });
       const writes = this.#files.get(stats.ino)?.filter(({ atUs }) => atUs >= nowUs - writeBackUs) ?? [];

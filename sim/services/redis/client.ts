@@ -1,6 +1,6 @@
 /** A Redis client for `init` and for direct queries. A result is a text, a number, null, or a list of results. */
 import type { ServiceSpec } from '../../scenario/machines/spec.ts';
-import { type Client, type Done, QueryError, type Request } from '../dialect.ts';
+import { type Client, type Done, QueryError, type ServiceRequest } from '../dialect.ts';
 import { encodeCommand, Parser, type Value, wordsOf } from './wire.ts';
 
 export class RedisClient implements Client {
@@ -16,7 +16,7 @@ export class RedisClient implements Client {
     this.#password = password;
   }
 
-  request({ text, parameters = [] }: Request, done: Done): void {
+  request({ text, parameters = [] }: ServiceRequest, done: Done): void {
     const password = this.#password;
     this.#password = undefined;
     if (password !== undefined) this.request({ text: 'AUTH', parameters: [password] }, () => {});

@@ -1,7 +1,7 @@
 /** The installed Redis or Valkey. */
 import { constants } from 'node:os';
 import type { ServiceSpec } from '../../scenario/machines/spec.ts';
-import { type Engine, ServiceError } from '../engine.ts';
+import { type ServiceEngine, ServiceError } from '../engine.ts';
 import { findProgram, realInstance, versionText } from '../real/instance.ts';
 import { libraryPath } from '../real/library.ts';
 
@@ -24,7 +24,7 @@ const required = {
 };
 
 /** @throws ServiceError it is not installed, or cannot be simulated here */
-export function installedRedis(): Engine {
+export function installedRedis(): ServiceEngine {
   libraryPath();
   const command = findProgram(['redis-server', 'valkey-server']);
   if (command === undefined) throw new ServiceError('neither Redis nor Valkey is installed', install);

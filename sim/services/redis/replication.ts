@@ -6,14 +6,14 @@
 import { addressOf } from '../../world/sockets/addresses.ts';
 import type { StreamSocket } from '../../world/sockets/api.ts';
 import { QueryError } from '../dialect.ts';
-import type { Life } from '../machine.ts';
+import type { RunningServer } from '../machine.ts';
 import { encodeCommand } from './wire.ts';
 
 /** A failover follows this many pings in a row without an answer. */
 const pingsMissedMax = 4;
 
 export class Member {
-  readonly #life: Life;
+  readonly #runningServer: RunningServer;
   /** That of the first primary. */
   readonly #name: string;
   /** Whom the server takes for the primary. */
@@ -21,29 +21,29 @@ export class Member {
   #probe: { readonly socket: StreamSocket; readonly to: string } | undefined;
   #missed = 0;
 
-  constructor(life: Life) {
-    this.#life = life;
-    this.#name = life.spec.replicaOf ?? life.host.id;
-    this.#leader = life.host.id;
+  constructor(runningServer: RunningServer) {
+    this.#runningServer = runningServer;
+    this.#name = runningServer.spec.replicaOf ?? runningServer.host.id;
+    this.#leader = runningServer.host.id;
   }
 
   start(): void {
-    const { failoverAfterUs } = this.#life.spec;
+    const { failoverAfterUs } = this.#runningServer.spec;
     if (this.#primary !== this.#leader) this.#follow();
     if (failoverAfterUs !== undefined) this.#watch(failoverAfterUs / 1000 / pingsMissedMax);
   }
 
   get #primary(): string {
-    return this.#life.world.network.aliases.get(this.#name) ?? this.#name;
+    return this.#runningServer.world.network.aliases.get(this.#name) ?? this.#name;
   }
 
   #endpointOf(id: string) {
-    const { world, spec, dialect } = this.#life;
+    const { world, spec, dialect } = this.#runningServer;
     return { address: addressOf(world.indexOf(id)), port: Number(spec.settings.port ?? dialect.port) };
   }
 
   #watch(intervalMs: number): void {
-    const { host, drive } = this.#life;
+    const { host, drive } = this.#runningServer;
     host.clock.after(intervalMs, () => {
       this.#watch(intervalMs);
       if (this.#primary === host.id) return;
@@ -53,7 +53,7 @@ export class Member {
   }
 
   #ping(): void {
-    const { host, spec, drive } = this.#life;
+    const { host, spec, drive } = this.#runningServer;
     const to = this.#primary;
     // After a miss, a new connection does not have to wait for retransmissions.
     if (this.#probe?.to !== to || this.#probe.socket.isBroken || this.#missed > 1) {
@@ -74,7 +74,7 @@ export class Member {
   }
 
   #takeOver(): void {
-    const { host, world } = this.#life;
+    const { host, world } = this.#runningServer;
     const from = this.#leader;
     this.#leader = host.id;
     this.#missed = 0;
@@ -92,9 +92,9 @@ export class Member {
 
   /** The machine can be killed in the middle of a command. */
   #command(text: string): void {
-    const { world, host } = this.#life;
+    const { world, host } = this.#runningServer;
     try {
-      this.#life.command(text);
+      this.#runningServer.command(text);
     } catch (error) {
       if (!(error instanceof QueryError) || world.machine(host.id).up) throw error;
     }

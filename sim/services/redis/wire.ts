@@ -4,7 +4,7 @@ import { QueryError } from '../dialect.ts';
 /** Maps and sets are arrays, as in version 2. */
 export type Value = Buffer | number | null | QueryError | readonly Value[];
 
-export interface Parsed {
+export interface ParsedReply {
   /** Its first byte: `>` for a message that answers no command. */
   readonly type: string;
   readonly value: Value;
@@ -15,7 +15,7 @@ export class Parser {
   #unread: Buffer = Buffer.alloc(0);
   #at = 0;
 
-  *add(bytes: Uint8Array): Generator<Parsed> {
+  *add(bytes: Uint8Array): Generator<ParsedReply> {
     this.#unread = Buffer.concat([this.#unread, bytes]);
     for (;;) {
       this.#at = 0;

@@ -3,17 +3,17 @@ import * as fc from 'fast-check';
 import type { Invocation } from '../../index.ts';
 
 /** Creates an operation. `place` is its position in the script, from 1, and makes written values unique. */
-export type DrawnQuestion = (place: number) => Invocation;
+export type DrawnInvocation = (place: number) => Invocation;
 
 /** Values shrink to the first one, the simplest. */
-const kinds: Readonly<Record<string, (key: fc.Arbitrary<string>) => fc.Arbitrary<DrawnQuestion>>> = {
+const kinds: Readonly<Record<string, (key: fc.Arbitrary<string>) => fc.Arbitrary<DrawnInvocation>>> = {
   kv: (key) => {
-    const get = key.map((own) => () => ({ f: 'get', key: own }));
-    const put = key.map((own) => (place: number) => ({ f: 'put', key: own, value: place }));
-    const remove = key.map((own) => () => ({ f: 'delete', key: own }));
+    const get = key.map((drawnKey) => () => ({ f: 'get', key: drawnKey }));
+    const put = key.map((drawnKey) => (place: number) => ({ f: 'put', key: drawnKey, value: place }));
+    const remove = key.map((drawnKey) => () => ({ f: 'delete', key: drawnKey }));
     const cas = fc
       .tuple(key, fc.option(fc.integer({ min: 1, max: 20 })))
-      .map(([own, from]) => (place: number) => ({ f: 'cas', key: own, value: [from, place] }));
+      .map(([drawnKey, from]) => (place: number) => ({ f: 'cas', key: drawnKey, value: [from, place] }));
     return fc.oneof(
       { withCrossShrink: true },
       { arbitrary: get, weight: 4 },
@@ -24,8 +24,8 @@ const kinds: Readonly<Record<string, (key: fc.Arbitrary<string>) => fc.Arbitrary
   },
   lock: (key) =>
     fc.tuple(fc.constantFrom('acquire', 'release', 'write', 'renew'), key).map(
-      ([f, own]): DrawnQuestion =>
-        (place) => ({ f, key: own, ...(f === 'write' && { value: place }) }),
+      ([f, drawnKey]): DrawnInvocation =>
+        (place) => ({ f, key: drawnKey, ...(f === 'write' && { value: place }) }),
     ),
   ids: () => fc.constant(() => ({ f: 'generate' })),
   stamps: () => fc.constant(() => ({ f: 'stamp' })),
@@ -36,9 +36,9 @@ const kinds: Readonly<Record<string, (key: fc.Arbitrary<string>) => fc.Arbitrary
 export const drawnWorkloads: readonly string[] = Object.keys(kinds);
 
 /** @throws TypeError there are no random operations for this workload */
-export function questionsOf(workload: string, key: fc.Arbitrary<string>): fc.Arbitrary<DrawnQuestion> {
-  const own = kinds[workload];
-  if (own !== undefined) return own(key);
+export function invocationsOf(workload: string, key: fc.Arbitrary<string>): fc.Arbitrary<DrawnInvocation> {
+  const ofWorkload = kinds[workload];
+  if (ofWorkload !== undefined) return ofWorkload(key);
   const known = drawnWorkloads.join(', ');
   throw new TypeError(
     `the operations of a workload "${workload}" cannot be drawn, only those of ${known}; give an arbitrary of your own as "operations"`,

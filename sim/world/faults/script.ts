@@ -23,7 +23,7 @@ export interface IdleFault {
   readonly awaited?: Trigger;
 }
 
-export class Script {
+export class FaultScript {
   readonly #world: World;
   readonly #faults: Faults;
   readonly #lines: readonly Line[];

@@ -17,8 +17,8 @@ export const unmapped = (address: string): string =>
   address.startsWith(mappedPrefix) && address.includes('.') ? address.slice(mappedPrefix.length) : address;
 
 /** An endpoint as a socket with the address `own` shows it. */
-export const seenFrom = (own: string, endpoint: Endpoint): Endpoint =>
-  isIPv6(own) && !isIPv6(endpoint.address)
+export const seenFrom = (localAddress: string, endpoint: Endpoint): Endpoint =>
+  isIPv6(localAddress) && !isIPv6(endpoint.address)
     ? { address: mappedPrefix + endpoint.address, port: endpoint.port }
     : endpoint;
 
@@ -27,25 +27,25 @@ const destinationOf = (address: string): string =>
   address === '::' ? '::1' : address === '0.0.0.0' ? '127.0.0.1' : unmapped(address);
 
 /** A socket that occupies a port. */
-export interface Bound {
+export interface BoundSocket {
   readonly local: Endpoint;
   readonly options: BindOptions;
 }
 
 /** Whether a socket gets what is sent to this address and its port. */
-export function covers({ local, options }: Bound, address: string): boolean {
+export function covers({ local, options }: BoundSocket, address: string): boolean {
   if (local.address === '::') return isIPv6(address) || options.ipv6Only !== true;
   return local.address === '0.0.0.0' ? !isIPv6(address) : unmapped(local.address) === address;
 }
 
 /** Whether two sockets cannot exist together. */
-export const collide = (one: Bound, other: Bound): boolean =>
-  one.local.port === other.local.port &&
-  !(one.options.reusePort === true && other.options.reusePort === true) &&
-  (covers(one, unmapped(other.local.address)) || covers(other, unmapped(one.local.address)));
+export const collide = (left: BoundSocket, right: BoundSocket): boolean =>
+  left.local.port === right.local.port &&
+  !(left.options.reusePort === true && right.options.reusePort === true) &&
+  (covers(left, unmapped(right.local.address)) || covers(right, unmapped(left.local.address)));
 
 /** The sockets that get what is sent to an endpoint. Those bound to its very address take precedence. */
-export function boundTo<T extends Bound>(sockets: readonly T[], { address, port }: Endpoint): T[] {
+export function boundTo<T extends BoundSocket>(sockets: readonly T[], { address, port }: Endpoint): T[] {
   const all = sockets.filter((socket) => socket.local.port === port && covers(socket, address));
   const exact = all.filter(({ local }) => !isWildcard(local.address));
   return exact.length > 0 ? exact : all;
@@ -78,12 +78,12 @@ interface Route {
  * How a socket that is bound to `own` on the machine with this index reaches an address.
  * @throws SocketError ENETUNREACH: none of the `count` machines has it; EINVAL: packets from a loopback address cannot leave
  */
-export function routeOf(index: number, count: number, own: string, address: string): Route {
+export function routeOf(index: number, count: number, localAddress: string, address: string): Route {
   const destination = destinationOf(address);
   const machine = isLoopback(destination) || isForMany(destination) ? index : machineAt(destination, count);
   if (machine === undefined) throw new SocketError('ENETUNREACH');
   const usual = isIPv6(destination) ? '::1' : isLoopback(destination) ? '127.0.0.1' : addressOf(index);
-  const source = isWildcard(own) || isForMany(own) ? usual : unmapped(own);
+  const source = isWildcard(localAddress) || isForMany(localAddress) ? usual : unmapped(localAddress);
   if (machine !== index && isLoopback(source)) throw new SocketError('EINVAL');
   return { machine, source, destination };
 }

@@ -79,7 +79,7 @@ export interface Sockets {
     at: Endpoint | UnixEndpoint,
     accept: (socket: StreamSocket) => void,
     options?: ListenOptions,
-  ): Listener;
+  ): ListeningSocket;
   /**
    * Starts to open a connection. The handler of the socket learns the outcome.
    * @throws SocketError ENETUNREACH: no machine has the address; EADDRINUSE, EADDRNOTAVAIL or EINVAL: `from` cannot be used
@@ -92,7 +92,7 @@ export interface Sockets {
   bindDatagrams(at: Endpoint, options?: BindOptions): DatagramSocket;
 }
 
-export interface Listener {
+export interface ListeningSocket {
   readonly local: Endpoint;
   /** Resets the connections that have not been accepted yet. */
   close(): void;

@@ -1,20 +1,20 @@
 /** A socket that accepts connections. The network stack completes their handshakes, even while the program is paused. */
 import type { Waiter } from '../packet.ts';
-import type { Bound } from './addresses.ts';
-import type { Endpoint, Listener, ListenOptions, StreamSocket } from './api.ts';
+import type { BoundSocket } from './addresses.ts';
+import type { Endpoint, ListeningSocket, ListenOptions, StreamSocket } from './api.ts';
 import type { SegmentPath } from './segment-path.ts';
-import type { NetworkStack, Owner } from './stack.ts';
+import type { NetworkStack, SocketOwner } from './stack.ts';
 import { TcpSocket } from './stream-socket.ts';
-import { type Answer, localUs } from './tcp.ts';
+import { type ConnectAnswer, localUs } from './tcp.ts';
 
 const backlogDefault = 511;
 
-export class TcpListener implements Listener, Bound, Waiter {
+export class TcpListener implements ListeningSocket, BoundSocket, Waiter {
   readonly local: Endpoint;
   readonly options: ListenOptions;
   readonly #path: SegmentPath;
   readonly #stack: NetworkStack;
-  readonly #owner: Owner;
+  readonly #owner: SocketOwner;
   readonly #accept: (socket: StreamSocket) => void;
   /** Connections that wait for the program. */
   readonly #queue: TcpSocket[] = [];
@@ -22,8 +22,8 @@ export class TcpListener implements Listener, Bound, Waiter {
   constructor(
     path: SegmentPath,
     stack: NetworkStack,
-    owner: Owner,
-    { local, options }: Bound,
+    owner: SocketOwner,
+    { local, options }: BoundSocket,
     accept: (socket: StreamSocket) => void,
   ) {
     this.#path = path;
@@ -40,7 +40,7 @@ export class TcpListener implements Listener, Bound, Waiter {
   }
 
   /** Answers a SYN from the machine with the index `from`. */
-  answer(from: number, local: Endpoint, remote: Endpoint): Answer {
+  answer(from: number, local: Endpoint, remote: Endpoint): ConnectAnswer {
     if (this.#queue.length > (this.options.backlog ?? backlogDefault)) return 'ignore';
     const machines = [this.#stack.index, from] as const;
     const opened = (socket: TcpSocket) => this.#enqueue(socket);

@@ -3,16 +3,16 @@
  *
  * Invariant: a call ends with the connection that carries it. Its reply cannot arrive over another one.
  */
-import type { Call, CallConnection, Packet } from '../packet.ts';
+import type { CallConnection, NetworkCall, Packet } from '../packet.ts';
 import { packetOf, type SegmentPath } from './segment-path.ts';
 import type { Segment } from './segments.ts';
-import { type Answer, Tcp } from './tcp.ts';
+import { type ConnectAnswer, Tcp } from './tcp.ts';
 
 /** Like `protocols/node`, a host waits only a few seconds for a connection. */
 const connectRetries = 1;
 
 class MessageConnection extends Tcp implements CallConnection {
-  readonly calls = new Set<Call>();
+  readonly calls = new Set<NetworkCall>();
   protected readonly windowEnd = Number.POSITIVE_INFINITY;
   /** Each with the event that sent it. */
   readonly #unsent: { readonly packet: Packet; readonly cause: number }[] = [];
@@ -60,7 +60,7 @@ class MessageConnection extends Tcp implements CallConnection {
     return this.#unsent.length > 0;
   }
 
-  protected knock(): Answer {
+  protected knock(): ConnectAnswer {
     if (!this.path.stacks[this.to]!.hasProgram) return 'refuse';
     const other = new MessageConnection(this.path, this.to, this.from);
     other.stack.open.add(other);

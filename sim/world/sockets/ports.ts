@@ -2,7 +2,7 @@
 import {
   addressesOf,
   addressOf,
-  type Bound,
+  type BoundSocket,
   boundTo,
   collide,
   isForMany,
@@ -17,7 +17,7 @@ import {
   type BindOptions,
   type DatagramSocket,
   type Endpoint,
-  type Listener,
+  type ListeningSocket,
   type ListenOptions,
   SocketError,
   type Sockets,
@@ -25,9 +25,9 @@ import {
   type UnixEndpoint,
 } from './api.ts';
 import { TcpListener } from './listener.ts';
-import type { NetworkStack, Owner } from './stack.ts';
+import type { NetworkStack, SocketOwner } from './stack.ts';
 import { TcpSocket } from './stream-socket.ts';
-import type { Answer } from './tcp.ts';
+import type { ConnectAnswer } from './tcp.ts';
 import { type DatagramRoutes, UdpSocket } from './udp.ts';
 
 /** `net.ipv4.ip_local_port_range`. */
@@ -51,13 +51,13 @@ export class Ports implements Sockets {
   readonly lookupFails: () => boolean;
   readonly #context: PortsContext;
   readonly #stack: NetworkStack;
-  readonly #owner: Owner;
+  readonly #owner: SocketOwner;
   #listeners: TcpListener[] = [];
   #datagramSockets: UdpSocket[] = [];
   /** Counts from `portsMin`. */
   #lastPort: number | undefined;
 
-  constructor(context: PortsContext, stack: NetworkStack, owner: Owner, lookupFails: () => boolean) {
+  constructor(context: PortsContext, stack: NetworkStack, owner: SocketOwner, lookupFails: () => boolean) {
     this.#context = context;
     this.#stack = stack;
     this.#owner = owner;
@@ -97,7 +97,7 @@ export class Ports implements Sockets {
     at: Endpoint | UnixEndpoint,
     accept: (socket: StreamSocket) => void,
     options: ListenOptions = {},
-  ): Listener {
+  ): ListeningSocket {
     const bound = { local: 'path' in at ? endpointOf(at) : this.localEndpoint(at), options };
     checkFree(bound, this.#openListeners);
     const listener = new TcpListener(this.#context.path, this.#stack, this.#owner, bound, accept);
@@ -112,12 +112,12 @@ export class Ports implements Sockets {
     const { index } = this.#stack;
     const { machine, local, remote } =
       'path' in to ? this.#unixRoute(to) : this.#route(this.#forwarded(to), from);
-    const own = 'path' in to ? '' : to.address;
+    const localAddress = 'path' in to ? '' : to.address;
     const socket = new TcpSocket(path, {
       owner: this.#owner,
       machines: [index, machine],
-      local: seenFrom(own, local),
-      remote: seenFrom(own, remote),
+      local: seenFrom(localAddress, local),
+      remote: seenFrom(localAddress, remote),
       knock: () => {
         const ports = this.#context.portsOn(machine);
         return ports === undefined ? 'refuse' : ports.#answer(index, remote, local);
@@ -177,17 +177,17 @@ export class Ports implements Sockets {
     return { machine, local, remote };
   }
 
-  #answer(from: number, local: Endpoint, remote: Endpoint): Answer {
+  #answer(from: number, local: Endpoint, remote: Endpoint): ConnectAnswer {
     const listeners = boundTo(this.#openListeners, local);
     const listener = listeners[remote.port % listeners.length];
     if (listener === undefined) return 'refuse';
-    const own = local.port === 0 ? '' : listener.local.address;
-    return listener.answer(from, seenFrom(own, local), seenFrom(own, remote));
+    const localAddress = local.port === 0 ? '' : listener.local.address;
+    return listener.answer(from, seenFrom(localAddress, local), seenFrom(localAddress, remote));
   }
 
   #freePort(): number {
     const { choices, names } = this.#context.path.context;
-    const bound: readonly Bound[] = [...this.#openListeners, ...this.datagramSockets];
+    const bound: readonly BoundSocket[] = [...this.#openListeners, ...this.datagramSockets];
     this.#lastPort ??= choices.below(portsCount, `${names[this.#stack.index]} first port`);
     for (let tried = 0; tried < portsCount; tried += 1) {
       this.#lastPort = (this.#lastPort + 1) % portsCount;
@@ -200,9 +200,9 @@ export class Ports implements Sockets {
 
 const endpointOf = ({ path }: UnixEndpoint): Endpoint => ({ address: path, port: 0 });
 
-const isSame = (one: Endpoint, other: Endpoint): boolean =>
-  one.address === other.address && one.port === other.port;
+const isSame = (left: Endpoint, right: Endpoint): boolean =>
+  left.address === right.address && left.port === right.port;
 
-function checkFree(wanted: Bound, others: readonly Bound[]): void {
+function checkFree(wanted: BoundSocket, others: readonly BoundSocket[]): void {
   if (others.some((other) => collide(wanted, other))) throw new SocketError('EADDRINUSE');
 }

@@ -2,7 +2,7 @@
 import type { Carrier, Packet, SocketFacts } from '../packet.ts';
 
 /** The end of a connection that has sent a segment. */
-export interface Sender {
+export interface SegmentSender {
   arrived(segment: Segment, packet: Packet): void;
   missed(segment: Segment): void;
   describe(packet: Packet): SocketFacts | undefined;
@@ -10,7 +10,7 @@ export interface Sender {
 
 /** A segment with data or FIN. Sequence numbers count segments, not bytes. */
 export class Segment implements Carrier {
-  readonly sender: Sender;
+  readonly sender: SegmentSender;
   readonly packet: Packet;
   readonly sequence: number;
   /** The event in which the program sent what it carries. */
@@ -24,7 +24,7 @@ export class Segment implements Carrier {
   isLost = false;
   next: Segment | undefined = undefined;
 
-  constructor(sender: Sender, packet: Packet, sequence: number, bytes: number, cause: number) {
+  constructor(sender: SegmentSender, packet: Packet, sequence: number, bytes: number, cause: number) {
     this.sender = sender;
     this.packet = packet;
     this.sequence = sequence;
@@ -47,7 +47,7 @@ export class Segment implements Carrier {
 }
 
 /** The segments that were sent but not acknowledged, in order. */
-export class Unacknowledged {
+export class UnacknowledgedSegments {
   first: Segment | undefined = undefined;
   last: Segment | undefined = undefined;
   bytes = 0;

@@ -3,7 +3,7 @@ import type { EventHandle } from '../../kernel/event-queue.ts';
 import type { NetworkContext } from '../wire.ts';
 
 /** The incarnation that has opened a socket. */
-export interface Owner {
+export interface SocketOwner {
   readonly alive: boolean;
   /** See `Incarnation.effect`. */
   effect(kind: unknown): boolean;

@@ -13,8 +13,8 @@ import {
 import { ByteQueue, describeData, hashOf, joined } from './bytes.ts';
 import { KeepAlive, WindowProbes } from './probes.ts';
 import { packetOf, type SegmentPath } from './segment-path.ts';
-import type { Owner } from './stack.ts';
-import { type Answer, type Failure, Tcp } from './tcp.ts';
+import type { SocketOwner } from './stack.ts';
+import { type ConnectAnswer, Tcp, type TcpFailure } from './tcp.ts';
 
 /** The data in a full Ethernet frame. Network cards hand over up to `burstMax` of them as one piece. */
 const segmentBytes = 1448;
@@ -25,7 +25,7 @@ const receiveBufferBytes = 256 * 1024;
 /** Linux sizes the buffer by the route. */
 const sendBufferBytes = { remote: 512 * 1024, local: 2560 * 1024 };
 
-const codes: Readonly<Record<Failure, SocketErrorCode>> = {
+const codes: Readonly<Record<TcpFailure, SocketErrorCode>> = {
   refused: 'ECONNREFUSED',
   reset: 'ECONNRESET',
   timeout: 'ETIMEDOUT',
@@ -35,13 +35,13 @@ const noHandler: StreamHandler = { received() {}, ended() {}, failed() {} };
 
 /** What a socket is made with. */
 export interface SocketPlan {
-  readonly owner: Owner;
+  readonly owner: SocketOwner;
   /** The indices of its own machine and of the other one. */
   readonly machines: readonly [number, number];
   readonly local: Endpoint;
   readonly remote: Endpoint;
   /** For the end that connects: finds the other one. */
-  readonly knock?: () => Answer;
+  readonly knock?: () => ConnectAnswer;
   /** For the other end: called when the handshake is complete. */
   readonly opened?: (socket: TcpSocket) => void;
 }
@@ -158,8 +158,8 @@ export class TcpSocket extends Tcp implements StreamSocket {
   }
 
   describe({ from, body }: Packet): SocketFacts {
-    const [own, other] = [this.local.port, this.remote.port];
-    const ports = from === this.from ? ([own, other] as const) : ([other, own] as const);
+    const [localPort, other] = [this.local.port, this.remote.port];
+    const ports = from === this.from ? ([localPort, other] as const) : ([other, localPort] as const);
     return { ports, ...(body !== null && describeData(body as Uint8Array[])) };
   }
 
@@ -179,7 +179,7 @@ export class TcpSocket extends Tcp implements StreamSocket {
     return this.#unsent.length > 0 || this.#awaitsRoom || this.#end === 'due';
   }
 
-  protected knock(): Answer {
+  protected knock(): ConnectAnswer {
     return this.#plan.knock!();
   }
 
@@ -255,7 +255,7 @@ export class TcpSocket extends Tcp implements StreamSocket {
     this.#wakeIfReady();
   }
 
-  protected failed(failure: Failure): void {
+  protected failed(failure: TcpFailure): void {
     this.#error = failure === 'reset' && this.#peerEnd !== 'none' ? 'EPIPE' : codes[failure];
     this.#keepAlive?.stop();
     this.#windowProbes?.stop();

@@ -15,7 +15,7 @@
  */
 import type { Packet, SocketFacts, Waiter } from '../packet.ts';
 import { packetOf, type SegmentPath } from './segment-path.ts';
-import { Segment, type Sender, Unacknowledged } from './segments.ts';
+import { Segment, type SegmentSender, UnacknowledgedSegments } from './segments.ts';
 import { Alarm, type NetworkStack } from './stack.ts';
 
 const timeoutUsMin = 200_000;
@@ -33,12 +33,12 @@ export const backedOffUs = (firstUs: number, failures: number): number =>
   Math.min(firstUs * (1 << Math.min(failures, 10)), timeoutUsMax);
 
 /** `refused`: RST answered the attempt to connect. `timeout`: nothing got through for too long. */
-export type Failure = 'refused' | 'reset' | 'timeout';
+export type TcpFailure = 'refused' | 'reset' | 'timeout';
 
 /** What a machine does with an attempt to connect. */
-export type Answer = Tcp | 'refuse' | 'ignore';
+export type ConnectAnswer = Tcp | 'refuse' | 'ignore';
 
-export abstract class Tcp implements Sender, Waiter {
+export abstract class Tcp implements SegmentSender, Waiter {
   /** The machines of this end and of the other one. */
   readonly from: number;
   readonly to: number;
@@ -51,7 +51,7 @@ export abstract class Tcp implements Sender, Waiter {
   timeoutUs = timeoutUsMin;
   protected readonly path: SegmentPath;
   protected readonly stack: NetworkStack;
-  protected readonly unacknowledged = new Unacknowledged();
+  protected readonly unacknowledged = new UnacknowledgedSegments();
   /** The `windowEnd` of the other end, as far as this one knows. */
   protected peerWindowEnd = 0;
   /** Nothing that it sends from now on arrives before this time. */
@@ -91,13 +91,13 @@ export abstract class Tcp implements Sender, Waiter {
   /** Whether an acknowledgement would let it or its program go on. */
   protected abstract get isWaiting(): boolean;
   /** Its SYN has reached the other machine. */
-  protected abstract knock(): Answer;
+  protected abstract knock(): ConnectAnswer;
   protected abstract opened(): void;
   /** Passes all that may be sent now to `send`. */
   protected abstract sendWaiting(): void;
   /** The next packet of the other end, with data or FIN. */
   protected abstract receive(packet: Packet): void;
-  protected abstract failed(failure: Failure): void;
+  protected abstract failed(failure: TcpFailure): void;
   /** Tells the program of one thing that has happened. Returns false if none of its code ran. */
   protected abstract notify(): boolean;
   /** Undefined for the messages of a `Host`, which are traced when the program gets them. */
@@ -203,7 +203,7 @@ export abstract class Tcp implements Sender, Waiter {
       miss: () => {
         if (this.#timer.dueUs !== undefined) this.path.retransmitters.add(this);
       },
-      describe: (one) => this.describe(one),
+      describe: (described) => this.describe(described),
     });
     this.path.transmit(packet, this.path.context.event);
   }
@@ -219,7 +219,7 @@ export abstract class Tcp implements Sender, Waiter {
       miss: () => {
         if (this.#timer.dueUs !== undefined) path.retransmitters.add(this);
       },
-      describe: (one) => this.describe(one),
+      describe: (described) => this.describe(described),
     });
     // It takes the same route as the data before it.
     path.transmit(packet, path.context.event, peer === undefined ? 0 : peer.#lastArrivalUs + 1);
@@ -377,7 +377,7 @@ export abstract class Tcp implements Sender, Waiter {
     this.#fail('timeout');
   }
 
-  #fail(failure: Failure): void {
+  #fail(failure: TcpFailure): void {
     const { wire, context } = this.path;
     if (!this.isLocal) {
       const [from, to] = [context.names[this.from]!, context.names[this.to]!];

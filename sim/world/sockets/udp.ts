@@ -1,7 +1,7 @@
 /** UDP sockets. Their datagrams meet the same faults as the messages of a `Host`. */
 import type { MessageKind, Packet, Waiter } from '../packet.ts';
 import {
-  type Bound,
+  type BoundSocket,
   boundTo,
   covers,
   isBroadcast,
@@ -20,7 +20,7 @@ import {
 } from './api.ts';
 import { describeData, hashOf } from './bytes.ts';
 import { packetOf, type SegmentPath } from './segment-path.ts';
-import type { NetworkStack, Owner } from './stack.ts';
+import type { NetworkStack, SocketOwner } from './stack.ts';
 import { localUs } from './tcp.ts';
 
 const payloadBytesMax = 65_507;
@@ -42,7 +42,7 @@ interface Datagram {
   readonly from: Endpoint;
 }
 
-export class UdpSocket implements DatagramSocket, Bound, Waiter {
+export class UdpSocket implements DatagramSocket, BoundSocket, Waiter {
   readonly local: Endpoint;
   readonly options: BindOptions;
   peer: Endpoint | undefined;
@@ -52,12 +52,17 @@ export class UdpSocket implements DatagramSocket, Bound, Waiter {
   receiveBufferBytes = receiveBufferBytesDefault;
   readonly #routes: DatagramRoutes;
   readonly #stack: NetworkStack;
-  readonly #owner: Owner;
+  readonly #owner: SocketOwner;
   #handler: DatagramHandler | undefined;
   readonly #queue: (Datagram | 'refused')[] = [];
   #queuedBytes = 0;
 
-  constructor(routes: DatagramRoutes, stack: NetworkStack, owner: Owner, { local, options }: Bound) {
+  constructor(
+    routes: DatagramRoutes,
+    stack: NetworkStack,
+    owner: SocketOwner,
+    { local, options }: BoundSocket,
+  ) {
     this.#routes = routes;
     this.#stack = stack;
     this.#owner = owner;
@@ -93,9 +98,9 @@ export class UdpSocket implements DatagramSocket, Bound, Waiter {
     const from = { address: source, port: this.local.port };
     const to = { address: destination, port };
     const copy = new Uint8Array(bytes);
-    for (const one of isForMany(address) ? this.#audience(to) : [machine]) {
-      if (one === this.#stack.index) this.#arrive(one, { bytes: copy, from }, to);
-      else routes.transmit(this.#packetTo(one, { bytes: copy, from }, to));
+    for (const receiver of isForMany(address) ? this.#audience(to) : [machine]) {
+      if (receiver === this.#stack.index) this.#arrive(receiver, { bytes: copy, from }, to);
+      else routes.transmit(this.#packetTo(receiver, { bytes: copy, from }, to));
     }
   }
 

@@ -1,7 +1,7 @@
 /** Compares an engine with the definition of linearizability, on many small histories. */
 import { expect } from 'vitest';
 import type { Operation } from '../../../sim/check/history.ts';
-import type { Decision, Engine } from '../../../sim/check/linearizable/engine.ts';
+import type { EngineDecision, LinearizabilityEngine } from '../../../sim/check/linearizable/engine.ts';
 import type { Model } from '../../../sim/check/models/index.ts';
 import { casesOf, type Random, randomNumbers } from '../random.ts';
 import { isLinearizable, type SpecificationName } from './definition.ts';
@@ -10,7 +10,7 @@ import type { SequentialObject } from './objects.ts';
 
 /** An engine, and the definition that it must agree with. */
 export interface Subject {
-  readonly engine: Engine;
+  readonly engine: LinearizabilityEngine;
   readonly model: Model;
   readonly specification: SpecificationName;
   /** The state before the first operation, as the specification writes it. Default: that of the model. */
@@ -66,7 +66,7 @@ export function compared({ count, shape, object, mayPass = () => false, ...subje
  * own.
  */
 function mistakeIn(
-  decision: Decision,
+  decision: EngineDecision,
   history: readonly Operation[],
   { model, specification, initial = model.initial }: Subject,
 ): string | undefined {
@@ -83,7 +83,7 @@ function mistakeIn(
 }
 
 /** Judges a history written as lines, and compares the decision with the definition. */
-export function judged(subject: Subject, text: string): Decision {
+export function judged(subject: Subject, text: string): EngineDecision {
   const history = lines(text);
   const decision = subject.engine.judge(history, subject.model);
   expect(mistakeIn(decision, history, subject)).toBeUndefined();
@@ -91,5 +91,5 @@ export function judged(subject: Subject, text: string): Decision {
 }
 
 /** The operations that a decision blames; none if it is not `illegal`. */
-export const conflictOf = (decision: Decision): readonly Operation[] =>
+export const conflictOf = (decision: EngineDecision): readonly Operation[] =>
   decision.verdict === 'illegal' ? decision.conflict : [];

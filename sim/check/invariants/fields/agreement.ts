@@ -2,7 +2,7 @@
 import { same, show, showUs } from '../../plain.ts';
 import { failed, inconclusive, passed, type Verdict } from '../../verdict.ts';
 import type { FinalInvariant, Watcher } from '../invariant.ts';
-import { type Field, fieldsIn, type Sighting } from './field.ts';
+import { fieldsIn, type Sighting, type StateField } from './field.ts';
 import { changesOf, Tracker } from './tracker.ts';
 import { shownBySightings, watchFields } from './watcher.ts';
 
@@ -20,10 +20,10 @@ export function agrees(check: string, fields: string): Watcher {
           firsts.set(now.subject, first);
           hasCompared ||= first.host !== now.host;
           if (same(first.value, now.value)) continue;
-          const [one, other] = [first, now].map(
+          const [left, right] = [first, now].map(
             ({ value, host, sinceUs }) => `${show(value)} on ${host} at ${showUs(sinceUs)}`,
           );
-          return { message: `${now.subject} was ${one}, and ${other}`, ...shownBySightings(first, now) };
+          return { message: `${now.subject} was ${left}, and ${right}`, ...shownBySightings(first, now) };
         }
         return undefined;
       },
@@ -35,11 +35,11 @@ export function agrees(check: string, fields: string): Watcher {
 /** In the end, all healed machines that are up and have the fields have the same values. Null is the same as no value. */
 export function converges(check: string, text: string): ReturnType<FinalInvariant['start']> {
   const fields = fieldsIn(text);
-  const compared = new Set<Field>();
+  const compared = new Set<StateField>();
   /** A state is live, but it only changes in turns of its machine. */
   const states = new Map<string, unknown>();
 
-  function judgeField(field: Field, healed: ReadonlySet<string> | undefined, atUs: number): Verdict {
+  function judgeField(field: StateField, healed: ReadonlySet<string> | undefined, atUs: number): Verdict {
     const copies = [...states.keys()].sort().flatMap((host): Copy[] => {
       const tracker = new Tracker(field, host, 0);
       const sightings = tracker.update({ state: states.get(host), atUs });
@@ -49,10 +49,10 @@ export function converges(check: string, text: string): ReturnType<FinalInvarian
     if (copies.length > 1 && field.hasValue) compared.add(field);
     const [pair] = copies.flatMap((copy) => differences(copies[0]!, copy));
     if (pair === undefined) return field.problem === undefined ? passed : inconclusive(field.problem);
-    const [one, other] = pair.map(
+    const [left, right] = pair.map(
       ({ host, value }) => `${value === undefined ? 'missing' : show(value)} on ${host}`,
     );
-    const message = `in the end, at ${showUs(atUs)}, ${pair[0].subject} is still ${one}, and ${other}`;
+    const message = `in the end, at ${showUs(atUs)}, ${pair[0].subject} is still ${left}, and ${right}`;
     return failed({ check, message, atUs, ...shownBySightings(...pair) });
   }
 
@@ -76,10 +76,10 @@ interface Copy {
   readonly values: ReadonlyMap<string, Sighting>;
 }
 
-function differences(one: Copy, other: Copy): (readonly [Sighting, Sighting])[] {
-  return [...new Map([...one.values, ...other.values])].flatMap(([subject, any]) => {
+function differences(left: Copy, right: Copy): (readonly [Sighting, Sighting])[] {
+  return [...new Map([...left.values, ...right.values])].flatMap(([subject, any]) => {
     const at = ({ host, values }: Copy): Sighting =>
       values.get(subject) ?? { ...any, host, value: undefined };
-    return same(at(one).value, at(other).value) ? [] : [[at(one), at(other)] as const];
+    return same(at(left).value, at(right).value) ? [] : [[at(left), at(right)] as const];
   });
 }

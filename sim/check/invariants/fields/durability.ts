@@ -11,7 +11,7 @@
  */
 import { same, show, showUs } from '../../plain.ts';
 import type { Contradiction, Observation, Watcher } from '../invariant.ts';
-import type { Field, Sighting } from './field.ts';
+import type { Sighting, StateField } from './field.ts';
 import { isLess, isOrdered } from './order.ts';
 import { isAtRest, Tracker } from './tracker.ts';
 import { type FieldWatcher, shownBySightings, watchFields } from './watcher.ts';
@@ -51,14 +51,14 @@ class Versions {
     const { sent, later } = this;
     if (sent === undefined) return true;
     const had = [sent, ...later].map(({ sighting }) => sighting.value);
-    if (had.some((one) => same(one, value) || (!one && value === undefined))) return true;
+    if (had.some((earlier) => same(earlier, value) || (!earlier && value === undefined))) return true;
     return !this.#hasFallen && isOrdered(had[0]) && isOrdered(value) && isLess(had[0], value);
   }
 }
 
 /** One field on one machine. */
 class Durability {
-  readonly #field: Field;
+  readonly #field: StateField;
   readonly #versions = new Map<string, Versions>();
   /** Those with a version that was not sent. */
   readonly #unsent = new Set<Versions>();
@@ -74,7 +74,7 @@ class Durability {
   /** Whether it has restarted with something to restore. */
   wasTested = false;
 
-  constructor(field: Field) {
+  constructor(field: StateField) {
     this.#field = field;
   }
 

@@ -9,7 +9,7 @@ const field = `${step}(?:[.]${step})*(?: per ${name})?`;
 export const fieldsPattern = `^${field}(?:, *${field})*$`;
 
 /** @param text matches `fieldsPattern` */
-export const fieldsIn = (text: string): Field[] => text.split(/, */).map((one) => new Field(one));
+export const fieldsIn = (text: string): StateField[] => text.split(/, */).map((part) => new StateField(part));
 
 /** A value that a machine has begun to expose. */
 export interface Sighting {
@@ -26,7 +26,7 @@ export interface Sighting {
 const namesShown = 12;
 
 /** A field during one run. It remembers how far its path has led, to tell a misspelled one from one that has no values yet. */
-export class Field {
+export class StateField {
   readonly text: string;
   /** `*` stands for every key of an object or a `Map`, and for every index of an array. */
   readonly steps: readonly string[];

@@ -12,8 +12,8 @@ export const isOrdered = (value: unknown): boolean =>
   Array.isArray(value) ? value.every((part) => isScalar(part) || typeof part === 'string') : isScalar(value);
 
 /** For values that are ordered. Lists are compared element by element. */
-export function isLess(one: unknown, other: unknown): boolean {
-  const [left, right] = [[one].flat(), [other].flat()] as [number[], number[]];
+export function isLess(first: unknown, second: unknown): boolean {
+  const [left, right] = [[first].flat(), [second].flat()] as [number[], number[]];
   const at = right.findIndex((part, index) => part !== left[index]);
   return at >= 0 && (at === left.length || left[at]! < right[at]!);
 }

@@ -8,7 +8,7 @@ export function snapshotOf(value: unknown): unknown {
   if (!isObject(value)) return typeof value === 'function' ? undefined : value;
   if (Array.isArray(value) || value instanceof Uint8Array) return Array.from(value, snapshotOf);
   if (value instanceof Set) {
-    return [...value].map(snapshotOf).sort((one, other) => (canonical(one) < canonical(other) ? -1 : 1));
+    return [...value].map(snapshotOf).sort((left, right) => (canonical(left) < canonical(right) ? -1 : 1));
   }
   const entries = value instanceof Map ? [...value] : Object.entries(value);
   const copies = entries.map(([key, part]) => [idOf(key), snapshotOf(part)]);

@@ -1,7 +1,7 @@
 /** Finds out which values of a field change on a machine. */
 import { idOf } from '../../plain.ts';
 import type { Observation } from '../invariant.ts';
-import { type Field, isObject, keysOf, type Sighting } from './field.ts';
+import { isObject, keysOf, type Sighting, type StateField } from './field.ts';
 import { matches, snapshotOf } from './snapshot.ts';
 
 /** What was last seen at a place of the state. */
@@ -37,7 +37,7 @@ const nothing: readonly Sighting[] = [];
 
 /** The values of a field in one incarnation of a machine. */
 export class Tracker {
-  readonly #field: Field;
+  readonly #field: StateField;
   readonly #host: string;
   readonly #root = new Place('');
   /** How many steps come before the first wildcard. */
@@ -51,7 +51,7 @@ export class Tracker {
   /** Whether it has the field, and its disk has been idle since. Until then, a program may expose what it has before it reads its files. */
   isLoaded = false;
 
-  constructor(field: Field, host: string, incarnation: number) {
+  constructor(field: StateField, host: string, incarnation: number) {
     this.#field = field;
     this.#host = host;
     this.incarnation = incarnation;
@@ -141,7 +141,7 @@ export const isAtRest = (activity: Observation['activity']): boolean =>
   activity === undefined || (activity.alive && activity.diskOperationsBegun === activity.diskOperationsEnded);
 
 /** The tracker of the incarnation that an observation shows. */
-function trackersOf(field: Field): (observation: Observation) => Tracker {
+function trackersOf(field: StateField): (observation: Observation) => Tracker {
   const trackers = new Map<string, Tracker>();
   return ({ host, incarnation }) => {
     const known = trackers.get(host);
@@ -153,7 +153,7 @@ function trackersOf(field: Field): (observation: Observation) => Tracker {
 }
 
 /** The changes of a field on any machine. Those of an incarnation begin with all that it has loaded. */
-export function changesOf(field: Field): (observation: Observation) => readonly Sighting[] {
+export function changesOf(field: StateField): (observation: Observation) => readonly Sighting[] {
   const trackerOf = trackersOf(field);
   return (observation) => {
     const tracker = trackerOf(observation);

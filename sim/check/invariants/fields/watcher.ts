@@ -2,7 +2,7 @@
 import type { ShownState } from '../../evidence.ts';
 import { shownByStates } from '../../verdict.ts';
 import type { Contradiction, Observation, Watcher } from '../invariant.ts';
-import { type Field, fieldsIn, type Sighting } from './field.ts';
+import { fieldsIn, type Sighting, type StateField } from './field.ts';
 
 /** Judges one field during one run. */
 export interface FieldWatcher extends Pick<Watcher, 'received' | 'sending'> {
@@ -12,7 +12,11 @@ export interface FieldWatcher extends Pick<Watcher, 'received' | 'sending'> {
 }
 
 /** @param text matches `fieldsPattern` */
-export function watchFields(check: string, text: string, watch: (field: Field) => FieldWatcher): Watcher {
+export function watchFields(
+  check: string,
+  text: string,
+  watch: (field: StateField) => FieldWatcher,
+): Watcher {
   const fields = fieldsIn(text);
   const watchers = fields.map(watch);
   return {

@@ -21,7 +21,7 @@ import { PendingByReturn } from './pending.ts';
 
 export type TurnKind = 'take' | 'return' | 'saw taken' | 'saw free';
 
-export interface Turn {
+export interface AlternationTurn {
   readonly operation: Operation;
   readonly kind: TurnKind;
 }
@@ -29,14 +29,14 @@ export interface Turn {
 /** Shows that there is no linearization. */
 export interface Stuck {
   /** The operation that cannot have taken effect: the state was another one throughout. */
-  readonly turn: Turn;
+  readonly turn: AlternationTurn;
   /** The operation that had the last turn, and the one whose return required it; undefined if there was none. */
   readonly last: Operation | undefined;
   readonly requiredBy: Operation | undefined;
 }
 
 /** Undefined if there is a linearization. */
-export function stuckTurn(turns: readonly Turn[], isTakenInitially: boolean): Stuck | undefined {
+export function stuckTurn(turns: readonly AlternationTurn[], isTakenInitially: boolean): Stuck | undefined {
   const call = Float64Array.from(turns, ({ operation }) => operation.call);
   const returned = Float64Array.from(turns, ({ operation }) => endOf(operation));
   const pending = { take: new PendingByReturn(returned), return: new PendingByReturn(returned) };

@@ -5,18 +5,18 @@
 import type { Operation } from '../../history.ts';
 import { show } from '../../plain.ts';
 import { calledAt, named, returnedAt } from '../../wording.ts';
-import { type Engine, type Illegal, illegalBecause } from '../engine.ts';
-import { Levels, type Reversed } from './levels.ts';
-import { Values } from './values.ts';
+import { type Illegal, illegalBecause, type LinearizabilityEngine } from '../engine.ts';
+import { OperationLevels, type Reversed } from './levels.ts';
+import { ValueNumbers } from './values.ts';
 
-export const appendListEngine: Engine = {
+export const appendListEngine: LinearizabilityEngine = {
   name: 'longest read',
   models: ['append-list'],
   judge(history, model) {
     if ((model.initial as readonly unknown[]).length > 0) {
       return { verdict: 'undecided', reason: 'the list is not empty at the start' };
     }
-    const values = new Values();
+    const values = new ValueNumbers();
     // By the number of the element.
     const appends: Operation[] = [];
     const reads: Operation[] = [];
@@ -52,7 +52,7 @@ function longestOf(reads: readonly Operation[]): Operation | undefined {
 function wrongRead(
   reads: readonly Operation[],
   longest: Operation,
-  values: Values,
+  values: ValueNumbers,
   order: readonly number[],
 ): Illegal | undefined {
   for (const read of reads) {
@@ -90,7 +90,7 @@ function wrongOrder(
     const why = `${named(read)} contains ${show(append.value)} twice, but it was appended only once: ${named(append)}`;
     return illegalBecause('appended-once-read-twice', why, [read, append]);
   }
-  const levels = new Levels();
+  const levels = new OperationLevels();
   const reversed = ({ later, earlier }: Reversed): Illegal => {
     const rule = later.f === 'read' ? 'stale-or-early-read' : 'appended-too-late';
     const why =

@@ -10,13 +10,13 @@ import { endOf, type Operation } from '../../history.ts';
 import { amountOf } from '../../models/counter.ts';
 import { counted } from '../../plain.ts';
 import { calledAt, named, returnedAt } from '../../wording.ts';
-import { type Decision, type Engine, type Illegal, illegalBecause } from '../engine.ts';
+import { type EngineDecision, type Illegal, illegalBecause, type LinearizabilityEngine } from '../engine.ts';
 import { eventsOf } from './events.ts';
 import { PendingByReturn } from './pending.ts';
 
 const conflictMax = 6;
 
-export const counterEngine: Engine = {
+export const counterEngine: LinearizabilityEngine = {
   name: 'equal steps',
   models: ['counter'],
   judge(history, model) {
@@ -37,7 +37,7 @@ export const counterEngine: Engine = {
   },
 };
 
-function judgeSteps(operations: readonly Operation[], initial: number, step: number): Decision {
+function judgeSteps(operations: readonly Operation[], initial: number, step: number): EngineDecision {
   const call = Float64Array.from(operations, (operation) => operation.call);
   const returned = Float64Array.from(operations, endOf);
   const pending = new PendingByReturn(returned);

@@ -34,7 +34,7 @@
 
 import { ascending } from './order.ts';
 import { Kind, type RegisterHistory } from './register-history.ts';
-import type { Sweep } from './sweep.ts';
+import type { EventSweep } from './sweep.ts';
 
 export interface FrontierBudget {
   /** The most configurations to create and compare. */
@@ -74,7 +74,7 @@ const bitsField = 2;
 
 export function sweepFrontier(
   register: RegisterHistory,
-  sweep: Sweep,
+  sweep: EventSweep,
   budget: FrontierBudget,
 ): FrontierResult {
   const { kind, from, to, returned } = register;
@@ -211,7 +211,8 @@ export function sweepFrontier(
   function isDoneEverywhere(operation: number, at: number): boolean {
     const isRead = kind[operation] === Kind.read;
     if (isRead && lastRead[from[operation]!] === at) return false;
-    for (let one = 0; one < width * size; one += size) if (isSet(one, operation) === isRead) return false;
+    for (let offset = 0; offset < width * size; offset += size)
+      if (isSet(offset, operation) === isRead) return false;
     return true;
   }
 
@@ -241,8 +242,9 @@ export function sweepFrontier(
     if (event >= 0) {
       if (kind[event] === Kind.read) {
         pendingReads.add(event, from[event]!);
-        for (let one = 0; one < width * size; one += size) {
-          if (frontier[one + storedField] !== from[event]) frontier[one + fieldOf(event)]! |= bitOf(event);
+        for (let offset = 0; offset < width * size; offset += size) {
+          if (frontier[offset + storedField] !== from[event])
+            frontier[offset + fieldOf(event)]! |= bitOf(event);
         }
       } else if (slot[event] !== -1) pendingWrites.add(event, to[event]!);
       continue;
@@ -251,9 +253,9 @@ export function sweepFrontier(
     const isRead = kind[operation] === Kind.read;
     const isDone = isDoneEverywhere(operation, at);
     nextWidth = 0;
-    for (let one = 0; one < width * size; one += size) {
-      if (isDone) frontier[one + fieldOf(operation)]! &= ~bitOf(operation);
-      else advance(one, operation, at);
+    for (let offset = 0; offset < width * size; offset += size) {
+      if (isDone) frontier[offset + fieldOf(operation)]! &= ~bitOf(operation);
+      else advance(offset, operation, at);
     }
     if (isRead) pendingReads.remove(operation, from[operation]!);
     else pendingWrites.remove(operation, to[operation]!);

@@ -9,18 +9,18 @@
 import type { Operation } from '../../history.ts';
 import { show } from '../../plain.ts';
 import { calledAt, named, returnedAt } from '../../wording.ts';
-import { type Engine, type Illegal, illegalBecause } from '../engine.ts';
-import { Levels, type Reversed } from './levels.ts';
-import { Values } from './values.ts';
+import { type Illegal, illegalBecause, type LinearizabilityEngine } from '../engine.ts';
+import { OperationLevels, type Reversed } from './levels.ts';
+import { ValueNumbers } from './values.ts';
 
-export const growOnlySetEngine: Engine = {
+export const growOnlySetEngine: LinearizabilityEngine = {
   name: 'growing reads',
   models: ['grow-only-set'],
   judge(history, model) {
     if ((model.initial as readonly unknown[]).length > 0) {
       return { verdict: 'undecided', reason: 'the set is not empty at the start' };
     }
-    const values = new Values();
+    const values = new ValueNumbers();
     /** By the number of the element. */
     const additions: Operation[][] = [];
     const reads: Operation[] = [];
@@ -47,13 +47,13 @@ const listOf = ({ output }: Operation): readonly unknown[] => output as readonly
 function contradiction(
   additions: readonly (readonly Operation[])[],
   reads: readonly Operation[],
-  values: Values,
+  values: ValueNumbers,
 ): Illegal | undefined {
   const bySize = reads.toSorted((left, right) => listOf(left).length - listOf(right).length);
   // By element: the first and the last read so far that contain it, as places in `bySize`.
   const firstReadOf = new Int32Array(additions.length).fill(-1);
   const lastReadOf = new Int32Array(additions.length).fill(-1);
-  const levels = new Levels();
+  const levels = new OperationLevels();
   /** Two additions contradict each other only because of a read that contains one element without the other. */
   const readBetween = ({ later, earlier }: Reversed): Operation | undefined =>
     later.f === 'add' && earlier.f === 'add' ? bySize[firstReadOf[values.find(earlier.value)]!] : undefined;
@@ -105,11 +105,11 @@ const wrongRead = (read: Operation, rule: string, what: string): Illegal =>
   illegalBecause(rule, `${named(read)}, which returned at ${returnedAt(read)}, contains ${what}`, [read]);
 
 /** Each of two reads found an element that the other did not. */
-function crossingReads(one: Operation, other: Operation, missing: unknown, fresh: unknown): Illegal {
+function crossingReads(left: Operation, right: Operation, missing: unknown, fresh: unknown): Illegal {
   const found = (read: Operation, present: unknown, absent: unknown): string =>
     `${named(read)}, which returned at ${returnedAt(read)}, contains ${show(present)} but not ${show(absent)}`;
-  const why = `${found(one, missing, fresh)}; ${found(other, fresh, missing)}`;
-  return illegalBecause('reads-disagree', why, [one, other]);
+  const why = `${found(left, missing, fresh)}; ${found(right, fresh, missing)}`;
+  return illegalBecause('reads-disagree', why, [left, right]);
 }
 
 /**

@@ -2,10 +2,10 @@
 import { endOf, type Operation } from '../../history.ts';
 import { canonical, show } from '../../plain.ts';
 import { calledAt, formatCaller, named, returnedAt } from '../../wording.ts';
-import { type Engine, type Illegal, illegalBecause } from '../engine.ts';
+import { type Illegal, illegalBecause, type LinearizabilityEngine } from '../engine.ts';
 
 /** The order does not matter, only that no two operations returned the same id. */
-export const uniqueIdsEngine: Engine = {
+export const uniqueIdsEngine: LinearizabilityEngine = {
   name: 'unique ids',
   models: ['unique-ids'],
   judge(history, model) {
@@ -26,7 +26,7 @@ export const uniqueIdsEngine: Engine = {
 /**
  * The ids fix the order. It respects real time unless an operation returned before one with a smaller id was called.
  */
-export const risingIdsEngine: Engine = {
+export const risingIdsEngine: LinearizabilityEngine = {
   name: 'rising ids',
   models: ['rising-ids'],
   judge(history, model) {
@@ -59,9 +59,9 @@ export const risingIdsEngine: Engine = {
   },
 };
 
-function issuedTwice(one: Operation, other: Operation): Illegal {
+function issuedTwice(left: Operation, right: Operation): Illegal {
   const why =
-    `${show(one.output)} was issued twice: to ${formatCaller(one)} at ${returnedAt(one)}, and to ` +
-    `${formatCaller(other)} at ${returnedAt(other)}`;
-  return illegalBecause('issued-twice', why, [one, other]);
+    `${show(left.output)} was issued twice: to ${formatCaller(left)} at ${returnedAt(left)}, and to ` +
+    `${formatCaller(right)} at ${returnedAt(right)}`;
+  return illegalBecause('issued-twice', why, [left, right]);
 }

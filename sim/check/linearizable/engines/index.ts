@@ -1,4 +1,4 @@
-import type { Engine } from '../engine.ts';
+import type { LinearizabilityEngine } from '../engine.ts';
 import { appendListEngine } from './append-list.ts';
 import { counterEngine } from './counter.ts';
 import { growOnlySetEngine } from './grow-only-set.ts';
@@ -13,7 +13,7 @@ import { stackEngine } from './stack.ts';
 import { zones } from './zones.ts';
 
 /** All engines. Those that know the same model are tried in this order. */
-export const engines: readonly Engine[] = [
+export const engines: readonly LinearizabilityEngine[] = [
   zones,
   lazy,
   multiRegisterEngine,

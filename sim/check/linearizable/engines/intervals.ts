@@ -10,11 +10,11 @@ import { groupBy } from '../../collections.ts';
 import { endOf, type Operation } from '../../history.ts';
 import { canonical } from '../../plain.ts';
 import { calledAt, named } from '../../wording.ts';
-import { type Decision, type Engine, illegalBecause } from '../engine.ts';
+import { type EngineDecision, illegalBecause, type LinearizabilityEngine } from '../engine.ts';
 import { smallest } from './smallest.ts';
 
 /** The time that a value spent in the container. */
-export interface Interval {
+export interface ValueInterval {
   readonly value: unknown;
   readonly put: Operation;
   /** Undefined if no operation is known to have taken it out. */
@@ -32,7 +32,7 @@ export interface Interval {
  * Whether there is a linearization, if it is known which take removed what; undefined if the budget ran out.
  * @param empty takes that found nothing
  */
-type Fits = (intervals: readonly Interval[], empty: readonly Operation[]) => boolean | undefined;
+type Fits = (intervals: readonly ValueInterval[], empty: readonly Operation[]) => boolean | undefined;
 
 /** The takes that may have removed several values. */
 const openMax = 40;
@@ -41,7 +41,7 @@ const matchingMax = 100_000;
 /** The same for all attempts to explain a contradiction with fewer operations. */
 const shrinkingMax = 2_000_000;
 
-export function containerEngine(model: string, put: string, fits: Fits): Engine {
+export function containerEngine(model: string, put: string, fits: Fits): LinearizabilityEngine {
   return {
     name: model,
     models: [model],
@@ -62,7 +62,7 @@ export function containerEngine(model: string, put: string, fits: Fits): Engine 
 }
 
 /** Values can be left out, with all operations on them, as long as the rest is impossible. */
-function contradiction(history: readonly Operation[], put: string, fits: Fits): Decision {
+function contradiction(history: readonly Operation[], put: string, fits: Fits): EngineDecision {
   const groups = groupBy(history, (operation) => {
     const { f, type, value, output } = operation;
     if (f === put) return canonical(value);
@@ -75,7 +75,7 @@ function contradiction(history: readonly Operation[], put: string, fits: Fits): 
     return work > 0 && possible(operations, put, fits, matchingMax) === false;
   }).flat();
   const takes = conflict.filter(({ f, type }) => f !== put && type === 'ok');
-  const last = takes.reduce((one, other) => (endOf(one) > endOf(other) ? one : other), takes[0]!);
+  const last = takes.reduce((left, right) => (endOf(left) > endOf(right) ? left : right), takes[0]!);
   const why = `no order of the operations lets ${named(last)}, called at ${calledAt(last)}, return that`;
   return illegalBecause('no-order', why, conflict);
 }
@@ -97,9 +97,9 @@ function possible(
     else if (!isPut && isEmpty(operation)) empty.push(operation);
     else {
       const value = canonical(isPut ? operation.value : operation.output);
-      const own = byValue.get(value) ?? { puts: [], takes: [] };
-      byValue.set(value, own);
-      own[isPut ? 'puts' : 'takes'].push(operation);
+      const ofValue = byValue.get(value) ?? { puts: [], takes: [] };
+      byValue.set(value, ofValue);
+      ofValue[isPut ? 'puts' : 'takes'].push(operation);
     }
   }
   /** By put: its take. */
@@ -116,11 +116,11 @@ function possible(
       else taken.set(only!, take);
     }
   }
-  const puts = [...byValue.values()].flatMap((own) => own.puts);
+  const puts = [...byValue.values()].flatMap((entry) => entry.puts);
   const attempt = (): boolean | undefined => {
     const intervals = puts
-      .filter((one) => one.type === 'ok' || taken.has(one))
-      .map((one) => intervalOf(one, taken.get(one)));
+      .filter((operation) => operation.type === 'ok' || taken.has(operation))
+      .map((operation) => intervalOf(operation, taken.get(operation)));
     return fits(intervals, empty);
   };
   if (open.length === 0 && unknownTakes.length === 0) return attempt();
@@ -140,14 +140,14 @@ function possible(
       if (isFitting === undefined) left = 0;
       return isFitting === true;
     }
-    for (const one of choice.puts) {
+    for (const operation of choice.puts) {
       if (left <= 0) return false;
-      if (one === undefined) {
+      if (operation === undefined) {
         if (choose(at + 1)) return true;
-      } else if (!taken.has(one) && one.call <= endOf(choice.take)) {
-        taken.set(one, choice.take);
+      } else if (!taken.has(operation) && operation.call <= endOf(choice.take)) {
+        taken.set(operation, choice.take);
         if (choose(at + 1)) return true;
-        taken.delete(one);
+        taken.delete(operation);
       }
     }
     return false;
@@ -155,7 +155,7 @@ function possible(
   return choose(0) || (left > 0 ? false : undefined);
 }
 
-export const intervalOf = (put: Operation, take: Operation | undefined): Interval => ({
+export const intervalOf = (put: Operation, take: Operation | undefined): ValueInterval => ({
   value: put.value,
   put,
   take,

@@ -6,7 +6,13 @@
 import { endOf, type Operation } from '../../history.ts';
 import { counted, show } from '../../plain.ts';
 import { calledAt, named, returnedAt } from '../../wording.ts';
-import { type Decision, type Engine, type EngineLimits, type Illegal, illegalBecause } from '../engine.ts';
+import {
+  type EngineDecision,
+  type EngineLimits,
+  type Illegal,
+  illegalBecause,
+  type LinearizabilityEngine,
+} from '../engine.ts';
 import { sweepFrontier } from './frontier.ts';
 import { createRegisterHistory, Kind, type RegisterHistory, selected } from './register-history.ts';
 import { shrunk } from './shrink.ts';
@@ -19,7 +25,7 @@ const shrinkOperations = 2_000_000;
 
 const stepsFor = (operations: number): number => 20_000_000 + 500 * operations;
 
-export const lazy: Engine = {
+export const lazy: LinearizabilityEngine = {
   name: 'lazy',
   models: ['register', 'cas-register', 'kv'],
   judge(history, model, limits) {
@@ -34,7 +40,7 @@ export function judgeReadsAndWrites(
   all: RegisterHistory,
   { isOver }: EngineLimits = {},
   widthFirst = widthFirstDefault,
-): Decision {
+): EngineDecision {
   const register = withoutCas(all);
   if (register === undefined)
     return { verdict: 'undecided', reason: 'there are cas, which this engine does not know' };
@@ -148,7 +154,7 @@ function staleRead({ operations, from, to, values }: RegisterHistory, at: number
   return illegalBecause(
     'stale-read',
     why,
-    [read, since, older, source].filter((one) => one !== undefined),
+    [read, since, older, source].filter((operation) => operation !== undefined),
   );
 }
 

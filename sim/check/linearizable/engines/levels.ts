@@ -11,7 +11,7 @@ export interface Reversed {
  * any order. They have a linearization exactly if none returned before an operation of a lower level was called,
  * since real time decides within a level.
  */
-export class Levels {
+export class OperationLevels {
   /** The operation that was called last, of the lower levels and of all so far. */
   #latestBelow: Operation | undefined;
   #latest: Operation | undefined;

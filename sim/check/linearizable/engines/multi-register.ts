@@ -10,12 +10,12 @@ import { isolated } from '../../transactions/isolated.ts';
 import type { MicroOperation } from '../../transactions/transaction.ts';
 import { fewWrong } from '../../transactions/unschedulable.ts';
 import { calledAt, named, returnedAt } from '../../wording.ts';
-import { type Engine, illegalBecause } from '../engine.ts';
+import { illegalBecause, type LinearizabilityEngine } from '../engine.ts';
 
 /** More operations than this are not listed in a sentence. */
 const namedMax = 6;
 
-export const multiRegisterEngine: Engine = {
+export const multiRegisterEngine: LinearizabilityEngine = {
   name: 'transactions',
   models: ['multi-register'],
   judge(history, model) {
@@ -40,7 +40,7 @@ function whyOf(conflict: History, model: Model): string {
   if (conflict.length === 1) return `${named(only!)} ${model.why(model.initial, only!)}`;
   const shown = conflict
     .slice(0, namedMax)
-    .map((one) => `${named(one)} (${calledAt(one)} to ${returnedAt(one)})`);
+    .map((operation) => `${named(operation)} (${calledAt(operation)} to ${returnedAt(operation)})`);
   const more = conflict.length > namedMax ? ` and ${conflict.length - namedMax} more` : '';
   return `no order explains the answers of ${shown.join(', ')}${more}`;
 }

@@ -1,8 +1,8 @@
 /** Locks that anyone may release: acquisitions and releases alternate; see alternation.ts. */
 import { isRefused } from '../../models/model.ts';
 import { calledAt, named, returnedAt } from '../../wording.ts';
-import { type Engine, illegalBecause } from '../engine.ts';
-import { operationsOf, stuckTurn, type Turn } from './alternation.ts';
+import { illegalBecause, type LinearizabilityEngine } from '../engine.ts';
+import { type AlternationTurn, operationsOf, stuckTurn } from './alternation.ts';
 
 const rules = {
   take: 'held-twice',
@@ -11,11 +11,11 @@ const rules = {
   'saw free': '',
 } as const;
 
-export const mutexEngine: Engine = {
+export const mutexEngine: LinearizabilityEngine = {
   name: 'turns',
   models: ['mutex'],
   judge(history, model) {
-    const turns = history.map((operation): Turn => {
+    const turns = history.map((operation): AlternationTurn => {
       const kind = operation.f === 'release' ? 'return' : isRefused(operation) ? 'saw taken' : 'take';
       return { operation, kind };
     });

@@ -40,8 +40,8 @@ export class PendingByReturn {
     return soonest;
   }
 
-  #isSooner(one: number, other: number): boolean {
-    const [left, right] = [this.#returned[one]!, this.#returned[other]!];
-    return left < right || (left === right && one < other);
+  #isSooner(first: number, second: number): boolean {
+    const [left, right] = [this.#returned[first]!, this.#returned[second]!];
+    return left < right || (left === right && first < second);
   }
 }

@@ -19,7 +19,7 @@ export const priorityQueueEngine = containerEngine('priority-queue', 'insert', (
     ...intervals.flatMap(({ call, begin, end }) => [begin, end, Math.max(call, end)]),
     ...empty.map(({ call }) => call),
   ]);
-  const rising = intervals.toSorted((one, other) => (one.value as number) - (other.value as number));
+  const rising = intervals.toSorted((left, right) => (left.value as number) - (right.value as number));
   for (let from = 0, to = 0; from < rising.length; from = to) {
     // Equal values do not keep each other inside.
     while (to < rising.length && rising[to]!.value === rising[from]!.value) to++;

@@ -16,21 +16,21 @@
 import { endOf, type Operation } from '../../history.ts';
 import { show } from '../../plain.ts';
 import { calledAt, named, returnedAt } from '../../wording.ts';
-import { type Decision, type Engine, type Illegal, illegalBecause } from '../engine.ts';
-import { containerEngine, type Interval, intervalOf } from './intervals.ts';
+import { type EngineDecision, type Illegal, illegalBecause, type LinearizabilityEngine } from '../engine.ts';
+import { containerEngine, intervalOf, type ValueInterval } from './intervals.ts';
 import { ascending, firstAtLeast } from './order.ts';
-import { Values } from './values.ts';
+import { ValueNumbers } from './values.ts';
 
 const namedMax = 6;
 
-export const queueEngine: Engine = {
+export const queueEngine: LinearizabilityEngine = {
   name: 'queue',
   models: ['queue'],
   judge(history, model) {
     if ((model.initial as readonly unknown[]).length > 0) {
       return { verdict: 'undecided', reason: 'the queue is not empty at the start' };
     }
-    const values = new Values();
+    const values = new ValueNumbers();
     /** By value. */
     const visits: { enqueue: Operation; dequeue?: Operation }[] = [];
     let repeated: Operation | undefined;
@@ -59,7 +59,7 @@ export const queueEngine: Engine = {
     if (repeated !== undefined) {
       return { verdict: 'undecided', reason: `${show(repeated.value)} is enqueued more than once` };
     }
-    const intervals: Interval[] = [];
+    const intervals: ValueInterval[] = [];
     for (const { enqueue, dequeue } of visits) {
       if (dequeue === undefined && enqueue.type !== 'ok') continue;
       if (dequeue !== undefined && endOf(dequeue) < enqueue.call) return dequeuedTooEarly(enqueue, dequeue);
@@ -74,7 +74,7 @@ export const queueEngine: Engine = {
 };
 
 /** Queues to which some values are added several times. */
-export const repeatingQueueEngine: Engine = {
+export const repeatingQueueEngine: LinearizabilityEngine = {
   ...containerEngine(
     'queue',
     'enqueue',
@@ -83,12 +83,12 @@ export const repeatingQueueEngine: Engine = {
   name: 'repeating queue',
 };
 
-function dequeuedTwice(enqueue: Operation, one: Operation, other: Operation): Illegal {
+function dequeuedTwice(enqueue: Operation, left: Operation, right: Operation): Illegal {
   const why =
-    `${named(one)}, which returned at ${returnedAt(one)}, and ${named(other)}, which returned at ` +
-    `${returnedAt(other)}, took out the same value, which ` +
+    `${named(left)}, which returned at ${returnedAt(left)}, and ${named(right)}, which returned at ` +
+    `${returnedAt(right)}, took out the same value, which ` +
     'was enqueued only once';
-  return illegalBecause('dequeued-twice', why, [enqueue, one, other]);
+  return illegalBecause('dequeued-twice', why, [enqueue, left, right]);
 }
 
 function dequeuedTooEarly(enqueue: Operation, dequeue: Operation): Illegal {
@@ -99,10 +99,10 @@ function dequeuedTooEarly(enqueue: Operation, dequeue: Operation): Illegal {
 }
 
 function judgeIntervals(
-  all: readonly Interval[],
+  all: readonly ValueInterval[],
   empty: readonly Operation[],
   unknownCalls: readonly number[],
-): Decision {
+): EngineDecision {
   const taken = all.filter(({ take }) => take !== undefined);
   const left = all.filter(({ take }) => take === undefined);
   const certain = overtaken(taken) ?? emptyWhileFull(taken, empty);
@@ -120,13 +120,13 @@ function judgeIntervals(
 }
 
 /** A value that was enqueued after another one, and was out before that can have been taken. */
-function overtaken(intervals: readonly Interval[]): Illegal | undefined {
+function overtaken(intervals: readonly ValueInterval[]): Illegal | undefined {
   const byBegin = [...ascending(Float64Array.from(intervals, ({ begin }) => begin))].map(
     (at) => intervals[at]!,
   );
   let enqueued = 0;
   /** Of the values that were enqueued before, the one whose dequeue was called last. */
-  let slowest: Interval | undefined;
+  let slowest: ValueInterval | undefined;
   for (const at of ascending(Float64Array.from(intervals, ({ call }) => call))) {
     const later = intervals[at]!;
     for (
@@ -145,7 +145,9 @@ function overtaken(intervals: readonly Interval[]): Illegal | undefined {
     const why =
       `${enqueuedFirst(enqueue, later.put)}; but ${named(later.take)} returned at ` +
       `${returnedAt(later.take)}, and ${fate}`;
-    const operations = [enqueue, later.put, dequeue, later.take].filter((one) => one !== undefined);
+    const operations = [enqueue, later.put, dequeue, later.take].filter(
+      (operation) => operation !== undefined,
+    );
     return illegalBecause(dequeue === undefined ? 'skipped' : 'overtaken', why, operations);
   }
   return undefined;
@@ -155,7 +157,10 @@ const enqueuedFirst = (first: Operation, second: Operation): string =>
   `${named(first)} had returned at ${returnedAt(first)}, before ${named(second)} was called at ${calledAt(second)}`;
 
 /** A dequeue that found nothing although some value was inside the whole time. */
-function emptyWhileFull(intervals: readonly Interval[], empty: readonly Operation[]): Illegal | undefined {
+function emptyWhileFull(
+  intervals: readonly ValueInterval[],
+  empty: readonly Operation[],
+): Illegal | undefined {
   const inside = intervals
     .filter(({ begin, end }) => begin < end)
     .sort((left, right) => left.begin - right.begin);
@@ -178,17 +183,17 @@ function emptyWhileFull(intervals: readonly Interval[], empty: readonly Operatio
       `${values.join(', then ')}${cover.length > values.length ? ' and others' : ''}`;
     const operations = cover
       .flatMap((interval) => [interval.put, interval.take])
-      .filter((one) => one !== undefined);
+      .filter((operation) => operation !== undefined);
     return illegalBecause('empty-while-full', why, [dequeue, ...operations]);
   }
   return undefined;
 }
 
 /** A few intervals that cover the time of a dequeue: of those that began in time, always the one that ended last. */
-function coverOf(dequeue: Operation, inside: readonly Interval[]): Interval[] {
-  const cover: Interval[] = [];
+function coverOf(dequeue: Operation, inside: readonly ValueInterval[]): ValueInterval[] {
+  const cover: ValueInterval[] = [];
   let until = dequeue.call;
-  let best: Interval | undefined;
+  let best: ValueInterval | undefined;
   for (const interval of inside) {
     if (best !== undefined && interval.begin >= until) {
       cover.push(best);
@@ -204,14 +209,14 @@ function coverOf(dequeue: Operation, inside: readonly Interval[]): Interval[] {
 
 /** More values are missing than dequeues of unknown outcome can have taken in time. */
 function tooFewDequeues(
-  taken: readonly Interval[],
-  left: readonly Interval[],
+  taken: readonly ValueInterval[],
+  left: readonly ValueInterval[],
   unknownCalls: readonly number[],
 ): Illegal | undefined {
   // The values that were taken, by call; and from each on, the one that was out first.
-  const byCall = taken.toSorted((one, other) => one.call - other.call);
+  const byCall = taken.toSorted((first, right) => first.call - right.call);
   const calls = Float64Array.from(byCall, ({ call }) => call);
-  const soonest: Interval[] = [];
+  const soonest: ValueInterval[] = [];
   for (const [back, interval] of byCall.toReversed().entries()) {
     const at = byCall.length - 1 - back;
     const other = soonest[at + 1];
@@ -224,7 +229,7 @@ function tooFewDequeues(
     const later = soonest[from];
     return later === undefined ? [] : [{ missing, later }];
   });
-  overtakes.sort((one, other) => one.later.gone - other.later.gone);
+  overtakes.sort((first, right) => first.later.gone - right.later.gone);
   for (const [place, { missing, later }] of overtakes.entries()) {
     const call = unknownCalls[place];
     if ((call !== undefined && call <= later.gone) || later.take === undefined) continue;

@@ -5,7 +5,7 @@ import { Kind, type RegisterHistory } from './register-history.ts';
 import type { UnplacedCas } from './unplaced.ts';
 
 /** A refused cas, and the operations that show that its value was stored. */
-export interface Refusal {
+export interface RefusedCas {
   readonly operation: number;
   /** Found or wrote the value before the cas was called; `none` if the value was there from the start. */
   readonly before: number;
@@ -17,7 +17,10 @@ export interface Refusal {
 const unplacedMax = 32;
 
 /** The first unplaced cas whose value, written once, was certainly stored from its call to its return. */
-export function refusalOf(register: RegisterHistory, unplaced: readonly UnplacedCas[]): Refusal | undefined {
+export function refusalOf(
+  register: RegisterHistory,
+  unplaced: readonly UnplacedCas[],
+): RefusedCas | undefined {
   for (const { operation } of unplaced.slice(0, unplacedMax)) {
     const refusal = storedThroughout(register, operation);
     if (refusal !== undefined) return refusal;
@@ -33,7 +36,7 @@ export function refusalOf(register: RegisterHistory, unplaced: readonly Unplaced
 function storedThroughout(
   { count, kind, from, to, call, returned, initial }: RegisterHistory,
   refused: number,
-): Refusal | undefined {
+): RefusedCas | undefined {
   const value = from[refused]!;
   let writers = value === initial ? 1 : 0;
   let [firstReturned, lastCalled] = [none, none];

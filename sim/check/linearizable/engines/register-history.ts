@@ -1,6 +1,6 @@
 /** The operations on one register, in arrays. */
 import { endOf, type Operation } from '../../history.ts';
-import { Values } from './values.ts';
+import { ValueNumbers } from './values.ts';
 
 /** A refused cas found any value but the one that it expected. */
 export const Kind = { read: 0, write: 1, cas: 2, refused: 3 } as const;
@@ -18,7 +18,7 @@ export interface RegisterHistory {
   readonly call: Float64Array;
   /** Infinite if the outcome is unknown: the operation may take effect at any time after its call, or never. */
   readonly returned: Float64Array;
-  readonly values: Values;
+  readonly values: ValueNumbers;
   /** The number of the initial value. */
   readonly initial: number;
 }
@@ -28,7 +28,7 @@ export function createRegisterHistory(
   history: readonly Operation[],
   initial: unknown,
 ): RegisterHistory | undefined {
-  const values = new Values();
+  const values = new ValueNumbers();
   const initialNumber = values.number(initial);
   /** The operations that count: the history itself as long as none is left out. */
   let counting: Operation[] | undefined;

@@ -11,20 +11,20 @@ import { endOf, type Operation } from '../../history.ts';
 import { isRefused } from '../../models/model.ts';
 import { show } from '../../plain.ts';
 import { calledAt, named, returnedAt } from '../../wording.ts';
-import { type Decision, type Engine, type Illegal, illegalBecause } from '../engine.ts';
-import { operationsOf, stuckTurn, type Turn, type TurnKind } from './alternation.ts';
+import { type EngineDecision, type Illegal, illegalBecause, type LinearizabilityEngine } from '../engine.ts';
+import { type AlternationTurn, operationsOf, stuckTurn, type TurnKind } from './alternation.ts';
 import { judgeReadsAndWrites } from './lazy.ts';
 import { Kind, type RegisterHistory } from './register-history.ts';
-import { Values } from './values.ts';
+import { ValueNumbers } from './values.ts';
 
 /** The most questions about single elements that the reads of the whole set may amount to. */
 const questionsMax = 20_000_000;
 
-export const setEngine: Engine = {
+export const setEngine: LinearizabilityEngine = {
   name: 'elements',
   models: ['set'],
   judge(history, model) {
-    const elements = new Values();
+    const elements = new ValueNumbers();
     /** By element: the additions, removals and questions about it. */
     const operationsOn: Operation[][] = [];
     const numberOf = (element: unknown): number => {
@@ -53,9 +53,9 @@ export const setEngine: Engine = {
     if (reads.length * elements.count > questionsMax) {
       return { verdict: 'undecided', reason: 'the whole set was read too often' };
     }
-    let undecided: Decision | undefined;
+    let undecided: EngineDecision | undefined;
     for (const [element, operations] of operationsOn.entries()) {
-      const turns = operations.map((operation): Turn => ({ operation, kind: kindOf(operation) }));
+      const turns = operations.map((operation): AlternationTurn => ({ operation, kind: kindOf(operation) }));
       for (const { operation, present } of reads) {
         turns.push({ operation, kind: present.has(element) ? 'saw taken' : 'saw free' });
       }
@@ -83,9 +83,9 @@ function kindOf(operation: Operation): TurnKind {
 function judgeElement(
   element: string,
   operations: readonly Operation[],
-  turns: readonly Turn[],
+  turns: readonly AlternationTurn[],
   isPresentInitially: boolean,
-): Decision {
+): EngineDecision {
   const changes = operations.filter(({ f, type }) => f !== 'contains' && type === 'ok');
   const informative = changes.filter(({ output }) => typeof output === 'boolean');
   if (informative.length === 0) {
@@ -121,11 +121,15 @@ function whyWrong({ rule, why, conflict }: Illegal, element: string, isPresentIn
 }
 
 /** An element as a register with the values `false` and `true`. */
-function createRegisterHistory(turns: readonly Turn[], isPresentInitially: boolean): RegisterHistory {
-  const values = new Values();
+function createRegisterHistory(
+  turns: readonly AlternationTurn[],
+  isPresentInitially: boolean,
+): RegisterHistory {
+  const values = new ValueNumbers();
   const [absent, present] = [values.number(false), values.number(true)];
-  const isWrite = ({ kind }: Turn): boolean => kind === 'take' || kind === 'return';
-  const numberOf = ({ kind }: Turn): number => (kind === 'take' || kind === 'saw taken' ? present : absent);
+  const isWrite = ({ kind }: AlternationTurn): boolean => kind === 'take' || kind === 'return';
+  const numberOf = ({ kind }: AlternationTurn): number =>
+    kind === 'take' || kind === 'saw taken' ? present : absent;
   return {
     operations: turns.map(({ operation }) => operation),
     count: turns.length,

@@ -12,7 +12,7 @@
  */
 import { endOf } from '../../history.ts';
 import { Covered } from './covered.ts';
-import { containerEngine, type Interval } from './intervals.ts';
+import { containerEngine, type ValueInterval } from './intervals.ts';
 
 const workMax = 50_000_000;
 
@@ -20,7 +20,7 @@ export const stackEngine = containerEngine('stack', 'push', (intervals, empty) =
   if (intervals.some(({ call, gone }) => call > gone)) return false;
   const inside = intervals
     .filter(({ begin, end }) => begin < end)
-    .sort((one, other) => one.begin - other.begin);
+    .sort((left, right) => left.begin - right.begin);
   if (empty.length > 0) {
     const covered = new Covered([
       ...inside.flatMap(({ begin, end }) => [begin, end]),
@@ -45,8 +45,8 @@ export const stackEngine = containerEngine('stack', 'push', (intervals, empty) =
 });
 
 /** Splits intervals, sorted by their start, at the moments at which none of them is certainly inside. */
-function periodsOf(intervals: readonly Interval[]): Interval[][] {
-  const periods: Interval[][] = [];
+function periodsOf(intervals: readonly ValueInterval[]): ValueInterval[][] {
+  const periods: ValueInterval[][] = [];
   let until = Number.NEGATIVE_INFINITY;
   for (const interval of intervals) {
     if (interval.begin < until) periods.at(-1)!.push(interval);

@@ -6,7 +6,7 @@
 import { eventsOf } from './events.ts';
 import { Kind, type RegisterHistory } from './register-history.ts';
 
-export interface Sweep {
+export interface EventSweep {
   /** See `eventsOf`. */
   readonly events: Int32Array;
   /** By operation: the index of the event of its call. */
@@ -41,7 +41,7 @@ class Places {
   }
 }
 
-export function sweepOf({ count, kind, from, to, call, returned, values }: RegisterHistory): Sweep {
+export function sweepOf({ count, kind, from, to, call, returned, values }: RegisterHistory): EventSweep {
   const events = eventsOf(call, returned);
   const calledAt = new Int32Array(count);
   const slot = new Int32Array(count).fill(-1);

@@ -8,7 +8,7 @@ const elementsMin = 1024;
 const elementsPerValue = 16;
 
 /** Numbers plain values from 0 on: two values have the same number exactly if they are deeply equal. */
-export class Values {
+export class ValueNumbers {
   /** By small whole number: one more than the number that it has as a value. */
   #direct = new Int32Array(64);
   readonly #primitives = new Map<unknown, number>();

@@ -7,11 +7,11 @@
  */
 import { show } from '../../plain.ts';
 import { calledAt, named, returnedAt } from '../../wording.ts';
-import { type Decision, type Engine, type Illegal, illegalBecause } from '../engine.ts';
+import { type EngineDecision, type Illegal, illegalBecause, type LinearizabilityEngine } from '../engine.ts';
 import { type Blocks, blocksOf, type Crossing, orderOf, type Reversal } from './blocks.ts';
 import { type Chains, none, type Shape, shapeOf } from './chains.ts';
 import { withLineage } from './lineage.ts';
-import { type Refusal, refusalOf } from './refused.ts';
+import { type RefusedCas, refusalOf } from './refused.ts';
 import { createRegisterHistory, type RegisterHistory } from './register-history.ts';
 import { withRoom } from './room.ts';
 import { findUnplaced } from './unplaced.ts';
@@ -19,7 +19,7 @@ import { findUnplaced } from './unplaced.ts';
 /** How many orders are tried to find places for refused cas. */
 const ordersMax = 16;
 
-export const zones: Engine = {
+export const zones: LinearizabilityEngine = {
   name: 'zones',
   models: ['register', 'cas-register', 'kv'],
   judge(history, model) {
@@ -37,7 +37,7 @@ export const zones: Engine = {
   },
 };
 
-function judgeChains(register: RegisterHistory, chains: Chains): Decision {
+function judgeChains(register: RegisterHistory, chains: Chains): EngineDecision {
   const blocks = blocksOf(register, chains);
   if ('later' in blocks) return reversedChain(register, chains, blocks);
   const order = orderOf(blocks);
@@ -79,9 +79,9 @@ function brokenChain(
   const { operations, from } = register;
   const nameOf = (operation: number): string => named(operations[operation]!);
   if (shape.kind === 'replaced twice') {
-    const [one, other] = shape.operations;
+    const [left, right] = shape.operations;
     const why =
-      `${nameOf(one)} and ${nameOf(other)} both replaced ${valueText(register, from[one]!)}, which was written ` +
+      `${nameOf(left)} and ${nameOf(right)} both replaced ${valueText(register, from[left]!)}, which was written ` +
       `only once`;
     return illegalBecause('replaced-twice', why, withLineage(register, shape.happened, shape.operations));
   }
@@ -150,7 +150,7 @@ function crossingBlocks(
 function refusedWhileStored(
   register: RegisterHistory,
   chains: Chains,
-  { operation, before, after }: Refusal,
+  { operation, before, after }: RefusedCas,
 ): Illegal {
   const { operations, from } = register;
   const refused = operations[operation]!;

@@ -153,8 +153,8 @@ function complaintOf(error: HistoryError, history: RecordedHistory): Complaint {
   if (operation === undefined) return { line: undefined, message: error.message };
   const other = history.operations[error.other ?? -1];
   const lines = history.linesOf(other === undefined ? [operation] : [operation, other]);
-  const lineOf = (one: Operation | undefined): number | undefined => {
-    const [line, returnLine] = (one && lines.get(one)) ?? [];
+  const lineOf = (wanted: Operation | undefined): number | undefined => {
+    const [line, returnLine] = (wanted && lines.get(wanted)) ?? [];
     return returnLine ?? line;
   };
   const contradicted = lineOf(other);

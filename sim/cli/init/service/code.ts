@@ -3,9 +3,9 @@ import { dirname } from 'node:path';
 import { type AnyNode, type CallExpression, parse } from 'acorn';
 import { full } from 'acorn-walk';
 import { isInPackage } from '../../../loader/resolver.ts';
-import { Sources } from '../../../loader/sources.ts';
+import { SourceFiles } from '../../../loader/sources.ts';
 
-export interface Module {
+export interface ParsedModule {
   readonly file: string;
   readonly tree: AnyNode;
   /** The program's own files, by the specifiers and by the variables that stand for them. */
@@ -15,7 +15,7 @@ export interface Module {
 }
 
 export interface Located {
-  readonly module: Module;
+  readonly module: ParsedModule;
   readonly node: AnyNode;
 }
 
@@ -24,12 +24,12 @@ const depthMax = 4;
 
 export class Code {
   /** By their files; the entry comes first. */
-  readonly modules = new Map<string, Module>();
+  readonly modules = new Map<string, ParsedModule>();
   /** The specifiers of the packages that it imports. */
   readonly packages = new Set<string>();
   /** Of all modules. */
   source = '';
-  readonly #sources = new Sources();
+  readonly #sources = new SourceFiles();
 
   /** @param entry an absolute path */
   constructor(entry: string) {
@@ -37,7 +37,7 @@ export class Code {
   }
 
   /** The module from which the beginning of an expression is imported: that of `users` in `users.routes()`. */
-  originOf({ module, node }: Located): Module | undefined {
+  originOf({ module, node }: Located): ParsedModule | undefined {
     const origin = this.modules.get(module.imports.get(rootOf(node) ?? '') ?? '');
     const whole = origin?.definitions.get('default');
     // As in `module.exports = require('./routes')`.
@@ -53,7 +53,7 @@ export class Code {
   }
 
   /** A text that may be put together from constants. */
-  textAt(module: Module, expression: AnyNode | undefined, depth = 0): string | undefined {
+  textAt(module: ParsedModule, expression: AnyNode | undefined, depth = 0): string | undefined {
     if (expression === undefined || depth > depthMax) return undefined;
     const { module: home, node } = this.valueOf({ module, node: expression });
     const inner = (part: AnyNode) => this.textAt(home, part, depth + 1);
@@ -62,7 +62,7 @@ export class Code {
         ? node.quasis.flatMap(({ value, tail }, at) => [value.raw, tail ? '' : inner(node.expressions[at]!)])
         : node.type === 'BinaryExpression' && node.operator === '+'
           ? [inner(node.left), inner(node.right)]
-          : [textOf(node)];
+          : [literalText(node)];
     return parts.includes(undefined) ? undefined : parts.join('');
   }
 
@@ -78,21 +78,21 @@ export class Code {
       ...(origin && isVariable ? [[home, 'default'] as const] : []),
       ...(origin || !isVariable ? neighbours.map((module) => [module, name] as const) : []),
     ] as const;
-    const [module, key] = places.find(([own, wanted = '']) => own.definitions.has(wanted)) ?? [];
+    const [module, key] = places.find(([candidate, wanted = '']) => candidate.definitions.has(wanted)) ?? [];
     return module && { module, node: module.definitions.get(key!)! };
   }
 
   #add(file: string): void {
     if (this.modules.has(file)) return;
     const tree = treeOf(file, this.#sources);
-    const module: Module = { file, tree, imports: new Map(), definitions: new Map() };
+    const module: ParsedModule = { file, tree, imports: new Map(), definitions: new Map() };
     this.modules.set(file, module);
     this.source += `${this.#sources.text(file)}\n`;
     full(module.tree, (node) => this.#noteImport(module, node));
     full(module.tree, (node) => noteDefinition(module, node, this.modules));
   }
 
-  #noteImport(module: Module, node: AnyNode): void {
+  #noteImport(module: ParsedModule, node: AnyNode): void {
     const specifier = specifierOf(node);
     if (specifier === undefined) return;
     const file = (['import', 'require'] as const)
@@ -113,7 +113,7 @@ function isOfPackage({ module, node }: Located): boolean {
   return value !== undefined && !module.imports.has(root) && specifierOf(value) !== undefined;
 }
 
-function treeOf(file: string, sources: Sources): AnyNode {
+function treeOf(file: string, sources: SourceFiles): AnyNode {
   const options = {
     ecmaVersion: 'latest',
     allowReturnOutsideFunction: true,
@@ -129,7 +129,11 @@ function treeOf(file: string, sources: Sources): AnyNode {
   }
 }
 
-function noteDefinition({ imports, definitions }: Module, node: AnyNode, modules: Code['modules']): void {
+function noteDefinition(
+  { imports, definitions }: ParsedModule,
+  node: AnyNode,
+  modules: Code['modules'],
+): void {
   const define = (name: string | undefined, value: AnyNode | null | undefined) => {
     // `{ create }` among the exports must not hide the function.
     if (name === undefined || !value || definitions.has(name) || nameOf(value) === name) return;
@@ -160,13 +164,15 @@ function noteDefinition({ imports, definitions }: Module, node: AnyNode, modules
 
 const variablesOf = (pattern: AnyNode): string[] =>
   pattern.type === 'ObjectPattern'
-    ? pattern.properties.flatMap((one) => (one.type === 'Property' ? variablesOf(one.value) : []))
+    ? pattern.properties.flatMap((property) =>
+        property.type === 'Property' ? variablesOf(property.value) : [],
+      )
     : [nameOf(pattern) ?? []].flat();
 
 function specifierOf(node: AnyNode): string | undefined {
   if (node.type === 'CallExpression')
     return nameOf(node.callee) === 'require' ? pathOf(node.arguments[0]) : undefined;
-  return 'source' in node ? textOf(node.source) : undefined;
+  return 'source' in node ? literalText(node.source) : undefined;
 }
 
 /** A specifier, which may be written as `__dirname + '/config.json'` or with `join`. */
@@ -177,21 +183,23 @@ function pathOf(node: AnyNode | undefined): string | undefined {
       : node?.type === 'CallExpression'
         ? node.arguments
         : [];
-  if (first === undefined || nameOf(first) !== '__dirname') return textOf(node);
-  const parts = rest.map(textOf);
+  if (first === undefined || nameOf(first) !== '__dirname') return literalText(node);
+  const parts = rest.map(literalText);
   return parts.includes(undefined) ? undefined : ['.', ...parts].join('/');
 }
 
 /** The value of a key in an object literal. */
 export function propertyOf(node: AnyNode | undefined, key: string | undefined): AnyNode | undefined {
   const properties = node?.type === 'ObjectExpression' ? node.properties : [];
-  return properties.flatMap((one) =>
-    one.type === 'Property' && nameOf(one.key) === key ? one.value : [],
+  return properties.flatMap((property) =>
+    property.type === 'Property' && nameOf(property.key) === key ? property.value : [],
   )[0];
 }
 
 /** The calls in all modules. */
-export function callsIn({ modules }: Code): { readonly module: Module; readonly node: CallExpression }[] {
+export function callsIn({
+  modules,
+}: Code): { readonly module: ParsedModule; readonly node: CallExpression }[] {
   return [...modules.values()].flatMap((module) => {
     const calls: CallExpression[] = [];
     full(module.tree, (node) => void (node.type === 'CallExpression' && calls.push(node)));
@@ -200,7 +208,7 @@ export function callsIn({ modules }: Code): { readonly module: Module; readonly 
 }
 
 /** Of a string, or of a template without expressions. */
-export function textOf(node: AnyNode | null | undefined): string | undefined {
+export function literalText(node: AnyNode | null | undefined): string | undefined {
   if (node?.type === 'TemplateLiteral')
     return node.expressions.length === 0 ? node.quasis[0]!.value.raw : undefined;
   return node?.type === 'Literal' && typeof node.value === 'string' ? node.value : undefined;
@@ -208,8 +216,9 @@ export function textOf(node: AnyNode | null | undefined): string | undefined {
 
 /** Of a variable, of a key, or of the last member in `a.b.c`. */
 export function nameOf(node: AnyNode): string | undefined {
-  if (node.type === 'MemberExpression') return node.computed ? textOf(node.property) : nameOf(node.property);
-  return node.type === 'Identifier' ? node.name : textOf(node);
+  if (node.type === 'MemberExpression')
+    return node.computed ? literalText(node.property) : nameOf(node.property);
+  return node.type === 'Identifier' ? node.name : literalText(node);
 }
 
 /** The variable with which an expression begins, or the specifier of its `require` in quotes. */

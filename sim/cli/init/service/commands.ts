@@ -2,19 +2,19 @@
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import { fileTrouble, UsageError } from '../../usage-error.ts';
 
-export type Variables = Readonly<Record<string, string>>;
+export type EnvironmentVariables = Readonly<Record<string, string>>;
 
 /** A Node program, and how it is started. */
-export interface Invocation {
+export interface NodeCommand {
   /** Its path from the project: `./src/server.ts`. */
   readonly run: string;
   readonly args: readonly string[];
-  readonly env: Variables;
+  readonly env: EnvironmentVariables;
 }
 
 interface Manifest {
   readonly main?: string;
-  readonly scripts?: Variables;
+  readonly scripts?: EnvironmentVariables;
 }
 
 const startScripts = ['start', 'start:prod', 'serve', 'server', 'start:dev', 'dev'];
@@ -24,7 +24,7 @@ const launcher = /^(node|nodemon|tsx|ts-node(-dev|-esm)?|babel-node|node-dev|pm2
 const optionWithValue =
   /^(-r|--require|--import|--loader|--env-file|-w|--watch-path|-e|--ext|--ignore|-P|--project)$/;
 /** Migration tools that are written in JavaScript, by their command. */
-const migrationTools: Variables = {
+const migrationTools: EnvironmentVariables = {
   knex: 'knex/bin/cli.js',
   sequelize: 'sequelize-cli/lib/sequelize',
   'sequelize-cli': 'sequelize-cli/lib/sequelize',
@@ -52,7 +52,7 @@ export const installed = (path: string): string | undefined =>
  * The program that `npm start` or a similar script runs in the working directory. Undefined if there is none.
  * @throws UsageError package.json is invalid
  */
-export function startProgram(): Invocation | undefined {
+export function startProgram(): NodeCommand | undefined {
   const manifest = readManifest();
   const commands = startScripts.flatMap((name) => commandsOf(`npm run ${name}`, manifest).reverse());
   // npm starts server.js unless a script says otherwise. The main file may be that of a library.
@@ -65,7 +65,7 @@ export function startProgram(): Invocation | undefined {
 }
 
 /** The program that migrates the project's database, if it is one that can be simulated. */
-export function migrationProgram(): Invocation | undefined {
+export function migrationProgram(): NodeCommand | undefined {
   const manifest = readManifest();
   const scripts = Object.keys(manifest.scripts ?? {}).filter((name) => migrationScript.test(name));
   return [
@@ -96,11 +96,14 @@ function commandsOf(line: string, manifest: Manifest, callers: readonly string[]
     const script = callers.includes(name) ? undefined : manifest.scripts?.[name];
     if (script === undefined) return [words.toSpliced(at, 1)];
     const whole = [script, ...more.filter((word) => word !== '--')].join(' ');
-    return commandsOf(whole, manifest, [...callers, name]).map((own) => [...words.slice(0, at), ...own]);
+    return commandsOf(whole, manifest, [...callers, name]).map((expanded) => [
+      ...words.slice(0, at),
+      ...expanded,
+    ]);
   });
 }
 
-function invocationOf(words: readonly string[], { main = 'index.js' }: Manifest): Invocation | undefined {
+function invocationOf(words: readonly string[], { main = 'index.js' }: Manifest): NodeCommand | undefined {
   const env = Object.fromEntries(
     words
       .flatMap((word) => [/^([A-Z_][A-Z\d_]*)=([^$]*)$/.exec(word)?.slice(1) ?? []])

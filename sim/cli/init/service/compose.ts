@@ -4,13 +4,13 @@ import { basename, dirname, join, relative, resolve } from 'node:path';
 import { parseEnv } from 'node:util';
 import { parse } from 'yaml';
 import { UsageError } from '../../usage-error.ts';
-import { enclosingFolders, isFile, type Variables } from './commands.ts';
+import { type EnvironmentVariables, enclosingFolders, isFile } from './commands.ts';
 
 export interface Container {
   readonly name: string;
   /** Empty if it is built from the project. */
   readonly image: string;
-  readonly env: Variables;
+  readonly env: EnvironmentVariables;
   /** The files and folders of the project that a database runs when it first starts. */
   readonly initScripts: readonly string[];
 }
@@ -26,11 +26,11 @@ const composeFiles = ['compose.yaml', 'compose.yml', 'docker-compose.yaml', 'doc
 const exampleFile =
   /^\.?(env[._-](example|sample|template|dist)([._-](relational|postgres\w*|dev\w*|local))?|(example|sample)[._-]env)$/;
 
-export function exampleVariables(): Variables {
+export function exampleVariables(): EnvironmentVariables {
   const file = readdirSync('.')
     .sort()
     .find((name) => exampleFile.test(name) && isFile(name));
-  const written = file === undefined ? {} : (parseEnv(readFileSync(file, 'utf8')) as Variables);
+  const written = file === undefined ? {} : (parseEnv(readFileSync(file, 'utf8')) as EnvironmentVariables);
   return interpolated(Object.entries(written), written);
 }
 
@@ -38,7 +38,7 @@ export function exampleVariables(): Variables {
  * @param known the values of `${NAME}`
  * @throws UsageError the file is no YAML
  */
-export function readContainers(known: Variables): Container[] {
+export function readContainers(known: EnvironmentVariables): Container[] {
   const file = enclosingFolders
     .filter((folder) => folder === '.' || isFile(`${folder}/package.json`))
     .flatMap((folder) => composeFiles.map((name) => join(folder, name)))
@@ -53,7 +53,12 @@ export function readContainers(known: Variables): Container[] {
   );
 }
 
-function containerOf(name: string, written: WrittenContainer, folder: string, known: Variables): Container {
+function containerOf(
+  name: string,
+  written: WrittenContainer,
+  folder: string,
+  known: EnvironmentVariables,
+): Container {
   const { image = '', build, environment, volumes } = written;
   const entries = Array.isArray(environment)
     ? environment.map((line) => String(line).split(/=(.*)/s, 2) as [string, string?])
@@ -77,7 +82,10 @@ function readServices(file: string): Readonly<Record<string, WrittenContainer | 
 }
 
 /** Replaces `$NAME`, `${NAME}` and `${NAME:-default}`. A variable without a value takes the known one. */
-function interpolated(entries: readonly (readonly [string, unknown?])[], known: Variables): Variables {
+function interpolated(
+  entries: readonly (readonly [string, unknown?])[],
+  known: EnvironmentVariables,
+): EnvironmentVariables {
   const reference = /\$\{(\w+)(?::?-([^}]*)|:?\?[^}]*)?\}|\$([A-Z_]\w*)/g;
   const filled = (text: string) =>
     text.replace(reference, (_, name, fallback, bare) => known[name ?? bare] || (fallback ?? ''));

@@ -4,13 +4,22 @@
  */
 import type { AnyNode, CallExpression, Identifier } from 'acorn';
 import { full } from 'acorn-walk';
-import { type Code, callsIn, type Located, type Module, nameOf, propertyOf, rootOf, textOf } from './code.ts';
-import { type FieldPath, markOf } from './fields.ts';
-import { type Route, routePath } from './routes.ts';
+import {
+  type Code,
+  callsIn,
+  type Located,
+  literalText,
+  nameOf,
+  type ParsedModule,
+  propertyOf,
+  rootOf,
+} from './code.ts';
+import { type BodyPath, markOf } from './fields.ts';
+import { type DeclaredRoute, routePath } from './routes.ts';
 
 /** A class or one of its members, with its decorators. */
 interface Decorated {
-  readonly module: Module;
+  readonly module: ParsedModule;
   readonly owner: string | undefined;
   readonly member: string | undefined;
   readonly decorators: readonly CallExpression[];
@@ -20,7 +29,7 @@ const methods = /^(Get|Post|Put|Patch|Delete)$/;
 /** Classes inside each other are followed this far. */
 const depthMax = 3;
 
-export const findControllerRoutes = (code: Code): Route[] => new Controllers(code).routes();
+export const findControllerRoutes = (code: Code): DeclaredRoute[] => new Controllers(code).routes();
 
 class Controllers {
   readonly #code: Code;
@@ -40,8 +49,8 @@ class Controllers {
     this.#hasVersions = callOf('enableVersioning') !== undefined;
   }
 
-  routes(): Route[] {
-    return this.#all.flatMap((handler): Route[] => {
+  routes(): DeclaredRoute[] {
+    return this.#all.flatMap((handler): DeclaredRoute[] => {
       const { module, owner, decorators } = handler;
       const route = decorators.find(({ callee }) => methods.test(nameOf(callee) ?? ''));
       const base = route && this.#baseOf(module, owner);
@@ -53,20 +62,20 @@ class Controllers {
   }
 
   /** Where the routes of a class begin. Undefined if it is no controller. */
-  #baseOf(module: Module, owner: string | undefined): string | undefined {
+  #baseOf(module: ParsedModule, owner: string | undefined): string | undefined {
     const [controller] = this.#partsOf(module, owner).flatMap((part) => named(part, 'Controller'));
     if (controller === undefined) return undefined;
     const [options] = controller.arguments;
-    const version = this.#hasVersions ? textOf(propertyOf(options, 'version')) : undefined;
+    const version = this.#hasVersions ? literalText(propertyOf(options, 'version')) : undefined;
     const path = this.#code.textAt(module, propertyOf(options, 'path') ?? options) ?? '';
     return routePath(this.#prefix, version === undefined ? '' : `v${version}`, path);
   }
 
-  #bodyOf(handler: Decorated, isMinimal: boolean): FieldPath[] {
+  #bodyOf(handler: Decorated, isMinimal: boolean): BodyPath[] {
     const types = metadataOf(handler, 'design:paramtypes');
     return named(handler, '__param').flatMap(({ arguments: [index, decorator] }) => {
       if (decorator?.type !== 'CallExpression' || nameOf(decorator.callee) !== 'Body') return [];
-      const start = [textOf(decorator.arguments[0]) ?? []].flat();
+      const start = [literalText(decorator.arguments[0]) ?? []].flat();
       const type =
         types?.type === 'ArrayExpression' && index?.type === 'Literal' && types.elements[Number(index.value)];
       const fields = type ? this.#fieldsOf({ module: handler.module, node: type }, isMinimal, 0) : [];
@@ -78,21 +87,21 @@ class Controllers {
    * Of the classes that an expression names, and of those that they extend.
    * @param isMinimal leaves out optional fields
    */
-  #fieldsOf({ module, node }: Located, isMinimal: boolean, depth: number): FieldPath[] {
+  #fieldsOf({ module, node }: Located, isMinimal: boolean, depth: number): BodyPath[] {
     if (depth > depthMax) return [];
     return namesIn(node).flatMap((name) => {
       const found = this.#code.definitionOf({ module, node: name });
       if (found === undefined) return depth > 0 ? [markOf(name.name)] : [];
       const parent = 'superClass' in found.node ? found.node.superClass : undefined;
       const inherited = parent ? this.#fieldsOf({ ...found, node: parent }, isMinimal, depth + 1) : [];
-      const own = this.#partsOf(found.module, name.name)
+      const ownParts = this.#partsOf(found.module, name.name)
         .filter((part) => part.member !== undefined && !(isMinimal && named(part, 'IsOptional').length > 0))
         .flatMap((field) => this.#pathsOf(field, isMinimal, depth + 1));
-      return [...inherited, ...own];
+      return [...inherited, ...ownParts];
     });
   }
 
-  #pathsOf(field: Decorated, isMinimal: boolean, depth: number): FieldPath[] {
+  #pathsOf(field: Decorated, isMinimal: boolean, depth: number): BodyPath[] {
     const below = (node: AnyNode | undefined) =>
       node === undefined ? [] : this.#fieldsOf({ module: field.module, node }, isMinimal, depth);
     const declared = metadataOf(field, 'design:type');
@@ -103,24 +112,24 @@ class Controllers {
     return [[], ...paths].map((path) => [field.member!, ...path]);
   }
 
-  #partsOf = (module: Module, owner: string | undefined): Decorated[] =>
-    this.#all.filter((one) => one.module === module && one.owner === owner);
+  #partsOf = (module: ParsedModule, owner: string | undefined): Decorated[] =>
+    this.#all.filter((part) => part.module === module && part.owner === owner);
 }
 
 function decoratedBy(
-  module: Module,
+  module: ParsedModule,
   { callee, arguments: [list, target, key] }: CallExpression,
 ): Decorated[] {
   if (nameOf(callee) !== '__decorate' || list?.type !== 'ArrayExpression' || target === undefined) return [];
-  const decorators = list.elements.filter((one) => one?.type === 'CallExpression');
-  return [{ module, owner: rootOf(target), member: textOf(key), decorators }];
+  const decorators = list.elements.filter((element) => element?.type === 'CallExpression');
+  return [{ module, owner: rootOf(target), member: literalText(key), decorators }];
 }
 
 const named = ({ decorators }: Decorated, name: string): CallExpression[] =>
   decorators.filter(({ callee }) => nameOf(callee) === name);
 
 const metadataOf = (decorated: Decorated, key: string): AnyNode | undefined =>
-  named(decorated, '__metadata').find((call) => textOf(call.arguments[0]) === key)?.arguments[1];
+  named(decorated, '__metadata').find((call) => literalText(call.arguments[0]) === key)?.arguments[1];
 
 /** The capitalised names in an expression. The compiler guards an imported type with a test whether it exists. */
 function namesIn(expression: AnyNode): Identifier[] {

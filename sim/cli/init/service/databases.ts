@@ -1,7 +1,7 @@
 /** Finds out which databases a project uses, and what prepares them. */
 import { existsSync, readdirSync, statSync } from 'node:fs';
 import type { Code } from './code.ts';
-import { asRelative, installed, migrationProgram, type Variables } from './commands.ts';
+import { asRelative, type EnvironmentVariables, installed, migrationProgram } from './commands.ts';
 import type { Container } from './compose.ts';
 import { type Database, settingOf } from './environment.ts';
 
@@ -30,12 +30,16 @@ const schemaNames = [
 ];
 const seedNames = ['seed.sql', 'seeds.sql'];
 
-export function findDatabases(code: Code, containers: readonly Container[], env: Variables): Database[] {
+export function findDatabases(
+  code: Code,
+  containers: readonly Container[],
+  env: EnvironmentVariables,
+): Database[] {
   const mapsToPostgres =
     mappers.some((name) => code.packages.has(name)) && installed('pg/package.json') !== undefined;
   return (['postgres', 'redis'] as const).flatMap((service): Database[] => {
     const { image, client } = signs[service];
-    const container = containers.find((one) => image.test(one.image));
+    const container = containers.find((candidate) => image.test(candidate.image));
     const isImported = [...code.packages].some((name) => client.test(name));
     if (container === undefined && !isImported && !(service === 'postgres' && mapsToPostgres)) return [];
     // A program may have the name of the container in its code.
@@ -47,7 +51,7 @@ export function findDatabases(code: Code, containers: readonly Container[], env:
 }
 
 /** The project's own user and database, because migrations and code may name them. */
-function loginOf(env: Variables, code: Code): Pick<Database, 'user' | 'database'> {
+function loginOf(env: EnvironmentVariables, code: Code): Pick<Database, 'user' | 'database'> {
   const url = /postgres(?:ql)?:\/\/(?:(\w+)(?::[^@\s]*)?@)?[\w.:-]*\/([\w-]+)/;
   const [, user, database] = url.exec([...Object.values(env), code.source].join('\n')) ?? [];
   const choose = (part: string, inUrl: string | undefined, key: RegExp) =>

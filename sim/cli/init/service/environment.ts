@@ -1,5 +1,5 @@
 /** The environment variables that lead a program to simulated databases. */
-import type { Invocation, Variables } from './commands.ts';
+import type { EnvironmentVariables, NodeCommand } from './commands.ts';
 
 export interface Database {
   /** Of its machine. */
@@ -8,7 +8,7 @@ export interface Database {
   /** Only Postgres has these. */
   readonly user?: string;
   readonly database?: string;
-  readonly init: readonly (string | Invocation)[];
+  readonly init: readonly (string | NodeCommand)[];
 }
 
 const parts = {
@@ -33,7 +33,7 @@ export function settingOf(name: string, value = ''): string | undefined {
 }
 
 /** The servers ask for no password. Redis would even refuse one. */
-const settingsOf = ({ name, service, user = '', database = '' }: Database): Variables =>
+const settingsOf = ({ name, service, user = '', database = '' }: Database): EnvironmentVariables =>
   service === 'redis'
     ? {
         'redis url': `redis://${name}:6379`,
@@ -57,8 +57,8 @@ const secretName = /SECRET|(^|_)(KEY|TOKEN|PASSWORD)$/;
 /** Long enough for libraries that insist on 32 characters. */
 const madeUpSecret = 'made-up-by-skerry-for-simulations';
 
-export interface Environment {
-  readonly env: Variables;
+export interface ServiceEnvironment {
+  readonly env: EnvironmentVariables;
   /** The variables that the program reads without a default, and for which no value was found. */
   readonly unset: readonly string[];
 }
@@ -67,8 +67,12 @@ export interface Environment {
  * @param given what the project's examples and scripts set
  * @param code the text of the program
  */
-export function environmentOf(given: Variables, code: string, databases: readonly Database[]): Environment {
-  const settings: Variables = Object.assign({}, ...databases.map(settingsOf));
+export function environmentOf(
+  given: EnvironmentVariables,
+  code: string,
+  databases: readonly Database[],
+): ServiceEnvironment {
+  const settings: EnvironmentVariables = Object.assign({}, ...databases.map(settingsOf));
   const reads = variablesRead(code);
   const env: Record<string, string> = {};
   const unset: string[] = [];

@@ -1,10 +1,10 @@
 /** Finds the fields that a route expects in its body: those that its code reads, and those of its validation schemas. */
 import type { AnyNode, CallExpression } from 'acorn';
 import { fullAncestor } from 'acorn-walk';
-import { type Code, type Located, type Module, nameOf, propertyOf, textOf } from './code.ts';
+import { type Code, type Located, literalText, nameOf, type ParsedModule, propertyOf } from './code.ts';
 
 /** Keys from the outside in. `*` stands for the elements of a list. */
-export type FieldPath = readonly string[];
+export type BodyPath = readonly string[];
 
 /** Ends the path of an object that has more fields than the code shows. */
 export const otherFields = '…';
@@ -19,25 +19,25 @@ export const markOf = (type = ''): string[] =>
   );
 
 /** The parts of the request that variables stand for. */
-type Aliases = Map<string, FieldPath>;
+type Aliases = Map<string, BodyPath>;
 
 /** Names and calls are followed this far. */
 const depthMax = 4;
 const requestNames = ['req', 'request'];
 
 /** The empty path is among them if the handlers use the body at all. */
-export function bodyFields(code: Code, handlers: readonly Located[]): FieldPath[] {
+export function bodyFields(code: Code, handlers: readonly Located[]): BodyPath[] {
   const reader = new Reader(code);
   for (const handler of handlers) reader.readArgument(handler, 0);
-  const isFilledIn = (path: FieldPath) => reader.filledIn.some((own) => startsWith(path, own));
+  const isFilledIn = (path: BodyPath) => reader.filledIn.some((filled) => startsWith(path, filled));
   return reader.paths.filter((path) => path[0] === 'body' && !isFilledIn(path)).map((path) => path.slice(1));
 }
 
 class Reader {
   /** From the request. */
-  readonly paths: FieldPath[] = [];
+  readonly paths: BodyPath[] = [];
   /** The fields that the code sets before it reads them, as in `user.id = uuid()`. */
-  readonly filledIn: FieldPath[] = [];
+  readonly filledIn: BodyPath[] = [];
   readonly #code: Code;
 
   constructor(code: Code) {
@@ -96,25 +96,26 @@ class Reader {
     }
   }
 
-  #bind(pattern: AnyNode | undefined, path: FieldPath | undefined, aliases: Aliases): void {
+  #bind(pattern: AnyNode | undefined, path: BodyPath | undefined, aliases: Aliases): void {
     if (pattern === undefined || path === undefined) return;
     this.paths.push(path);
     if (pattern.type === 'Identifier') aliases.set(pattern.name, path);
     else if (pattern.type === 'AssignmentPattern') this.#bind(pattern.left, path, aliases);
     else if (pattern.type === 'ObjectPattern') {
-      for (const one of pattern.properties)
-        if (one.type === 'Property') this.#bind(one.value, extended(path, nameOf(one.key)), aliases);
+      for (const property of pattern.properties)
+        if (property.type === 'Property')
+          this.#bind(property.value, extended(path, nameOf(property.key)), aliases);
     }
   }
 
   /** Reads the function or the schema to which a call gives a part of the request. */
   #follow(
-    module: Module,
+    module: ParsedModule,
     { callee, arguments: values }: CallExpression,
     aliases: Aliases,
     depth: number,
   ): void {
-    const field = /^(body|check)$/.test(nameOf(callee) ?? '') ? textOf(values[0]) : undefined;
+    const field = /^(body|check)$/.test(nameOf(callee) ?? '') ? literalText(values[0]) : undefined;
     // As in express-validator.
     if (field !== undefined && callee.type === 'Identifier') this.paths.push(['body', ...field.split('.')]);
     const paths = values.map((value) => pathOf(value, aliases));
@@ -133,18 +134,18 @@ class Reader {
   }
 }
 
-const extended = (path: FieldPath | undefined, key: string | undefined): FieldPath | undefined =>
+const extended = (path: BodyPath | undefined, key: string | undefined): BodyPath | undefined =>
   path === undefined || key === undefined ? undefined : [...path, key];
 
-const startsWith = (path: FieldPath, start: FieldPath): boolean => start.every((key, at) => path[at] === key);
+const startsWith = (path: BodyPath, start: BodyPath): boolean => start.every((key, at) => path[at] === key);
 
 /** Of `user.id = …`, and of `{ ...user, id }`. */
-function fieldsSetBy(node: AnyNode, aliases: Aliases): (FieldPath | undefined)[] {
+function fieldsSetBy(node: AnyNode, aliases: Aliases): (BodyPath | undefined)[] {
   if (node.type === 'AssignmentExpression')
     return node.left.type === 'MemberExpression' ? [pathOf(node.left, aliases)] : [];
   if (node.type !== 'ObjectExpression') return [];
-  return node.properties.map((one) =>
-    one.type === 'Property' ? extended(pathOf(node, aliases), nameOf(one.key)) : undefined,
+  return node.properties.map((property) =>
+    property.type === 'Property' ? extended(pathOf(node, aliases), nameOf(property.key)) : undefined,
   );
 }
 
@@ -155,8 +156,10 @@ const isValidation = (callee: AnyNode): boolean =>
 function partsOf(node: AnyNode): AnyNode[] {
   if (node.type === 'ArrayExpression') return node.elements.filter((element) => element !== null);
   if (node.type === 'ObjectExpression')
-    return node.properties.flatMap((one) =>
-      one.type === 'Property' && /^(schema|body|handler)$/.test(nameOf(one.key) ?? '') ? one.value : [],
+    return node.properties.flatMap((property) =>
+      property.type === 'Property' && /^(schema|body|handler)$/.test(nameOf(property.key) ?? '')
+        ? property.value
+        : [],
     );
   if (node.type !== 'CallExpression') return [];
   const { callee } = node;
@@ -164,7 +167,7 @@ function partsOf(node: AnyNode): AnyNode[] {
 }
 
 /** The part of the request that an expression is. */
-function pathOf(node: AnyNode, aliases: Aliases): FieldPath | undefined {
+function pathOf(node: AnyNode, aliases: Aliases): BodyPath | undefined {
   const name = nameOf(node) ?? '';
   switch (node.type) {
     case 'Identifier':
@@ -180,7 +183,7 @@ function pathOf(node: AnyNode, aliases: Aliases): FieldPath | undefined {
     case 'ObjectExpression':
       return (
         node.properties
-          .map((one) => one.type === 'SpreadElement' && pathOf(one.argument, aliases))
+          .map((property) => property.type === 'SpreadElement' && pathOf(property.argument, aliases))
           .find(Boolean) || undefined
       );
     case 'CallExpression': {
@@ -194,13 +197,15 @@ function pathOf(node: AnyNode, aliases: Aliases): FieldPath | undefined {
 }
 
 /** The field that a property describes in a schema of zod, Joi or yup, or in a JSON Schema. */
-function schemaPath(ancestors: readonly AnyNode[]): FieldPath | undefined {
+function schemaPath(ancestors: readonly AnyNode[]): BodyPath | undefined {
   const [owner, , node] = ancestors.slice(-3);
   if (node?.type !== 'Property') return undefined;
   const ownerName =
     owner?.type === 'CallExpression' ? nameOf(owner.callee) : owner?.type === 'Property' && nameOf(owner.key);
   if (!/^(object|keys|shape|properties)$/.test(ownerName || '')) return undefined;
-  const keys = ancestors.flatMap((one) => (one.type === 'Property' ? (nameOf(one.key) ?? []) : []));
+  const keys = ancestors.flatMap((ancestor) =>
+    ancestor.type === 'Property' ? (nameOf(ancestor.key) ?? []) : [],
+  );
   if (keys.some((key) => /^(params|query(string)?|headers|response)$/.test(key))) return undefined;
   const type = typeOf(node.value);
   // A text may be called `body`, too.
@@ -211,7 +216,7 @@ function schemaPath(ancestors: readonly AnyNode[]): FieldPath | undefined {
 /** `number` for `z.number().min(1)` and for `{ type: 'number' }`; `array` for `z.number().array()`. */
 function typeOf(schema: AnyNode): string | undefined {
   if (schema.type !== 'CallExpression' || schema.callee.type !== 'MemberExpression')
-    return textOf(propertyOf(schema, 'type'));
+    return literalText(propertyOf(schema, 'type'));
   const [name, inner] = [nameOf(schema.callee), schema.callee.object];
   return name === 'array' || inner.type !== 'CallExpression' ? name : typeOf(inner);
 }

@@ -3,8 +3,8 @@ import { resourceOf, wantedBy } from '../../../http/openapi/sources.ts';
 import type { FullStep } from '../../../http/requests/notation.ts';
 import type { Code } from './code.ts';
 import { findControllerRoutes } from './controllers.ts';
-import { type FieldPath, otherFields, typeMarks } from './fields.ts';
-import { findRoutes, type Route } from './routes.ts';
+import { type BodyPath, otherFields, typeMarks } from './fields.ts';
+import { type DeclaredRoute, findRoutes } from './routes.ts';
 
 /** A column in the project's Postgres. */
 export interface Column {
@@ -47,18 +47,18 @@ export function guessRequests(code: Code, columns: readonly Column[]): Record<st
   return requests;
 }
 
-function variableFor({ path }: Route, name: string): string {
+function variableFor({ path }: DeclaredRoute, name: string): string {
   const { resource, field } = wantedBy({ path: withoutVerbs(path) }, name);
   // `/shows/:show` means its id.
   return `{${resource || 'item'}_${field === resource ? 'id' : field}}`;
 }
 
-function bodyOf(route: Route, all: readonly Column[]): unknown {
+function bodyOf(route: DeclaredRoute, all: readonly Column[]): unknown {
   if (route.body.length === 0) return undefined;
-  const valueAt = (name: string, below: readonly FieldPath[], resource: string): unknown => {
+  const valueAt = (name: string, below: readonly BodyPath[], resource: string): unknown => {
     const named = new Set(below.flatMap((path) => path.slice(0, 1)));
     const hasOthers = named.delete(otherFields);
-    const mark = Object.values(typeMarks).find((one) => named.delete(one));
+    const mark = Object.values(typeMarks).find((candidate) => named.delete(candidate));
     const keys = [...named];
     const columns = all.filter(({ table }) => resourceOf(table) === resource);
     const under = (key: string) => below.filter(([first]) => first === key).map((path) => path.slice(1));
@@ -110,7 +110,12 @@ const byName: Guesses = [
   [/(^|_)(tags|list)$/, ['tag-{key}']],
 ];
 
-function valueFor(route: Route, name: string, mark: string | undefined, columns: readonly Column[]): unknown {
+function valueFor(
+  route: DeclaredRoute,
+  name: string,
+  mark: string | undefined,
+  columns: readonly Column[],
+): unknown {
   const plain = snakeCase(name);
   if (/(^|_)id$/.test(plain)) return variableFor(route, name);
   if (mark === typeMarks.array) return [valueFor(route, resourceOf(plain), undefined, [])];

@@ -1,13 +1,13 @@
 /** What the files in the working directory say about a service. */
 import { realpathSync } from 'node:fs';
 import { Code } from './code.ts';
-import { asRelative, type Invocation, isFile } from './commands.ts';
+import { asRelative, isFile, type NodeCommand } from './commands.ts';
 import { exampleVariables, readContainers } from './compose.ts';
 import { findDatabases } from './databases.ts';
 import { type Database, environmentOf } from './environment.ts';
 
 export interface ServiceProject {
-  readonly program: Invocation;
+  readonly program: NodeCommand;
   readonly code: Code;
   readonly databases: readonly Database[];
   /** The variables that the program reads, and for which no value was found. */
@@ -30,12 +30,12 @@ const documents = ['.', 'docs', 'api', 'spec', 'src', 'src/docs'].flatMap((folde
 );
 
 /** @throws UsageError one of its files is invalid */
-export function readProject(start: Invocation): ServiceProject {
+export function readProject(start: NodeCommand): ServiceProject {
   const code = new Code(realpathSync(start.run));
   const examples = exampleVariables();
   const containers = readContainers(examples);
-  const own = containers.find(({ image }) => image === '' || /^node(:|$)/.test(image));
-  const given = { ...examples, ...own?.env, ...start.env };
+  const application = containers.find(({ image }) => image === '' || /^node(:|$)/.test(image));
+  const given = { ...examples, ...application?.env, ...start.env };
   const databases = findDatabases(code, containers, given);
   const { env, unset } = environmentOf(given, code.source, databases);
   return {
@@ -45,7 +45,10 @@ export function readProject(start: Invocation): ServiceProject {
     unset,
     otherImages: containers
       .filter(
-        (one) => one !== own && one.image !== '' && !/postg|timescale|redis|valkey|admin/.test(one.image),
+        (container) =>
+          container !== application &&
+          container.image !== '' &&
+          !/postg|timescale|redis|valkey|admin/.test(container.image),
       )
       .map(({ image }) => image),
     openapi: documents.find(isFile),
@@ -54,11 +57,11 @@ export function readProject(start: Invocation): ServiceProject {
 
 /** The headers in which the code may expect a token, the likeliest first. */
 export function credentialsOf({ source: text }: Code): Record<string, string>[] {
-  const own = /["'](x-(?:access|auth)-token|auth-token)["']/i.exec(text)?.[1];
+  const tokenHeader = /["'](x-(?:access|auth)-token|auth-token)["']/i.exec(text)?.[1];
   const cookie = /cookies\??\.(\w*(?:token|jwt))\b/i.exec(text)?.[1];
   const values = ['Bearer {token}', 'Token {token}', 'JWT {token}', '{token}'];
   return [
-    ...(own === undefined ? [] : [{ [own.toLowerCase()]: '{token}' }]),
+    ...(tokenHeader === undefined ? [] : [{ [tokenHeader.toLowerCase()]: '{token}' }]),
     ...values.map((authorization) => ({ authorization })),
     ...(cookie === undefined ? [] : [{ cookie: `${cookie}={token}` }]),
   ];

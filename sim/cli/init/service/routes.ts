@@ -1,19 +1,19 @@
 /** Finds routes in the style of Express, which Koa, Fastify and Hono share: `router.post('/shows/:id', handler)`. */
 import type { AnyNode, CallExpression } from 'acorn';
-import { type Code, callsIn, type Module, nameOf, propertyOf, rootOf, textOf } from './code.ts';
-import { bodyFields, type FieldPath } from './fields.ts';
+import { type Code, callsIn, literalText, nameOf, type ParsedModule, propertyOf, rootOf } from './code.ts';
+import { type BodyPath, bodyFields } from './fields.ts';
 
-export interface Route {
+export interface DeclaredRoute {
   readonly method: string;
   /** With its parameters in braces: `/api/shows/{id}`. */
   readonly path: string;
   /** The fields of its body. The empty path is among them if it uses its body at all. */
-  readonly body: readonly FieldPath[];
+  readonly body: readonly BodyPath[];
 }
 
 /** A variable that has routes, or all such variables of a module. */
 interface Router {
-  readonly module: Module;
+  readonly module: ParsedModule;
   readonly name?: string | undefined;
 }
 
@@ -27,10 +27,10 @@ const methods = /^(get|post|put|patch|del(ete)?)$/i;
 /** These have the same methods, but send requests. */
 const clients = /axios|^(got|ky|https?|superagent)$|client/i;
 
-export function findRoutes(code: Code): Route[] {
+export function findRoutes(code: Code): DeclaredRoute[] {
   const calls = callsIn(code).filter(({ node }) => node.callee.type === 'MemberExpression');
   const mounts = calls.flatMap(({ module, node }) => mountsOf(code, module, node));
-  return calls.flatMap(({ module, node }): Route[] => {
+  return calls.flatMap(({ module, node }): DeclaredRoute[] => {
     const name = rootOf(node);
     const { method = '', path, handlers } = declaredBy(code, module, node);
     if (!methods.test(method) || path === undefined || !/^(\/[^*(]*)?$/.test(path)) return [];
@@ -42,7 +42,7 @@ export function findRoutes(code: Code): Route[] {
         path: routePath(prefix, path),
         body: bodyFields(
           code,
-          handlers.map((one) => ({ module, node: one })),
+          handlers.map((handler) => ({ module, node: handler })),
         ),
       },
     ];
@@ -50,17 +50,17 @@ export function findRoutes(code: Code): Route[] {
 }
 
 /** What a call says if it declares a route. Its handlers include options and middleware. */
-function declaredBy(code: Code, module: Module, { callee, arguments: values }: CallExpression) {
+function declaredBy(code: Code, module: ParsedModule, { callee, arguments: values }: CallExpression) {
   const [first] = values;
   if (nameOf(callee) === 'route') {
     const option = (key: string) => code.textAt(module, propertyOf(first, key));
     return { method: option('method'), path: option('url') ?? option('path'), handlers: values };
   }
-  const own = code.textAt(module, first);
+  const written = code.textAt(module, first);
   return {
     method: nameOf(callee),
-    path: own ?? chainedPath(callee),
-    handlers: values.slice(own === undefined ? 0 : 1),
+    path: written ?? chainedPath(callee),
+    handlers: values.slice(written === undefined ? 0 : 1),
   };
 }
 
@@ -72,11 +72,11 @@ export const routePath = (...parts: readonly string[]): string =>
 function chainedPath(node: AnyNode): string | undefined {
   if (node.type === 'MemberExpression') return chainedPath(node.object);
   if (node.type !== 'CallExpression') return undefined;
-  return nameOf(node.callee) === 'route' ? textOf(node.arguments[0]) : chainedPath(node.callee);
+  return nameOf(node.callee) === 'route' ? literalText(node.arguments[0]) : chainedPath(node.callee);
 }
 
 /** Of `app.use('/api', routes)`, `app.route('/api', routes)` and `app.register(routes, { prefix: '/api' })`. */
-function mountsOf(code: Code, module: Module, call: CallExpression): Mount[] {
+function mountsOf(code: Code, module: ParsedModule, call: CallExpression): Mount[] {
   if (!/^(use|route|register)$/.test(nameOf(call.callee) ?? '')) return [];
   const prefix = code.textAt(module, call.arguments[0]) ?? prefixIn(code, module, call);
   const parent = { module, name: rootOf(call) };
@@ -88,22 +88,26 @@ function mountsOf(code: Code, module: Module, call: CallExpression): Mount[] {
       return [{ parent, prefix, child: { module: origin, name: exported.name } }];
     // An index module may only pass a router on.
     const passed = code.modules.get(origin.imports.get(nameOf(node) ?? '') ?? '');
-    return [origin, ...(passed ? [passed] : [])].map((own) => ({ parent, prefix, child: { module: own } }));
+    return [origin, ...(passed ? [passed] : [])].map((childModule) => ({
+      parent,
+      prefix,
+      child: { module: childModule },
+    }));
   });
 }
 
 /** The option `prefix` among the arguments of a call. */
-function prefixIn(code: Code, module: Module, call: AnyNode | undefined): string {
+function prefixIn(code: Code, module: ParsedModule, call: AnyNode | undefined): string {
   const options = call !== undefined && 'arguments' in call ? call.arguments : [];
   const prefixes = options
     .map((node) => code.valueOf({ module, node }))
-    .map((own) => code.textAt(own.module, propertyOf(own.node, 'prefix')));
+    .map((resolved) => code.textAt(resolved.module, propertyOf(resolved.node, 'prefix')));
   return prefixes.find(Boolean) ?? '';
 }
 
 /** Where the routes of a router begin, the longest way first. */
 function prefixesOf(code: Code, { module, name }: Router, mounts: readonly Mount[]): string[] {
-  const own = prefixIn(code, module, module.definitions.get(name ?? ''));
+  const ownPrefix = prefixIn(code, module, module.definitions.get(name ?? ''));
   const of = (wanted: string | undefined) =>
     mounts.filter(({ child }) => child.module === module && child.name === wanted);
   const leading = of(name).length > 0 ? of(name) : of(undefined);
@@ -112,6 +116,6 @@ function prefixesOf(code: Code, { module, name }: Router, mounts: readonly Mount
     prefixesOf(code, parent, others).map((start) => `${start}/${prefix}`),
   );
   return (outer.length > 0 ? outer : [''])
-    .map((start) => `${start}/${own}`)
-    .sort((one, other) => other.length - one.length);
+    .map((start) => `${start}/${ownPrefix}`)
+    .sort((left, right) => right.length - left.length);
 }

@@ -1,18 +1,18 @@
 /** The text of the scenario for a service. */
 import { stringify } from 'yaml';
 import type { FullStep } from '../../../http/requests/notation.ts';
-import type { Invocation, Variables } from './commands.ts';
+import type { EnvironmentVariables, NodeCommand } from './commands.ts';
+import type { RequestAttempt } from './discovery.ts';
 import type { Database } from './environment.ts';
 import { programName, type ServiceProject } from './project.ts';
-import type { Trial } from './trial.ts';
-import type { Attempt } from './visit.ts';
+import type { TrialResult } from './trial.ts';
 
 const portDefault = 3000;
 
 /** Without a trial, it is a draft that can be loaded for one. */
 export function scenarioText(
   project: ServiceProject,
-  { port = portDefault, findings }: Partial<Trial> = {},
+  { port = portDefault, findings }: Partial<TrialResult> = {},
 ): string {
   const { attempts = [], setup = [], headers = {}, guessed = {} } = findings ?? {};
   const { openapi } = project;
@@ -51,17 +51,17 @@ const machinesSection = /^machines:.*\n(?:(?:[ #].*)?\n)*/m;
 
 /** The section `machines` of a text that is otherwise the project's draft. Undefined if anything else differs. */
 export function machinesOfDraft(text: string, project: ServiceProject): string | undefined {
-  const rest = (own: string) => own.replace(machinesSection, '');
-  const drafts = [project, { ...project, openapi: undefined }].map((own) => rest(scenarioText(own)));
+  const rest = (yaml: string) => yaml.replace(machinesSection, '');
+  const drafts = [project, { ...project, openapi: undefined }].map((variant) => rest(scenarioText(variant)));
   return drafts.includes(rest(text)) ? machinesSection.exec(text)?.[0] : undefined;
 }
 
 function programLines({ program: { run, args, env }, databases, unset }: ServiceProject): string[] {
   const isShared = databases.some(({ init }) => init.some((step) => sharesEnvironment(step, env)));
   const todo = unset.length === 0 ? [] : [`# TODO: if it needs them, set ${unset.join(', ')}`];
-  const own = [entry('run', run), ...(args.length > 0 ? [entry('args', args)] : [])];
+  const lines = [entry('run', run), ...(args.length > 0 ? [entry('args', args)] : [])];
   return section(`${programName}:`, [
-    ...own,
+    ...lines,
     'restart: 1s',
     ...section(isShared ? 'env: &env' : 'env:', entries(env)),
     ...todo,
@@ -69,16 +69,19 @@ function programLines({ program: { run, args, env }, databases, unset }: Service
 }
 
 /** A migration gets the variables of the program by an alias, so that a correction applies to both. */
-const sharesEnvironment = (step: string | Invocation, env: Variables): boolean =>
+const sharesEnvironment = (step: string | NodeCommand, env: EnvironmentVariables): boolean =>
   typeof step !== 'string' && Object.keys(step.env).length === 0 && Object.keys(env).length > 0;
 
-function stepText(step: string | Invocation, env: Variables): string {
+function stepText(step: string | NodeCommand, env: EnvironmentVariables): string {
   if (typeof step === 'string') return inLine(step);
-  const own = sharesEnvironment(step, env) ? '*env' : inLine({ ...env, ...step.env });
-  return inLine({ run: step.run, args: step.args }).replace(/ }$/, () => `, env: ${own} }`);
+  const environment = sharesEnvironment(step, env) ? '*env' : inLine({ ...env, ...step.env });
+  return inLine({ run: step.run, args: step.args }).replace(/ }$/, () => `, env: ${environment} }`);
 }
 
-function databaseLines({ name, init, service, user, database }: Database, env: Variables): string[] {
+function databaseLines(
+  { name, init, service, user, database }: Database,
+  env: EnvironmentVariables,
+): string[] {
   const login = Object.entries({ user, database }).filter(([, value]) => value && value !== 'postgres');
   const steps = init.map((step) => `- ${stepText(step, env)}`);
   return section(`${name}:`, [
@@ -88,14 +91,14 @@ function databaseLines({ name, init, service, user, database }: Database, env: V
   ]);
 }
 
-function ownRequest({ name, step, role, result }: Attempt): string[] {
+function ownRequest({ name, step, role, result }: RequestAttempt): string[] {
   const line = entry(name, short(step));
   if (role === 'broken') return [`# TODO: this got ${result}`, `# ${line}`];
   return role === 'request' ? [line] : [];
 }
 
 /** Only what differs from the document is written. */
-function generatedRequest({ name, role, result }: Attempt): string[] {
+function generatedRequest({ name, role, result }: RequestAttempt): string[] {
   const reason =
     role === 'broken' ? `TODO: this got ${result}` : role === 'login' ? 'part of the set-up' : result;
   return role === 'request' ? [] : [`${entry(name, null)} # ${reason}`];

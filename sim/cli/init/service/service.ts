@@ -10,11 +10,11 @@ import { type ExitCode, exitCodes } from '../../exit.ts';
 import { defaultScenario } from '../../targets.ts';
 import type { Terminal } from '../../terminal.ts';
 import { badScenarios, fileTrouble, UsageError } from '../../usage-error.ts';
-import { asRelative, type Invocation } from './commands.ts';
+import { asRelative, type NodeCommand } from './commands.ts';
 import { programName, readProject, type ServiceProject } from './project.ts';
 import { machinesOfDraft, scenarioText } from './scenario.ts';
 import { summaryOf } from './summary.ts';
-import type { Trial } from './trial.ts';
+import type { TrialResult } from './trial.ts';
 import type { TrialJob } from './trial-job.ts';
 
 /** A request with a wrong guess in it may crash the program. The trial goes on. */
@@ -24,7 +24,7 @@ const forTrial = [`machines.${programName}.mayCrash=true`, `machines.${programNa
  * @param folder the working directory, as the user would name it
  * @throws UsageError the project cannot be read, it has a scenario already, or the draft of its scenario cannot be loaded
  */
-export async function initService(start: Invocation, folder: string, terminal: Terminal): Promise<ExitCode> {
+export async function initService(start: NodeCommand, folder: string, terminal: Terminal): Promise<ExitCode> {
   const { palette, print } = terminal;
   const file = join(folder, defaultScenario);
   const run = folder === '.' ? 'skerry run' : `skerry run ${shellWord(file)}`;
@@ -79,10 +79,10 @@ async function loadDraft(project: ServiceProject, file: string, terminal: Termin
 }
 
 /** @throws WorkerError */
-async function tryInWorker({ program, openapi }: ServiceProject): Promise<Trial> {
+async function tryInWorker({ program, openapi }: ServiceProject): Promise<TrialResult> {
   const job: TrialJob = { program, openapi, file: defaultScenario, set: forTrial };
-  const watched = await performWatched<Trial>('trial-job', import.meta.url, job);
-  return 'result' in watched ? watched.result : { listened: [], printed: [], failure: watched.obstacle };
+  const watched = await performWatched<TrialResult>('trial-job', import.meta.url, job);
+  return 'result' in watched ? watched.result : { listened: [], printed: [], failure: watched.reason };
 }
 
 const write = (text: string): Promise<void> =>

@@ -1,16 +1,16 @@
 /** Tells the user what a trial has shown to work, and what they must fill in. */
 import { stripVTControlCharacters } from 'node:util';
 import type { Palette } from '../../../../reports/palette.ts';
+import type { RequestAttempt } from './discovery.ts';
 import type { Database } from './environment.ts';
 import { programName, type ServiceProject } from './project.ts';
-import type { Trial } from './trial.ts';
-import type { Attempt } from './visit.ts';
+import type { TrialResult } from './trial.ts';
 
 const titles = { postgres: 'Postgres', redis: 'Redis' };
 const detailMax = 100;
 const printedMax = 8;
 
-export function summaryOf(project: ServiceProject, trial: Trial, palette: Palette): string[] {
+export function summaryOf(project: ServiceProject, trial: TrialResult, palette: Palette): string[] {
   const { attempts = [], guessed = {} } = trial.findings ?? {};
   const [good, doubt] = [palette.good('✓'), palette.doubt('?')];
   const marks = { request: good, login: good, broken: doubt, 'left out': palette.faint('-') };
@@ -49,7 +49,7 @@ function databaseLine({ name, service, init }: Database): string {
   return `${name}: ${titles[service]}${data}`;
 }
 
-function troubleOf({ port, listened, unsupported, failure }: Trial): string | undefined {
+function troubleOf({ port, listened, unsupported, failure }: TrialResult): string | undefined {
   if (unsupported !== undefined) {
     const { capability, instead, package: asker } = unsupported;
     return `needs ${capability}${asker ? ` for ${asker}` : ''}, which is not simulated; ${instead}`;
@@ -60,7 +60,7 @@ function troubleOf({ port, listened, unsupported, failure }: Trial): string | un
   return `listens only on ${listened[0]}, which other machines cannot reach; make it listen on 0.0.0.0`;
 }
 
-function attemptLine({ step, role, result, detail = '' }: Attempt): string {
+function attemptLine({ step, role, result, detail = '' }: RequestAttempt): string {
   if (role === 'left out') return `${step.request} is left out: ${result}`;
   // Error pages have their message between tags.
   const said = cut(

@@ -7,10 +7,10 @@ import { ModuleError } from '../../../loader/module-error.ts';
 import { postgresPrimaries } from '../../../scenario/invariants.ts';
 import type { JobContext } from '../../../threads/job.ts';
 import { Code } from './code.ts';
+import type { Pools } from './discovery.ts';
 import { guessRequests } from './guesses.ts';
 import { credentialsOf, programName, type ServiceProject } from './project.ts';
-import { runTrial, type Trial, type TrialPlan } from './trial.ts';
-import type { Pools } from './visit.ts';
+import { runTrial, type TrialPlan, type TrialResult } from './trial.ts';
 
 export interface TrialJob extends Pick<ServiceProject, 'program' | 'openapi'> {
   /** The draft, and the values that are set in it. */
@@ -18,7 +18,7 @@ export interface TrialJob extends Pick<ServiceProject, 'program' | 'openapi'> {
   readonly set: readonly string[];
 }
 
-export async function work(job: TrialJob, { heartbeat }: JobContext): Promise<Trial> {
+export async function work(job: TrialJob, { heartbeat }: JobContext): Promise<TrialResult> {
   const loading = await loadScenario(job.file, { set: job.set });
   if (!loading.ok) throw new ModuleError(loading.problems);
   return runTrial(loading.loaded, planOf(job, loading.loaded), heartbeat);

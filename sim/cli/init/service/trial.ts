@@ -11,8 +11,8 @@ import type { TestWorld } from '../../../run/drivers/test-body/test-world.ts';
 import type { Unsupported } from '../../../run/outcome.ts';
 import { faultFreeScenario } from '../../../scenario/fault-free.ts';
 import type { Machine } from '../../../world/machine.ts';
+import { type Candidates, type DiscoveredWorkload, Discovery } from './discovery.ts';
 import type { Column } from './guesses.ts';
-import { type Candidates, type Findings, Visit } from './visit.ts';
 
 export interface TrialPlan {
   /** The machines of the service and of its Postgres. */
@@ -23,10 +23,10 @@ export interface TrialPlan {
   candidates(columns: readonly Column[]): Candidates;
 }
 
-export interface Trial {
+export interface TrialResult {
   /** Absent if it has not listened where other machines can reach it. */
   readonly port?: number;
-  readonly findings?: Findings;
+  readonly findings?: DiscoveredWorkload;
   /** Where it has listened: `port 8080 of 127.0.0.1`. */
   readonly listened: readonly string[];
   /** Its standard error, or else its standard output. */
@@ -49,7 +49,7 @@ const columnsQuery = `select table_name as table, column_name as name, data_type
 /** So many requests are left out because they need something that is not simulated. Each costs another run. */
 const excludedMax = 5;
 
-export async function runTrial(loaded: Loaded, plan: TrialPlan, heartbeat: Heartbeat): Promise<Trial> {
+export async function runTrial(loaded: Loaded, plan: TrialPlan, heartbeat: Heartbeat): Promise<TrialResult> {
   const excluded = new Map<string, string>();
   const candidates: TrialPlan['candidates'] = (columns) => ({ ...plan.candidates(columns), excluded });
   for (;;) {
@@ -64,16 +64,16 @@ async function tryOnce(
   { scenario, catalogue }: Loaded,
   plan: TrialPlan,
   heartbeat: Heartbeat,
-): Promise<Trial & { readonly lastRequest?: string }> {
+): Promise<TrialResult & { readonly lastRequest?: string }> {
   // Of the last attempt: a run may start again.
   let machine: Machine | undefined;
-  let found: { port?: number; findings?: Findings; lastRequest?: string } = {};
+  let found: { port?: number; findings?: DiscoveredWorkload; lastRequest?: string } = {};
   const body = async (world: TestWorld) => {
     found = {};
     const port = await awaitPort(world, machine!, plan.port);
     if (port === undefined) return;
     found.port = port;
-    found.findings = await visit(world, plan, `http://${plan.program}:${port}`, (name) => {
+    found.findings = await discover(world, plan, `http://${plan.program}:${port}`, (name) => {
       found.lastRequest = name;
     });
   };
@@ -111,15 +111,15 @@ async function awaitPort(world: TestWorld, machine: Machine, preferred: number |
   return ports.find((port) => port === preferred) ?? ports[0];
 }
 
-async function visit(
+async function discover(
   world: TestWorld,
   { postgres, candidates }: TrialPlan,
   target: string,
   onSend: (name: string) => void,
-): Promise<Findings> {
+): Promise<DiscoveredWorkload> {
   const columns = postgres === undefined ? [] : await world.query<Column[]>(postgres, columnsQuery);
-  const [host, jar] = [await world.on('c1', (own) => own), new CookieJar()];
-  return new Visit(candidates(columns), target, async (request, name) => {
+  const [host, jar] = [await world.on('c1', (client) => client), new CookieJar()];
+  return new Discovery(candidates(columns), target, async (request, name) => {
     await world.sleep(settleMs);
     onSend(name);
     return world.use(programClients, (client) => send({ host, client, jar, timeoutMs }, request));

@@ -3,7 +3,7 @@
 import type { Answered } from '../observed.ts';
 
 /** The handle of the session, as far as Node's JavaScript has a part in it. */
-export interface Owner {
+export interface SessionHandle {
   /** Flags and counters that both sides read and write. */
   readonly fields: Uint8Array;
   /** Is called when something has ended that the end of the session may wait for. */

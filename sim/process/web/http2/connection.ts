@@ -1,14 +1,14 @@
 /** The state of an HTTP/2 connection, which its `Sender` and its `Receiver` share. It behaves like nghttp2, the library in Node. */
 import type { EventLoop } from '../../loop/event-loop.ts';
-import { type Callbacks, libraryError, type Owner } from './callbacks.ts';
-import { type Field, valueIn } from './fields.ts';
+import { type Callbacks, libraryError, type SessionHandle } from './callbacks.ts';
+import { type HeaderField, valueIn } from './fields.ts';
 import { errorCode } from './frames.ts';
-import { Sender } from './sender.ts';
+import { FrameSender } from './sender.ts';
 import { ReceiveWindow, Settings, setting, takeLimits, windowBytesDefault } from './settings.ts';
 import { Http2Stream } from './stream.ts';
 
 /** A PING or SETTINGS frame that the peer has not acknowledged yet. */
-export interface Unacknowledged {
+export interface UnacknowledgedFrame {
   readonly payload: Buffer;
   readonly sentMs: number;
   readonly callback: (isAcknowledged: boolean, durationMs: number, payload?: Buffer) => void;
@@ -16,8 +16,8 @@ export interface Unacknowledged {
 
 const streamIdMax = 2 ** 31 - 1;
 
-export class Connection {
-  readonly owner: Owner;
+export class Http2Connection {
+  readonly owner: SessionHandle;
   readonly isServer: boolean;
   readonly loop: EventLoop;
   readonly callbacks: Callbacks;
@@ -25,27 +25,27 @@ export class Connection {
   /** As far as the peer has acknowledged them. */
   readonly local = new Settings();
   readonly remote = new Settings();
-  readonly sender: Sender;
+  readonly sender: FrameSender;
   /** Those that are open or reserved, by number. */
   readonly streams = new Map<number, Http2Stream>();
   readonly receiveWindow = new ReceiveWindow(windowBytesDefault);
   sendWindowBytes = windowBytesDefault;
-  readonly pings: Unacknowledged[] = [];
-  readonly pendingSettings: Unacknowledged[] = [];
+  readonly pings: UnacknowledgedFrame[] = [];
+  readonly pendingSettings: UnacknowledgedFrame[] = [];
   nextStreamId: number;
   /** The last stream of the peer that was accepted. */
   lastStreamId = 0;
   readonly goAway = { isSent: false, isReceived: false };
   isEnded = false;
 
-  constructor(owner: Owner, isServer: boolean, loop: EventLoop, callbacks: Callbacks) {
+  constructor(owner: SessionHandle, isServer: boolean, loop: EventLoop, callbacks: Callbacks) {
     this.owner = owner;
     this.isServer = isServer;
     this.loop = loop;
     this.callbacks = callbacks;
     this.nextStreamId = isServer ? 2 : 1;
     this.remote.set(setting.maxConcurrentStreams, this.limits.peerStreams);
-    this.sender = new Sender(this);
+    this.sender = new FrameSender(this);
   }
 
   /** Whether this end has started it. */
@@ -70,7 +70,7 @@ export class Connection {
   }
 
   /** Returns the stream, or an error of nghttp2. */
-  request(fields: readonly Field[], options: number): Http2Stream | number {
+  request(fields: readonly HeaderField[], options: number): Http2Stream | number {
     const stream = this.#newStream(options);
     if (typeof stream === 'number') return stream;
     stream.isHead = valueIn(fields, ':method') === 'HEAD';
@@ -79,7 +79,7 @@ export class Connection {
   }
 
   /** Returns the promised stream, or an error of nghttp2. */
-  push(parent: Http2Stream, fields: readonly Field[], options: number): Http2Stream | number {
+  push(parent: Http2Stream, fields: readonly HeaderField[], options: number): Http2Stream | number {
     const stream = this.isOpen(parent) ? this.#newStream(options) : libraryError.streamClosed;
     if (typeof stream === 'number') return stream;
     stream.receiving = 'ended';

@@ -1,7 +1,7 @@
 /** Header fields. They are sent as literals, without the tables and the Huffman code of HPACK (RFC 7541 §6.2.2 and §6.2.3). */
 import { unsupported } from '../../../guards/unsupported.ts';
 
-export interface Field {
+export interface HeaderField {
   readonly name: string;
   readonly value: string;
   readonly isSensitive: boolean;
@@ -12,8 +12,8 @@ export type PackedFields = readonly [text: string, count: number];
 
 const neverIndexed = 0x10;
 
-export function unpack([text]: PackedFields): Field[] {
-  const fields: Field[] = [];
+export function unpack([text]: PackedFields): HeaderField[] {
+  const fields: HeaderField[] = [];
   for (let at = 0; at < text.length; ) {
     const nameEnd = text.indexOf('\0', at);
     const end = text.indexOf('\0', nameEnd + 1);
@@ -25,7 +25,7 @@ export function unpack([text]: PackedFields): Field[] {
   return fields;
 }
 
-export function encodeFields(fields: readonly Field[]): Buffer {
+export function encodeFields(fields: readonly HeaderField[]): Buffer {
   const literals = fields.map(
     ({ name, value, isSensitive }) =>
       String.fromCharCode(isSensitive ? neverIndexed : 0) + literal(name) + literal(value),
@@ -42,7 +42,7 @@ function literal(text: string): string {
   return String.fromCharCode(...bytes, rest) + text;
 }
 
-export function decodeFields(block: Buffer): Field[] {
+export function decodeFields(block: Buffer): HeaderField[] {
   let at = 0;
   function next(): string {
     let length = block[at++] ?? 0;
@@ -54,7 +54,7 @@ export function decodeFields(block: Buffer): Field[] {
     at += length;
     return block.toString('latin1', at - length, at);
   }
-  const fields: Field[] = [];
+  const fields: HeaderField[] = [];
   while (at < block.length) {
     const kind = block[at++];
     if (kind !== 0 && kind !== neverIndexed) refuseCompression();
@@ -67,18 +67,18 @@ const refuseCompression = (): never =>
   unsupported('compressed HTTP/2 headers (HPACK)', "use Node's module http2 at both ends of the connection");
 
 /** @param overhead what each field counts besides its name and value */
-export const sizeOf = (fields: readonly Field[], overhead: number): number =>
+export const sizeOf = (fields: readonly HeaderField[], overhead: number): number =>
   fields.reduce((sum, { name, value }) => sum + name.length + value.length + overhead, 0);
 
-export const valueIn = (fields: readonly Field[], wanted: string): string | undefined =>
+export const valueIn = (fields: readonly HeaderField[], wanted: string): string | undefined =>
   fields.find(({ name }) => name === wanted)?.value;
 
 /** Node drops a field that is not (RFC 9113 §8.2.1). */
-export const isValid = ({ name, value }: Field): boolean =>
+export const isValid = ({ name, value }: HeaderField): boolean =>
   /^:?[-!#$%&'*+.^_`|~0-9a-z]+$/.test(name) && !/[^\t -~\x80-\xff]|^[ \t]|[ \t]$/.test(value);
 
 /** Whether a request has the fields that it needs (RFC 9113 §8.3.1 and §8.5). */
-export function isWellFormedRequest(fields: readonly Field[]): boolean {
+export function isWellFormedRequest(fields: readonly HeaderField[]): boolean {
   const has = (name: string) => Boolean(valueIn(fields, name));
   if (valueIn(fields, ':method') === 'CONNECT' && !has(':protocol')) return has(':authority');
   const path = valueIn(fields, ':path') ?? '';

@@ -1,12 +1,12 @@
 /** The module `http2` of a simulated process: Node's own, on a simulated binding. The real one writes from the real event loop. */
-import type { System } from '../../net/system.ts';
+import type { SocketProcess } from '../../net/system.ts';
 import { derive, type LibraryPart } from '../../node-library.ts';
 import { type Callbacks, callbackNames } from './callbacks.ts';
 import { FilePart, StreamPipe } from './file-pipe.ts';
 import { Http2Session } from './session.ts';
 import { Http2Stream } from './stream.ts';
 
-export function http2Part(system: System, answered: Callbacks['answered']): LibraryPart {
+export function http2Part(system: SocketProcess, answered: Callbacks['answered']): LibraryPart {
   const callbacks = { answered } as Callbacks;
   function setCallbackFunctions(...functions: unknown[]): void {
     for (const [index, name] of callbackNames.entries()) Reflect.set(callbacks, name, functions[index]);

@@ -1,7 +1,7 @@
 /** The requests and responses that an HTTP/2 connection receives (RFC 9113 §8). One that is malformed resets its stream. */
 import { emitRead, uv } from '../transport.ts';
-import type { Connection } from './connection.ts';
-import { decodeFields, type Field, isValid, isWellFormedRequest, sizeOf, valueIn } from './fields.ts';
+import type { Http2Connection } from './connection.ts';
+import { decodeFields, type HeaderField, isValid, isWellFormedRequest, sizeOf, valueIn } from './fields.ts';
 import { contentOf, errorCode, type Frame, flag, frameType, read31 } from './frames.ts';
 import { Settings, setting } from './settings.ts';
 import { Http2Stream } from './stream.ts';
@@ -13,10 +13,10 @@ const category = { request: 0, response: 1, pushResponse: 2, other: 3 } as const
 const fieldBytesMax = 2 ** 24 - 1;
 
 export class Messages {
-  readonly #connection: Connection;
+  readonly #connection: Http2Connection;
   #lastSeenId = 0;
 
-  constructor(connection: Connection) {
+  constructor(connection: Http2Connection) {
     this.#connection = connection;
   }
 
@@ -60,7 +60,7 @@ export class Messages {
     const connection = this.#connection;
     stream.sending = 'ended';
     stream.isHead = valueIn(fields, ':method') === 'HEAD';
-    const reserved = connection.count((one, id) => !connection.isOwn(id) && one.receiving === 'headers');
+    const reserved = connection.count((other, id) => !connection.isOwn(id) && other.receiving === 'headers');
     const isUnwanted = reserved > connection.limits.reservedStreams || !this.#receiving(frame.stream);
     if (isUnwanted) connection.sender.reset(stream, errorCode.cancel);
     else this.#announce(stream, category.request, frame.flags, fields);
@@ -89,7 +89,7 @@ export class Messages {
   }
 
   /** Opens a stream that the peer has started, unless it is refused. */
-  #accept(id: number, fields: readonly Field[]): Http2Stream | undefined {
+  #accept(id: number, fields: readonly HeaderField[]): Http2Stream | undefined {
     const connection = this.#connection;
     this.#lastSeenId = id;
     if (connection.goAway.isSent) return undefined;
@@ -119,7 +119,7 @@ export class Messages {
     return latest.get(id);
   }
 
-  #announce(stream: Http2Stream, kind: number, flags: number, all: readonly Field[]): void {
+  #announce(stream: Http2Stream, kind: number, flags: number, all: readonly HeaderField[]): void {
     const { owner, callbacks, limits, local, sender } = this.#connection;
     const fields = all.filter(isValid);
     const bytesMax = Math.min(fieldBytesMax, local.get(setting.maxHeaderListSize));
@@ -134,7 +134,7 @@ export class Messages {
 }
 
 /** The headers of a request or a final response have arrived. */
-function begin(stream: Http2Stream, fields: readonly Field[], status: number): void {
+function begin(stream: Http2Stream, fields: readonly HeaderField[], status: number): void {
   stream.receiving = 'data';
   const length = valueIn(fields, 'content-length');
   if (stream.isHead || status === 204 || status === 304) stream.expectedBytes = 0;
@@ -145,5 +145,5 @@ const isShort = ({ expectedBytes, bytesRead }: Http2Stream): boolean =>
   expectedBytes !== undefined && expectedBytes !== bytesRead;
 
 /** nghttp2 never indexes these either. */
-const isSensitive = ({ name, value, isSensitive }: Field): boolean =>
+const isSensitive = ({ name, value, isSensitive }: HeaderField): boolean =>
   isSensitive || name === 'authorization' || (name === 'cookie' && value.length < 20);

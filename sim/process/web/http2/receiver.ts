@@ -1,6 +1,6 @@
 /** What an HTTP/2 connection does with the frames that concern all of it (RFC 9113 §6). `Messages` handles those of streams. */
 import { libraryError } from './callbacks.ts';
-import type { Connection, Unacknowledged } from './connection.ts';
+import type { Http2Connection, UnacknowledgedFrame } from './connection.ts';
 import {
   decodeFrame,
   encodeFrame,
@@ -20,7 +20,7 @@ import type { Http2Stream } from './stream.ts';
 export class Receiver {
   /** Runs a task as a callback of its own: as in Node, next-ticks and microtasks run between two frames. */
   readonly later: (task: () => void) => void;
-  readonly #connection: Connection;
+  readonly #connection: Http2Connection;
   readonly #messages: Messages;
   #input = noBytes;
   #expects: 'preface' | 'settings' | 'frames' | 'nothing';
@@ -28,7 +28,7 @@ export class Receiver {
   /** HEADERS or PUSH_PROMISE that CONTINUATION has yet to complete. */
   #incomplete: Frame | undefined;
 
-  constructor(connection: Connection) {
+  constructor(connection: Http2Connection) {
     this.#connection = connection;
     this.#messages = new Messages(connection);
     this.#expects = connection.isServer ? 'preface' : 'settings';
@@ -104,7 +104,7 @@ export class Receiver {
     else this.#advice(frame);
   }
 
-  #widen(target: Connection | Http2Stream | undefined, increment: number): void {
+  #widen(target: Http2Connection | Http2Stream | undefined, increment: number): void {
     if (target !== undefined) target.sendWindowBytes += increment;
   }
 
@@ -145,7 +145,7 @@ export class Receiver {
     this.#acknowledge(this.#connection.pings.shift(), Buffer.from(payload));
   }
 
-  #acknowledge(sent: Unacknowledged | undefined, payload?: Buffer): void {
+  #acknowledge(sent: UnacknowledgedFrame | undefined, payload?: Buffer): void {
     const { owner, callbacks, loop } = this.#connection;
     if (sent === undefined) callbacks.error.call(owner, libraryError.protocol);
     else sent.callback(true, loop.clock.elapsed() - sent.sentMs, payload);

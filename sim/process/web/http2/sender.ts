@@ -3,9 +3,9 @@
  * that control the connection, then the headers of new streams, as far as the peer allows them, and then data, as far as its windows do.
  */
 import type { EventLoop } from '../../loop/event-loop.ts';
-import type { Status, Transport } from '../transport.ts';
-import type { Callbacks, Owner } from './callbacks.ts';
-import { encodeFields, type Field, sizeOf } from './fields.ts';
+import type { Transport, TransportStatus } from '../transport.ts';
+import type { Callbacks, SessionHandle } from './callbacks.ts';
+import { encodeFields, type HeaderField, sizeOf } from './fields.ts';
 import {
   encodeBlock,
   encodeFrame,
@@ -19,11 +19,11 @@ import {
 import { realBinding, type Settings, setting } from './settings.ts';
 import type { Http2Stream } from './stream.ts';
 
-type Done = (status: Status) => void;
+type Done = (status: TransportStatus) => void;
 
 /** What a sender needs of its connection. */
 interface Connection {
-  readonly owner: Owner;
+  readonly owner: SessionHandle;
   readonly isServer: boolean;
   readonly isEnded: boolean;
   readonly loop: EventLoop;
@@ -41,7 +41,7 @@ interface Connection {
   close(stream: Http2Stream, code: number): void;
 }
 
-export class Sender {
+export class FrameSender {
   transport: Transport | undefined;
   /** How many writes the socket has taken. */
   writeCount = 0;
@@ -84,7 +84,7 @@ export class Sender {
   }
 
   /** @param next what the stream sends after these fields */
-  headers(stream: Http2Stream, fields: readonly Field[], next: Http2Stream['sending']): void {
+  headers(stream: Http2Stream, fields: readonly HeaderField[], next: Http2Stream['sending']): void {
     const send = () => this.#sendHeaders(stream, fields, next);
     if (this.#connection.isOwn(stream.id()) && stream.sending === 'waiting') {
       this.#starts.set(stream, send);
@@ -92,7 +92,7 @@ export class Sender {
     } else this.#enqueue(send);
   }
 
-  promise(parent: Http2Stream, promised: Http2Stream, fields: readonly Field[]): void {
+  promise(parent: Http2Stream, promised: Http2Stream, fields: readonly HeaderField[]): void {
     this.#enqueue(() => {
       if (!this.#connection.isOpen(parent) || parent.sending === 'ended' || parent.isResetting) {
         this.#connection.close(promised, errorCode.cancel);
@@ -168,7 +168,7 @@ export class Sender {
     const [stream, send] = this.#starts.entries().next().value ?? [];
     if (stream === undefined || send === undefined) return undefined;
     if (connection.goAway.isReceived) return () => connection.close(stream, errorCode.refusedStream);
-    const active = connection.count((one, id) => connection.isOwn(id) && one.sending !== 'waiting');
+    const active = connection.count((other, id) => connection.isOwn(id) && other.sending !== 'waiting');
     if (active >= connection.remote.get(setting.maxConcurrentStreams)) return undefined;
     this.#starts.delete(stream);
     if (!connection.isServer) {
@@ -180,7 +180,7 @@ export class Sender {
     return send;
   }
 
-  #sendHeaders(stream: Http2Stream, fields: readonly Field[], next: Http2Stream['sending']): void {
+  #sendHeaders(stream: Http2Stream, fields: readonly HeaderField[], next: Http2Stream['sending']): void {
     const connection = this.#connection;
     if (!connection.isOpen(stream) || stream.sending === 'ended') return;
     if (sizeOf(fields, 12) + 17 > connection.limits.sentBlockBytes) {

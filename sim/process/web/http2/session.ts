@@ -1,34 +1,34 @@
 /** The handle of an HTTP/2 session: the methods that Node's JavaScript calls. */
 import { AsyncResource } from 'node:async_hooks';
-import type { System } from '../../net/system.ts';
+import type { SocketProcess } from '../../net/system.ts';
 import type { Untyped } from '../../node-library.ts';
 import { Transport } from '../transport.ts';
-import type { Callbacks, Owner } from './callbacks.ts';
-import { Connection, type Unacknowledged } from './connection.ts';
+import type { Callbacks, SessionHandle } from './callbacks.ts';
+import { Http2Connection, type UnacknowledgedFrame } from './connection.ts';
 import { type PackedFields, unpack } from './fields.ts';
 import { encodeFrame, frameType, noBytes, words } from './frames.ts';
 import { Receiver } from './receiver.ts';
 import { realBinding, takeSettings } from './settings.ts';
 import type { Http2Stream } from './stream.ts';
 
-type Acknowledged = Unacknowledged['callback'];
+type Acknowledged = UnacknowledgedFrame['callback'];
 
-export class Http2Session implements Owner {
+export class Http2Session implements SessionHandle {
   readonly fields = new Uint8Array(realBinding().kSessionUint8FieldCount);
   chunksSentSinceLastWrite = 0;
   /** Set by Node's JavaScript. */
   ondone: (() => void) | null = null;
   ongracefulclosecomplete: (() => void) | undefined;
-  readonly #system: System;
-  readonly #connection: Connection;
+  readonly #system: SocketProcess;
+  readonly #connection: Http2Connection;
   readonly #receiver: Receiver;
   #isClosing = false;
   #socket: Untyped;
 
   /** @param type 0 for a server, 1 for a client */
-  constructor(system: System, callbacks: Callbacks, type: number) {
+  constructor(system: SocketProcess, callbacks: Callbacks, type: number) {
     this.#system = system;
-    this.#connection = new Connection(this, type === 0, system.loop, callbacks);
+    this.#connection = new Http2Connection(this, type === 0, system.loop, callbacks);
     this.#receiver = new Receiver(this.#connection);
   }
 
@@ -153,7 +153,7 @@ export class Http2Session implements Owner {
     type: number,
     payload: Buffer,
     callback: Acknowledged,
-    pending: Unacknowledged[],
+    pending: UnacknowledgedFrame[],
     limit: number,
   ): boolean {
     if (pending.length >= limit) {

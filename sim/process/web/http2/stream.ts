@@ -2,8 +2,8 @@
 import type { EventLoop } from '../../loop/event-loop.ts';
 import { nodeInternals } from '../../node-library.ts';
 import type { Answered } from '../observed.ts';
-import { emitRead, type Status, streamBinding, uv } from '../transport.ts';
-import { type Field, type PackedFields, unpack, valueIn } from './fields.ts';
+import { emitRead, streamBinding, type TransportStatus, uv } from '../transport.ts';
+import { type HeaderField, type PackedFields, unpack, valueIn } from './fields.ts';
 import { encodeFrame, frameType, words } from './frames.ts';
 import { ReceiveWindow, realBinding, type Settings, setting } from './settings.ts';
 
@@ -11,12 +11,12 @@ import { ReceiveWindow, realBinding, type Settings, setting } from './settings.t
 const option = { emptyPayload: 1, trailers: 2 } as const;
 
 export interface WriteRequest {
-  oncomplete(status: Status): void;
+  oncomplete(status: TransportStatus): void;
 }
 
 interface Write {
   rest: Buffer;
-  readonly done: (status: Status) => void;
+  readonly done: (status: TransportStatus) => void;
 }
 
 /** What a stream needs of its connection. */
@@ -26,14 +26,14 @@ interface Connection {
   readonly remote: Settings;
   readonly sender: {
     frame(frame: Buffer): void;
-    headers(stream: Http2Stream, fields: readonly Field[], next: Http2Stream['sending']): void;
+    headers(stream: Http2Stream, fields: readonly HeaderField[], next: Http2Stream['sending']): void;
     windowUpdate(id: number, increment: number): void;
     reset(stream: Http2Stream, code: number): void;
     schedule(): void;
     flush(): void;
   };
   isOpen(stream: Http2Stream): boolean;
-  push(parent: Http2Stream, fields: readonly Field[], options: number): Http2Stream | number;
+  push(parent: Http2Stream, fields: readonly HeaderField[], options: number): Http2Stream | number;
 }
 
 export class Http2Stream {
@@ -155,7 +155,7 @@ export class Http2Stream {
     if (this.#isReading) this.readStart();
   }
 
-  readStart(): Status {
+  readStart(): TransportStatus {
     this.#isReading = true;
     const increment = this.receiveWindow.consume(this.#heldBytes);
     this.#heldBytes = 0;
@@ -163,7 +163,7 @@ export class Http2Stream {
     return 0;
   }
 
-  readStop(): Status {
+  readStop(): TransportStatus {
     this.#isReading = false;
     return 0;
   }
@@ -172,7 +172,7 @@ export class Http2Stream {
   consumeInbound(): void {}
 
   /** Returns 1: it has finished at once. */
-  shutdown(): Status {
+  shutdown(): TransportStatus {
     if (this.isDestroyed) return uv().UV_EPIPE;
     this.isWritable = false;
     this.#connection.sender.schedule();
@@ -180,7 +180,7 @@ export class Http2Stream {
   }
 
   /** Later versions of Node pass no request, and expect one back. */
-  writeBuffer(request: WriteRequest | null, bytes: Uint8Array): Status | WriteRequest {
+  writeBuffer(request: WriteRequest | null, bytes: Uint8Array): TransportStatus | WriteRequest {
     const { streamBaseState, kBytesWritten, kLastWriteWasAsync, kLastWriteErr } = streamBinding();
     const isAccepted = this.isWritable && !this.isDestroyed;
     streamBaseState[kBytesWritten] = bytes.length;
@@ -188,12 +188,12 @@ export class Http2Stream {
       isAccepted && kLastWriteWasAsync !== undefined,
     );
     if (!isAccepted) return uv().UV_EOF;
-    const own = request ?? ({ writeStatus: null } as unknown as WriteRequest);
+    const writeRequest = request ?? ({ writeStatus: null } as unknown as WriteRequest);
     this.bytesWritten += bytes.length;
     const rest = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
-    this.writes.push({ rest, done: (status) => own.oncomplete(status) });
+    this.writes.push({ rest, done: (status) => writeRequest.oncomplete(status) });
     this.#connection.sender.schedule();
-    return request === null ? own : 0;
+    return request === null ? writeRequest : 0;
   }
 
   /** @param chunks unless `areBuffers`, each is followed by its encoding */

@@ -20,7 +20,7 @@ import type { Invocation, Reply, Session } from '../../../scenario/session.ts';
 import { alarm } from '../../../world/host.ts';
 import type { Incarnation } from '../../../world/incarnation.ts';
 import type { Machine } from '../../../world/machine.ts';
-import type { Output } from '../../../world/process-host.ts';
+import type { ProgramOutput } from '../../../world/process-host.ts';
 import { formatThrown } from '../../assertions.ts';
 import {
   type ActiveDriver,
@@ -264,7 +264,7 @@ class SimulatedTestWorld implements TestWorld {
     return this.#context.world.machine(id).state() as V | undefined;
   }
 
-  machine(id: HostId): Output {
+  machine(id: HostId): ProgramOutput {
     return this.#context.world.machine(id).output;
   }
 

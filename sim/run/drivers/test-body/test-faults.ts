@@ -37,7 +37,7 @@ export class TestFaults {
       hosts: targets,
       faults: injected.flatMap(({ faults }) => faults),
       heal: () => {
-        for (const own of injected) own.heal();
+        for (const active of injected) active.heal();
       },
     };
   }

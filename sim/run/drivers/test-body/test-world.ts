@@ -4,7 +4,7 @@ import type { Host, HostId, Random } from '../../../../protocols/host.ts';
 import type { History } from '../../../check/index.ts';
 import type { WrittenScenario } from '../../../scenario/index.ts';
 import type { Invocation, Reply } from '../../../scenario/session.ts';
-import type { Output } from '../../../world/process-host.ts';
+import type { ProgramOutput } from '../../../world/process-host.ts';
 import type { Fault, Storage } from '../../../world/spec.ts';
 
 /** A duration of virtual time: milliseconds, or text with a unit, such as `2s` or `150ms`. */
@@ -114,7 +114,7 @@ export interface TestWorld {
    * What an ordinary program has printed so far, line by line, including what it printed before it was restarted:
    * `world.machine('api').stdout`. Once it has ended by itself, there is also its `exitStatus`.
    */
-  machine(id: HostId): Output;
+  machine(id: HostId): ProgramOutput;
   isUp(id: HostId): boolean;
 
   /** Kills machines. `storage` says what happens to their disks; the default is `lose-unsynced`. */

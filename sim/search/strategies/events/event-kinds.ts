@@ -155,7 +155,7 @@ export class EventKinds {
     if (this.#replacements.length === 0) return;
     const isOver = ({ among }: { readonly among: readonly Machine[] }) => among.includes(point.machine);
     const due = this.#replacements.filter(isOver);
-    this.#replacements = this.#replacements.filter((one) => !isOver(one));
+    this.#replacements = this.#replacements.filter((replacement) => !isOver(replacement));
     for (const { action } of due) action(point);
   }
 

@@ -32,7 +32,7 @@ const forwarders: Readonly<Record<string, Forwarder>> = {
   },
 };
 
-export function createStandIns(process: Untyped, loop: EventLoop): RunningThread['standIn'] {
+export function createSubstitutes(process: Untyped, loop: EventLoop): RunningThread['substituteFor'] {
   if (!isDiverting) {
     isDiverting = true;
     divertImmediates();
@@ -49,11 +49,11 @@ function divertImmediates(): void {
   const { immediateInfo } = nodeInternals().binding('timers');
   const { append } = immediateQueue;
   immediateQueue.append = (immediate: Untyped) => {
-    const own: Untyped = running()?.standIn('setImmediate');
-    if (own === undefined) return append.call(immediateQueue, immediate);
+    const simulated: Untyped = running()?.substituteFor('setImmediate');
+    if (simulated === undefined) return append.call(immediateQueue, immediate);
     immediate.unref();
     immediateInfo[immediateInfoFields.kCount] -= 1;
-    own(immediate._onImmediate, ...(immediate._argv ?? []));
+    simulated(immediate._onImmediate, ...(immediate._argv ?? []));
   };
 }
 
@@ -64,7 +64,7 @@ function divertTimeStamps(): void {
   Object.defineProperty(Event.prototype, 'timeStamp', {
     get(this: Event) {
       const realStamp = real!.call(this);
-      const now = running()?.standIn('performance.now');
+      const now = running()?.substituteFor('performance.now');
       if (now !== undefined && !stamps.has(this)) stamps.set(this, now());
       return stamps.get(this) ?? realStamp;
     },

@@ -17,11 +17,11 @@ export interface Candidates {
   /** Why some of the requests must not be sent, by their names. */
   readonly excluded?: ReadonlyMap<string, string>;
   /** The headers that could carry a token, with `{token}` in their values. The likeliest comes first. */
-  readonly credentials: readonly Findings['headers'][];
+  readonly credentials: readonly DiscoveredWorkload['headers'][];
 }
 
 /** What became of a request. */
-export interface Attempt {
+export interface RequestAttempt {
   readonly name: string;
   /** With the captures that other requests need. */
   readonly step: FullStep;
@@ -33,8 +33,8 @@ export interface Attempt {
 }
 
 /** The workload that results. */
-export interface Findings {
-  readonly attempts: readonly Attempt[];
+export interface DiscoveredWorkload {
+  readonly attempts: readonly RequestAttempt[];
   readonly setup: readonly FullStep[];
   readonly headers: Readonly<Record<string, string>>;
   /** Guesses for the variables that no response has provided. */
@@ -54,19 +54,19 @@ const logOut = /log-?out|sign-?out/i;
 /** The first rows of seed data. */
 const firstIds = [1, 2];
 
-export class Visit {
+export class Discovery {
   readonly #candidates: Candidates;
   readonly #send: Send;
   readonly #target: string;
   readonly #waiting: RequestTemplate[];
   readonly #values: Record<string, unknown>;
-  readonly #attempts: Attempt[] = [];
+  readonly #attempts: RequestAttempt[] = [];
   readonly #setup: FullStep[] = [];
   readonly #guessed: Record<string, readonly unknown[]> = {};
   #hasSession = false;
-  #headers: Findings['headers'] = {};
+  #headers: DiscoveredWorkload['headers'] = {};
   /** Other ways to send the token, until one of them has helped. */
-  #otherHeaders: Findings['headers'][] = [];
+  #otherHeaders: DiscoveredWorkload['headers'][] = [];
 
   constructor(candidates: Candidates, target: string, send: Send) {
     const { requests, variables } = candidates;
@@ -80,14 +80,16 @@ export class Visit {
       100 * order.indexOf(method) + (method === 'DELETE' ? -1 : 1) * url.split('/').length;
     this.#waiting = planRequests({ requests })
       .flows.flatMap(({ steps }) => steps)
-      .sort((one, other) => rank(one) - rank(other));
+      .sort((left, right) => rank(left) - rank(right));
   }
 
-  async run(): Promise<Findings> {
+  async run(): Promise<DiscoveredWorkload> {
     await this.#openAccount();
     const waiting = this.#waiting;
     while (waiting.length > 0) {
-      const ready = waiting.findIndex((one) => one.method !== 'DELETE' && this.#unknownIn(one).length === 0);
+      const ready = waiting.findIndex(
+        (candidate) => candidate.method !== 'DELETE' && this.#unknownIn(candidate).length === 0,
+      );
       const next = waiting.splice(Math.max(ready, 0), 1)[0]!;
       if (this.#endsSession(next))
         this.#note(next, 'left out', 'it could end the session that all clients share');
@@ -99,11 +101,12 @@ export class Visit {
   /** Signs up, and logs in unless that has started a session already. */
   async #openAccount(): Promise<void> {
     const entrances = this.#waiting.filter(
-      (one) => one.method === 'POST' && hasPassword(one) && this.#unknownIn(one).length === 0,
+      (candidate) =>
+        candidate.method === 'POST' && hasPassword(candidate) && this.#unknownIn(candidate).length === 0,
     );
     const login = entrances.find(({ url }) => logIn.test(url));
     const signUps = signUpPaths.flatMap((path) =>
-      entrances.filter((one) => one !== login && path.test(one.url)),
+      entrances.filter((candidate) => candidate !== login && path.test(candidate.url)),
     );
     for (const signUp of new Set(signUps)) if (await this.#enter(signUp, !firstAdmin.test(signUp.url))) break;
     if (login !== undefined) await this.#enter(login, false);
@@ -167,8 +170,8 @@ export class Visit {
 
   /** Undefined unless it succeeds. */
   async #attempt(request: RequestTemplate, values: Record<string, unknown>): Promise<Received | undefined> {
-    const obstacle = this.#candidates.excluded?.get(request.name);
-    if (obstacle !== undefined) return void this.#note(request, 'left out', obstacle);
+    const reason = this.#candidates.excluded?.get(request.name);
+    if (reason !== undefined) return void this.#note(request, 'left out', reason);
     const uuid = `00000000-0000-4000-8000-${String(this.#attempts.length).padStart(12, '0')}`;
     const response = await this.#sendWithToken(request, { ...values, uuid }).catch((error: Error) => error);
     if (!('status' in response)) this.#note(request, 'broken', 'no response', { detail: response.message });
@@ -179,7 +182,7 @@ export class Visit {
   }
 
   async #sendWithToken(request: RequestTemplate, values: Record<string, unknown>): Promise<Received> {
-    const sendWith = (headers: Findings['headers']) =>
+    const sendWith = (headers: DiscoveredWorkload['headers']) =>
       this.#send(
         fill({ ...request, headers: { ...headers, ...request.headers } }, values, this.#target),
         request.name,
@@ -200,7 +203,7 @@ export class Visit {
   /** Where a response has the values that other requests still need. */
   #learn(request: RequestTemplate, response: Received): Record<string, string> {
     const leaves = leavesOf(request, response);
-    const own = resourceOf(withoutVerbs(request.url));
+    const requested = resourceOf(withoutVerbs(request.url));
     const wanted = new Set(this.#waiting.flatMap(this.#unknownIn));
     return Object.fromEntries(
       [...wanted].flatMap((name) => {
@@ -208,8 +211,8 @@ export class Visit {
         const alike = leaves.filter((leaf) => leaf.field === field);
         // Many things have an id, but a slug or a username is the same wherever it is.
         const leaf =
-          alike.find((one) => one.resource === resource) ??
-          (resource === own || field !== 'id' ? alike[0] : undefined);
+          alike.find((candidate) => candidate.resource === resource) ??
+          (resource === requested || field !== 'id' ? alike[0] : undefined);
         return leaf === undefined ? [] : [[name, leaf.query]];
       }),
     );
@@ -241,9 +244,9 @@ export class Visit {
 
   #note(
     { name }: RequestTemplate,
-    role: Attempt['role'],
+    role: RequestAttempt['role'],
     result: string,
-    { capture = {}, detail }: Pick<FullStep, 'capture'> & Pick<Attempt, 'detail'> = {},
+    { capture = {}, detail }: Pick<FullStep, 'capture'> & Pick<RequestAttempt, 'detail'> = {},
   ): void {
     const step = { ...this.#candidates.requests[name]!, ...(Object.keys(capture).length > 0 && { capture }) };
     this.#attempts.push({ name, step, role, result, ...(detail && { detail }) });
