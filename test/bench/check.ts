@@ -45,28 +45,36 @@ export function judging(operationsMin: number, operationsMax: number): void {
       'engine',
     ]),
   );
-  for (const one of cases()) {
-    if (one.operations < operationsMin || one.operations > operationsMax || one.operations < one.keys)
+  for (const benchCase of cases()) {
+    if (
+      benchCase.operations < operationsMin ||
+      benchCase.operations > operationsMax ||
+      benchCase.operations < benchCase.keys
+    )
       continue;
-    const history = historyOf(one);
+    const history = historyOf(benchCase);
     globalThis.gc?.();
-    const model = one.isSearched ? { ...modelNamed('kv'), name: 'kv by search' } : modelNamed('kv');
+    const model = benchCase.isSearched ? { ...modelNamed('kv'), name: 'kv by search' } : modelNamed('kv');
     const startCpu = process.cpuUsage();
     const startMs = performance.now();
-    const judged = linearizable(history, model, one.isSearched ? { budget: { steps: 20_000_000 } } : {});
+    const judged = linearizable(
+      history,
+      model,
+      benchCase.isSearched ? { budget: { steps: 20_000_000 } } : {},
+    );
     const ms = performance.now() - startMs;
     const cpu = process.cpuUsage(startCpu);
     console.log(
       row([
-        String(one.operations),
-        String(one.clients),
-        String(one.keys),
-        one.values === 0 ? 'distinct' : String(one.values),
-        one.unknownOneIn === 0 ? '0' : `1/${one.unknownOneIn}`,
-        one.isStale ? 'stale' : 'valid',
+        String(benchCase.operations),
+        String(benchCase.clients),
+        String(benchCase.keys),
+        benchCase.values === 0 ? 'distinct' : String(benchCase.values),
+        benchCase.unknownOneIn === 0 ? '0' : `1/${benchCase.unknownOneIn}`,
+        benchCase.isStale ? 'stale' : 'valid',
         ms.toFixed(ms < 10 ? 1 : 0),
         ((cpu.user + cpu.system) / 1000).toFixed(0),
-        Math.round((one.operations / ms) * 1000).toString(),
+        Math.round((benchCase.operations / ms) * 1000).toString(),
         (process.memoryUsage().rss / 1e6).toFixed(0),
         judged.verdict,
         judged.engines.join(', '),
@@ -147,28 +155,28 @@ export function historyOf({ operations, clients, keys, values, unknownOneIn, isS
   const first = new Map<string, unknown>();
   while (running.length > 0) {
     const place = below(running.length);
-    const one = running[place]!;
-    if (!one.isDone) {
-      one.isDone = true;
-      if (one.isPut) {
-        stored.set(one.key, one.value);
-        if (!first.has(one.key)) first.set(one.key, one.value);
-      } else one.value = stored.get(one.key) ?? null;
+    const current = running[place]!;
+    if (!current.isDone) {
+      current.isDone = true;
+      if (current.isPut) {
+        stored.set(current.key, current.value);
+        if (!first.has(current.key)) first.set(current.key, current.value);
+      } else current.value = stored.get(current.key) ?? null;
       continue;
     }
     running[place] = running.at(-1)!;
     running.pop();
     const isLost = unknownOneIn > 0 && below(unknownOneIn) === 0;
     if (!isLost) {
-      let output = one.isPut ? undefined : one.value;
-      if (isToBeStale && !one.isPut && one.at > operations * 0.9) {
+      let output = current.isPut ? undefined : current.value;
+      if (isToBeStale && !current.isPut && current.at > operations * 0.9) {
         // If values repeat, only the initial one is certain to be stale.
-        output = values === 0 ? (first.get(one.key) ?? null) : null;
-        isToBeStale = output === one.value;
+        output = values === 0 ? (first.get(current.key) ?? null) : null;
+        isToBeStale = output === current.value;
       }
-      Object.assign(history[one.at]!, { type: 'ok', return: position++, output });
+      Object.assign(history[current.at]!, { type: 'ok', return: position++, output });
     }
-    call(isLost ? nextProcess++ : one.process);
+    call(isLost ? nextProcess++ : current.process);
   }
   return history;
 }

@@ -21,8 +21,8 @@ export async function spreading(seeds: number): Promise<void> {
     for (const [name, options] of ways) {
       const all = [];
       for (let seed = 1; seed <= seeds; seed++) all.push(await spreadOf(hosts, options, `bench ${seed}`));
-      const rounds = median(all.map((one) => one.rounds));
-      const messages = median(all.map((one) => one.messages)) / hosts;
+      const rounds = median(all.map((measurement) => measurement.rounds));
+      const messages = median(all.map((measurement) => measurement.messages)) / hosts;
       const ratio = (rounds / expected).toFixed(2);
       console.log(
         `  ${name.padEnd(42)}${rounds.toFixed(1).padStart(5)} rounds (${ratio} of it)` +

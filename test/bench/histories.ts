@@ -25,9 +25,9 @@ export function exportHistories(folder: string, operationsMax: number): string[]
   return cases
     .map((given) => ({ ...plain, ...given }))
     .filter(({ operations }) => operations <= operationsMax)
-    .map((one) => {
-      const file = join(folder, `${formatCase(one)}.jsonl`);
-      const lines = historyOf(one).map((operation) => `${operationLine(operation)}\n`);
+    .map((benchCase) => {
+      const file = join(folder, `${formatCase(benchCase)}.jsonl`);
+      const lines = historyOf(benchCase).map((operation) => `${operationLine(operation)}\n`);
       writeFileSync(file, lines.join(''));
       return file;
     });

@@ -55,7 +55,7 @@ export async function measure(
       if (round >= 0) measured[index]!.push(done);
     }
   }
-  const rates = measured.map((own) => own.map(({ count, ms }) => (count / ms) * 1000));
+  const rates = measured.map((samples) => samples.map(({ count, ms }) => (count / ms) * 1000));
   return subjects.map((subject, index) => ({
     subject,
     rate: median(rates[index]!),

@@ -46,15 +46,15 @@ function scheduler(pending: number): Subject {
     name: `fast-check scheduler, ${pending} pending`,
     unit: 'tasks',
     async round(ms) {
-      const own = fc.sample(fc.scheduler(), { numRuns: 1, seed: 1 })[0]!;
+      const scheduling = fc.sample(fc.scheduler(), { numRuns: 1, seed: 1 })[0]!;
       let count = 0;
       const task = async () => {
         count += 1;
-        void own.schedule(Promise.resolve()).then(task);
+        void scheduling.schedule(Promise.resolve()).then(task);
       };
-      for (let i = 0; i < pending; i += 1) void own.schedule(Promise.resolve()).then(task);
+      for (let i = 0; i < pending; i += 1) void scheduling.schedule(Promise.resolve()).then(task);
       const startMs = processorMs();
-      while (processorMs() - startMs < ms) await own.waitNext(100);
+      while (processorMs() - startMs < ms) await scheduling.waitNext(100);
       return { count, ms: processorMs() - startMs };
     },
   };

@@ -37,11 +37,11 @@ export async function processes(runs: number): Promise<void> {
       const { count, ms } = await runFor(2000, 5, program, (world) => world.loop.event + 1);
       return (ms * 1000) / count;
     };
-    const [own, guest] = [await perEvent(timers), await perEvent(start)];
+    const [native, guest] = [await perEvent(timers), await perEvent(start)];
     print(
       'a timer of a program',
       `${guest.toFixed(2)} µs`,
-      `${(guest / own).toFixed(1)} times that of a Host`,
+      `${(guest / native).toFixed(1)} times that of a Host`,
     );
 
     const repeat = async (count: number) => {

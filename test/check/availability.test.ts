@@ -88,7 +88,9 @@ function longestGapUs(history: History): number {
     if (fromUs === undefined && isTryingAt(us)) fromUs = us;
     if (fromUs !== undefined && (succeededAt(us) || us === endUs)) longest = Math.max(longest, us - fromUs);
     if (succeededAt(us))
-      fromUs = history.some((one) => one.callUs! <= us && us < one.returnUs!) ? us : undefined;
+      fromUs = history.some((operation) => operation.callUs! <= us && us < operation.returnUs!)
+        ? us
+        : undefined;
   }
   return longest;
 }

@@ -97,24 +97,24 @@ export function randomHistory(seed: number, shape: Shape): Operation[] {
       operations.push(operation);
       continue;
     }
-    const one = running[random(running.length)]!;
-    const { operation } = one;
-    if (one.answer === undefined) {
-      one.answer = { output: answer(operation) };
+    const picked = running[random(running.length)]!;
+    const { operation } = picked;
+    if (picked.answer === undefined) {
+      picked.answer = { output: answer(operation) };
       stored = step(operation, stored)?.stored;
       continue;
     }
-    running.splice(running.indexOf(one), 1);
+    running.splice(running.indexOf(picked), 1);
     if (oneIn(shape.unknownOneIn)) {
       idle.push(nextProcess++);
       continue;
     }
     idle.push(operation.process);
-    let { output } = one.answer;
+    let { output } = picked.answer;
     if (output !== undefined && oneIn(shape.wrongOneIn)) {
       output = typeof output === 'boolean' ? !output : anyValue();
     }
-    operations[one.at] = { ...operation, type: 'ok', return: position, output };
+    operations[picked.at] = { ...operation, type: 'ok', return: position, output };
   }
   return operations;
 }

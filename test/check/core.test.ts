@@ -62,7 +62,9 @@ describe('an overwrite separates the core from the past', () => {
     });
     let compared = 0;
     for (let seed = 0; seed < 800; seed++) {
-      const history = randomHistory(seed, shape).map((one) => (seed % 2 === 0 ? one : coarse(one)));
+      const history = randomHistory(seed, shape).map((operation) =>
+        seed % 2 === 0 ? operation : coarse(operation),
+      );
       const core = coreIn(history);
       if (core?.cut === undefined) continue;
       const { operations, cut, result } = core;
@@ -71,9 +73,9 @@ describe('an overwrite separates the core from the past', () => {
         if (operation !== cut) expect(operation.call).toBeGreaterThan(cut.return ?? 0);
       }
       const optional = history
-        .filter((one) => one.f === 'write' && !operations.includes(one))
-        .filter((one) => one.call <= until && (one.return ?? 0) >= cut.call)
-        .map((one): Operation => ({ ...one, type: 'info', return: null }));
+        .filter((operation) => operation.f === 'write' && !operations.includes(operation))
+        .filter((operation) => operation.call <= until && (operation.return ?? 0) >= cut.call)
+        .map((operation): Operation => ({ ...operation, type: 'info', return: null }));
       if (operations.length + optional.length > 9) continue;
       compared++;
       expect(hasLinearization([...operations, ...optional]), `seed ${seed}`).toBe(false);

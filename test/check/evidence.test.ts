@@ -146,7 +146,7 @@ test('without a budget for the core, the operations that an engine found are not
 
 describe('the verdict is inconclusive', () => {
   /** No engine knows this model, so the search has to decide. */
-  const own: Model = { ...register, name: 'own register' };
+  const custom: Model = { ...register, name: 'own register' };
   const crowded = randomHistory(1, {
     operations: 400,
     processes: 25,
@@ -157,27 +157,33 @@ describe('the verdict is inconclusive', () => {
     isDistinct: true,
   });
   test('if the steps run out', () => {
-    const verdict = linearizable(crowded, own, { budget: { steps: 1000 } });
+    const verdict = linearizable(crowded, custom, { budget: { steps: 1000 } });
     expect(verdict).toMatchObject({ verdict: 'inconclusive', budget: 'steps', operations: 400, keys: 1 });
     expect(verdict.steps).toBeLessThan(1100);
   });
   test('if the memory runs out', () => {
-    const verdict = linearizable(crowded, own, { budget: { words: 400 } });
+    const verdict = linearizable(crowded, custom, { budget: { words: 400 } });
     expect(verdict).toMatchObject({ verdict: 'inconclusive', budget: 'memory' });
   });
   test('each time, if it is once', () => {
-    const verdict = linearizable(crowded, own, { budget: { steps: 50_000 } });
-    expect(linearizable(crowded, own, { budget: { steps: 50_000 } })).toEqual(verdict);
+    const verdict = linearizable(crowded, custom, { budget: { steps: 50_000 } });
+    expect(linearizable(crowded, custom, { budget: { steps: 50_000 } })).toEqual(verdict);
   });
   test('unless another key is failed', () => {
-    const both = [...crowded.map((one) => ({ ...one, key: 'x' })), ...timeline('c1: [read y -> 1]')];
-    const verdict = linearizable(both, own, { budget: { steps: 1000 } });
+    const both = [
+      ...crowded.map((operation) => ({ ...operation, key: 'x' })),
+      ...timeline('c1: [read y -> 1]'),
+    ];
+    const verdict = linearizable(both, custom, { budget: { steps: 1000 } });
     expect(violationOf(verdict).about.key).toBe('y');
   });
   test('unless a violation was found before the time ran out', () => {
-    const both = [...crowded.map((one) => ({ ...one, key: 'x' })), ...timeline('c1: [read y -> 1]')];
+    const both = [
+      ...crowded.map((operation) => ({ ...operation, key: 'x' })),
+      ...timeline('c1: [read y -> 1]'),
+    ];
     const found: number[] = [];
-    const verdict = linearizable(both, own, {
+    const verdict = linearizable(both, custom, {
       watch(_, violations) {
         found.push(violations);
         return found.length < 3;
@@ -194,10 +200,10 @@ describe('the verdict is inconclusive', () => {
   });
   test('if the watcher stops it', () => {
     const keys = Array.from({ length: 3 }, (_, at) => `k${at}`);
-    const history = keys.flatMap((key) => crowded.map((one) => ({ ...one, key })));
+    const history = keys.flatMap((key) => crowded.map((operation) => ({ ...operation, key })));
     const calls: number[] = [];
     const many = Array.from({ length: 50 }, () => history).flat();
-    const watched = many.map((one, at) => ({ ...one, key: `k${Math.floor(at / 400)}` }));
+    const watched = many.map((operation, at) => ({ ...operation, key: `k${Math.floor(at / 400)}` }));
     const verdict = linearizable(watched, register, {
       watch(judged) {
         calls.push(judged);

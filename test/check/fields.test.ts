@@ -105,10 +105,10 @@ describe('against a comparison of all pairs of values', () => {
     map: fc.record({ a: value, b: value }, { requiredKeys: [] }),
   });
   const steps = fc.array(step, { minLength: 1, maxLength: 5 }).map((all) =>
-    all.map((one, at) => ({
-      ...one,
+    all.map((entry, at) => ({
+      ...entry,
       at,
-      life: all.slice(0, at + 1).filter(({ host, restarts }) => host === one.host && restarts).length,
+      life: all.slice(0, at + 1).filter(({ host, restarts }) => host === entry.host && restarts).length,
     })),
   );
   type Step = (typeof steps extends fc.Arbitrary<infer All extends unknown[]> ? All : never)[number];
@@ -118,21 +118,24 @@ describe('against a comparison of all pairs of values', () => {
   const holds = (property: (all: Step[]) => void) =>
     fc.assert(fc.property(steps, property), { seed: 1, numRuns: 500 });
 
-  test.each<[string, (one: Step, later: Step, before: number, after: number) => boolean]>([
-    ['never-decreases', (one, later, before, after) => one.host === later.host && after < before],
+  test.each<[string, (earlier: Step, later: Step, before: number, after: number) => boolean]>([
+    ['never-decreases', (earlier, later, before, after) => earlier.host === later.host && after < before],
     [
       'never-decreases-while-up',
-      (one, later, before, after) => one.host === later.host && one.life === later.life && after < before,
+      (earlier, later, before, after) =>
+        earlier.host === later.host && earlier.life === later.life && after < before,
     ],
     ['agrees', (_, __, before, after) => after !== before],
   ])('%s', (name, isWrong) => {
     holds((all) => {
-      const pairs = all.flatMap((one) => all.slice(one.at + 1).map((later) => [one, later] as const));
-      const isViolated = pairs.some(([one, later]) =>
+      const pairs = all.flatMap((earlier) =>
+        all.slice(earlier.at + 1).map((later) => [earlier, later] as const),
+      );
+      const isViolated = pairs.some(([earlier, later]) =>
         keys.some((key) => {
-          const [before, after] = [one.map[key], later.map[key]];
+          const [before, after] = [earlier.map[key], later.map[key]];
           return (
-            typeof before === 'number' && typeof after === 'number' && isWrong(one, later, before, after)
+            typeof before === 'number' && typeof after === 'number' && isWrong(earlier, later, before, after)
           );
         }),
       );
@@ -142,8 +145,10 @@ describe('against a comparison of all pairs of values', () => {
 
   test('converges', () => {
     holds((all) => {
-      const [one, other] = ['n1', 'n2'].map((id) => all.findLast(({ host }) => host === id)?.map);
-      const differ = Boolean(one && other && keys.some((key) => (one[key] ?? null) !== (other[key] ?? null)));
+      const [left, right] = ['n1', 'n2'].map((id) => all.findLast(({ host }) => host === id)?.map);
+      const differ = Boolean(
+        left && right && keys.some((key) => (left[key] ?? null) !== (right[key] ?? null)),
+      );
       expect(endOf(converging('map.*'), ...shownBy(all)) !== 'passed').toBe(differ);
     });
   });

@@ -11,9 +11,9 @@ const isLong = process.env.SKERRY_LONG === '1';
 const steps = 20_000;
 
 const eventLines = (operation: Operation): string[] => {
-  const { process: own, f, key, value, output, type } = operation;
+  const { process, f, key, value, output, type } = operation;
   const event = (kind: string, what: unknown): string =>
-    JSON.stringify({ process: own, type: kind, f, key, value: what });
+    JSON.stringify({ process: process, type: kind, f, key, value: what });
   return [event('invoke', value), event(type, type === 'ok' ? output : value)];
 };
 

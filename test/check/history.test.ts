@@ -137,7 +137,10 @@ describe('overlap counts concurrent operations on one key', () => {
     expect(overlap(timeline(picture))).toEqual([overlapping, operations]);
   });
   test('an operation of unknown outcome lasts until the client gives up', () => {
-    const history = timeline('c1: [put x 1] [put x 2]').map((one) => ({ ...one, type: 'info' as const }));
+    const history = timeline('c1: [put x 1] [put x 2]').map((operation) => ({
+      ...operation,
+      type: 'info' as const,
+    }));
     expect(overlap(history)).toEqual([0, 2]);
   });
 });

@@ -151,7 +151,7 @@ describe('placement (Karger et al. 1997, §4)', () => {
 
 describe('clocks', () => {
   const below = (left: readonly number[], right: readonly number[]): boolean =>
-    left.every((one, at) => one <= right[at]!) && left.some((one, at) => one < right[at]!);
+    left.every((count, at) => count <= right[at]!) && left.some((count, at) => count < right[at]!);
   test('the strong clock condition (Fidge 1988, Mattern 1989)', () => {
     const events = (third: number[]): StampedEvent<number[]>[] => [
       { host: 'n1', stamp: [1, 0] },
@@ -178,7 +178,9 @@ describe('clocks', () => {
         const host = random(3);
         const sentAt = at > 0 && random(2) === 0 ? random(at) : undefined;
         const sent = events[sentAt ?? -1]?.stamp ?? [0, 0, 0];
-        const stamp = clocks[host]!.map((one, other) => Math.max(one, sent[other]!) + Number(other === host));
+        const stamp = clocks[host]!.map(
+          (count, other) => Math.max(count, sent[other]!) + Number(other === host),
+        );
         clocks[host] = stamp;
         events.push({ host: `n${host}`, stamp, ...(sentAt !== undefined && { sentAt }) });
       }

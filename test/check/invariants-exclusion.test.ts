@@ -149,14 +149,14 @@ describe('quorums', () => {
   test('compared with all pairs of majorities', () => {
     const names = group('abcde');
     const all = Array.from({ length: 31 }, (_, bits) => names.filter((_, at) => ((bits + 1) >> at) & 1));
-    for (const one of all) {
+    for (const first of all) {
       for (const two of all) {
         const majorities = (of: string[]) =>
           all.filter((chosen) => chosen.every((name) => of.includes(name)) && 2 * chosen.length > of.length);
-        const meet = majorities(one).every((left) =>
+        const meet = majorities(first).every((left) =>
           majorities(two).every((right) => left.some((name) => right.includes(name))),
         );
-        expect([one, two, disjointQuorums([one], [two]) === undefined]).toEqual([one, two, meet]);
+        expect([first, two, disjointQuorums([first], [two]) === undefined]).toEqual([first, two, meet]);
       }
     }
   });

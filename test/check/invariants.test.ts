@@ -83,7 +83,7 @@ c2:                                                 [put x 3 ?]
       'c1:           [put x 1]\nc2:             [put x 2]\nc3:                                   [put x 3]',
     );
     const timedOut = (value: number): Operation[] =>
-      history.map((one) => (one.value === value ? { ...one, type: 'info' } : one));
+      history.map((operation) => (operation.value === value ? { ...operation, type: 'info' } : operation));
     const recoveryUs = { from: 10_000, to: 90_000 };
     const invariant = progress({ withinUs: 20_000 });
     expect(invariant.judge(timedOut(1), recoveryUs).verdict).toBe('passed');
@@ -145,7 +145,9 @@ c1: [put x 1]   [put x 2 !]  [put x 3 !]
     const recoveryUs = { from: 10_000, to: 90_000 };
     const invariant = progress({ withinUs: 20_000 });
     expect(invariant.judge(killed, recoveryUs).verdict).toBe('passed');
-    const alive = killed.map((one) => (one.value === 1 ? { ...one, client: 'c2' } : one));
+    const alive = killed.map((operation) =>
+      operation.value === 1 ? { ...operation, client: 'c2' } : operation,
+    );
     expect(invariant.judge(alive, recoveryUs).verdict).toBe('failed');
   });
   test('an empty history', () => {

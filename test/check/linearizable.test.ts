@@ -92,7 +92,9 @@ describe('a register', () => {
   test('an operation that returns at the same time as another is called is concurrent with it', () => {
     /** The second operation is called when the first one returns. */
     const touching = (history: readonly Operation[]): Operation[] =>
-      history.map((one, at) => (at === 1 ? { ...one, call: history[0]?.return ?? 0 } : one));
+      history.map((operation, at) =>
+        at === 1 ? { ...operation, call: history[0]?.return ?? 0 } : operation,
+      );
     for (const picture of ['c1: [write 1] [read -> null]', 'c1: [write 1] [write 2] [read -> 1]']) {
       expect(verdictOf(register, picture)).toBe('failed');
       expect(linearizable(touching(timeline(picture)), register).verdict).toBe('passed');
@@ -190,15 +192,21 @@ describe('the verdict does not depend on', () => {
   const renamed = (value: unknown): unknown =>
     Array.isArray(value) ? value.map(renamed) : typeof value === 'number' ? `value ${value}` : value;
   const changes: readonly [string, (operation: Operation) => Operation][] = [
-    ['the names of values', (one) => ({ ...one, value: renamed(one.value), output: renamed(one.output) })],
-    ['the names of processes', (one) => ({ ...one, process: 1000 - one.process, client: `c${one.process}` })],
-    ['the unit and the origin of time', (one) => shifted(one, (position) => position * 10 - 77)],
-    ['the key, if there is only one', (one) => ({ ...one, key: 'x' })],
+    [
+      'the names of values',
+      (operation) => ({ ...operation, value: renamed(operation.value), output: renamed(operation.output) }),
+    ],
+    [
+      'the names of processes',
+      (operation) => ({ ...operation, process: 1000 - operation.process, client: `c${operation.process}` }),
+    ],
+    ['the unit and the origin of time', (operation) => shifted(operation, (position) => position * 10 - 77)],
+    ['the key, if there is only one', (operation) => ({ ...operation, key: 'x' })],
   ];
-  const shifted = (one: Operation, move: (position: number) => number): Operation => ({
-    ...one,
-    call: move(one.call),
-    return: one.return === null ? null : move(one.return),
+  const shifted = (operation: Operation, move: (position: number) => number): Operation => ({
+    ...operation,
+    call: move(operation.call),
+    return: operation.return === null ? null : move(operation.return),
   });
   test.each(changes)('%s', (_, change) => {
     const seen = new Set<string>();
@@ -225,8 +233,8 @@ describe('the verdict does not depend on', () => {
     fc.assert(
       fc.property(fc.integer(), (seed) => {
         const history = randomHistory(seed, { ...shape, wrongOneIn: 0 });
-        const longer = history.map((one, at) =>
-          at % 2 ? { ...one, call: one.call - 3 } : shifted(one, (position) => position),
+        const longer = history.map((operation, at) =>
+          at % 2 ? { ...operation, call: operation.call - 3 } : shifted(operation, (position) => position),
         );
         expect(verdict(longer)).toBe('passed');
       }),

@@ -9,10 +9,10 @@ const quick = references.filter(({ name }) => isQuick(modelNamed(name)));
 
 /** The history with its operations moved apart, so that fewer overlap. */
 const spread = (history: readonly Operation[], by: number): Operation[] =>
-  history.map((one, at) => ({
-    ...one,
-    call: one.call + at * by,
-    return: one.return === null ? null : one.return + at * by,
+  history.map((operation, at) => ({
+    ...operation,
+    call: operation.call + at * by,
+    return: operation.return === null ? null : operation.return + at * by,
   }));
 
 describe('keys that are accepted have a linearization by definition', () => {

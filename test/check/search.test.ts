@@ -26,9 +26,9 @@ describe('the bits of the window', () => {
     fc.assert(
       fc.property(intervals(12, 6), (spans) => {
         const { call, returned, bit } = layOut(operationsAt(spans, 'write'), register);
-        for (const [later, own] of bit.entries()) {
+        for (const [later, laterBit] of bit.entries()) {
           for (const [earlier, other] of bit.subarray(0, later).entries()) {
-            if (other !== own) continue;
+            if (other !== laterBit) continue;
             shared++;
             expect(returned[earlier]).toBeLessThan(call[later] ?? 0);
           }

@@ -19,8 +19,9 @@ export function evidenceOf<Type extends Evidence['type']>(
   { evidence }: Violation,
   type: Type,
 ): Extract<Evidence, { readonly type: Type }> {
-  const isExpected = (one: Evidence | undefined): one is Extract<Evidence, { readonly type: Type }> =>
-    one?.type === type;
+  const isExpected = (
+    candidate: Evidence | undefined,
+  ): candidate is Extract<Evidence, { readonly type: Type }> => candidate?.type === type;
   return isExpected(evidence)
     ? evidence
     : expect.fail(`the evidence should be of type ${type}, not ${evidence?.type}`);

@@ -58,7 +58,7 @@ export function cameIn(invariant: CoveragePoint, ...shown: readonly Shown[]): bo
 
 /** An *always* check with its options. */
 export function alwaysNamed(checks: readonly Check[], name: string, options: OptionValues = {}): Invariant {
-  const check = checks.find((one) => one.name === name);
+  const check = checks.find((candidate) => candidate.name === name);
   if (check?.kind !== 'always') throw new Error(`there is no always invariant "${name}"`);
   return { ...check, start: () => check.start(options) };
 }
@@ -69,13 +69,13 @@ export function finallyNamed(
   name: string,
   options: OptionValues = {},
 ): FinalInvariant {
-  const check = checks.find((one) => one.name === name);
+  const check = checks.find((candidate) => candidate.name === name);
   if (check?.kind !== 'finally') throw new Error(`there is no finally invariant "${name}"`);
   return { ...check, start: () => check.start(options) };
 }
 
 export function sometimesNamed(checks: readonly Check[], name: string): CoveragePoint {
-  const check = checks.find((one) => one.name === name);
+  const check = checks.find((candidate) => candidate.name === name);
   if (check?.kind !== 'sometimes') throw new Error(`there is no coverage point "${name}"`);
   return { ...check, start: () => check.start({}) };
 }

@@ -94,10 +94,10 @@ function tokensGrow(history: History): string | undefined {
   const writes = history
     .filter(({ f, type }) => f === 'write' && type === 'ok')
     .map((write) => {
-      const own = tokens.findLast(
+      const issued = tokens.findLast(
         ({ client, key, call }) => client === write.client && key === write.key && call < write.call,
       );
-      return { ...write, output: own!.output };
+      return { ...write, output: issued!.output };
     });
   if (writes.length < 25) return `only ${writes.length} writes were let in`;
   for (const given of [tokens, writes]) {
@@ -163,7 +163,7 @@ describe('five processes, one of which is killed and comes back', { timeout: 120
         if (states.some(([, state]) => state === undefined)) return false;
         const shown = states
           .map(([, state]) => JSON.stringify(agreed(state!)))
-          .filter((one) => one !== undefined);
+          .filter((text) => text !== undefined);
         return shown.length >= 5 && new Set(shown).size === 1;
       });
     } finally {

@@ -193,8 +193,8 @@ describe('1: broken', slow, () => {
 
 describe('2: unknown', slow, () => {
   test('no server answers', async () => {
-    const [one, two] = await freePorts(2);
-    const servers = `n1=127.0.0.1:${one},n2=127.0.0.1:${two}`;
+    const [left, right] = await freePorts(2);
+    const servers = `n1=127.0.0.1:${left},n2=127.0.0.1:${right}`;
     const { code, report } = await driven('raft', '--servers', servers, '--budget', 'wait=300ms', '--check');
     expect(report).toMatchObject({ end: 'no server', silent: ['n1', 'n2'], operations: { begun: 0 } });
     expect(code).toBe(2);

@@ -236,9 +236,9 @@ test('a server that runs out of file descriptors continues', slow, async () => {
 test('connections can be protected by a secret and TLS', slow, async () => {
   const pem = (name: string) => fileURLToPath(new URL(`../protocols/tls/${name}`, import.meta.url));
   const secret = ['--secret-file', place.write('secret.txt', 'a secret for these tests\n')];
-  const own = ['--tls-cert', pem('localhost.pem'), '--tls-key', pem('localhost.key')];
+  const tlsFlags = ['--tls-cert', pem('localhost.pem'), '--tls-key', pem('localhost.key')];
   const ca = ['--tls-ca', pem('ca.pem')];
-  cluster = await Cluster.start(place, 'raft', ['n1'], [...secret, ...ca, ...own, '--tls-mutual']);
+  cluster = await Cluster.start(place, 'raft', ['n1'], [...secret, ...ca, ...tlsFlags, '--tls-mutual']);
   const state = (...words: string[]) =>
     skerry('cluster', 'state', cluster!.servers, '--budget', '1s', ...words);
   const admitted = await skerry(
@@ -249,18 +249,18 @@ test('connections can be protected by a secret and TLS', slow, async () => {
     '1m',
     ...secret,
     ...ca,
-    ...own,
+    ...tlsFlags,
   );
   expect(admitted).toMatchObject({ code: 0 });
   expect(await state(...secret, ...ca)).toMatchObject({ code: 2 });
   const withoutSecret = await withEnoughTime(
     1000,
-    (budget) => skerry('cluster', 'state', cluster!.servers, '--budget', budget, ...ca, ...own),
+    (budget) => skerry('cluster', 'state', cluster!.servers, '--budget', budget, ...ca, ...tlsFlags),
     ({ error }) => error.includes('secret'),
   );
   expect(withoutSecret).toMatchObject({ code: 2, error: expect.stringContaining('secret') });
   expect(await state('--tls-cert', pem('localhost.pem'))).toMatchObject({ code: 64 });
-  const words = ['--servers', cluster.servers, '--operations', '20', ...secret, ...ca, ...own];
+  const words = ['--servers', cluster.servers, '--operations', '20', ...secret, ...ca, ...tlsFlags];
   expect(await skerry('cluster', 'drive', 'raft', ...words)).toMatchObject({ code: 0 });
 });
 

@@ -42,7 +42,7 @@ test.each<[string, RegExp, RegExp, string?]>([
     'zoo/gossip-resurrects',
   ],
   ['zoo/ids-follow-clock', /^id generated$/, /^id generated$/],
-])('the counterexample of %s shows the events in conflict', async (name, one, other, protocol) => {
+])('the counterexample of %s shows the events in conflict', async (name, left, right, protocol) => {
   const loaded = await loadedNamed(name);
   const scenario =
     protocol === undefined ? loaded.scenario : { ...loaded.scenario, machines: shortForm(protocol) };
@@ -52,8 +52,8 @@ test.each<[string, RegExp, RegExp, string?]>([
   const shown = logsIn(buildCounterexample(outcome)!).filter(({ fields }) =>
     Object.values(fields).some((value) => ids.includes(String(value))),
   );
-  expect(shown.some((event) => one.test(event.name))).toBe(true);
-  expect(shown.some((event) => other.test(event.name))).toBe(true);
+  expect(shown.some((event) => left.test(event.name))).toBe(true);
+  expect(shown.some((event) => right.test(event.name))).toBe(true);
 });
 
 /** Two clients hold a lock that n1 granted to both. n1 was killed in between. */

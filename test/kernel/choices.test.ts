@@ -15,13 +15,13 @@ test('a draw depends on seed, label and ordinal only, not on draws under other l
   const drawn = fc.record({ label, limit: fc.integer({ min: 1, max: 2 ** 32 }) });
   fc.assert(
     fc.property(fc.string(), fc.array(drawn), fc.array(drawn), (seed, wanted, noise) => {
-      const ours = wanted.map(({ label: own, limit }) => ({ label: `ours ${own}`, limit }));
+      const ours = wanted.map(({ label: drawLabel, limit }) => ({ label: `ours ${drawLabel}`, limit }));
       const alone = new Choices(seed);
-      const expected = ours.map(({ label: own, limit }) => alone.below(limit, own));
+      const expected = ours.map(({ label: drawLabel, limit }) => alone.below(limit, drawLabel));
       const crowded = new Choices(seed);
-      const found = ours.map(({ label: own, limit }, index) => {
+      const found = ours.map(({ label: drawLabel, limit }, index) => {
         for (const { label: other, limit: most } of noise.slice(0, index + 1)) crowded.below(most, other);
-        return crowded.below(limit, own);
+        return crowded.below(limit, drawLabel);
       });
       expect(found).toEqual(expected);
     }),
@@ -30,7 +30,7 @@ test('a draw depends on seed, label and ordinal only, not on draws under other l
 });
 
 test('the value changes with the seed, the label and the ordinal', () => {
-  const draw = (seed: string, own: string) => new Choices(seed).below(2 ** 32, own);
+  const draw = (seed: string, drawLabel: string) => new Choices(seed).below(2 ** 32, drawLabel);
   const choices = new Choices('a');
   const values = [choices.below(2 ** 32, 'x'), choices.below(2 ** 32, 'x'), draw('b', 'x'), draw('a', 'y')];
   expect(new Set(values).size).toBe(4);
@@ -88,8 +88,8 @@ test('the first values of many links, labelled by combined hashes, are uniform',
 
 test('successive values do not correlate, nor do those of two labels or two seeds', () => {
   const size = 100_000;
-  const series = (seed: string, own: string) => {
-    const stream = new Choices(seed).stream(own);
+  const series = (seed: string, drawLabel: string) => {
+    const stream = new Choices(seed).stream(drawLabel);
     return Array.from({ length: size }, () => stream.below(2 ** 32) / 2 ** 32);
   };
   const a = series('1', 'n1>n2 ping delay');
@@ -140,10 +140,10 @@ test('a recorded tape replays with any seed', () => {
   fc.assert(
     fc.property(fc.array(fc.tuple(label, fc.integer({ min: 1, max: 1000 }))), (draws) => {
       const recording = new Choices('recorded', { record: true });
-      const expected = draws.map(([own, limit]) => recording.below(limit, own));
+      const expected = draws.map(([drawLabel, limit]) => recording.below(limit, drawLabel));
       const tape = recording.tape();
       const replaying = new Choices('another', { replay: { tape, fallback: 'zero' }, record: true });
-      expect(draws.map(([own, limit]) => replaying.below(limit, own))).toEqual(expected);
+      expect(draws.map(([drawLabel, limit]) => replaying.below(limit, drawLabel))).toEqual(expected);
       expect(replaying.tape()).toEqual(tape);
     }),
   );

@@ -5,10 +5,10 @@ import { remembered } from '../../sim/loader/cache.ts';
 test('a value is computed once for each source', async () => {
   const source = `source of ${process.pid} at ${Date.now()}`;
   const computed: string[] = [];
-  const lengthOf = (own: string) =>
-    remembered('test', own, () => {
-      computed.push(own);
-      return [own.length];
+  const lengthOf = (key: string) =>
+    remembered('test', key, () => {
+      computed.push(key);
+      return [key.length];
     });
   expect(await lengthOf(source)).toEqual([source.length]);
   expect(await lengthOf(source)).toEqual([source.length]);

@@ -81,7 +81,7 @@ export const same = () => fs.existsSync === existsSync;`,
   );
   const { exports, instance } = await loadModule(file);
   type Counter = { next(): number; same(): boolean };
-  const [one, other] = [exports as Counter, instance!() as Counter];
-  expect([one.next(), one.next(), other.next()]).toEqual([1, 2, 1]);
-  expect(other.same()).toBe(true);
+  const [left, right] = [exports as Counter, instance!() as Counter];
+  expect([left.next(), left.next(), right.next()]).toEqual([1, 2, 1]);
+  expect(right.same()).toBe(true);
 });

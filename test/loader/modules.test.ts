@@ -60,11 +60,11 @@ test('the hash depends on the contents of the modules, not on their location', a
       ),
     );
   };
-  const [one, elsewhere, other] = [await load('b1', 1), await load('b2', 1), await load('b3', 2)];
-  expect(elsewhere.hash).toBe(one.hash);
-  expect(other.hash).not.toBe(one.hash);
-  expect(one.exports.here).toContain('b1/part.mts');
-  expect(one.exports.here2).toBe(join(folder, 'b1', 'main.mts'));
+  const [first, elsewhere, other] = [await load('b1', 1), await load('b2', 1), await load('b3', 2)];
+  expect(elsewhere.hash).toBe(first.hash);
+  expect(other.hash).not.toBe(first.hash);
+  expect(first.exports.here).toContain('b1/part.mts');
+  expect(first.exports.here2).toBe(join(folder, 'b1', 'main.mts'));
 });
 
 test('packages are resolved from the importing module, except that skerry is always this installation', async () => {

@@ -114,11 +114,15 @@ test('a cut lasts until it is repaired', async () => {
 
 test('a delayed message stands still where it was caught, and arrives late', async () => {
   const { playback: before } = await played(raft(scripted));
-  const { from, to, message, dueUs, sentUs } = before.flights.all.find((own) => own.sentUs > nowUs)!;
+  const { from, to, message, dueUs, sentUs } = before.flights.all.find(
+    (candidate) => candidate.sentUs > nowUs,
+  )!;
   const caughtUs = Math.floor((sentUs + dueUs) / 2);
   const actions = branched([], caughtUs, { type: 'delay', from, to, message, dueUs, byUs: 100_000 });
   const { playback } = await played(raft(scripted), actions);
-  const flight = playback.flights.at(dueUs + 50_000).find((own) => own.sentUs === sentUs && own.to === to)!;
+  const flight = playback.flights
+    .at(dueUs + 50_000)
+    .find((candidate) => candidate.sentUs === sentUs && candidate.to === to)!;
   expect(progressOf(flight, dueUs + 50_000)).toBeCloseTo(0.5);
   expect(flight.endUs).toBe(dueUs + 100_000);
 });

@@ -24,14 +24,14 @@ const caption = (page: Page, host: string) => page.locator(`[data-host=${host}] 
 const clock = (page: Page) => page.locator('.clock').innerText();
 
 /** Where on the stage a point between two machines is. */
-async function between(page: Page, one: string, other: string) {
+async function between(page: Page, left: string, right: string) {
   const stage = page.locator('.stage');
   const { width, height } = (await stage.boundingBox())!;
   const em = Number.parseFloat(
     await page.evaluate('getComputedStyle(document.querySelector(".stage")).fontSize'),
   );
   const { places } = layOut(['n1', 'n2', 'n3'], ['c1', 'c2'], { width, height, em });
-  const [from, to] = [places.get(one)!, places.get(other)!];
+  const [from, to] = [places.get(left)!, places.get(right)!];
   return { position: { x: (from.x + to.x) / 2, y: (from.y + to.y) / 2 } };
 }
 

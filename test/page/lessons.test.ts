@@ -28,15 +28,15 @@ test.each(names)('%s shows its subject and can be solved, whatever the seed', as
 });
 
 describe('a lesson of your own', () => {
-  const own = mkdtempSync(join(tmpdir(), 'skerry-lesson-'));
-  afterAll(() => rmSync(own, { recursive: true }));
-  copyFileSync(`${folder}/02-retries.yaml`, join(own, 'own.yaml'));
+  const temporary = mkdtempSync(join(tmpdir(), 'skerry-lesson-'));
+  afterAll(() => rmSync(temporary, { recursive: true }));
+  copyFileSync(`${folder}/02-retries.yaml`, join(temporary, 'own.yaml'));
   const changed = (old: string | RegExp, replacement: string) => {
     writeFileSync(
-      join(own, 'own.md'),
+      join(temporary, 'own.md'),
       readFileSync(`${folder}/02-retries.md`, 'utf8').replace(old, replacement),
     );
-    return loadLesson(join(own, 'own.md'));
+    return loadLesson(join(temporary, 'own.md'));
   };
 
   test.each([

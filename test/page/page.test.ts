@@ -66,7 +66,7 @@ test('the page of a long run leaves out what it can simulate again', async () =>
   const { record } = outcome;
   const trace = Array.from({ length: Math.ceil(21_000 / record!.trace.length) }, () => record!.trace).flat();
   const run = { ...finding.run!, outcome: { ...outcome, record: { ...record!, trace } } };
-  const hasContents = (own: PageRun) => own.run!.trace.some((event) => 'body' in event);
+  const hasContents = (pageRun: PageRun) => pageRun.run!.trace.some((event) => 'body' in event);
   expect(hasContents(embedded())).toBe(true);
   const long = embedded(await findingPage(loaded, { ...finding, run }));
   expect([long.isSlim, hasContents(long)]).toEqual([true, false]);
@@ -98,8 +98,8 @@ describe.skipIf(browserPath === undefined)('in a browser (skipped without Chromi
       ...buildFinding(demo.scenario, run, demo.catalogue.checks),
       replay: '',
     });
-    const run = await failingRun(demo, (own) => {
-      const { arrows } = diagramOfSteps(own.record!, findingOf(own).counterexample!.steps);
+    const run = await failingRun(demo, (variant) => {
+      const { arrows } = diagramOfSteps(variant.record!, findingOf(variant).counterexample!.steps);
       return arrows.some(({ answer }) => answer === 'refusal');
     });
     const { page } = await open(save(await findingPage(demo, findingOf(run))));
@@ -179,9 +179,9 @@ describe.skipIf(browserPath === undefined)('in a browser (skipped without Chromi
     writeFileSync(file, scenarioText(fixture('sound')));
     const loading = await loadScenario(file);
     if (!loading.ok) throw new Error('the scenario was not loaded');
-    const own = loading.loaded;
-    const run = await simulate(own.scenario, '3', own.catalogue, await makePump(), { record: 'full' });
-    const { page, complaints } = await open(save(await playgroundPage(own, '3', async () => finding)));
+    const custom = loading.loaded;
+    const run = await simulate(custom.scenario, '3', custom.catalogue, await makePump(), { record: 'full' });
+    const { page, complaints } = await open(save(await playgroundPage(custom, '3', async () => finding)));
     expect(await fingerprintOn(page)).toBe(run.fingerprint);
     expect(complaints).toEqual([]);
   });

@@ -29,7 +29,7 @@ test('the parameters of inline libraries have types, and map clients must be com
   };
   // @ts-expect-error: it has no `put`, `delete` and `cas`
   const incomplete: Clients = { kv: () => ({ get: () => Promise.resolve(null) }) };
-  expect([clients, incomplete].map((own) => kvClients.of({ clients: own }) !== undefined)).toEqual([
+  expect([clients, incomplete].map((offered) => kvClients.of({ clients: offered }) !== undefined)).toEqual([
     true,
     true,
   ]);

@@ -30,7 +30,7 @@ class Values {
     this.journal.append(bytesOf(text));
     this.#apply(text);
     if (this.journal.hasGrown) {
-      this.journal.rewrite([...this.known].map(([one, its]) => bytesOf(`${one}=${its}`)));
+      this.journal.rewrite([...this.known].map(([name, its]) => bytesOf(`${name}=${its}`)));
     }
     return this.journal.sync();
   }

@@ -76,9 +76,9 @@ describe.each([raft, primarySecondary])('$name', (protocol) => {
   simulate('an operation cannot choose a level that is not offered', { protocol, seeds: 1 }, (world) =>
     world.use(leveledClients, async (map) => {
       const startMs = world.now;
-      const own = { consistency: 'quorum' } as const;
-      await expect(map.get('x', own)).rejects.toMatchObject({ name: 'Refused' });
-      await expect(map.put('x', 1, own)).rejects.toMatchObject({ name: 'Refused' });
+      const overrides = { consistency: 'quorum' } as const;
+      await expect(map.get('x', overrides)).rejects.toMatchObject({ name: 'Refused' });
+      await expect(map.put('x', 1, overrides)).rejects.toMatchObject({ name: 'Refused' });
       expect(world.now).toBe(startMs);
     }),
   );

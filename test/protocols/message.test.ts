@@ -123,19 +123,19 @@ function changed(value: unknown, [key, ...path]: Path): unknown {
 describe('the hash', () => {
   test('is the same for a deep copy', () => {
     fc.assert(
-      fc.property(message, (one) => {
-        expect(freeze(structuredClone(one))).toEqual(freeze(one));
+      fc.property(message, (value) => {
+        expect(freeze(structuredClone(value))).toEqual(freeze(value));
       }),
       { seed: 1, numRuns: 500 },
     );
   });
   test('changes with any leaf', () => {
     fc.assert(
-      fc.property(message, fc.nat(), (one, pick) => {
-        const paths = leaves(one);
+      fc.property(message, fc.nat(), (value, pick) => {
+        const paths = leaves(value);
         fc.pre(paths.length > 0);
-        const other = freeze(changed(one, paths[pick % paths.length]!));
-        expect([other.hash, other.hash2]).not.toEqual([freeze(one).hash, freeze(one).hash2]);
+        const other = freeze(changed(value, paths[pick % paths.length]!));
+        expect([other.hash, other.hash2]).not.toEqual([freeze(value).hash, freeze(value).hash2]);
       }),
       { seed: 2, numRuns: 500 },
     );
@@ -180,11 +180,11 @@ describe('bytes', () => {
 describe('a copy', () => {
   test('equals the message and has the same hash', () => {
     fc.assert(
-      fc.property(message, (one) => {
-        freeze(one);
-        const copy = copyMessage(one);
-        expect(copy).toEqual(one);
-        expect(freeze(copy)).toEqual(freeze(one));
+      fc.property(message, (value) => {
+        freeze(value);
+        const copy = copyMessage(value);
+        expect(copy).toEqual(value);
+        expect(freeze(copy)).toEqual(freeze(value));
       }),
       { seed: 3, numRuns: 500 },
     );

@@ -56,7 +56,7 @@ function watched(role: string, program: AnyProgram, seen: Seen): AnyProgram {
 function watchedHost(role: string, prefix: string, host: Host, seen: Seen): Host {
   const handled = entryIn(seen.handled, role, new Set());
   const shaped = entryIn(seen.shaped, role, new Set());
-  const own: Partial<Host> = {
+  const overrides: Partial<Host> = {
     accept(shapes) {
       for (const kind of Object.keys(shapes)) shaped.add(prefix + kind);
       host.accept(shapes);
@@ -73,7 +73,7 @@ function watchedHost(role: string, prefix: string, host: Host, seen: Seen): Host
   };
   return new Proxy(host, {
     get(_, name: keyof Host) {
-      const value = own[name] ?? host[name];
+      const value = overrides[name] ?? host[name];
       return typeof value === 'function' ? value.bind(host) : value;
     },
   });

@@ -11,14 +11,14 @@ const gone = 2 ** 22 + 7;
 const mark = (name: string, text: string): void => writeFileSync(join(folder, name), text);
 
 test('locking creates the folder and a lock file, and unlocking removes the lock file', async () => {
-  const own = join(folder, 'a/b');
-  const unlock = await lockFolder(own);
-  const again = await lockFolder(own).catch((error) => error);
+  const nested = join(folder, 'a/b');
+  const unlock = await lockFolder(nested);
+  const again = await lockFolder(nested).catch((error) => error);
   expect(again).toBeInstanceOf(FolderInUse);
-  expect(again).toMatchObject({ folder: own, pid: process.pid });
+  expect(again).toMatchObject({ folder: nested, pid: process.pid });
   await unlock();
-  expect(readdirSync(own)).toEqual([]);
-  await (await lockFolder(own))();
+  expect(readdirSync(nested)).toEqual([]);
+  await (await lockFolder(nested))();
 });
 
 test.each([

@@ -17,11 +17,11 @@ test('a server reports its requests, events and exposed numbers', async () => {
     host = given;
     let guests = 0;
     const inner = given.mount<Wire>('hall');
-    for (const one of [given, inner]) {
-      one.on('visit', ({ guest }) => {
+    for (const mounted of [given, inner]) {
+      mounted.on('visit', ({ guest }) => {
         if (guest === 0) throw new Refused();
         guests += 1;
-        one.log('guest "arrived"');
+        mounted.log('guest "arrived"');
         return null;
       });
     }

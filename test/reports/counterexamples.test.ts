@@ -12,8 +12,8 @@ import { loadedNamed, outcomeOf } from '../determinism/runs.ts';
 import { transcript } from '../transcripts/transcript.ts';
 import { failingRun } from '../zoo/pins.ts';
 
-const trial: Trial = (own, seed, record, replay) =>
-  outcomeOf(own, seed, { record, ...(replay && { replay }) });
+const trial: Trial = (variant, seed, record, replay) =>
+  outcomeOf(variant, seed, { record, ...(replay && { replay }) });
 
 // `replay presets/redlock-pause 400 runs`: the first seed that fails. `60 columns ascii` may follow.
 transcript('reports/counterexamples', async (script) => {

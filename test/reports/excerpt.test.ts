@@ -19,7 +19,7 @@ function runOf(length: number, momentsUs: readonly number[] = []): PageRun {
 
 const whole = runOf(1000, [9000]);
 const { trace, history, states } = excerptOf(whole, 100).run!;
-const isFar = (atUs = 0) => [0, 4000, 9000].every((own) => Math.abs(atUs - own) > 200);
+const isFar = (atUs = 0) => [0, 4000, 9000].every((eventUs) => Math.abs(atUs - eventUs) > 200);
 
 test('a short run stays whole', () => {
   expect(excerptOf(whole, 1000)).toBe(whole);

@@ -8,10 +8,13 @@ import { loadedNamed } from '../determinism/runs.ts';
 import { failingRun } from '../zoo/pins.ts';
 
 let report: Report;
-const text = (name: string, own = report): string => {
+const text = (name: string, given = report): string => {
   const reporter = reporters.get(name)!;
   const style = { palette: plainPalette, nameWidth: 0 };
-  return [...own.results.map((result) => reporter.result?.(result, style) ?? ''), reporter.end(own, style)]
+  return [
+    ...given.results.map((result) => reporter.result?.(result, style) ?? ''),
+    reporter.end(given, style),
+  ]
     .filter((part) => part !== '')
     .join('\n');
 };
@@ -154,5 +157,7 @@ test('Jepsen: skerry check reads the history back', () => {
     // An event that writes is acknowledged with its own value.
     list.map(({ f, key, value, output, type }) => [f, key, f === 'read' ? output : value, type]);
   const named = { get: 'read', put: 'write' } as Readonly<Record<string, string>>;
-  expect(facts(operations)).toEqual(facts(history.map((own) => ({ ...own, f: named[own.f] ?? own.f }))));
+  expect(facts(operations)).toEqual(
+    facts(history.map((operation) => ({ ...operation, f: named[operation.f] ?? operation.f }))),
+  );
 });

@@ -29,13 +29,13 @@ test('hosts with the same fields share a table, whose rows are the fields', () =
 });
 
 test('long values follow the table, each with the hosts that have it', () => {
-  const [one, other] = ['0123456789abcdef', 'fedcba9876543210'];
-  const hosts = [one, one, other].map((hash, at) =>
+  const [left, right] = ['0123456789abcdef', 'fedcba9876543210'];
+  const hosts = [left, left, right].map((hash, at) =>
     host(`n${at + 1}`, { hash, members: ['n1', 'n2', 'n3', 'n4', 'n5'] }),
   );
   expect(linesOf(hosts).slice(3)).toEqual([
-    `  hash of n1, n2  ${one}`,
-    `  hash of n3  ${other}`,
+    `  hash of n1, n2  ${left}`,
+    `  hash of n3  ${right}`,
     '  members  n1 n2 n3 n4 n5',
   ]);
 });

@@ -26,9 +26,11 @@ function execute([first = '', ...rest]: readonly string[]): string {
   switch (command) {
     case 'examples':
       return name === 'checkers'
-        ? [...checkers.keys()].map((one) => `${one}: ${inWords(violationOfChecker(one))}`).join('\n')
+        ? [...checkers.keys()]
+            .map((checkName) => `${checkName}: ${inWords(violationOfChecker(checkName))}`)
+            .join('\n')
         : Object.entries(violationsOfInvariants)
-            .map(([one, violation]) => `${one}: ${inWords(violation()!)}`)
+            .map(([checkName, violation]) => `${checkName}: ${inWords(violation()!)}`)
             .join('\n');
     case 'judge':
       return judged(name, historyFrom(rest), JSON.parse(words.join(' ') || '{}'));

@@ -249,7 +249,7 @@ describe('steps of a counterexample', () => {
     [{ type: 'fail', returnUs: 2 }, 'c1: get "a" (called at 0.500 s, refused)'],
     [{ type: 'info', returnUs: 2 }, 'c1: get "a" (outcome unknown)'],
     [{ type: 'info', returnUs: null }, 'c1: get "a" (still running)'],
-  ])('an operation: %j', (own, text) => {
+  ])('an operation: %j', (overrides, text) => {
     const operation = {
       process: 1,
       client: 'c1',
@@ -258,7 +258,7 @@ describe('steps of a counterexample', () => {
       call: 1,
       return: 2,
       callUs: 500_000,
-      ...own,
+      ...overrides,
     };
     expect(operationText(operation as Operation)).toBe(text);
   });

@@ -61,8 +61,8 @@ test.each([
   const { record } = await run(
     `{ at: ${atUs - 1}us, packet: { targets: [${to}], from: c1, message: write, once: true, ${fate} } }`,
   );
-  const own = writes(record!.trace).filter((event) => event.sentUs === sentUs);
-  expect(own.map((event) => [event.type, event.atUs - atUs])).toEqual(expected);
+  const sentTogether = writes(record!.trace).filter((event) => event.sentUs === sentUs);
+  expect(sentTogether.map((event) => [event.type, event.atUs - atUs])).toEqual(expected);
   expect(record!.history.map(({ type }) => type)).toEqual(['ok']);
 });
 

@@ -9,7 +9,7 @@ import { runOf, type Setup, scenarioOf } from './fixture.ts';
 
 /** The fixture lists its checks by name. */
 const declaring = (name: string, options: object, setup: Setup): Setup => {
-  const check = fieldChecks.find((one) => one.name === name)!;
+  const check = fieldChecks.find((candidate) => candidate.name === name)!;
   return {
     ...setup,
     checks: [{ ...check, shorthand: undefined }],

@@ -103,7 +103,7 @@ test.each([
   ['zoo/memory-quorum', 'restart'],
 ])('a failure of %s shrinks to one write and a %s, and its file repeats it', async (protocol, readBack) => {
   const scenario = quiet(protocol, 'readBack: power-failure');
-  const trial: Trial = (own, seed, record, replay) => outcomeOf(own, seed, { record, replay });
+  const trial: Trial = (variant, seed, record, replay) => outcomeOf(variant, seed, { record, replay });
   const shrunk = (await shrink(scenario, await trial(scenario, '1', 'full'), trial, {
     catalogue,
     nowMs: () => 0,

@@ -48,8 +48,8 @@ describe('a run that shows nothing is inconclusive', () => {
 
   test('if only one of two faults had an effect', async () => {
     const cut = 'partition: { groups: [[n1], [c1, c2]] }';
-    const one = await runOf({ lines: [`faults: [{ at: 1s, for: 500ms, ${cut} }]`] });
-    expect(one).toMatchObject({ verdict: 'passed', faults: { partition: 1 } });
+    const single = await runOf({ lines: [`faults: [{ at: 1s, for: 500ms, ${cut} }]`] });
+    expect(single).toMatchObject({ verdict: 'passed', faults: { partition: 1 } });
     const pause = '{ at: 1200ms, for: 10ms, pause: { targets: [n2] } }';
     const two = await runOf({ lines: [`faults: [{ at: 1s, for: 500ms, ${cut} }, ${pause}]`] });
     expect(two.reasons).toEqual([{ type: 'idle-fault', fault: { number: 2, kind: 'pause' } }]);

@@ -25,7 +25,9 @@ const problemsOf = (protocol: string, lines: string): unknown[] => {
 
 const checks = [...catalogue.checks.values()];
 // Checks of fields judge any state that has the fields which a scenario names.
-const always = checks.filter((check) => check.kind === 'always').filter((one) => !fieldChecks.includes(one));
+const always = checks
+  .filter((check) => check.kind === 'always')
+  .filter((candidate) => !fieldChecks.includes(candidate));
 
 describe('invariants about exposed state', () => {
   test.each(always)('$name judges nothing in the state of another protocol', ({ reads }) => {
@@ -46,7 +48,7 @@ describe('invariants about exposed state', () => {
     ]);
   });
 
-  const own = (observe: (observation: Observation) => unknown): Check => ({
+  const checkWith = (observe: (observation: Observation) => unknown): Check => ({
     name: 'own',
     about: '',
     kind: 'always',
@@ -54,8 +56,8 @@ describe('invariants about exposed state', () => {
   });
 
   test('of a user are inconclusive if no machine exposes a state, unless they do not look at it', async () => {
-    const looking = own(({ state }) => state);
-    const counting = own(({ atUs }) => atUs);
+    const looking = checkWith(({ state }) => state);
+    const counting = checkWith(({ atUs }) => atUs);
     expect(await runOf({ isSilent: true, checks: [looking] })).toMatchObject({
       verdict: 'inconclusive',
       reasons: [{ type: 'check', check: 'own' }],
@@ -66,7 +68,7 @@ describe('invariants about exposed state', () => {
 
   test('of a user are inconclusive if they look only at fields that no state has', async () => {
     const field = (name: string) =>
-      own(({ state }) => (state as Record<string, unknown> | undefined)?.[name]);
+      checkWith(({ state }) => (state as Record<string, unknown> | undefined)?.[name]);
     expect((await runOf({ checks: [field('rolle')] })).verdict).toBe('inconclusive');
     expect((await runOf({ checks: [field('keys')] })).verdict).toBe('passed');
   });
@@ -116,7 +118,7 @@ describe('quorums', () => {
 /** The first correct protocol with clients for a workload. */
 const protocolFor = ({ needs }: Workload): Protocol | undefined =>
   [...catalogue.protocols.values()].find(
-    (one) => needs.of(one) !== undefined && !one.name.startsWith('zoo/'),
+    (candidate) => needs.of(candidate) !== undefined && !candidate.name.startsWith('zoo/'),
   );
 
 // Those of Maelstrom are for programs of users.
@@ -129,7 +131,7 @@ describe.each(supported)('with the workload $name', (workload) => {
   const fitting = checks.filter(({ name }) => problemsOf(protocol.name, lines([name])).length === 0);
 
   test('each check runs, or is rejected with its place', async () => {
-    for (const check of checks.filter((one) => !fitting.includes(one))) {
+    for (const check of checks.filter((candidate) => !fitting.includes(candidate))) {
       const code = fieldChecks.includes(check) ? 'missing' : 'unsupported';
       expect(problemsOf(protocol.name, lines([check.name]))).toEqual([`7:10 ${code}`]);
     }

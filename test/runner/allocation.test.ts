@@ -19,13 +19,13 @@ async function shares(...subjects: readonly Subject[]): Promise<number[]> {
   const allocation = new Allocation(
     {
       run: async (loaded, { jobs, onResult, signal }) => {
-        const own = all.find((one) => one.loaded === loaded)!;
+        const found = all.find((candidate) => candidate.loaded === loaded)!;
         for (const index of jobs.keys()) {
-          nowMs += own.subject.msPerRun;
-          own.runs += 1;
-          const sometimes = { [own.subject.invariant(own.runs)]: true };
+          nowMs += found.subject.msPerRun;
+          found.runs += 1;
+          const sometimes = { [found.subject.invariant(found.runs)]: true };
           const outcome = { violations: [], faults: {}, sometimes };
-          const newCode = own.subject.code === undefined ? [] : [own.subject.code(own.runs)];
+          const newCode = found.subject.code === undefined ? [] : [found.subject.code(found.runs)];
           onResult(index, { outcome, newCode } as unknown as JobResult);
           if (nowMs >= 10_000) limit.abort();
           if (signal!.aborted) return 'aborted';

@@ -45,11 +45,11 @@ faults:
   expect(operations.reduce((sum, { ok }) => sum + ok, 0)).toBe(
     outcomes.reduce((sum, outcome) => sum + outcome.operations.ok, 0),
   );
-  const own = files.find((one) => one.file.endsWith('recovers.ts'))!;
+  const covered = files.find((candidate) => candidate.file.endsWith('recovers.ts'))!;
   const [start, restarted, worn] = ["size('boots')", "log('restarted')", "log('worn out')"].map(lineWith);
-  expect(own.lines).toEqual(expect.arrayContaining([start, restarted, worn]));
-  expect(own.faultFree).toContain(start);
-  expect(own.faultFree).not.toContain(restarted);
-  expect(own.faults).toContain(restarted);
-  expect([...own.faultFree, ...own.faults]).not.toContain(worn);
+  expect(covered.lines).toEqual(expect.arrayContaining([start, restarted, worn]));
+  expect(covered.faultFree).toContain(start);
+  expect(covered.faultFree).not.toContain(restarted);
+  expect(covered.faults).toContain(restarted);
+  expect([...covered.faultFree, ...covered.faults]).not.toContain(worn);
 }, 60_000);

@@ -18,14 +18,19 @@ const failing = [...outcomes.values()].filter(({ verdict }) => verdict === 'fail
 
 /** The report of a command that ran these seeds. */
 async function reportOf(asked: SeedRequest, change: Partial<Result['origin']> = {}): Promise<JsonReport> {
-  const own = seedsOf(asked.seeds, scenario, asked.shard).map((seed) => outcomes.get(seed)!);
-  const first = own.find(({ verdict }) => verdict === 'failed');
+  const ofScenario = seedsOf(asked.seeds, scenario, asked.shard).map((seed) => outcomes.get(seed)!);
+  const first = ofScenario.find(({ verdict }) => verdict === 'failed');
   const recorded = first && (await outcomeOf(scenario, first.seed, { record: 'full' }));
   const result: Result = {
-    sweep: { scenario: name, file, outcomes: own, ...judgeSweep(scenario, own, asked.shard !== undefined) },
+    sweep: {
+      scenario: name,
+      file,
+      outcomes: ofScenario,
+      ...judgeSweep(scenario, ofScenario, asked.shard !== undefined),
+    },
     scenario,
     wallMs: 1,
-    seedsAsked: own.length,
+    seedsAsked: ofScenario.length,
     findings: recorded
       ? [
           {

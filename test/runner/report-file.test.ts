@@ -20,7 +20,10 @@ test('a report that is too long for a string is written and read line by line', 
     wallMs: 1,
     seedsAsked: 3,
     nondeterministic: [],
-    findings: outcomes.map((one) => ({ ...buildFinding(scenario, one, catalogue.checks), replay: 'x' })),
+    findings: outcomes.map((outcome) => ({
+      ...buildFinding(scenario, outcome, catalogue.checks),
+      replay: 'x',
+    })),
   };
   const report = { version: '1.0.0', results: [result], wallMs: 1 };
   const json = reporters.get('json')!;

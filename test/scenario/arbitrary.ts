@@ -212,7 +212,7 @@ const nemesis = fc.record(
     swarm: fc.boolean(),
     // Only a budget without limits allows wipes.
     storage: fc.uniqueArray(
-      storage.filter((one) => one !== 'wipe'),
+      storage.filter((mode) => mode !== 'wipe'),
       { minLength: 1 },
     ),
     every: distribution,

@@ -50,7 +50,7 @@ describe('a catalogue', () => {
 });
 
 describe("a user's module", () => {
-  const own = { ...redlock, name: 'mine', options: {} };
+  const custom = { ...redlock, name: 'mine', options: {} };
   const added = (name: string, exports: unknown) => {
     const merged = withModule(catalogue, name, exports);
     if (!merged.ok) throw new Error(merged.message);
@@ -58,8 +58,8 @@ describe("a user's module", () => {
   };
 
   it('adds its protocol under its path, and its checks and workloads', () => {
-    const merged = added('./mine.ts', { protocol: own, checks: [check], workloads: [workload] });
-    expect(merged.protocols.get('./mine.ts')).toBe(own);
+    const merged = added('./mine.ts', { protocol: custom, checks: [check], workloads: [workload] });
+    expect(merged.protocols.get('./mine.ts')).toBe(custom);
     expect([...merged.protocols.keys()]).toContain('locks/redlock');
     expect(merged.checks.get('x')).toBe(check);
     expect(merged.workloads.get('w')).toBe(workload);
@@ -67,7 +67,7 @@ describe("a user's module", () => {
   });
 
   it('may have options that are text, and need not state a guarantee', () => {
-    const { guarantee: _, ...rest } = own;
+    const { guarantee: _, ...rest } = custom;
     const options = { region: { type: 'text', default: 'eu', pattern: '^[a-z]+$', about: '' } };
     const withText = added('./mine.ts', { protocol: { ...rest, options } });
     const read = (region: string) =>
@@ -81,16 +81,16 @@ describe("a user's module", () => {
 
   it('may replace a built-in entry', () => {
     const progress = { ...check, name: 'progress' };
-    expect(added('./mine.ts', { default: own, checks: [progress] }).checks.get('progress')).toBe(progress);
+    expect(added('./mine.ts', { default: custom, checks: [progress] }).checks.get('progress')).toBe(progress);
   });
 
   it('may export several protocols, like the built-in families', () => {
-    const other = { ...own, name: 'other' };
-    const family = { protocols: [own, other] };
+    const other = { ...custom, name: 'other' };
+    const family = { protocols: [custom, other] };
     expect(added('./mine.ts#other', family).protocols.get('./mine.ts#other')).toBe(other);
-    expect(added('./mine.ts', { protocols: [own] }).protocols.get('./mine.ts')).toBe(own);
+    expect(added('./mine.ts', { protocols: [custom] }).protocols.get('./mine.ts')).toBe(custom);
     expect(
-      added('./mine.ts#other', { default: own, protocols: [other] }).protocols.get('./mine.ts#other'),
+      added('./mine.ts#other', { default: custom, protocols: [other] }).protocols.get('./mine.ts#other'),
     ).toBe(other);
     for (const name of ['./mine.ts', './mine.ts#third']) {
       const merged = withModule(catalogue, name, family);
@@ -101,24 +101,24 @@ describe("a user's module", () => {
   it.each<[string, unknown, RegExp]>([
     ['no protocol', undefined, /protocol/],
     ['a protocol without a description', { protocol: { name: 'x' } }, /"x".*"about"/],
-    ['a protocol without clients', { protocol: { ...own, clients: 1 } }, /"mine".*"clients"/],
-    ['a protocol without roles', { protocol: { ...own, roles: {} } }, /"mine".*role/],
+    ['a protocol without clients', { protocol: { ...custom, clients: 1 } }, /"mine".*"clients"/],
+    ['a protocol without roles', { protocol: { ...custom, roles: {} } }, /"mine".*role/],
     [
       'a role without a program',
-      { protocol: { ...own, roles: { a: { prefix: 'n', count: 1 } } } },
+      { protocol: { ...custom, roles: { a: { prefix: 'n', count: 1 } } } },
       /"a".*"program"/,
     ],
-    ['an option without a type', { protocol: { ...own, options: { a: 1 } } }, /"mine".*"a"/],
-    ['checks that are no list', { protocol: own, checks: 1 }, /"checks"/],
-    ['a check without a function', { protocol: own, checks: [{ ...check, start: 1 }] }, /"x".*"start"/],
+    ['an option without a type', { protocol: { ...custom, options: { a: 1 } } }, /"mine".*"a"/],
+    ['checks that are no list', { protocol: custom, checks: 1 }, /"checks"/],
+    ['a check without a function', { protocol: custom, checks: [{ ...check, start: 1 }] }, /"x".*"start"/],
     [
       'a workload with an unknown check',
-      { protocol: own, workloads: [{ ...workload, checks: ['y'] }] },
+      { protocol: custom, workloads: [{ ...workload, checks: ['y'] }] },
       /"w".*"y"/,
     ],
     [
       'a workload that names its client by a string',
-      { protocol: own, workloads: [{ ...workload, needs: 'kv' }] },
+      { protocol: custom, workloads: [{ ...workload, needs: 'kv' }] },
       /"w".*string.*"needs".*clientKind/,
     ],
   ])('is rejected with %s', (_, exports, names) => {
@@ -137,7 +137,7 @@ describe("a user's module", () => {
   it('serves a scenario once it is in the catalogue', () => {
     const text = 'schema: 1\nname: own\nprotocol: ./mine.ts\n';
     expect(parse(text).ok).toBe(false);
-    expect(parse(text, [], added('./mine.ts', { protocol: own })).ok).toBe(true);
+    expect(parse(text, [], added('./mine.ts', { protocol: custom })).ok).toBe(true);
   });
 });
 

@@ -17,7 +17,7 @@ const observed = ([host, state, up = true]: Shown, seq: number) =>
 describe('cache-coherent', () => {
   const inTheEnd = (...shown: Shown[]) => {
     const fold = finallyNamed(cachingChecks, 'cache-coherent').start();
-    for (const [seq, one] of shown.entries()) fold.observe(observed(one, seq));
+    for (const [seq, state] of shown.entries()) fold.observe(observed(state, seq));
     return fold.judge().verdict;
   };
 
@@ -47,7 +47,7 @@ describe('cache-coherent', () => {
 test('single-flight: two loads of a key at the same time are a violation; loads in sequence, or of other keys, are not', () => {
   const judged = (...shown: Shown[]) => {
     const fold = alwaysNamed(cachingChecks, 'single-flight').start();
-    return shown.flatMap((one, seq) => fold.observe(observed(one, seq))?.about ?? []);
+    return shown.flatMap((state, seq) => fold.observe(observed(state, seq))?.about ?? []);
   };
   expect(judged(['n1', cache({}, 'a', 'b')], ['n1', cache({}, 'b')], ['n2', cache({}, 'a')])).toEqual([]);
   expect(judged(['n1', cache({}, 'a', 'a')])).toHaveLength(1);

@@ -12,8 +12,8 @@ const watched = (from: number, to: number, ...changes: Watched['changes']) => ({
 
 function verdictOf(...operations: readonly { f: string; output: object }[]) {
   if (watchComplete.kind !== 'history') throw new TypeError('not a check of histories');
-  const history = operations.map((one, id) => ({
-    ...one,
+  const history = operations.map((operation, id) => ({
+    ...operation,
     id,
     process: 0,
     type: 'ok',

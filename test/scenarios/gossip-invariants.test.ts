@@ -22,7 +22,7 @@ test('writes-stored: an acknowledged write is there, unless a newer one has repl
   const judged = (...stored: number[]) =>
     hostsIn(invariant, [
       'n1',
-      { acknowledged: entry(3), entries: new Map(stored.map((one) => ['a', entry(one)])) },
+      { acknowledged: entry(3), entries: new Map(stored.map((version) => ['a', entry(version)])) },
     ]);
   expect([judged(3), judged(4)]).toEqual([[], []]);
   expect([judged(2), judged()]).toEqual([[['n1']], [['n1']]]);

@@ -32,10 +32,10 @@ test('finally, all nodes that store a key store the same', () => {
 
 test('some nodes may have dropped a tombstone; nothing else may be missing', () => {
   const invariant = finallyNamed(leaderlessChecks, 'replicas-agree');
-  const [both, one] = [node({ a: 1, b: 2 }), node({ a: 1 })];
-  expect(endOf(invariant, ['n1', both], ['n2', one])).toEqual(['n2', 'n1']);
-  expect(endOf(invariant, ['n1', one], ['n2', both])).toEqual(['n1', 'n2']);
-  expect(endOf(invariant, ['n1', one], ['n2', node({ a: 1, b: 2 }, { deleted: 'b' })])).toBe('passed');
+  const [both, onlyA] = [node({ a: 1, b: 2 }), node({ a: 1 })];
+  expect(endOf(invariant, ['n1', both], ['n2', onlyA])).toEqual(['n2', 'n1']);
+  expect(endOf(invariant, ['n1', onlyA], ['n2', both])).toEqual(['n1', 'n2']);
+  expect(endOf(invariant, ['n1', onlyA], ['n2', node({ a: 1, b: 2 }, { deleted: 'b' })])).toBe('passed');
 });
 
 test('the exposed values survive a crash', () => {

@@ -273,7 +273,7 @@ describe('no-overtaking', () => {
   const shows = (ticket: number | null, ...waiting: number[]) => ({
     role: 'node',
     locked: [{ key: 'a', owner: 'x', renewals: 0, token: 1, ticket }],
-    waiting: waiting.map((one) => ({ key: 'a', owner: `w${one}`, ticket: one })),
+    waiting: waiting.map((number) => ({ key: 'a', owner: `w${number}`, ticket: number })),
   });
 
   test('the holder has an earlier ticket than all waiting clients, or none', () => {

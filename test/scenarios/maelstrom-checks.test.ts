@@ -20,7 +20,7 @@ const historyOf = (entries: readonly Entry[]): Operation[] =>
 
 /** The recovery phase starts after the operations before `reads`. */
 function verdictOf(name: string, before: readonly Entry[], reads: readonly Entry[] = [], options = {}) {
-  const check = checks.find((one) => one.name === name)!;
+  const check = checks.find((candidate) => candidate.name === name)!;
   if (check.kind !== 'history' && check.kind !== 'eventually') throw new Error(`${name} is judged otherwise`);
   const recoveryUs = { from: before.length * 1_000_000, to: Number.POSITIVE_INFINITY };
   return check.judge(

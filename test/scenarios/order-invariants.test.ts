@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { orderChecks } from '../../scenarios/transactions/order-invariants.ts';
 import type { Observation } from '../../sim/index.ts';
 
-const one = { customer: 1, number: 7, product: 2, quantity: 3 };
+const order = { customer: 1, number: 7, product: 2, quantity: 3 };
 const names = ['inventory', 'payments', 'orders', 'notifications'] as const;
 type Part = (typeof names)[number];
 
@@ -19,7 +19,7 @@ function verdictOf(
   name: string,
   observations: readonly Observation[],
 ): readonly string[] | string | undefined {
-  const check = orderChecks.find((one) => one.name === name)!;
+  const check = orderChecks.find((candidate) => candidate.name === name)!;
   if (check.kind === 'finally') {
     const fold = check.start({});
     for (const observation of observations) fold.observe(observation);
@@ -36,7 +36,7 @@ function verdictOf(
 }
 
 test('orders-whole: all services did their part, or none did, or the order is reported', () => {
-  const all = names.map((name) => part(name, { x: one }));
+  const all = names.map((name) => part(name, { x: order }));
   const none = names.map((name) => part(name, {}));
   expect(verdictOf('orders-whole', all)).toBe('passed');
   expect(verdictOf('orders-whole', none)).toBe('inconclusive');
@@ -53,21 +53,23 @@ test('orders-whole: all services did their part, or none did, or the order is re
 
 test('no-double-order: one customer and number, one order and one message', () => {
   expect(
-    verdictOf('no-double-order', [part('orders', { x: one, y: { ...one, number: 8 } })]),
+    verdictOf('no-double-order', [part('orders', { x: order, y: { ...order, number: 8 } })]),
   ).toBeUndefined();
-  expect(verdictOf('no-double-order', [part('orders', { x: one, y: { ...one, quantity: 1 } })])).toEqual([
+  expect(verdictOf('no-double-order', [part('orders', { x: order, y: { ...order, quantity: 1 } })])).toEqual([
     'x',
     'y',
   ]);
-  expect(verdictOf('no-double-order', [part('notifications', { x: one, y: one })])).toEqual(['x', 'y']);
-  expect(verdictOf('no-double-order', [part('inventory', { x: one, y: one })]), 'one is undone yet').toBe(
+  expect(verdictOf('no-double-order', [part('notifications', { x: order, y: order })])).toEqual(['x', 'y']);
+  expect(verdictOf('no-double-order', [part('inventory', { x: order, y: order })]), 'one is undone yet').toBe(
     undefined,
   );
 });
 
 test('stock-and-money-conserved: what is left plus what orders took equals the initial amounts', () => {
   const account = { opening: 100, left: 85, perUnit: 5 };
-  expect(verdictOf('stock-and-money-conserved', [part('payments', { x: one }, { account })])).toBeUndefined();
+  expect(
+    verdictOf('stock-and-money-conserved', [part('payments', { x: order }, { account })]),
+  ).toBeUndefined();
   const undoneTwice = { ...account, left: 115 };
   expect(verdictOf('stock-and-money-conserved', [part('payments', {}, { account: undoneTwice })])).toEqual([
     'payments',

@@ -34,11 +34,11 @@ const seen = ([atMs, host, state]: Shown, seq: number): Observation => ({
 
 /** The hosts of each violation of an *always* invariant. */
 function judged(name: string, ...shown: Shown[]): (readonly string[])[] {
-  const check = checks.find((one) => one.name === name);
+  const check = checks.find((candidate) => candidate.name === name);
   if (check?.kind !== 'always') throw new Error(`no invariant ${name}`);
   const fold = check.start({});
-  const violations = shown.map((one, seq) => fold.observe(seen(one, seq)));
-  return violations.filter((one) => one !== undefined).map(({ about }) => about.hosts ?? []);
+  const violations = shown.map((state, seq) => fold.observe(seen(state, seq)));
+  return violations.filter((violation) => violation !== undefined).map(({ about }) => about.hosts ?? []);
 }
 
 describe('election-safety', () => {
@@ -70,10 +70,10 @@ test('leader-completeness: a primary without an entry that was acknowledged in a
 describe('followers-catch-up', () => {
   const atTheEnd = (...shown: Shown[]) => amongHealed(undefined, ...shown);
   const amongHealed = (healed: readonly string[] | undefined, ...shown: Shown[]) => {
-    const check = checks.find((one) => one.name === 'followers-catch-up');
+    const check = checks.find((candidate) => candidate.name === 'followers-catch-up');
     if (check?.kind !== 'finally') throw new Error('no such invariant');
     const fold = check.start({ within: 1000 });
-    for (const [seq, one] of shown.entries()) fold.observe(seen(one, seq));
+    for (const [seq, entry] of shown.entries()) fold.observe(seen(entry, seq));
     const verdict = fold.judge(healed && new Set(healed));
     return verdict.verdict === 'failed' ? verdict.violations[0]!.about.hosts : verdict.verdict;
   };

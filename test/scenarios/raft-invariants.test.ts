@@ -282,14 +282,14 @@ describe('leader-replaced becomes true with a leader of a higher term', () => {
     if (leaderReplaced?.kind !== 'sometimes') throw new Error('no invariant leader-replaced');
     const fold = leaderReplaced.start({});
     return shown
-      .map((one, at) =>
+      .map((entry, at) =>
         fold.observe({
           seq: at,
           atUs: at,
-          host: one.host,
-          incarnation: one.incarnation ?? 1,
-          up: !('up' in one),
-          state: 'up' in one ? undefined : viewOf(one),
+          host: entry.host,
+          incarnation: entry.incarnation ?? 1,
+          up: !('up' in entry),
+          state: 'up' in entry ? undefined : viewOf(entry),
         }),
       )
       .at(-1) as boolean;

@@ -77,7 +77,7 @@ export function viewOf(shown: Shown): RaftView {
     followers:
       shown.matched === undefined
         ? null
-        : new Map(Object.entries(shown.matched).map((one) => progressOf(one, shown))),
+        : new Map(Object.entries(shown.matched).map((entry) => progressOf(entry, shown))),
   };
 }
 
@@ -111,13 +111,13 @@ function watched(invariant: Invariant, shown: readonly Shown[]): Violation[] {
     up: true,
     state: undefined,
   };
-  shown.forEach((one, at) => {
+  shown.forEach((entry, at) => {
     observation.seq = at;
     observation.atUs = at * 1_000_000;
-    observation.host = one.host;
-    observation.incarnation = one.incarnation ?? 1;
-    observation.up = !('up' in one);
-    observation.state = 'up' in one || 'booting' in one ? undefined : viewOf(one);
+    observation.host = entry.host;
+    observation.incarnation = entry.incarnation ?? 1;
+    observation.up = !('up' in entry);
+    observation.state = 'up' in entry || 'booting' in entry ? undefined : viewOf(entry);
     const violation = fold.observe(observation);
     if (violation !== undefined) violations.push(violation);
   });

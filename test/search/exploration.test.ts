@@ -32,16 +32,16 @@ describe('exhaustive exploration', () => {
 
   test('changes one choice at a time: a message is lost or late, or a server crashes', async () => {
     const faultFree = await explored('1+fault-free');
-    const one = async (part: string) => {
+    const withOnly = async (part: string) => {
       const seed = alternativesOf(faultFree).find((other) => other.includes(part));
       return explored(seed ?? expect.fail(`nothing changes "${part}"`));
     };
-    expect((await one(' loss~')).messages.lost).toBe(1);
-    const late = await one(' delay~');
+    expect((await withOnly(' loss~')).messages.lost).toBe(1);
+    const late = await withOnly(' delay~');
     expect([late.messages.lost, late.fingerprint === faultFree.fingerprint]).toEqual([0, false]);
     const crashed = await runOf({
       ...small,
-      seed: (await one(' crashes~')).seed,
+      seed: (await withOnly(' crashes~')).seed,
       options: { record: 'full' },
     });
     const kinds = crashed.record!.trace.map(({ type }) => type);

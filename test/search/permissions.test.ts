@@ -90,16 +90,16 @@ function variantsOf(fault: Fault): string[] {
 function isAimedWell(hosts: readonly string[], { targets }: NemesisSpec): boolean {
   const within = (allowed: readonly string[], most = allowed.length) =>
     hosts.length <= most && hosts.every((id) => allowed.includes(id));
-  return targets.some((one) => {
-    if (typeof one !== 'string') return within(one);
-    if (one === 'one-client') return within(clients, 1);
+  return targets.some((target) => {
+    if (typeof target !== 'string') return within(target);
+    if (target === 'one-client') return within(clients, 1);
     // While no server says that it leads, `leader` is a random one.
-    return within(servers, one === 'one' || one === 'leader' ? 1 : servers.length);
+    return within(servers, target === 'one' || target === 'leader' ? 1 : servers.length);
   });
 }
 
 const allowsStorage = (storage: Storage, { storage: allowed = [] }: NemesisSpec): boolean =>
-  allowed.includes(storage) || (storage === 'lose-all' && allowed.some((one) => one !== 'keep'));
+  allowed.includes(storage) || (storage === 'lose-all' && allowed.some((mode) => mode !== 'keep'));
 
 function problemsOf({ fault }: ScriptedFault, nemesis: NemesisSpec): string[] {
   const allowed = nemesis.faults.find(({ kind }) => kind === fault.kind);

@@ -13,8 +13,8 @@ const nemesis: NemesisSpec = {
   down: 'none',
 };
 
-const fingerprintOf = async (seed: string, own: { readonly nemesis?: NemesisSpec } = { nemesis }) =>
-  (await runOf({ seed, change: (scenario) => ({ ...scenario, ...own }) })).fingerprint;
+const fingerprintOf = async (seed: string, overrides: { readonly nemesis?: NemesisSpec } = { nemesis }) =>
+  (await runOf({ seed, change: (scenario) => ({ ...scenario, ...overrides }) })).fingerprint;
 
 describe('a seed with a strategy', () => {
   test.each(['17+events', '17+priorities', '17+firsts', '17+fault-free'])(
@@ -48,7 +48,7 @@ describe('a seed with a branch', () => {
       const kept = await traceOf(seed, 1_000_000);
       expect(kept.length).toBeGreaterThan(50);
       for (const branch of branches) expect(await traceOf(branch, 1_000_000)).toEqual(kept);
-      const runs = await Promise.all([seed, ...branches].map((own) => traceOf(own)));
+      const runs = await Promise.all([seed, ...branches].map((runSeed) => traceOf(runSeed)));
       expect(new Set(runs.map((trace) => JSON.stringify(trace))).size).toBe(3);
       expect(await traceOf(branches[0])).toEqual(runs[1]);
     },

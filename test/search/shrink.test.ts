@@ -106,8 +106,8 @@ test.each<[string, number, number, Partial<Decision>]>([
 describe('a shrunk failure', () => {
   let scenario: Scenario;
   let shrunk: Shrunk;
-  const trial: Trial = (own, seed, record, replay) =>
-    outcomeOf(own, seed, { record, ...(replay && { replay }) });
+  const trial: Trial = (variant, seed, record, replay) =>
+    outcomeOf(variant, seed, { record, ...(replay && { replay }) });
   let outcome: Outcome;
   /** Real time has no influence. */
   const fixed = { catalogue, nowMs: () => 0 };
@@ -275,9 +275,9 @@ faults:
   if (!parsed.ok) throw new Error(JSON.stringify(parsed.problems));
   const protocol = catalogue.protocols.get('locks/redlock')!;
   const smaller = [...nodes(parsed.scenario, { violatedUs: 0, system: protocol })];
-  expect(smaller.map((one) => one.nodes.node)).toEqual([3, 4]);
+  expect(smaller.map((candidate) => candidate.nodes.node)).toEqual([3, 4]);
   const kept = [...nodes({ ...parsed.scenario, core: ['n4', 'r1'] }, { violatedUs: 0, system: protocol })];
-  expect(kept.map((one) => one.nodes.node)).toEqual([4]);
+  expect(kept.map((candidate) => candidate.nodes.node)).toEqual([4]);
   const written = formatScenario(smaller[0]!, catalogue);
   expect(written).not.toMatch(/n4|n5/);
   expect(parseScenario(written, { file: 'x.yaml', catalogue })).toMatchObject({ ok: true });

@@ -161,7 +161,7 @@ describe('a sweep is inconclusive', () => {
       { ...scenario, workload: { ...scenario.workload, script: [] } },
       expecting({ verdict: 'passed' }, { operations: 0 }),
     ];
-    expect(exempt.map((one) => judgeSweep(one, [never]).verdict)).toEqual(['passed', 'passed', 'passed']);
+    expect(exempt.map((entry) => judgeSweep(entry, [never]).verdict)).toEqual(['passed', 'passed', 'passed']);
   });
 
   test('but not if the median is exactly what the scenario requires', () => {

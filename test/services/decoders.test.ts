@@ -24,17 +24,17 @@ function observed(name: 'postgres' | 'redis') {
     const connection = server.accept({ address: '10.0.0.9', port: 1 }, { received, closed() {} })!;
     return (text: string, ...parameters: unknown[]) => client.request({ text, parameters }, () => {});
   };
-  return { one: connect(), other: connect(), lines };
+  return { first: connect(), other: connect(), lines };
 }
 
 describe.skipIf(!hasServers)(`a decoder (${withoutServers})`, () => {
   test('shows SQL with parameters, rows, lock waits and errors', () => {
-    const { one, other, lines } = observed('postgres');
-    one('create table t as select generate_series(1, 5) n; begin');
-    one('commit; begin');
-    one('update t\n  set n = $1 where n = $2 returning n', 9, 1);
+    const { first, other, lines } = observed('postgres');
+    first('create table t as select generate_series(1, 5) n; begin');
+    first('commit; begin');
+    first('update t\n  set n = $1 where n = $2 returning n', 9, 1);
     other('delete from t where n = $1', 1);
-    one('commit');
+    first('commit');
     other('select n, null as x from t order by n');
     other('select 1 / $1', 0);
     other('selec $1', 0);
@@ -56,16 +56,16 @@ describe.skipIf(!hasServers)(`a decoder (${withoutServers})`, () => {
   test.for([2, 3])(
     'shows Redis commands in version %i of the protocol, without messages and handshakes',
     (version) => {
-      const { one, other, lines } = observed('redis');
-      for (const session of [one, other]) session(`hello ${version}`);
-      one('client setinfo nonsense 1');
-      one('blpop jobs 0');
+      const { first, other, lines } = observed('redis');
+      for (const session of [first, other]) session(`hello ${version}`);
+      first('client setinfo nonsense 1');
+      first('blpop jobs 0');
       other('rpush jobs', 'a b');
       other('get', Buffer.of(0, 255));
-      one('subscribe news weather');
+      first('subscribe news weather');
       other('publish news x');
-      one('unsubscribe');
-      one('nonsense');
+      first('unsubscribe');
+      first('nonsense');
       expect(lines.map((line) => line.replace(/ERR .*/, 'ERR')).sort()).toEqual([
         'BLPOP jobs 0 → [jobs, a b]',
         'BLPOP jobs 0 → waits',

@@ -88,12 +88,12 @@ describe.skipIf(!hasServers)(`a real server (${withoutServers})`, () => {
   test('detects a deadlock after one virtual second', () => {
     const { start, spec } = freshService('postgres');
     const server = start();
-    const [one, other] = [server.connect(spec), server.connect(spec)];
+    const [left, right] = [server.connect(spec), server.connect(spec)];
     const results: unknown[] = [];
-    server.run(one, { text: 'begin; select pg_advisory_xact_lock(1)' });
-    server.run(other, { text: 'begin; select pg_advisory_xact_lock(2)' });
-    one.request({ text: 'select pg_advisory_xact_lock(2)' }, (result) => results.push(result));
-    other.request({ text: 'select pg_advisory_xact_lock(1)' }, (result) => results.push(result));
+    server.run(left, { text: 'begin; select pg_advisory_xact_lock(1)' });
+    server.run(right, { text: 'begin; select pg_advisory_xact_lock(2)' });
+    left.request({ text: 'select pg_advisory_xact_lock(2)' }, (result) => results.push(result));
+    right.request({ text: 'select pg_advisory_xact_lock(1)' }, (result) => results.push(result));
     server.sleep(999_000);
     expect(results).toEqual([]);
     server.sleep(2_000);

@@ -188,24 +188,24 @@ describe('assertHolds', () => {
   });
 
   test('scenarios with the same name keep their own failure files', async () => {
-    const [one, other] = ['a', 'b'].map((name) => join(folder, name, basename(folder), 'same.yaml'));
-    for (const file of [one!, other!]) {
+    const [left, right] = ['a', 'b'].map((name) => join(folder, name, basename(folder), 'same.yaml'));
+    for (const file of [left!, right!]) {
       await mkdir(dirname(file), { recursive: true });
       await writeFile(file, JSON.stringify({ ...forgets, schema: 1 }));
     }
     const saved = async (scenario: string | ScenarioValue, ...set: string[]) =>
       (await check(scenario, { seeds: 50, bail: true, jobs: 0, shrink: false, set })).failure!.file!;
     const files = [
-      await saved(one!),
-      await saved(other!),
-      await saved(one!, 'recovery=2s'),
-      await saved(one!, 'recovery=3s'),
+      await saved(left!),
+      await saved(right!),
+      await saved(left!, 'recovery=2s'),
+      await saved(left!, 'recovery=3s'),
       await saved(partitioned),
       await saved({ ...partitioned, duration: '4s' }),
     ];
     expect(new Set(files).size).toBe(files.length);
     expect(files[0]).toMatch(/-same-\d+\.json$/);
-    expect([await saved(one!), await saved(other!)]).toEqual(files.slice(0, 2));
+    expect([await saved(left!), await saved(right!)]).toEqual(files.slice(0, 2));
   });
 
   test('under jest, the command has the flag that jest needs', () => {

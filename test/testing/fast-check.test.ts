@@ -91,11 +91,11 @@ describe('arbitraries produce valid scenarios', () => {
     'scenarios of %s',
     (protocol) => {
       const { clients } = catalogue.protocols.get(protocol)!;
-      const own = ownWorkload(protocol);
+      const usual = ownWorkload(protocol);
       const isDrawn = ['kv', 'lock', 'ids', 'clock', 'membership'].some((kind) => kind in clients);
       const operations = isDrawn
         ? {}
-        : { operations: fc.constant({ f: own.operations![0]! }), workload: own.name };
+        : { operations: fc.constant({ f: usual.operations![0]! }), workload: usual.name };
       fc.assert(
         fc.property(scenario({ protocol, ...operations }), (drawn) => {
           expect(problemsOf(drawn)).toEqual([]);

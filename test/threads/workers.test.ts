@@ -37,9 +37,9 @@ async function resultsOf(jobs: readonly Job[], workers: number, shared?: unknown
 
 test('the number of workers does not change the results', async () => {
   const jobs = Array.from({ length: 300 }, (_, index) => ({ double: index }));
-  const one = await resultsOf(jobs, 1, { plus: 1 });
-  expect(one).toEqual(jobs.map(({ double }) => 2 * double + 1));
-  expect(await resultsOf(jobs, 3, { plus: 1 })).toEqual(one);
+  const single = await resultsOf(jobs, 1, { plus: 1 });
+  expect(single).toEqual(jobs.map(({ double }) => 2 * double + 1));
+  expect(await resultsOf(jobs, 3, { plus: 1 })).toEqual(single);
   expect(await resultsOf([], 2)).toEqual([]);
 });
 

@@ -28,7 +28,7 @@ export function transcript(
     test(title, async () => {
       const actual = `${await execute(lines)}\n`;
       written.push(`${script}----\n${actual}====\n`);
-      const [run, recordedRun] = [actual, expected].map((own) => /^run \w{16}\n/.exec(own)?.[0]);
+      const [run, recordedRun] = [actual, expected].map((output) => /^run \w{16}\n/.exec(output)?.[0]);
       const isOtherRun = run !== undefined && recordedRun !== undefined && run !== recordedRun;
       if (!update && isOtherRun) return console.warn(`${name}: "${title}" is another run now; npm run pins`);
       if (!update) return expect(actual).toBe(expected);

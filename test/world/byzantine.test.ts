@@ -55,7 +55,7 @@ describe('a Byzantine host', () => {
     expect(altered('n2')).toEqual([]);
     expect(altered('n3').length).toBeGreaterThan(50);
     const itemsIn = (kind: string) =>
-      new Map(heard.n3!.filter((one) => one.kind === kind).map(({ round, item }) => [round, item]));
+      new Map(heard.n3!.filter((entry) => entry.kind === kind).map(({ round, item }) => [round, item]));
     expect(itemsIn('vote')).toEqual(itemsIn('propose'));
     for (const { round, item } of altered('n3')) expect(Number(item.slice(5))).toBeLessThan(round);
     expect(started.tookEffect()).toBe(true);

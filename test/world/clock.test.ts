@@ -25,8 +25,8 @@ async function watch(
   let host: LooseHost | undefined;
   const world = worldOf({
     servers: {
-      n1: (own) => {
-        host = own;
+      n1: (booted) => {
+        host = booted;
       },
       n2: idle,
     },
@@ -137,9 +137,9 @@ describe('a clock that drifts', () => {
       const world = worldOf({ servers: { n1: async (host) => void (await timed(host)) } });
       let waited: { readonly runMs: number; readonly ownMs: number } | undefined;
       const timed = async (host: LooseHost) => {
-        const [startUs, own] = [world.nowUs, host.clock.elapsed()];
+        const [startUs, startElapsed] = [world.nowUs, host.clock.elapsed()];
         await host.clock.sleep(1000);
-        waited = { runMs: (world.nowUs - startUs) / 1000, ownMs: host.clock.elapsed() - own };
+        waited = { runMs: (world.nowUs - startUs) / 1000, ownMs: host.clock.elapsed() - startElapsed };
       };
       during({ driftPpm }, 15, 5000)(world);
       await run(world);

@@ -108,7 +108,7 @@ describe('a run', () => {
   });
 
   test('has another fingerprint if one byte of one message differs', async () => {
-    const one = (text: string) =>
+    const worldWith = (text: string) =>
       worldOf({
         servers: {
           n1: (host) => void host.clock.after(20, () => host.send('n2', 'say', { text })),
@@ -116,9 +116,9 @@ describe('a run', () => {
         },
       });
     const [hello, again, hallo] = [
-      await finished(one('hello')),
-      await finished(one('hello')),
-      await finished(one('hallo')),
+      await finished(worldWith('hello')),
+      await finished(worldWith('hello')),
+      await finished(worldWith('hallo')),
     ];
     expect(again).toEqual(hello);
     expect(hallo.fingerprint).not.toBe(hello.fingerprint);

@@ -230,9 +230,9 @@ describe('corrupt', () => {
       const found = new Map<string, string[]>();
       const program = async (host: LooseHost) => {
         await twoRecords(host);
-        const own: string[] = [];
-        found.set(host.id, own);
-        for (let i = 0; i < 10; i += 1) own.push(textOf(await host.disk.read('a', 0, 99)));
+        const seen: string[] = [];
+        found.set(host.id, seen);
+        for (let i = 0; i < 10; i += 1) seen.push(textOf(await host.disk.read('a', 0, 99)));
       };
       const world = worldOf({
         servers: serversOf(5, program),

@@ -295,9 +295,9 @@ test('a disk behaves like a simple one that stores every state', () => {
             simple.losePower(names, writes);
           }
         }
-        expect(Object.fromEntries(files.list('').map((own) => [own, text(files, own)]))).toEqual(
-          simple.view(),
-        );
+        expect(
+          Object.fromEntries(files.list('').map((fileName) => [fileName, text(files, fileName)])),
+        ).toEqual(simple.view());
       }
     }),
     { numRuns: 1_000, seed: 4 },

@@ -69,27 +69,29 @@ const bounds = fc
   .tuple(fc.nat(5_000), fc.nat(5_000))
   .map(([minUs, more]) => ({ minUs, maxUs: minUs + more }));
 const bounded: fc.Arbitrary<Distribution & { minUs: number; maxUs: number }> = fc.oneof(
-  bounds.map((own) => ({ dist: 'uniform' as const, ...own })),
-  fc.tuple(bounds, fc.nat(9_000), fc.nat(4_000)).map(([own, meanUs, stddevUs]) => ({
+  bounds.map((range) => ({ dist: 'uniform' as const, ...range })),
+  fc.tuple(bounds, fc.nat(9_000), fc.nat(4_000)).map(([range, meanUs, stddevUs]) => ({
     dist: 'normal' as const,
     meanUs,
     stddevUs,
-    ...own,
+    ...range,
   })),
   fc
     .tuple(bounds, fc.integer({ min: 1, max: 5_000 }), fc.integer({ min: 1, max: 100 }))
-    .map(([own, medianUs, by]) => ({
+    .map(([range, medianUs, by]) => ({
       dist: 'lognormal' as const,
       medianUs,
       p99Us: medianUs * by,
-      ...own,
+      ...range,
     })),
-  fc.tuple(bounds, fc.nat(9_000)).map(([own, meanUs]) => ({ dist: 'exponential' as const, meanUs, ...own })),
-  fc.tuple(bounds, fc.integer({ min: 1, max: 5_000 })).map(([own, scaleUs]) => ({
+  fc
+    .tuple(bounds, fc.nat(9_000))
+    .map(([range, meanUs]) => ({ dist: 'exponential' as const, meanUs, ...range })),
+  fc.tuple(bounds, fc.integer({ min: 1, max: 5_000 })).map(([range, scaleUs]) => ({
     dist: 'pareto' as const,
     scaleUs,
     shape: [3, 2] as const,
-    ...own,
+    ...range,
   })),
 );
 

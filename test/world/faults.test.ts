@@ -30,10 +30,10 @@ async function stage(fault: Fault, how: Partial<FaultOptions> = {}, size = 5): P
   const chatter = async (host: LooseHost) => {
     host.expose(() => ({ role: host.id === 'n3' ? 'leader' : 'follower' }));
     host.on('tick', (_, from) => void ticks.push({ link: `${from}>${host.id}`, atUs: world.nowUs }));
-    const own = skews.get(host.id) ?? [];
-    skews.set(host.id, own);
+    const ofHost = skews.get(host.id) ?? [];
+    skews.set(host.id, ofHost);
     while (host.clock.elapsed() < overUs / ms) {
-      own.push({
+      ofHost.push({
         skewMs: Math.round(host.clock.now() - Date.UTC(2026, 0, 1) - world.nowUs / ms),
         atUs: world.nowUs,
       });
@@ -79,12 +79,12 @@ const sorted = (links: readonly string[]) => [...new Set(links)].sort();
 
 describe('a partition takes effect and heals', () => {
   test('groups: cannot reach each other; a host in none reaches all', async () => {
-    const [one, two] = [
+    const [left, right] = [
       ['n1', 'n2', 'c1'],
       ['n3', 'n4'],
     ];
-    const staged = await stage({ kind: 'partition', shape: 'groups', groups: [one!, two!] });
-    expect(sorted(during(staged))).toEqual(sorted([...between(one!, two!), ...between(two!, one!)]));
+    const staged = await stage({ kind: 'partition', shape: 'groups', groups: [left!, right!] });
+    expect(sorted(during(staged))).toEqual(sorted([...between(left!, right!), ...between(right!, left!)]));
     expect(staged.fault.hosts).toEqual(['n1', 'n2', 'c1', 'n3', 'n4']);
     expectHealed(staged);
   });

@@ -8,9 +8,10 @@ const change = fc.oneof(
   fc.record({ length: fc.nat(60) }),
 );
 
-function changed(before: readonly number[], one: Change): number[] {
-  const length = 'bytes' in one ? Math.max(before.length, one.offset + one.bytes.length) : one.length;
-  const written = (at: number) => ('bytes' in one ? one.bytes[at - one.offset] : undefined);
+function changed(before: readonly number[], applied: Change): number[] {
+  const length =
+    'bytes' in applied ? Math.max(before.length, applied.offset + applied.bytes.length) : applied.length;
+  const written = (at: number) => ('bytes' in applied ? applied.bytes[at - applied.offset] : undefined);
   return Array.from({ length }, (_, at) => written(at) ?? before[at] ?? 0);
 }
 
@@ -21,7 +22,7 @@ test('a file and its copy have the same bytes, however many changes nobody has l
       const content = new FileContent();
       let expected: number[] = [];
       for (const batch of all) {
-        for (const one of batch) content.apply(one);
+        for (const applied of batch) content.apply(applied);
         expected = batch.reduce(changed, expected);
         expect([...content.copy().read(0, 100)]).toEqual(expected);
         expect([...content.read(0, 100)]).toEqual(expected);

@@ -45,7 +45,7 @@ export async function flow(
   disturb(world, new Faults(world));
   await run(world);
   const times = (link: string) =>
-    [...arrivals].filter(([name]) => name.startsWith(`${link} `)).map(([, own]) => own);
+    [...arrivals].filter(([name]) => name.startsWith(`${link} `)).map(([, timesUs]) => timesUs);
   return { world, arrivals, times };
 }
 

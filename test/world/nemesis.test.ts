@@ -32,7 +32,7 @@ interface Struck {
 
 async function strike(
   seed: string,
-  own: Partial<NemesisSpec> = {},
+  overrides: Partial<NemesisSpec> = {},
   size = 5,
   watch: (world: World) => void = () => {},
 ): Promise<Struck> {
@@ -67,7 +67,7 @@ async function strike(
     const down = servers.filter(({ up, paused, index }) => !up || paused || isolated(index)).length;
     downMost = Math.max(downMost, down);
   };
-  new Nemesis(world, faults, { ...spec, ...own }, safetyUs).start();
+  new Nemesis(world, faults, { ...spec, ...overrides }, safetyUs).start();
   await run(world);
   const story = faults.started.map(
     ({ line, hosts, endedUs }) => `${JSON.stringify(line)} ${hosts} ${endedUs}`,
@@ -108,12 +108,12 @@ describe('a nemesis', () => {
 
   describe('with bounds for clocks', () => {
     /** Returns the largest errors of both clocks of n1, and the clock faults. */
-    async function clocks(own: Partial<NemesisSpec['faults'][number]>, seed: string) {
+    async function clocks(overrides: Partial<NemesisSpec['faults'][number]>, seed: string) {
       let offsetUsMax = 0;
       let gainedUsMost = 0;
       const ways = new Set<string>();
       const own2 = { every: { dist: 'constant', valueUs: 40 * ms }, targets: ['one', 'all'] } as const;
-      const faults = [{ kind: 'clock' as const, weight: 1, ...own }];
+      const faults = [{ kind: 'clock' as const, weight: 1, ...overrides }];
       const { faults: drawn, world } = await strike(seed, { ...own2, faults }, 3, (now) => {
         const { clock } = now.machine('n1');
         offsetUsMax = Math.max(offsetUsMax, Math.abs(clock.offsetUs));

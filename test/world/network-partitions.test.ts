@@ -24,11 +24,11 @@ describe('a ring', () => {
       for (const label of ['a', 'b', 'c']) {
         const { hears, servers } = views('ring', size, label);
         const heard = servers.map((to) => hears(to).filter((from) => from < size));
-        for (const [to, own] of heard.entries()) {
-          expect(own).toContain(to);
-          expect(own).toHaveLength(majority(size));
+        for (const [to, senders] of heard.entries()) {
+          expect(senders).toContain(to);
+          expect(senders).toHaveLength(majority(size));
         }
-        expect(new Set(heard.map((own) => own.join())).size).toBe(size);
+        expect(new Set(heard.map((senders) => senders.join())).size).toBe(size);
       }
     },
   );

@@ -3,16 +3,16 @@ import { idle, ms, worldOf } from './fixture.ts';
 import { type Flow, flow, startUs } from './flow.ts';
 
 const constant = (valueUs: number) => ({ dist: 'constant', valueUs }) as const;
-const both = (one: string, other: string): Flow[] => [
-  { from: one, to: other, count: 1 },
-  { from: other, to: one, count: 1 },
+const both = (left: string, right: string): Flow[] => [
+  { from: left, to: right, count: 1 },
+  { from: right, to: left, count: 1 },
 ];
 const flows = [...both('n1', 'n2'), ...both('n1', 'n3'), ...both('n2', 'n3')];
 
 async function delays(network: Parameters<typeof flow>[0]) {
   const { arrivals } = await flow({ latency: constant(1 * ms), ...network }, flows);
   const delayOf = ({ from, to }: Flow) => (arrivals.get(`${from}>${to} tick 0`)?.[0] ?? Number.NaN) - startUs;
-  return flows.map((own) => delayOf(own) / ms);
+  return flows.map((sent) => delayOf(sent) / ms);
 }
 
 describe('regions', () => {

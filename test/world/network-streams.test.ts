@@ -87,9 +87,9 @@ describe('over a stream', () => {
 
   test.each(['in-order', 'at-once'] as const)('a hold does not change the order: %s', async (release) => {
     for (const ties of ['random', 'fifo'] as const) {
-      const own: number[] = [];
+      const timesUs: number[] = [];
       const program = (host: LooseHost) => {
-        host.on('tick', (number) => void own.push(number));
+        host.on('tick', (number) => void timesUs.push(number));
         if (host.id !== 'n1') return;
         for (const number of all) host.clock.after(20 + number, () => host.send('n2', 'tick', number));
       };
@@ -98,7 +98,7 @@ describe('over a stream', () => {
       const faults = new Faults(world);
       world.at(60 * ms, () => void faults.start(fault, { label: 'fault 1', forUs: 200 * ms }));
       await run(world);
-      expect(own).toEqual(all);
+      expect(timesUs).toEqual(all);
     }
   });
 
@@ -196,9 +196,9 @@ describe('a connection ends', () => {
 
   test('and everything in transit on it is lost', async () => {
     for (const seed of ['1', '2', '3', '4', '5']) {
-      const own: number[] = [];
+      const timesUs: number[] = [];
       const program = (host: LooseHost) => {
-        host.on('tick', (number) => void own.push(number));
+        host.on('tick', (number) => void timesUs.push(number));
         if (host.id !== 'n1') return;
         for (const number of all) host.clock.after(20 + number, () => host.send('n2', 'tick', number));
       };
@@ -213,12 +213,12 @@ describe('a connection ends', () => {
       });
       await run(world);
       const { resets, severed } = world.network.counters;
-      expect([own.length < 400, severed > 0]).toEqual([true, true]);
+      expect([timesUs.length < 400, severed > 0]).toEqual([true, true]);
       // Each reset causes one gap at most.
-      const gaps = own.filter((number, index) => index > 0 && number !== own[index - 1]! + 1);
+      const gaps = timesUs.filter((number, index) => index > 0 && number !== timesUs[index - 1]! + 1);
       expect(gaps.length).toBeLessThanOrEqual(resets);
       // Packets of the next connection may overtake them, but none arrives twice.
-      expect(new Set(own).size).toBe(own.length);
+      expect(new Set(timesUs).size).toBe(timesUs.length);
     }
   });
 });

@@ -28,7 +28,7 @@ describe('a link', () => {
 
   test('duplicates packets with the given odds, each copy with its own latency', async () => {
     const { world, times } = await flow({ duplicate: [1, 10] }, [toN2]);
-    const twice = times('n1>n2').filter((own) => own.length === 2);
+    const twice = times('n1>n2').filter((copies) => copies.length === 2);
     expect(world.network.counters.duplicated).toBe(twice.length);
     expect(world.network.counters.delivered).toBe(4_000 + twice.length);
     expectRate(twice.length, [1, 10], 4_000);
@@ -85,7 +85,7 @@ describe('a link', () => {
 
 describe('what happens to a packet', () => {
   const lossy = { loss: [1, 10], duplicate: [1, 10] } as const;
-  const own: Flow = { from: 'n1', to: 'n2', count: 300 };
+  const traffic: Flow = { from: 'n1', to: 'n2', count: 300 };
   const ownArrivals = ({ arrivals }: { arrivals: Arrivals }) =>
     [...arrivals].filter(([name]) => name.startsWith('n1>n2 tick '));
 
@@ -95,8 +95,8 @@ describe('what happens to a packet', () => {
     ['messages of another kind', { from: 'n1', to: 'n2', kind: 'tock', count: 500, everyUs: 300 }],
     ['messages to oneself', { from: 'n1', to: 'n1', count: 500, everyUs: 300 }],
   ])('does not depend on %s', async (_, other) => {
-    const alone = ownArrivals(await flow(lossy, [own]));
-    const crowded = ownArrivals(await flow(lossy, [other, own]));
+    const alone = ownArrivals(await flow(lossy, [traffic]));
+    const crowded = ownArrivals(await flow(lossy, [other, traffic]));
     expect(alone.length).toBeGreaterThan(200);
     expect(crowded).toEqual(alone);
   });
@@ -109,8 +109,8 @@ describe('what happens to a packet', () => {
       duplicate: [1, 2],
       delay: { dist: 'exponential', meanUs: 30 * ms },
     };
-    const alone = ownArrivals(await flow(lossy, [own]));
-    const disturbed = await flow(lossy, [{ from: 'n3', to: 'n2', count: 300 }, own], (_, faults) => {
+    const alone = ownArrivals(await flow(lossy, [traffic]));
+    const disturbed = await flow(lossy, [{ from: 'n3', to: 'n2', count: 300 }, traffic], (_, faults) => {
       faults.start(elsewhere, { label: 'fault 1' });
     });
     expect(disturbed.world.network.counters.lost).toBeGreaterThan(100);

@@ -62,8 +62,8 @@ async function connection(script: (stage: Stage) => void, options: Options = {})
   });
   const faults = new Faults(world);
   const at = (atMs: number, task: () => void) => world.at(atMs * ms, task);
-  const fault: Stage['fault'] = (atMs, forMs, one) =>
-    at(atMs, () => void faults.start(one, { label: `fault at ${atMs}`, forUs: forMs * ms }));
+  const fault: Stage['fault'] = (atMs, forMs, spec) =>
+    at(atMs, () => void faults.start(spec, { label: `fault at ${atMs}`, forUs: forMs * ms }));
   script({ world, ...ends, at, fault });
   await run(world);
   expect(errors).toEqual([]);

@@ -12,8 +12,10 @@ const scenarios = await loadedIn('faults');
 const kinds = [...faultKinds, 'buggify'];
 
 test.each(kinds)('%s has a scenario', (kind) => {
-  const own = scenarios.filter(({ name }) => name === `faults/${kind}` || name.startsWith(`faults/${kind}-`));
-  expect(own.map(({ name }) => name)).not.toEqual([]);
+  const ofKind = scenarios.filter(
+    ({ name }) => name === `faults/${kind}` || name.startsWith(`faults/${kind}-`),
+  );
+  expect(ofKind.map(({ name }) => name)).not.toEqual([]);
 });
 
 describe.each(scenarios.map((loaded) => [loaded.name, loaded] as const))('%s', (_, loaded) => {
@@ -48,9 +50,9 @@ const faultFree = new Map(
   }),
 );
 
-test.each([...faultFree.values()])(`without faults, $name passes ${seedsWithout} seeds`, async (one) => {
+test.each([...faultFree.values()])(`without faults, $name passes ${seedsWithout} seeds`, async (entry) => {
   const { outcomes } = await sweepOver(
-    await loadFromValue(one.name, one.file, one.scenario),
+    await loadFromValue(entry.name, entry.file, entry.scenario),
     seedsTo(seedsWithout),
   );
   const failed = outcomes.filter(({ verdict }) => verdict === 'failed');

@@ -39,8 +39,8 @@ async function shrunkFailure(loaded: Loaded) {
   const events = isLong ? 200_000 : 15_000;
   const { scenario, catalogue } = loaded;
   const pump = await makePump({});
-  const trial: Trial = (own, seed, record, replay) =>
-    simulate(own, seed, catalogue, pump, { record, ...(replay && { replay }) });
+  const trial: Trial = (variant, seed, record, replay) =>
+    simulate(variant, seed, catalogue, pump, { record, ...(replay && { replay }) });
   const shrunk = await shrink(scenario, await failingRun(loaded), trial, {
     catalogue,
     nowMs: () => 0,

@@ -115,10 +115,10 @@ interface Life {
 async function livesOf<M>(seed: string, module: M, live: (module: M, host: Host) => Promise<Life>) {
   const found: boolean[] = [];
   const program = async (host: Host) => {
-    const one = await live(module, host);
-    found.push(one.found);
+    const lived = await live(module, host);
+    found.push(lived.found);
     if (found.length === 1) {
-      one.begin();
+      lived.begin();
       host.clock.after(host.random.below(6000, 'death') / 1000, () => end('keep'));
     } else if (found.length === 2) end('lose-unsynced');
     else world.loop.stop();

@@ -42,7 +42,9 @@ c3:                   [get x -> ${second}]`;
     const history = timeline(
       'c1: [put x 1]\nc2:   [get x -> null]\nc3:             [get x -> 1] [get x -> 1]',
     );
-    const givenUp = history.map((one) => (one.f === 'put' ? { ...one, type: 'info' as const } : one));
+    const givenUp = history.map((operation) =>
+      operation.f === 'put' ? { ...operation, type: 'info' as const } : operation,
+    );
     expect(convergence(givenUp, { settleUs: 0 }).verdict).toBe('passed');
   });
   test('a key needs two reads', () => {

@@ -46,7 +46,7 @@ function compare({
       processes: 2 + (seed % 2),
       keys: 1 + (seed % 2),
     });
-    if (!history.some((one) => one.f === 'get')) continue;
+    if (!history.some((operation) => operation.f === 'get')) continue;
     const expected = definition(history);
     const verdict = checker(history);
     seen[verdict.verdict]++;

@@ -10,12 +10,17 @@ const valueIn = (operation: Operation): unknown =>
   isPut(operation) ? operation.value : (operation.output ?? null);
 
 function writerOf(history: readonly Operation[], get: Operation): Operation | undefined {
-  return history.find((one) => isPut(one) && one.key === get.key && one.value === valueIn(get));
+  return history.find(
+    (operation) => isPut(operation) && operation.key === get.key && operation.value === valueIn(get),
+  );
 }
 
 /** Whether a get returned a value that was never put. */
 export const hasThinAir = (history: readonly Operation[]): boolean =>
-  history.some((one) => !isPut(one) && valueIn(one) !== null && writerOf(history, one) === undefined);
+  history.some(
+    (operation) =>
+      !isPut(operation) && valueIn(operation) !== null && writerOf(history, operation) === undefined,
+  );
 
 const sessionBefore = (left: Operation, right: Operation): boolean =>
   left.process === right.process && left.call < right.call;
@@ -48,7 +53,10 @@ const no = (): boolean => false;
 
 /** Whether the session of `later` had read a write before. */
 const readBefore = (history: readonly Operation[], write: Operation, later: Operation): boolean =>
-  history.some((one) => !isPut(one) && sessionBefore(one, later) && writerOf(history, one) === write);
+  history.some(
+    (operation) =>
+      !isPut(operation) && sessionBefore(operation, later) && writerOf(history, operation) === write,
+  );
 
 export const guarantees = {
   readYourWrites: { ordered: no, knows: (_: unknown, read, write) => sessionBefore(write, read), brings: no },
@@ -85,30 +93,35 @@ export function hasServers(
 ): boolean {
   if (hasThinAir(history)) return false;
   const writes = history.filter(isPut);
-  const reads = history.filter((one) => !isPut(one));
+  const reads = history.filter((operation) => !isPut(operation));
   for (const order of permutations(writes)) {
     const respects = order.every((first, at) =>
       order
         .slice(0, at)
         .every(
           (earlier) =>
-            !isOrdered(first, earlier) && !required.some((one) => one.ordered(history, first, earlier)),
+            !isOrdered(first, earlier) &&
+            !required.some((guarantee) => guarantee.ordered(history, first, earlier)),
         ),
     );
     // No write may have to come before itself.
-    const itself = writes.some((write) => required.some((one) => one.ordered(history, write, write)));
+    const itself = writes.some((write) =>
+      required.some((guarantee) => guarantee.ordered(history, write, write)),
+    );
     if (!respects || itself) continue;
     const served = reads.every((read) => {
       for (const known of subsets(writes)) {
-        const newest = order.filter((one) => known.has(one) && one.key === read.key).pop();
+        const newest = order.filter((candidate) => known.has(candidate) && candidate.key === read.key).pop();
         if ((newest?.value ?? null) !== valueIn(read)) continue;
         const knows = writes.every(
-          (write) => known.has(write) || !required.some((one) => one.knows(history, read, write)),
+          (write) => known.has(write) || !required.some((guarantee) => guarantee.knows(history, read, write)),
         );
         const closed = writes.every(
           (first) =>
             known.has(first) ||
-            ![...known].some((second) => required.some((one) => one.brings(history, first, second))),
+            ![...known].some((second) =>
+              required.some((guarantee) => guarantee.brings(history, first, second)),
+            ),
         );
         if (knows && closed) return true;
       }
@@ -130,11 +143,12 @@ export function hasCausalOrder(history: readonly Operation[], variant: Causal): 
     if (placed.length === history.length) return true;
     return history.some((operation) => {
       if (placed.includes(operation)) return false;
-      const before = history.filter((one) => sessionBefore(one, operation));
-      if (!before.every((one) => placed.includes(one))) return false;
+      const before = history.filter((earlier) => sessionBefore(earlier, operation));
+      if (!before.every((earlier) => placed.includes(earlier))) return false;
       for (const past of subsets(placed)) {
-        if (!before.every((one) => past.has(one))) continue;
-        if (![...past].every((one) => [...(pasts.get(one) ?? [])].every((two) => past.has(two)))) continue;
+        if (!before.every((earlier) => past.has(earlier))) continue;
+        if (![...past].every((earlier) => [...(pasts.get(earlier) ?? [])].every((two) => past.has(two))))
+          continue;
         const next = new Map(pasts).set(operation, past);
         if (!explained(operation, placed, next, variant)) continue;
         if (place([...placed, operation], next)) return true;
@@ -153,13 +167,15 @@ function explained(
 ): boolean {
   const past = pasts.get(operation) ?? new Set();
   if (variant === 'convergence') {
-    const order = placed.filter((one) => past.has(one));
-    return legal([...order, operation], (one) => one === operation);
+    const order = placed.filter((earlier) => past.has(earlier));
+    return legal([...order, operation], (candidate) => candidate === operation);
   }
-  const counts = (one: Operation): boolean =>
-    one === operation || (variant === 'memory' && sessionBefore(one, operation));
+  const counts = (candidate: Operation): boolean =>
+    candidate === operation || (variant === 'memory' && sessionBefore(candidate, operation));
   for (const order of permutations([...past])) {
-    const respects = order.every((one, at) => order.slice(0, at).every((two) => !pasts.get(two)?.has(one)));
+    const respects = order.every((candidate, at) =>
+      order.slice(0, at).every((two) => !pasts.get(two)?.has(candidate)),
+    );
     if (respects && legal([...order, operation], counts)) return true;
   }
   return false;
@@ -168,12 +184,12 @@ function explained(
 /** Whether the gets that count return the last put. */
 function legal(order: readonly Operation[], counts: (operation: Operation) => boolean): boolean {
   const stored = new Map<unknown, unknown>();
-  return order.every((one) => {
-    if (isPut(one)) {
-      stored.set(one.key, one.value);
+  return order.every((operation) => {
+    if (isPut(operation)) {
+      stored.set(operation.key, operation.value);
       return true;
     }
-    return !counts(one) || (stored.get(one.key) ?? null) === valueIn(one);
+    return !counts(operation) || (stored.get(operation.key) ?? null) === valueIn(operation);
   });
 }
 
@@ -193,7 +209,7 @@ export function randomSessions(
     const call = Math.max(at * 10 + random(10), (free.get(process) ?? 0) + 1);
     const returned = call + 1 + random(25);
     free.set(process, returned);
-    const put = draft.filter((one) => one.value !== undefined && one.key === key);
+    const put = draft.filter((drafted) => drafted.value !== undefined && drafted.key === key);
     const output = put[random(put.length + 1)]?.value ?? null;
     return value === undefined
       ? { process, f: 'get', key, output, type: 'ok' as const, call, return: returned }

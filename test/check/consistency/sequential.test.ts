@@ -79,17 +79,17 @@ test('agrees with the definition on small histories', () => {
     const last = new Map<number, number>();
     const drafts = randomSessions(random, shape);
     for (const { process, call } of drafts) last.set(process, Math.max(call, last.get(process) ?? 0));
-    const history = drafts.map((one): Operation => {
-      if (random(4) === 0 && one.call === last.get(one.process)) {
-        const { output: _, ...request } = one;
+    const history = drafts.map((drafted): Operation => {
+      if (random(4) === 0 && drafted.call === last.get(drafted.process)) {
+        const { output: _, ...request } = drafted;
         return { ...request, type: 'info', return: null };
       }
       // Some values are repeated, and some puts are cas.
-      if (one.f === 'put' && random(4) === 0) return { ...one, value: 1 };
-      if (one.f === 'put' && random(5) === 0) {
-        return { ...one, f: 'cas', value: [random(3) || null, one.value], output: random(2) === 0 };
+      if (drafted.f === 'put' && random(4) === 0) return { ...drafted, value: 1 };
+      if (drafted.f === 'put' && random(5) === 0) {
+        return { ...drafted, f: 'cas', value: [random(3) || null, drafted.value], output: random(2) === 0 };
       }
-      return one;
+      return drafted;
     });
     if (!history.some(({ f, type }) => f !== 'put' && type === 'ok')) continue;
     const verdict = checkers.get('sequential')!.judge(history);

@@ -108,8 +108,8 @@ describe('read your writes (Terry et al. 1994, §3.1)', () => {
     expect(cycleIn(readYourWrites, repeated.replace('\n', ' [put y 1] [get y -> null]\n'))).toBe(2);
   });
   test('a session cannot do two things at once', () => {
-    const history = timeline('c1: [put x 1      ]\nc2:     [get x -> 1]').map((one) => ({
-      ...one,
+    const history = timeline('c1: [put x 1      ]\nc2:     [get x -> 1]').map((operation) => ({
+      ...operation,
       process: 1,
     }));
     expect(() => readYourWrites(history)).toThrow(HistoryError);
@@ -202,14 +202,14 @@ describe('all checkers of consistency models', () => {
     for (let seed = 0; seed < 500; seed++) {
       const history = randomSessions(randomNumbers(seed), shape);
       const renamed = history.map(
-        (one): Operation => ({
-          ...one,
-          process: 10 - one.process,
-          key: `the ${one.key}`,
-          call: one.call + 1_000_000,
-          return: (one.return ?? 0) + 1_000_000,
-          ...(one.f === 'put' && { value: { wrapped: [one.value] } }),
-          ...(typeof one.output === 'number' && { output: { wrapped: [one.output] } }),
+        (operation): Operation => ({
+          ...operation,
+          process: 10 - operation.process,
+          key: `the ${operation.key}`,
+          call: operation.call + 1_000_000,
+          return: (operation.return ?? 0) + 1_000_000,
+          ...(operation.f === 'put' && { value: { wrapped: [operation.value] } }),
+          ...(typeof operation.output === 'number' && { output: { wrapped: [operation.output] } }),
         }),
       );
       for (const { name, judge } of consistency) {

@@ -51,7 +51,7 @@ test('a value that was read and written twice is left to the search', () => {
 test('agrees with the definition, and blames operations that contradict each other', () => {
   const isLegal = (history: readonly Operation[]) =>
     isSerializable(
-      history.map((one, process) => ({ ...one, process })),
+      history.map((entry, process) => ({ ...entry, process })),
       { order: 'realtime' },
     );
   const verdicts = new Set<string>();

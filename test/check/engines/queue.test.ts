@@ -95,11 +95,11 @@ test.each([5, 100])('many operations of %i clients', (clients) => {
   expect(queueEngine.judge(history, queue)).toEqual({ verdict: 'linearizable' });
 
   const taken = history.filter(({ f, output }) => f === 'dequeue' && typeof output === 'number');
-  const one = taken[Math.floor(taken.length * 0.5)]!;
+  const middle = taken[Math.floor(taken.length * 0.5)]!;
   const other = taken[Math.floor(taken.length * 0.6)]!;
   const swapped = history.map((operation) => {
-    if (operation === one) return { ...one, output: other.output };
-    return operation === other ? { ...other, output: one.output } : operation;
+    if (operation === middle) return { ...middle, output: other.output };
+    return operation === other ? { ...other, output: middle.output } : operation;
   });
   const conflict = conflictOf(queueEngine.judge(swapped, queue));
   expect(conflict.length).toBeGreaterThan(0);

@@ -168,7 +168,9 @@ describe('many operations on one key', () => {
     const random = randomNumbers(1);
     const object = numberedRegister(random, ['get', 'put']);
     const history = largeHistory(random, object, { operations: 10_000, clients: 9 });
-    const scaled = history.map((one) => ({ ...one, call: one.call / 3, return: one.return! / 3 })).reverse();
+    const scaled = history
+      .map((operation) => ({ ...operation, call: operation.call / 3, return: operation.return! / 3 }))
+      .reverse();
     expect(zones.judge(scaled, kv)).toEqual({ verdict: 'linearizable' });
   });
 });

@@ -295,12 +295,17 @@ describe('a JSON list', () => {
   ];
   test.each([
     ['on one line', JSON.stringify(operations)],
-    ['with one item per line', `[\n${operations.map((one) => JSON.stringify(one)).join(',\n')}\n]\n`],
+    [
+      'with one item per line',
+      `[\n${operations.map((operation) => JSON.stringify(operation)).join(',\n')}\n]\n`,
+    ],
     ['with one field per line', JSON.stringify(operations, undefined, 2)],
   ])('%s has the same operations as JSON lines', (_, text) => {
     const { format, findings, operations: read } = readHistory(text);
     expect({ format, findings }).toEqual({ format: 'json-lines', findings: [] });
-    expect(read).toEqual(readHistory(operations.map((one) => JSON.stringify(one)).join('\n')).operations);
+    expect(read).toEqual(
+      readHistory(operations.map((operation) => JSON.stringify(operation)).join('\n')).operations,
+    );
     expect(inPieces(text, 7, 'json-lines').operations).toEqual(read);
   });
   test('operations know the lines at which they begin', () => {

@@ -33,7 +33,7 @@ function log(words: string): Operation[] {
 }
 
 const anomaliesOf = (words: string, complete = false) =>
-  violationsOf(eventLog(log(words), { complete })).map((one) => evidenceOf(one, 'event').anomaly);
+  violationsOf(eventLog(log(words), { complete })).map((violation) => evidenceOf(violation, 'event').anomaly);
 
 test.each([
   ['every event is received in order', 'p1+7@0 p1+8@1 c2*a c2:0=7,1=8'],
@@ -115,24 +115,24 @@ function explains(content: readonly (number | undefined)[], history: readonly Op
   const received = history.flatMap(receivedBy);
   const end = Math.max(-1, ...received.map(([offset]) => offset));
   const isSent = (event: number | undefined) =>
-    event === undefined || sends.some((one) => one.type !== 'fail' && eventOf(one) === event);
+    event === undefined || sends.some((send) => send.type !== 'fail' && eventOf(send) === event);
   return (
     [...received, ...history.flatMap(placedBy)].every(([offset, event]) => content[offset] === event) &&
     content.every(isSent) &&
     history
       .flatMap(placedBy)
       .every(([offset]) => offset >= end || received.some(([other]) => other === offset)) &&
-    history.every((one, at) => {
-      const own = history.slice(0, at + 1).filter(({ process }) => process === one.process);
-      const start = own.findLastIndex(({ f, type }) => f !== 'send' && (f !== 'poll' || type !== 'ok'));
+    history.every((operation, at) => {
+      const ofProcess = history.slice(0, at + 1).filter(({ process }) => process === operation.process);
+      const start = ofProcess.findLastIndex(({ f, type }) => f !== 'send' && (f !== 'poll' || type !== 'ok'));
       const isNext = ([offset]: Event, index: number, all: Events) =>
         index === 0 ||
         content.slice(all[index - 1]![0] + 1, offset + 1).filter((event) => event !== undefined).length === 1;
       const rises = ([offset]: Event, index: number, all: Events) =>
         index === 0 || offset > all[index - 1]![0];
       return (
-        own.flatMap(placedBy).every(rises) &&
-        own
+        ofProcess.flatMap(placedBy).every(rises) &&
+        ofProcess
           .slice(start + 1)
           .flatMap(receivedBy)
           .every(isNext)
@@ -147,7 +147,7 @@ test('agrees with the definition on small histories', () => {
     const history = log(randomWords(randomNumbers(seed)));
     const { verdict } = eventLog(history);
     tally[verdict]++;
-    const text = history.map((one) => JSON.stringify(one)).join('\n');
+    const text = history.map((operation) => JSON.stringify(operation)).join('\n');
     expect(isExplained(history, 4, [1, 2, 3]), `seed ${seed}\n${text}`).toBe(verdict !== 'failed');
   }
   expect(Math.min(tally.passed, tally.failed)).toBeGreaterThan(200);
@@ -175,7 +175,9 @@ function randomWords(random: Random): string {
       const events = content.slice(start, start + 1 + random(2));
       if (events.length === 0) continue;
       position[consumer] = start + events.length;
-      words.push(`c${consumer}:${events.map((one, at) => `${start + at}=${wrong() ? 1 + random(3) : one}`)}`);
+      words.push(
+        `c${consumer}:${events.map((appended, at) => `${start + at}=${wrong() ? 1 + random(3) : appended}`)}`,
+      );
     }
   }
   return words.length === 0 ? 'c1*' : words.join(' ');

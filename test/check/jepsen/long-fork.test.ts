@@ -16,15 +16,15 @@ const writes = [txn(0, ['w', 'x', 1]), txn(2, ['w', 'y', 1]), txn(4, ['w', 'z', 
 const reads = (call: number, x: number | null, y: number | null) => txn(call, ['r', 'x', x], ['r', 'y', y]);
 
 test('two transactions that see two writes in opposite orders (Sovran et al. 2011, §3)', () => {
-  const [one, other] = [reads(6, 1, null), reads(8, null, 1)];
-  const [violation, ...others] = violationsOf(longFork([...writes, one, other]));
+  const [left, right] = [reads(6, 1, null), reads(8, null, 1)];
+  const [violation, ...others] = violationsOf(longFork([...writes, left, right]));
   expect(others).toEqual([]);
-  expect(violation?.about).toEqual({ operations: [one, other], ids: ['x', 'y'] });
+  expect(violation?.about).toEqual({ operations: [left, right], ids: ['x', 'y'] });
   expect(violation && evidenceOf(violation, 'long-fork')).toEqual({
     type: 'long-fork',
     keys: ['x', 'y'],
-    sawFirst: one,
-    sawSecond: other,
+    sawFirst: left,
+    sawSecond: right,
   });
 });
 test('transactions that see the writes in one order, even if a later one sees an older state', () => {
@@ -43,9 +43,9 @@ test('of more than two keys, every pair is compared', () => {
   expect(longFork([...writes, three(6, 1, 1, null), three(8, null, 1, null)]).verdict).toBe('passed');
 });
 test('reads of own writes are ignored', () => {
-  const own = txn(8, ['w', 'u', 1], ['r', 'u', 1], ['r', 'y', null]);
+  const readsOwnWrite = txn(8, ['w', 'u', 1], ['r', 'u', 1], ['r', 'y', null]);
   const other = txn(10, ['r', 'u', null], ['r', 'y', 1]);
-  expect(longFork([...writes, own, other]).verdict).toBe('passed');
+  expect(longFork([...writes, readsOwnWrite, other]).verdict).toBe('passed');
 });
 test('a value that was never written', () => {
   expect(longFork([...writes, reads(6, 2, null)]).verdict).toBe('failed');

@@ -111,19 +111,19 @@ export function historyFrom<State>(reference: Reference<State>, seed: number, sh
       operations.push({ process, ...request, type: 'info', call: position, return: null });
       continue;
     }
-    const one = running[random(running.length)];
-    if (one === undefined) break;
-    const { request, process, at, effect } = one;
+    const picked = running[random(running.length)];
+    if (picked === undefined) break;
+    const { request, process, at, effect } = picked;
     if (effect === undefined) {
       const answers = reference.answers(state, { ...request, process });
       waits = answers.length === 0 ? waits + 1 : 0;
       const chosen = answers[random(Math.min(answers.length, 3))];
       if (chosen === undefined) continue;
-      one.effect = { answer: chosen[0] };
+      picked.effect = { answer: chosen[0] };
       state = chosen[1];
       continue;
     }
-    running.splice(running.indexOf(one), 1);
+    running.splice(running.indexOf(picked), 1);
     if (oneIn(shape.unknownOneIn)) {
       idle.push(nextProcess++);
       continue;

@@ -80,20 +80,26 @@ const renamed = (value: unknown): unknown =>
   Array.isArray(value) ? value.map(renamed) : typeof value === 'number' ? `value ${value}` : value;
 
 describe('the verdict does not depend on names, units, the order of the list, or failed operations', () => {
-  const changes: readonly [string, (one: Operation) => Operation][] = [
-    ['names of processes', (one) => ({ ...one, process: 1000 - one.process, client: `c${one.process}` })],
+  const changes: readonly [string, (operation: Operation) => Operation][] = [
+    [
+      'names of processes',
+      (operation) => ({ ...operation, process: 1000 - operation.process, client: `c${operation.process}` }),
+    ],
     [
       'units and origin of time',
-      (one) => ({
-        ...one,
-        call: one.call * 10 - 77,
-        return: one.return === null ? null : one.return * 10 - 77,
+      (operation) => ({
+        ...operation,
+        call: operation.call * 10 - 77,
+        return: operation.return === null ? null : operation.return * 10 - 77,
       }),
     ],
-    ['the name of the only key', (one) => ({ ...one, key: 'x' })],
+    ['the name of the only key', (operation) => ({ ...operation, key: 'x' })],
   ];
   const opaqueChanges: typeof changes = [
-    ['names of values', (one) => ({ ...one, value: renamed(one.value), output: renamed(one.output) })],
+    [
+      'names of values',
+      (operation) => ({ ...operation, value: renamed(operation.value), output: renamed(operation.output) }),
+    ],
   ];
   const shape: Shape = { operations: 12, processes: 4, unknownOneIn: 6, wrongOneIn: 8 };
 
@@ -134,11 +140,13 @@ test.each(all)('%s: a legal operation at the end does not change the verdict', (
       const guesses = [0, 1, 2, 3, 4, 5].map((guess) => reference.lie((limit) => guess % limit, request));
       const legal = [...guesses, true, false, null, 700]
         .flatMap((output) => after(history, [{ ...request, output }]))
-        .filter((one) => model.problem?.(one) === undefined && model.step(state, one) !== illegal);
-      for (const one of legal.slice(0, 2)) {
-        if (outcome === 'linearizable' && model.key(one) !== history.map(model.key)[0]) continue;
+        .filter(
+          (operation) => model.problem?.(operation) === undefined && model.step(state, operation) !== illegal,
+        );
+      for (const operation of legal.slice(0, 2)) {
+        if (outcome === 'linearizable' && model.key(operation) !== history.map(model.key)[0]) continue;
         added++;
-        expect(linearizable([...history, one], model).verdict, `seed ${seed}`).toBe(verdict);
+        expect(linearizable([...history, operation], model).verdict, `seed ${seed}`).toBe(verdict);
       }
     }
   }
@@ -146,7 +154,10 @@ test.each(all)('%s: a legal operation at the end does not change the verdict', (
 });
 
 const inTurn = (model: Model, from: unknown, operations: readonly Operation[]): unknown =>
-  operations.reduce<unknown>((state, one) => (state === illegal ? illegal : model.step(state, one)), from);
+  operations.reduce<unknown>(
+    (state, operation) => (state === illegal ? illegal : model.step(state, operation)),
+    from,
+  );
 
 describe('models are what their methods say', () => {
   test.each(all)('%s', (name, reference) => {

@@ -269,7 +269,7 @@ const uniqueIds: Reference<readonly number[]> = {
   initial: [],
   answers(issued) {
     const left = Array.from({ length: 70 }, (_, at) => at).filter((id) => !issued.includes(id));
-    return left.slice(0, 8).map((id) => [id, [...issued, id].toSorted((one, other) => one - other)]);
+    return left.slice(0, 8).map((id) => [id, [...issued, id].toSorted((first, right) => first - right)]);
   },
   ask: () => ({ f: 'generate' }),
   lie: (random) => random(5),

@@ -78,16 +78,20 @@ describe('cycles in lists', () => {
 });
 
 describe('cycles through the order of a session, or through real time', () => {
-  const [one, two] = ['p1 @0-0', 'p1 @0-0'];
+  const [left, right] = ['p1 @0-0', 'p1 @0-0'];
   test('G0-process: the appends of a session in the wrong order', () => {
-    breaks(lists(`${one} ax1`, `${two} ax2`, 'rx21'), ['G0-process'], ['strong-session-snapshot-isolation']);
+    breaks(
+      lists(`${left} ax1`, `${right} ax2`, 'rx21'),
+      ['G0-process'],
+      ['strong-session-snapshot-isolation'],
+    );
   });
   test('G1c-process: a read of a write that depends on a later one of the same session', () => {
-    const history = lists(`${one} rx1`, `${two} ay1`, 'ry1 ax1');
+    const history = lists(`${left} rx1`, `${right} ay1`, 'ry1 ax1');
     breaks(history, ['G1c-process'], ['strong-session-snapshot-isolation']);
   });
   test('G-single-process: a session that does not see its own write', () => {
-    const history = lists(`${one} ax1`, `${two} rx_`, 'rx1');
+    const history = lists(`${left} ax1`, `${right} rx_`, 'rx1');
     breaks(history, ['G-single-process'], ['strong-session-snapshot-isolation']);
   });
   test('G-nonadjacent-process: two sessions that do not see each other’s writes', () => {
@@ -95,7 +99,7 @@ describe('cycles through the order of a session, or through real time', () => {
     breaks(history, ['G-nonadjacent-process'], ['strong-session-snapshot-isolation']);
   });
   test('G2-item-process: write skew through a session', () => {
-    const history = lists(`${one} ax1`, `${two} ry_`, 'ay1 rz_', 'az1 rx_', 'rx1 ry1 rz1');
+    const history = lists(`${left} ax1`, `${right} ry_`, 'ay1 rz_', 'az1 rx_', 'rx1 ry1 rz1');
     breaks(history, ['G2-item-process'], ['strong-session-serializable']);
   });
   test('G0-realtime: an append after one that was called later', () => {

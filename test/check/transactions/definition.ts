@@ -50,11 +50,13 @@ function readsFrom({ type, output }: Operation, stores: readonly Store[]): boole
   const steps = type === 'ok' ? (output as MicroOperation[]) : [];
   return steps.every(([f, key, found], at) => {
     if (f !== 'r') return true;
-    const own = steps.slice(0, at).flatMap(([f, to, value]) => (f !== 'r' && to === key ? [value] : []));
+    const ownWrites = steps
+      .slice(0, at)
+      .flatMap(([f, to, value]) => (f !== 'r' && to === key ? [value] : []));
     if (!Array.isArray(found))
-      return own.includes(found) || stores.some((store) => (store.get(key) ?? null) === found);
+      return ownWrites.includes(found) || stores.some((store) => (store.get(key) ?? null) === found);
     const lists = stores.map((store) => (store.get(key) as unknown[]) ?? []);
-    const ends = Array.from({ length: own.length + 1 }, (_, count) => own.slice(0, count));
+    const ends = Array.from({ length: ownWrites.length + 1 }, (_, count) => ownWrites.slice(0, count));
     return lists.some((list) => ends.some((end) => String([...list, ...end]) === String(found)));
   });
 }
@@ -65,19 +67,22 @@ function readsFrom({ type, output }: Operation, stores: readonly Store[]): boole
  */
 export function isReadUncommitted(history: readonly Operation[]): boolean {
   const writerOf = (key: string | number, value: unknown) =>
-    history.find((one) =>
-      (one.value as MicroOperation[]).some((step) => step[0] !== 'r' && step[1] === key && step[2] === value),
+    history.find((candidate) =>
+      (candidate.value as MicroOperation[]).some(
+        (step) => step[0] !== 'r' && step[1] === key && step[2] === value,
+      ),
     );
   const reads = history.flatMap((reader) =>
     (reader.type === 'ok' ? (reader.output as MicroOperation[]) : []).flatMap(
       ([f, key, found], at, steps) => {
         if (f !== 'r' || found === null) return [];
-        const own = steps
+        const ownWrites = steps
           .slice(0, at)
           .flatMap(([f, to, value]) => (f === 'append' && to === key ? [value] : []));
         const values: unknown[] = [found].flat();
-        const endsInOwn = own.length > 0 && String(values.slice(-own.length)) === String(own);
-        return [{ key, values: endsInOwn ? values.slice(0, -own.length) : values }];
+        const endsInOwn =
+          ownWrites.length > 0 && String(values.slice(-ownWrites.length)) === String(ownWrites);
+        return [{ key, values: endsInOwn ? values.slice(0, -ownWrites.length) : values }];
       },
     ),
   );
@@ -85,8 +90,8 @@ export function isReadUncommitted(history: readonly Operation[]): boolean {
   const writers = reads.map(({ key, values }) => values.map((value) => writerOf(key, value)));
   if (writers.flat().includes(undefined)) return false;
   const committed = writers.map((list) => list.filter((writer) => writer!.type !== 'fail'));
-  const mustPrecede = (one: Operation, other: Operation) =>
-    committed.some((list) => list.includes(one) && list.indexOf(one) < list.lastIndexOf(other));
+  const mustPrecede = (left: Operation, right: Operation) =>
+    committed.some((list) => list.includes(left) && list.indexOf(left) < list.lastIndexOf(right));
   // Appends that no read has returned come after those that one has.
   const isUnread = (operation: Operation, key: string | number) =>
     (operation.value as MicroOperation[]).some(
@@ -95,15 +100,17 @@ export function isReadUncommitted(history: readonly Operation[]): boolean {
         to === key &&
         !reads.some((read) => read.key === key && read.values.includes(value)),
     );
-  const mustFollow = (one: Operation, other: Operation) =>
-    reads.some(({ key }, at) => committed[at]!.includes(other) && isUnread(one, key));
+  const mustFollow = (left: Operation, right: Operation) =>
+    reads.some(({ key }, at) => committed[at]!.includes(right) && isUnread(left, key));
   const order = (left: readonly Operation[]): boolean =>
     left.length === 0 ||
     left.some((first) => {
       const rest = left.filter((other) => other !== first);
       return !rest.some((other) => mustPrecede(other, first) || mustFollow(first, other)) && order(rest);
     });
-  return order(history.filter((one) => one.type === 'ok' || committed.flat().includes(one)));
+  return order(
+    history.filter((candidate) => candidate.type === 'ok' || committed.flat().includes(candidate)),
+  );
 }
 
 function choices(history: readonly Operation[]): Operation[][] {
@@ -192,18 +199,18 @@ function ran(
   store: Store,
   { versionOrders }: Invocation,
 ): Store | undefined {
-  const own = new Map(snapshot);
+  const view = new Map(snapshot);
   const after = new Map(store);
   for (const [f, key, argument] of (type === 'ok' ? output : value) as MicroOperation[]) {
     if (f === 'append') {
-      own.set(key, [...((own.get(key) as unknown[]) ?? []), argument]);
+      view.set(key, [...((view.get(key) as unknown[]) ?? []), argument]);
       after.set(key, [...((after.get(key) as unknown[]) ?? []), argument]);
     } else if (f === 'w') {
-      own.set(key, argument);
+      view.set(key, argument);
       after.set(key, argument);
     } else if (type === 'ok') {
       const nothing = Array.isArray(argument) ? [] : null;
-      if (JSON.stringify(own.get(key) ?? nothing) !== JSON.stringify(argument ?? null)) return undefined;
+      if (JSON.stringify(view.get(key) ?? nothing) !== JSON.stringify(argument ?? null)) return undefined;
     }
   }
   for (const [key, order] of Object.entries(versionOrders ?? {})) {

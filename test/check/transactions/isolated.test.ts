@@ -66,7 +66,10 @@ describe('a violation', () => {
     expect(anomalyIn(judged(history))).toMatchObject({ name: 'G1c', transactions: [history[1], history[2]] });
   });
   test('became visible at the last return', () => {
-    const history = lists('ax1 ry1', 'ay1 rx1').map((one, at) => ({ ...one, returnUs: 5000 + at }));
+    const history = lists('ax1 ry1', 'ay1 rx1').map((operation, at) => ({
+      ...operation,
+      returnUs: 5000 + at,
+    }));
     expect(violationOf(judged(history)).atUs).toBe(5001);
   });
 });

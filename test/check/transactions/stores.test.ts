@@ -160,7 +160,7 @@ describe('the verdict does not depend on', () => {
     readonly process?: (process: number) => number;
   }
   const changed = (history: readonly Operation[], change: Change): Operation[] => {
-    const { key = (name) => name, value = (one) => one, process = (one) => one } = change;
+    const { key = (name) => name, value = (given) => given, process = (given) => given } = change;
     const step = ([f, name, found]: MicroOperation): MicroOperation => {
       if (Array.isArray(found)) return [f, key(String(name)), found.map(value)];
       return [f, key(String(name)), found === null ? null : value(found)];
@@ -184,10 +184,10 @@ describe('the verdict does not depend on', () => {
       for (const [what, change] of Object.entries(changes)) {
         expect(verdictOf(changed(history, change), workload), `${what}, seed ${seed}`).toEqual(original);
       }
-      const scaled = history.map((one) => ({
-        ...one,
-        call: one.call * 7,
-        return: one.return && one.return * 7,
+      const scaled = history.map((operation) => ({
+        ...operation,
+        call: operation.call * 7,
+        return: operation.return && operation.return * 7,
       }));
       expect(verdictOf(scaled, workload), `time, seed ${seed}`).toEqual(original);
     }

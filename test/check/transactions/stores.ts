@@ -42,7 +42,7 @@ interface Running {
   readonly snapshot: Map<string, readonly unknown[]>;
   readonly commits: number;
   readonly output: MicroOperation[];
-  readonly own: Map<string, unknown[]>;
+  readonly ownWrites: Map<string, unknown[]>;
   isOver: boolean;
   failed: boolean;
 }
@@ -78,54 +78,56 @@ export function recorded(seed: number, shape: Shape): Recorded {
       snapshot: new Map(store),
       commits,
       output: [],
-      own: new Map(),
+      ownWrites: new Map(),
       isOver: false,
       failed: false,
     });
     history.push({ process, f: 'txn', value, type: 'info', call: position, return: null });
   };
-  const step = (one: Running): void => {
-    const [f, key, value] = one.request[one.output.length]!;
+  const step = (current: Running): void => {
+    const [f, key, value] = current.request[current.output.length]!;
     const name = String(key);
     if (f === 'r') {
-      const seen = shape.isolation === 'committed' ? store : one.snapshot;
-      const list = [...(seen.get(name) ?? []), ...(one.own.get(name) ?? [])];
-      one.output.push(['r', key, write === 'append' ? list : (list.at(-1) ?? null)]);
+      const seen = shape.isolation === 'committed' ? store : current.snapshot;
+      const list = [...(seen.get(name) ?? []), ...(current.ownWrites.get(name) ?? [])];
+      current.output.push(['r', key, write === 'append' ? list : (list.at(-1) ?? null)]);
       return;
     }
-    one.own.set(name, [...(one.own.get(name) ?? []), value]);
-    one.output.push([f, key, value]);
+    current.ownWrites.set(name, [...(current.ownWrites.get(name) ?? []), value]);
+    current.output.push([f, key, value]);
   };
-  const finish = (one: Running): void => {
+  const finish = (current: Running): void => {
     const isRefused = shape.failsOneIn > 0 && random(shape.failsOneIn) === 0;
-    const collides = [...one.own.keys()].some((key) => (committedAt.get(key) ?? -1) >= one.commits);
-    one.failed = isRefused || (shape.isolation === 'snapshot' && collides);
-    one.isOver = true;
-    if (one.failed) return;
-    for (const [key, values] of one.own) {
+    const collides = [...current.ownWrites.keys()].some(
+      (key) => (committedAt.get(key) ?? -1) >= current.commits,
+    );
+    current.failed = isRefused || (shape.isolation === 'snapshot' && collides);
+    current.isOver = true;
+    if (current.failed) return;
+    for (const [key, values] of current.ownWrites) {
       store.set(key, [...(store.get(key) ?? []), ...values]);
       committedAt.set(key, commits);
     }
     commits++;
   };
-  const advance = (one: Running): void => {
+  const advance = (current: Running): void => {
     if (shape.isolation === 'serial') {
-      for (const [key, values] of store) one.snapshot.set(key, values);
-      while (one.output.length < one.request.length) step(one);
-      finish(one);
-    } else if (one.output.length < one.request.length) step(one);
-    else finish(one);
+      for (const [key, values] of store) current.snapshot.set(key, values);
+      while (current.output.length < current.request.length) step(current);
+      finish(current);
+    } else if (current.output.length < current.request.length) step(current);
+    else finish(current);
   };
-  const answer = (one: Running): void => {
-    running.splice(running.indexOf(one), 1);
+  const answer = (current: Running): void => {
+    running.splice(running.indexOf(current), 1);
     if (shape.unknownOneIn > 0 && random(shape.unknownOneIn) === 0) {
       idle.push(nextProcess++);
       return;
     }
-    idle.push(one.process);
-    const type = one.failed ? 'fail' : 'ok';
-    const output = !one.failed && { output: one.output };
-    history[one.at] = { ...history[one.at]!, ...output, type, return: position };
+    idle.push(current.process);
+    const type = current.failed ? 'fail' : 'ok';
+    const output = !current.failed && { output: current.output };
+    history[current.at] = { ...history[current.at]!, ...output, type, return: position };
   };
 
   while (history.length < shape.transactions || running.length > 0) {
@@ -134,9 +136,9 @@ export function recorded(seed: number, shape: Shape): Recorded {
       call(idle.splice(random(idle.length), 1)[0]!, newRequest());
       continue;
     }
-    const one = running[random(running.length)]!;
-    if (one.isOver) answer(one);
-    else advance(one);
+    const current = running[random(running.length)]!;
+    if (current.isOver) answer(current);
+    else advance(current);
   }
   if (shape.readsAll) {
     position++;
@@ -176,5 +178,5 @@ export function withWrongRead(history: readonly Operation[], random: Random): Op
       ? 1 + random(2)
       : random(value as number) || null;
   const replaced = { ...operation, output: output.with(place, [f, key, wrong]) };
-  return history.map((one) => (one === operation ? replaced : one));
+  return history.map((entry) => (entry === operation ? replaced : entry));
 }

@@ -95,56 +95,56 @@ describe('§3.2.1 leases', () => {
   const leases = () => new Leases(100, mayLoad);
 
   test('only one client at a time gets a token for a key', () => {
-    const own = leases();
-    expect(own.grant('a', 0, 50)).toMatchObject({ key: 'a' });
-    expect(own.grant('a', 10, 50)).toBeNull();
-    expect(own.grant('b', 10, 50)).not.toBeNull();
-    expect(own.keys()).toEqual(['a', 'b']);
+    const table = leases();
+    expect(table.grant('a', 0, 50)).toMatchObject({ key: 'a' });
+    expect(table.grant('a', 10, 50)).toBeNull();
+    expect(table.grant('b', 10, 50)).not.toBeNull();
+    expect(table.keys()).toEqual(['a', 'b']);
   });
 
   test('after a lease expires, another client gets a token and the old one is void', () => {
-    const own = leases();
-    const first = own.grant('a', 0, 50)!;
-    const second = own.grant('a', 50, 50)!;
+    const table = leases();
+    const first = table.grant('a', 0, 50)!;
+    const second = table.grant('a', 50, 50)!;
     expect(second.token).not.toBe(first.token);
-    expect(own.redeem('a', first.token, 60)).toBeUndefined();
-    expect(own.redeem('a', second.token, 60)).toBe(second);
+    expect(table.redeem('a', first.token, 60)).toBeUndefined();
+    expect(table.redeem('a', second.token, 60)).toBe(second);
   });
 
   test('a token can be used once', () => {
-    const own = leases();
-    const { token } = own.grant('a', 0, 50)!;
-    expect(own.redeem('a', token, 10)).toBeDefined();
-    expect(own.redeem('a', token, 10)).toBeUndefined();
-    expect(own.keys()).toEqual([]);
+    const table = leases();
+    const { token } = table.grant('a', 0, 50)!;
+    expect(table.redeem('a', token, 10)).toBeDefined();
+    expect(table.redeem('a', token, 10)).toBeUndefined();
+    expect(table.keys()).toEqual([]);
   });
 
   test('a set is refused if the key was invalidated since, unless the value is new enough', () => {
-    const own = leases();
-    const { token } = own.grant('a', 0, 50)!;
-    own.invalidate('a', 7);
-    own.invalidate('a', 6);
-    const lease = own.redeem('a', token, 10);
+    const table = leases();
+    const { token } = table.grant('a', 0, 50)!;
+    table.invalidate('a', 7);
+    table.invalidate('a', 6);
+    const lease = table.redeem('a', token, 10);
     expect(mayFill(lease, 6)).toBe(false);
     expect(mayFill(lease, 7)).toBe(true);
     expect(mayFill(undefined, 7)).toBe(false);
   });
 
   test('invalidating all keys voids the loads in progress, and starts no others', () => {
-    const own = leases();
-    const { token } = own.grant('user:1', 0, 50)!;
-    own.invalidateAll((key) => key.startsWith('user:'));
-    expect(own.grant('user:1', 10, 50)).toBeNull();
-    expect(mayFill(own.redeem('user:1', token, 20), 1_000_000)).toBe(false);
+    const table = leases();
+    const { token } = table.grant('user:1', 0, 50)!;
+    table.invalidateAll((key) => key.startsWith('user:'));
+    expect(table.grant('user:1', 10, 50)).toBeNull();
+    expect(mayFill(table.redeem('user:1', token, 20), 1_000_000)).toBe(false);
   });
 
   test('a write through the cache does not prevent a load', () => {
-    const own = leases();
-    const write = own.grantForWrite('a', 0);
-    expect(own.keys()).toEqual([]);
-    expect(own.grant('a', 0, 50)).not.toBeNull();
-    expect(own.expire(60)).toBe(true);
-    expect(own.redeem('a', write.token, 1_000_000)).toBe(write);
+    const table = leases();
+    const write = table.grantForWrite('a', 0);
+    expect(table.keys()).toEqual([]);
+    expect(table.grant('a', 0, 50)).not.toBeNull();
+    expect(table.expire(60)).toBe(true);
+    expect(table.redeem('a', write.token, 1_000_000)).toBe(write);
   });
 });
 
@@ -180,7 +180,12 @@ describe('the versions that a session has seen', () => {
 });
 
 test('statistics add up', () => {
-  const one = { ...noStatistics, hits: 2, misses: 1 };
-  expect(sum([one, { ...one, loads: 3 }])).toEqual({ ...noStatistics, hits: 4, misses: 2, loads: 3 });
+  const statistics = { ...noStatistics, hits: 2, misses: 1 };
+  expect(sum([statistics, { ...statistics, loads: 3 }])).toEqual({
+    ...noStatistics,
+    hits: 4,
+    misses: 2,
+    loads: 3,
+  });
   expect(sum([])).toEqual(noStatistics);
 });

@@ -12,7 +12,7 @@ const append = (...events: Message[]): EventOperation => ({
 });
 const offsetsRead = (machine: EventMachine, offset: number) =>
   (machine.read({ kind: 'read', offsets: { 't/0': offset }, limit: 100 }) as [string, number, Message][]).map(
-    ([, one]) => one,
+    ([, sent]) => sent,
   );
 
 test('partitions are dealt to the members of a group in turn, and again after every change', () => {
@@ -73,6 +73,6 @@ test('a snapshot contains everything', () => {
   const copy = machineWith(2);
   copy.load(JSON.parse(JSON.stringify(machine.save())) as Message);
   expect([copy.hash, copy.save(), copy.time.dueMs]).toEqual([machine.hash, machine.save(), 100]);
-  for (const one of [machine, copy]) one.apply(append(5));
+  for (const replica of [machine, copy]) replica.apply(append(5));
   expect(copy.hash).toBe(machine.hash);
 });

@@ -41,8 +41,8 @@ describe('Demers et al. §1.1', () => {
   test('copies with the same entries are equal, whatever order the entries arrived in', () => {
     const all = [entry(1, 'n1'), entry(2, 'n2', null), entry(2, 'n1', 5), entry(1, 'n3', 7, 'b')];
     const [forwards, backwards] = [new Replica(), new Replica()];
-    for (const one of all) forwards.apply([one], {}, 0);
-    for (const one of [...all].reverse()) backwards.apply([one], {}, 0);
+    for (const rumour of all) forwards.apply([rumour], {}, 0);
+    for (const rumour of [...all].reverse()) backwards.apply([rumour], {}, 0);
     expect([...backwards.entries].sort()).toEqual([...forwards.entries].sort());
     expect([forwards.value('a'), forwards.value('b')]).toEqual([null, 7]);
   });
@@ -184,12 +184,12 @@ test('writing an illegal value fails immediately', async () => {
 describe('Demers et al. §1.4: rumour mongering', () => {
   test('a site loses interest after k unnecessary contacts', () => {
     const rumours = new Rumours(2);
-    const one = entry(1, 'n1');
-    rumours.add(one);
-    rumours.feedback([one], ['a']);
-    rumours.feedback([one], []);
-    expect(rumours.entries).toEqual([one]);
-    rumours.feedback([one], []);
+    const rumour = entry(1, 'n1');
+    rumours.add(rumour);
+    rumours.feedback([rumour], ['a']);
+    rumours.feedback([rumour], []);
+    expect(rumours.entries).toEqual([rumour]);
+    rumours.feedback([rumour], []);
     expect(rumours.entries).toEqual([]);
   });
 

@@ -299,7 +299,7 @@ test('a single timer fires for each expiry, and is set again for the next', () =
     () => (ends.length === 0 ? null : Math.min(...ends) - nowMs),
     () => {
       fired.push(nowMs);
-      for (const end of ends.filter((one) => one <= nowMs)) ends.splice(ends.indexOf(end), 1);
+      for (const end of ends.filter((endMs) => endMs <= nowMs)) ends.splice(ends.indexOf(end), 1);
     },
   );
   for (let times = 0; times < 5; times++) schedule();

@@ -33,11 +33,11 @@ function onOneHost(act: (tasks: Tasks) => Promise<void>, replaced: Partial<LockR
 
 test('a waiting task is woken as soon as the key is free', () =>
   onOneHost(async ({ host, task }) => {
-    const [one, other] = [task(), task()];
-    const lock = await one.acquire('a');
-    const next = other.acquire('a', { fair: true, retryDelay: 500 });
+    const [left, right] = [task(), task()];
+    const lock = await left.acquire('a');
+    const next = right.acquire('a', { fair: true, retryDelay: 500 });
     await host.clock.sleep(10);
-    await one.release(lock);
+    await left.release(lock);
     const from = host.clock.elapsed();
     expect((await next).token).toBe(lock.token! + 1);
     expect(host.clock.elapsed() - from).toBeLessThan(1);
@@ -113,9 +113,9 @@ test('tasks have different owner names even if their random parts are equal', ()
     const given = host as unknown as Host;
     const same = { id: host.id, clock: given.clock, random: { ...given.random, below: () => 7 } };
     const { task } = localTasks({ ...same, log: () => {} }, defaults);
-    const [one, other] = [task(), task()];
-    expect(await one.tryAcquire('a')).not.toBeNull();
-    expect(await other.tryAcquire('a')).toBeNull();
+    const [left, right] = [task(), task()];
+    expect(await left.tryAcquire('a')).not.toBeNull();
+    expect(await right.tryAcquire('a')).toBeNull();
   }));
 
 test('a holder is notified before another task gets the key, even if the clock advances in between', () =>
@@ -141,22 +141,22 @@ test('a holder is notified before another task gets the key, even if the clock a
 
 test('reentrant: a task can acquire its own lock again, and must release it as often', () =>
   onOneHost(async ({ task }) => {
-    const [one, other] = [task(), task()];
-    const lock = await one.acquire('a');
-    const inner = await one.acquire('a', { reentrant: true });
-    await one.release(inner);
-    expect(await other.tryAcquire('a', { reentrant: true })).toBeNull();
-    await one.release(lock);
-    expect(await other.tryAcquire('a')).not.toBeNull();
+    const [left, right] = [task(), task()];
+    const lock = await left.acquire('a');
+    const inner = await left.acquire('a', { reentrant: true });
+    await left.release(inner);
+    expect(await right.tryAcquire('a', { reentrant: true })).toBeNull();
+    await left.release(lock);
+    expect(await right.tryAcquire('a')).not.toBeNull();
   }));
 
 describe('two tasks that need the same two keys in opposite order', () => {
   const both = async ({ host, task }: Tasks) => {
     const work = async (keys: string[]) => {
       const locks = task();
-      const own = await locks.acquireAll(keys, { fair: true, autoRenew: true });
+      const all = await locks.acquireAll(keys, { fair: true, autoRenew: true });
       await host.clock.sleep(10);
-      for (const lock of own) void locks.release(lock);
+      for (const lock of all) void locks.release(lock);
     };
     const ends = await Promise.allSettled([work(['a', 'b']), work(['b', 'a'])]);
     return ends.map(({ status }) => status);
@@ -177,11 +177,11 @@ describe('two tasks that need the same two keys in opposite order', () => {
 
   test('an earlier key is refused immediately, even while the task is still waiting for the later one', () =>
     onOneHost(async ({ task }) => {
-      const [one, other] = [task(), task()];
-      const held = await other.acquire('b', { autoRenew: true });
-      const waiting = one.acquire('b');
-      await expect(one.acquire('a')).rejects.toThrow(Refused);
-      await other.release(held);
+      const [left, right] = [task(), task()];
+      const held = await right.acquire('b', { autoRenew: true });
+      const waiting = left.acquire('b');
+      await expect(left.acquire('a')).rejects.toThrow(Refused);
+      await right.release(held);
       expect((await waiting).key).toBe('b');
     }));
 });

@@ -465,9 +465,9 @@ test('a node that saves once a second terminates when its disk fails', async () 
           : (disk[name as keyof typeof disk] as () => unknown).bind(disk),
     });
     const given = new Proxy(host, {
-      get: (own, name) => {
-        const part = name === 'disk' ? broken : own[name as keyof typeof own];
-        return typeof part === 'function' ? (part as () => unknown).bind(own) : part;
+      get: (target, name) => {
+        const part = name === 'disk' ? broken : target[name as keyof typeof target];
+        return typeof part === 'function' ? (part as () => unknown).bind(target) : part;
       },
     });
     void lockServer(

@@ -54,21 +54,21 @@ describe('a lock in the log', () => {
   });
 
   test('thesis §6.3 it expires at the time written in the log, on all replicas alike', () => {
-    const [one, other] = [machine(), machine()];
+    const [left, right] = [machine(), machine()];
     const log: Command[] = [
       { kind: 'register' },
       write(1, acquire('x'), 1000),
       write(2, acquire('y'), 1099),
       write(3, acquire('y'), 1100),
     ];
-    const results = log.map((command, at) => one.apply(at + 1, command));
+    const results = log.map((command, at) => left.apply(at + 1, command));
     expect(results.slice(1)).toMatchObject([
       { result: { token: 2 } },
       { result: null },
       { result: { token: 4 } },
     ]);
-    log.map((command, at) => other.apply(at + 1, command));
-    expect(other.state.hash).toBe(one.state.hash);
+    log.map((command, at) => right.apply(at + 1, command));
+    expect(right.state.hash).toBe(left.state.hash);
   });
 
   test('it also expires by an entry that contains only the time', () => {
@@ -97,7 +97,7 @@ describe('a lock in the log', () => {
 });
 
 test('a replica that was restored from a snapshot grants, queues and expires locks like the others', () => {
-  const [one, other] = [machine(), machine()];
+  const [left, right] = [machine(), machine()];
   const fair = (owner: string): LockOperation => ({
     kind: 'acquire',
     key: 'a',
@@ -113,13 +113,13 @@ test('a replica that was restored from a snapshot grants, queues and expires loc
     write(3, fair('z'), 1020),
     write(4, forever, 1030),
   ];
-  for (const [at, command] of before.entries()) one.apply(at + 1, command);
-  other.state.load(JSON.parse(JSON.stringify(one.state.save())));
-  expect(other.state.hash).toBe(one.state.hash);
+  for (const [at, command] of before.entries()) left.apply(at + 1, command);
+  right.state.load(JSON.parse(JSON.stringify(left.state.save())));
+  expect(right.state.hash).toBe(left.state.hash);
   const after: Command[] = [{ kind: 'time', at: 1100 }, write(5, fair('z'), 1101), write(6, fair('y'), 1102)];
   for (const [at, command] of after.entries()) {
-    expect(other.apply(at + 6, command)).toEqual(one.apply(at + 6, command));
-    expect(other.state.hash).toBe(one.state.hash);
+    expect(right.apply(at + 6, command)).toEqual(left.apply(at + 6, command));
+    expect(right.state.hash).toBe(left.state.hash);
   }
 });
 

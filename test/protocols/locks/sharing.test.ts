@@ -103,7 +103,7 @@ describe.each(['raft', 'coordination'] as const)('an election by lease on locks/
       });
     await play({ protocol }, candidate, candidate, candidate);
     expect(terms).toHaveLength(3);
-    expect(terms).toEqual([...terms].sort((one, other) => one! - other!));
+    expect(terms).toEqual([...terms].sort((left, right) => left! - right!));
   });
 
   test('replaces a leader that freezes, and makes it stop', async () => {

@@ -134,10 +134,10 @@ describe('a snapshot of another server', () => {
     replica.install(await textOf(2));
     expect(replica.savedTo, 'nothing counts until it is saved').toBe(0);
     await replica.save();
-    for (const one of [replica, await open(disk)]) {
-      expect([one.log.firstIndex, one.log.lastIndex, one.log.lastTerm]).toEqual([9, 8, 2]);
-      expect([one.commitIndex, one.savedTo]).toEqual([8, 8]);
-      expect(one.state.hash).toBe((await whole(8, 2)).state.hash);
+    for (const opened of [replica, await open(disk)]) {
+      expect([opened.log.firstIndex, opened.log.lastIndex, opened.log.lastTerm]).toEqual([9, 8, 2]);
+      expect([opened.commitIndex, opened.savedTo]).toEqual([8, 8]);
+      expect(opened.state.hash).toBe((await whole(8, 2)).state.hash);
     }
   });
 

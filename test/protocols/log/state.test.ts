@@ -174,16 +174,16 @@ describe('an operation that the state machine does not accept', () => {
       save: () => null,
       load: () => {},
     });
-    const one = stateOf(10, moody(), (error) => errors.push(error));
-    one.apply(1, { kind: 'register' });
-    expect(one.apply(2, raw(1, 'refuse'))).toEqual(rejected);
+    const first = stateOf(10, moody(), (error) => errors.push(error));
+    first.apply(1, { kind: 'register' });
+    expect(first.apply(2, raw(1, 'refuse'))).toEqual(rejected);
     expect(errors).toEqual([]);
-    expect(one.apply(3, raw(2, 'fail'))).toEqual(rejected);
+    expect(first.apply(3, raw(2, 'fail'))).toEqual(rejected);
     expect(errors).toMatchObject([{ message: 'a mistake' }]);
 
     const other = stateOf(10, moody());
-    other.state.load(JSON.parse(JSON.stringify(one.state.save())));
-    expect(other.state.hash).toBe(one.state.hash);
+    other.state.load(JSON.parse(JSON.stringify(first.state.save())));
+    expect(other.state.hash).toBe(first.state.hash);
     // A late copy, which the machine would accept by now.
     expect(other.apply(4, raw(2, 'accept'))).toEqual(rejected);
     expect(other.apply(5, raw(3, 'accept'))).toMatchObject({ status: 'done', result: 'executed' });

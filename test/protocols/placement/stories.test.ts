@@ -107,7 +107,7 @@ test('a key that has just moved is unavailable while its previous owner is down'
       part
         .shown('n2')
         .owners.concat(part.shown('n3').owners)
-        .every(([one]) => one !== key),
+        .every(([owned]) => owned !== key),
     )!;
     await expect(part.store.get(missing)).rejects.toSatisfy(isCallError);
     part.world.restart('n1');

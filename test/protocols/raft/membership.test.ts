@@ -47,8 +47,8 @@ describe('decisions', () => {
       const voters = Array.from({ length: size }, (_, at) => `n${at}`);
       const { voters: next } = changed({ voters }, { change: 'add', server: 'new' });
       for (let bits = 0; bits < 2 ** (size + 1); bits++) {
-        const one = (id: string) => (bits & (1 << next.indexOf(id))) !== 0;
-        const bothDecide = isQuorum({ voters }, one) && isQuorum({ voters: next }, (id) => !one(id));
+        const isIn = (id: string) => (bits & (1 << next.indexOf(id))) !== 0;
+        const bothDecide = isQuorum({ voters }, isIn) && isQuorum({ voters: next }, (id) => !isIn(id));
         expect(bothDecide, `${size} servers, ${bits.toString(2)}`).toBe(false);
       }
     }

@@ -24,7 +24,7 @@ const statesOf = (resolution: Resolution) =>
       const states: State[] = [];
       for (const [at, { time, writer, isDelete, seen }] of writes.entries()) {
         const context = seen
-          .flatMap((one) => states[one] ?? [])
+          .flatMap((index) => states[index] ?? [])
           .reduce<Context>((sum, state) => joined(sum, resolution.found(state).context), nothingSeen);
         const count = writes.slice(0, at + 1).filter((write) => write.writer === writer).length;
         states.push(resolution.written({ time, writer, count }, isDelete ? null : at, context));

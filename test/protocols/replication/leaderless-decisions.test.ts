@@ -36,7 +36,7 @@ describe('the preference list (Dynamo, §4.3)', () => {
   });
   test('keys are spread evenly', () => {
     const first = keys.map((key) => placement.replicasOf(key)[0]!);
-    for (const node of nodes) expect(first.filter((one) => one === node).length).toBeGreaterThan(60);
+    for (const node of nodes) expect(first.filter((picked) => picked === node).length).toBeGreaterThan(60);
   });
   test('a node stores N ranges', () => {
     for (const node of nodes) {

@@ -50,13 +50,13 @@ function partOf(
   host: LooseHost,
   control: Control,
 ) {
-  const own = host as unknown as Host<never>;
+  const untyped = host as unknown as Host<never>;
   const view = (id: string) => control.view(id) as LeaderlessView;
   return {
     host,
     ids,
-    kv: protocol.clients.kv(own, ids, options),
-    siblings: protocol.clients.siblings(own, ids, options),
+    kv: protocol.clients.kv(untyped, ids, options),
+    siblings: protocol.clients.siblings(untyped, ids, options),
     view,
     placement: new Placement(ids, options.replicas),
     kill(...dead: string[]) {
@@ -228,7 +228,7 @@ describe('siblings', () => {
     }));
   test('the application can merge siblings, so that a cart loses no items (Dynamo, §4.4)', () => {
     const merge = (values: readonly Value[]) =>
-      [...new Set(values.flatMap((one) => String(one).split(' ')))].sort().join(' ');
+      [...new Set(values.flatMap((value) => String(value).split(' ')))].sort().join(' ');
     return story({ resolution: mergingWith(merge) }, async ({ siblings, kv }) => {
       await siblings.put('cart', 'book pen', {});
       await siblings.put('cart', 'ink book', {});
@@ -281,9 +281,13 @@ describe('an operation can choose its own consistency', () => {
     [{ timestamps: 'wall-clock' }, 'quorum', 'one'],
   ])('with %o, %s is refused at once, because only %s can be offered', (options, consistency, offered) =>
     story({ options }, async ({ kv, siblings, host }) => {
-      const own = { consistency: consistency as 'one' };
+      const overrides = { consistency: consistency as 'one' };
       const nowMs = host.clock.elapsed();
-      for (const refused of [kv.get('a', own), kv.put('a', 1, own), siblings.delete('a', {}, own)]) {
+      for (const refused of [
+        kv.get('a', overrides),
+        kv.put('a', 1, overrides),
+        siblings.delete('a', {}, overrides),
+      ]) {
         await expect(refused).rejects.toMatchObject({
           name: 'Refused',
           message: expect.stringContaining(offered),

@@ -62,8 +62,8 @@ describe('how many servers a decision takes', () => {
     [9, [], 1, 0],
   ])(
     'a primary that has stored %i, with secondaries at %j of which it needs %i, has acknowledged %i',
-    (own, stored, needed, to) => {
-      expect(acknowledgedTo(own, stored, needed)).toBe(to);
+    (ownIndex, stored, needed, to) => {
+      expect(acknowledgedTo(ownIndex, stored, needed)).toBe(to);
     },
   );
 });

@@ -33,20 +33,20 @@ describe('members', () => {
   }
 
   simulate('a server counts again after it has been removed and added', stage, async (world) => {
-    const [primary, one, other] = await primaryAndSecondaries(world);
-    await change(world, 'remove', one!);
-    await change(world, 'add', one!);
-    world.kill(other!, { storage: 'keep' });
+    const [primary, left, right] = await primaryAndSecondaries(world);
+    await change(world, 'remove', left!);
+    await change(world, 'add', left!);
+    world.kill(right!, { storage: 'keep' });
     await world.client().put('x', 2);
-    expect(viewOf(world, primary!)?.configuration.voters).toContain(one);
-    expect(viewOf(world, one!)?.lastApplied).toBeGreaterThan(2);
+    expect(viewOf(world, primary!)?.configuration.voters).toContain(left);
+    expect(viewOf(world, left!)?.lastApplied).toBeGreaterThan(2);
   });
 
   simulate('a server that is down is not added, and the others continue without it', stage, async (world) => {
-    const [primary, one] = await primaryAndSecondaries(world);
-    await change(world, 'remove', one!);
-    world.kill(one!, { storage: 'keep' });
-    await expect(change(world, 'add', one!)).rejects.toThrow();
+    const [primary, secondary] = await primaryAndSecondaries(world);
+    await change(world, 'remove', secondary!);
+    world.kill(secondary!, { storage: 'keep' });
+    await expect(change(world, 'add', secondary!)).rejects.toThrow();
     expect(viewOf(world, primary!)?.configuration.voters).toHaveLength(2);
     await world.client().put('x', 2);
   });

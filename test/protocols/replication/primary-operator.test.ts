@@ -15,7 +15,7 @@ const protocol = primarySecondary;
 const manual = { protocol, options: { failover: 'manual' }, seeds: 5 };
 const clientOf = (world: TestWorld): Promise<PrimaryClient> =>
   world.use(primaryClients, async (client) => client);
-const othersThan = (world: TestWorld, id: HostId | null) => world.nodes.filter((one) => one !== id);
+const othersThan = (world: TestWorld, id: HostId | null) => world.nodes.filter((node) => node !== id);
 
 /** Writes a value. Returns the client and the primary. */
 async function started(world: TestWorld) {

@@ -213,7 +213,7 @@ describe('a server does not promise an epoch', () => {
     // With some seeds, n1 has started a failover of its own by then.
     const granted: boolean[] = [];
     for (const seed of seeds)
-      granted.push(await stage({}, meek, (own) => quiet(own).then(() => act(own)), seed));
+      granted.push(await stage({}, meek, (given) => quiet(given).then(() => act(given)), seed));
     expect(granted).toContain(true);
   });
 });

@@ -12,30 +12,30 @@ import { simulate } from '../../../sim/testing/vitest.ts';
 
 const setting = { protocol: shards, seeds: 2, options: { lockTimeout: '100ms' } } as const;
 /** Of different shards, which belong to different groups at first. */
-const [one, other] = ['a', 'b'];
+const [left, right] = ['a', 'b'];
 const use = <T>(world: TestWorld, client: string, task: (store: ShardedStore) => Promise<T>) =>
   world.use(shardClients, task, client);
 const hasAdopted = (group: unknown) => ((group as { machine: GroupView }).machine.adopted ?? 0) > 0;
 
 simulate('a shard keeps its keys and its transactions when it moves', setting, (world) =>
   world.use(shardClients, async (store) => {
-    await store.put(one, 1);
+    await store.put(left, 1);
     for (const group of [0, 1, 0]) {
-      await store.move(one, group);
-      await store.transact([one, other], (values) => ({
-        [one]: Number(values.get(one)) + 1,
-        [other]: Number(values.get(other)) + 1,
+      await store.move(left, group);
+      await store.transact([left, right], (values) => ({
+        [left]: Number(values.get(left)) + 1,
+        [right]: Number(values.get(right)) + 1,
       }));
     }
-    expect([await store.get(one), await store.get(other)]).toEqual([4, 3]);
-    await expect(store.move(one, 2)).rejects.toThrow('there is no group 2');
+    expect([await store.get(left), await store.get(right)]).toEqual([4, 3]);
+    await expect(store.move(left, 2)).rejects.toThrow('there is no group 2');
   }),
 );
 
 simulate('a move is completed although the client that ordered it has crashed', setting, async (world) => {
-  await use(world, 'c2', (store) => store.put(one, 1));
+  await use(world, 'c2', (store) => store.put(left, 1));
   const adopted = () => world.nodes.some((id) => Object.values(world.exposed(id) ?? {}).some(hasAdopted));
-  void answerOf(use(world, 'c1', (store) => Promise.all([store.move(one, 0), store.move(one, 1)])));
+  void answerOf(use(world, 'c1', (store) => Promise.all([store.move(left, 0), store.move(left, 1)])));
   const isOrdered = (id: string) => {
     const { map } = world.exposed<{ map: RaftView }>(id)!;
     return (map.machine as StoreView).revision > 0;
@@ -44,7 +44,7 @@ simulate('a move is completed although the client that ordered it has crashed', 
   expect(adopted()).toBe(false);
   world.kill('c1');
   await world.until(adopted);
-  expect(await use(world, 'c2', (store) => store.get(one))).toBe(1);
+  expect(await use(world, 'c2', (store) => store.get(left))).toBe(1);
 });
 
 simulate(
@@ -52,14 +52,14 @@ simulate(
   // Without slow packets and syncs, which would add to the time that is measured.
   { ...setting, network: { latency: '1ms' }, disk: { sync: '1ms' } },
   async (world) => {
-    const read = (store: ShardedStore) => store.transact([one, other]).then((found) => [...found.values()]);
+    const read = (store: ShardedStore) => store.transact([left, right]).then((found) => [...found.values()]);
     const outcomes = new Set<string>();
     let blockedMs = 0;
     // Later and later, until a transaction has committed before the crash.
     for (let crashAfterMs = 1; crashAfterMs < (outcomes.has('1,1') ? 30 : 100); crashAfterMs += 2) {
-      await use(world, 'c2', (store) => store.transact([one, other], () => ({ [one]: 0, [other]: 0 })));
+      await use(world, 'c2', (store) => store.transact([left, right], () => ({ [left]: 0, [right]: 0 })));
       const transaction = use(world, 'c1', (store) =>
-        store.transact([one, other], () => ({ [one]: 1, [other]: 1 })),
+        store.transact([left, right], () => ({ [left]: 1, [right]: 1 })),
       );
       void answerOf(transaction);
       await world.sleep(`${crashAfterMs}ms`);
@@ -79,7 +79,7 @@ simulate(
 const replacing = { protocol: shards, nodes: 6, seeds: 2, options: { attemptTimeout: '100ms' } } as const;
 
 simulate('every server is replaced', replacing, async (world) => {
-  await use(world, 'c1', (store) => store.transact([one, other], () => ({ [one]: 1, [other]: 2 })));
+  await use(world, 'c1', (store) => store.transact([left, right], () => ({ [left]: 1, [right]: 2 })));
   const leaders: HostId[] = [];
   await use(world, 'c1', async (store) => {
     store.onLeader((leader, _, group) => {
@@ -90,11 +90,11 @@ simulate('every server is replaced', replacing, async (world) => {
     await world.use(memberClients, (members) => members.remove(old));
     world.kill(old);
   }
-  expect(await use(world, 'c1', (store) => store.get(one))).toBe(1);
-  await use(world, 'c2', (store) => store.move(one, 0));
-  await use(world, 'c2', (store) => store.move(one, 1));
-  expect(await use(world, 'c2', (store) => store.get(one))).toBe(1);
-  expect(await use(world, 'c1', (store) => store.get(other))).toBe(2);
+  expect(await use(world, 'c1', (store) => store.get(left))).toBe(1);
+  await use(world, 'c2', (store) => store.move(left, 0));
+  await use(world, 'c2', (store) => store.move(left, 1));
+  expect(await use(world, 'c2', (store) => store.get(left))).toBe(1);
+  expect(await use(world, 'c1', (store) => store.get(right))).toBe(2);
   await world.sleep('1s');
   expect(leaders).toHaveLength(2);
   for (const leader of leaders) expect(['n4', 'n5', 'n6']).toContain(leader);
@@ -111,12 +111,12 @@ simulate(
   // The map arrives only after the client has begun to try the old servers again.
   { ...replacing, seeds: 1, network: { latency: '6ms' } },
   async (world) => {
-    await use(world, 'c1', (store) => store.transact([one, other], () => ({ [one]: 1, [other]: 2 })));
+    await use(world, 'c1', (store) => store.transact([left, right], () => ({ [left]: 1, [right]: 2 })));
     for (const old of ['n1', 'n2', 'n3']) {
       await world.use(memberClients, (members) => members.remove(old), 'c2');
       world.kill(old);
     }
-    const read = (store: ShardedStore) => Promise.all([store.get(one), store.get(other)]);
+    const read = (store: ShardedStore) => Promise.all([store.get(left), store.get(right)]);
     expect(await use(world, 'c1', read)).toEqual([1, 2]);
   },
 );

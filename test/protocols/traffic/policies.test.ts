@@ -60,7 +60,7 @@ describe('rate limits', () => {
   timed('a limited call waits, or is refused', async (host) => {
     const call = limited(host.clock, leakyBucket(100, 1))(async ({ timeoutMs }) => timeoutMs);
     const calls = await Promise.allSettled([call(options), call(options), call(options)]);
-    expect(calls.map((one) => (one.status === 'fulfilled' ? one.value : 'refused'))).toEqual([
+    expect(calls.map((settled) => (settled.status === 'fulfilled' ? settled.value : 'refused'))).toEqual([
       1000,
       900,
       'refused',

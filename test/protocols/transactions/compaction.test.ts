@@ -145,13 +145,17 @@ test('a participant forgets the decisions of finished transactions, but no data 
   const copy = accounts();
   const restored = new ParticipantTable(copy);
   restored.apply(table.compact());
-  for (const [one, { balance, ...data }] of [
+  for (const [instance, { balance, ...data }] of [
     [table, { balance: original.balance('1'), ...original.view() }],
     [restored, { balance: copy.balance('1'), ...copy.view() }],
   ] as const) {
-    expect([balance, data, one.inDoubt]).toEqual([11, { gained: 3, reserved: 0 }, [id(4)]]);
-    expect([1, 2, 3].map((number) => one.decisions.get(id(number)))).toEqual(['commit', undefined, 'commit']);
-    expect([1, 2, 3, 4, 5].filter((number) => one.isForgotten(id(number)))).toEqual([2]);
+    expect([balance, data, instance.inDoubt]).toEqual([11, { gained: 3, reserved: 0 }, [id(4)]]);
+    expect([1, 2, 3].map((number) => instance.decisions.get(id(number)))).toEqual([
+      'commit',
+      undefined,
+      'commit',
+    ]);
+    expect([1, 2, 3, 4, 5].filter((number) => instance.isForgotten(id(number)))).toEqual([2]);
   }
   expect(() => copy.prepare([{ account: '4', amount: 1 }]), 'it is still locked').toThrow();
   restored.apply({ kind: 'decided', transaction: id(4), decision: 'abort' });
@@ -184,20 +188,20 @@ describe('an orchestrator', () => {
     for (const record of records) table.restore(record);
     const restored = new SagaTable(1);
     for (const record of table.records) restored.restore(record);
-    for (const one of [table, restored]) {
-      expect(one.incarnation).toBe(1);
-      expect([...one.open.values()].map(nextOf)).toEqual([
+    for (const instance of [table, restored]) {
+      expect(instance.incarnation).toBe(1);
+      expect([...instance.open.values()].map(nextOf)).toEqual([
         { kind: 'act', steps: [2] },
         { kind: 'compensate', step: 1 },
         { kind: 'end', outcome: 'parked' },
       ]);
-      expect([one.outcomes.of(saga(2)), one.outcomes.isForgotten(saga(1))]).toEqual([
+      expect([instance.outcomes.of(saga(2)), instance.outcomes.isForgotten(saga(1))]).toEqual([
         { outcome: 'compensated', reason: 'sold out' },
         true,
       ]);
-      expect(one.open.get(saga(3))?.done).toEqual(new Map([[1, 7]]));
-      expect(one.open.get(saga(5))?.reason).toBe('sold out');
-      expect(one.horizon).toEqual({ incarnation: 1, number: 1, open: [] });
+      expect(instance.open.get(saga(3))?.done).toEqual(new Map([[1, 7]]));
+      expect(instance.open.get(saga(5))?.reason).toBe('sold out');
+      expect(instance.horizon).toEqual({ incarnation: 1, number: 1, open: [] });
     }
   });
 
@@ -238,15 +242,15 @@ describe('a service', () => {
     table.horizons.learn(saga(9), upTo(3, saga(3)));
     const restored = new StepTable(copy);
     restored.apply(table.compact());
-    for (const [one, data] of [
+    for (const [instance, data] of [
       [table, items],
       [restored, copy],
     ] as const) {
-      const states = [1, 2, 3, 4].map((number) => one.of(saga(number), 1)?.state);
+      const states = [1, 2, 3, 4].map((number) => instance.of(saga(number), 1)?.state);
       expect(states).toEqual([undefined, undefined, 'compensated', 'cancelled']);
       expect(data.view()).toEqual({ given: 1 });
-      expect([1, 2, 3, 5].filter((number) => one.isForgotten(saga(number), 1))).toEqual([1, 2]);
-      expect(one.effects).toMatchObject({ before: 0, latest: { length: 5 } });
+      expect([1, 2, 3, 5].filter((number) => instance.isForgotten(saga(number), 1))).toEqual([1, 2]);
+      expect(instance.effects).toMatchObject({ before: 0, latest: { length: 5 } });
     }
   });
 

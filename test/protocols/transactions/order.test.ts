@@ -14,7 +14,7 @@ import type { LooseHost } from '../../contract/lab.ts';
 import { noDuplicates, simulatedLab } from '../../contract/simulated.ts';
 import { loadedNamed, recorded } from '../../determinism/runs.ts';
 
-const one: Order = { customer: 1, number: 7, product: 2, quantity: 3 };
+const placed: Order = { customer: 1, number: 7, product: 2, quantity: 3 };
 const options = defaultsOf(order.options) as OptionsOf<typeof order.options>;
 const holdingsOf = (name: 'inventory' | 'payments', more: object) =>
   new Holdings(name, rulesOf({ ...options, ...more }, { admits })[name]);
@@ -22,11 +22,11 @@ const holdingsOf = (name: 'inventory' | 'payments', more: object) =>
 describe('a service', () => {
   test('refuses orders beyond its stock, which compensation restores', () => {
     const stock = holdingsOf('inventory', { stock: 4 });
-    expect(() => stock.take('x', { ...one, quantity: 5 })).toThrow(Refused);
-    expect(() => stock.take('x', { ...one, product: 4 })).toThrow(Refused);
-    stock.take('x', one);
+    expect(() => stock.take('x', { ...placed, quantity: 5 })).toThrow(Refused);
+    expect(() => stock.take('x', { ...placed, product: 4 })).toThrow(Refused);
+    stock.take('x', placed);
     expect(stock.view()).toMatchObject({ account: { opening: 16, left: 13, perUnit: 1 } });
-    expect(() => stock.take('y', { ...one, quantity: 2 })).toThrow(Refused);
+    expect(() => stock.take('y', { ...placed, quantity: 2 })).toThrow(Refused);
     const restored = holdingsOf('inventory', { stock: 4 });
     restored.load(stock.save());
     expect(restored.view()).toEqual(stock.view());
@@ -37,50 +37,50 @@ describe('a service', () => {
 
   test('refuses orders beyond the balance of a customer', () => {
     const till = holdingsOf('payments', { openingBalance: 20, price: 5 });
-    till.take('x', one);
-    expect(() => till.take('y', { ...one, quantity: 2 })).toThrow(Refused);
-    till.take('y', { ...one, quantity: 1 });
-    till.take('each customer has an account', { ...one, customer: 2, quantity: 4 });
+    till.take('x', placed);
+    expect(() => till.take('y', { ...placed, quantity: 2 })).toThrow(Refused);
+    till.take('y', { ...placed, quantity: 1 });
+    till.take('each customer has an account', { ...placed, customer: 2, quantity: 4 });
   });
 
   test('holds a reservation for a limited time, and then makes it again if it can', () => {
     const stock = holdingsOf('inventory', { stock: 4 });
-    stock.reserve('x', one, 100);
+    stock.reserve('x', placed, 100);
     expect(stock.dueMs).toBe(100);
-    expect(() => stock.reserve('y', { ...one, quantity: 2 }, 150)).toThrow(Refused);
+    expect(() => stock.reserve('y', { ...placed, quantity: 2 }, 150)).toThrow(Refused);
     stock.expire(99);
     expect(stock.dueMs).toBe(100);
     stock.expire(100);
-    stock.take('x', one);
+    stock.take('x', placed);
     expect([stock.dueMs, stock.view().held.size]).toEqual([null, 1]);
-    stock.reserve('y', { ...one, quantity: 1 }, 200);
+    stock.reserve('y', { ...placed, quantity: 1 }, 200);
     stock.expire(200);
-    stock.take('z', { ...one, quantity: 1 });
-    expect(() => stock.take('y', { ...one, quantity: 1 }), 'it is sold out').toThrow(Refused);
+    stock.take('z', { ...placed, quantity: 1 });
+    expect(() => stock.take('y', { ...placed, quantity: 1 }), 'it is sold out').toThrow(Refused);
   });
 
   test('lets nobody else use an account that a transaction has locked', () => {
     const rules = { ...rulesOf(options, { admits }).inventory, isExclusive: true };
     const stock = new Holdings('inventory', rules);
-    stock.reserve('x', one);
-    expect(() => stock.reserve('y', one)).toThrow(Refused);
-    stock.reserve('y', { ...one, product: 1 });
-    stock.take('x', one);
-    stock.reserve('z', one);
+    stock.reserve('x', placed);
+    expect(() => stock.reserve('y', placed)).toThrow(Refused);
+    stock.reserve('y', { ...placed, product: 1 });
+    stock.take('x', placed);
+    stock.reserve('z', placed);
     expect([...stock.view().locking]).toEqual(['y', 'z']);
   });
 
   test('creates only one order per customer and number, whatever its content', () => {
-    const held = [one];
-    expect(admits({ ...one, product: 0, quantity: 1 }, held)).toBe(false);
-    expect(admits({ ...one, number: 8 }, held)).toBe(true);
-    expect(admits({ ...one, customer: 2 }, held)).toBe(true);
+    const held = [placed];
+    expect(admits({ ...placed, product: 0, quantity: 1 }, held)).toBe(false);
+    expect(admits({ ...placed, number: 8 }, held)).toBe(true);
+    expect(admits({ ...placed, customer: 2 }, held)).toBe(true);
   });
 });
 
 test('the message is sent last, because it cannot be undone', () => {
   const services = { inventory: 'i', payments: 'p', orders: 'd', notifications: 'm' };
-  expect(stepsOf(one, services).map(({ service, kind }) => [service, kind ?? 'compensatable'])).toEqual([
+  expect(stepsOf(placed, services).map(({ service, kind }) => [service, kind ?? 'compensatable'])).toEqual([
     ['d', 'query'],
     ['i', 'compensatable'],
     ['p', 'compensatable'],
@@ -105,9 +105,9 @@ test('an order that cannot be undone is parked; after an operator has mended it,
 
 test('orders are mended at all orchestrators that are up', async () => {
   const unparked: string[] = [];
-  const o2 = (one: LooseHost) => {
-    one.on('parked', () => ({ sagas: ['x'] }));
-    one.on('unpark', ({ saga }) => {
+  const o2 = (orchestrator: LooseHost) => {
+    orchestrator.on('parked', () => ({ sagas: ['x'] }));
+    orchestrator.on('unpark', ({ saga }) => {
       unparked.push(saga);
       return { outcome: 'done' };
     });
@@ -141,15 +141,15 @@ simulate(
   { protocol: shop, options: { cacheTtl: '60s' }, seeds: 3, checks: ['saga-order'] },
   async (world) => {
     await world.use(shopClients, async (client) => {
-      const stock = async () => client.stock!(one.product).catch(() => undefined);
+      const stock = async () => client.stock!(placed.product).catch(() => undefined);
       while ((await stock()) === undefined) await world.sleep('50ms');
       expect(await stock()).toBe(100);
-      await client.place(one);
-      await expect(client.place(one)).rejects.toThrow('step 1, validate');
+      await client.place(placed);
+      await expect(client.place(placed)).rejects.toThrow('step 1, validate');
       while ((await stock()) !== 97) await world.sleep('50ms');
     });
     const [log] = world.nodes.filter((id) => world.exposed<RaftView>(id)?.role === 'leader');
     const { partitions } = world.exposed<RaftView>(log!)!.machine as EventView;
-    expect([...partitions.values()].flatMap(({ events }) => events)).toEqual([one]);
+    expect([...partitions.values()].flatMap(({ events }) => events)).toEqual([placed]);
   },
 );

@@ -18,9 +18,13 @@ const steps: readonly Step[] = [
 ];
 
 /** What an orchestrator does next with a saga whose log contains these records. */
-function nextAfter(records: readonly Extract<SagaRecord, { saga: string }>[], own: readonly Step[] = steps) {
+function nextAfter(
+  records: readonly Extract<SagaRecord, { saga: string }>[],
+  sagaSteps: readonly Step[] = steps,
+) {
   const sagas = new Map<string, Progress>();
-  for (const record of [{ kind: 'begin', saga: 'x', steps: own } as const, ...records]) apply(sagas, record);
+  for (const record of [{ kind: 'begin', saga: 'x', steps: sagaSteps } as const, ...records])
+    apply(sagas, record);
   return nextOf(sagas.get('x')!);
 }
 

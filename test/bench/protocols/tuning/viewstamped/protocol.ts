@@ -195,9 +195,9 @@ async function replica(host: Host<Wire>, { bug, heartbeat, viewTimeout, checkpoi
       const { checkpoint, log } = store.state;
       const request = log[machine.op - checkpoint.op]!;
       machine = execute(machine, request);
-      for (const one of waiting)
-        if (one.request === request) one.reply(machine.clients[request.client]!.result);
-      waiting = waiting.filter((one) => one.request !== request);
+      for (const waiter of waiting)
+        if (waiter.request === request) waiter.reply(machine.clients[request.client]!.result);
+      waiting = waiting.filter((waiter) => waiter.request !== request);
       if (machine.op - checkpoint.op >= checkpointEvery) takeCheckpoint();
     }
   }

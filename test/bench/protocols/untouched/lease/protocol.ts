@@ -121,12 +121,12 @@ async function server(host: Host<Wire>, { lease, renewal, callTimeout, bug }: Op
 
   /** Asks all servers, this one without the network, and notes their terms. */
   function askAll<T extends { ok: boolean; term: number }>(
-    own: Promise<T>,
+    local: Promise<T>,
     ask: (peer: HostId) => Promise<T>,
   ) {
     return majorityOf(
       host.peers.map(async (peer) => {
-        const reply = await (peer === host.id ? own : ask(peer).catch(unanswered));
+        const reply = await (peer === host.id ? local : ask(peer).catch(unanswered));
         highestTerm = Math.max(highestTerm, reply?.term ?? 0);
         return reply;
       }),
@@ -134,36 +134,36 @@ async function server(host: Host<Wire>, { lease, renewal, callTimeout, bug }: Op
   }
 
   /** Replicates the latest copy, which also renews the lease. */
-  async function round(own: Reign): Promise<boolean> {
-    const copy = own.latest;
-    const waiting = own.waiting.splice(0);
+  async function round(current: Reign): Promise<boolean> {
+    const copy = current.latest;
+    const waiting = current.waiting.splice(0);
     const start = leaseClock();
     const acks = await askAll(replicate(copy, host.id), (peer) => host.call(peer, 'replicate', copy, limit));
     if (acks !== null) {
-      own.committed = copy;
-      own.leaseEnd = (bug === 'lease-from-reply' ? leaseClock() : start) + lease * trustedShare;
+      current.committed = copy;
+      current.leaseEnd = (bug === 'lease-from-reply' ? leaseClock() : start) + lease * trustedShare;
     }
     for (const tell of waiting) tell(acks !== null);
     return acks !== null;
   }
 
   async function lead(copy: Copy) {
-    const own: Reign = { latest: copy, committed: copy, leaseEnd: -Infinity, waiting: [], wake() {} };
-    reign = own;
+    const current: Reign = { latest: copy, committed: copy, leaseEnd: -Infinity, waiting: [], wake() {} };
+    reign = current;
     host.log('leader elected', { term: copy.term });
     while (Math.max(highestTerm, state.term) === copy.term) {
-      if (!(await round(own)) && leaseClock() >= own.leaseEnd) break;
-      if (own.waiting.length > 0) continue;
+      if (!(await round(current)) && leaseClock() >= current.leaseEnd) break;
+      if (current.waiting.length > 0) continue;
       await new Promise<void>((resolve) => {
         const timer = clock.after(renewal, resolve);
-        own.wake = () => {
+        current.wake = () => {
           timer.cancel();
           resolve();
         };
       });
     }
     reign = null;
-    for (const tell of own.waiting) tell(false);
+    for (const tell of current.waiting) tell(false);
   }
 
   async function campaign() {
@@ -177,17 +177,17 @@ async function server(host: Host<Wire>, { lease, renewal, callTimeout, bug }: Op
   host.on('vote', vote);
   host.on('replicate', replicate);
   host.on('submit', async (command) => {
-    const own = reign;
-    if (own === null || leaseClock() >= own.leaseEnd) throw new Refused('no lease');
+    const current = reign;
+    if (current === null || leaseClock() >= current.leaseEnd) throw new Refused('no lease');
     if (command.f === 'get') {
-      const { data } = bug === 'dirty-read' ? own.latest : own.committed;
+      const { data } = bug === 'dirty-read' ? current.latest : current.committed;
       return { before: data[command.key] ?? null };
     }
-    own.latest = applied(own.latest, command);
-    const { number, before } = own.latest.sessions[command.session]!;
+    current.latest = applied(current.latest, command);
+    const { number, before } = current.latest.sessions[command.session]!;
     if (number !== command.number) throw new TimedOut('the client has moved on');
-    const isCommitted = new Promise<boolean>((resolve) => own.waiting.push(resolve));
-    own.wake();
+    const isCommitted = new Promise<boolean>((resolve) => current.waiting.push(resolve));
+    current.wake();
     if (!(await isCommitted)) throw new TimedOut('no majority');
     return { before };
   });

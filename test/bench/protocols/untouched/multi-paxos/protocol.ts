@@ -154,13 +154,13 @@ async function server(host: Host<Wire>, { electionTimeout, heartbeat, snapshotEv
   }
 
   /** Asks the other servers, and notes their ballots. `own` is the answer of this one. */
-  function askAll<T extends Answer>(own: Promise<T>, ask: (peer: HostId) => Promise<T>) {
+  function askAll<T extends Answer>(local: Promise<T>, ask: (peer: HostId) => Promise<T>) {
     const replies = others.map(async (peer) => {
       const reply = await ask(peer).catch(unanswered);
       highestBallot = Math.max(highestBallot, reply?.promised ?? 0);
       return reply;
     });
-    return majorityOf([own, ...replies]);
+    return majorityOf([local, ...replies]);
   }
 
   async function propose(proposal: Proposal) {
@@ -185,8 +185,8 @@ async function server(host: Host<Wire>, { electionTimeout, heartbeat, snapshotEv
     const found = new Map<number, Proposal>();
     for (const { snapshot, accepted } of promises) {
       if (bug !== 'promised-snapshot-ignored') install(snapshot);
-      for (const one of accepted)
-        if (one.ballot > (found.get(one.slot)?.ballot ?? 0)) found.set(one.slot, one);
+      for (const entry of accepted)
+        if (entry.ballot > (found.get(entry.slot)?.ballot ?? 0)) found.set(entry.slot, entry);
     }
     ownBallot = ballot;
     freeSlot = Math.max(store.next, ...[...found.keys()].map((slot) => slot + 1));
@@ -215,8 +215,8 @@ async function server(host: Host<Wire>, { electionTimeout, heartbeat, snapshotEv
   /** Sends heartbeats for as long as a majority answers them. */
   async function lead(ballot: number) {
     while (leads(ballot) && highestBallot <= ballot) {
-      const own = Promise.resolve({ ok: true, promised: ballot, next: store.next });
-      if ((await askAll(own, (peer) => inform(peer, ballot))) === null) break;
+      const local = Promise.resolve({ ok: true, promised: ballot, next: store.next });
+      if ((await askAll(local, (peer) => inform(peer, ballot))) === null) break;
       await clock.sleep(heartbeat);
     }
     ownBallot = -1;

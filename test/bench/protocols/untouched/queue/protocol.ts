@@ -125,64 +125,64 @@ async function broker(host: Host<Wire>, { replicaTimeout, heartbeat, batchMax, b
   }
 
   /** Brings the log of a follower up to `end`. Resolves with whether it has confirmed that. */
-  async function replicate(own: Reign, follower: HostId, end: number): Promise<boolean> {
-    while (epoch === own.config.epoch) {
-      const offset = Math.min(own.next.get(follower) ?? end, end);
+  async function replicate(current: Reign, follower: HostId, end: number): Promise<boolean> {
+    while (epoch === current.config.epoch) {
+      const offset = Math.min(current.next.get(follower) ?? end, end);
       const entries = log.slice(offset, Math.min(end, offset + batchMax));
       const request = { epoch, offset, epochBefore: log[offset - 1]?.epoch ?? 0, entries };
       const reply = await host.call(follower, 'append', request, limit).catch(unanswered);
       if (reply === null) break;
-      own.next.set(follower, reply.next);
+      current.next.set(follower, reply.next);
       if (reply.ok && reply.next === end) return true;
     }
     return false;
   }
 
-  async function catchUp(own: Reign, follower: HostId, end: number) {
-    own.catchingUp.add(follower);
-    if (await replicate(own, follower, end)) own.confirmed.set(follower, end);
-    own.catchingUp.delete(follower);
+  async function catchUp(current: Reign, follower: HostId, end: number) {
+    current.catchingUp.add(follower);
+    if (await replicate(current, follower, end)) current.confirmed.set(follower, end);
+    current.catchingUp.delete(follower);
   }
 
   /** Resolves with whether the controller has agreed. If not, the leader no longer knows who is in sync. */
-  async function setInSync(own: Reign, inSync: HostId[]): Promise<boolean> {
-    const shrinks = inSync.length < own.config.inSync.length;
-    own.config = { ...own.config, version: own.config.version + 1, inSync };
-    own.confirmed.clear();
-    const reply = await host.call(controllerId, 'alter', own.config, limit).catch(unanswered);
+  async function setInSync(current: Reign, inSync: HostId[]): Promise<boolean> {
+    const shrinks = inSync.length < current.config.inSync.length;
+    current.config = { ...current.config, version: current.config.version + 1, inSync };
+    current.confirmed.clear();
+    const reply = await host.call(controllerId, 'alter', current.config, limit).catch(unanswered);
     if (reply?.ok) host.log('in-sync brokers changed', { inSync });
     return reply?.ok ?? (shrinks && bug === 'shrinks-unconfirmed');
   }
 
   /** Commits the whole log, without the followers that do not answer. */
-  async function commit(own: Reign): Promise<boolean> {
+  async function commit(current: Reign): Promise<boolean> {
     const end = log.length;
-    const { inSync } = own.config;
+    const { inSync } = current.config;
     for (const peer of followers)
-      if (!inSync.includes(peer) && !own.catchingUp.has(peer)) void catchUp(own, peer, end);
+      if (!inSync.includes(peer) && !current.catchingUp.has(peer)) void catchUp(current, peer, end);
     const stored = await Promise.all(
       inSync.map((peer) =>
-        peer === host.id ? journal.synced().then(() => true) : replicate(own, peer, end),
+        peer === host.id ? journal.synced().then(() => true) : replicate(current, peer, end),
       ),
     );
     const remaining = inSync.filter((_, index) => stored[index]);
-    if (remaining.length < inSync.length && !(await setInSync(own, remaining))) return false;
-    own.watermark = end;
-    return epoch === own.config.epoch;
+    if (remaining.length < inSync.length && !(await setInSync(current, remaining))) return false;
+    current.watermark = end;
+    return epoch === current.config.epoch;
   }
 
   /** Adds the followers that have all committed entries. Nothing is committed in the meantime. */
-  async function expand(own: Reign): Promise<boolean> {
-    const { inSync } = own.config;
-    const ready = [...own.confirmed]
-      .filter(([peer, end]) => !inSync.includes(peer) && (end >= own.watermark || bug === 'joins-behind'))
+  async function expand(current: Reign): Promise<boolean> {
+    const { inSync } = current.config;
+    const ready = [...current.confirmed]
+      .filter(([peer, end]) => !inSync.includes(peer) && (end >= current.watermark || bug === 'joins-behind'))
       .map(([peer]) => peer);
-    return ready.length === 0 || setInSync(own, [...inSync, ...ready]);
+    return ready.length === 0 || setInSync(current, [...inSync, ...ready]);
   }
 
   async function lead(config: Config) {
     record({ epoch: config.epoch });
-    const own: Reign = {
+    const current: Reign = {
       config,
       watermark: 0,
       next: new Map(),
@@ -191,24 +191,24 @@ async function broker(host: Host<Wire>, { replicaTimeout, heartbeat, batchMax, b
       waiting: [],
       wake() {},
     };
-    reign = own;
+    reign = current;
     host.log('leader elected', { epoch });
     for (;;) {
-      const waiting = own.waiting.splice(0);
-      const isCommitted = await commit(own);
+      const waiting = current.waiting.splice(0);
+      const isCommitted = await commit(current);
       for (const tell of waiting) tell(isCommitted);
-      if (!isCommitted || !(await expand(own))) break;
-      if (own.waiting.length > 0) continue;
+      if (!isCommitted || !(await expand(current))) break;
+      if (current.waiting.length > 0) continue;
       await new Promise<void>((resolve) => {
         const timer = clock.after(heartbeat, resolve);
-        own.wake = () => {
+        current.wake = () => {
           timer.cancel();
           resolve();
         };
       });
     }
     reign = null;
-    for (const tell of own.waiting) tell(false);
+    for (const tell of current.waiting) tell(false);
   }
 
   /** Takes over if this broker is in sync, and either was the leader or has not heard from it for too long. */
@@ -233,9 +233,9 @@ async function broker(host: Host<Wire>, { replicaTimeout, heartbeat, batchMax, b
     return reign;
   }
 
-  async function nextRound(own: Reign) {
-    const isCommitted = new Promise<boolean>((resolve) => own.waiting.push(resolve));
-    own.wake();
+  async function nextRound(current: Reign) {
+    const isCommitted = new Promise<boolean>((resolve) => current.waiting.push(resolve));
+    current.wake();
     if (!(await isCommitted)) throw new TimedOut('deposed');
   }
 
@@ -253,21 +253,21 @@ async function broker(host: Host<Wire>, { replicaTimeout, heartbeat, batchMax, b
     return { ok: true, next: offset + entries.length };
   });
   host.on('produce', async (produced) => {
-    const own = leading();
+    const current = leading();
     const latest = log.findLastIndex(({ producer }) => producer === produced.producer);
     const number = log[latest]?.number ?? 0;
     if (produced.number < number) throw new TimedOut('the producer has moved on');
     const isRetry = produced.number === number;
     const offset = isRetry ? latest : log.length;
     if (!isRetry) record({ offset, entry: { ...produced, epoch } });
-    if (!(isRetry && bug === 'retry-acked-early')) await nextRound(own);
+    if (!(isRetry && bug === 'retry-acked-early')) await nextRound(current);
     return { offset };
   });
   host.on('fetch', async ({ offset }) => {
-    const own = leading();
+    const current = leading();
     const events = log.slice(offset, offset + fetchMax).map(({ event }) => event);
     // The round commits these events, and shows that no other leader has added any.
-    await nextRound(own);
+    await nextRound(current);
     return { events };
   });
 
