@@ -13,7 +13,7 @@ import { plainContradiction } from './words/plain.ts';
 export const violationText = (violation: Violation): string =>
   `${spoken(violation.check)}: ${plainContradiction(violation) ?? violation.message}`;
 
-/** Of the smallest run: the first violation of each check. */
+/** The first violation of each check in the smallest run. */
 export function violationsOf({ outcome, run }: Pick<Finding, 'outcome' | 'run'>): Violation[] {
   const { violations } = run?.outcome ?? outcome;
   return [

@@ -155,7 +155,7 @@ function rowsOf({ marks, arrows }: Diagram): Row[] {
     else rows.push({ ...sent, arrows: broadcast, ...part });
     if (isSplit) rows.push({ ...broadcast[0].ended, arrows: broadcast, part: 'arrival' });
   }
-  // Of the same event, what a message caused comes after the message.
+  // Within one event, what a message caused comes after the message.
   const rank = ({ part, isAtArrival }: Row) => (part === 'arrival' || isAtArrival ? 0 : 1);
   return joined(rows.sort((left, right) => left.event - right.event || rank(left) - rank(right)));
 }

@@ -54,16 +54,19 @@ export interface Arrow {
   /** The kind of message: `raft/appendEntries`. */
   readonly message: string;
   readonly contents: Contents;
-  /** It answers a request, or says that the request had no effect (`refusal`) or that its outcome is unknown (`reset`). */
+  /**
+   * Set if the message answers a request, or says that the request had no effect (`refusal`) or that its outcome is
+   * unknown (`reset`).
+   */
   readonly answer?: 'reply' | 'refusal' | 'reset';
   readonly sent: Point;
   /** When it arrived or, if it was lost, when that was decided. */
   readonly ended: Point;
   /** Why it did not arrive. */
   readonly lost?: LossReason;
-  /** It took much longer than most messages of the run. */
+  /** Set if the message took much longer than most messages of the run. */
   readonly isLate?: true;
-  /** It is one of several copies. */
+  /** Set if the message is one of several copies. */
   readonly isCopy?: true;
 }
 
@@ -78,16 +81,16 @@ export interface ConditionSpan {
 
 /** A run with at most this many messages is small: all are drawn. */
 const smallRunMax = 80;
-/** Of a larger run, the messages that matter most, and with the rounds that they belong to. */
+/** In a larger run, only this many messages are shown: those that matter most, with the rounds that they belong to. */
 const arrowsMax = 24;
 const withRoundsMax = 48;
 /** A step that concerns more machines concerns the whole run: a lane for each would leave no room for anything else. */
 export const hostsMax = 12;
-/** Of the messages behind one operation, or one event that a machine logged. */
+/** The most messages that are shown behind one operation, or behind one event that a machine logged. */
 const pathMax = { operation: 8, event: 2 };
 /** Answers are looked for among this many events after a request. */
 const roundEventsMax = 2000;
-/** Of lost messages that did not matter enough for the counterexample. */
+/** The most lost messages that are shown although they did not matter enough for the counterexample. */
 const lostMax = 4;
 /** A message is late if it was under way for this many times the median. */
 const lateFactor = 4;

@@ -72,7 +72,7 @@ function formatLine({ file, line, kind, code, replacement }: JudgedMutant): stri
   return `${file}:${line}  ${changes[kind]}: ${short(code)}${replacement === undefined ? '' : ` → ${short(replacement)}`}`;
 }
 
-/** Those that matter most in a distributed system come first. */
+/** The words for each kind of mutation. The kinds that matter most in a distributed system come first. */
 const changes: Readonly<Record<MutationKind, string>> = {
   sync: 'removed',
   write: 'removed',

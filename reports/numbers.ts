@@ -47,7 +47,7 @@ function twoUnits(count: number, each: number, large: string, small: string): st
   return `${Math.floor(count / each)}${large}${rest === 0 ? '' : `${rest}${small}`}`;
 }
 
-/** The same for virtual microseconds. */
+/** Formats a duration in virtual microseconds. */
 export function virtual(us: number): string {
   return duration(us / 1000);
 }

@@ -4,7 +4,7 @@ import { counted, duration, grouped } from './numbers.ts';
 import type { Result } from './result.ts';
 import { type Style, spoken } from './style.ts';
 
-/** Of each list. */
+/** At most this many entries of each list are shown. */
 const shownMax = 10;
 const slowestMax = 3;
 

@@ -26,7 +26,7 @@ export interface Result {
 export interface Replay {
   /** Whether the scenario says that it fails. */
   readonly isExpected: boolean;
-  /** Of a failure file: the check that was violated then, and the verdicts of its runs now. */
+  /** For a failure file: the check that was violated then, and the verdicts of its runs now. */
   readonly recorded?: {
     readonly check: string;
     readonly original: Outcome['verdict'];

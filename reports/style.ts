@@ -28,7 +28,7 @@ export interface Reporter {
   readonly isForPrograms?: true;
   result?(result: Result, style: Style): string;
   end(report: Report, style: Style): string;
-  /** The same as `end`, for files: a large report does not fit into one string. */
+  /** Like `end`, for files: a large report does not fit into one string. */
   lines?(report: Report): Iterable<string>;
 }
 

@@ -213,7 +213,7 @@ function RunPage({ data, route, go, simulation, actions, number, setup, recorded
 interface FrameProps {
   readonly data: PageData;
   readonly where: string;
-  /** Of the document. */
+  /** The title of the document. */
   readonly title?: string;
   readonly seed?: string;
   readonly view?: View;

@@ -9,7 +9,7 @@ export interface PageRoute {
   readonly view?: View | undefined;
   /** An event of the trace. In the cluster view: a time, in microseconds. */
   readonly event?: number | undefined;
-  /** See `writeActions`. */
+  /** The actions, as `writeActions` encodes them. */
   readonly actions?: string | undefined;
 }
 

@@ -49,9 +49,9 @@ export interface Stretch {
   readonly kind: 'down' | 'paused' | 'operation' | 'partition' | 'fault';
   readonly fromSeq: number;
   readonly toSeq: number;
-  /** Of a partition: which group the machine is in, from 0. */
+  /** For a partition: which group the machine is in, from 0. */
   readonly side?: number;
-  /** Of other faults. */
+  /** The fault, unless it is a partition. */
   readonly fault?: FaultFacts['fault'];
 }
 

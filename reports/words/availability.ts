@@ -21,7 +21,7 @@ const gapUsMin = 3_000_000;
 
 export const isLong = ({ fromUs, toUs }: ClientGap): boolean => toUs - fromUs >= gapUsMin;
 
-/** Of a history of which no faults are known. */
+/** Describes the availability in a history whose faults are not known. */
 export function historyTexts({ withinUs, overall: { faultFree }, longestGap }: Availability): string[] {
   return [
     ...(faultFree === undefined ? [] : [serviceText(faultFree, withinUs)]),

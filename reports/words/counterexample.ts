@@ -85,7 +85,7 @@ export function killText(kill: TraceEventOf<'kill'>, back?: string): string {
   return listed([`was killed${how}`, ...lossTexts(kill), ...(back === undefined ? [] : [back])]);
 }
 
-/** Of the files that have lost writes, at most this many are named. */
+/** At most this many of the files that have lost writes are named. */
 const filesMax = 2;
 
 function lossTexts({ storage, changesLost, namesLost = [], writesLost }: TraceEventOf<'kill'>): string[] {
@@ -160,6 +160,6 @@ export const invocationText = ({
     ...(value === undefined ? [] : [valueText(value)]),
   ].join(' ');
 
-/** Of a log: names and identifiers need no quotes. */
+/** Formats a field of a log event. Names and identifiers need no quotes. */
 const fieldText = (value: unknown): string =>
   typeof value === 'string' && value.length <= 60 ? value : valueText(value);

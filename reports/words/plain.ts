@@ -114,7 +114,7 @@ export function plainOperation(operation: Operation): string {
   }
 }
 
-/** Of the operations that a violation contradicts, at most this many are named. */
+/** At most this many of the operations that a violation contradicts are named. */
 const namedMax = 3;
 
 /** What violated the guarantee, and the operations that it contradicts. */
@@ -139,7 +139,7 @@ export function plainContradiction({ evidence, about }: Violation): string | und
   if (evidence?.type !== 'linearizability') return undefined;
   const { operations = [] } = about;
   const failed = operations.find(({ type }) => type === 'fail');
-  // Its value was returned all the same.
+  // Names the operation that failed, but whose value was returned all the same.
   const source = failed === undefined ? '' : `; ${plainOperation(failed)}`;
   const [only] = operations.filter((operation) => operation !== failed);
   if (evidence.core.size === 1) {

@@ -3,7 +3,7 @@ import { grouped } from '../numbers.ts';
 
 /** Longer strings are cut. */
 const stringMax = 60;
-/** Of a list or object, at most this many entries are shown, and fewer if they are long. */
+/** At most this many entries of a list or object are shown, and fewer if they are long. */
 const entriesMax = 8;
 const bytesMax = 12;
 /** The entries of one value stop after this many characters. */

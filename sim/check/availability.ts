@@ -34,7 +34,7 @@ export interface FaultTimeline {
 export interface ServiceLevel {
   /** The operations that count. One that was still open at the end counts only if it was late by then. */
   readonly operations: number;
-  /** Those that succeeded in time. A refusal is not a success. */
+  /** The number of operations that succeeded in time. A refusal is not a success. */
   readonly inTime: number;
   /** Latencies of successful operations, in microseconds (nearest rank); null if none succeeded. */
   readonly latencyUsP50: number | null;

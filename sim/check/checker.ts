@@ -30,7 +30,7 @@ type ValuesOf<Table extends CheckerOptionTable> = {
  */
 export interface CheckerLimits {
   readonly steps?: number;
-  /** See `LinearizableOptions.watch`. */
+  /** Reports progress, as `LinearizableOptions.watch` describes. */
   watch?(judged: number, violations: number): boolean;
 }
 

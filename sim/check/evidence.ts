@@ -29,19 +29,19 @@ export interface ShownState {
   readonly shows: Readonly<Record<string, unknown>>;
 }
 
-/** Of invariants over exposed state: the states in conflict, in the order in which they were seen. */
+/** The evidence of an invariant over exposed state: the states in conflict, in the order in which they were seen. */
 interface StatesEvidence {
   readonly type: 'states';
   readonly states: readonly ShownState[];
 }
 
-/** Of `assertions`: the line that asserted, if known. */
+/** The evidence of `assertions`: the line that asserted, if known. */
 interface AssertionEvidence {
   readonly type: 'assertion';
   readonly where?: string;
 }
 
-/** Of `no-uncaught-error`: the class of the error, and the line that threw it, if known. */
+/** The evidence of `no-uncaught-error`: the class of the error, and the line that threw it, if known. */
 interface ErrorEvidence {
   readonly type: 'error';
   readonly name: string;
@@ -49,8 +49,8 @@ interface ErrorEvidence {
 }
 
 /**
- * Of `goodput-recovers`: successful operations before the faults and after the bound, each with the length of its
- * period.
+ * The evidence of `goodput-recovers`: successful operations before the faults and after the bound, each with the length
+ * of its period.
  */
 interface GoodputEvidence {
   readonly type: 'goodput';
@@ -60,7 +60,10 @@ interface GoodputEvidence {
   readonly afterUs: number;
 }
 
-/** Of `serial-equivalence`: the operations up to the first answer that no order explains, and the order that comes closest. */
+/**
+ * The evidence of `serial-equivalence`: the operations up to the first answer that no order explains, and the order
+ * that comes closest.
+ */
 export interface SerialEvidence {
   readonly type: 'serial';
   /** In the order of their calls. */
@@ -78,12 +81,15 @@ export interface SerialEvidence {
 export interface SerialRow {
   readonly operation: Operation;
   readonly wasRepeated?: true;
-  /** Its place in the closest order, from 0, and its answer there. Absent if it is left out, or comes after the wrong answer. */
+  /**
+   * The place of the operation in the closest order, from 0, and its answer there. Absent if it is left out, or comes
+   * after the wrong answer.
+   */
   readonly place?: number;
   readonly serial?: Pick<Operation, 'type' | 'answer' | 'output'>;
 }
 
-/** Of `linearizable`. The operations of the violation are a *core*: they alone have no linearization. */
+/** The evidence of `linearizable`. The operations of the violation are a *core*: they alone have no linearization. */
 export interface LinearizabilityEvidence {
   readonly type: 'linearizability';
   readonly model: string;
@@ -113,7 +119,7 @@ export interface LinearizabilityEvidence {
     /** Whether it orders all operations on the key, or only the core because there are too many to search. */
     readonly of: 'key' | 'core';
     readonly length: number;
-    /** Its last operations (at most 8), and the state after each of them. */
+    /** The last operations of the order (at most 8), and the state after each of them. */
     readonly last: readonly Operation[];
     readonly states: readonly unknown[];
     /** The state after the whole prefix. */
@@ -146,7 +152,7 @@ export interface Dependency {
   readonly because: string;
 }
 
-/** Of `isolated`: one anomaly. */
+/** The evidence of `isolated`: one anomaly. */
 export interface Anomaly {
   readonly type: 'anomaly';
   readonly name: AnomalyName;
@@ -156,19 +162,19 @@ export interface Anomaly {
   readonly key?: Key;
   /** The values in question. */
   readonly values?: readonly unknown[];
-  /** Of a cycle: each dependency ends where the next one starts. */
+  /** If the anomaly is a cycle: its dependencies, each of which ends where the next one starts. */
   readonly cycle?: readonly Dependency[];
   /** Every isolation level that forbids it, from weak to strong. */
   readonly rulesOut: readonly IsolationLevel[];
 }
 
-/** Of the checkers of consistency models weaker than linearizability: what is wrong with the reads. */
+/** The evidence of the checkers of consistency models weaker than linearizability: what is wrong with the reads. */
 interface ReadsEvidence {
   readonly type: 'reads';
   readonly rule: ReadRule;
-  /** Of a cycle: which write or read comes before which. Each step ends where the next one starts. */
+  /** For a cycle: which write or read comes before which. Each step ends where the next one starts. */
   readonly cycle?: readonly OrderStep[];
-  /** Of a stale read: the number of newer versions that it missed. */
+  /** For a stale read: the number of newer versions that it missed. */
   readonly missed?: number;
 }
 
@@ -218,10 +224,10 @@ export type OrderReason =
   | 'written after'
   /** A read returned the value of the second although the first was in its past. */
   | 'overwritten'
-  /** The same, if all reads of that session must agree on one order. */
+  /** Like `overwritten`, if all reads of that session must agree on one order. */
   | 'put before';
 
-/** Of `set-full`: one element, and the operations that decide what became of it. */
+/** The evidence of `set-full`: one element, and the operations that decide what became of it. */
 export interface ElementEvidence {
   readonly type: 'element';
   readonly element: unknown;
@@ -233,7 +239,7 @@ export interface ElementEvidence {
   readonly lastAbsent: Operation | null;
 }
 
-/** Of `long-fork`: two writes that two readers saw in opposite orders. */
+/** The evidence of `long-fork`: two writes that two readers saw in opposite orders. */
 export interface ForkEvidence {
   readonly type: 'long-fork';
   readonly keys: readonly [Key, Key];
@@ -243,7 +249,7 @@ export interface ForkEvidence {
   readonly sawSecond: Operation;
 }
 
-/** Of `bank`: a read of all accounts that is wrong. */
+/** The evidence of `bank`: a read of all accounts that is wrong. */
 export interface BankEvidence {
   readonly type: 'bank';
   readonly read: Operation;
@@ -258,7 +264,7 @@ export interface BankEvidence {
   readonly after: Operation | null;
 }
 
-/** Of `event-log`: one event, or two of one partition, by offset. */
+/** The evidence of `event-log`: one event, or two of one partition, by offset. */
 interface EventEvidence {
   readonly type: 'event';
   readonly anomaly: EventAnomaly;

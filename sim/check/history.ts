@@ -67,14 +67,14 @@ export interface HistoryEvent {
   readonly type: 'invoke' | 'ok' | 'fail' | 'info';
   readonly f: string;
   readonly key?: string;
-  /** Of an `invoke`: what `Operation` has under these names. */
+  /** For an `invoke` event: what `Operation` has under the same names. */
   readonly title?: string;
   readonly request?: Operation['request'];
-  /** Of an `invoke`, the argument; of the `ok` of a read, the value read. */
+  /** For an `invoke` event, the argument; for the `ok` event of a read, the value that was read. */
   readonly value?: unknown;
-  /** Of an `ok`: `false` if a cas found another value. */
+  /** For an `ok` event: `false` if a cas found another value. */
   readonly ok?: boolean;
-  /** Of a completion: what the answer means. */
+  /** For a completion: what the answer means. */
   readonly answer?: Answer;
   /** The position, in any unit. Without times, the order of the events counts; either all events have one or none. */
   readonly time?: number;
@@ -191,7 +191,7 @@ export function assertWellFormed(history: History): void {
   for (let at = 0; at < history.length; at++) assertWellFormedOperation(history[at]!, at);
 }
 
-/** The same for one operation. */
+/** Asserts that a single operation is well formed. */
 export function assertWellFormedOperation(operation: Operation, at: number): void {
   const problem = findProblem(operation);
   if (problem !== undefined) throw new HistoryError(problem, { at, f: operation.f });

@@ -5,39 +5,39 @@ import type { Terminal } from './terminal.ts';
 import { UsageError } from './usage-error.ts';
 
 export interface Command {
-  /** As it is typed: `cluster serve`. */
+  /** The name as it is typed: `cluster serve`. */
   readonly name: string;
-  /** Its operands in the usage line: `<scenario.yaml|folder …>`. */
+  /** The operands in the usage line: `<scenario.yaml|folder …>`. */
   readonly takes: string;
   readonly options: Readonly<Record<string, OptionSpec>>;
   readonly examples: readonly (readonly [command: string, about: string])[];
-  /** Text below the examples in its help. */
+  /** Text below the examples in the command's help. */
   readonly details?: string;
-  /** It runs until it is stopped, so an interrupt is its normal end. */
+  /** Whether the command runs until it is stopped, so that an interrupt is its normal end. */
   readonly isService?: boolean;
-  /** Names that its operands may have, besides files; for shell completion. */
+  /** The names that operands may have, besides files; for shell completion. */
   operands?(): Promise<readonly string[]>;
-  run(given: ParsedArgs, session: CommandContext): Promise<ExitCode>;
+  run(given: ParsedArgs, context: CommandContext): Promise<ExitCode>;
 }
 
 export interface OptionSpec {
   readonly about: string;
-  /** The placeholder of its value: `--jobs N`. A flag has none. */
+  /** The placeholder of the option's value: `--jobs N`. A flag has none. */
   readonly value?: string;
   readonly short?: string;
-  /** A value to suggest when it is missing. */
+  /** A value to suggest when the option is given without one. */
   readonly example?: string;
-  /** Whether the help says that it may be repeated. */
+  /** Whether the help says that the option may be repeated. */
   readonly repeatable?: boolean;
-  /** The only values that it takes. */
+  /** The only values that the option takes. */
   readonly choices?: readonly string[];
   /** Values for shell completion; unlike with `choices`, others are allowed. */
   readonly suggestions?: readonly string[];
   /** `--budget shrink=30s` sets the part `shrink`, which is read as the option `budget shrink`. */
   readonly parts?: readonly string[];
-  /** Options that cannot be given with it. */
+  /** Options that cannot be given together with this one. */
   readonly conflicts?: readonly string[];
-  /** Its heading in the help. Default: Options. */
+  /** The heading under which the help lists the option. Default: Options. */
   readonly group?: string;
   readonly hidden?: boolean;
 }

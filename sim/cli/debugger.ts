@@ -31,7 +31,7 @@ function isOfUser({ url, startColumn }: Debugger.ScriptParsedEventDataType): boo
   return startColumn < 0 && url.startsWith('file:') && !isInPackage(fileURLToPath(url));
 }
 
-/** A session of the own thread answers synchronously. */
+/** Sets a breakpoint at every place of a script. A session that is connected to its own thread answers synchronously. */
 function breakEverywhere(session: Session, scriptId: string): void {
   let start: Debugger.Location | undefined = { scriptId, lineNumber: 0, columnNumber: 0 };
   while (start !== undefined) {

@@ -13,7 +13,7 @@ export const exitCodes = {
   unsupported: 4,
   /** Bad arguments or a bad scenario file. */
   usage: 64,
-  /** The only case with a stack trace. */
+  /** A bug in skerry itself. This is the only case that prints a stack trace. */
   internal: 70,
   interrupted: 130,
 } as const;
@@ -48,6 +48,6 @@ export function codeOf(status: Status): ExitCode {
 export const codeOfVerdict = (verdict: 'passed' | 'failed' | 'inconclusive'): ExitCode =>
   ({ passed: exitCodes.ok, failed: exitCodes.violation, inconclusive: exitCodes.inconclusive })[verdict];
 
-/** The same as text, for `--help`. */
+/** The exit codes as text, for `--help`. */
 export const exitCodesHelp = `Exit codes: 0 passed, 1 failed, 2 inconclusive, 3 not deterministic, \
 4 unsupported, 64 bad arguments or scenario, 70 internal error, 130 interrupted.`;

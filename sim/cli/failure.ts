@@ -124,13 +124,13 @@ export interface Reproduction {
 }
 
 /**
- * Repeats a run. Of a failure file it repeats the original and the shrunk run, because a change that does not fix the bug
- * can make either of them miss it.
+ * Repeats a run. For a failure file it repeats both the original and the shrunk run, because a change that does not fix
+ * the bug can make either of them miss it.
  */
 export async function reproduce(
   subject: NamedRun,
   options: ReproduceOptions,
-  session: CommandContext,
+  context: CommandContext,
 ): Promise<Reproduction> {
   const { loaded, seed, failure } = subject;
   const { checks } = loaded.catalogue;
@@ -152,7 +152,7 @@ export async function reproduce(
   }
   const isWanted = options.shrunk === 'new' || (options.shrunk === 'any' && stored === undefined);
   const isPossible = original.verdict === 'failed' && original.record !== undefined && !loaded.isRealTime;
-  const fresh = isWanted && isPossible ? await shrinkVisibly(loaded, seed, options, session) : undefined;
+  const fresh = isWanted && isPossible ? await shrinkVisibly(loaded, seed, options, context) : undefined;
   const shrunk = fresh ?? (options.shrunk === 'none' ? undefined : stored);
   const finding = buildFinding(loaded.scenario, original, checks, shrunk);
   return { ...facts, outcome: original, loaded, finding, isNewlyShrunk: fresh !== undefined };

@@ -31,7 +31,7 @@ then reports call failures of the same kind known.`,
   run: keepCommand,
 };
 
-async function keepCommand(given: ParsedArgs, session: CommandContext): Promise<ExitCode> {
+async function keepCommand(given: ParsedArgs, context: CommandContext): Promise<ExitCode> {
   given.atMost(2);
   const [target, name] = given.positional;
   if (target === undefined) {
@@ -44,11 +44,11 @@ async function keepCommand(given: ParsedArgs, session: CommandContext): Promise<
   const { loaded, failure, words } = subject;
   const budget = shrinkBudget('budget', undefined, shrinkEvents);
   const { outcome, finding } = await withWorkerPool(undefined, (pool) =>
-    reproduce(subject, { shrunk: 'any', budget, pool }, session),
+    reproduce(subject, { shrunk: 'any', budget, pool }, context),
   );
-  if (session.signal.aborted) return exitCodes.interrupted;
+  if (context.signal.aborted) return exitCodes.interrupted;
 
-  // Once the bug is fixed, what the file has recorded is still worth a test.
+  // Even if the bug is already fixed, the failure that the file has recorded is still worth a test.
   const stillFails = outcome.verdict === 'failed';
   const shrunk = stillFails ? finding.shrunk : failure?.shrunk;
   const violations = stillFails ? finding.run!.outcome.violations : (failure?.violations ?? []);
@@ -75,7 +75,7 @@ async function keepCommand(given: ParsedArgs, session: CommandContext): Promise<
     throw new UsageError(`${path} could not be written: ${fileTrouble(error)}`);
   });
 
-  const { terminal } = session;
+  const { terminal } = context;
   terminal.print(path);
   if (known !== undefined) terminal.say(terminal.sayPalette.doubt(`${known} fails in the same way`));
   const state = stillFails ? 'It fails until the bug is fixed' : 'The failure no longer occurs, so it passes';

@@ -35,7 +35,7 @@ export function locate(result: Result): Location {
   return { file: sweep.file, line: start + Math.max(0, check) + 1 };
 }
 
-/** In YAML, JSON and modules alike. */
+/** Matches a key in YAML, JSON and modules alike. */
 const key = (name: string): RegExp => new RegExp(`^\\s*"?${name}"?:`);
 
 /** @param frame of a stack trace: `read (/project/store.ts:12:7)` */

@@ -7,7 +7,7 @@ const argv = process.argv.slice(2);
 
 if (argv.length === 1 && argv[0] === '--version') process.stdout.write(`${version()}\n`);
 else {
-  // Since Node 22.1. It speeds up whatever is imported from here on.
+  // The compile cache exists since Node 22.1. It speeds up whatever is imported from here on.
   if ('enableCompileCache' in module && typeof module.enableCompileCache === 'function') {
     module.enableCompileCache();
   }

@@ -50,7 +50,7 @@ export class ResultPrinter {
   }[];
   readonly #nameWidth: number;
   readonly #results: Result[] = [];
-  /** The same without line breaks. */
+  /** The results, with the line breaks in their data made harmless. */
   readonly #shown: Result[] = [];
   /** The path of the page, if one was asked for, and what it shows. */
   readonly #page: string | undefined;

@@ -13,7 +13,7 @@ import { badScenarios, UsageError } from './usage-error.ts';
 
 declare module 'yargs' {
   interface Argv<T> {
-    /** Missing from the declarations, which are those of yargs 17.0. */
+    /** This method is missing from the type declarations, which are those of yargs 17.0. */
     usageConfiguration(configuration: { readonly 'hide-types': boolean }): this;
   }
 }
@@ -63,21 +63,21 @@ export async function main(argv: readonly string[]): Promise<void> {
 }
 
 /** Runs the command line. Never throws: an error becomes an explanation and an exit code. */
-export async function program(argv: readonly string[], session: CommandContext): Promise<ExitCode> {
+export async function program(argv: readonly string[], context: CommandContext): Promise<ExitCode> {
   try {
     if (/^completion (bash|zsh|fish)$/.test(argv.join(' '))) {
       // yargs takes the shell from the environment.
       process.env.SHELL = argv[1];
-      return await dispatch(['completion'], session);
+      return await dispatch(['completion'], context);
     }
-    return await dispatch(argv[0] === 'help' ? [...argv.slice(1), '--help'] : argv, session);
+    return await dispatch(argv[0] === 'help' ? [...argv.slice(1), '--help'] : argv, context);
   } catch (error) {
-    return reportError(error, argv, session.terminal);
+    return reportError(error, argv, context.terminal);
   }
 }
 
-async function dispatch(argv: readonly string[], session: CommandContext): Promise<ExitCode> {
-  const { terminal } = session;
+async function dispatch(argv: readonly string[], context: CommandContext): Promise<ExitCode> {
+  const { terminal } = context;
   let reached: Reached = { path: [], commands };
   let suggestions: readonly string[] = [];
   let code: ExitCode = exitCodes.ok;
@@ -104,7 +104,7 @@ async function dispatch(argv: readonly string[], session: CommandContext): Promi
       };
       parser.command(name, entry.about, builder, async (parsed) => {
         const command = await entry.load();
-        code = await perform(command, parsedArgs(command, parsed, parsed._.slice(path.length)), session);
+        code = await perform(command, parsedArgs(command, parsed, parsed._.slice(path.length)), context);
       });
     }
     parser.demandCommand().strictCommands();
@@ -202,13 +202,13 @@ function parsedArgs(
   return new ParsedArgs(command, operands.map(String), new Map(values));
 }
 
-async function perform(command: Command, given: ParsedArgs, session: CommandContext): Promise<ExitCode> {
-  const { signal, terminal } = session;
-  if (command.isService) return command.run(given, session);
+async function perform(command: Command, given: ParsedArgs, context: CommandContext): Promise<ExitCode> {
+  const { signal, terminal } = context;
+  if (command.isService) return command.run(given, context);
   signal.addEventListener('abort', () =>
     terminal.say('interrupted: these are the results so far (interrupt again to exit at once)'),
   );
-  const code = await command.run(given, session);
+  const code = await command.run(given, context);
   return signal.aborted ? worst([code, exitCodes.interrupted]) : code;
 }
 

@@ -68,7 +68,7 @@ export class Tally {
     this.#total = total;
   }
 
-  /** So many runs follow. */
+  /** Announces that this many runs follow. */
   expect(runs: number): void {
     this.#total = this.#done + runs;
   }

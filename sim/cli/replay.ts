@@ -108,7 +108,7 @@ Exit codes: 0 passed, 1 failed (even if the scenario expects that), 2 inconclusi
   run: replayCommand,
 };
 
-async function replayCommand(given: ParsedArgs, session: CommandContext): Promise<ExitCode> {
+async function replayCommand(given: ParsedArgs, context: CommandContext): Promise<ExitCode> {
   given.atMost(1);
   const [target] = given.positional;
   if (target === undefined) {
@@ -120,12 +120,12 @@ async function replayCommand(given: ParsedArgs, session: CommandContext): Promis
   const watchdogMs = milliseconds('budget event', given.text('budget event'));
   const untilMs = milliseconds('until', given.text('until'));
   const budget = shrinkBudget('budget', given.text('budget'), shrinkEventsDefault);
-  if (await showIfOnlyInTest(target, session)) return exitCodes.inconclusive;
+  if (await showIfOnlyInTest(target, context)) return exitCodes.inconclusive;
   const debugging = isInspected(given) ? await import('./inspect.ts') : undefined;
   const awaitsDebugger = debugging?.listenForDebugger() === true;
   const subject = await loadSubject(target, { seed: checkSeed(given.text('seed')), set: given.list('set') });
   const shrunk = shrunkRunWanted(given, subject);
-  await warnOfChanges(subject, session);
+  await warnOfChanges(subject, context);
   return withWorkerPool(undefined, async (pool) => {
     const options = { shrunk, budget, pool, ...(watchdogMs !== undefined && { watchdogMs }) };
     if (debugging !== undefined) {
@@ -135,11 +135,11 @@ async function replayCommand(given: ParsedArgs, session: CommandContext): Promis
       const place = given.text('pause-at');
       const rehearse = () => runOnce(loaded, seed, options);
       const isReached = place === undefined ? undefined : await debugging.placeToPause(place, rehearse);
-      await debugging.inspectRun(loaded, seed, { awaitsDebugger, isReached }, session);
+      await debugging.inspectRun(loaded, seed, { awaitsDebugger, isReached }, context);
     }
     return untilMs === undefined
-      ? showResult(subject, options, given, session)
-      : showState(subject, { ...options, untilUs: Math.round(untilMs * 1000) }, given, session);
+      ? showResult(subject, options, given, context)
+      : showState(subject, { ...options, untilUs: Math.round(untilMs * 1000) }, given, context);
   });
 }
 
@@ -179,17 +179,17 @@ async function showResult(
   subject: NamedRun,
   options: ReproduceOptions,
   given: ParsedArgs,
-  session: CommandContext,
+  context: CommandContext,
 ): Promise<ExitCode> {
   const startMs = performance.now();
-  const output = new ResultPrinter(given, session.terminal, [subject.loaded]);
-  const reproduction = await reproduce(subject, options, session);
+  const output = new ResultPrinter(given, context.terminal, [subject.loaded]);
+  const reproduction = await reproduce(subject, options, context);
   const { loaded, outcome, recorded, nondeterministic } = reproduction;
   const hasFailed = outcome.verdict === 'failed';
   const finding: ReportedFinding = {
     ...reproduction.finding,
-    ...(hasFailed && given.flag('point-of-no-return') && (await pointOfNoReturn(reproduction, session))),
-    replay: `skerry replay ${await wordsToRepeat(subject, reproduction, options, session)}`,
+    ...(hasFailed && given.flag('point-of-no-return') && (await pointOfNoReturn(reproduction, context))),
+    replay: `skerry replay ${await wordsToRepeat(subject, reproduction, options, context)}`,
   };
   // The same options must look at the same run before and after a fix, so that the two can be compared.
   const kept = finding.shrunk === undefined && outcome.verdict === 'passed' && subject.failure?.shrunk;
@@ -197,7 +197,7 @@ async function showResult(
   const shown = small
     ? buildFinding(small.scenario, await runOnce(small, kept.seed, options), loaded.catalogue.checks)
     : finding;
-  await lookInside(loaded, { ...shown, replay: finding.replay }, given, session);
+  await lookInside(loaded, { ...shown, replay: finding.replay }, given, context);
 
   // `expect` is a statement about a sweep. A replay says whether the bug is there.
   const scenario = { ...loaded.scenario, expect: { verdict: 'passed' } } as const;
@@ -225,12 +225,12 @@ async function showState(
   subject: NamedRun,
   { untilUs, ...options }: ReproduceOptions & { readonly untilUs: number },
   given: ParsedArgs,
-  session: CommandContext,
+  context: CommandContext,
 ): Promise<ExitCode> {
   const { loaded, failure, words } = subject;
   const stored = options.shrunk === 'none' ? undefined : failure?.shrunk;
   const shrunk =
-    options.shrunk === 'new' ? (await reproduce(subject, options, session)).finding.shrunk : stored;
+    options.shrunk === 'new' ? (await reproduce(subject, options, context)).finding.shrunk : stored;
   const { scenario, seed } = shrunk ?? { scenario: loaded.scenario, seed: subject.seed };
   const outcome = await runOnce({ ...loaded, scenario }, seed, { ...options, untilUs });
   const replay = `skerry replay ${words}${shrunk ? '' : ' --no-shrink'}`;
@@ -238,10 +238,10 @@ async function showState(
     loaded,
     { ...buildFinding(scenario, outcome, loaded.catalogue.checks), replay },
     given,
-    session,
+    context,
   );
   const name = shrunk ? `${loaded.name}, shrunk` : loaded.name;
-  session.terminal.printText(stateText(name, outcome, { ...session.terminal, nameWidth: 0 }));
+  context.terminal.printText(stateText(name, outcome, { ...context.terminal, nameWidth: 0 }));
   return exitCodes.ok;
 }
 

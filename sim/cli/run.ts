@@ -130,36 +130,37 @@ function changesMax(given: ParsedArgs): number | undefined {
   return Number(text);
 }
 
-async function runCommand(given: ParsedArgs, session: CommandContext): Promise<ExitCode> {
+async function runCommand(given: ParsedArgs, commandContext: CommandContext): Promise<ExitCode> {
   const plan = buildPlan(given);
   if (given.flag('dry-run')) {
-    // Rejects unknown reporters.
-    new ResultPrinter(given, session.terminal, []);
-    return dryRun(given, session);
+    // The printer is created only so that it rejects unknown reporters.
+    new ResultPrinter(given, commandContext.terminal, []);
+    return dryRun(given, commandContext);
   }
   const scenarios = [];
   for (const loaded of await loadScenarios(given.positional, plan)) scenarios.push(await failingRun(loaded));
-  const output = new ResultPrinter(given, session.terminal, scenarios);
+  const output = new ResultPrinter(given, commandContext.terminal, scenarios);
   const codes: ExitCode[] = [];
   const pool = new WorkerPool();
-  const queue = await openQueue(given.text('queue'), plan, session);
-  const journal = await openJournal(output.jsonPath, session);
+  const queue = await openQueue(given.text('queue'), plan, commandContext);
+  const journal = await openJournal(output.jsonPath, commandContext);
   const context: SweepResources = {
     pool,
     around: (local) => journal?.around(queue ?? local) ?? queue ?? local,
   };
   let isFinished = false;
   try {
-    for await (const { loaded, result } of sweeps(scenarios, plan, session, context)) {
-      if (!session.signal.aborted) await sayPrinted(loaded, result.sweep.outcomes, pool, session.terminal);
+    for await (const { loaded, result } of sweeps(scenarios, plan, commandContext, context)) {
+      if (!commandContext.signal.aborted)
+        await sayPrinted(loaded, result.sweep.outcomes, pool, commandContext.terminal);
       output.result(result, loaded);
       const status = statusOf(result);
-      codes.push(codeOf(status), ...codesOfErrors(result, session));
+      codes.push(codeOf(status), ...codesOfErrors(result, commandContext));
       if (plan.bail && status === 'failed') break;
     }
     await output.end();
-    isFinished = !session.signal.aborted;
-    if (!isFinished && journal) session.terminal.say('to continue, repeat the command');
+    isFinished = !commandContext.signal.aborted;
+    if (!isFinished && journal) commandContext.terminal.say('to continue, repeat the command');
   } finally {
     await pool.close();
     queue?.close();

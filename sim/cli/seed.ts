@@ -1,4 +1,7 @@
-/** Apart from `arguments.ts`, because it loads the search strategies, which most commands do not need. */
+/**
+ * Checks the option `--seed`. This is separate from `arguments.ts`, because it loads the search strategies, which most
+ * commands do not need.
+ */
 import { describeUnknownStrategy } from '../search/seed.ts';
 import { UsageError } from './usage-error.ts';
 

@@ -31,7 +31,10 @@ export type SweepResources = Pick<RunnerPlan, 'pool' | 'around'>;
 
 /** A failure is announced if its result takes longer than this. */
 const announceAfterMs = 1_000;
-/** The default for child processes, whose runs take real time. A single run may miss what its faults should hit. */
+/**
+ * The default number of seeds for child processes, whose runs take real time. A single run may miss what its faults
+ * should hit.
+ */
 const realTimeSeeds = 4;
 
 export async function* sweeps(

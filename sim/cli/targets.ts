@@ -40,7 +40,7 @@ export async function loadScenarios(
 
 /**
  * Loads a single scenario.
- * @param verb the verb for the error message: `replayed`
+ * @param verb for the error message: `replayed`
  */
 export async function oneScenario(target: string, set: readonly string[], verb: string): Promise<Loaded> {
   const scenarios = await loadScenarios([target], { set });

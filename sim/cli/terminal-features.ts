@@ -7,7 +7,10 @@ export interface TerminalFeatures {
   readonly columns: number;
   /** `NO_COLOR` overrides `FORCE_COLOR`, which overrides the type of the stream. */
   readonly hasColor: boolean;
-  /** Whether it may not show other characters: by `LC_ALL`, `LC_CTYPE` or `LANG`, the first that is set, and `TERM`. */
+  /**
+   * Whether the terminal may be unable to show characters outside ASCII. That follows from `TERM`, and from the first
+   * of `LC_ALL`, `LC_CTYPE` and `LANG` that is set.
+   */
   readonly isAscii: boolean;
 }
 

@@ -14,7 +14,7 @@ export interface Terminal {
   print(line: string): void;
   /** Results of several lines. Data in them must have gone through `withoutLineBreaks`. */
   printText(text: string): void;
-  /** One line of anything else. */
+  /** Writes one line of anything other than results, to standard error. */
   say(line: string): void;
   /** Replaces the current line on standard error, if `isLive`. An empty text removes it. */
   rewrite(line: string): void;

@@ -10,7 +10,7 @@ export type CounterexampleStep = { readonly atUs: number } & (
   | {
       readonly type: 'event';
       readonly event: TraceEventOf<CounterexampleEventType | 'statement'>;
-      /** Of a kill or exit: the next start of the program, if there was one before the violation. */
+      /** For a kill or exit: the next start of the program, if there was one before the violation. */
       readonly boot?: TraceEventOf<'boot'>;
     }
   /** The recovery phase began. `unhealed`: the servers that were not healed, and in which condition they stayed. */
@@ -40,7 +40,7 @@ export interface Candidate {
   /** Orders steps of the same time. */
   readonly seq: number;
   readonly score: number;
-  /** Candidates of one group resemble each other: each further one counts less. */
+  /** Candidates of one group resemble each other, so each further one from the group counts less. */
   readonly group?: string;
   /** An operation or fault that has survived shrinking. It is always shown. */
   readonly hasSurvived?: boolean;
@@ -51,7 +51,7 @@ export const score = { needed: 100, evidence: 50, near: 4 };
 
 /** In a run with at most this many operations, every operation that may have had an influence is considered. */
 const fewOperations = 20;
-/** Of a shrunk run with at most this many faults, all are shown. */
+/** If a shrunk run has at most this many faults, all of them are shown. */
 const fewFaults = 12;
 
 export const candidatesIn = (scene: Scene): Candidate[] => [
@@ -61,7 +61,7 @@ export const candidatesIn = (scene: Scene): Candidate[] => [
   ...packetCandidates(scene),
 ];
 
-/** They affect nearly every operation, so being near one says nothing. */
+/** These kinds of faults affect nearly every operation, so it means nothing that an operation is near one. */
 const wideFaults: ReadonlySet<FaultKind> = new Set(['partition', 'packet', 'hold', 'bandwidth', 'members']);
 
 /** Whether a fault struck a machine that the operations in evidence reached, while they went on. */
@@ -137,7 +137,7 @@ function eventCandidates(scene: Scene): Candidate[] {
     const isNeeded = needed.has(event.seq);
     if (event.type === 'kill' && event.changesLost === 0 && restarts.some((fault) => includes(fault, event)))
       continue;
-    // What protocols print is shown by itself.
+    // What protocols print is shown separately.
     if (event.type === 'log' && event.name === 'console') continue;
     const hasSurvived =
       showsAllFaults && (event.type === 'fault' || (event.type === 'kill' && scripted.has(event.seq)));
@@ -147,7 +147,7 @@ function eventCandidates(scene: Scene): Candidate[] {
     const isOfHosts =
       hostsOf(event).some((host) => hosts.has(host)) || values.some((value) => hosts.has(value as string));
     const isNamed = values.some((value) => scene.names.has(value));
-    // It concerns another key, transaction or identifier.
+    // Skips a log event that is about another key, transaction or identifier.
     if (!isNamed && Object.keys(fields).some((field) => scene.nameFields.has(field))) continue;
     found.push({
       step: { type: 'event', atUs: event.atUs, event, ...bootAfter(event, boots) },
@@ -168,7 +168,7 @@ function eventCandidates(scene: Scene): Candidate[] {
   return found;
 }
 
-/** The step for a restart fault covers its kills. */
+/** Whether a kill is part of a restart fault, whose step then covers it. */
 const includes = (
   { hosts, atUs, forUs = Number.POSITIVE_INFINITY }: TraceEventOf<'fault'>,
   kill: TraceEventOf<'kill'>,
@@ -284,7 +284,7 @@ function operationCandidates(scene: Scene): Candidate[] {
     // What returned after the violation was still open when it became visible.
     const hasReturned = returnUs != null && returnUs <= seenUs;
     const atUs = hasReturned ? returnUs : callUs;
-    // Operations without a key would all be near.
+    // Only operations with a key can be near, because otherwise all of them would be.
     const isNearby = key !== undefined && atUs >= reach.fromUs && atUs <= reach.untilUs;
     return {
       step: { type: 'operation', atUs, operation },
@@ -326,7 +326,7 @@ function decisivePackets(trace: readonly TraceEvent[], draws: Tape): TracedPacke
 
 interface TracedPacket {
   readonly event: TraceEventOf<PacketEventType>;
-  /** The number of the loop's event that sent it. */
+  /** The number of the loop's event that sent the packet. */
   readonly sent: number;
   readonly underWayUs: number;
   /** Counts the packets of its kind on its link in the order of sending, from 0. */

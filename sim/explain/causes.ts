@@ -18,7 +18,7 @@ export function causalPast(trace: readonly TraceEvent[], of: readonly number[]):
     list.push(event);
   }
   const past = new Set<number>();
-  /** How many events of each machine are in the past. They are always its first ones. */
+  /** How many events of each machine are in the causal past. These are always the machine's first events. */
   const taken = new Map<string, number>();
   const open = [...of];
   for (let event = open.pop(); event !== undefined; event = open.pop()) {

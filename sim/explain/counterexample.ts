@@ -20,9 +20,9 @@ export interface Counterexample {
 }
 
 const stepsMax = 12;
-/** So many steps remain for other things, however many operations and faults have survived shrinking. */
+/** At least this many steps remain for other things, however many operations and faults have survived shrinking. */
 const othersMin = 5;
-/** Of the faults that are necessary, this many come before everything else. */
+/** Up to this many of the necessary faults are chosen before everything else. */
 const faultsMax = 6;
 /** Equal log lines that are closer together than this are shown once. */
 const repeatedUs = 50_000;
@@ -43,7 +43,7 @@ export function buildCounterexample(
   const candidates = candidatesIn(scene);
   const survivors = candidates.filter(({ hasSurvived }) => hasSurvived);
   const { evidence } = violation;
-  // A race has its own operations and logs, so the usual ones must not take the room of faults.
+  // A race brings its own operations and logs, so the usual ones must not take up the room that faults need.
   const others = candidates.filter(
     (candidate) => !candidate.hasSurvived && (evidence?.type !== 'serial' || staysInRace(candidate)),
   );
@@ -63,7 +63,8 @@ export function buildCounterexample(
 
 /** Chooses one candidate after the other, so that repetitions make room for something else. */
 export function choose(candidates: readonly Candidate[], most: number): Candidate[] {
-  // Those with the same group and score are worth the same, so only the first of them competes. A program can print a lot.
+  // Candidates with the same group and score are worth the same, so only the first of them competes. That matters when
+  // a program prints a lot.
   const queues = new Map<string, number[]>();
   for (let index = candidates.length - 1; index >= 0; index -= 1) {
     const { group, score } = candidates[index]!;
@@ -96,7 +97,10 @@ function penalty({ group, score: baseScore }: Candidate, count: number): number 
   return count >= faultsMax && baseScore >= score.needed ? score.needed : 0;
 }
 
-/** Whether a machine repeated itself. The same after a longer time may be what the violation is about. */
+/**
+ * Whether a machine has repeated a log line within a short time. A repetition after a longer time may be what the
+ * violation is about.
+ */
 const isSameLog = ({ step: left }: Candidate, { step: right }: Candidate): boolean =>
   left.type === 'event' &&
   right.type === 'event' &&

@@ -24,7 +24,7 @@ export interface Finding {
   readonly shrunk?: Shrunk;
   /** Settings that vary between seeds, as `run` has them; only those that differ from the scenario's. */
   readonly settings?: readonly ChosenSetting[];
-  /** Of a shrunk run: everything that would not happen in a fault-free world. */
+  /** For a shrunk run: everything that would not happen in a fault-free world. */
   readonly decisions?: readonly Decision[];
   /** Explains `run`. Absent if nothing was violated. */
   readonly counterexample?: Counterexample;
@@ -69,7 +69,7 @@ export function buildFinding(
   };
 }
 
-/** A counterexample has the faults and their times. */
+/** Whether a counterexample shows a setting anyway, through its faults and their times. */
 const isShownAnyway = (setting: ChosenSetting): boolean =>
   isAboutPhases(setting) || setting.path.startsWith('nemesis.');
 

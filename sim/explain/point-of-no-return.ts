@@ -10,7 +10,7 @@ import type { TraceEvent } from '../world/events.ts';
 export interface RedrawnRuns {
   readonly atUs: number;
   readonly runs: number;
-  /** How many of them violated the same check. */
+  /** How many of these runs violated the same check. */
   readonly failures: number;
 }
 
@@ -20,17 +20,17 @@ export interface PointOfNoReturn {
   readonly samples: readonly RedrawnRuns[];
   /** Two samples at most a millisecond apart between which the share of failures rises by a third or more. Absent if none do. */
   readonly jump?: { readonly before: RedrawnRuns; readonly after: RedrawnRuns };
-  /** What happened between these two; the most important event is the first. */
+  /** What happened between the two samples of `jump`, the most important event first. */
   readonly events: readonly TraceEvent[];
 }
 
-/** The first samples are evenly spaced. */
+/** The first samples divide the run into this many equal intervals. */
 const intervals = 8;
-/** Runs to find the jump, and to measure it. */
+/** The number of runs for each sample while the jump is searched for, and (below) when it is measured. */
 const few = 6;
 const many = 15;
 const resolutionUs = 1000;
-/** A smaller difference may be chance. */
+/** The smallest rise of the share of failures that counts as a jump. A smaller one may be chance. */
 const riseMin = 1 / 3;
 
 /** The number of runs, at most, for a run that fails after `endUs`. */
@@ -94,7 +94,7 @@ export async function pointOfNoReturn(
 }
 
 const eventsMax = 5;
-/** From the least to the most important; all others come before. */
+/** Types of events, from the least to the most important. All other types are less important still. */
 const weights: readonly TraceEvent['type'][] = [
   ...(['deliver', 'operation', 'lost', 'log', 'boot', 'resume', 'heal'] as const),
   ...(['pause', 'fault', 'halt', 'kill'] as const),

@@ -8,7 +8,7 @@ const operationsMax = 12;
 /** Statements say more than the lines that programs print. Next to them, standard output is left out: it is mostly an access log. */
 const logsMax = { withStatements: 3, alone: 12 };
 
-/** Of the usual steps, a race shows only faults and what they did. */
+/** Whether one of the usual steps is also shown in a race. Only faults and their effects are. */
 export const staysInRace = ({ step }: Candidate): boolean =>
   step.type === 'packet' || (step.type === 'event' && step.event.type !== 'log');
 
@@ -74,7 +74,7 @@ interface Period {
 
 const contains = ({ fromUs, toUs }: Period, { atUs }: TraceEvent): boolean => fromUs <= atUs && atUs <= toUs;
 
-/** In the order of time, with those that overlap as one. */
+/** Sorts periods by time, and joins those that overlap. */
 function joined(periods: readonly Period[]): Period[] {
   const all: Period[] = [];
   for (const period of periods.toSorted((left, right) => left.fromUs - right.fromUs)) {

@@ -8,15 +8,18 @@ import { causalPast } from './causes.ts';
 
 export interface CounterexampleOptions {
   readonly guarantee?: string;
-  /** Of a shrunk run: which faults are necessary. These are always part of the counterexample. */
+  /** For a shrunk run: which faults are necessary. These are always part of the counterexample. */
   readonly necessity?: readonly Necessity[];
-  /** Of a shrunk run: the random choices that matter. Packets that they lose, duplicate or delay are part of the counterexample. */
+  /**
+   * For a shrunk run: the random choices that matter. Packets that they lose, duplicate or delay are part of the
+   * counterexample.
+   */
   readonly draws?: Tape;
   /** Whether the check expects something to happen, such as an answer: then what matters is when it began to be missing. */
   readonly isMissing?: boolean;
 }
 
-/** Of the operations that contradict each other, at most this many are shown. */
+/** At most this many of the operations that contradict each other are shown. */
 const operationsMax = 5;
 /** Events further away than this from every moment that matters count for little. */
 const recentUs = 4_000_000;
@@ -30,7 +33,7 @@ export class Scene {
   readonly about: Subject;
   /** When the violation became visible. */
   readonly seenUs: number;
-  /** The trace until then. */
+  /** The trace up to `seenUs`. */
   readonly trace: readonly TraceEvent[];
   /** The operations that show the violation. */
   readonly evidence: readonly Operation[];
@@ -77,7 +80,7 @@ export class Scene {
     this.momentsUs = [this.seenUs, ...(about.sinceUs ?? []), ...stallUs];
   }
 
-  /** From 0 for events that are far from every moment that matters to 3. */
+  /** How close a time is to a moment that matters, from 0 (far from all of them) to 3. */
   recency(atUs: number): number {
     const distances = this.momentsUs.map((momentUs) =>
       // What followed a moment explains it less than what came before.

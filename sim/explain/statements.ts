@@ -29,9 +29,9 @@ export function statementsAround(chosen: readonly Candidate[], scene: Scene): Ca
     .map(({ event }) => ({ step: { type: 'event', atUs: event.atUs, event }, seq: event.seq, score: 0 }));
 }
 
-/** So few statements are all shown, whatever they are about. */
+/** If there are at most this many statements, all are shown, whatever they are about. */
 const fewMax = 10;
-/** Of a long period, so many statements are shown after its conflict. */
+/** In a long period, at most this many statements are shown after its conflict. */
 const afterConflictMax = 4;
 
 type Period = readonly StatementEvent[];
@@ -63,7 +63,10 @@ export function statementsOfRace(periods: readonly Period[], endsWrongly: boolea
   return chosen;
 }
 
-/** Two requests that ask the same on one connection are no polling, so a few repetitions stay. */
+/**
+ * Leaves out the repetitions of a connection that polls. A few stay, because two requests that ask the same on one
+ * connection are not polling.
+ */
 function withoutPolling(period: Period): Period {
   const rest = withoutRepetitions(period);
   return period.length > statementsMax && rest.length < period.length / 2 ? rest : period;
@@ -110,7 +113,7 @@ function withoutBystanders(period: Period, writtenAtAll: ReadonlySet<string>): P
 const isFault = ({ step }: Candidate): boolean =>
   step.type === 'event' && (step.event.type === 'fault' || step.event.type === 'kill');
 
-/** Of a connection that polls, only the last time that it got the same answer. */
+/** If a connection polls, keeps only the last time that it got the same answer. */
 function withoutRepetitions(events: readonly StatementEvent[]): StatementEvent[] {
   const following = new Map<string, string>();
   const isRepeated = ({ host, connection, stage, text, parameters, result, isError }: StatementEvent) => {
@@ -125,5 +128,5 @@ function withoutRepetitions(events: readonly StatementEvent[]): StatementEvent[]
     .reverse();
 }
 
-/** A write that is repeated may be the very bug. */
+/** Matches statements that write. They are never left out as repetitions, because a repeated write may be the very bug. */
 const writes = /^(insert|update|delete|merge|set|[lr]push|xadd|publish)\b/i;

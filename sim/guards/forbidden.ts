@@ -68,7 +68,7 @@ export const modules: Readonly<Record<string, ForbiddenModule>> = {
   'fs/promises': { instead: disk },
   net: {
     instead: network,
-    // The others only compute, and Node uses them itself.
+    // The other members of `net` only compute, and Node uses them itself.
     only: ['connect', 'createConnection', 'createServer', 'Server', 'Socket', 'Stream'],
   },
   tls: { instead: network },

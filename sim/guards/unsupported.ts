@@ -2,7 +2,7 @@
 import { unguarded } from './guards.ts';
 import { framesOf, isOwnFrame, stackHere, whereIn } from './nondeterminism.ts';
 
-/** See `Unsupported`. */
+/** Something that a program needs and that is not simulated. `Unsupported` explains the fields. */
 export interface Refusal {
   readonly capability: string;
   readonly instead: string;
@@ -29,7 +29,7 @@ export function unsupported(capability: string, instead: string): never {
   return refuse(refusalHere(capability, instead));
 }
 
-/** The same for a use that lies in the past. */
+/** Like `unsupported`, for a use that lies in the past and is already described by a refusal. */
 export function refuse(refusal: Refusal): never {
   listener?.(refusal);
   const { capability, instead } = refusal;

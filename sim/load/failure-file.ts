@@ -16,10 +16,10 @@ import { sha256 } from './program-hash.ts';
 import type { Servers } from './server-facts.ts';
 
 export interface Failure {
-  /** The version of skerry that wrote it. */
+  /** The version of skerry that wrote the file. */
   readonly version: string;
   readonly scenario: {
-    /** As in reports: `raft/partition`. */
+    /** The name of the scenario in reports: `raft/partition`. */
     readonly name: string;
     readonly file: string;
     /** SHA-256 of the JSON of `value`, in hexadecimal. */
@@ -81,7 +81,7 @@ export class FailureFileError extends Error {
   }
 }
 
-/** The file is sound, but no command can run it. */
+/** The failure file is valid, but only its test can run it. */
 export class OnlyInTestError extends FailureFileError {
   readonly test: NonNullable<Failure['test']>;
   constructor(file: string, test: NonNullable<Failure['test']>) {
@@ -127,7 +127,7 @@ const StoredSmallest = z.object({
   ranOutOfTime: z.boolean().default(false),
   /** `fault` is a line of the scenario's script, from 1. */
   necessity: z.array(z.object({ fault: count, isNeeded: z.boolean() })),
-  /** By label and ordinal. */
+  /** The values of the draws, by label and ordinal. */
   draws: z.record(word, z.record(word, count)).optional(),
 });
 

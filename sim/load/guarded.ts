@@ -47,9 +47,9 @@ export async function runGuarded(
   }
 }
 
-/** The guards of one attempt at a run, and what they tell it. */
+/** The guards of one attempt at a run, and what they report to that attempt. */
 class Watch implements Guards {
-  /** What must happen before the run starts again. Empty if it need not. */
+  /** What must be prepared before the run starts again. Empty if the run need not start again. */
   readonly preparations = new Set<Preparation>();
   #report: (source: NondeterminismReport) => void = () => {};
   #refuse: (refusal: Refusal) => void = () => {};

@@ -49,7 +49,7 @@ export function perIncarnation({ exports, instance }: Pick<LoadedModule, 'export
   });
   const changed: Record<string, unknown> = {};
   const { protocols, workloads } = exports;
-  // An invalid entry is reported later, as it is.
+  // An invalid export is left unchanged, and is reported later.
   for (const name of ['protocol', 'default']) {
     if (validateModule({ protocols: [exports[name]] }) !== undefined) continue;
     changed[name] = protocolAt(exports[name] as Protocol, (fresh) => fresh[name] as Protocol);

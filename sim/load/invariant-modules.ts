@@ -7,7 +7,7 @@ import type { InvariantSpec } from '../scenario/scenario.ts';
 import { joinModules, type WithMachines } from './machines.ts';
 
 /**
- * Adds them to the catalogue. Their paths start from the folder of the machines' programs.
+ * Adds the invariants to the catalogue. Their paths start from the folder of the machines' programs.
  * @throws ModuleError a module cannot be loaded, or does not export the function
  */
 export async function withInvariants(
@@ -24,7 +24,7 @@ export async function withInvariants(
       const hint = `write export ${name === 'default' ? 'default function ' : `function ${name}`}({ query }) { … }`;
       throw new ModuleError([{ file: near(added.file), code: 'invalid-file', message, hint }]);
     }
-    // Each run gets variables of its own.
+    // Each run gets a new instance of the module, with variables of its own.
     invariants.set(run, () => (added.instance?.() ?? added.exports)[name] as DataInvariant);
     module = joinModules(module, added);
   }

@@ -29,24 +29,27 @@ import type { Servers } from './server-facts.ts';
 
 /** A scenario, ready to run. */
 export interface Loaded {
-  /** As reports call it: `raft/partition`. */
+  /** The name of the scenario in reports: `raft/partition`. */
   readonly name: string;
-  /** The path or name by which it was requested. */
+  /** The path or name by which the scenario was requested. */
   readonly file: string;
   readonly scenario: Scenario;
   /** Everything that the scenario can name: the built-in entries, and those of its protocol's module. */
   readonly catalogue: Catalogue;
   /** SHA-256 of the scenario's value, in hexadecimal. */
   readonly hash: string;
-  /** An absolute path: in the short form that of the protocol's module, and otherwise that of the folder from which files are named. */
+  /**
+   * An absolute path: that of the protocol's module in the short form, and otherwise that of the folder which relative
+   * paths start from.
+   */
   readonly module?: string;
   /** The source files of that module, for failure files. */
   readonly modules: readonly string[];
   /** SHA-256 of all code that decides a run, in hexadecimal. */
   readonly programHash: string;
-  /** What runs its services. Absent if it has none. */
+  /** The servers that run the scenario's services. Absent if it has none. */
   readonly services?: Servers;
-  /** Its runs take real time and cannot be repeated, because the program is a child process. */
+  /** Set if runs take real time and cannot be repeated, because the program is a child process. */
   readonly isRealTime?: true;
   /** The `--set` options with which a scenario file was loaded. */
   readonly set?: readonly string[] | undefined;
@@ -54,11 +57,14 @@ export interface Loaded {
   readonly locate?: (issue: Issue) => Problem;
   /** The test that defines or generates the scenario. It tells failure files apart. */
   readonly owner?: string | undefined;
-  /** Of a failure file that was loaded as its shrunk run: the run as it was found. */
+  /** If a failure file was loaded as its shrunk run: the run as it was originally found. */
   readonly original?: Loaded;
-  /** Its catalogue or its driver has functions that exist only in this thread, so neither a worker nor a command can run it. */
+  /**
+   * Set if the catalogue or the driver has functions that exist only in this thread, so that neither a worker nor a
+   * command can run the scenario.
+   */
   readonly isInMemory?: true;
-  /** Its protocol, if that is a value whose variables outside its programs all machines share. */
+  /** The protocol, if it was given as a value, so that all machines share the variables outside its programs. */
   readonly sharesVariables?: Protocol;
   /** Takes the place of the workload: the body of a test. */
   readonly driver?: Driver;

@@ -22,26 +22,26 @@ type Sources = Pick<LoadedModule, 'file' | 'sources' | 'hash' | 'modules'>;
 
 export interface WithMachines {
   readonly catalogue: Catalogue;
-  /** Its `file` is the folder from which the scenario names files. */
+  /** The code of all machines, as one module. Its `file` is the folder that the scenario's relative paths start from. */
   readonly module: LoadedModule;
 }
 
 interface EntryContext {
-  /** With the protocols of the entries before. */
+  /** The catalogue, including the protocols of the earlier entries. */
   readonly catalogue: Catalogue;
   readonly machines: Machines;
-  /** The absolute path from which files are named. */
+  /** The absolute path of the folder that relative paths start from. */
   readonly folder: string;
   /** What a failure file says about the services. */
   readonly recorded: Servers;
-  /** The absolute paths of the sources of all entries. It must not be called before they are loaded. */
+  /** The absolute paths of the sources of all entries. Must not be called before all entries are loaded. */
   files(): readonly string[];
 }
 
 interface LoadedEntry {
   /** Protocols are added to the catalogue. Everything else has a role. */
   readonly catalogue?: Catalogue;
-  /** It gets the entry as a run has it, which may have lost its faults since it was loaded. */
+  /** Builds the role from the entry as a run has it, which may have lost its faults since it was loaded. */
   readonly role?: (spec: MachineSpec) => Role;
   readonly modules?: readonly Sources[];
   readonly server?: ServerFacts;

@@ -39,7 +39,7 @@ interface MigrationRun {
 }
 
 export interface MigrationContext {
-  /** The absolute path from which files are named. */
+  /** The absolute path of the folder that relative paths start from. */
   readonly folder: string;
   readonly catalogue: Catalogue;
   readonly heartbeat?: Heartbeat;
@@ -135,7 +135,10 @@ const untilExit = (
   },
 });
 
-/** @param hasExplained whether the program has printed an error. Its status then says the rest */
+/**
+ * @param hasExplained whether the program has printed an error, in which case its exit status is all that needs to be
+ * added
+ */
 function failureOf(
   { verdict, violations, reasons, unsupported, nondeterminismSource, record }: Outcome,
   hasExplained: boolean,

@@ -15,7 +15,7 @@ interface Group {
  */
 export function perPart(check: Check, parts: readonly Part[]): Check {
   const groups = parts.map((part): Group => ({ part: part.name, naming: createNaming(part) }));
-  /** Shows an observation to the instances that it concerns, until one of them has something to say. */
+  /** Shows an observation to the instances that it concerns, until one of them reports something. */
   const observer =
     <Result>(
       folds: readonly { observe(observation: Observation): Result }[],

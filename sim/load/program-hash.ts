@@ -51,5 +51,5 @@ export async function filesIn(folder: string): Promise<string[]> {
   return (await Promise.all(paths)).flat().sort();
 }
 
-/** In hexadecimal. */
+/** The SHA-256 hash of some data, in hexadecimal. */
 export const sha256 = (data: string | Buffer): string => createHash('sha256').update(data).digest('hex');

@@ -40,7 +40,8 @@ const upgrading = (current: Role, next: Role): Role => ({
     return (host: Host<never>) => {
       if (role === next) host.log('runs the new version');
       void role.program(options)(host);
-      // The last task is the first to run. That of the process never returns.
+      // Stop tasks run in reverse order, and that of the process never returns. So this one is registered last, to run
+      // first.
       host.onStop(() => {
         role = next;
       });

@@ -17,7 +17,7 @@ export interface Resolved {
   readonly module?: LoadedModule;
   /** The child processes of a program that cannot be simulated; its runs take real time, and cannot be repeated. */
   readonly realTime?: RealTime;
-  /** Absent if there are none. */
+  /** The servers that run the services. Absent if there are no services. */
   readonly services?: Servers;
 }
 
@@ -28,7 +28,10 @@ export interface CatalogueOptions {
   readonly module?: string | undefined;
   /** Plants bugs in the module. */
   readonly plant?: Plant | undefined;
-  /** From a failure file. Their replies take the place of servers that are missing, or have another version. */
+  /**
+   * The servers as a failure file has recorded them. Their replies take the place of servers that are missing, or have
+   * another version.
+   */
   readonly recorded?: Servers | undefined;
 }
 

@@ -14,13 +14,13 @@ import type { ProcessOptions } from '../process/system/supervision.ts';
 import type { ProcessHost } from '../world/process-host.ts';
 import { sha256 } from './program-hash.ts';
 
-/** By then, all machines have booted, so that their programs start together. */
+/** All machines have booted by this virtual time, so that their programs start together. */
 const bootUsMax = 20_000;
 /** How long a program may take until its first line, in real milliseconds. Virtual time does not pass meanwhile. */
 const startMsMax = 20_000;
 /** If this thread has to wait longer for a processor, the rest of that time does not count. */
 const stepMsMax = 50;
-/** A program has to wait while so many of its lines were not handled. */
+/** A program has to wait while this many of its lines have not been handled. */
 const linesWaitingMax = 1000;
 /** The lines of standard error that are kept, by process. */
 const errorLinesMax = 10_000;
@@ -33,7 +33,7 @@ export class RealTime {
   readonly #silent = new Map<Child, number>();
   /** What to do outside of the simulation, where Node's own functions work. */
   #tasks: (() => void)[] = [];
-  /** How far virtual time may go, and how far it is. */
+  /** How far virtual time may advance, and (below) how far it has advanced. */
   #allowedUs = 0;
   #virtualUs = 0;
   #readMs = 0;
@@ -121,7 +121,7 @@ export class RealTime {
         this.#silent.delete(child);
         this.#children.delete(child);
         const error = new Error(`${basename(this.#file)} ${how}${lastError && `: ${lastError}`}`);
-        // Its place is here, not in the program.
+        // The stack would point to this line rather than to the program, so it is left out.
         error.stack = String(error);
         soon(() => host.exit(status, undefined, error));
       },

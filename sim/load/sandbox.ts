@@ -21,7 +21,7 @@ export async function sandboxOf(protocol: string, set: readonly string[]): Promi
     return readScenario(value, { file: protocol, catalogue, set });
   };
   const usual = read({ workload: { clients: 2, keys: 2, rate: 2 } });
-  // Whoever plays a store makes the requests. One write shows how it goes.
+  // In a store, the person who plays makes the requests. A single scripted write shows how that works.
   const store = {
     workload: { clients: 2, script: [{ client: 'c1', at: '600ms', f: 'put', key: 'x', value: 1 }] },
   };

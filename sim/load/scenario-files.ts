@@ -8,7 +8,7 @@ import type { Problem, ProblemDetails } from '../scenario/problem.ts';
 import { isFailureFile } from './failure-file.ts';
 
 export interface FoundScenarios {
-  /** Without duplicates, in the order of the arguments, and sorted within a folder. */
+  /** The files without duplicates, in the order of the arguments, and sorted within a folder. */
   readonly files: readonly string[];
   /** One problem for each argument or folder that could not be found or read. */
   readonly problems: readonly Problem[];

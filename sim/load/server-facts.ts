@@ -7,9 +7,12 @@ export interface ServerFacts {
   readonly version: string;
   /** SHA-256 of the settings and the `init` of the service. */
   readonly hash: string;
-  /** What it has answered; see `packReplies`. In a `Loaded`, they are present only if they take the place of the server. */
+  /**
+   * What the server has answered, as `packReplies` packs it. In a `Loaded`, replies are present only if they take the
+   * place of the server.
+   */
   readonly replies?: string | undefined;
 }
 
-/** By the name of the service. */
+/** The servers, by the name of their service. */
 export type Servers = Readonly<Record<string, ServerFacts>>;

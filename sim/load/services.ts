@@ -21,12 +21,12 @@ type Sources = Pick<LoadedModule, 'file' | 'sources' | 'hash' | 'modules'>;
 
 export interface ServiceContext {
   readonly machines: Machines;
-  /** The absolute path from which files are named. */
+  /** The absolute path of the folder that relative paths start from. */
   readonly folder: string;
   readonly catalogue: Catalogue;
   /** What a failure file says about the service. */
   readonly recorded: ServerFacts | undefined;
-  /** The absolute paths of the sources of all programs. It is not called before they are loaded. */
+  /** The absolute paths of the sources of all programs. Not called before the programs are loaded. */
   files(): readonly string[];
 }
 
@@ -73,7 +73,7 @@ interface Wanted {
   readonly primaryName: string;
   readonly primary: ServiceSpec;
   readonly steps: readonly Step[];
-  /** See `ServerFacts`. */
+  /** SHA-256 of the settings and the `init` of the service. */
   readonly hash: string;
 }
 
@@ -96,7 +96,7 @@ async function findServer(
   const tasks = steps.map(({ task }) => task(engine));
   // The files that a migration program reads are not known, so another project must not get its image.
   const project = tasks.some((task) => typeof task === 'function') ? folder : '';
-  // Workers are watched already.
+  // A migration program may never return, so the main thread leaves it to a worker. A worker is already being watched.
   const build = () =>
     project !== '' && isMainThread
       ? prepareInWorker({ name: primaryName, spec: primary, folder })

@@ -23,7 +23,7 @@ export async function withWorkloadModule(
     const hint = 'write export default async function ({ fetch }) { … }';
     throw new ModuleError([{ file: near(functions.file), code: 'invalid-file', message, hint }]);
   }
-  // Each run gets variables of its functions.
+  // Each run gets a new instance of the module, with variables of its own.
   const workload = createHttpWorkload(
     () => (functions.instance?.() ?? functions.exports) as unknown as WorkloadFunctions,
   );

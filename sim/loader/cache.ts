@@ -64,7 +64,7 @@ export async function remembered<T>(
 }
 
 /**
- * The same for the loader, which cannot wait.
+ * A synchronous version of `remembered` for the loader, which cannot wait.
  * @param source everything from which the value follows, besides this build of skerry
  */
 export function rememberedSync<T>(title: string, source: string, compute: () => T): T {
@@ -74,7 +74,7 @@ export function rememberedSync<T>(title: string, source: string, compute: () => 
     try {
       return JSON.parse(readFileSync(file, 'utf8')) as T;
     } catch {
-      // It is not in this folder.
+      // The value is not cached in this folder.
     }
   }
   const value = compute();

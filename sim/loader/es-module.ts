@@ -151,7 +151,7 @@ export class EsModule implements Importable {
     return this.#namespace;
   }
 
-  /** Its exports as they are now, in a plain object. That is much cheaper than a namespace. */
+  /** The exports of the module as they are now, in a plain object. That is much cheaper than a namespace. */
   exports(): Record<string, unknown> {
     const exports: Record<string, unknown> = {};
     for (const name of this.names().sort()) exports[name] = this.getter(name)?.();

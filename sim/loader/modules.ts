@@ -27,7 +27,7 @@ export interface LoadedModule {
   readonly instance?: () => Exports;
   /** Whether it, or a module that it imports, has a top-level `await`. */
   readonly awaits?: boolean;
-  /** Its absolute path. */
+  /** The absolute path of the module. */
   readonly file: string;
   /** The files that have been loaded so far. */
   sources(): readonly SourceFile[];

@@ -12,9 +12,9 @@ import type { ModuleRequest } from './syntax.ts';
 export interface Survey {
   /** SHA-256 in hexadecimal of its own files and the versions of its packages. It does not depend on where they are. */
   readonly hash: string;
-  /** Its own files, relative to the folder of the entry, sorted. */
+  /** The program's own files, relative to the folder of the entry, sorted. */
   readonly modules: readonly string[];
-  /** Those of them that contain code. */
+  /** The files among `modules` that contain code. */
   readonly projectSources: readonly SourceFile[];
   /** The files that it names, and that are no part of it. */
   readonly outside: readonly string[];

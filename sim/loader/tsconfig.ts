@@ -4,7 +4,7 @@ import { dirname, resolve } from 'node:path';
 import { bestMatch } from './packages.ts';
 
 export interface Tsconfig {
-  /** Its `compilerOptions`, with those that it inherits. `baseUrl` is absolute. */
+  /** The `compilerOptions` of the file, including those that it inherits. `baseUrl` is absolute. */
   readonly options: {
     readonly baseUrl?: string;
     readonly paths?: Readonly<Record<string, readonly string[]>>;

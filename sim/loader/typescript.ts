@@ -93,7 +93,7 @@ function compilerFor(file: string): Compiler | undefined {
     try {
       return createRequire(from)('typescript') as Compiler;
     } catch {
-      // It is not installed there.
+      // TypeScript is not installed in that place.
     }
   }
   return undefined;

@@ -1,4 +1,4 @@
-/** What keeps a thread running, besides its timers. As in Node, it ends when nothing of this is left. */
+/** Tracks what keeps a thread running, besides its timers. As in Node, the thread ends when no such handle is left. */
 export class ActiveHandles {
   /** How many referenced servers and connections are active, and how many operations are under way. */
   count = 0;
@@ -9,7 +9,7 @@ export class ActiveHandles {
     this.#counts.set(name, (this.#counts.get(name) ?? 0) + count);
   }
 
-  /** One for each handle. */
+  /** Returns one name for each active handle. */
   names(): string[] {
     return [...this.#counts].flatMap(([name, length]) => Array.from({ length }, () => name));
   }

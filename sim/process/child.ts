@@ -1,4 +1,4 @@
-/** A program in any language, as a child process. It never outlives this one, even if that is killed. */
+/** Runs a program in any language as a child process. The child never outlives skerry, even if skerry is killed. */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { constants } from 'node:os';
 import type { Readable, Writable } from 'node:stream';
@@ -8,7 +8,7 @@ type OutputStream = 'stdout' | 'stderr';
 export interface ChildEvents {
   /** A line of its output, without the line break. */
   line(stream: OutputStream, line: string): void;
-  /** It has ended by itself. `how`: `exited with status 1`, or `was ended by SIGSEGV`. */
+  /** Called when the child has ended by itself. `how` is `exited with status 1`, or `was ended by SIGSEGV`. */
   ended(status: number, how: string): void;
 }
 
@@ -29,12 +29,12 @@ export class Child {
   /** @param file the absolute path of an executable file */
   constructor(file: string, events: ChildEvents) {
     this.#process = spawn('/bin/sh', ['-c', guarded, file], {
-      // A process group of its own.
+      // The child gets a process group of its own.
       detached: true,
       stdio: ['pipe', 'pipe', 'pipe', 'pipe'],
     });
     const { stdin, stdout, stderr } = this.#process;
-    // It may end before it has read everything.
+    // The child may end before it has read all of its input.
     stdin!.on('error', () => {});
     splitLines(stdout!, (line) => events.line('stdout', line));
     splitLines(stderr!, (line) => events.line('stderr', line));
@@ -60,7 +60,7 @@ export class Child {
     this.#process.stdin!.write(`${line}\n`);
   }
 
-  /** Stops reading its output, so that it has to wait, or reads on. */
+  /** Stops or resumes reading the child's output. While it is not read, the child has to wait. */
   hold(isHeld: boolean): void {
     for (const stream of [this.#process.stdout!, this.#process.stderr!]) {
       if (isHeld) stream.pause();
@@ -68,7 +68,7 @@ export class Child {
     }
   }
 
-  /** Ends it, and everything that it has started, with SIGKILL. Resolves when nothing is left. */
+  /** Kills the child, and every process that it has started, with SIGKILL. Resolves when all of them are gone. */
   kill(): Promise<void> {
     this.#isKilled = true;
     this.hold(false);
@@ -81,7 +81,7 @@ export class Child {
     try {
       if (pid !== undefined) process.kill(-pid, 'SIGKILL');
     } catch {
-      // Nothing was left.
+      // No process of the group was left to kill.
     }
     (stdio[3] as Writable | null)?.destroy();
   }

@@ -5,7 +5,7 @@ import { type Naming, PartHost } from '../../protocols/system.ts';
 import { unsupported } from '../guards/unsupported.ts';
 import type { EventLoop } from './loop/event-loop.ts';
 
-/** Those of `NodeHostOptions` that matter here. Secrets and TLS do not: the simulated network has no attackers. */
+/** The members of `NodeHostOptions` that matter here. Secrets and TLS do not: the simulated network has no attackers. */
 interface Options {
   readonly listen?: unknown;
   readonly peers: Readonly<Record<HostId, string>>;
@@ -53,7 +53,7 @@ class ClientNode {
   readonly peers: readonly HostId[];
   readonly #host: Host;
   readonly #loop: EventLoop;
-  /** Like the sockets of a real host, it keeps the process alive. */
+  /** Keeps the process alive, as the sockets of a real host do. */
   readonly #handle: ReturnType<EventLoop['handle']>;
   readonly #stopTasks: (() => void | Promise<void>)[] = [];
   #isKilled = false;

@@ -26,11 +26,14 @@ export function nodeInternals(): Internals {
   return internals;
 }
 
-/** Without a flag on the command line, only a debugger can see them: in the closure of one of Node's functions. */
+/**
+ * Finds Node's internals. Without a flag on the command line, only a debugger can see them, in the closure of one of
+ * Node's functions.
+ */
 function findInternals(): Internals {
   const session = new Session();
   session.connect();
-  // A session with its own thread answers at once.
+  // An inspector session that is connected to its own thread answers synchronously.
   const ask = (method: string, parameters: object): Untyped => {
     let answer: unknown;
     session.post(method, parameters, (_, result) => {
@@ -42,7 +45,7 @@ function findInternals(): Internals {
     ask('Runtime.getProperties', { objectId, ownProperties: true });
   const named = (properties: Untyped[], name: string) =>
     properties.find((property) => property.name === name)?.value;
-  // jest gives each test file a copy.
+  // jest gives each test file a copy of `process`, and the real one is needed here.
   const process: NodeJS.Process = runInThisContext('process');
   const key = Symbol.for('skerry.internals');
   try {
@@ -74,20 +77,23 @@ function findInternals(): Internals {
 export const derive = (real: object, overrides: object): Untyped =>
   Object.create(real, Object.getOwnPropertyDescriptors(overrides));
 
-/** `below` returns what there would be without this part: that of an earlier one, or the real one. */
+/**
+ * Factories of modules or bindings, by name. `below` returns the module as it would be without this part: from an
+ * earlier part, or the real one.
+ */
 type Factories = Readonly<Record<string, (below: () => Untyped) => unknown>>;
 
 /** What one area, such as files, adds to the library of a process. Each function is called once, on first use. */
 export interface LibraryPart {
   /** The modules that the process evaluates again. All others are the real ones. */
   readonly copies?: RegExp;
-  /** What copies get instead of these modules. */
+  /** The replacements that copied modules get when they require these modules. */
   readonly modules?: Factories;
-  /** What copies get from `internalBinding`. */
+  /** The replacements that copied modules get from `internalBinding`. */
   readonly bindings?: Factories;
 }
 
-/** What copies see of their process. */
+/** What the copies of Node's modules see of their process. */
 export interface LibraryScope {
   readonly process: object;
   /** Replaces members of `primordials`, such as `DateNow`. */
@@ -130,12 +136,12 @@ export class NodeLibrary {
     this.add({ modules: { 'internal/util': (below) => derive(below(), { defineLazyProperties }) } });
   }
 
-  /** What copies see as `process`. */
+  /** The object that the copies of Node's modules see as `process`. */
   get process(): Untyped {
     return this.#scope.process;
   }
 
-  /** Later parts take precedence. */
+  /** Adds a part to the library. Later parts take precedence. */
   add(part: LibraryPart): this {
     this.#parts.unshift(part);
     for (const id of Object.keys(part.modules ?? {})) this.#modules.delete(id);

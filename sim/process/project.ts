@@ -134,7 +134,8 @@ export class Project {
     );
     const [nearest] = found;
     if (!Array.isArray(nearest)) return nearest;
-    // Only the lists of packages are joined, not different versions of one.
+    // The lists of packages in several `node_modules` are joined, but the files of different versions of a package are
+    // not.
     const lists = /^\/node_modules(\/@[^/]+)?\/?$/.test(path) ? found.filter(Array.isArray) : [nearest];
     const packages = path === '/' && this.find('/node_modules') !== undefined ? ['node_modules'] : [];
     return [...new Set([...lists.flat(), ...packages])].sort();

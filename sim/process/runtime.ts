@@ -79,9 +79,9 @@ export function createRuntime(host: ProcessHost, options: ProcessOptions, contex
   return {
     ...thread,
     library,
-    /** The built-in modules that it simulates. */
+    /** The built-in modules that the runtime simulates. */
     modules: Object.fromEntries(modules.map((name) => [name, (): Untyped => library.require(name)])),
-    /** The global variables that it simulates. Most are getters. */
+    /** The global variables that the runtime simulates. Most are getters. */
     globals: globalsOf(library, loop),
     /** Replaces the members of JavaScript's own objects in a context that would show the real machine. */
     adapt(global: Global): void {
@@ -91,7 +91,7 @@ export function createRuntime(host: ProcessHost, options: ProcessOptions, contex
     },
     /** Runs the program as the first callback. `main` returns a promise if the program has a top-level `await`. */
     start: (main: () => Promise<unknown> | undefined) => lifetime.start(main),
-    /** Writes a line to its standard input. */
+    /** Writes a line to the standard input of the thread. */
     writeLine: (line: string) => loop.poll(() => stdin().push(`${line}\n`)),
   };
 }

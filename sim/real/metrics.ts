@@ -39,7 +39,7 @@ export class ServerMetrics {
   readonly #events = new Map<string, number>();
   #uncaught = 0;
 
-  /** The same host, except that the requests which its program handles are counted and timed. */
+  /** Wraps a host, so that the requests which its program handles are counted and timed. */
   measured<W extends Wire>(host: Host<W>, prefix = ''): Host<W> {
     return {
       ...host,

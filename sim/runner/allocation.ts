@@ -8,9 +8,9 @@ import type { JobBatch, JobRunner } from './worker-pool.ts';
 interface Account {
   runs: number;
   spentMs: number;
-  /** The number of its discoveries, halved after every turn. */
+  /** The number of the sweep's discoveries, halved after every turn. */
   recent: number;
-  /** What its runs have shown, and how many of them. */
+  /** The facts that the sweep's runs have shown, each with the number of runs that have shown it. */
   readonly shown: Map<string, number>;
 }
 
@@ -24,9 +24,9 @@ interface Share {
   fail(error: unknown): void;
 }
 
-/** The jobs of a first turn, per worker; then as many as fit into a turn. */
+/** The number of jobs per worker in the first turn of a sweep. Later turns get as many as fit into their time. */
 const firstJobs = 2;
-/** What less than one run in so many has shown is a discovery. */
+/** A fact counts as a discovery if fewer than one in this many runs have shown it. */
 const rareRuns = 100;
 
 /**

@@ -4,7 +4,7 @@ import { processFrames, stackHere } from '../guards/nondeterminism.ts';
 import type { Difference, Outcome, Probe } from '../index.ts';
 import { hasLostService } from '../run/reason.ts';
 
-/** Later differences are found, but not located. */
+/** How many words of the first run are kept for the comparison. Differences beyond them are found, but not located. */
 const wordsMax = 5_000_000;
 
 /**
@@ -22,7 +22,7 @@ export async function runTwice(
       if (words.length < wordsMax) words.push(word | 0);
     };
   });
-  // That depends on the real machine, and may take long.
+  // A run that has lost a service is not repeated: that failure depends on the real machine, and may take long.
   if (hasLostService(outcome.reasons)) return { outcome };
   await between();
   let cause: Difference['cause'];

@@ -46,7 +46,7 @@ export interface SweepOptions extends PoolOption {
   readonly runsOnce?: boolean;
   /** Measure what the runs exercise. Needs workers that have not loaded the protocol yet, so `pool` is not used. */
   readonly coverage?: boolean;
-  /** For every run. */
+  /** The settings of every run. */
   readonly settings?: RunSettings;
   /** Whether other machines run the rest of the seeds; see `judgeSweep`. */
   readonly isPart?: boolean;
@@ -57,7 +57,7 @@ export interface SweepOptions extends PoolOption {
    * depends on all of `seeds`, but not on the workers.
    */
   readonly branches?: boolean;
-  /** Show `around` which functions were never called before. */
+  /** Whether jobs report the functions that were called for the first time, for the use of `around`. */
   readonly findsCode?: boolean;
   /** Called as outcomes come in, in any order. */
   onOutcome?(outcome: Outcome, done: number, total: number): void;
@@ -70,7 +70,7 @@ export interface SweepResult extends Sweep {
 }
 
 const seedsPerBranch = 8;
-/** Workers are idle at the end of each round, so rounds grow. */
+/** The size of the first round. Later rounds are larger, because workers are idle at the end of each. */
 const roundSeedsMin = 64;
 const roundSeedsMax = 4096;
 
@@ -187,7 +187,7 @@ export async function sweep(loaded: Loaded, options: SweepOptions): Promise<Swee
   };
 }
 
-/** Runs know the entries of a scenario, but not its file. */
+/** Adds the file and line to the reasons of an outcome. Runs know the entries of a scenario, but not its file. */
 function withPlaces(outcome: Outcome, { locate }: Loaded): Outcome {
   if (locate === undefined || outcome.reasons.length === 0) return outcome;
   const reasons = outcome.reasons.map((reason) => {

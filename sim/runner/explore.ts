@@ -30,7 +30,7 @@ export async function explore(
       ...(budgetMs !== undefined && { budgetMs: Math.max(1, budgetMs - (performance.now() - startMs)) }),
     });
     const { outcomes } = round;
-    // Thousands of seeds each, which nothing needs any more.
+    // Drops `observed`, which holds thousands of seeds for each run and is no longer needed.
     rounds.push({ ...round, outcomes: outcomes.map(({ observed: _, ...outcome }) => outcome) });
     if (outcomes.length < seeds.length) {
       explored = { ...explored, next: { runs: seeds.length, done: outcomes.length } };

@@ -196,7 +196,7 @@ async function save(
     }
     if (finding.run === undefined) return saved;
     const page = file.replace(/json$/, 'html');
-    // Tests that pass need not load it.
+    // Imported on first use, so that tests that pass need not load the code for pages.
     const { findingPage } = await import('../pages/page.ts');
     await mkdir(dirname(page), { recursive: true });
     await writeWhole(page, await findingPage(loaded, { ...finding, replay: saved.replay }));

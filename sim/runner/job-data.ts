@@ -10,10 +10,13 @@ import type { Transcripts } from '../services/replies.ts';
 /** Shared by all jobs of a sweep. */
 export interface Shared {
   readonly scenario: Scenario;
-  /** See `Loaded`. */
+  /** The absolute path of the user's module or folder, as in `Loaded.module`. */
   readonly module?: string;
   readonly services?: Servers | undefined;
-  /** Plant bugs in that module. Shared memory: runs set the elements of the mutants that they execute to 1. */
+  /**
+   * If present, bugs are planted in the module. In this shared memory, runs set the element of each mutant that they
+   * execute to 1.
+   */
   readonly executed?: Int32Array;
 }
 
@@ -35,7 +38,7 @@ export interface Job {
     readonly budget: Partial<ShrinkBudget>;
     /** The memory of a `SharedShrinkProgress`. */
     readonly memory: SharedArrayBuffer;
-    /** See `ShrinkOptions`. */
+    /** The numbers of the runs to leave out, because they hung in an earlier search. */
     readonly abortedRuns: readonly number[];
   };
 }

@@ -38,8 +38,8 @@ export class Merger {
   readonly #spillFile = new SpillFile();
 
   /**
-   * @param name of the report, for errors
-   * @throws MergeConflict it was written by another version, or its runs are of another program or scenario
+   * @param name the name of the report, for error messages
+   * @throws MergeConflict the report was written by another version, or its runs are of another program or scenario
    */
   add(name: string, report: JsonReport): void {
     this.#first ??= { name, version: report.version };
@@ -67,7 +67,7 @@ class MergedSweep {
   /** The smallest failure of each kind, by title. */
   readonly #findings = new Map<string, ReportedFinding>();
   readonly #nondeterministic = new Map<string, Nondeterminism>();
-  /** By what was asked, so that a report that is added twice counts once. */
+  /** The partial sweeps, keyed by the seeds that were asked for, so that a report that is added twice counts once. */
   readonly #parts = new Map<string, StoredSweep['sweep']>();
 
   constructor(name: string, stored: StoredSweep) {
@@ -95,7 +95,7 @@ class MergedSweep {
   #note(outcome: Outcome): void {
     const { seed, fingerprint, isAborted } = outcome;
     const known = this.#outcomes.get(seed);
-    // A slower machine may have ended the run.
+    // An aborted run gives way to a complete one, because a slower machine may have aborted it.
     if (known === undefined || (known.isAborted && !isAborted)) this.#outcomes.set(seed, outcome);
     else if (!isAborted && known.fingerprint !== fingerprint) {
       const fingerprints = [known.fingerprint, fingerprint].sort() as [string, string];
@@ -110,7 +110,7 @@ class MergedSweep {
     const asked = distinct(sweeps.flatMap((sweep) => sweep.origin!.asked));
     const choices = distinct(asked.map(({ seeds }) => seeds));
     const expected = new Set(choices.flatMap((seeds) => seedsOf(seeds, scenario)));
-    // Branches, which nothing has asked for.
+    // Adds the seeds of branches, which no command has asked for.
     for (const seed of [...this.#outcomes.keys()].filter((seed) => !expected.has(seed)).sort())
       expected.add(seed);
     // In the order in which a single machine would have run them.
@@ -135,7 +135,7 @@ class MergedSweep {
     };
   }
 
-  /** Failures that were not shrunk add nothing if one of the same check was. */
+  /** The findings to report. A failure that was not shrunk adds nothing if another failure of the same check was. */
   #shownFindings(): ReportedFinding[] {
     const checkOf = ({ outcome }: ReportedFinding) => outcome.violations[0]?.check;
     const all = [...this.#findings.values()];

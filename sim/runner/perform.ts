@@ -37,7 +37,7 @@ export async function performJob(job: Job, program: Program, heartbeat?: Heartbe
   const { scenario, catalogue, realTime, driver } = program;
   if (job.recordsReplies) {
     const { collectingReplies } = await import('../services/replies.ts');
-    // Without the cache of serial runs, so that those are recorded, too.
+    // Runs without the cache of serial runs, so that the serial runs are recorded, too.
     const run = () => runGuarded(scenario, job.seed, catalogue, createCaches(), heartbeat);
     const [outcome, replies] = await collectingReplies(run);
     return { outcome, replies };

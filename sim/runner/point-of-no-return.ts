@@ -7,7 +7,7 @@ import { type JobRunner, withWorkerPool } from './worker-pool.ts';
 
 export interface PointOfNoReturnOptions {
   readonly pool?: JobRunner;
-  /** Events of the loop. Runs that are too long for it are not examined. */
+  /** The budget, in events of the loop. Runs that are too long for it are not examined. */
   readonly events: number;
   readonly signal?: AbortSignal;
   /** Called after each run. */

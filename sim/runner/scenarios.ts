@@ -57,7 +57,7 @@ interface SweepStart {
 
 interface SweepListener {
   note(outcome: Outcome): void;
-  /** So many runs of an exploration follow. */
+  /** Announces that this many runs of an exploration follow. */
   expect(runs: number): void;
   stop(): void;
 }

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { deflateRawSync, inflateRawSync } from 'node:zlib';
 import type { Outcome } from '../index.ts';
 
-/** What the verdict of a sweep hardly needs. */
+/** The fields that are moved to the file, because the verdict of a sweep hardly needs them. */
 const inFile: ReadonlySet<string> = new Set<keyof Outcome>([
   'availability',
   'messages',
@@ -15,7 +15,7 @@ const inFile: ReadonlySet<string> = new Set<keyof Outcome>([
   'exposed',
   'observed',
 ]);
-/** What is often the same in many runs. */
+/** The fields whose values are often the same in many runs. */
 const shared: ReadonlySet<string> = new Set<keyof Outcome>([
   'violations',
   'reasons',
@@ -102,7 +102,7 @@ export class SpillFile {
   #open(): number {
     const path = join(tmpdir(), `skerry-${process.pid}-${performance.now()}`);
     const file = openSync(path, 'wx+');
-    // It has no name from here on, and disappears with this process.
+    // The file has no name from here on, and disappears with this process.
     rmSync(path);
     files.register(this, file);
     return file;

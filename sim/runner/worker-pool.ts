@@ -7,7 +7,10 @@ import { type Batch, WorkerError, Workers } from '../threads/workers.ts';
 import { abortedOutcome } from './aborted.ts';
 import type { Job, JobResult, Shared } from './job-data.ts';
 
-/** Far more than any run needs. With a higher limit, a program that never frees memory would take minutes to fail. */
+/**
+ * The memory limit of a worker, which is far more than any run needs. With a higher limit, a program that never frees
+ * memory would take minutes to fail.
+ */
 const memoryMb = Math.min(1024, Math.floor(totalmem() / 2 ** 21 / availableParallelism()));
 
 /** Workers that run simulations. */
@@ -42,7 +45,7 @@ export interface JobRunner {
 export class WorkerPool implements JobRunner {
   #workers: Workers | undefined;
   #module: string | undefined;
-  /** Of the last batch. A worker that gets the same object again need not load the protocol again. */
+  /** The shared data of the last batch. A worker that gets the same object again need not load the protocol again. */
   #shared: Shared | undefined;
 
   async run(loaded: Loaded, batch: JobBatch): Promise<'finished' | 'aborted'> {

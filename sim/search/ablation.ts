@@ -21,15 +21,18 @@ export interface Ablation {
 export interface AblationRow {
   /** A kind of fault, a condition such as `network loss`, or `everything`. */
   readonly without: string;
-  /** The number of seeds that fail without it. */
+  /** The number of seeds that fail once it is removed. */
   readonly failed: number;
-  /** The seeds that fail only with it. */
+  /** The seeds that fail in the full scenario, but not after the removal. */
   readonly needed: readonly string[];
-  /** The seeds that fail only without it. */
+  /** The seeds that fail only after the removal. */
   readonly masked: readonly string[];
 }
 
-/** The scenario as it is; then, if it has any, without each kind of fault and condition, and without all of them. */
+/**
+ * The variants to compare: the scenario as it is, then without each of its kinds of faults and conditions, and without
+ * all of them.
+ */
 export function withoutEach(scenario: Scenario): Variant[] {
   const parts = [...kindsOf(scenario).map(faultsOf), ...conditions];
   const variants = parts.flatMap(({ name, remove }) => {

@@ -8,7 +8,7 @@ import type { Observer } from '../run/strategy.ts';
 import type { Machine } from '../world/machine.ts';
 import { branchSeed } from './seed.ts';
 
-/** Roles and phases are words. Ids and values would make every state a new one. */
+/** Only exposed values that are words count, such as roles and phases. Ids and data would make every state a new one. */
 const word = /^[a-z -]+$/i;
 const wordLengthMax = 20;
 
@@ -17,7 +17,7 @@ const wordLengthMax = 20;
  * server, a `sometimes` condition that is true, or a `buggify` site that fires. It does not change the run.
  */
 export const observeCoveragePoints: Observer = ({ world, phases }) => {
-  /** By the hash of the coverage point. */
+  /** When each coverage point was first reached, by its hash. */
   const firstUs = new Map<number, number>();
   /** By server: the hashes of its state and of its last event. */
   const states = new Int32Array(world.serverMachines.length);
@@ -63,9 +63,9 @@ function hashState(machine: Machine, words: Map<string | boolean, number | undef
 }
 
 interface Known {
-  /** The runs that have reached it. */
+  /** The number of runs that have reached the coverage point. */
   runs: number;
-  /** The run that did so earliest, which leaves most time for a branch. */
+  /** The run that reached it earliest, which leaves the most time for a branch. */
   seed: string;
   atUs: number;
 }
@@ -101,7 +101,8 @@ export class Branches {
     for (const known of rare) {
       if (byParent.size === count) break;
       if (byParent.has(known.seed)) continue;
-      // Even if its branch fails, other coverage points must get their turn.
+      // Counts the branch as a run that reaches this point, so that other points get their turn even if the branch
+      // fails.
       known.runs += 1;
       this.#made += 1;
       byParent.set(known.seed, branchSeed(known.seed, known.atUs + 1, this.#made));

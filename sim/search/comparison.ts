@@ -15,17 +15,17 @@ export interface ComparisonRow {
   readonly seeds: number;
   /** The seeds without a result. */
   readonly inconclusive: number;
-  /** Something happened that must never happen: the number of seeds by check. */
+  /** By check, the number of seeds in which something happened that must never happen. */
   readonly unsafe: Readonly<Record<string, number>>;
-  /** Something did not happen in time, likewise. */
+  /** By check, the number of seeds in which something did not happen in time. */
   readonly late: Readonly<Record<string, number>>;
   /** The share of operations that succeeded within a second, while a fault was in force; null if there were none. */
   readonly served: number | null;
   /** Messages for each successful operation. */
   readonly messages: number | null;
-  /** How often data was forced to disk, likewise. */
+  /** How often data was forced to disk for each successful operation. */
   readonly syncs: number | null;
-  /** What checks have measured, likewise, by name. */
+  /** What checks have measured for each successful operation, by name. */
   readonly figures: Readonly<Record<string, number | null>>;
   /** Latencies of successful operations in virtual microseconds, while a fault was in force. */
   readonly latencyUsP50: number | null;
@@ -39,7 +39,10 @@ type ClientShare = { readonly client: string } & Pick<
   'served' | 'latencyUsP50' | 'latencyUsP99'
 >;
 
-/** The scenario without faults, with each kind alone, and with all of them. Its figures would mean nothing if seeds drew its open settings. */
+/**
+ * The variants to compare: the scenario without faults, with each kind alone, and with all of them. Open settings are
+ * fixed, because figures would mean nothing if each seed drew its own.
+ */
 export function byFault(given: Scenario): Variant[] {
   const scenario = withoutOpenSettings(given);
   const kinds = kindsOf(scenario);
@@ -88,7 +91,7 @@ export function comparisonRow(
   };
 }
 
-/** While a fault was in force, if there was one. */
+/** How a client was served while a fault was in force, or in the whole run if there was no fault. */
 function shareOf({ faultFree, faults }: ServiceByPeriod): Omit<ClientShare, 'client'> {
   const service = faults ?? faultFree;
   return {

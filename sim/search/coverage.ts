@@ -12,7 +12,7 @@ export interface Coverage {
   readonly files: readonly FileCoverage[];
 }
 
-/** How often the operations of one function ended how. */
+/** How often the operations of one function ended with each outcome. */
 interface OperationCoverage {
   readonly f: string;
   readonly ok: number;

@@ -1,10 +1,10 @@
 /** The percentiles of any number of values, in little memory. */
 
-/** More values than these are rounded to three digits, so that few of them are different. */
+/** Above this number of values, each is rounded to three digits, so that few of them differ. */
 const exactMax = 1_000;
 const digits = 3;
 
-/** The order of the values makes no difference. */
+/** Counts values to compute percentiles. The order in which they are added makes no difference. */
 export class Histogram {
   #counts = new Map<number, number>();
   #size = 0;

@@ -34,7 +34,7 @@ export interface Mutant {
   /** From 1, like `column`. */
   readonly line: number;
   readonly column: number;
-  /** The code that it changes, on one line. */
+  /** The code that the mutant changes, on one line. */
   readonly code: string;
   /** For the kind `replaced`: the code that runs in its place. */
   readonly replacement?: string;
@@ -51,7 +51,7 @@ type MutantStatus = 'caught' | 'survived' | 'unchanged' | 'not executed' | 'inco
 
 export interface JudgedMutant extends Mutant {
   readonly status: MutantStatus;
-  /** It has run, but not with all seeds: its time ran out, or the search was interrupted. */
+  /** Set if the mutant has not run with all seeds, because its time ran out or the search was interrupted. */
   readonly isCutShort?: true;
   /** The first failure; absent if the runs did less than a scenario requires. */
   readonly by?: { readonly scenario: string; readonly seed: string; readonly check: string };
@@ -63,6 +63,6 @@ export interface Mutation {
   readonly seeds: number;
   /** The kinds of faults that occurred without mutants. */
   readonly faults: readonly FaultKind[];
-  /** In the order of their places. */
+  /** The mutants, in the order in which they appear in the code. */
   readonly mutants: readonly JudgedMutant[];
 }

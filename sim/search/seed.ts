@@ -14,7 +14,10 @@ import { random } from './strategies/random.ts';
 
 const notation = /^(.*?)(?:\+([a-z-]+)((?:~[^~]+~\d+~\d+)*))?((?:~\d+\.\d+)*)$/s;
 
-/** Any text is a seed. A `+` that no name of a strategy follows is part of its base. */
+/**
+ * Splits a seed into its parts. Any text is a seed: a `+` that is not followed by the name of a strategy is part of the
+ * base.
+ */
 export function parseSeed(text: string): Seed {
   const [, prefix = '', name, written = '', branches = ''] = notation.exec(text)!;
   const strategy = strategies.find((known) => known.name === name);

@@ -53,7 +53,10 @@ export function seedsBetween(from: number, to: number, scenario: SearchSubject):
   });
 }
 
-/** The seeds of which one must fail if the scenario expects a failure: the pinned ones, and then all within its bound. */
+/**
+ * The seeds to try if the scenario expects a failure: the pinned ones, and then all within its bound. One of them must
+ * fail.
+ */
 export function seedsToFailure(scenario: Subject & Pick<Scenario, 'expect'>): string[] {
   const { within = failsWithinDefault } = scenario.expect.verdict === 'failed' ? scenario.expect : {};
   return seedsOf({ kind: 'range', from: 1, to: within }, scenario);

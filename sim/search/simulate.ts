@@ -9,7 +9,7 @@ import { observeCoveragePoints } from './branching.ts';
 import { parseSeed } from './seed.ts';
 import { observeAlternatives } from './strategies/fault-free.ts';
 
-/** By name, because a function cannot be sent to a worker. */
+/** The observers by name. Settings refer to them by name, because a function cannot be sent to a worker. */
 const observers = { alternatives: observeAlternatives, 'coverage-points': observeCoveragePoints };
 
 /** The options of a run that are plain data, and can be sent to a worker. */

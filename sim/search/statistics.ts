@@ -4,7 +4,7 @@ import type { Outcome } from '../run/outcome.ts';
 import { Histogram } from './distribution.ts';
 import type { GapOfSeed, Percentiles, SweepAvailability } from './sweep-result.ts';
 
-/** Percentiles over all runs that have a number, by its name. Aborted runs have none. */
+/** For each metric, by name, the percentiles over all runs that have a value for it. Aborted runs have none. */
 export function metricsOf(outcomes: readonly Outcome[]): Record<string, Percentiles> {
   const distributions = new Map<string, Histogram>();
   for (const outcome of outcomes) {

@@ -27,7 +27,7 @@ export interface Sweep {
   /** Why the verdict is inconclusive, or not the expected one. */
   readonly reasons: readonly SweepReason[];
   readonly medians: Medians;
-  /** Of an exhaustive exploration: how far it got. */
+  /** How far the exploration got, if the sweep was an exhaustive one. */
   readonly explored?: Explored;
   /** What the runs have exercised, if that was measured. */
   readonly coverage?: Coverage;
@@ -82,7 +82,7 @@ export interface Medians {
 /** Why a sweep is inconclusive, or does not have the expected verdict. */
 export type SweepReason =
   | { readonly type: 'no-seeds' }
-  /** The sweep ran in parts, and the results of these, from 1, are missing. */
+  /** The sweep ran in shards, and the results of the listed ones are missing. Shards count from 1. */
   | { readonly type: 'missing-shards'; readonly shards: readonly number[]; readonly of: number }
   /** Too many runs are inconclusive. `aborted-seeds`: some runs were aborted; one is enough. */
   | {
@@ -112,7 +112,7 @@ export type SweepReason =
   | { readonly type: 'never-read' }
   /** A coverage point was true in no run. */
   | { readonly type: 'never-true'; readonly check: string; readonly seeds: number }
-  /** The nemesis may use this kind of fault, but it had an effect in no run. */
+  /** The nemesis may use this kind of fault, but it never had an effect in any run. */
   | { readonly type: 'idle-nemesis'; readonly kind: FaultKind; readonly seeds: number }
   /** A violation, perhaps of a certain check, was expected. */
   | { readonly type: 'not-failed'; readonly expected?: string }

@@ -70,7 +70,7 @@ function inconclusiveReasons(
   const notShown = unproven(scenario, outcomes);
   const refused = inconclusive.find(({ unsupported }) => unsupported !== undefined);
   const isFew = seeds < rareSeedsMin;
-  // A few runs do not show how often one is uneventful. It is enough that one of them is not.
+  // A few runs cannot show how often a run is uneventful, so it is enough that one of them was eventful.
   const isUnlucky = isFew && inconclusive.length < seeds && inconclusive.every(isUneventful);
   if (refused !== undefined || (areTooMany(inconclusive, seeds, scenario) && !isUnlucky)) {
     const { seed, reasons } = refused ?? inconclusive[0]!;
@@ -125,7 +125,10 @@ function areTooMany(inconclusive: readonly Outcome[], seeds: number, scenario: S
   return inconclusive.length * 2 > seeds || unexcused.length * 10 > seeds;
 }
 
-/** Unlike a checker that gave up, or a run that exceeded a limit, it cannot have hidden a violation. */
+/**
+ * Whether a run is inconclusive only because too little happened. Unlike a checker that gave up, or a run that exceeded
+ * a limit, such a run cannot have hidden a violation.
+ */
 const hasSeenTooLittle = ({ reasons }: Outcome): boolean =>
   reasons.every((reason) => reason.type === 'check' && reason.budget === undefined);
 

@@ -11,7 +11,7 @@ export interface Variant {
   readonly scenario: Scenario;
 }
 
-/** Without its minimum of faults, because of which its runs would be inconclusive. */
+/** The variant drops the scenario's minimum number of faults, which would make its runs inconclusive. */
 export const createVariant = (name: string, scenario: Scenario): Variant => ({
   name,
   scenario: { ...scenario, atLeast: { ...scenario.atLeast, faults: 0 } },

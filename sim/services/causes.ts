@@ -10,15 +10,18 @@ import { framesOf, stackHere, whereIn } from '../guards/nondeterminism.ts';
 interface Cause {
   readonly trace: Error;
   readonly before: Cause | string | undefined;
-  /** How many causes are before it. */
+  /** The length of the chain of causes before this one. */
   readonly depth: number;
 }
 
 /** The types of resources that may outlast the request which has created them: timers, and handles such as `TCPWRAP`. */
 const lasting = /^(Timeout|(?!PROMISE)[A-Z\d_]+)$/;
-/** A longer chain is replaced by its line, so that a loop does not keep all its past. */
+/**
+ * A longer chain of causes is replaced by the line that it leads to, so that a loop does not keep its whole past in
+ * memory.
+ */
 const depthMax = 100;
-/** The first few are those of the hook. */
+/** How many stack frames are kept. The first few belong to the async hook itself. */
 const framesMax = 12;
 
 export class Causes {
@@ -34,7 +37,7 @@ export class Causes {
     return unguarded(() => ownLineIn(stackHere()) ?? lineOf(this.#byResource.get(executionAsyncResource())));
   }
 
-  /** Following causes slows all promises of the thread down. */
+  /** Stops following causes, which slows down all promises of the thread. */
   stop(): void {
     this.#hook.disable();
   }

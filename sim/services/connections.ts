@@ -16,7 +16,10 @@ export interface Wiring {
   readonly dialect: Dialect;
   readonly findLine: FindLine | undefined;
   readonly causes: Causes | undefined;
-  /** Every call of the server happens in such a task. Afterwards its next deadline is scheduled; a `ServiceError` ends the run. */
+  /**
+   * Runs a task that calls the server; every call must happen in one. Afterwards the server's next deadline is
+   * scheduled. A `ServiceError` ends the run.
+   */
   drive(task: () => void): void;
 }
 

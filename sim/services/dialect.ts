@@ -6,7 +6,10 @@ export interface Dialect {
   readonly port: number;
   /** How long a typical request takes the server. */
   readonly serviceUs: number;
-  /** The idle time and the interval of its TCP keepalive probes, in milliseconds, and their number. */
+  /**
+   * The server's settings for TCP keepalive: the idle time and the interval between probes in milliseconds, and the
+   * number of probes.
+   */
   keepAlive(spec: ServiceSpec): readonly [number | undefined, number, number];
   /** Settings for the server that runs `init`. */
   readonly preparationSettings: Readonly<Record<string, string>>;
@@ -14,7 +17,7 @@ export interface Dialect {
   readonly scriptEnding: string;
   /** Variables that tell a migration program where the service is. */
   environment(name: string, spec: ServiceSpec): Record<string, string>;
-  /** Statements that create the user and the database of a service. A session without either runs them. */
+  /** The statements that create the user and the database of a service. They run in a session that names neither. */
   setUp(spec: ServiceSpec): string[];
   /** @throws ScriptError */
   split(script: string): ScriptStatement[];
@@ -36,7 +39,7 @@ export interface ServiceRequest {
 }
 
 export interface ScriptStatement extends ServiceRequest {
-  /** From 1. */
+  /** The line of the script at which the statement begins, from 1. */
   readonly line: number;
 }
 
@@ -75,7 +78,7 @@ export interface Decoder {
   /** @param where the line of the program that has sent them */
   fromClient(bytes: Uint8Array, where: string | undefined): void;
   fromServer(bytes: Uint8Array): void;
-  /** The server has done what it can for now, so a statement without a result is waiting. */
+  /** Called when the server has done what it can for now, so any statement without a result is waiting. */
   settled(): void;
 }
 

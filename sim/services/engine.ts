@@ -57,7 +57,7 @@ export interface ServerEnvironment {
  * wait, then calls the peers, and may throw a `ServiceError`. Peers may call the server again.
  */
 export interface Server {
-  /** When it wants `advance` to be called, by the monotonic clock; Infinity for never. */
+  /** When the server wants `advance` to be called, by the monotonic clock; Infinity for never. */
   readonly deadlineUs: number;
   /** Does what is due by now. */
   advance(): void;
@@ -87,7 +87,7 @@ export interface Peer {
 /** A service cannot be simulated any further. The message is meant for the user. */
 export class ServiceError extends Error {
   override readonly name = 'ServiceError';
-  /** What helps. */
+  /** What the user can do about the error. */
   readonly hint: string | undefined;
   constructor(message: string, hint?: string) {
     super(message);
@@ -97,9 +97,9 @@ export class ServiceError extends Error {
 
 /** An embedded engine is asked for something that it is known to get wrong. The run ends as unsupported. */
 export class EngineLimit extends ServiceError {
-  /** As the object of "needs": `pg_sleep with engine: embedded`. */
+  /** What is not supported, worded to follow "needs": `pg_sleep with engine: embedded`. */
   readonly capability: string;
-  /** @param what as the object of "needs" */
+  /** @param what the unsupported feature, worded to follow "needs" */
   constructor(what: string, instead = 'leave out "engine: embedded" to use the real server') {
     super(`${what} is not supported with engine: embedded`, instead);
     this.capability = `${what} with engine: embedded`;

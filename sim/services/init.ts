@@ -11,7 +11,7 @@ import { foldersOfProcess, temporaryFolder, writingFiles } from './real/temporar
 import { Standalone } from './standalone.ts';
 
 export interface InitScript {
-  /** Absolute. */
+  /** The absolute path of the script. */
   readonly file: string;
   readonly text: string;
 }
@@ -20,10 +20,10 @@ export interface InitScript {
 export type Migration = (image: Image, spec: ServiceSpec) => Promise<Image>;
 
 const programEnding = /^\.[cm]?[jt]s$/;
-/** Migration tools keep the way back beside the way forward. */
+/** Matches the scripts that undo a migration, which tools keep next to those that apply it. */
 const undoScript = /(^|[/._-])(down|undo)\.\w+$/;
 
-/** By key. The images of the last few scenarios stay in memory. */
+/** The images of the last few scenarios, by key. */
 const images = new Map<string, Image>();
 const imagesMax = 4;
 
@@ -46,7 +46,7 @@ export function readSteps(
   });
 }
 
-/** So that `2_b.sql` comes before `10_a.sql`. */
+/** Pads the numbers in a file name, so that `2_b.sql` comes before `10_a.sql`. */
 const padded = (name: string): string => name.replace(/\d+/g, (digits) => digits.padStart(20, '0'));
 
 function filesAt(path: string, ending: string): string[] {
@@ -80,7 +80,7 @@ function readImage(name: string): Image | undefined {
     try {
       return deserialize(readFileSync(join(folder, name))) as Image;
     } catch {
-      // That thread has not built it, or has ended.
+      // The thread of this folder has not built the image, or has ended.
     }
   }
   return undefined;
@@ -130,7 +130,7 @@ export async function buildImage(
   return afterScripts(image, scripts);
 }
 
-/** In a session of its own, so that what it sets does not affect the next. */
+/** Runs a script in a session of its own, so that its settings do not affect the next script. */
 function runScript(server: Standalone, spec: ServiceSpec, dialect: Dialect, script: InitScript): void {
   const session = server.connect(spec);
   let line = 1;

@@ -17,7 +17,7 @@ import { ServiceSession } from './session.ts';
 
 /** Everything that is the same in all runs. */
 export interface ServicePlan {
-  /** Of a replica, with what it has from its primary. */
+  /** The specification of the service. For a replica, it includes what the replica inherits from its primary. */
   readonly spec: ServiceSpec;
   readonly dialect: Dialect;
   instantiate(): Instance;
@@ -33,7 +33,7 @@ export interface RunningServer extends Wiring {
 }
 
 const turnMsMax = 15_000;
-/** Servers take a monotonic time of 0 for "never". */
+/** Added to the monotonic clock, because servers take a monotonic time of 0 to mean "never". */
 const uptimeUs = 1_000_000_000;
 
 /** The program for one machine in one run. */
@@ -51,7 +51,7 @@ function reportUnsupported({ capability, hint = '' }: EngineLimit): void {
   try {
     refuse({ capability, instead: hint });
   } catch {
-    // That error is for a program which has asked; here there is none.
+    // `refuse` throws an error for the program that needed the capability, but here no program is running.
   }
 }
 
@@ -61,17 +61,17 @@ class ServiceMachine implements Service {
   readonly #machine: Machine;
   readonly #world: World;
   #instance: Instance | undefined;
-  /** Only in recorded runs. */
+  /** Follows the causes of statements. Present only in recorded runs. */
   #causes: Causes | undefined;
   #running: { readonly host: ProcessHost; readonly server: Server } | undefined;
   #alarm: { readonly timer: Timer; readonly atUs: number } | undefined;
   /** How many calls of the server are under way. */
   #depth = 0;
   #connections = 0;
-  /** For `query`; and the one for `queryNow`. */
+  /** The idle sessions that `query` can use again, and (below) the session of `queryNow`. */
   #idle: ServiceSession[] = [];
   #immediate: ServiceSession | undefined;
-  /** They reject the queries that are under way. */
+  /** For each query that is under way, a function that rejects it. */
   readonly #aborts = new Set<(error: Error) => void>();
 
   constructor(plan: ServicePlan, machine: Machine, world: World) {
@@ -120,7 +120,7 @@ class ServiceMachine implements Service {
         () =>
           new Promise((resolve) => {
             stopped = resolve;
-            // In a turn of the machine, which may be paused.
+            // The shutdown must happen in a turn of the machine, which may be paused.
             host.clock.after(0, () => this.#drive(() => server.shutDown()));
           }),
       );
@@ -228,7 +228,7 @@ class ServiceMachine implements Service {
     );
   }
 
-  /** See `Wiring.drive`. */
+  /** Runs a task that calls the server, as `Wiring.drive` describes. */
   #drive(task: () => void): void {
     if (this.failure !== undefined) return;
     this.#depth += 1;
@@ -245,7 +245,10 @@ class ServiceMachine implements Service {
     }
   }
 
-  /** An alarm that is too early does no harm, so it is moved only forward. */
+  /**
+   * Sets the alarm for the server's deadline. An alarm that is too early does no harm, so it is only ever moved to an
+   * earlier time.
+   */
   #setAlarm(): void {
     if (this.#running === undefined) return;
     const { host, server } = this.#running;

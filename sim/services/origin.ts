@@ -45,13 +45,13 @@ export function createLineFinder(files: () => readonly string[], service: Servic
 const escaped = (text: string): string =>
   text.replace(/[^\w\s]/g, (sign) => `\\u${sign.charCodeAt(0).toString(16).padStart(4, '0')}`);
 
-/** A string with this SQL, in which parameters may be `?` or `${…}`. */
+/** A pattern for a string literal with this SQL, in which parameters may be `?` or `${…}`. */
 function literalPattern(sql: string): string {
   const parts = sql.split(/\$\d+/).map((part) => escaped(part).replaceAll(' ', '\\s+'));
   return `(['"\`])\\s*${parts.join('(?:\\$\\d+|\\?|\\$\\{[^}]*\\})')}\\s*\\1`;
 }
 
-/** `Map` and others have methods with these names, too. */
+/** Commands of Redis whose names are also methods of `Map` and other common classes. */
 const commonMethod = /^(get|set|keys|exec|append|sort|type|select|copy)$/i;
 
 function callPattern(command: string): string {
@@ -61,7 +61,7 @@ function callPattern(command: string): string {
 
 /** Remembers the line behind each write to a connection, until its bytes arrive. */
 export class Origins {
-  /** By the position of their first byte in the stream. */
+  /** The writes that have not arrived yet, each with the position of its first byte in the stream. */
   readonly #writes: { readonly offset: number; readonly where: string | undefined }[] = [];
   #offset = 0;
   #where: string | undefined;

@@ -10,7 +10,7 @@ type Request =
   | { readonly type: 'write'; readonly connection: number; readonly bytes: Uint8Array }
   | { readonly type: 'end' | 'reset'; readonly connection: number };
 
-/** A call of a method of `Instance`, `Server` or `Connection`, with the time of the machine. */
+/** A call of a method of `Instance`, `Server` or `ServerConnection`, with the time of the machine. */
 export type RemoteCall = Request & { readonly monotonicUs: number; readonly wallUs: number };
 
 /** What a server does during a call. */

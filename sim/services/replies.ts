@@ -12,7 +12,7 @@ import { type Apply, instanceOf, type RemoteCall, remoteOf, type ServerEffect } 
 /** The entries of one instance in order, each as JSON: a call, its effects, each `draw` with its result, then the result of the call. */
 export type Transcript = readonly string[];
 
-/** By the name of the service. */
+/** The transcripts of each service, by its name. */
 export type Transcripts = Record<string, Transcript[]>;
 
 type Result = { readonly type: 'result'; readonly value?: number | null };
@@ -34,7 +34,7 @@ export async function collectingReplies<T>(task: () => Promise<T>): Promise<read
   }
 }
 
-/** The instance itself, unless replies are being collected. */
+/** Wraps an instance so that its replies are recorded. Returns the instance itself unless replies are being collected. */
 export function recorded(name: string, instance: Instance): Instance {
   if (collectors.size === 0) return instance;
   const entries: string[] = [];
@@ -74,7 +74,7 @@ const effectEntry = (effect: ServerEffect): string =>
 /** Infinity becomes null. */
 const resultEntry = (value: number | undefined): string => JSON.stringify({ type: 'result', value });
 
-/** As text for a failure file. */
+/** Packs transcripts into a text for a failure file. */
 export function packReplies(transcripts: readonly Transcript[]): string {
   const distinct = new Set(transcripts.map((entries) => entries.join('\n')));
   return gzipSync([...distinct].join('\n\n')).toString('base64');
@@ -99,7 +99,7 @@ export function replaying(packed: string, title: string): () => Instance {
         call(call) {
           const result = player.play(call);
           if (result !== undefined) return result.value ?? undefined;
-          // These must not throw. A deadline in the past leads to a call that can.
+          // These two calls must not throw. Returning a deadline in the past leads to another call, which can.
           if (call.type === 'deadline' || call.type === 'kill') return 0;
           throw departure();
         },
@@ -121,7 +121,7 @@ function unpack(packed: string): Transcript[] {
 }
 
 class Player {
-  /** Those that agree with everything so far. */
+  /** The transcripts that agree with all calls so far. */
   #transcripts: readonly Transcript[];
   #position = 0;
   readonly #apply: Apply;

@@ -226,7 +226,7 @@ export interface ScenarioOptions extends Pick<FaultScheduleOptions, 'kinds' | 'm
   readonly clients?: number;
   /** Default: 2. */
   readonly keys?: number;
-  /** Not counting the final reads. Default: 20. */
+  /** The most operations, not counting the final reads. Default: 20. */
   readonly maxOperations?: number;
   /** Default: the first one that the protocol has a client for. */
   readonly workload?: string;

@@ -15,7 +15,10 @@ import { seedsFor } from './seeds.ts';
 export interface ScenarioCounts {
   readonly passed: number;
   readonly failed: number;
-  /** They proved nothing, for example because no operation succeeded. fast-check generates others in their place. */
+  /**
+   * The number of scenarios that proved nothing, for example because no operation succeeded. fast-check generates
+   * others in their place.
+   */
   readonly discarded: number;
 }
 

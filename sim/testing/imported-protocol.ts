@@ -30,7 +30,7 @@ export function withOwnVariables(protocol: Protocol): Promise<Protocol | undefin
 }
 
 async function reloaded(protocol: Protocol): Promise<Protocol | undefined> {
-  // It is reported later, as it is.
+  // An invalid protocol is left unchanged, and is reported later.
   if (validateModule({ protocols: [protocol] }) !== undefined) return protocol;
   const { catalogue } = await loadCatalogue({});
   if (catalogue.protocols.get(protocol.name) === protocol) return protocol;
@@ -41,7 +41,7 @@ async function reloaded(protocol: Protocol): Promise<Protocol | undefined> {
   const origin = witnesses.map((witness) => witness && originOf(protocol, witness)).find(Boolean);
   if (origin === undefined) return undefined;
   const { file, variable } = origin;
-  // They keep nothing in modules.
+  // skerry's own protocols keep no state in their modules.
   if (ofSkerry.some((folder) => file.startsWith(folder))) return protocol;
   // Loading a test would run it again.
   if (/\.(test|spec)\.\w+$/.test(file) || file === process.argv[1]) return undefined;

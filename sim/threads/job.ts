@@ -17,7 +17,7 @@ export interface JobContext {
 export interface ErrorData {
   readonly name: string;
   readonly message: string;
-  /** Of errors from Node: `ERR_WORKER_OUT_OF_MEMORY`. */
+  /** The code of an error from Node: `ERR_WORKER_OUT_OF_MEMORY`. */
   readonly code?: string;
   readonly stack?: string;
 }

@@ -322,7 +322,7 @@ class Run<Job, Result> {
   exited(member: Member, error: ErrorData, cause: AbortedJob['cause']): void {
     const job = member.heartbeat.job;
     if (this.#hasEnded) this.#threads.terminate(member);
-    // It has not begun a job, and neither would its successor.
+    // The worker crashed before it began a job, and a new worker would do the same.
     else if (job < 0) this.#settle({ thrown: new WorkerError('crash', error) });
     else if (error.code !== 'ERR_WORKER_OUT_OF_MEMORY') this.#replace(member, job, cause, error);
     else {

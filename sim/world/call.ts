@@ -7,16 +7,16 @@ import type { Incarnation } from './incarnation.ts';
 import type { CallConnection, NetworkCall, Packet } from './packet.ts';
 
 /**
- * The refusal of a call. A handler that lets it through has not refused its own request: it may have done something
- * before it made the call.
+ * The error of a call that was refused. A handler that lets it through has not refused its own request, because it may
+ * have done something before it made the call.
  */
 export class CallRefused extends Refused {}
 
 const refused = (reason: string): CallRefused => withoutStack(() => new CallRefused(reason));
 
 /**
- * The stack would show only the event loop of the simulator. Capturing it takes microseconds, even with a limit of 0; V8 does not try if the
- * limit is no number.
+ * Creates an error without a stack, which would show only the event loop of the simulator. Capturing a stack takes
+ * microseconds, even with a limit of 0, but V8 does not try if the limit is not a number.
  */
 function withoutStack<T extends Error>(make: () => T): T {
   const limits: { stackTraceLimit: number | undefined } = Error;

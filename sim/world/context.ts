@@ -1,4 +1,4 @@
-/** What the machines of a world, and the programs on them, need of it. */
+/** What the machines of a world, and the programs on them, need from the world. */
 import type { HostId } from '../../protocols/host.ts';
 import type { MessageFreezer } from '../../protocols/message.ts';
 import type { Choices } from '../kernel/choices.ts';

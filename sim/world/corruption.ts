@@ -82,7 +82,7 @@ function flipNumber(value: number, bits: number): number {
     return -(flipped(bits) || flipped(bits + 1));
   }
   double[0] = value;
-  // Only the low half, which is part of the fraction: the number stays finite.
+  // Flips a bit in the low half only, which is part of the fraction, so the number stays finite.
   const low = words[0]!;
   words[0] = low ^ (1 << (bits & 31));
   // The smallest denormal numbers have a single bit.

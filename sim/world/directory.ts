@@ -29,7 +29,7 @@ type Remainder = (typeof tornRenames)[number] | 'nothing';
 
 const noNames: ReadonlyMap<string, StoredFile> = new Map();
 
-/** Several times as fast as `new Map(names)`. */
+/** Copies a map, several times as fast as `new Map(names)` does. */
 function copyOf(names: ReadonlyMap<string, StoredFile>): Map<string, StoredFile> {
   const copy = new Map<string, StoredFile>();
   for (const [name, file] of names) copy.set(name, file);
@@ -37,7 +37,7 @@ function copyOf(names: ReadonlyMap<string, StoredFile>): Map<string, StoredFile>
 }
 
 export class Directory {
-  /** What readers see. */
+  /** The names as readers see them, whether or not they are durable. */
   #current = new Map<string, StoredFile>();
   #durable = new Map<string, StoredFile>();
   #unsynced: NameChange[] = [];
@@ -134,7 +134,7 @@ export class Directory {
     return false;
   }
 
-  // What a power loss can do to the names. Afterwards the remaining ones are durable.
+  // The methods below are what a power loss can do to the names. Afterwards the remaining names are durable.
 
   /** What the last power loss has undone, oldest first. */
   get lost(): LostName[] {

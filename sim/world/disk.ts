@@ -8,7 +8,7 @@ import { type FileLoss, losePower } from './power-loss.ts';
 import type { Storage } from './spec.ts';
 import type { StoredFile, SyncOutcome } from './stored-file.ts';
 
-/** See `DiskSpec`. */
+/** The properties of a disk. `DiskSpec` explains them. */
 export interface DiskTraits {
   readonly capacityBytes: number;
   readonly atomicRenames: boolean;

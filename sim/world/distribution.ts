@@ -9,7 +9,7 @@ import type { Distribution } from './spec.ts';
 const buckets = 1024;
 const maxUsDefault = 10_000_000;
 
-/** Many runs in one process share a specification. */
+/** The samplers that were made so far. Many runs in one process share a specification. */
 const known = new WeakMap<Distribution, Sampler>();
 
 /** The sampler of a distribution, which must not be changed afterwards. */
@@ -52,7 +52,7 @@ export class Sampler {
   readonly #edges: Table;
   /** The last bucket in 1024 parts: that is where long tails change most. */
   readonly #tail: Table;
-  /** -1 unless the distribution is constant. */
+  /** The value of a constant distribution; -1 for any other. */
   readonly #constant: number;
 
   constructor(distribution: Distribution) {

@@ -13,7 +13,7 @@ interface Field {
   readonly isAltered: boolean;
   /** The latest values that the machines sent, newest first. */
   readonly earlier: unknown[];
-  /** What stands for each value, by its text. */
+  /** The value that replaces each original value, by the text of the original. */
   readonly substitutes: Map<string, unknown>;
 }
 
@@ -22,7 +22,7 @@ interface Field {
  * the same one in place of the same value: if a request is replaced in a proposal, it is also replaced in the votes on that proposal.
  */
 export class Equivocation {
-  /** How many packets it has altered. */
+  /** How many packets the fault has altered. */
   affected = 0;
   readonly #hosts: Uint8Array;
   readonly #deceived: Uint8Array;
@@ -50,7 +50,7 @@ export class Equivocation {
   alter(packet: Packet): Packet {
     const { from, to, role, kind } = packet;
     if (this.#hosts[from] !== 1 || role === 'refusal' || role === 'reset') return packet;
-    // Also for the other receivers, to learn the values.
+    // This is done even for receivers that are not deceived, so that the values of all messages are learnt.
     const body = this.#substitute(kind.name, packet.body, true);
     if (body === packet.body || this.#deceived[to] !== 1) return packet;
     this.affected += 1;

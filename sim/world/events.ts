@@ -11,7 +11,7 @@ interface Position {
   readonly seq: number;
   /** The number of the loop's event during which it happened. One of them can cause several trace events. */
   readonly event: number;
-  /** The number of the loop's event that scheduled that one. -1 is the start of the run. */
+  /** The number of the loop's event that scheduled `event`. -1 is the start of the run. */
   readonly cause: number;
   readonly atUs: number;
 }
@@ -25,28 +25,28 @@ export interface PacketFacts extends Partial<SocketFacts> {
   readonly message: string;
   readonly from: HostId;
   readonly to: HostId;
-  /** The request or reply, as `contentsOf` shortens it. Of a refusal or reset: the reason. */
+  /** The request or reply, as `contentsOf` shortens it. For a refusal or reset: the reason. */
   readonly body?: unknown;
-  /** When it was sent. Absent if that was during this event. */
+  /** When the packet was sent. Absent if that was during this event. */
   readonly sentUs?: number;
-  /** When it was due at its machine. It is handled later if it is held back, or the machine is paused or busy. */
+  /** When the packet was due at its machine. It is handled later if it is held back, or the machine is paused or busy. */
   readonly dueUs?: number;
 }
 
 /** An SQL statement or a Redis command, as the server saw it. */
 export interface StatementFacts {
-  /** The machine that has sent it. */
+  /** The machine that has sent the statement. */
   readonly client: HostId;
   /** Numbers the connections of the service from 1. */
   readonly connection: number;
-  /** `wait`: it has to wait, for example for a lock. It appears again when it is done. */
+  /** `wait`: the statement has to wait, for example for a lock. It appears again when it is done. */
   readonly stage: 'wait' | 'done';
   readonly text: string;
   readonly parameters?: readonly string[];
   /** In short: `UPDATE 1`, `(id: 1, n: 5)`, `ERROR 40P01: deadlock detected`. */
   readonly result?: string;
   readonly isError?: true;
-  /** The line of the program that has sent it, if it is known: `api.ts:12`. */
+  /** The line of the program that has sent the statement, if it is known: `api.ts:12`. */
   readonly where?: string;
 }
 
@@ -109,9 +109,9 @@ interface HostEvents {
 export interface FaultFacts {
   /** Identifies the fault in its run, and labels its random choices. */
   readonly label: string;
-  /** With the machines and values that were chosen at random. */
+  /** The fault, with the machines and values that were chosen at random filled in. */
   readonly fault: Fault;
-  /** The machines that it affects. */
+  /** The machines that the fault affects. */
   readonly hosts: readonly HostId[];
   readonly forUs?: number;
 }

@@ -1,6 +1,6 @@
 /** The bytes of a file. Most are never read before they are replaced, so changes are only applied when someone looks. */
 
-/** Its bytes never change. */
+/** A change to the content of a file. The bytes of a change are never modified. */
 export type Change =
   | { readonly offset: number; readonly bytes: Uint8Array }
   /** A truncation. */

@@ -3,7 +3,7 @@
  * as ten events, so it is done once for each handler's source code. Runs of the same programs can share these.
  */
 export class HandlerSites {
-  /** By the kind of message. */
+  /** Where each handler was registered, by the kind of message. */
   readonly #sites = new Map<string, { readonly code: string; readonly error: Error }[]>();
 
   /** To be called by `Host.on` itself. */

@@ -10,7 +10,7 @@ import { type Incarnation, neverSettles } from './incarnation.ts';
 export class PendingDiskOperation<T = unknown> {
   readonly incarnation: Incarnation;
   readonly delayUs: number;
-  /** Why it fails, if it does. */
+  /** The error with which the operation fails, if it does. */
   error: unknown;
   #end: End<T> | undefined;
   #resolve!: (result: T) => void;
@@ -22,7 +22,7 @@ export class PendingDiskOperation<T = unknown> {
     this.error = error;
   }
 
-  /** Schedules its end. */
+  /** Schedules the end of the operation. */
   wait(end: End<T>): Promise<T> {
     this.#end = end;
     this.incarnation.diskOperationsBegun += 1;
@@ -51,7 +51,7 @@ function throwIfFailed(error: unknown): void {
 }
 
 export class SimulatedDisk implements Disk {
-  /** The same files, under their full names. */
+  /** Immediate access to the same files, under their full names. */
   readonly immediate: ImmediateDisk;
   readonly #incarnation: Incarnation;
   readonly #prefix: string;

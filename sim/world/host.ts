@@ -383,10 +383,13 @@ function sendFrozen(
 export class SimulatedTimer implements Timer {
   readonly incarnation: Incarnation;
   readonly task: () => void;
-  /** On the monotonic clock of the machine. */
+  /** When the timer is due, by the monotonic clock of the machine. */
   readonly dueUs: number;
   handle: EventHandle = 0;
-  /** Cancelling the event is not enough: once it waits for a paused machine, its handle is invalid. */
+  /**
+   * Cancelling the event is not enough to cancel the timer: once the event waits for a paused machine, its handle is
+   * invalid.
+   */
   isCancelled = false;
 
   constructor(incarnation: Incarnation, task: () => void, dueUs: number) {
@@ -489,7 +492,7 @@ class SimulatedRandom implements Random {
   readonly #incarnation: Incarnation;
   readonly #prefix: string;
   readonly #streams = new Map<string, RandomStream>();
-  /** Of the last draw. */
+  /** The label of the last draw, and (below) its stream. */
   #label: string | undefined;
   #last: RandomStream | undefined;
 

@@ -14,7 +14,7 @@ export class ImmediateDisk {
     this.#incarnation = incarnation;
   }
 
-  /** Without faults. */
+  /** Direct access to the files, which no fault affects. */
   get files(): StoredFiles {
     return this.#incarnation.machine.files;
   }
@@ -30,7 +30,7 @@ export class ImmediateDisk {
    */
   attempt(operation: DiskOperation, method: string, name: string): void {
     if (operation !== 'read' && !this.#incarnation.effect(method)) throw new Error('this process was killed');
-    // A sync that fails has consequences: see below.
+    // A failed sync also affects the stored data, so `sync` decides by itself whether it fails.
     const error = operation === 'sync' ? undefined : this.failure(operation, method, name);
     if (error !== undefined) throw error;
   }

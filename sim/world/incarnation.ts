@@ -20,18 +20,18 @@ export class Incarnation {
   alive = true;
   diskOperationsBegun = 0;
   diskOperationsEnded = 0;
-  /** How many more effects it may have before it is killed; -1: it is not to be killed. */
+  /** How many more effects the program may have before it is killed; -1 if no kill is planned. */
   effectsUntilKill = -1;
   /** What that kill does to the disk. */
   killStorage: Storage = 'lose-unsynced';
-  /** See `ProcessHost`. */
+  /** The handler that `ProcessHost.onUncaught` has set. */
   onUncaught: ((error: unknown, isRejection: boolean) => boolean) | undefined = undefined;
-  /** See `ProcessHost`. */
+  /** The handler that `ProcessHost.onTurn` has set. */
   onTurn: (() => void) | undefined = undefined;
-  /** Only of an ordinary process. */
+  /** How the program is stopped. Only ordinary processes have a policy. */
   shutdownPolicy: ShutdownPolicy | undefined = undefined;
   stopping: Stopping | undefined = undefined;
-  /** By `MessageKind.number`. */
+  /** The handlers of messages, by `MessageKind.number`. */
   readonly handlers: (Handler | undefined)[] = [];
   /** What the program has declared about requests, by `MessageKind.number`. */
   shapes: (Shape<unknown> | undefined)[] | undefined = undefined;
@@ -82,7 +82,7 @@ export class Incarnation {
     this.machine.listened.add(isEverywhere ? `port ${port}` : `port ${port} of ${address}`);
   }
 
-  /** Runs the handler of one of its sockets. */
+  /** Runs the handler of one of the program's sockets. */
   run(handler: () => void): void {
     const { world, index } = this.machine;
     world.traceSocket(index);

@@ -1,4 +1,4 @@
-/** The faults in force on the network. It looks at them for each packet. */
+/** The faults in force on the network, which consults them for each packet. */
 import type { Ratio } from '../../protocols/host.ts';
 import type { EventHandle } from '../kernel/event-queue.ts';
 import type { Sampler } from './distribution.ts';
@@ -9,13 +9,13 @@ import type { Bandwidth } from './spec.ts';
 
 export interface Partition {
   blocks(from: number, to: number): boolean;
-  /** How many packets it has dropped. */
+  /** How many packets the partition has dropped. */
   affected: number;
 }
 
 /** Makes the links from and to some machines worse. */
 export interface PacketFault {
-  /** 1 for the index of each machine that it affects, otherwise 0. */
+  /** 1 for the index of each machine that the fault affects, otherwise 0. */
   readonly hosts: Uint8Array;
   readonly link: {
     readonly loss: Ratio;
@@ -26,12 +26,12 @@ export interface PacketFault {
     readonly corrupt: Ratio;
     readonly reset: Ratio;
   };
-  /** See `FaultOf<'packet'>`. */
+  /** Whether the fault aims at rare messages: it hits the first packets of a kind most often. See `oddsFor`. */
   readonly isRare: boolean;
   readonly message: string | undefined;
-  /** Separates its draws from those of links and other faults. */
+  /** Separates the fault's draws from those of links and other faults. */
   readonly suffix: LabelSuffix;
-  /** How often it has changed what happened to a packet. */
+  /** How often the fault has changed what happened to a packet. */
   affected: number;
 }
 
@@ -39,13 +39,16 @@ export interface PacketFault {
 export interface Interception {
   matches(packet: Packet): boolean;
   readonly fate: 'lost' | 'delayed' | 'duplicated';
-  /** Of the packet, or of its copy. Undefined if that waits until the fault ends. */
+  /** The delay of the packet, or of its copy. Undefined if the packet waits until the fault ends. */
   readonly delayUs: number | undefined;
   waiting?: StoredPacket | undefined;
   isDone: boolean;
 }
 
-/** A fault for rare messages affects this many packets of a kind fully, about. Then its odds begin to halve. */
+/**
+ * A fault for rare messages affects about this many packets of a kind at its full odds. After that, the odds begin to
+ * halve.
+ */
 const rareMax = 10;
 
 /** The odds that a fault does something to the packet with this ordinal among those of its kind on its link. */
@@ -55,17 +58,17 @@ export const oddsFor = ({ isRare }: PacketFault, odds: Ratio, ordinal: number): 
 /** A packet outside the event queue. */
 interface StoredPacket {
   readonly packet: Packet;
-  /** The event that sent it. */
+  /** The event that sent the packet. */
   readonly cause: number;
 }
 
 /** Holds packets from and to some machines until it ends. */
 export interface Hold {
-  /** Like `PacketFault.hosts`. */
+  /** 1 for the index of each machine that the hold affects, otherwise 0. */
   readonly hosts: Uint8Array;
-  /** In the order of their arrival. */
+  /** The held packets, in the order of their arrival. */
   held: StoredPacket[];
-  /** How many packets it has held. */
+  /** How many packets have been held. */
   affected: number;
 }
 
@@ -79,7 +82,7 @@ export interface QueueWait {
 export interface QueuePassage {
   /** The time in all queues together. */
   readonly totalUs: number;
-  /** When it enters the first queue of a limit. */
+  /** When the packet enters the first queue of a limit. */
   readonly enteredUs: number;
   readonly waits: readonly QueueWait[];
 }
@@ -93,7 +96,7 @@ export interface DelayedPacket extends StoredPacket, Pick<QueuePassage, 'entered
 
 /** Limits the bandwidth of the links from and to some machines. */
 export class BandwidthLimit {
-  /** Like `PacketFault.hosts`. */
+  /** 1 for the index of each machine that the limit affects, otherwise 0. */
   readonly hosts: Uint8Array;
   readonly bandwidth: Bandwidth;
   readonly queues = new LinkQueues();

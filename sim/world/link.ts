@@ -30,13 +30,13 @@ export class Links {
 
   readonly #default: CompiledLink;
   readonly #hosts: number;
-  /** By direction. */
+  /** The exceptions of single links, by direction. */
   readonly #exceptions = new Map<number, Partial<LinkSpec>>();
-  /** By direction; compiled when the first packet needs them. */
+  /** The links that have exceptions, by direction. Each is compiled when the first packet needs it. */
   readonly #exceptional = new Map<number, Link>();
   /** By machine: the number of its region, or -1. */
   readonly #regionOf: Int16Array;
-  /** By the numbers of two regions. */
+  /** The links between regions, indexed by the numbers of the two regions. */
   readonly #between: (CompiledLink | undefined)[][];
 
   /** @throws Error `spec` names an unknown machine or region, or puts a machine into two regions */

@@ -44,16 +44,16 @@ export class Machine implements MachineContext {
   readonly clock = new MachineClock();
   readonly files: StoredFiles;
   readonly output: ProgramOutput = { stdout: [], stderr: [] };
-  /** Where its programs have listened since the start of the run: `port 8080 of 127.0.0.1`. */
+  /** Where the machine's programs have listened since the start of the run: `port 8080 of 127.0.0.1`. */
   readonly listened = new Set<string>();
   readonly shutdowns: Shutdown[] = [];
   readonly diskFaults: DiskFaultHooks[] = [];
   readonly lookupFaults: (() => boolean)[] = [];
   incarnation: Incarnation | undefined;
-  /** If its program is a database server. */
+  /** The database server that the machine runs, if it runs one. */
   service: Service | undefined;
   paused = false;
-  /** How often it was booted, was killed, and ended because of a disk error. */
+  /** How often the machine was booted, was killed, and ended because of a disk error. */
   boots = 0;
   kills = 0;
   halts = 0;
@@ -69,11 +69,11 @@ export class Machine implements MachineContext {
   readonly #tieHash: number;
   /** The boot by the supervisor, while the program is halted. */
   #restart: EventHandle | undefined;
-  /** Waits for the end of the pause. */
+  /** The events that wait for the end of the pause. */
   #held: DeferredEvent[] = [];
-  /** Waits for the processor. */
+  /** The events that wait for the processor. */
   #queued: DeferredEvent[] = [];
-  /** Each gives the processor time that an event takes. */
+  /** The loads on the machine. Each returns the processor time that an event takes. */
   readonly #loads = new Set<() => number>();
   #busyUntilUs = 0;
 
@@ -99,12 +99,12 @@ export class Machine implements MachineContext {
     return this.incarnation !== undefined;
   }
 
-  /** Whether it falls behind: it is paused, or an event waits for its processor. */
+  /** Whether the machine is falling behind: it is paused, or an event waits for its processor. */
   get stalled(): boolean {
     return this.paused || this.#queued.length > 0;
   }
 
-  /** Whether its program ended by itself and waits for the supervisor. */
+  /** Whether the program has ended by itself, and waits for the supervisor to restart it. */
   get isHalted(): boolean {
     return this.#restart !== undefined;
   }
@@ -128,7 +128,7 @@ export class Machine implements MachineContext {
     return this.incarnation?.state();
   }
 
-  /** Does nothing if a program is running. */
+  /** Starts the program. Does nothing if it is already running. */
   boot(): void {
     if (this.incarnation !== undefined) return;
     this.#cancelRestart();
@@ -348,8 +348,8 @@ export class Machine implements MachineContext {
   #end(): void {
     const { incarnation } = this;
     if (incarnation === undefined) return;
-    // It must be dead before observers see its state: a view that sends a message then has no effect, and cannot start
-    // this again.
+    // The incarnation must be dead before observers see its state. Then a view that sends a message has no effect, and
+    // cannot cause this method to be called again.
     incarnation.alive = false;
     this.world.aboutToEnd(this.index);
     incarnation.end();

@@ -16,7 +16,7 @@ interface MembersClient {
 export interface MembershipChange {
   readonly change: 'add' | 'addLearner' | 'remove';
   readonly server: HostId;
-  /** Whether the cluster has confirmed it. */
+  /** Whether the cluster has confirmed the change. */
   isDone: boolean;
 }
 
@@ -38,7 +38,7 @@ export class Membership {
   #confirmed: readonly HostId[];
   /** The changes that are not confirmed yet. */
   #pending: readonly MembershipChange[] = [];
-  /** Those of them that were attempted: they may or may not have taken effect. */
+  /** The pending changes that were attempted, and so may or may not have taken effect. */
   readonly #attempted = new Set<MembershipChange>();
   #host: Host<never> | undefined;
   #client: MembersClient | undefined;
@@ -77,7 +77,7 @@ export class Membership {
     this.planned = changed(this.planned, requested);
     this.learners = this.learners.filter((id) => id !== server);
     if (change === 'addLearner') this.learners = [...this.learners, server];
-    // A timer, because the operator's host must only be used in a turn of the operator.
+    // The work starts from a timer, because the operator's host must only be used in a turn of the operator.
     this.#host?.clock.after(0, () => void this.#work());
     return requested;
   }

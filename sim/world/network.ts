@@ -25,7 +25,10 @@ import { type NetworkContext, type NetworkCounters, Wire } from './wire.ts';
 const always: Ratio = [1, 1];
 /** The latency from a machine to itself. */
 const loopbackUs = 5;
-/** How many held packets are released at one instant. The loop would take many more for a livelock. */
+/**
+ * How many held packets are released at one instant. If there were many more, the loop would mistake them for a
+ * livelock.
+ */
 const releasedAtOnceMax = 10_000;
 
 export class Network {
@@ -35,13 +38,13 @@ export class Network {
   /** Names that lookups resolve to another machine than their own, as after the failover of a service. */
   readonly aliases = new Map<string, string>();
   readonly #context: NetworkContext;
-  /** By full name. */
+  /** The kinds of messages, by their full name. */
   readonly #kinds = new Map<string, MessageKind>();
-  /** By prefix. */
+  /** The kinds of messages of each mount, by its prefix. */
   readonly #mounts = new Map<string, MessageKinds>();
   readonly #segments: SegmentPath;
   readonly #streams: MessageTransport | undefined;
-  /** By machine: those of the last incarnation that has used a socket. */
+  /** By machine: the ports of the last incarnation that has used a socket. */
   readonly #ports = new Map<number, Ports>();
   /** Packets that were held right in front of their machine. No other fault stands in their way. */
   readonly #released = new Set<Packet>();

@@ -89,7 +89,7 @@ export class PacketDraws {
 const packetLabel = new RegExp(
   `^(\\S+)>(\\S+) (.+?) (${Object.values(aspects)
     .map(({ name }) => name)
-    // The longest first: one name is the beginning of another.
+    // The longest name comes first, because one name is the beginning of another.
     .sort((left, right) => right.length - left.length)
     .join('|')})(?: (.+))?$`,
 );

@@ -15,9 +15,9 @@ export type LossReason = 'lost' | 'cut' | 'killed' | 'corrupted' | 'overflowed' 
 
 /** What the trace says about a packet of a socket. */
 export interface SocketFacts {
-  /** Of the sender and of the receiver. */
+  /** The ports of the sender and of the receiver. */
   readonly ports: readonly [number, number];
-  /** How much data it carries. */
+  /** How much data the packet carries. */
   readonly bytes?: number;
   /** The first 2,048 bytes of the data, one character for each. */
   readonly content?: string;
@@ -40,16 +40,16 @@ export interface Waiter {
 
 /** The connection that carries a call. */
 export interface CallConnection {
-  /** Those that wait for a reply. */
+  /** The calls that wait for a reply. */
   readonly calls: Set<NetworkCall>;
   reply(packet: Packet): void;
 }
 
 /** A call as the network sees it. */
 export interface NetworkCall {
-  /** Undefined for datagrams. */
+  /** The connection that carries the call; undefined if it is sent as datagrams. */
   connection: CallConnection | undefined;
-  /** When it times out, in virtual microseconds. */
+  /** When the call times out, in virtual microseconds. */
   readonly timeoutAtUs: number;
   /** Returns false if the call was already settled. */
   loseConnection(wasOpen: boolean): boolean;
@@ -60,7 +60,7 @@ export interface NetworkCall {
 export interface Packet {
   readonly role: PacketRole;
   readonly kind: MessageKind;
-  /** The index of a machine, as is `to`. */
+  /** The index of the sending machine. `to` is an index, too. */
   readonly from: number;
   readonly to: number;
   /** The call that the packet makes or replies to. */
@@ -84,7 +84,10 @@ export class MessageKind {
   readonly number: number;
   readonly hash: number;
   readonly #machines: number;
-  /** By link. It has bytes for as long as they suffice, so that the links of a thousand machines fit into the processor's cache. */
+  /**
+   * The number of packets sent on each link. Counters are single bytes for as long as that suffices, so that the links
+   * of a thousand machines fit into the processor's cache.
+   */
   #sent: Uint8Array | Uint32Array | undefined;
   #reply: MessageKind | undefined;
 

@@ -56,7 +56,7 @@ function loseNames(directory: Directory, { storage, draw, atomicRenames }: Power
     directory.loseNothing();
     return 0;
   }
-  // A journaling file system commits them together.
+  // A journaling file system commits all changes of names together.
   if (storage === 'lose-all' || draw(2, 'unsynced names lost') === 1) {
     directory.loseUnsynced();
     return 1;

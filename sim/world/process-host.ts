@@ -9,7 +9,7 @@ export interface SharedRunState {
   /** Called when the run is over, to free what the garbage collector cannot. */
   readonly cleanUps: (() => void)[];
   readonly disturbances: Disturbances;
-  /** Whether someone looks at the trace. It must not change the run. */
+  /** Whether someone looks at the trace. The run must be the same either way. */
   readonly isTraced: boolean;
 }
 
@@ -47,6 +47,9 @@ export type OutputStream = 'stdout' | 'stderr';
 
 /** What the programs on a machine have printed since the start of the run, as whole lines. */
 export interface ProgramOutput extends Readonly<Record<OutputStream, string[]>> {
-  /** With which a program last ended by itself; 128 and its number if a signal ended it. Undefined if none has. */
+  /**
+   * The status with which a program last ended by itself, or 128 plus the number of the signal that ended it. Undefined
+   * if no program has ended.
+   */
   exitStatus?: number;
 }

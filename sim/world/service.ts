@@ -8,7 +8,7 @@ import type { Storage } from './spec.ts';
  * A result of Postgres is a list of rows, as objects. For Redis, the parameters are further words of the command.
  */
 export interface Service {
-  /** Why it cannot be simulated any further, as a sentence. It has stopped the run. */
+  /** Why the service cannot be simulated any further, as a sentence. If this is set, the run has been stopped. */
   readonly failure: string | undefined;
   /** Whether `queryNow` and `contents` can be used: the server is up, not paused, and not in the middle of something. */
   readonly isAvailable: boolean;
@@ -27,7 +27,7 @@ export interface Service {
    * @throws Error as `queryNow`
    */
   contents(): Record<string, unknown>;
-  /** Whether it is a kind of database that hands out ids from sequences. */
+  /** Whether the service is a kind of database that hands out ids from sequences. */
   readonly hasSequences: boolean;
   /** Makes each sequence skip this many numbers. Does nothing if the server has none or refuses, as a replica does. */
   advanceSequences(count: number): Promise<void>;

@@ -115,9 +115,9 @@ export interface TimeServiceSpec {
 
 /** The odds at the `buggify` sites of programs. */
 export interface BuggifySpec {
-  /** That a site is active in a run. */
+  /** The odds that a site is active in a run. */
   readonly active: Ratio;
-  /** That an active site fires each time it is reached. */
+  /** The odds that an active site fires each time it is reached. */
   readonly fires: Ratio;
 }
 
@@ -336,21 +336,21 @@ export type Trigger = { readonly host?: HostId } /**
 
 /** A fault in a script. It has at least one of `atUs`, `every` and `when`. */
 export interface TimedFault {
-  /** When it starts. With `every`: when it first starts. With `when`: the earliest time. */
+  /** When the fault starts. With `every`: when it first starts. With `when`: the earliest time. */
   readonly atUs?: number;
-  /** Starts it again and again, with this time between two starts. */
+  /** Starts the fault again and again, with this time between two starts. */
   readonly every?: Distribution;
-  /** Starts it each time this happens. */
+  /** Starts the fault each time this happens. */
   readonly when?: Trigger;
-  /** How long after the trigger it starts. Default: 0. */
+  /** How long after the trigger the fault starts. Default: 0. */
   readonly afterUs?: number;
-  /** The most times that it starts. Default: once with `when`, unlimited with `every`. */
+  /** The most times that the fault starts. Default: once with `when`, unlimited with `every`. */
   readonly times?: number;
-  /** How long it lasts. Default: until the recovery phase. */
+  /** How long the fault lasts. Default: until the recovery phase. */
   readonly forUs?: number;
-  /** Labels its random choices. Default: `fault` and its number in the script. */
+  /** Labels the random choices of the fault. Default: `fault` and its number in the script. */
   readonly label?: string;
-  /** Default: `any`. */
+  /** What the fault may do to synced data. Default: `any`. */
   readonly damage?: DamageBudget;
   readonly fault: Fault;
 }
@@ -358,9 +358,9 @@ export interface TimedFault {
 /** A kind of fault that a nemesis may choose. */
 export interface NemesisKind {
   readonly kind: FaultKind;
-  /** How often it is chosen, relative to the other kinds. */
+  /** How often this kind is chosen, relative to the other kinds. */
   readonly weight: number;
-  /** Restricts it to these variants, such as the shapes of a partition. `FaultInjector.variants` lists them. */
+  /** Restricts the kind to these variants, such as the shapes of a partition. `FaultInjector.variants` lists them. */
   readonly variants?: readonly string[];
   /**
    * For clocks: the largest jump and the largest drift, in either direction. With a bound the nemesis never disturbs a
@@ -382,7 +382,7 @@ export interface NemesisSpec {
   readonly down: 'minority' | 'none';
   /** Whether `minority` also holds after the recovery phase, which rules out a restart of all servers. Default: false. */
   readonly keepsMajority?: boolean;
-  /** Default: `recoverable`. */
+  /** What faults may do to synced data. Default: `recoverable`. */
   readonly damage?: DamageBudget;
   /**
    * What kills do to disks: one of these, at random. The mildest comes first. Default: `keep` once and `lose-unsynced`

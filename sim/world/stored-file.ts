@@ -14,7 +14,7 @@ export type SyncOutcome = 'honest' | 'lies' | 'fails';
 
 export class StoredFile {
   durable = new FileContent();
-  /** What readers see. */
+  /** The content as readers see it, whether or not it is durable. */
   current = new FileContent();
   /** The changes that are not durable yet, oldest first. */
   unsynced: Change[] = [];

@@ -18,7 +18,7 @@ export class Timeouts {
     if (us >= timeoutUsMin && us < 2 ** 31) this.#byMagnitude[32 - Math.clz32(us)] = Math.round(us);
   }
 
-  /** In microseconds, the shortest first. */
+  /** The timeouts in microseconds, the shortest first. */
   get all(): number[] {
     return this.#byMagnitude.filter(() => true);
   }

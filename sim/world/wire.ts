@@ -60,9 +60,9 @@ export interface NetworkContext {
    * @param cause the event that sent the packet; default: the current one
    */
   deliverAfter(delayUs: number, tie: number, packet: Packet, cause?: number): EventHandle;
-  /** Also for `inStackAfter`. Returns false if it is too late. */
-  /** A datagram is sent to another machine. */
+  /** Called when a datagram is sent to another machine. */
   departs(packet: Packet): void;
+  /** Cancels what `deliverAfter` or `inStackAfter` has scheduled. Returns false if it is too late. */
   cancelDelivery(delivery: EventHandle): boolean;
   /** Schedules a task of a machine's network stack. It does not wait for the program. */
   inStackAfter(delayUs: number, machine: number, task: () => void): EventHandle;
@@ -73,7 +73,7 @@ export interface NetworkContext {
   wake(delayUs: number, machine: number, waiter: Waiter, cause?: number): void;
   /** Tells the trace and the subscribers that a packet has arrived. */
   arrived(packet: Packet): void;
-  /** The same for a message, which it then passes to the program. Returns false if none of its code ran. */
+  /** Like `arrived`, for a message, which is then passed to the program. Returns false if none of the program's code ran. */
   receive(packet: Packet): boolean;
   trace<T extends HostEventType>(type: T, machine: number, fields: () => HostEventFields<T>): void;
 }
@@ -107,10 +107,10 @@ export class Wire {
     severed: 0,
   };
   readonly path: NetworkPath;
-  /** See `NetworkSpec.checksums`. */
+  /** Whether receivers drop corrupt packets; see `NetworkSpec.checksums`. */
   readonly hasChecksums: boolean;
 
-  /** See `NetworkSpec.partitions`. */
+  /** Whether partitions stop packets when they are sent; see `NetworkSpec.partitions`. */
   readonly partitionsAtSend: boolean;
   readonly #context: NetworkContext;
   readonly #names: readonly HostId[];

@@ -44,7 +44,7 @@ export interface WorldSpec {
   readonly ties: 'random' | 'fifo';
   readonly buggify?: BuggifySpec;
   readonly limits: Limits;
-  /** Those of earlier runs of the same programs. */
+  /** Where handlers were registered in earlier runs of the same programs. */
   readonly handlerSites?: HandlerSites;
 }
 
@@ -127,16 +127,16 @@ export class World implements WorldContext, NetworkContext, EventHandler {
   syncs = 0;
   /** Whether `print` has taken anything. */
   hasPrinted = false;
-  /** See `Run`. */
+  /** Tasks to call when the run is over; see `SharedRunState`. */
   readonly cleanUps: (() => void)[] = [];
   readonly disturbances = new Disturbances(() => this.nowUs);
   readonly freezer = new MessageFreezer();
   readonly handlerSites: HandlerSites;
   readonly names: readonly HostId[];
   readonly servers: readonly HostId[];
-  /** By index, as everything that refers to a machine by a number. */
+  /** The machines by index. Wherever a number refers to a machine, it is an index into this list. */
   readonly machines: readonly Machine[];
-  /** Includes spare servers. */
+  /** The machines of all servers, including spare ones. */
   readonly serverMachines: readonly Machine[];
   readonly clientMachines: readonly Machine[];
   /** The members of the cluster, if they can change. */
@@ -147,7 +147,7 @@ export class World implements WorldContext, NetworkContext, EventHandler {
   readonly hasRandomTies: boolean;
   readonly hasTimeService: boolean;
   readonly buggify: Buggify | undefined;
-  /** Set before the run. Without one, each latency is drawn by itself. */
+  /** Decides the order of events, and must be set before the run. Without it, each latency is drawn independently. */
   order: EventOrder | undefined;
   readonly journeys: NetworkContext['journeys'];
 
@@ -261,7 +261,7 @@ export class World implements WorldContext, NetworkContext, EventHandler {
     for (const { service } of this.machines) service?.release();
   }
 
-  /** Whether someone looks at the trace. It must not change the run. */
+  /** Whether someone looks at the trace. The run must be the same either way. */
   get isTraced(): boolean {
     return this.#observer.trace !== undefined;
   }

@@ -8,7 +8,7 @@ export type Position = {
   readonly offset: number;
 };
 
-/** Whether a server at position `one` has more than a server at `other`. */
+/** Whether a server at position `left` has more than a server at `right`. */
 export const isAhead = (left: Position, right: Position): boolean =>
   left.epoch > right.epoch || (left.epoch === right.epoch && left.offset > right.offset);
 

@@ -9,7 +9,7 @@ export interface Branch {
   readonly setup: PageSetup;
   /** While another run is being simulated: the one before, if it has the same setup. */
   readonly run: PageRun | undefined;
-  /** Those that have led to `run`. */
+  /** The actions that have led to `run`. */
   readonly actions: readonly TimedAction[];
   readonly isBusy: boolean;
   readonly error: string | undefined;

@@ -14,11 +14,11 @@ export interface Flight extends Pick<Arrival, 'from' | 'to' | 'message' | 'role'
   /** When it arrives, or is lost. */
   readonly endUs: number;
   readonly loss: LossReason | undefined;
-  /** It stands still from then on, until it has to move again to arrive at `endUs`. */
+  /** The message stands still from this time on, until it has to move again to arrive at `endUs`. */
   readonly stopUs: number;
   /** When it becomes visible: a copy that is made by hand appears on the way. */
   readonly shownUs: number;
-  /** It travels between the sockets of ordinary programs, and its body is text. */
+  /** Whether the message travels between the sockets of ordinary programs, in which case its body is text. */
   readonly isBytes: boolean;
   /** The machine has answered in place of its program, which is down. */
   readonly isBounced: boolean;
@@ -67,7 +67,7 @@ export class Flights {
     this.#slow = this.all.filter(isSlow);
   }
 
-  /** Those under way, and those that were lost a moment ago. */
+  /** The messages that are under way at a time, and those that were lost a moment before. */
   at(atUs: number): Flight[] {
     const sentBy = (us: number) => countWhile(this.#quick, ({ sentUs }) => sentUs <= us);
     const recent = this.#quick.slice(sentBy(atUs - 8 * this.latencyUs), sentBy(atUs));

@@ -2,7 +2,7 @@ import { useLayoutEffect } from 'preact/hooks';
 
 /** Keys that work everywhere, except where they already mean something. */
 export function useKeys(handlers: Readonly<Record<string, () => void>>): void {
-  // Not after painting: until then, a key would still act on the state before the last one.
+  // A layout effect runs before painting. With a later effect, a key could still act on the previous state.
   useLayoutEffect(() => {
     const listen = (event: KeyboardEvent) => {
       const selector = `select, input:not([type=range])${event.key === ' ' ? ', button, summary' : ''}`;

@@ -152,7 +152,7 @@ export class Painter {
     const y = [at.y - 1.25 * em, at.y + 1.25 * em].find(isFree);
     if (y === undefined) return;
     this.#taken.push({ x, y, width });
-    // It fades at both ends of the way, where it would cover a machine.
+    // The message fades at both ends of its way, where it would cover a machine.
     const progress = progressOf(flight, nowUs);
     this.#faintly(8 * Math.min(progress, 1 - progress), () => {
       pen.beginPath();

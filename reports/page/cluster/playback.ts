@@ -14,10 +14,10 @@ export interface MachineNow {
   readonly host: string;
   readonly isServer: boolean;
   readonly status: 'up' | 'down' | 'paused';
-  /** Of a machine that is down: how it looked last. */
+  /** How the machine looks; for a machine that is down, how it looked last. */
   readonly look: Look;
   readonly state: State | undefined;
-  /** Of a client: its latest operation, and whether that has ended. */
+  /** For a client: its latest operation, and whether that has ended. */
   readonly operation: { readonly operation: Operation; readonly hasEnded: boolean } | undefined;
   readonly timer: Timer | undefined;
   readonly faults: readonly FaultFacts[];

@@ -20,7 +20,7 @@ export interface Player {
 }
 
 interface Motion {
-  /** Only of a part that must not take long. */
+  /** Where the motion began. Set only for a part of the run that must not take long to play. */
   readonly fromUs?: number;
   readonly until: ((playback: Playback) => number | undefined) | undefined;
 }

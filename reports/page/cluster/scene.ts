@@ -87,7 +87,7 @@ export function selectionAt(point: Point, scene: ClusterScene, layout: ClusterLa
   return link && { type: 'link', link };
 }
 
-/** The same message in another run with the same past. */
+/** Whether two flights are the same message, in two runs with the same past. */
 export const isSameFlight = (left: Flight, right: Flight): boolean =>
   left.from === right.from &&
   left.to === right.to &&

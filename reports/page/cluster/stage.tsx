@@ -68,7 +68,7 @@ interface MachineProps {
   readonly machine: MachineNow;
   readonly place: Place;
   readonly scene: ClusterScene;
-  /** Its role in the scenario. */
+  /** The role of the machine in the scenario. */
   readonly job: string | undefined;
   readonly isChosen: boolean;
   readonly isLit: boolean;

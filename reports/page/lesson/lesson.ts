@@ -54,7 +54,7 @@ export interface Goal {
   readonly violates?: string | undefined;
   /** One after the other. */
   readonly happens?: readonly Cue[] | undefined;
-  /** Not before the rest of the goal is reached. */
+  /** What must not happen before the rest of the goal is reached. */
   readonly never?: Cue | undefined;
 }
 
@@ -74,7 +74,7 @@ export interface Cue {
   readonly to?: string | undefined;
   /** Values in the fields of the event, or anywhere in the message. Of an operation: `key`, `value` and `output`. */
   readonly with?: Readonly<Record<string, unknown>> | undefined;
-  /** Not the next one, but the one with this number. */
+  /** Selects the occurrence with this number, rather than the next one. */
   readonly count?: number | undefined;
   /** Moves the moment on by this much. */
   readonly afterUs?: number | undefined;

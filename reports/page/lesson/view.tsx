@@ -20,7 +20,7 @@ interface LessonProps {
   readonly simulation: Simulation;
   /** 0 is the prediction; the steps, the answer and the challenge follow. */
   readonly part: number;
-  /** Of the challenge, as is the time that the address names. */
+  /** The actions taken in the challenge. The time in the address also belongs to the challenge. */
   readonly actions: readonly TimedAction[];
   readonly atUs: number | undefined;
   readonly onPart: (part: number) => void;

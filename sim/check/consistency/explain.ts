@@ -49,7 +49,7 @@ const stepOf = ({ kind, from, to }: CausalStep): AccessStatement =>
       : `${nameOf(to)} returned the value of ${nameOf(from)}`,
   );
 
-/** The same, by the kind of path that a session guarantee is about. */
+/** Like `whyKnown`, but follows the kind of path that a session guarantee is about. */
 function whyKnownBy(check: string, registers: Registers, write: Access, read: Access): AccessStatement[] {
   if (check === 'monotonic-writes') return (pathTo(registers, write, read, 1) ?? []).map(stepOf);
   if (check !== 'writes-follow-reads') return whyKnown(registers, write, read);
@@ -95,7 +95,7 @@ interface Shown {
   readonly read: Access;
   /** If this is the only such read, it is stale. */
   readonly isStale: AccessStatement;
-  /** Otherwise, it implies an order. */
+  /** If there are other such reads, this one implies an order. */
   readonly implies: AccessStatement;
   readonly why: readonly AccessStatement[];
 }

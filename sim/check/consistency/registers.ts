@@ -20,15 +20,15 @@ export type SessionOf = 'session' | 'process' | 'client';
 
 /** One read or write of a session. */
 export interface Access {
-  /** Its index in `Registers.accesses`. */
+  /** The index of the access in `Registers.accesses`. */
   readonly at: number;
   readonly operation: Operation;
   readonly isWrite: boolean;
   readonly key: number;
   readonly session: number;
-  /** Its index in the session. */
+  /** The index of the access in its session. */
   readonly place: number;
-  /** Of a read, the write that it read from; undefined if it returned the initial value. */
+  /** For a read: the write that it read from; undefined if it returned the initial value. */
   readonly writer: Access | undefined;
 }
 

@@ -25,7 +25,7 @@ export interface Format {
 
 /** The beginning of a file. */
 export interface FileHead {
-  /** Its first lines that are neither empty nor comments, at most a hundred. The last one may be incomplete. */
+  /** The first lines of the file that are neither empty nor comments, at most a hundred. The last one may be incomplete. */
   readonly lines: readonly string[];
   /** Whether the file is in the folder of a Maelstrom test. */
   readonly isMaelstrom?: boolean;

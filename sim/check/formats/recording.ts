@@ -33,7 +33,7 @@ export interface RecordedEvent {
   readonly f: string;
   readonly key?: string;
   readonly value?: unknown;
-  /** Of an `ok`: the answer, if it is not `value`. */
+  /** For an `ok` event: the answer, if it is not `value`. */
   readonly output?: unknown;
   readonly time?: number;
   readonly atUs?: number;
@@ -56,14 +56,14 @@ type Draft = { -readonly [Field in keyof Operation]: Operation[Field] };
 
 /** A process of the file, from one operation of unknown outcome to the next. */
 interface Process {
-  /** Its process id. A negative one is replaced by a new one once all ids of the file are known. */
+  /** The id of the process. A negative id is replaced by a new one once all ids of the file are known. */
   readonly id: number;
   readonly client: string | undefined;
   /** The operation that it waits for, as an index. */
   pending: number | undefined;
   lastLine: number;
   lastReturn: number;
-  /** Its last operation had an unknown outcome. */
+  /** Whether the last operation of the process had an unknown outcome. */
   isRetired: boolean;
 }
 
@@ -162,7 +162,7 @@ export class HistoryRecording {
     };
   }
 
-  /** The same string, so that equal ones share their memory. */
+  /** Interns a string, so that equal strings share their memory. */
   #shared(text: string): string {
     const known = this.#texts.get(text);
     if (known !== undefined) return known;

@@ -22,7 +22,7 @@ interface Fields {
   readonly output?: unknown;
 }
 
-/** The same, with the usual names if it is a transaction. */
+/** Gives the steps of a transaction their usual names. Other operations are returned unchanged. */
 export function withUsualNames<Given extends Fields>(fields: Given): Given {
   const { f, value, output } = fields;
   const isNamed = f !== undefined && f !== null;

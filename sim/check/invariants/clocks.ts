@@ -9,7 +9,7 @@ import type { Selector } from './selector.ts';
 export interface StampedEvent<Stamp> {
   readonly host: string;
   readonly stamp: Stamp;
-  /** Of the receipt of a message, the index of the event that sent it. */
+  /** For the receipt of a message: the index of the event that sent it. */
   readonly sentAt?: number;
   /** The name of the event in messages, with its stamp. Default: its index. */
   readonly inWords?: string;

@@ -154,7 +154,7 @@ function contains(log: LogView, commit: Commit): boolean {
   return commit.index <= log.lastIndex && log.prefixHashAt(commit.index) === commit.hash;
 }
 
-/** The same for a former leader, from the hashes that were kept. */
+/** Whether the log of a former leader contained a commit, judging by the hashes that were kept. */
 function contained(leader: Leader, commit: Commit): boolean {
   if (commit.index <= leader.base) return true;
   return leader.hashes[commit.index - leader.base - 1] === commit.hash;

@@ -119,7 +119,7 @@ export function logMatching<View>(name: string, about: string, replicated: Repli
         } else if (other.hash === prefixHash) break;
         else conflict = { index, other };
       }
-      // Of a compacted entry a log remembers only the term and the hash; equal hashes mean equal terms.
+      // A log remembers only the term and the hash of a compacted entry. Equal hashes mean equal terms.
       const base = log.firstIndex - 1;
       for (let other = known[base]; other !== undefined; other = other.sibling) {
         const isSame = other.hash === log.prefixHashAt(base);

@@ -36,7 +36,7 @@ const violationsMax = 5;
 const refusalsMin = 5;
 /** A system that has just recovered may time out on fewer operations of a rare kind. */
 const sameKindMin = 20;
-/** The same for one client. */
+/** Like `sameKindMin`, for the operations of one client. */
 const sameClientMin = 10;
 
 function judge(history: History, recoveryUs: RecoveryUs, withinUs: number): Verdict {

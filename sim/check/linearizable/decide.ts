@@ -14,9 +14,9 @@ import { type SearchBudget, type SearchResult, search } from './search.ts';
 export interface Refuted {
   readonly verdict: 'illegal';
   readonly engine: string;
-  /** Of an engine. */
+  /** The contradiction, if an engine has found one. */
   readonly illegal?: Illegal;
-  /** Of the search. */
+  /** The result of the search, if the search has decided. */
   readonly result?: SearchResult;
   readonly steps: number;
 }

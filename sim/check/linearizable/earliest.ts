@@ -6,7 +6,7 @@ import type { Illegal, LinearizabilityEngine } from './engine.ts';
 /** The operations that engines may be asked about again, for each key. */
 const workMax = 2_000_000;
 
-/** The same operation with its outcome unknown. */
+/** A copy of an operation with its outcome unknown. */
 export function asOptional(operation: Operation): Operation {
   const { output: _, ...request } = operation;
   return { ...request, type: 'info', return: null };

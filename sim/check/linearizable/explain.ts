@@ -11,7 +11,7 @@ import type { SearchResult } from './search.ts';
 /** A contradiction that was found and, if the budget allowed it, shrunk to a core. */
 export interface HistoryContradiction {
   readonly engine: string;
-  /** Of an engine: the rule that was violated, and a sentence about it. */
+  /** If an engine has found the contradiction: the rule that was violated, and a sentence about it. */
   readonly rule?: string;
   readonly why?: string;
   /** The failed search of all operations on the key, if there was one. */

@@ -23,7 +23,7 @@ interface KeyState {
   /** The state after the current episode, as far as it is known, or `illegal`; and others that are possible. */
   state: unknown;
   alternatives: readonly unknown[];
-  /** The same before it. */
+  /** The state before the current episode, and (below) the others that are possible. */
   stateBefore: unknown;
   alternativesBefore: readonly unknown[];
   /** The operations of the current episode. `state` takes only the first into account. */
@@ -94,7 +94,7 @@ export function quietKeys(history: History, model: Model): Quiet | undefined {
     if (returned > keyState.until) keyState.until = returned;
     keyState.others ??= [];
     keyState.others.push(operation);
-    // It was recorded too late, or too much overlaps.
+    // The key is hard to judge if this operation was recorded too late, or too many operations overlap.
     if (call <= keyState.over || keyState.others.length === episodeMax) keyState.isHard = true;
   }
   let [keys, operations] = [0, 0];

@@ -85,10 +85,10 @@ class Search {
   /** The number of certain operations in it. */
   #certainDepth = 0;
   #state: number;
-  /** An index into `Layout.byReturn`. */
+  /** An index into `HistoryLayout.byReturn`. */
   #frontier = 0;
   readonly #isPlaced: Uint8Array;
-  /** The certain operations without a place, by call: a circular list with the sentinel `Layout.certain`. */
+  /** The certain operations without a place, by call: a circular list with the sentinel `HistoryLayout.certain`. */
   readonly #next: Int32Array;
   readonly #previous: Int32Array;
   /** The bits of the operations that are placed beyond the frontier, and a hash of the certain ones. */

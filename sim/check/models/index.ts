@@ -57,7 +57,10 @@ export function assertUnderstood(model: Model, history: readonly Operation[]): v
   for (let at = 0; at < history.length; at++) assertKnown(history[at]!, at);
 }
 
-/** The same for one operation after another. Histories have millions of them, but only a few functions. */
+/**
+ * Returns a function that checks that the model understands an operation. It remembers the functions that it has seen:
+ * histories have millions of operations, but only a few functions.
+ */
 export function understanding(model: Model): (operation: Operation, at: number) => void {
   const known = new Set<string>();
   return (operation, at) => {

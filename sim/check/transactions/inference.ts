@@ -15,5 +15,5 @@ export interface Inference {
  */
 export type InferenceStrength = 'complete' | 'partial' | 'nothing';
 
-/** That each key by itself is sequentially consistent, or linearizable. */
+/** The assumption that each key by itself is sequentially consistent, or linearizable. */
 export type KeyAssumption = 'sequential-keys' | 'linearizable-keys';

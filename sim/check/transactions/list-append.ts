@@ -318,7 +318,7 @@ class ListOfKey {
     why: string | (() => string),
   ): void {
     this.#anomalies.add(name, () => {
-      // Of a given order there is no reader, but there are the writers of its elements.
+      // An order that was given has no reader, so the writers of its elements show it instead.
       const shownBy =
         reader < 0
           ? this.#versions.given(this.#keyId, values).map((given) => this.#versions.writerOf(given))

@@ -140,7 +140,7 @@ class Registers {
     }
   }
 
-  /** Of a transaction that is known to have committed only because a write was read, the reads are unknown. */
+  /** If a transaction is known to have committed only because one of its writes was read, its own reads are unknown. */
   #touchUnknown(transaction: number): void {
     const lastOf = new Map<number, number>();
     for (const [f, key, value] of microOperations(this.#versions.operation(transaction))) {

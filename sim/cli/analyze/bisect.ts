@@ -79,7 +79,7 @@ async function bisectCommand(given: ParsedArgs, { terminal, signal }: CommandCon
     await git(worktree, 'checkout', '--quiet', from);
     await mustBe(0, from, place, command, signal);
     await git(worktree, 'bisect', 'start', to, from);
-    // 125 skips a commit that cannot run the failure.
+    // The exit code 125 makes git skip a commit that cannot run the failure.
     const step = [
       'sh',
       '-c',
@@ -102,7 +102,7 @@ async function bisectCommand(given: ParsedArgs, { terminal, signal }: CommandCon
   }
 }
 
-/** Reads no program: the one in the working tree may be in the middle of a change. */
+/** The programs that a file names. None of them is loaded, because the working tree may be in the middle of a change. */
 async function programsIn(file: string, isFailureFile: boolean): Promise<Programs> {
   if (isFailureFile) return (await readFailure(file).catch(asUsageError)).scenario.value;
   return programsOf(
@@ -113,14 +113,20 @@ async function programsIn(file: string, isFailureFile: boolean): Promise<Program
   );
 }
 
-/** In its own place, a failure file would run the program of the working tree. Returns the path of the copy. */
+/**
+ * Copies a failure file into the worktree, because in its own place it would run the program of the working tree.
+ * Returns the path of the copy.
+ */
 function copyFailure(worktree: string, file: string): string {
   const copy = join(worktree, 'skerry-bisect.json');
   cpSync(file, copy);
   return copy;
 }
 
-/** A scenario names its program by a relative path, and older commits do not contain it. Returns the path of the copy. */
+/**
+ * Copies a scenario into the worktree: it names its program by a relative path, and older commits do not contain it.
+ * Returns the path of the copy.
+ */
 function copyScenario(worktree: string, top: string, file: string): string {
   const folder = relative(top, dirname(realpathSync(file)));
   if (folder.startsWith('..')) throw new UsageError(`${file} is not in this repository`);
@@ -137,7 +143,7 @@ const resolveCommit = (name: string, option: string): Promise<string> =>
     throw new UsageError(`--${option} ${quoted(name)} is not a commit of this repository`);
   });
 
-/** Packages are not in the repository. */
+/** Shares the installed packages with the worktree, since they are not in the repository. */
 function share(from: string, to: string): void {
   const [packages, link] = [join(from, 'node_modules'), join(to, 'node_modules')];
   if (existsSync(packages) && !existsSync(link)) symlinkSync(packages, link, 'junction');

@@ -68,8 +68,8 @@ interface Trial extends Variant {
 
 type Swept = Trial & { readonly outcomes: readonly Outcome[] };
 
-async function compareCommand(given: ParsedArgs, session: CommandContext): Promise<ExitCode> {
-  const { terminal } = session;
+async function compareCommand(given: ParsedArgs, context: CommandContext): Promise<ExitCode> {
+  const { terminal } = context;
   const isJson = given.text('reporter') === 'json';
   const subjects = await subjectsOf(given);
   const variantsOf = given.flag('ablate') ? withoutEach : byFault;
@@ -82,7 +82,7 @@ async function compareCommand(given: ParsedArgs, session: CommandContext): Promi
     return exitCodes.ok;
   };
   if (given.flag('ablate')) {
-    const swept = await sweepAll(trials, given, session);
+    const swept = await sweepAll(trials, given, context);
     const ablations = subjects.flatMap((subject) => {
       const [baseline, ...others] = swept.filter((entry) => entry.subject === subject);
       return baseline === undefined ? [] : [ablationOf(subject.name, baseline.outcomes, others)];
@@ -91,7 +91,7 @@ async function compareCommand(given: ParsedArgs, session: CommandContext): Promi
   }
   const faults = trials.map(({ name }) => name);
   trials.sort((left, right) => faults.indexOf(left.name) - faults.indexOf(right.name));
-  const rows = (await sweepAll(trials, given, session)).map(({ name, subject, outcomes }) =>
+  const rows = (await sweepAll(trials, given, context)).map(({ name, subject, outcomes }) =>
     comparisonRow(name, subject.name, outcomes, subject.loaded.catalogue),
   );
   const meanings = meaningsOf(given, subjects);
@@ -99,7 +99,7 @@ async function compareCommand(given: ParsedArgs, session: CommandContext): Promi
   return print({ rows, meanings }, table);
 }
 
-/** After an interrupt, only the trials that are complete. */
+/** Sweeps all trials. After an interrupt, returns only those that are complete. */
 async function sweepAll(
   trials: readonly Trial[],
   given: ParsedArgs,
@@ -160,7 +160,10 @@ function meaningsOf(given: ParsedArgs, subjects: readonly Subject[]): Readonly<R
   return meanings;
 }
 
-/** One for each scenario and combination of values. A protocol need not offer each value, as long as another one does. */
+/**
+ * One subject for each scenario and combination of values. A protocol need not offer every value, as long as another
+ * protocol does.
+ */
 async function subjectsOf(given: ParsedArgs): Promise<readonly Subject[]> {
   const combinations = given.list('by').reduce<readonly (readonly string[])[]>(
     (shorter, text) => {

@@ -14,7 +14,10 @@ import { Progress } from '../progress.ts';
 import { loadScenarios, setOption } from '../targets.ts';
 import { UsageError } from '../usage-error.ts';
 
-/** Many bugs show only after a crash at the right moment. The budget limits what that costs. */
+/**
+ * The default number of seeds. It is high, because many bugs show only after a crash at the right moment; the budget
+ * limits what that costs.
+ */
 const mutationSeeds = '100';
 const budgetDefault = '5m';
 
@@ -53,7 +56,7 @@ export const mutate: Command = {
   run: mutateCommand,
 };
 
-async function mutateCommand(given: ParsedArgs, session: CommandContext): Promise<ExitCode> {
+async function mutateCommand(given: ParsedArgs, context: CommandContext): Promise<ExitCode> {
   const isJson = given.text('reporter') === 'json';
   const seeds = given.text('seeds') ?? mutationSeeds;
   const choice = seedChoice(undefined, seeds);
@@ -61,7 +64,7 @@ async function mutateCommand(given: ParsedArgs, session: CommandContext): Promis
   const budgetMs = milliseconds('budget', given.text('budget') ?? budgetDefault)!;
   const file = given.text('file');
   const mutantBudgetMs = milliseconds('budget mutant', given.text('budget mutant'));
-  const { terminal, signal } = session;
+  const { terminal, signal } = context;
   const groups = new Map<string, Loaded[]>();
   for (const loaded of await loadScenarios(given.positional, { set: given.list('set') })) {
     const { module, file, scenario } = loaded;

@@ -74,7 +74,7 @@ Exit codes: 0 passed, 1 failed, 2 inconclusive, 64 bad arguments or history, 70 
   run: checkCommand,
 };
 
-async function checkCommand(given: ParsedArgs, session: CommandContext): Promise<ExitCode> {
+async function checkCommand(given: ParsedArgs, context: CommandContext): Promise<ExitCode> {
   given.atMost(1);
   const [path] = given.positional;
   if (path === undefined) {
@@ -95,9 +95,9 @@ async function checkCommand(given: ParsedArgs, session: CommandContext): Promise
     ...(given.flag('independent') && { independent: true }),
     ...(given.flag('no-independent') && { independent: false }),
     ...parseBudget(given.text('budget')),
-    signal: session.signal,
+    signal: context.signal,
     onStart: (current) => {
-      progress = new CheckProgress(session.terminal, path, current);
+      progress = new CheckProgress(context.terminal, path, current);
     },
   })
     .catch((error) => {
@@ -111,8 +111,8 @@ async function checkCommand(given: ParsedArgs, session: CommandContext): Promise
   const plain = buildReport(judged, checker, format, performance.now() - startMs);
   const next = nextOf(plain, given, path, judged.initial);
   const report = next === undefined ? plain : { ...plain, next };
-  await writeCore(given.text('core'), report, session);
-  const { palette, columns, printText } = session.terminal;
+  await writeCore(given.text('core'), report, context);
+  const { palette, columns, printText } = context.terminal;
   for (const name of output.printed) {
     printText(name === 'json' ? checkJson(report) : checkText(report, { palette, nameWidth: 0, columns }));
   }

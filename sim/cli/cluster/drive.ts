@@ -38,7 +38,7 @@ const usage = 'skerry cluster drive raft --servers n1=127.0.0.1:7001,n2=127.0.0.
 const historyDefault = '.skerry/history.jsonl';
 const defaults = { clients: 5, rate: 100, keys: 5, operations: 1000, waitMs: 10_000 };
 const protocolPrefix = 'options.';
-/** What every workload has besides its options, as in a scenario. */
+/** The options that every workload has in addition to its own, as in a scenario. */
 const loadOptions = {
   clients: { type: 'integer', default: defaults.clients, min: 1, max: 1000, about: 'The number of clients.' },
   rate: { type: 'integer', default: defaults.rate, min: 1, about: 'Operations per second, of all clients.' },
@@ -117,7 +117,7 @@ interface Plan {
   readonly checker: Checker | undefined;
 }
 
-async function driveCommand(given: ParsedArgs, session: CommandContext): Promise<ExitCode> {
+async function driveCommand(given: ParsedArgs, context: CommandContext): Promise<ExitCode> {
   given.atMost(1);
   const plan = await buildPlan(given);
   const reporter = given.text('reporter') ?? 'default';
@@ -126,18 +126,18 @@ async function driveCommand(given: ParsedArgs, session: CommandContext): Promise
   });
   let driven: Driven;
   try {
-    driven = await driveServers(given, plan, session, (event) => file.add(eventLine(event)));
+    driven = await driveServers(given, plan, context, (event) => file.add(eventLine(event)));
   } finally {
     await file.close().catch((error) => {
       throw new UsageError(`the history could not be written to ${plan.history}: ${fileTrouble(error)}`);
     });
   }
   const report = driveReport(plan, driven);
-  const { palette, columns, printText } = session.terminal;
+  const { palette, columns, printText } = context.terminal;
   if (reporter === 'default') printText(driveText(report, { palette, nameWidth: 0, columns }));
   const judged =
     plan.checker !== undefined && driven.begun > 0
-      ? await judgedHistory(plan.checker, plan.history, session)
+      ? await judgedHistory(plan.checker, plan.history, context)
       : undefined;
   if (reporter === 'json') {
     const check = judged && JSON.parse(checkJson(judged));
@@ -148,7 +148,7 @@ async function driveCommand(given: ParsedArgs, session: CommandContext): Promise
   return worst([
     codeOfDrive(driven),
     ...(judged === undefined ? [] : [codeOfVerdict(judged.verdict)]),
-    ...(session.signal.aborted ? [exitCodes.interrupted] : []),
+    ...(context.signal.aborted ? [exitCodes.interrupted] : []),
   ]);
 }
 
@@ -335,7 +335,7 @@ function codeOfDrive({ end, ok, uncaught }: Driven): ExitCode {
   return ok === 0 || end === 'stalled' ? exitCodes.inconclusive : exitCodes.ok;
 }
 
-/** Undefined after an interrupt. */
+/** Judges the recorded history. Undefined after an interrupt. */
 async function judgedHistory(checker: Checker, history: string, { signal }: CommandContext) {
   if (signal.aborted) return undefined;
   const startMs = performance.now();

@@ -71,7 +71,7 @@ Exit codes: 0 shut down on request, 1 the protocol's program failed, 64 bad argu
   run: serveCommand,
 };
 
-async function serveCommand(given: ParsedArgs, session: CommandContext): Promise<ExitCode> {
+async function serveCommand(given: ParsedArgs, context: CommandContext): Promise<ExitCode> {
   given.atMost(1);
   const { name, protocol } = await protocolNamed(given.positional[0], usage);
   const id = required(given, 'id', 'which server is this?');
@@ -81,14 +81,14 @@ async function serveCommand(given: ParsedArgs, session: CommandContext): Promise
   const metrics = metricsAddress(given.text('metrics'), listen);
   const folder = required(given, 'data', 'where are its files?');
   const options = parseOptionValues(given.list('set'), protocol.options, protocol);
-  const log = (given.text('reporter') === 'json' ? jsonLog : readableLog)(id, session.terminal);
+  const log = (given.text('reporter') === 'json' ? jsonLog : readableLog)(id, context.terminal);
   const program = programOf(role, options, name);
   const { secret, tls } = await loadSecurity(given);
   const isMutual = given.flag('tls-mutual');
   if (tls?.cert === undefined && (tls !== undefined || isMutual)) {
     throw new UsageError('a server with TLS needs --tls-cert and --tls-key');
   }
-  if (session.signal.aborted) return exitCodes.ok;
+  if (context.signal.aborted) return exitCodes.ok;
   const rejected = rejection(log);
   const served = await start({
     id,
@@ -111,7 +111,7 @@ async function serveCommand(given: ParsedArgs, session: CommandContext): Promise
   });
   const address = addressText({ host: listen.host, port: served.port });
   log.listens(address, { protocol: protocol.name, role: role.name, data: folder });
-  return await lifeOf(served, rejected, log, session);
+  return await lifeOf(served, rejected, log, context);
 }
 
 /**

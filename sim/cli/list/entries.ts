@@ -34,7 +34,7 @@ export interface ListEntry {
   readonly kind: Kind;
   /** Entries of different kinds may share a name. */
   readonly name: string;
-  /** The folder in `scenarios` that it belongs to; models, faults and reporters have none. */
+  /** The folder in `scenarios` that the entry belongs to; models, faults and reporters have none. */
   readonly family?: string;
   /** One sentence. */
   about(): string | Promise<string>;

@@ -124,7 +124,7 @@ export const maelstromNode: Command = {
   run: nodeCommand,
 };
 
-async function testCommand(given: ParsedArgs, session: CommandContext): Promise<ExitCode> {
+async function testCommand(given: ParsedArgs, context: CommandContext): Promise<ExitCode> {
   given.atMost(0);
   const workload = workloadOf(given);
   const bin = given.text('bin');
@@ -140,7 +140,7 @@ async function testCommand(given: ParsedArgs, session: CommandContext): Promise<
     if (error instanceof UsageError) throw error;
     throw new UsageError(`${file} cannot be written: ${fileTrouble(error)}`);
   }
-  return run.run(given.for(run, [file], { 'test-count': 'seeds' }), session);
+  return run.run(given.for(run, [file], { 'test-count': 'seeds' }), context);
 }
 
 /** Runs until Maelstrom closes the standard input. */

@@ -11,19 +11,19 @@ import { UsageError } from '../usage-error.ts';
 
 /** What the scenario of a workload says besides its name. */
 interface Traits {
-  /** Its name in skerry, if that is another. */
+  /** The name of the workload in skerry, if it differs from that in Maelstrom. */
   readonly type?: string;
   /** Seconds after the time limit: ten quiet ones, and those for the final reads. Default: it ends with the time limit. */
   readonly recovery?: number;
   readonly topology?: string;
-  /** Its options that flags set, with their defaults. */
+  /** The options of the workload that flags set, with their defaults. */
   readonly flags?: Readonly<Record<string, readonly [option: string, standard: number]>>;
 }
 
 const writesMax = { 'max-writes-per-key': ['writesMax', 16] } as const;
 const transactions: Traits = { flags: { ...writesMax, 'max-txn-length': ['lengthMax', 4] } };
 
-/** By their names in Maelstrom. */
+/** The workloads, by their names in Maelstrom. */
 const workloads: Readonly<Record<string, Traits>> = {
   echo: {},
   'unique-ids': { type: 'ids' },

@@ -19,7 +19,10 @@ import { memoized } from './memo.ts';
 import type { RandomSources } from './randomness.ts';
 import { ciphertextFor, signatureFor } from './schemes.ts';
 
-/** The others define classes that Node's native code knows, or only compute. */
+/**
+ * The crypto modules that each process evaluates again. The excluded ones define classes that Node's native code knows,
+ * or only compute.
+ */
 const copies = /^(crypto|internal\/crypto\/(?!(keys|util|x509|webidl|hashnames|certificate)$).*)$/;
 
 /** How many arguments describe a key: its data, format, type and passphrase; in later versions of Node 24, also its curve. */

@@ -5,7 +5,7 @@ export const tags = { integer: 0x02, bits: 0x03, octets: 0x04, sequence: 0x30, s
 
 export interface Element {
   readonly content: Buffer;
-  /** With its tag and length. */
+  /** The encoded element, including its tag and length. */
   readonly whole: Buffer;
 }
 
@@ -36,7 +36,7 @@ export function encode(tag: number, ...parts: readonly Uint8Array[]): Buffer {
   return Buffer.concat([Buffer.from(head), length, content]);
 }
 
-/** Its first bit is the sign. */
+/** Encodes an integer. DER reads the first bit as the sign. */
 export const encodeInteger = (value: bigint): Buffer =>
   encode(tags.integer, bytesOf(value, Math.floor(bitLength(value) / 8) + 1));
 

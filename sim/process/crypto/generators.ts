@@ -112,7 +112,7 @@ export function generatingJobs(sources: RandomSources): Record<string, Prepare> 
   const simple = ['EcKeyPairGenJob', 'NidKeyPairGenJob'];
   return {
     ...Object.fromEntries(simple.map((name) => [name, pairJob((args) => like(name, args))])),
-    // `crypto.subtle` has its own spelling.
+    // `crypto.subtle` spells the names of key types differently.
     NamedKeyPairGenJob: pairJob(([type]) => like('NamedKeyPairGenJob', [type.toLowerCase()])),
     DhKeyPairGenJob: pairJob(([group, ...rest]) => {
       const isSize = typeof group === 'number' && group >= modulusBitsMin;

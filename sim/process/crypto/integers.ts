@@ -14,7 +14,7 @@ export function power(base: bigint, exponent: bigint, modulus: bigint): bigint {
   return result;
 }
 
-/** By the extended Euclidean algorithm; undefined if the two have a common divisor. */
+/** The modular inverse, by the extended Euclidean algorithm; undefined if the arguments have a common divisor. */
 export function inverse(value: bigint, modulus: bigint): bigint | undefined {
   let [rest, nextRest, factor, nextFactor] = [modulus, value % modulus, 0n, 1n];
   while (nextRest !== 0n) {

@@ -8,7 +8,7 @@ import { nodeInternals, type Untyped } from '../node-library.ts';
 /** An error or a result, as a synchronous job returns it. */
 export type JobOutcome = readonly [error: unknown, result?: Untyped];
 
-/** Throws if the arguments are invalid. Otherwise, returns the function that computes. */
+/** Checks the arguments of a job, and throws if they are invalid. Returns the function that computes the result. */
 export type Prepare = (args: Untyped[], isWeb: boolean) => () => JobOutcome;
 
 export const realBinding = (): Untyped => nodeInternals().binding('crypto');

@@ -6,9 +6,9 @@ import type { ByteStream } from './randomness.ts';
 /** The options of `crypto.generatePrime`. */
 export interface PrimeShape {
   readonly bits: number;
-  /** Half of its predecessor is a prime, too. */
+  /** Whether the prime `p` must be safe: `(p - 1) / 2` is a prime, too. */
   readonly safe?: boolean;
-  /** Divided by `add`, it leaves `rem`. */
+  /** The prime must leave the remainder `rem` when it is divided by `add`. */
   readonly add?: bigint;
   readonly rem?: bigint;
 }
@@ -20,10 +20,13 @@ const smallPrimes = Array.from({ length: 2000 }, (_, index) => index + 2)
 const hasNoSmallFactor = (value: bigint) =>
   smallPrimes.every((prime) => value <= prime || value % prime !== 0n);
 
-/** Far more than any size needs that can be computed in minutes. */
+/** The most candidates to try. That is far more than a prime of any practical size needs. */
 const attemptsMax = 20_000_000;
 
-/** Undefined if there seems to be none. Without `add`, the two highest bits are set, as the factors of an RSA key need. */
+/**
+ * Finds a prime of the given shape; undefined if there seems to be none. Without `add`, the two highest bits are set,
+ * as the factors of an RSA key require.
+ */
 export function findPrime(stream: ByteStream, shape: PrimeShape): bigint | undefined {
   const { bits, safe = false, add = safe ? 4n : 2n, rem = safe ? 3n : 1n } = shape;
   const top =

@@ -23,14 +23,17 @@ export interface Signing {
   readonly hash: string | undefined;
   readonly padding: number | undefined;
   readonly saltLength: number | undefined;
-  /** The two numbers follow each other as in IEEE P1363, instead of being encoded with DER. */
+  /**
+   * Whether the two numbers of the signature simply follow each other, as in IEEE P1363, instead of being encoded with
+   * DER.
+   */
   readonly isPlain: boolean;
 }
 
 const digest = (hash: string, ...parts: readonly Uint8Array[]): Buffer =>
   parts.reduce((state, part) => state.update(part), createHash(hash)).digest();
 
-/** Undefined if the scheme uses no random numbers. */
+/** Computes a signature; undefined if the scheme uses no random numbers, so that Node can compute it. */
 export function signatureFor(signing: Signing, stream: ByteStream): Buffer | undefined {
   const { key } = signing;
   const type = key.asymmetricKeyType as string;
@@ -87,7 +90,7 @@ function masked(bytes: Buffer, seed: Buffer, hash: string): Buffer {
 const rightAligned = (bytes: Uint8Array, length: number): Buffer =>
   Buffer.concat([Buffer.alloc(length - bytes.length - 1), Buffer.of(1), bytes]);
 
-/** RFC 8017, §9.1.1. */
+/** Signs with the padding PSS (RFC 8017, §9.1.1). */
 function pss({ key, data, hash: given, saltLength: wanted }: Signing, stream: ByteStream): Buffer {
   const details = key.asymmetricKeyDetails!;
   const hash = given ?? details.hashAlgorithm ?? 'sha256';
@@ -114,7 +117,7 @@ export interface Encrypting {
   readonly label?: Uint8Array;
 }
 
-/** RFC 8017, §7.1.1 and §7.2.1. Undefined if the padding uses no random numbers. */
+/** Encrypts with a random padding (RFC 8017, §7.1.1 and §7.2.1); undefined if the padding uses no random numbers. */
 export function ciphertextFor(encrypting: Encrypting, stream: ByteStream): Buffer | undefined {
   const { key, data, hash = 'sha1', maskHash = hash, label = Buffer.alloc(0) } = encrypting;
   const length = Math.ceil(key.asymmetricKeyDetails!.modulusLength! / 8);

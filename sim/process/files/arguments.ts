@@ -1,10 +1,13 @@
-/** The arguments and results of Node's bindings for files. Most arguments have been checked by Node's JavaScript; these have not. */
+/**
+ * Converts the arguments and results of Node's bindings for files, and checks the arguments that Node's JavaScript has
+ * not checked.
+ */
 import { isUtf8 } from 'node:buffer';
 import { nodeInternals } from '../node-library.ts';
 
 export type PathArgument = string | Uint8Array;
 
-/** Names need not be UTF-8. The other bytes of such a path become lone surrogates, as in Python's `surrogateescape`. */
+/** Turns a path into text. Bytes that are not valid UTF-8 become lone surrogates, as in Python's `surrogateescape`. */
 export function decodePath(path: PathArgument): string {
   if (typeof path === 'string') return path;
   const bytes = Buffer.from(path);

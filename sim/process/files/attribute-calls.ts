@@ -21,7 +21,7 @@ const times: Change = (_, accessed, modified) => ({
   accessedMs: accessed * 1000,
   modifiedMs: modified * 1000,
 });
-/** -1 keeps an owner. */
+/** A user or group id of -1 leaves that id unchanged. */
 const owners: Change = (inode, uid, gid) => ({
   uid: (uid | 0) === -1 ? inode.uid : uid,
   gid: (gid | 0) === -1 ? inode.gid : gid,

@@ -67,7 +67,7 @@ export function contentCalls(tree: FileTree, descriptors: Descriptors) {
     }
   }
 
-  /** Like libuv, it creates the copy before it writes to it. */
+  /** Like libuv, creates the copy first and writes to it afterwards. */
   function* copyFile(from: PathArgument, to: PathArgument, mode: unknown): Steps<void> {
     const bits = modeOf(mode);
     const call = { syscall: 'copyfile', path: decodePath(from), dest: decodePath(to) };

@@ -17,7 +17,7 @@ const fileBytesMax = 2 ** 30;
 
 /** A file without content of its own, such as the standard output. */
 interface Device {
-  /** Without this, it is at its end. */
+  /** A device without this method is always at the end of its input. */
   read?(length: number): Uint8Array;
   write?(bytes: Uint8Array): void;
 }
@@ -29,21 +29,21 @@ const standardStreams = ['/dev/stdin', '/dev/stdout', '/dev/stderr'];
 
 interface OpenFile {
   readonly inode: Inode;
-  /** Where it was last seen. Empty if it has no name. */
+  /** The path at which the file was last seen. Empty if the file has no name. */
   path: string;
   readonly flags: number;
   position: number;
   readonly device?: Device;
 }
 
-/** Only its size is ever read. */
+/** The content of a device. Only its size is ever read. */
 const noContent = { current: { length: 0 } } as StoredFile;
 
 /** The inode of a device. */
 export const deviceAt = (path: string): Inode =>
   new Inode(1, noContent, (standardStreams.includes(path) ? S_IFIFO : S_IFCHR) | 0o666);
 
-/** All methods throw `Errno`, or `DiskError` if a fault strikes. */
+/** The table of open files of one process. All methods throw `Errno`, or `DiskError` if a fault strikes. */
 export class Descriptors {
   readonly #tree: FileTree;
   readonly #disk: ImmediateDisk;
@@ -63,7 +63,7 @@ export class Descriptors {
     return Object.hasOwn(this.#devices, path);
   }
 
-  /** Returns the lowest number that is free. */
+  /** Opens a file, and returns the lowest descriptor that is free. */
   open(path: string, flags: number, permissions: number): number {
     const opened = this.isDevice(path)
       ? { inode: deviceAt(path), path: '', device: this.#devices[path]! }
@@ -105,7 +105,7 @@ export class Descriptors {
     if (open.inode.isFolder) throw errno('EISDIR');
     if (open.device !== undefined) return open.device.read?.(length) ?? new Uint8Array(0);
     const offset = at ?? open.position;
-    // Faults concern files by name.
+    // Disk faults find files by their names, so a file without a name is read directly.
     const bytes =
       open.path === ''
         ? open.inode.file.current.read(offset, length)

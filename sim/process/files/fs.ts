@@ -79,7 +79,7 @@ const callerOf = (host: ProcessHost, { process, loop }: FileUser): Caller => ({
   cwd: () => process.cwd(),
   umask: () => process.umask(),
   owner: () => ({ uid: process.getuid?.() ?? 0, gid: process.getgid?.() ?? 0 }),
-  // Explanations of failures show it, and faults can wait for it.
+  // Calls are logged so that explanations of failures can show them, and faults can wait for them.
   log: ({ syscall, path, dest }) => host.log(syscall, { path, ...(dest !== undefined && { dest }) }),
 });
 

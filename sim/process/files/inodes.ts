@@ -11,7 +11,10 @@ const installedMs = Date.UTC(2025, 11, 1);
 /** As inotify tells it. `name` is that of an entry of the folder, or undefined for the watched file itself. */
 export type WatchListener = (event: 'rename' | 'change', name: string | undefined) => void;
 
-/** Its attributes survive a power loss, as long as the file has a name. Times are by the clock of the machine. */
+/**
+ * A file and its attributes, which survive a power loss as long as the file has a name. Times are by the clock of the
+ * machine.
+ */
 export class Inode {
   readonly number: number;
   readonly file: StoredFile;
@@ -23,9 +26,9 @@ export class Inode {
   modifiedMs = installedMs;
   changedMs = installedMs;
   bornMs = installedMs;
-  /** Of a symbolic link. */
+  /** Where a symbolic link points. */
   target = '';
-  /** Whether it has ever had a second name. */
+  /** Whether the file has ever had a second name. */
   isLinked = false;
   readonly listeners = new Set<WatchListener>();
 
@@ -58,7 +61,7 @@ export const blockBytes = 4096;
 /** What the processes on one disk share, also across restarts. */
 export class InodeTable {
   static readonly #tables = new WeakMap<StoredFiles, InodeTable>();
-  /** The paths for which the project was consulted. What a program has removed must not come back. */
+  /** The paths that were already looked up in the project. A file that a program has removed must not be copied again. */
   readonly consulted = new Set(['/']);
   readonly #inodes = new WeakMap<StoredFile, Inode>();
   #last = 1;
@@ -68,7 +71,7 @@ export class InodeTable {
     return InodeTable.#tables.get(files)!;
   }
 
-  /** @param isFolder what a file is that has no inode yet */
+  /** @param isFolder whether a file that has no inode yet gets the inode of a folder */
   get(file: StoredFile, isFolder: boolean): Inode {
     let inode = this.#inodes.get(file);
     if (inode === undefined) {

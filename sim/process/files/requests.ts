@@ -22,7 +22,7 @@ export function* step<T>(operation: DiskOperation, call: SystemCall, run: () => 
 /** Node passes this as an argument if it wants a promise. */
 export const kUsePromises = Symbol('fs_use_promises_symbol');
 
-/** Node passes one of these as an argument if it wants a callback. */
+/** Node passes an instance of this class as an argument if it wants a callback. */
 export class FSReqCallback {
   oncomplete!: (error: unknown, result?: unknown) => void;
 }
@@ -55,7 +55,7 @@ export class Requests {
     };
   }
 
-  /** The same for each function of an object. */
+  /** Applies `offer` to each function of an object. */
   offerAll<K extends string>(operations: Record<K, (...args: never[]) => Steps<unknown>>) {
     const entries = Object.entries<(...args: never[]) => Steps<unknown>>(operations);
     const offered = entries.map(([name, operation]) => [name, this.offer(operation)]);
@@ -101,7 +101,7 @@ export class Requests {
       result = run();
     } catch (error) {
       const seen = errorFor(error, call);
-      // The few frames of a stack are for the program.
+      // A stack trace has room for few frames, and they should be the program's rather than ours.
       if (seen !== error) Error.captureStackTrace(seen as Error, this.atOnce);
       return steps.throw(seen);
     }

@@ -23,7 +23,7 @@ export interface ResolvedPath {
   readonly inode: Inode | undefined;
 }
 
-/** A place where there is something. */
+/** A path at which a file or folder exists. */
 export interface ExistingPath extends ResolvedPath {
   readonly inode: Inode;
 }
@@ -42,11 +42,11 @@ export interface Caller {
 const folderNamed = (path: string): string => (path === '/' ? path : `${path}/`);
 const parentOf = (path: string): string => path.slice(0, path.lastIndexOf('/')) || '/';
 
-/** The name under which the disk stores it. */
+/** The name under which the disk stores a file or folder. */
 export const storedName = ({ path, inode }: ExistingPath): string =>
   inode.isFolder ? folderNamed(path) : path;
 
-/** All methods throw `Errno`. */
+/** The folders and files of a machine, as one process sees them. All methods throw `Errno`. */
 export class FileTree {
   readonly #files: StoredFiles;
   readonly #table: InodeTable;
@@ -190,7 +190,7 @@ export class FileTree {
     this.#caller.log({ syscall: 'rename', path: from.path, dest: to.path });
   }
 
-  /** Changes attributes, and tells those who watch. */
+  /** Changes the attributes of a file, and notifies its watchers. */
   update({ path, inode }: ExistingPath, attributes: Partial<Inode>): void {
     Object.assign(inode, attributes).changedMs = this.#caller.nowMs();
     inode.notify('change', undefined);

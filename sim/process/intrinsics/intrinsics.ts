@@ -4,7 +4,7 @@ import { adaptDate, adaptSharedDates } from './date.ts';
 import { adaptIntl } from './locale.ts';
 import { timeZoneOf } from './time-zone.ts';
 
-/** What they show instead. */
+/** The simulated time, randomness and time zone that replace the real ones. */
 interface IntrinsicSources {
   now(): number;
   random(): number;
@@ -12,7 +12,7 @@ interface IntrinsicSources {
   timeZone(): string | undefined;
 }
 
-/** Changes those of a new context. */
+/** Makes the built-in objects of a new context use the simulated sources. */
 export function adaptIntrinsics(global: Global, { now, random, timeZone }: IntrinsicSources): void {
   const zoneOf = () => {
     const zone = timeZoneOf(timeZone());
@@ -27,7 +27,7 @@ export function adaptIntrinsics(global: Global, { now, random, timeZone }: Intri
   compileAtOnce(Reflect.get(global, 'WebAssembly'));
 }
 
-/** When memory is collected cannot be repeated, so here it never is. */
+/** Replaces `WeakRef`. Garbage collection cannot be repeated, so the target is never collected. */
 class StrongRef {
   readonly #target: object;
   constructor(target: object) {

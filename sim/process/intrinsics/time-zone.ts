@@ -7,9 +7,9 @@ const dayMs = 86_400_000;
 const realName = new DateTimeFormat().resolvedOptions().timeZone;
 
 export class TimeZone {
-  /** As in the IANA database. */
+  /** The name of the zone in the IANA database. */
   readonly name: string;
-  /** Whether V8 uses it anyway. */
+  /** Whether this is also the zone of the real process, which V8 uses anyway. */
   readonly isReal: boolean;
   readonly #formats = new Map<'long' | 'longOffset', Intl.DateTimeFormat>();
 

@@ -35,7 +35,7 @@ export function addAsyncHooks(library: NodeLibrary, loop: EventLoop): void {
         try {
           hook[key](...args);
         } catch (error) {
-          // Node would end the real process.
+          // Node would end the real process if a hook threw, so the error goes to the simulated one.
           loop.owner.uncaught(error);
         }
       });
@@ -62,7 +62,8 @@ export function addAsyncHooks(library: NodeLibrary, loop: EventLoop): void {
     },
   };
 
-  // Node reports destroyed resources in real time, and some only when memory is collected. Here, those never are.
+  // Node reports destroyed resources in real time, and some only when memory is collected. The latter are never
+  // reported here.
   const destroyHooks = () => [...enabled.keys()].filter((hook) => hook[destroy_symbol] !== undefined);
   const destroyHooksExist = () => enabled.size > 0 && destroyHooks().length > 0;
   const emitDestroy = (id: number) => {

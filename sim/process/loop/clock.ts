@@ -7,12 +7,15 @@ import type { Clock } from '../../../protocols/host.ts';
 
 /** How often a callback may read the clock before that takes time. */
 const readsFree = 1000;
-/** A read takes a microsecond, and one more after each so many reads: waiting for a minute takes 1.5 million reads. */
+/**
+ * A read of the clock takes a microsecond, and one more after every this many reads. So a busy wait of a minute takes
+ * 1.5 million reads.
+ */
 const readsPerStep = 20_000;
 
 export class ThreadClock {
   readonly #machine: Clock;
-  /** By the monotonic clock of the machine. */
+  /** Until when the thread is blocked, by the monotonic clock of the machine. */
   #busyUntilUs = 0;
   #reads = 0;
   #lastNs = 0;
@@ -21,7 +24,7 @@ export class ThreadClock {
     this.#machine = machine;
   }
 
-  /** How far it is ahead of its machine. */
+  /** How far the clock of the thread is ahead of the clock of its machine. */
   get aheadMs(): number {
     if (this.#busyUntilUs === 0) return 0;
     const aheadUs = this.#busyUntilUs - this.#machineUs();
@@ -47,7 +50,7 @@ export class ThreadClock {
     return this.#lastNs;
   }
 
-  /** The same as `elapsed` in whole microseconds, but never takes time. */
+  /** Like `elapsed`, rounded to whole microseconds, except that reading never takes time. */
   peek(): number {
     const machineMs = this.#machine.elapsed();
     return Math.max(machineMs, this.#busyUntilUs / 1000);
@@ -58,7 +61,7 @@ export class ThreadClock {
     this.#busyUntilUs = Math.max(this.#busyUntilUs, this.#machineUs()) + Math.ceil(ms * 1000);
   }
 
-  /** Does nothing if `elapsed` is past that time. */
+  /** Lets time pass until `elapsed` reaches `ms`. Does nothing if it is already past that time. */
   blockUntil(ms: number): void {
     if (ms > this.peek()) this.#busyUntilUs = Math.ceil(ms * 1000);
   }

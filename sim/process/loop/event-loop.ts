@@ -20,16 +20,25 @@ import { TimerBinding } from './timers.ts';
 const realProcess = runInThisContext('process');
 const runTicks: () => void = realProcess._tickCallback;
 
-/** An iteration takes a microsecond, and one more after each so many in a row: polling for a second takes 23,000. */
+/**
+ * An iteration of the loop takes a microsecond, and one more after every this many in a row. So polling for a second
+ * takes 23,000 iterations.
+ */
 const iterationsPerStep = 256;
-/** Less than the shortest timer, which an immediate therefore never lets pass. */
+/**
+ * The longest that an iteration takes. It is less than the shortest timer, so a single immediate never makes a timer
+ * due.
+ */
 const iterationUsMax = 500;
 /** How long the thread pool takes for one task. */
 const workUs = { min: 20, max: 400 };
 
 /** The process or worker whose loop it is. */
 export interface LoopOwner extends RunningThread {
-  /** Nothing keeps the loop alive. It is called as a callback, and again after each such call until the loop is stopped. */
+  /**
+   * Called when nothing keeps the loop alive. It runs as a callback, and is called again after each such call until the
+   * loop is stopped.
+   */
   idle?(isAgain: boolean): void;
 }
 
@@ -37,7 +46,7 @@ export interface LoopOwner extends RunningThread {
 interface Usage {
   iterations: number;
   busyMs: number;
-  /** Each is called when the loop was blocked until now, or its machine was. */
+  /** Listeners that are called when the loop, or its machine, was blocked until now. */
   readonly onDelay: ((ms: number) => void)[];
 }
 
@@ -56,9 +65,9 @@ const ended = Symbol('the thread has ended');
 export class EventLoop {
   readonly clock: ThreadClock;
   readonly activeHandles = new ActiveHandles();
-  /** The handles of its open sockets. */
+  /** The handles of the thread's open sockets. */
   readonly sockets = new Set<{ close(): void }>();
-  /** By default, errors are those of the host's program, and the loop never ends. */
+  /** The default owner treats errors as errors of the host's program, and never ends the loop. */
   owner: LoopOwner;
   /** Called before the loop runs callbacks. */
   onEnter: Task | undefined;
@@ -72,12 +81,12 @@ export class EventLoop {
   readonly #conditions: (() => boolean)[] = [];
   #polled: Task[] = [];
   #closing: Task[] = [];
-  /** Completes the operations that only wait for time to pass. */
+  /** For each operation that only waits for time to pass, the task that completes it. */
   readonly #delayed = new Set<Task>();
   readonly #hurriedTicks: Task[] = [];
   #mayHavePromises = false;
   #isTimerDue = false;
-  /** Whether timers are the next phase. They are after the program itself, which is the first callback. */
+  /** Whether timers are the next phase. That is the case after the first callback, which is the program itself. */
   #areTimersNext: boolean | undefined;
   #isEntered = false;
   #isStopped = false;
@@ -132,7 +141,7 @@ export class EventLoop {
     ];
   }
 
-  /** Closes its sockets, as Node does when a worker ends, or a process has nothing left to do. */
+  /** Closes the thread's sockets, as Node does when a worker ends, or a process has nothing left to do. */
   closeSockets(): void {
     for (const socket of this.sockets) socket.close();
   }
@@ -162,7 +171,7 @@ export class EventLoop {
     return (...args) => this.#queue(resource, () => callback(...args));
   }
 
-  /** The same as `bind` for an operation that completes once, and keeps the loop alive until then. */
+  /** Like `bind`, for an operation that completes once and keeps the loop alive until then. */
   request<A extends unknown[]>(type: string, callback: (...args: A) => void): (...args: A) => void {
     const handle = this.handle(type);
     handle.setActive(true);
@@ -172,7 +181,7 @@ export class EventLoop {
     });
   }
 
-  /** The same as `request` for an operation that only waits for time to pass. `hurry` may complete it earlier. */
+  /** Like `request`, for an operation that only waits for time to pass. `hurry` may complete it earlier. */
   delayed(type: string, task: Task): Task {
     const request = this.request(type, task);
     const complete = () => {
@@ -195,7 +204,7 @@ export class EventLoop {
     this.#host.clock.after(this.aheadMs + us / 1000, this.delayed(type, task));
   }
 
-  /** The same as `pool` for work that has a result. Both functions are called at its end. */
+  /** Like `pool`, for work that has a result. `compute` and `done` are both called when the work ends. */
   work<T>(type: string, compute: () => T, done: (error: unknown, result?: T) => void): void {
     this.pool(type, () => {
       let result: T;
@@ -373,7 +382,7 @@ export class EventLoop {
     else while (this.#hurriedTicks.length > 0) this.#attempt(this.#hurriedTicks.shift()!);
   }
 
-  /** Returns false after an error. Node has not left the async context of the callback then. */
+  /** Runs callbacks, and returns false if one throws. In that case, Node has not left the async context of that callback. */
   #attempt(callbacks: Task): boolean {
     const { hooks, frames } = asyncContexts();
     const outerFrame = frames?.current();

@@ -59,14 +59,14 @@ export class TimerBinding {
     return this.#timeouts[0]!;
   }
 
-  /** If a callback throws, another call goes on with the next one. */
+  /** Runs the timers that are due. If a callback throws, the next call continues with the following timer. */
   runTimers(): void {
     this.dueMs = Number.POSITIVE_INFINITY;
     const dueMs = Math.abs(this.#process().processTimers(this.#nowMs()));
     if (dueMs > 0) this.#schedule(Math.max(1, dueMs - this.#nowMs()));
   }
 
-  /** If a callback throws, another call goes on with the next one. */
+  /** Runs the immediates. If a callback throws, the next call continues with the following immediate. */
   runImmediates(): void {
     this.#process().processImmediate();
   }

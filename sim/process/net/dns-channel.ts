@@ -74,7 +74,7 @@ export class DnsChannel {
     });
   }
 
-  /** Node calls it as `queryA`, `queryAaaa` and so on. */
+  /** Asks for records of one type. Node calls this method under the names `queryA`, `queryAaaa` and so on. */
   query(request: UvRequest, name: string, type: RecordType): UvStatus {
     return this.#ask(request, [name, type], () => {
       const addresses = lookUp(this.#system.host, name);

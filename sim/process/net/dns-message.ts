@@ -64,7 +64,7 @@ export function decodeAnswer(id: number, message: Buffer): DnsAnswer | undefined
   }
 }
 
-/** Its methods throw a RangeError if the message is too short. */
+/** Reads the parts of a DNS message in order. The methods throw a RangeError if the message is too short. */
 class Reader {
   at: number;
   readonly #message: Buffer;
@@ -100,7 +100,7 @@ class Reader {
   }
 }
 
-/** Each reads the data of a record, which ends at `end`. */
+/** By type of record, the function that reads its data, which ends at `end`. */
 const fieldsOf: Record<Exclude<RecordType, 'ANY'>, (data: Reader, end: number, ttl: number) => object> = {
   A: (data, _, ttl) => ({ address: data.bytes(4).join('.'), ttl }),
   AAAA: (data, _, ttl) => ({

@@ -7,7 +7,7 @@ import { attempt } from './system.ts';
 
 export interface QuerySettings {
   readonly servers: readonly Endpoint[];
-  /** Of the first round through the servers. It doubles with each further one, up to `timeoutMsMax`. */
+  /** The timeout in the first round through the servers. It doubles with each further round, up to `timeoutMsMax`. */
   readonly timeoutMs: number;
   readonly timeoutMsMax: number;
   readonly rounds: number;

@@ -12,7 +12,7 @@ const isAbstract = (path: string): boolean => path.startsWith('\0');
 
 class PipeHandle extends StreamHandle {
   readonly #isServer: boolean;
-  /** The path that it is bound to, and its name in the world. */
+  /** The path that the socket is bound to, and its name in the world. */
   #bound: { readonly path: string; readonly key: string } | undefined;
 
   constructor(system: SocketProcess, isServer: boolean) {

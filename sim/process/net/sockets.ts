@@ -9,7 +9,10 @@ import { createUdpBinding } from './udp-handle.ts';
 /** A process inherits its standard streams, and no sockets. */
 const guessHandleType = (descriptor: number): string => (descriptor <= 2 ? 'PIPE' : 'INVALID');
 
-/** Adds them to the library of the process. Returns them by name; nothing is created before the program asks for it. */
+/**
+ * Adds the socket modules to the library of a process, and returns them by name. Nothing is created before the program
+ * asks for it.
+ */
 export function addSockets(system: SocketProcess) {
   const { library } = system;
   library.add({

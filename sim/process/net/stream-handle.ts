@@ -9,7 +9,7 @@ interface StreamBinding {
   readonly kReadBytesOrError: number;
   readonly kArrayBufferOffset: number;
   readonly kBytesWritten: number;
-  /** A version of Node has one of these two. */
+  /** Each version of Node has either this field or `kLastWriteErr`. */
   readonly kLastWriteWasAsync?: number;
   readonly kLastWriteErr?: number;
 }
@@ -187,7 +187,7 @@ export abstract class StreamHandle extends LoopHandle {
 
   protected override release(): void {
     this.listener?.close();
-    // Data that the program has not seen is as good as unread.
+    // Data that has not been passed on to the program counts as unread.
     if (this.#inbox.some((item) => typeof item !== 'number')) this.socket?.reset();
     else this.socket?.close();
     this.#endConnecting(statusOf('ECANCELED'));
@@ -254,7 +254,7 @@ export abstract class StreamHandle extends LoopHandle {
     return this.onread?.(bytes?.buffer);
   }
 
-  /** Returns what did not fit. */
+  /** Writes as much as fits into the send buffer, and returns the rest. */
   #fillSendBuffer(bytes: Uint8Array): Uint8Array {
     const socket = this.socket!;
     for (let rest = bytes; ; ) {

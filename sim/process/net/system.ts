@@ -102,11 +102,11 @@ export class LoopHandle {
     this.system.loop.closing(typeof closed === 'function' ? closed : () => {});
   }
 
-  /** While it is active and referenced, it keeps the process alive. */
+  /** An active handle keeps the process alive, unless it is unreferenced. */
   protected setActive(isActive: boolean): void {
     this.#reference.setActive(isActive);
   }
 
-  /** Closes its socket. */
+  /** Closes the socket of the handle. */
   protected release(): void {}
 }

@@ -55,7 +55,7 @@ class UdpHandle extends LoopHandle {
     return 0;
   }
 
-  /** Returns one more than the number of bytes if it has sent them. A connected socket is given no port and address. */
+  /** Returns the number of bytes plus one if they were sent. For a connected socket, Node passes no port and address. */
   send(_: UvRequest, chunks: ArrayBufferView[], _count: number, port: unknown, address: unknown): UvStatus {
     return this.#send(4, chunks, port, address);
   }

@@ -2,7 +2,7 @@
 import type http from 'node:http';
 import type { Host } from '../../../protocols/host.ts';
 
-/** `res` is its response, once that has begun. */
+/** A request that the program has sent. `res` is its response, once that has begun. */
 type Request = http.ClientRequest & { readonly res?: unknown };
 type Response = http.ServerResponse;
 
@@ -18,7 +18,7 @@ const endless = /^content-type: *(text\/event-stream|multipart\/x-mixed-replace)
 const droppedMax = 10;
 
 export class Unanswered {
-  /** What this process waits for, and what others wait for. */
+  /** The requests that this process has sent and waits for, and (below) those that it has received and must answer. */
   readonly #sent = new Map<Request, Open>();
   readonly #received = new Map<Response, Open>();
   /** The last requests whose connection the program has closed without finishing the response. */

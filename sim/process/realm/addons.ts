@@ -16,10 +16,16 @@ import { callAndWait } from './blocking-call.ts';
 
 const load = (file: string): Untyped => unguarded(() => createRequire(file)(file));
 
-/** Hashing a password is meant to take long, and the serial runs of `model: self` hash the same ones again and again. */
+/**
+ * Remembers results. Hashing a password is meant to take long, and the serial runs of `model: self` hash the same
+ * passwords again and again.
+ */
 const once = <T>(call: readonly unknown[], compute: () => T): T => memoized(JSON.stringify(call), compute);
 
-/** By package. Their JavaScript draws the salts, so results depend on the arguments alone. */
+/**
+ * The addons that only compute, by package. The JavaScript of these packages draws the salts, so results depend on the
+ * arguments alone.
+ */
 const computing: Readonly<Record<string, (file: string, loop: EventLoop) => object>> = {
   bcrypt(file, loop) {
     const addon = load(file);

@@ -5,14 +5,14 @@
  */
 
 export interface AllowListEntry {
-  /** Each process has its own. If it turns out to be Node's, it is refused. */
+  /** The members of which each process has its own version. One that turns out to be Node's is refused. */
   readonly simulated?: string;
-  /** They reach nothing outside the process. A process may have its own nevertheless. */
+  /** The members that reach nothing outside the process. A process may nevertheless have its own version of them. */
   readonly pure?: string;
   readonly refused?: string;
-  /** The way round for what is refused. */
+  /** What users can do instead of using a refused member. */
   readonly instead?: string;
-  /** Node's module is never loaded, because that alone has effects. */
+  /** Whether Node's module must never be loaded, because loading it already has effects. */
   readonly isAvoided?: true;
 }
 
@@ -26,7 +26,10 @@ const webStreams = `ReadableStream ReadableStreamDefaultReader ReadableStreamBYO
 const performanceClasses = `Performance PerformanceEntry PerformanceMark PerformanceMeasure PerformanceObserver
   PerformanceObserverEntryList PerformanceResourceTiming`;
 
-/** Those of JavaScript itself belong to the context of the process, and are not listed. */
+/**
+ * The global variables of Node. The globals of JavaScript itself belong to the context of the process, and are not
+ * listed.
+ */
 export const globals: AllowListEntry = {
   simulated: `process global console setTimeout clearTimeout setInterval clearInterval setImmediate clearImmediate performance crypto
     fetch WebSocket navigator BroadcastChannel MessageChannel MessagePort CompressionStream DecompressionStream

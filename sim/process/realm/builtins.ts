@@ -9,7 +9,10 @@ import { watch } from './shared-objects.ts';
 /** Gives a member to the module of one process. */
 type Step = (module: object) => void;
 
-/** What each module needs after a process has made its own part of it. That is the same for all processes. */
+/**
+ * By module, the steps that complete it after a process has made its simulated part. They are the same for all
+ * processes.
+ */
 const plans = new Map<string, readonly Step[]>();
 const refusals = new WeakSet<object>();
 
@@ -68,11 +71,11 @@ function planFor(name: string, entry: AllowListEntry, real: object, sample: obje
       ours !== undefined &&
       (ours.get ? ours.get !== theirs.get : originalOf(ours.value) !== originalOf(theirs.value));
     const isListed = pure.has(key) || simulated.has(key);
-    // What is null in the main thread need not be in a worker.
+    // A member that is null in the main thread need not be null in a worker.
     if ((isOwn || ours?.value === null) && isListed) return [];
     // Reading some members prints a warning.
     const value = theirs.get && isListed ? undefined : quietly(() => Reflect.get(real, key));
-    // Such as `fs.lchmod`, which Linux does not have.
+    // Some members exist but are undefined, such as `fs.lchmod`, which Linux does not have.
     if ('value' in theirs && theirs.value === undefined) return [];
     const isPure = pure.has(key) || isData(key, value);
     if (isPure && (isOwn || (ours !== undefined && Object(value) !== value && !theirs.get))) return [];
@@ -102,7 +105,7 @@ function quietly<T>(read: () => T): T {
   }
 }
 
-/** Also an inherited one, unless it is inherited from Node's module. */
+/** The descriptor of a member. Inherited members count, too, unless they are inherited from Node's module. */
 function ownDescriptor(module: object, key: string, real: object): PropertyDescriptor | undefined {
   for (
     let link: object | null = module;
@@ -123,7 +126,10 @@ function shared(owner: object, key: string): unknown {
   });
 }
 
-/** Looking at it is fine, and so is extending it: packages do both without ever using it. */
+/**
+ * A function that refuses to be called. It may be inspected and extended, because packages do both without ever using
+ * it.
+ */
 function refusal(capability: string, { instead = insteadDefault }: AllowListEntry): object {
   function refused(): never {
     return unsupported(capability, instead);

@@ -52,7 +52,7 @@ const ordinary = Function.prototype[Symbol.hasInstance];
 const isObject = (value: unknown): value is object =>
   (typeof value === 'object' && value !== null) || typeof value === 'function';
 
-/** Subclasses inherit it, and get the ordinary answer. */
+/** Implements `instanceof` across realms. Subclasses inherit this method, and get the ordinary answer. */
 function hasInstance(this: Class, value: unknown): boolean {
   if (ordinary.call(this, value)) return true;
   const name = isObject(value) ? names.get(this.prototype) : undefined;
@@ -156,7 +156,10 @@ export class Intrinsics {
   }
 }
 
-/** Not arrays and promises: V8 would give up its fast paths for them, in all realms. */
+/**
+ * The classes that are disguised as those of the running process. Arrays and promises are not: V8 would give up its
+ * fast paths for them, in all realms.
+ */
 const disguised = ['Object', 'Function', 'Error', 'TypeError', 'RangeError'].map((name) => {
   const original: unknown = classIn(mainGlobal, name);
   return { name, original, prototype: classIn(mainGlobal, name).prototype as { constructor: unknown } };

@@ -85,7 +85,7 @@ export function addIntrospection({
   };
 }
 
-/** Node's deep comparisons take values of different realms for different. */
+/** Wraps Node's deep comparisons, which would otherwise consider values from different realms unequal. */
 function acrossRealms(comparisons: Readonly<Record<string, Untyped>>, intrinsics: Intrinsics): object {
   const joined =
     (compare: Untyped) =>
@@ -131,7 +131,7 @@ function moduleMembers(): object {
   };
 }
 
-/** Real figures would differ from run to run. */
+/** The members of `node:v8`, with fixed figures: real ones would differ from run to run. */
 function v8Members(): object {
   const [used, total, limit] = [2 ** 24, 2 ** 25, 2 ** 32];
   const zeros = (real: object) => Object.fromEntries(Object.keys(real).map((key) => [key, 0]));

@@ -22,9 +22,12 @@ import { createVm } from './vm.ts';
 /** What a thread simulates of Node. */
 export interface Simulated {
   readonly runtime: Pick<Runtime, 'process' | 'loop' | 'library'>;
-  /** By name, without `node:`, and `skerry/node`. Each is called at most once. Other modules come from the library. */
+  /**
+   * The factories of the simulated modules, by name without `node:`, and that of `skerry/node`. Each is called at most
+   * once. Other modules come from the library.
+   */
   readonly modules: Readonly<Record<string, () => unknown>>;
-  /** Getters are called on first use. */
+  /** The simulated global variables. Getters are called on first use. */
   readonly globals: object;
   /** Replaces the members of JavaScript's own objects that would show real time or randomness. */
   adapt(global: Global): void;

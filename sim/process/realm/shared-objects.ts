@@ -26,7 +26,7 @@ let isInSlice = false;
 /** Whether a process has started since shared objects were last accepted as they were. */
 let hasNewProcess = false;
 
-/** Classes, their static members, and the members of those. */
+/** How deep objects are watched: classes, their static members, and the members of these members. */
 const depthMax = 3;
 
 /** Watches an object that all processes get, and what it contains. */
@@ -103,7 +103,7 @@ const accessor = Symbol('a getter or setter');
 class WatchedObject implements Watched {
   readonly #object: object;
   readonly #usual: Changes = new Map();
-  /** The same, as lists that are quick to compare. */
+  /** The keys and values of `#usual`, as lists that are quick to compare. */
   #keys: PropertyKey[] = [];
   #values: unknown[] = [];
 
@@ -176,7 +176,10 @@ class WatchedObject implements Watched {
   }
 }
 
-/** What is permanent could not be taken out again. So in shared objects, a process defines only configurable properties. */
+/**
+ * Lets a process define only configurable properties on shared objects, because a permanent property could not be
+ * removed again.
+ */
 export function keepReversible({ Object: realmObject, Reflect: reflect }: typeof globalThis): void {
   const { defineProperty, defineProperties, freeze } = realmObject;
   const define = reflect.defineProperty;

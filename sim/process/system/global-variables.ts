@@ -22,7 +22,7 @@ const getters = Object.entries<Getter>({
   ),
   process: (library) => library.require('process'),
   console: (library) => library.require('console'),
-  // Without `lastModified`, it would read the real clock.
+  // A `File` that is created without `lastModified` would read the real clock.
   File: (_, loop) =>
     new Proxy(File, {
       construct(target, args, newTarget) {
@@ -46,7 +46,7 @@ function createNavigator(library: NodeLibrary): object {
   };
 }
 
-/** Each is a getter that loads its module. */
+/** The global variables of a thread. Each is a getter that loads its module. */
 export function globalsOf(library: NodeLibrary, loop: EventLoop): object {
   const globals = {};
   for (const [name, get] of getters) {

@@ -23,7 +23,7 @@ export class Lifetime {
   #isLoaded = false;
   #capture: ((error: unknown) => void) | null = null;
 
-  /** Adds the members that concern its end to `process`. */
+  /** Adds the members that concern the end of the thread to `process`. */
   constructor(process: Untyped, loop: EventLoop, ending: Ending) {
     this.#process = process;
     this.#loop = loop;
@@ -103,7 +103,7 @@ export class Lifetime {
       if (!this.#process._exiting) this.#exitCode = exitCodes.uncaught;
       this.#announceExit();
     } catch {
-      // The first error is the one that counts.
+      // An error in a listener of `exit` is ignored: the first error is the one that counts.
     }
     this.#crash(this.#exitCode ?? exitCodes.uncaught, error);
   }

@@ -52,7 +52,7 @@ function createBinding(loop: EventLoop, originMs: number): object {
 
 const nanoseconds = (ms: number): number => Math.max(1, Math.round(ms * 1e6));
 
-/** More would hardly change a percentile. */
+/** The most samples that are recorded at once. More would hardly change a percentile. */
 const samplesMax = 1000;
 
 /**
@@ -61,7 +61,7 @@ const samplesMax = 1000;
  */
 function delayHistogram(real: Untyped, loop: EventLoop, resolutionMs: number): object {
   const histogram = new real.Histogram(1, Number.MAX_SAFE_INTEGER, 3);
-  /** Undefined while it is disabled. */
+  /** Undefined while the histogram is disabled. */
   let sampledMs: number | undefined;
   const catchUp = (untilMs: number) => {
     if (sampledMs === undefined) return;

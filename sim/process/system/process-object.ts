@@ -25,7 +25,7 @@ const memory = {
 
 /** What `process` needs from the rest of a runtime. */
 export interface ProcessParts {
-  /** From the path of the program on. */
+  /** The arguments, starting with the path of the program. */
   readonly argv: readonly string[];
   readonly env: Readonly<ProcessEnvironment>;
   readonly loop: EventLoop;
@@ -97,7 +97,7 @@ export function completeProcess(process: Untyped, parts: ProcessParts): void {
       return nodeInternals().require('module').isBuiltin(name) ? parts.builtin(name) : undefined;
     },
   });
-  // It adds `abort`, `umask`, `cwd`, `chdir`, `setuid` and the like.
+  // This module of Node adds `abort`, `umask`, `cwd`, `chdir`, `setuid` and the like.
   library.require('internal/bootstrap/switches/does_own_process_state');
   process.on('warning', onWarning);
   if (perThread.assert !== undefined && 'assert' in realProcess) {
@@ -184,7 +184,7 @@ function createNextTick(process: Untyped, loop: EventLoop) {
     }
   };
   return (callback: () => void, ...args: unknown[]): void => {
-    // Node throws the error.
+    // Node's own function throws the error for an invalid callback.
     if (typeof callback !== 'function') nextTick(callback);
     if (!process._exiting) (loop.hurriedTick ?? nextTick)(call, callback, args);
   };

@@ -38,7 +38,7 @@ export class LineWriter {
   }
 }
 
-/** As in Node, it cannot be closed. */
+/** Creates an output stream. As in Node, the stream cannot be closed. */
 function createOutput(fd: number, writer: Outputs[1]): Writable {
   const stream = new Writable({
     decodeStrings: false,
@@ -80,7 +80,7 @@ class Input extends Readable {
 }
 
 function createConsole(stdout: Writable, stderr: Writable): Console {
-  // They only have an effect in a debugger.
+  // Methods such as `profile` only have an effect in a debugger.
   const none = () => {};
   return Object.assign(new Console({ stdout, stderr, ignoreErrors: false, colorMode: false }), {
     Console,
@@ -113,7 +113,7 @@ export function addStdio(
   defineLazy(process, 'stdout', () => createOutput(1, outputs[1]));
   defineLazy(process, 'stderr', () => createOutput(2, outputs[2]));
   library.add({
-    // They have timers.
+    // Each thread needs its own copy of these modules, because they use timers.
     copies: /^(readline|readline\/promises|internal\/readline\/(interface|emitKeypressEvents|promises))$/,
     modules: {
       console: () => createConsole(process.stdout, process.stderr),

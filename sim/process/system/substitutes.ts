@@ -43,7 +43,10 @@ export function createSubstitutes(process: Untyped, loop: EventLoop): RunningThr
 
 let isDiverting = false;
 
-/** `Blob` has kept the real `setImmediate`, which no guard notices. Its immediates go to the thread that is running. */
+/**
+ * `Blob` has kept the real `setImmediate`, which no guard notices. This sends its immediates to the thread that is
+ * running.
+ */
 function divertImmediates(): void {
   const { immediateQueue, immediateInfoFields } = nodeInternals().require('internal/timers');
   const { immediateInfo } = nodeInternals().binding('timers');

@@ -8,20 +8,20 @@ import type { Thread } from './thread.ts';
 
 /** What a process gets from outside, and what happens when it ends. */
 export interface ProcessOptions {
-  /** After the path of the program. */
+  /** The arguments after the path of the program. */
   readonly argv: readonly string[];
   readonly env: Readonly<Record<string, string>>;
   /** Receives the lines of its standard output, without the line break. Default: they are printed. */
   onLine?(line: string): void;
-  /** A supervisor starts it again after this time. */
+  /** A supervisor starts the process again this long after it has ended. */
   readonly restartMs?: number;
-  /** An uncaught error ends it, and is no error of the run. */
+  /** Whether an uncaught error merely ends the process, instead of being an error of the run. */
   readonly mayCrash?: boolean;
-  /** How long it may take to exit after SIGTERM. A process that is given this is expected to handle the signal. */
+  /** How long the process may take to exit after SIGTERM. If this is set, the process is expected to handle the signal. */
   readonly graceMs?: number;
 }
 
-/** As in Kubernetes. */
+/** The same grace period as in Kubernetes. */
 const graceMsDefault = 30_000;
 
 /** Without a handler, Node goes on after these signals. */
@@ -34,7 +34,7 @@ export class Supervision implements Ending {
   readonly #loop: EventLoop;
   readonly #cleanUps: Thread['cleanUps'];
   #isStopping = false;
-  /** It did not end by its own decision. */
+  /** Whether the process has ended without deciding to. */
   #isCrash = false;
 
   constructor(host: ProcessHost, options: ProcessOptions, { process, loop, cleanUps }: Thread) {

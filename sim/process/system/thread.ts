@@ -9,6 +9,6 @@ export interface Thread {
   readonly process: Untyped;
   readonly loop: EventLoop;
   readonly outputs: Outputs;
-  /** Called right before it ends, unless its machine is killed. */
+  /** Tasks that are called right before the thread ends, unless its machine is killed. */
   readonly cleanUps: (() => void)[];
 }

@@ -46,7 +46,7 @@ export function adaptAtomics(global: typeof globalThis, loop: EventLoop, waiting
   const { waiters } = waiting;
   Object.assign(global.Atomics, {
     wait(array: unknown, index: number, value: unknown, timeout?: unknown): string {
-      // This checks the arguments.
+      // A wait of no time lets V8 check the arguments.
       if (wait(array, index, value, 0) === 'not-equal') return 'not-equal';
       return block(loop, waiting, [array, index], durationOf(timeout));
     },

@@ -32,7 +32,7 @@ export function closePortsOf(loop: EventLoop): void {
 export class End {
   /** The ends that receive what is posted here. */
   peers: () => Iterable<End> = () => [];
-  /** Called once, when it is closed. */
+  /** Called once, when this end is closed. */
   onClose = () => {};
   readonly #inbox: Parcel[] = [];
   #holder: Holder | undefined;
@@ -72,7 +72,7 @@ export class End {
     return port;
   }
 
-  /** Its port is closed, and the end stays open. */
+  /** Separates this end from its port. The port is closed, and the end stays open. */
   detach(): void {
     const holder = this.#holder;
     if (holder === undefined) return;
@@ -108,7 +108,7 @@ export class End {
     return parcel && unpack(parcel, this.#holder!.loop);
   }
 
-  /** The messages that have arrived are still delivered. */
+  /** Closes this end. Messages that have already arrived are still delivered. */
   close(): void {
     if (this.#isClosed) return;
     this.#isClosed = true;
@@ -188,7 +188,7 @@ function dispatch(port: Untyped, data: unknown, ports: readonly object[]): void 
 
 let sharedClass: Untyped;
 
-/** All threads share it, so that ports can move between them. */
+/** The class `MessagePort`. All threads share it, so that ports can move between them. */
 function messagePortClass(): Untyped {
   sharedClass ??= defineMessagePort();
   return sharedClass;

@@ -29,10 +29,10 @@ export interface WorkerStart {
   readonly name: string;
   /** An absolute path. */
   readonly path: string;
-  /** Its code, unless that is in the file. */
+  /** The code of the worker, unless it is in the file at `path`. */
   readonly text: string | undefined;
   readonly argv: readonly string[];
-  /** Replaces members of its `process`. */
+  /** Replaces members of the worker's `process`. */
   readonly inherited: object;
   readonly outputs: Outputs;
   readonly hasInput: boolean;

@@ -28,7 +28,7 @@ const createContextClass = (): Untyped =>
       for (const pem of this.#roots) this.addCACert(pem);
     }
 
-    /** Sessions would expire by the real clock. */
+    /** Ignores the timeout, because sessions would expire by the real clock. */
     setSessionTimeout(): void {}
   };
 

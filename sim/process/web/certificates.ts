@@ -27,7 +27,7 @@ interface Certificate {
 
 interface Evidence {
   readonly peer: Certificate | null | undefined;
-  /** What OpenSSL has found. */
+  /** The problem that OpenSSL has found, if any. */
   readonly found: NodeJS.ErrnoException | null | undefined;
   /** The certificates of trusted authorities, in PEM format. */
   readonly trusted: readonly string[];

@@ -2,17 +2,17 @@
 
 /** What a client asks for, in the form that Node's JavaScript expects. */
 export interface Hello {
-  /** Empty if it names no server (RFC 6066 §3). */
+  /** Empty if the client names no server (RFC 6066 §3). */
   readonly servername: string;
-  /** Whether it wants the status of the certificate (RFC 6066 §8). */
+  /** Whether the client wants the status of the certificate (RFC 6066 §8). */
   readonly OCSPRequest: boolean;
   readonly sessionId: Buffer;
-  /** Whether it has a session ticket (RFC 5077 §3.2). */
+  /** Whether the client has a session ticket (RFC 5077 §3.2). */
   readonly tlsTicket: boolean;
 }
 
 const extension = { serverName: 0, statusRequest: 5, sessionTicket: 35 } as const;
-/** After the headers of the record and the message, the version and the random bytes. */
+/** The offset of the session id: it follows the headers of the record and the message, the version and the random bytes. */
 const sessionIdAt = 5 + 4 + 2 + 32;
 
 /** Undefined if the record is no hello. */

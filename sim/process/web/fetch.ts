@@ -3,7 +3,7 @@ import type { NodeLibrary, Untyped } from '../node-library.ts';
 
 const undici = 'internal/deps/undici/undici';
 
-/** Those that this version of Node has as globals. */
+/** The classes of undici that become globals, as far as this version of Node has them. */
 const classes = [
   'FormData',
   'Headers',
@@ -14,7 +14,10 @@ const classes = [
   'EventSource',
 ].filter((name) => name in globalThis);
 
-/** Message ports send instances of the real class, and the `WebSocket` of a process those of its own. */
+/**
+ * Message ports send instances of the real `MessageEvent`, while the `WebSocket` of a process sends instances of its
+ * own copy.
+ */
 const { MessageEvent: RealMessageEvent } = globalThis as Untyped;
 
 function messageEventOf(library: NodeLibrary): object {

@@ -32,7 +32,7 @@ class ConnectionsList {
     return this.#where(({ startMs }) => startMs === undefined);
   }
 
-  /** Returns each connection once. A timeout of 0 is none. */
+  /** The connections that have timed out. Each is returned only once. A timeout of 0 means no limit. */
   expired(headersMs: number, requestMs: number): object[] {
     const nowMs = this.#clock.elapsed();
     return this.#where((progress) => {
@@ -75,7 +75,10 @@ function createParser(Native: Untyped): Untyped {
       this.#list = undefined;
     }
 
-    /** It cannot read from a simulated handle by itself. So it is given the `data` events of the socket. */
+    /**
+     * The native parser cannot read from a simulated handle by itself, so it is given the `data` events of the socket
+     * instead.
+     */
     consume(): void {}
 
     unconsume(): void {}

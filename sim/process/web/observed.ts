@@ -14,7 +14,7 @@ interface Served {
 export type Answered = {
   readonly method: string | undefined;
   readonly url: string | undefined;
-  /** Its first bytes, one character for each. Only in recorded runs, and if it has any. */
+  /** The first bytes of the body, one character for each. Present only in recorded runs, and only if there is a body. */
   readonly body?: string;
   readonly status: number;
 };
@@ -26,7 +26,7 @@ interface Observer {
   readonly unanswered: Unanswered;
 }
 
-/** The threads of a process share one. */
+/** The observer of each process, which all its threads share. */
 const observers = new WeakMap<object, Observer>();
 
 function observerOf(host: SocketProcess['host']): Observer {
@@ -108,7 +108,7 @@ export function observeRequests({ host, library }: SocketProcess): (request: Ans
       ...after('_http_server', observeServers),
       ...after('_http_client', ({ ClientRequest }) => {
         observeClients(ClientRequest);
-        // The bundled undici loads `http`, and so does the package.
+        // Both the undici in Node and the package from npm load `http`, so this is reached before either is used.
         observeUndici();
       }),
     },

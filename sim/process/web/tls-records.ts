@@ -9,9 +9,12 @@ const headerBytes = 5;
 const [changeCipherSpec, handshake, applicationData] = [20, 22, 23];
 const marker = Buffer.from('skerry');
 
-/** TLS 1.3 disguises its handshake and its session tickets as data. They are among so many first records, and shorter than this. */
+/**
+ * TLS 1.3 disguises its handshake and its session tickets as data. Such records are among the first `earlyRecords`, and
+ * shorter than `earlyBytesMax`.
+ */
 const [earlyRecords, earlyBytesMax] = [12, 4096];
-/** The length of the placeholders for them. */
+/** The length of the placeholders for those early records. */
 const fixedBytes = 128;
 
 /** The records of one run that are under way. */
@@ -87,7 +90,7 @@ const numberAt = headerBytes + marker.length;
 const isRecord = ([type = 0, major = 3]: Buffer): boolean =>
   type >= changeCipherSpec && type <= applicationData && major === 3;
 
-/** Undefined if it is not complete. */
+/** The first record in some bytes; undefined if it is not complete yet. */
 function firstRecord(bytes: Buffer): Buffer | undefined {
   if (bytes.length < headerBytes) return undefined;
   const length = headerBytes + bytes.readUInt16BE(3);

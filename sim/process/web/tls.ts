@@ -10,7 +10,8 @@ export function tlsPart(system: SocketProcess): LibraryPart {
     copies: /^(tls|_tls_\w+|internal\/(tls\/.*|js_stream_socket))$/,
     modules: {
       'internal/options': (below) => {
-        // It reads the environment. A copy of the rest would read the command line again.
+        // Only this function is copied, because it reads the environment. Copies of the others would read the command
+        // line again.
         const { getAllowUnauthorized } = system.library.evaluate('internal/options');
         return derive(below(), { getAllowUnauthorized });
       },

@@ -60,7 +60,7 @@ export class Transport {
     const request = new (streamBinding().ShutdownWrap)();
     Object.assign(request, { handle: this.#handle, oncomplete: done });
     const status = this.#handle.shutdown(request);
-    // A stream of HTTP/2 has finished at once.
+    // Status 1 means that the shutdown has finished at once, as it does for a stream of HTTP/2.
     if (status === 1) process.nextTick(done, 0);
     return Math.min(status, 0);
   }

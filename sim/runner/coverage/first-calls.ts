@@ -1,10 +1,13 @@
 /** Finds out which functions a thread calls for the first time, with V8's own counters. */
 import { type Profiler, Session } from 'node:inspector';
 
-/** Asking takes some milliseconds, which is longer than a small run. */
+/**
+ * The least time between two queries of V8's counters. A query takes some milliseconds, which is longer than a small
+ * run.
+ */
 const everyMs = 200;
 
-/** Only one can exist in a thread, and none together with a `LineCounter`. */
+/** A thread can have only one instance of this class, and none while it has a `LineCounter`. */
 export class FirstCalls {
   readonly #session = new Session();
   #askedMs = Number.NEGATIVE_INFINITY;
@@ -15,7 +18,10 @@ export class FirstCalls {
     this.#session.post('Profiler.startPreciseCoverage', { callCount: false, detailed: false });
   }
 
-  /** The places of functions that were called for the first time since the last answer. Empty if that was just now. */
+  /**
+   * The places of the functions that were called for the first time since the last query. Empty if that query was only
+   * a moment ago.
+   */
   take(): string[] {
     if (performance.now() - this.#askedMs < everyMs) return [];
     let scripts: readonly Profiler.ScriptCoverage[] = [];

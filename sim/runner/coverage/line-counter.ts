@@ -21,7 +21,7 @@ interface Word {
   readonly line: number;
 }
 
-/** Start it before the module is loaded: V8 cannot count inside functions that it has compiled before. */
+/** Must be started before the module is loaded: V8 cannot count inside functions that it has already compiled. */
 export class LineCounter {
   readonly #session = new Session();
   readonly #words = new WeakMap<Compiled, readonly Word[]>();

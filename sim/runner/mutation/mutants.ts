@@ -143,7 +143,7 @@ function changesIn(program: Node): Change[] {
       add('repeat', second, before, ')', { shown: first });
     },
     ForStatement({ update }) {
-      // The loop would not end.
+      // The update of a `for` loop is not mutated, because the loop would never end.
       if (update)
         changes = changes.filter(({ around }) => around.start < update.start || around.end > update.end);
     },

@@ -39,7 +39,7 @@ interface FailingScenario {
   readonly verdict: 'failed' | 'inconclusive';
 }
 
-/** Mutants that loop without an end are common. */
+/** The time after which a run counts as hanging. It is short, because mutants often loop forever. */
 const watchdogMs = 1_500;
 
 /**

@@ -16,7 +16,10 @@ interface Replacement extends CodeSpan {
   readonly replacement: string;
 }
 
-/** The first run notices most of their mutants, and the others repeat what removing a statement or fixing a condition shows. */
+/**
+ * Stryker's mutators that are not used. The first run notices most of their mutants, and the rest only repeat what
+ * removing a statement or fixing a condition shows.
+ */
 const excludedMutations = [
   'ArrayDeclaration',
   'ArrowFunction',
@@ -79,7 +82,7 @@ function kindOf(mutator: string, original: string, replacement: string): Mutatio
   const keeps = (sign: string) => original.split(sign).length === replacement.split(sign).length;
   switch (mutator) {
     case 'ConditionalExpression':
-      // The others replace statements.
+      // The other mutants of this kind replace statements.
       return replacement === 'true' || replacement === 'false' ? replacement : undefined;
     case 'EqualityOperator':
       return keeps('<') && keeps('!') ? 'limit' : 'negated';

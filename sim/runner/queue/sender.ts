@@ -18,7 +18,7 @@ import {
   taskQueue,
 } from './redis.ts';
 
-/** More would be lost with a worker; fewer would keep Redis busier than the workers. */
+/** The most jobs in a task. With more, too much is lost when a worker dies; with fewer, Redis is busier than the workers. */
 const jobsPerTaskMax = 100;
 const tasksPerSweep = 200;
 const heartbeatMs = 5_000;

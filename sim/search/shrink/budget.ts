@@ -7,7 +7,10 @@ import type { Outcome } from '../../run/outcome.ts';
  */
 export interface ShrinkBudget {
   readonly runs: number;
-  /** Events of the loop. Those of ordinary programs, and starting them, count as many; see `costOf`. */
+  /**
+   * The number of events of the loop. Events of ordinary programs, and starting such a program, count several times;
+   * see `costOf`.
+   */
   readonly events: number;
   /** Real milliseconds. */
   readonly wallMs: number;
@@ -15,11 +18,17 @@ export interface ShrinkBudget {
 
 export const shrinkBudgetDefault: ShrinkBudget = { runs: 10_000, events: 10_000_000, wallMs: 120_000 };
 
-/** The most work without a gain, whatever the budget is. A few long runs are too few to tell. */
+/**
+ * The most work that may be done without making the failure smaller, whatever the budget is. A few long runs are not
+ * enough to give up.
+ */
 const patience = { runs: 2000, events: 2_000_000 };
 const stalledRunsMin = 30;
 
-/** In the time of one event of a protocol: an event in a run with ordinary programs, and starting one of them. */
+/**
+ * The cost of an event in a run with ordinary programs, and of starting such a program, measured in events of a
+ * protocol.
+ */
 const processEventCost = 5;
 const processCost = 3000;
 
@@ -63,7 +72,7 @@ export class Spending {
     this.#atGain = { runs: this.runs, events: this.#events };
   }
 
-  /** Whether the search has used this part of its patience since then. */
+  /** Whether the search has used this part of its patience since the failure last became smaller. */
   isStalled(part: number): boolean {
     const runs = this.runs - this.#atGain.runs;
     const events = this.#events - this.#atGain.events;
@@ -74,7 +83,8 @@ export class Spending {
   isSpent(part: number): boolean {
     const { runs, events } = this.#budget;
     if (this.#isStopped() || this.runs >= runs * part || this.#events >= events * part) return true;
-    // Only the whole time is a limit: a part of it would make the result depend on the machine.
+    // With a budget of events, only the full time limit applies: stopping at a part of it would make the result depend
+    // on the machine.
     return this.#isLate(events === Number.POSITIVE_INFINITY ? part : 1);
   }
 

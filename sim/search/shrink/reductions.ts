@@ -53,7 +53,7 @@ function* readsBackEarlier(scenario: Scenario): Iterable<Scenario> {
   if (shorter < durationUs) yield { ...scenario, durationUs: shorter, recoveryUs: 0 };
 }
 
-/** Without the final reads, without the restart, or without the loss of power. */
+/** Tries the scenario without the final reads, without the restart, or without the loss of power. */
 export function* milderReadBack(scenario: Scenario): Iterable<Scenario> {
   const milder = readBackKinds.slice(0, readBackKinds.indexOf(scenario.readBack ?? 'none'));
   for (const readBack of milder) yield { ...scenario, readBack };
@@ -80,7 +80,10 @@ export const nodes: Reduction = function* (scenario, { system }) {
   }
 };
 
-/** Without such a server the operations would fail for another reason, and the core would not be the promised one. */
+/**
+ * Whether a server must stay: without it, the operations would fail for another reason, or the core would not be the
+ * promised one.
+ */
 function isNeeded({ core, workload: { script = [] } }: Scenario, id: HostId): boolean {
   if (Array.isArray(core) && core.includes(id)) return true;
   const name = new RegExp(`(?<![\\w-])${id}(?![\\w-])`);
@@ -219,14 +222,14 @@ const beginsLater: Reduction = function* (scenario, { violatedUs }) {
   }
 };
 
-/** Make the run much smaller. */
+/** The reductions that make the run much smaller. */
 export const large: readonly Reduction[] = [endsEarlier, beginsLater, nodes, environment];
 
-/** Leave the load and the capacity of the system as they are. */
+/** The reductions that leave the load and the capacity of the system as they are. */
 export const ofFaults: readonly Reduction[] = [faults];
 
-/** Those that are worth their runs if the failure is small from the start, and each run is expensive. */
+/** The reductions that are worth trying even if the failure is small from the start and each run is expensive. */
 export const cheap: readonly Reduction[] = [nodes, clients, faults];
 
-/** Make the run easier to understand. */
+/** The reductions that make the run easier to understand. */
 export const small: readonly Reduction[] = [clients, environment, faults, times];

@@ -48,7 +48,10 @@ export interface ShrinkProgress {
 export interface Shrunk {
   /** The smallest failure. It pins its seed and expects to pass, so it fails as long as the bug exists. */
   readonly scenario: Scenario;
-  /** Not always the original seed: another one may allow a smaller scenario. */
+  /**
+   * The seed of the smallest failure. It may differ from the original one, because another seed may allow a smaller
+   * scenario.
+   */
   readonly seed: string;
   /** The run of the smallest failure, with its record. */
   readonly outcome: Outcome;
@@ -132,7 +135,7 @@ class Search {
   readonly #outcome: Outcome;
   readonly #check: string;
   readonly #kind: string;
-  /** Whether the check judges rates, and whether it is one of the recovery phase. */
+  /** Whether the check judges rates, and (below) whether it belongs to the recovery phase. */
   readonly #needsLoad: boolean;
   readonly #isLiveness: boolean;
   /** Whether a candidate must pass without its faults, as the original run does. */
@@ -140,7 +143,7 @@ class Search {
   readonly #trial: Trial;
   readonly #options: ShrinkOptions;
   readonly #spending: Spending;
-  /** What the seed has chosen, and the scripted run with some of it. */
+  /** The settings that the seed has chosen, and (below) a function that builds the scripted scenario with some of them. */
   readonly #settings: readonly ChosenSetting[];
   readonly #scripted: (settings: readonly ChosenSetting[]) => Scenario;
   /** The smallest failure so far. */
@@ -148,7 +151,7 @@ class Search {
   #seed: string;
   #violation: Violation | undefined;
   #context: ReductionContext;
-  /** By function: the time from the last operation to the end. */
+  /** By function of the workload: the time from its last operation to the end of the run. */
   readonly #quietUs: ReadonlyMap<string, number>;
   /** How many other seeds are tried if a candidate does not fail with the current one. */
   #otherSeeds = 0;
@@ -263,7 +266,10 @@ class Search {
     await minimal(left(), (operations) => this.#breaks(withScript(operations)));
   }
 
-  /** These few runs do not depend on the budget, so a restart of all servers that remains is needed. */
+  /**
+   * Makes the final read-back as mild as possible. These few runs ignore the budget, so a restart of all servers that
+   * remains is really needed.
+   */
   async #softenReadBack(): Promise<void> {
     for (const scenario of milderReadBack(this.#best)) {
       const outcome = await this.#attempt(scenario, this.#seed);
@@ -288,7 +294,8 @@ class Search {
   /** Runs without each remaining fault. These few runs do not depend on the budget. */
   async #necessity(): Promise<Necessity[]> {
     let needed: TimedFault[] = [];
-    // After a round that has removed a fault, others may have been needed only because of that one.
+    // Repeats until nothing changes: some faults may have been needed only because of one that the last round has
+    // removed.
     for (let count = -1; count !== this.#best.faults.length; ) {
       count = this.#best.faults.length;
       needed = [];
@@ -420,7 +427,10 @@ function tapeOf(draws: readonly Draw[]): Tape {
 const sum = (counts: Readonly<Record<string, number>>): number =>
   Object.values(counts).reduce((total, count) => total + count, 0);
 
-/** A violation of another kind would have another cause, even if the check is the same. */
+/**
+ * The kind of a violation. Shrinking keeps it, because a violation of another kind would have another cause, even if
+ * the check is the same.
+ */
 function kindOf({ evidence, about }: Pick<Violation, 'evidence' | 'about'> = { about: {} }): string {
   const isShownBy = [about.operations, about.hosts, about.ids].map((some) => (some?.length ?? 0) > 0);
   return JSON.stringify([isShownBy, evidence?.type === 'error' ? evidence : evidence?.type]);

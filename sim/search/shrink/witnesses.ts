@@ -4,7 +4,7 @@ import type { ScriptedOperation } from '../../scenario/index.ts';
 
 type Operations = readonly ScriptedOperation[];
 
-/** Subsets to try, the smallest first. None is empty or complete. */
+/** The subsets of the script to try, the smallest first. None is empty, and none is the whole script. */
 export function witnessScripts(script: Operations, violation: Violation | undefined): Operations[] {
   const { operations = [], hosts = [], key, ids = [] } = violation?.about ?? {};
   const isInEvidence = (scripted: ScriptedOperation) =>

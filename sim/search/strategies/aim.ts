@@ -32,7 +32,10 @@ export function nearTimeout(planned: PlannedFault, timeouts: Timeouts, { choices
   return { ...planned, lastsUs, fault: { ...fault, delay } };
 }
 
-/** A program with many messages would otherwise do nothing but boot, above all if it sends some when it does. */
+/**
+ * Limits the restarts. A program with many messages would otherwise do nothing but boot, especially if it sends
+ * messages when it boots.
+ */
 const bootsAtFirst = 20;
 const eventsPerBoot = 2000;
 

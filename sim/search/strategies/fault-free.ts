@@ -32,11 +32,14 @@ export const faultFree: Strategy = {
 /** Where an exploration begins. Its variations make the same random choices otherwise. */
 export const faultFreeSeed = `1+${faultFree.name}`;
 
-/** Of the possible latencies: the median, so that other packets arrive first, and the longest, so that timeouts do. */
+/**
+ * The latencies that an exploration tries: the median, so that other packets arrive first, and the longest, so that
+ * timeouts fire first.
+ */
 const delays = [2 ** 31, longest];
 /** How long a crashed machine is down. */
 const downUs = 50_000;
-/** What a crash does to the disk, by the value of its draw, so that a seed says it. */
+/** What a crash does to the disk, indexed by the value of its draw, so that the seed alone determines it. */
 const crashes: readonly (Storage | undefined)[] = [
   undefined,
   'lose-unsynced',
@@ -46,7 +49,10 @@ const crashes: readonly (Storage | undefined)[] = [
   'wipe',
 ];
 
-/** Network, disks and crashes, where 0 is the fault-free outcome. The choices of programs and clients have no such outcome. */
+/**
+ * Whether a draw concerns the network, disks or crashes, where 0 is the fault-free outcome. The choices of programs and
+ * clients have no such outcome.
+ */
 const isEnvironment = (label: string): boolean =>
   /^\S+ (crashes|disk (read|write|sync))$/.test(label) || readPacketLabel(label) !== undefined;
 
@@ -93,11 +99,11 @@ export function observeAlternatives({ world, scenario, seed }: Stage): () => rea
 /** The seeds that a run with `observe: 'alternatives'` has collected. */
 export const alternativesOf = ({ observed = [] }: Outcome) => observed as readonly string[];
 
-/** The values of a draw that stand for all others. */
+/** The values of a draw that an exploration tries. They represent all other values. */
 function otherValues(label: string, limit: number): readonly number[] {
   // A packet that is postponed also arrives after those of the same instant.
   if (readPacketLabel(label)?.aspect === 'tie') return [];
-  // Of the other draws, the highest value means that something happens.
+  // For all other draws, the highest value means that something happens.
   return limit === 2 ** 32 ? delays : [limit - 1];
 }
 
@@ -106,9 +112,9 @@ interface Transit {
   readonly ordinal: number;
   /** The event that sent the packet. */
   readonly cause: number;
-  /** When it arrives with the longest latency of its link. */
+  /** When the packet would arrive with the longest latency of its link. */
   readonly deadlineUs: number;
-  /** How often it was taken from the queue. */
+  /** How often the packet was taken from the event queue. */
   taken: number;
 }
 

@@ -46,7 +46,7 @@ export const firsts: Strategy = {
 /** Kills a machine for a moment, if the scenario allows it. `interrupts` is the effect that the machine is about to have. */
 type Crash = (machine: Machine, storage: Storage, label: string, interrupts?: TurnPoint) => void;
 
-/** A run has dozens of kinds of events. */
+/** The odds of a fault at the first event of a kind. They are low, because a run has dozens of kinds of events. */
 const oddsOfFirsts = [1, 8] as const;
 /** The most crashes for each reason. The program must get something done, too. */
 const crashesMax = { overwrite: 10, 'before sync': 4, inherited: 6 };

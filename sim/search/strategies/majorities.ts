@@ -23,7 +23,7 @@ import { allowedFates, type Fate, type FaultSpan, MessageFaults } from './messag
 export const majorities: Strategy = {
   name: 'majorities',
   about: 'Only a bare majority is connected, and it keeps changing.',
-  // Otherwise the nemesis does not split the servers, or leaves them alone for most of the time.
+  // The strategy applies only if the nemesis splits the servers, and does so for much of the time.
   appliesTo: ({ nemesis, varied }) =>
     nemesis !== undefined &&
     allowsFault(nemesis, 'partition', 'halves') &&
@@ -68,14 +68,14 @@ class Rounds {
   readonly #nemesis: Nemesis;
   readonly #timeouts: Timeouts;
   readonly #endings: readonly Ending[];
-  /** Otherwise clients reach both groups, and the minority keeps getting requests. */
+  /** Whether clients are split, too. If not, they reach both groups, and the minority keeps getting requests. */
   readonly #splitsClients: boolean;
   /** How often a machine that belongs to two consecutive majorities is restarted between them. */
   readonly #restartQuarters: number;
   /** Messages that arrive just as the majority changes, when their senders can no longer repair what they do. */
   readonly #stragglers: MessageFaults | undefined;
   readonly #lateMessages: MessageFaults | undefined;
-  /** The majority first, then the minority. */
+  /** The replicas, ordered so that the majority comes first. */
   #replicas: readonly HostId[];
   #minority: readonly HostId[] = [];
   #count = 0;

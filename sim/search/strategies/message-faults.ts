@@ -10,7 +10,7 @@ import { onAcknowledgedWrite, restartInstantly, watchTimeouts } from './aim.ts';
 
 export type Fate = 'lost' | 'held' | 'copied' | 'sender restarts';
 
-/** What a message, or its copy, is held across. */
+/** The events that a message, or its copy, can be held back across. */
 export const spans = ['timeout', 'retry', 'restart', 'election', 'write'] as const;
 
 export type FaultSpan = (typeof spans)[number];
@@ -29,9 +29,9 @@ export function allowedFates({ permissions }: Nemesis): Fate[] {
 
 /** What happens to the messages of one run that are hit. One entry of each list is drawn for each of them. */
 interface Style {
-  /** They must be allowed. If there are none, nothing happens. */
+  /** The fates to choose from, all of which the nemesis must allow. If there are none, nothing happens. */
   readonly fates: readonly Fate[];
-  /** If there are none, messages are held until `releaseAll`. */
+  /** What held messages may wait for. If the list is empty, they are held until `releaseAll`. */
   readonly spans: readonly FaultSpan[];
   /** Whether servers may be isolated to bring about what a message waits for. */
   readonly isolates: boolean;
@@ -42,11 +42,14 @@ interface Held {
   readonly packet: Packet;
   readonly label: string;
   readonly random: RandomStream;
-  /** Lets it arrive after this time, unless it has by then. */
+  /** Lets the message arrive after this time, unless it has arrived by then. */
   release(afterUs?: number): void;
 }
 
-/** Enough for a short run. A long one would be slow, and slow to shrink, if it went on at that rate. */
+/**
+ * How many messages may be hit at first, which is enough for a short run. A long run that went on at that rate would be
+ * slow, and slow to shrink.
+ */
 const hitsAtFirst = 150;
 const eventsPerHit = 100;
 /** A message is held for at most so many of the longest timeouts. */
@@ -57,10 +60,13 @@ export class MessageFaults {
   readonly #nemesis: Nemesis;
   readonly #timeouts: Timeouts;
   readonly #style: Style;
-  /** What waits for a packet to arrive, or for a write to be acknowledged. It returns true when it is done. */
+  /**
+   * The tasks that wait for a packet to arrive, or (below) for a write to be acknowledged. A task returns true when it
+   * is done.
+   */
   #onArrival: ((packet: Packet) => boolean)[] = [];
   #onWrite: (() => boolean)[] = [];
-  /** Releases the messages that wait for `releaseAll`. */
+  /** For each message that waits for `releaseAll`, the function that releases it. */
   readonly #unassigned: (() => void)[] = [];
   #count = 0;
 

@@ -28,7 +28,7 @@ export const priorities: Strategy = {
 };
 
 interface Activity {
-  /** Its priority, as the least latency of its steps. */
+  /** The priority of the activity, expressed as the least latency of its steps. */
   readonly latency: number;
 }
 
@@ -51,9 +51,9 @@ export class Priorities implements EventOrder {
   readonly #phases: SafetyPhase;
   readonly #groupOf: (typeof groupings)[number];
   readonly #byName = new Map<string, Activity>();
-  /** Saves making a name for each packet. */
+  /** The activities by the hash of a packet, which saves making a name for each packet. */
   readonly #byHash = new Map<number, Activity>();
-  /** By machine. */
+  /** The activity of each machine's disk. */
   readonly #disks: Activity[] = [];
   #lowest: Activity | undefined;
 

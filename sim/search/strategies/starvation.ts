@@ -9,7 +9,7 @@ import type { Nemesis } from '../../world/faults/nemesis.ts';
 import type { MessageKind } from '../../world/packet.ts';
 import { watchTimeouts } from './aim.ts';
 
-/** The delays reach from 10 to 640 ms, so that one of them is close to each timeout. */
+/** The delays to choose from. They range from 10 to 640 ms, so that every timeout has one that is close to it. */
 const delayUsChoices = [10_000, 20_000, 40_000, 80_000, 160_000, 320_000];
 
 /**

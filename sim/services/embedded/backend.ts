@@ -20,7 +20,7 @@ export interface Message {
 
 export class Backend {
   readonly database: string;
-  /** Its answer to the first message of a connection. */
+  /** The backend's answer to the first message of a connection. */
   greeting: Message[] = [];
   readonly #pglite: PGlite;
 

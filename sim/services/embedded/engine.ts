@@ -85,7 +85,10 @@ async function findWorker(): Promise<URL> {
 
 function openRemote(thread: ServerThread, creation: Creation, apply: Apply): Remote {
   thread.ask(creation);
-  /** A call from inside an effect first applies those that are left, so that their order stays. */
+  /**
+   * The effects that are not applied yet. A call from inside an effect applies them first, so that they keep their
+   * order.
+   */
   const pending: ServerEffect[] = [];
   let deadlineUs = Number.POSITIVE_INFINITY;
   let isKilled = false;
@@ -94,7 +97,7 @@ function openRemote(thread: ServerThread, creation: Creation, apply: Apply): Rem
       if (call.type === 'deadline') return deadlineUs;
       if (call.type === 'losePower') throw powerLoss();
       if (call.type === 'kill') {
-        // The thread hears of it before the next call, because this one must not throw.
+        // A kill must not throw, so the thread is told about it only before the next call.
         [isKilled, deadlineUs, pending.length] = [true, Number.POSITIVE_INFINITY, 0];
         return undefined;
       }

@@ -16,9 +16,9 @@ export class Globals {
   #wallUs = 0;
   #readings = 0;
   #seed = 0;
-  /** Counted apart, because PGlite calls `Math.random` only when a thread first loads it. */
+  /** Numbers and bytes are counted separately, because PGlite calls `Math.random` only when a thread first loads it. */
   #draws = { numbers: 0, bytes: 0 };
-  /** In the order in which they were set. */
+  /** The pending timers, in the order in which they were set. */
   readonly #timers = new Set<Timer>();
 
   /** @param onSpin the server waits for the clock in a loop */

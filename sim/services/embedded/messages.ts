@@ -5,11 +5,11 @@ import type { RemoteCall, ServerEffect } from '../remote.ts';
 
 export interface Setup {
   readonly port: MessagePort;
-  /** See `slots`. */
+  /** Flags in shared memory, at the indexes that `slots` names. */
   readonly flags: Int32Array;
 }
 
-/** `isLoading`: the package is starting, which takes longer than a query may. */
+/** The indexes of the flags. `isLoading` means that the package is starting, which takes longer than a query may. */
 export const slots = { hasAnswered: 0, isLoading: 1 } as const;
 
 export interface Creation {
@@ -17,7 +17,7 @@ export interface Creation {
   /** The absolute path of the package's CommonJS module. */
   readonly entry: string;
   readonly spec: ServiceSpec;
-  /** From a snapshot; undefined for a server that has never run. */
+  /** The data of a snapshot; undefined for a server that has never run. */
   readonly data: Uint8Array | undefined;
 }
 
@@ -30,7 +30,10 @@ export type ThreadAnswer =
       readonly deadlineUs: number;
       readonly data?: Uint8Array;
     }
-  /** The thread cannot be used after these. `text` is for an `EngineLimit`, or for a `ServiceError`. */
+  /**
+   * The thread cannot be used after either of these answers. `text` is the message of an `EngineLimit` or a
+   * `ServiceError`, respectively.
+   */
   | { readonly type: 'refused' | 'failed'; readonly text: string };
 
 /** What the adapter of a package gets from its thread. */
@@ -49,7 +52,7 @@ export interface Adapter {
   readonly hasTimers: boolean;
   start(): Promise<void>;
   accept(connection: number, address: string): void;
-  /** Does nothing if the connection is closed. So does `close`. */
+  /** Passes bytes to the server. Like `close`, it does nothing if the connection is closed. */
   write(connection: number, bytes: Buffer): Promise<void>;
   close(connection: number): Promise<void>;
   stop(isGraceful: boolean): Promise<void>;

@@ -9,14 +9,17 @@ import type { Adapter, AdapterContext } from './messages.ts';
 interface Client {
   readonly connection: number;
   readonly framer: Framer;
-  /** Undefined until it has sent its startup message. */
+  /** Undefined until the client has sent its startup message. */
   user?: string;
   /** Messages that wait for the backend. */
   readonly inbox: Message[];
   hasSettings: boolean;
 }
 
-/** A real server might not have made it wait at all, so the program is not to blame for what a longer wait does. */
+/**
+ * The longest that a client may wait for the backend. A real server might not have made it wait at all, so the program
+ * is not to blame for the effects of a longer wait.
+ */
 const waitMsMax = 1000;
 const cancelRequest = 80877102;
 const terminate: Message = { type: 'X', body: Buffer.alloc(0) };
@@ -47,15 +50,18 @@ const fatal = (code: string, text: string): Message => ({
 });
 
 export class EmbeddedPostgres implements Adapter {
-  /** They would interrupt whichever session has the backend. */
+  /** Timers of the package never fire, because they would interrupt whichever session has the backend. */
   readonly hasTimers = false;
   readonly #context: AdapterContext;
   readonly #clients = new Map<number, Client>();
-  /** Those with messages, in the order of their arrival, with the function that cancels their time limit. */
+  /** The clients that have messages, in the order of their arrival, each with the function that cancels its time limit. */
   readonly #waiting = new Map<Client, () => void>();
-  /** It is opened for the first connection. It outlives a kill, which takes no commit from a real server either. */
+  /**
+   * The backend is opened for the first connection. It outlives a kill, since a real server loses no commit to a kill
+   * either.
+   */
   #backend: Backend | undefined;
-  /** Whose session the backend has. */
+  /** The client whose session the backend currently serves. */
   #owner: Client | undefined;
   #isInTransaction = false;
 
@@ -214,7 +220,8 @@ export class EmbeddedPostgres implements Adapter {
     this.#clients.delete(client.connection);
     this.#context.emit({ type: 'closed', connection: client.connection });
     if (client !== this.#owner) return;
-    // Sync would commit an implicit transaction. After an error, everything before it is ignored.
+    // Rolls back before Sync, which would commit an implicit transaction. After an error, the backend ignores
+    // everything before the Sync.
     for (const bytes of [message('Q', 'rollback'), message('S'), message('Q', 'rollback')])
       await this.#backend!.send(bytes);
     await this.#backend!.query(forgetSession);

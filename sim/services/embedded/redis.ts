@@ -51,7 +51,7 @@ export class EmbeddedRedis implements Adapter {
   readonly hasTimers = true;
   readonly #context: AdapterContext;
   readonly #transports = new Map<number, Transport>();
-  /** What the next server starts with. */
+  /** The data that the next server starts with. */
   #saved: Uint8Array;
   #running: { readonly redis: Package; readonly state: State; readonly executor: unknown } | undefined;
 
@@ -62,7 +62,7 @@ export class EmbeddedRedis implements Adapter {
 
   async start(): Promise<void> {
     const { entry, spec } = this.#context;
-    // Its module has counters and its time of start, so each server gets its own.
+    // The package keeps counters and its time of start in its module, so each server loads its own copy.
     const require = createRequire(entry);
     Reflect.deleteProperty(require.cache, entry);
     const redis = require(entry) as Package;

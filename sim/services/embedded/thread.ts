@@ -5,17 +5,17 @@ import { expectSlowEvent } from '../../guards/pump.ts';
 import { EngineLimit, ServiceError } from '../engine.ts';
 import { type Question, type Setup, slots, type ThreadAnswer } from './messages.ts';
 
-/** For questions that run no query. */
+/** The time limit for questions that run no query. */
 const loadingMsMax = 300_000;
 
-/** Starting one costs more than a run, so threads are used again. */
+/** The threads that can be used again. Starting a thread costs more than a run. */
 const idle: ServerThread[] = [];
 
 export class ServerThread {
   readonly #worker: Worker;
   readonly #port: MessagePort;
   readonly #flags = new Int32Array(new SharedArrayBuffer(8));
-  /** Why it has ended. */
+  /** Why the thread has ended. */
   #error: ServiceError | undefined;
 
   /** @param entry the URL of worker.ts, as JavaScript */
@@ -33,8 +33,9 @@ export class ServerThread {
   }
 
   /**
+   * Sends a question to the thread, and waits for the answer.
    * @param turnMsMax how much real time the server may take
-   * @throws ServiceError then every later question throws it, too
+   * @throws ServiceError if the server fails; every later question then throws the same error
    */
   ask(question: Question, turnMsMax = loadingMsMax): Extract<ThreadAnswer, { type: 'done' }> {
     if (this.#error !== undefined) throw this.#error;

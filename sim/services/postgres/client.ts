@@ -5,7 +5,7 @@ import { type FieldReader, Framer, integer, message, protocolVersion } from './w
 
 const bigint = (text: string) => (Number.isSafeInteger(Number(text)) ? Number(text) : text);
 
-/** By the oid of the type. Values of other types stay text. */
+/** The parsers of values, by the oid of their type. Values of other types stay text. */
 const parsers: Readonly<Record<number, (text: string) => unknown>> = {
   16: (text) => text === 't',
   20: bigint,
@@ -21,7 +21,7 @@ export class PostgresClient implements Client {
   readonly #send: (bytes: Uint8Array) => void;
   readonly #startup: Buffer;
   readonly #framer = new Framer();
-  /** The first one has been sent, unless the session is starting. */
+  /** The requests that have no result yet. The first one has been sent, unless the session is still starting. */
   readonly #queue: { readonly request: ServiceRequest; readonly done: Done }[] = [];
   #state: 'new' | 'starting' | 'open' | 'closed' = 'new';
   #columns: ReturnType<FieldReader['columns']> = [];

@@ -22,7 +22,7 @@ export class PostgresDecoder implements Decoder {
   #refusalsOwed = 0;
   readonly #prepared = new Map<string, Sent>();
   readonly #portals = new Map<string, Sent>();
-  /** By the text of a statement: clients ask for them only once. */
+  /** The names of the columns, by the text of a statement. Clients ask for them only once. */
   readonly #columns = new Map<string, readonly string[]>();
   #pending: Pending[] = [];
   /** What was prepared or bound last. */

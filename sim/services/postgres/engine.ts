@@ -27,7 +27,7 @@ const initdbArgs = [
   '--no-sync',
 ];
 
-/** What a scenario may change. The rest is as `initdb` leaves it. */
+/** The settings that a scenario may change. All others stay as `initdb` leaves them. */
 const defaults = {
   shared_buffers: '8MB',
   autovacuum: 'off',
@@ -40,7 +40,7 @@ const defaults = {
   wal_retrieve_retry_interval: '500ms',
 };
 
-/** What the simulation depends on. */
+/** The settings that the simulation depends on. */
 const required = (major: number): Record<string, string> => ({
   listen_addresses: '0.0.0.0',
   unix_socket_directories: '',
@@ -107,7 +107,7 @@ function versionedFolders(): string[] {
   return [...inside('/usr/lib/postgresql', /^\d\d$/), ...inside('/usr', /^pgsql-\d\d$/)];
 }
 
-/** With the library, so that the result does not depend on the time. */
+/** Runs `initdb` with the preloaded library, so that the result does not depend on the time. */
 function initdb(command: string): Image {
   const workspace = Workspace.take(new Map());
   try {

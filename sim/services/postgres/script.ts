@@ -18,7 +18,7 @@ const token = new RegExp(
   'gu',
 );
 
-/** The output of pg_dump has them, and they concern only psql. */
+/** Commands that occur in the output of pg_dump, but concern only psql. */
 const harmlessCommand = /^\\(restrict|unrestrict|echo|set ON_ERROR_STOP)\b/;
 const routine = /^create\s+(or\s+replace\s+)?(function|procedure)\b/i;
 const copyFromInput = /^copy\b[\s\S]*\bfrom\s+stdin\b/i;
@@ -28,7 +28,7 @@ export function splitSql(script: string): ScriptStatement[] {
   const lineAt = lineCounter(script);
   const tokens = new RegExp(token);
   let start: number | undefined;
-  /** Of parentheses, and of the blocks in the body of a routine. */
+  /** The nesting depth of parentheses, and of the blocks in the body of a routine. */
   let depth = 0;
   for (let found = tokens.exec(script); found !== null; found = tokens.exec(script)) {
     const word = found[0];
@@ -61,7 +61,7 @@ function depthChange(word: string, opening: string): number {
   return word.toLowerCase() === 'end' ? -1 : 1;
 }
 
-/** Comments can be nested. */
+/** Finds the end of a block comment, which may contain nested ones. */
 function endOfComment(script: string, start: number): number {
   let depth = 0;
   for (const { 0: mark, index } of script.slice(start).matchAll(/\/\*|\*\//g)) {
@@ -71,7 +71,7 @@ function endOfComment(script: string, start: number): number {
   return script.length;
 }
 
-/** Gives the lines of positions that never decrease. */
+/** Returns a function that gives the line of a position. Positions must be asked for in ascending order. */
 function lineCounter(script: string): (position: number) => number {
   let [line, counted] = [1, 0];
   return (position) => {

@@ -43,7 +43,7 @@ export class FieldReader {
     });
   }
 
-  /** Of a RowDescription. */
+  /** Reads the columns of a RowDescription message. */
   columns(): { readonly name: string; readonly type: number }[] {
     return this.list(() => {
       const name = this.text();
@@ -54,7 +54,7 @@ export class FieldReader {
     });
   }
 
-  /** Of an ErrorResponse. */
+  /** Reads the fields of an ErrorResponse message. */
   error(): { readonly severity: string; readonly code: string; readonly message: string } {
     const fields = new Map<string, string>();
     for (let field = this.text(); field !== ''; field = this.text()) fields.set(field[0]!, field.slice(1));

@@ -35,7 +35,7 @@ export function libraryPath(): string {
 
 /** Calls `start` with options of `spawn` that preload the library, and that leave out the environment of this process. */
 export function withLibrary<T>({ env, stdio }: ProgramOptions, start: (options: ProgramOptions) => T): T {
-  // As a descriptor, because the account of the server may not be able to enter the cache.
+  // The library is passed as a descriptor, because the account of the server may not be able to enter the cache.
   const library = openSync(libraryPath(), 'r');
   try {
     return start({
@@ -48,7 +48,8 @@ export function withLibrary<T>({ env, stdio }: ProgramOptions, start: (options: 
 }
 
 /**
- * A server that ignored the library would use the real network and never report. So would one that a script starts.
+ * Checks that a program loads the library. A server that ignored it, as one that a script starts does, would use the
+ * real network and never report.
  * @throws ServiceError
  */
 export function checkPreloading(program: string): void {

@@ -47,14 +47,14 @@ interface Process {
   readonly parent: Process | undefined;
   readonly channel: ControlChannel;
   deadlineUs: number;
-  /** The turns that it is owed. */
+  /** The turns that the process has yet to get. */
   readonly turns: ProcessTurn[];
 }
 
 interface Link {
   readonly id: number;
   peer: Peer | undefined;
-  /** The processes that have its socket open, oldest first. The oldest gets the input. */
+  /** The processes that have the socket open, oldest first. The oldest gets the input. */
   holders: Process[];
   /** What the socket has not taken yet. */
   readonly input: ProcessTurn[];
@@ -78,7 +78,10 @@ export class RealServer implements Server {
   #accepted = 0;
   #isListening = false;
   #isStopping = false;
-  /** Until it first listens, sleeps take no time: its monotonic clock runs ahead instead. Valkey sleeps then. */
+  /**
+   * Until the server first listens, its sleeps take no time, and its monotonic clock runs ahead instead. Valkey sleeps
+   * while it starts.
+   */
   #isStarting = true;
   #aheadUs = 0;
 
@@ -94,7 +97,7 @@ export class RealServer implements Server {
     this.#environment = environment;
     const first = this.#addProcess(firstPid, undefined);
     this.#spawn();
-    // It parks once before its `main`.
+    // The first process parks once before its `main`.
     this.#listenTo(first);
   }
 
@@ -133,7 +136,7 @@ export class RealServer implements Server {
     this.#outbox = [];
     this.#links.clear();
     unguarded(() => {
-      // The others die with the first, even if it does not get to kill them.
+      // The other processes die with the first one, even if it does not get to kill them.
       this.#processes.get(firstPid)?.channel.give({ kind: turnKind.quit }, 0, 0);
       for (const { channel } of this.#processes.values()) {
         while (channel.next() !== undefined);
@@ -156,7 +159,7 @@ export class RealServer implements Server {
     };
     try {
       const child = withLibrary({ env, stdio: ['ignore', output, output, turns, reports] }, (options) =>
-        // Detached, so that Ctrl-C in a terminal does not reach it.
+        // The server is detached, so that Ctrl-C in a terminal does not reach it.
         spawn(this.#launch.command, this.#launch.args, {
           ...options,
           ...serverAccount(),
@@ -164,7 +167,7 @@ export class RealServer implements Server {
           detached: true,
         }),
       );
-      // If it cannot start, its FIFO is closed, which is reported.
+      // If the server cannot start, its FIFO is closed, and that is reported instead.
       child.on('error', () => {}).unref();
     } finally {
       for (const fd of [turns, reports, output]) closeSync(fd);
@@ -246,7 +249,7 @@ export class RealServer implements Server {
 
   #run(process: Process, turn: ProcessTurn): void {
     process.channel.give(turn, this.#monotonicUs(), this.#environment.wallUs());
-    // It may read what has filled its sockets.
+    // During this turn, the process may read the data that has filled its sockets.
     for (const link of this.#links.values()) if (link.holders[0] === process) link.isCongested = false;
     this.#listenTo(process, turn);
   }
@@ -265,7 +268,7 @@ export class RealServer implements Server {
       process.deadlineUs = report.a > Number.MAX_SAFE_INTEGER ? Number.POSITIVE_INFINITY : Number(report.a);
       return;
     }
-    // The watchdog in the process has killed it.
+    // After a turn this long, it was the watchdog inside the process that killed it.
     if (performance.now() - startMs >= 0.9 * this.#environment.turnMsMax) this.#fail(this.#endless());
     // The library does not see writes through stdio or mapped memory.
     if (isNearlyFull()) this.#fail(diskFull());
@@ -304,7 +307,7 @@ export class RealServer implements Server {
         break;
       case reportKind.congested:
         link!.input.unshift({ ...turn!, bytes: turn!.bytes!.subarray(b) });
-        // If it has taken something, it may have made room since.
+        // If the process has taken some bytes, it may have made room for more since.
         link!.isCongested = b === 0;
     }
   }

@@ -10,10 +10,13 @@ import { ServiceError } from '../engine.ts';
 export const firstPid = 100;
 
 const memoryFolder = '/dev/shm';
-/** Containers often have only 64 MB there. */
+/** The least space that `/dev/shm` must have to be used. In containers, it often has only 64 MB. */
 const memoryBytesMin = 2 ** 30;
 
-/** Its standard input ends with this thread. The second attempt is for a server that was still writing. */
+/**
+ * A script that removes the folder when its standard input ends, which happens when this thread ends. The second
+ * attempt is for a server that was still writing.
+ */
 const janitorScript = 'cat > /dev/null; rm -rf "$0" || { sleep 1; rm -rf "$0"; }';
 
 let folder: string | undefined;
@@ -28,7 +31,7 @@ export function temporaryFolder(): string {
   });
   janitor.unref();
   (janitor.stdin as Socket).unref();
-  // The account of the servers must be able to pass through it.
+  // The account of the servers must be able to pass through this folder.
   chmodSync(created, 0o711);
   folder = created;
   return created;
@@ -83,7 +86,7 @@ function parentFolder(): string {
   }
 }
 
-/** Process ids are used again, but not with the same start time. */
+/** The prefix of this process's folders. Process ids are used again, but not with the same start time. */
 function prefix(): string {
   const startTime = readFileSync('/proc/self/stat', 'utf8').split(') ').at(-1)!.split(' ')[19];
   return `skerry-services-${process.pid}-${startTime}-`;

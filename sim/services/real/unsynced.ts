@@ -16,7 +16,7 @@ interface Write {
 }
 
 export class UnsyncedWrites {
-  /** By inode, in the order of their first unsynced writes. */
+  /** The unsynced writes of each file, by inode, in the order of each file's first such write. */
   readonly #files = new Map<bigint, Write[]>();
 
   add(inode: bigint, offset: number, sizeBefore: number, bytesBefore: Uint8Array, atUs: number): void {
@@ -34,10 +34,10 @@ export class UnsyncedWrites {
     else this.#files.delete(inode);
   }
 
-  /** See `Instance.losePower`. */
+  /** Drops writes that were not synced, as `Instance.losePower` describes. */
   lose(workspace: Workspace, below: (limit: number) => number, nowUs: number): number {
     let lost = 0;
-    // By name, because inodes differ from run to run.
+    // Files are visited in the order of their names, because inodes differ from run to run.
     for (const name of [...workspace.entries()].map(([entryName]) => entryName).sort()) {
       const path = `${workspace.data}/${name}`;
       const stats = statSync(path, { bigint: true });

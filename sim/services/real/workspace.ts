@@ -27,7 +27,7 @@ export class Workspace {
   readonly log = join(this.folder, 'log');
   /** The image that was copied last. */
   #image: Image = new Map();
-  /** Of each copy, so that a file which was renamed is not taken for the one that it has replaced. */
+  /** The inode of each copied file, so that a renamed file is not mistaken for the one that it has replaced. */
   readonly #inodes = new Map<string, number>();
 
   private constructor() {

@@ -7,7 +7,7 @@ export class RedisClient implements Client {
   readonly #send: (bytes: Uint8Array) => void;
   readonly #parser = new Parser();
   readonly #waiting: Done[] = [];
-  /** Until it has been sent. */
+  /** The password, until it has been sent. */
   #password: string | undefined;
   #isClosed = false;
 

@@ -3,7 +3,10 @@ import { type Decoder, QueryError, type Statement, shownText, shownValue } from 
 import { Parser, type Value } from './wire.ts';
 
 const elementsShown = 8;
-/** What clients and replicas send to set up a connection and to keep it alive. It is shown only if it fails. */
+/**
+ * The commands that clients and replicas send to set up a connection and to keep it alive. They are shown only if they
+ * fail.
+ */
 const routine = /^(auth|client|command|hello|info|ping|replconf)$/;
 /** Clients try these whatever the server's version, and ignore a refusal. */
 const offer = /^client (setinfo|maint_notifications)$/i;

@@ -13,7 +13,7 @@ const pairs = (flat: unknown): Record<string, unknown> =>
       .sort(([a], [b]) => (a < b ? -1 : 1)),
   );
 
-/** By the type of a key. */
+/** The functions that read the value of a key, by its type. */
 const readers: Readonly<Record<string, (query: Query, key: string) => unknown>> = {
   string: (query, key) => query('GET', [key]),
   list: (query, key) => query('LRANGE', [key, 0, -1]),

@@ -10,7 +10,7 @@ const install =
   'install it: apt-get install redis-server; or put the folder of redis-server or valkey-server into PATH';
 const configurationFile = 'redis.conf';
 
-/** What the simulation depends on. All other settings have the defaults of Redis. */
+/** The settings that the simulation depends on. All others have the defaults of Redis. */
 const required = {
   bind: '0.0.0.0',
   'protected-mode': 'no',
@@ -61,7 +61,7 @@ const infoReply = /([$=])(\d+)\r\n(?=(?:txt:)?# [A-Z]\w+\r\n)/g;
 const realField =
   /^(os|executable|config_file|total_system_memory\w*|used_memory\w*|allocator_\w+|rss_\w+|mem_(?!allocator)\w+|\w+_cow_(?:size|peak)|total_net_\w+|instantaneous_\w+_kbps|client_recent_max_\w+):.*/gm;
 
-/** Clients send INFO whenever they connect. */
+/** Removes what a reply to INFO shows of the real machine. Clients send INFO whenever they connect. */
 function censor(reply: Buffer): Buffer {
   if (!reply.includes('# ')) return reply;
   const text = reply.toString('latin1');

@@ -14,9 +14,9 @@ const pingsMissedMax = 4;
 
 export class Member {
   readonly #runningServer: RunningServer;
-  /** That of the first primary. */
+  /** The name of the first primary. */
   readonly #name: string;
-  /** Whom the server takes for the primary. */
+  /** The machine that this server believes to be the primary. */
   #leader: string;
   #probe: { readonly socket: StreamSocket; readonly to: string } | undefined;
   #missed = 0;
@@ -90,7 +90,7 @@ export class Member {
     for (const type of ['normal', 'pubsub']) this.#command(`CLIENT KILL TYPE ${type}`);
   }
 
-  /** The machine can be killed in the middle of a command. */
+  /** Runs a command on the server. The machine can be killed in the middle of it. */
   #command(text: string): void {
     const { world, host } = this.#runningServer;
     try {

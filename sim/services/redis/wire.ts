@@ -5,7 +5,7 @@ import { QueryError } from '../dialect.ts';
 export type Value = Buffer | number | null | QueryError | readonly Value[];
 
 export interface ParsedReply {
-  /** Its first byte: `>` for a message that answers no command. */
+  /** The first byte of the reply. It is `>` for a message that answers no command. */
   readonly type: string;
   readonly value: Value;
 }
@@ -27,7 +27,7 @@ export class Parser {
     }
   }
 
-  /** Undefined if it is incomplete. */
+  /** Parses the next value; undefined if it is not complete yet. */
   #value(): Value | undefined {
     const end = this.#unread.indexOf('\n', this.#at);
     if (end < 0) return undefined;

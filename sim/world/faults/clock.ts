@@ -4,7 +4,7 @@ import type { FaultOf } from '../spec.ts';
 import type { World } from '../world.ts';
 import { type FaultInjector, onEach } from './injector.ts';
 
-/** Mildest first. Jumps are chosen twice as often. */
+/** The variants to draw from, mildest first. Jumps are chosen twice as often. */
 const variantChoices = ['offset', 'offset', 'drift', 'freeze'] as const;
 const variants = ['offset', 'drift', 'freeze'] as const;
 const offsetUsChoices = [50_000, 500_000, 5_000_000, 60_000_000];
@@ -67,7 +67,7 @@ function errorOf(fault: FaultOf<'clock'>, world: World): Record<'begin' | 'end',
         clock.offsetUs += fault.offsetUs;
       },
       end: ({ clock }) => {
-        // A time service has corrected the jump by now: undoing it would be another one.
+        // A time service has corrected the jump by now, so undoing it would be a second jump.
         if (!world.hasTimeService) clock.offsetUs -= fault.offsetUs;
       },
     };

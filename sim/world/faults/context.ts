@@ -19,7 +19,7 @@ export interface TurnPoint {
 export interface FaultOptions {
   /** Identifies the fault in its run, and labels its random choices. */
   readonly label: string;
-  /** Default: until `Faults.end`, `endAll` or `heal`. */
+  /** How long the fault lasts. Default: until `Faults.end`, `endAll` or `heal`. */
   readonly forUs?: number;
   /** The most servers that may be down, paused or cut off at once. Default: all. */
   readonly downMax?: number;
@@ -27,7 +27,7 @@ export interface FaultOptions {
   readonly midTurn?: boolean;
   /** Kills strike at once, in the middle of this machine's turn. */
   readonly interrupts?: TurnPoint;
-  /** Default: `any`. */
+  /** What the fault may do to synced data. Default: `any`. */
   readonly damage?: DamageBudget;
   /** Whether a clock fault skips clocks that are already wrong, because two errors would add up. Default: false. */
   readonly skipsWrongClocks?: boolean;
@@ -69,7 +69,7 @@ export class FaultContext {
   readonly world: World;
   readonly options: FaultOptions;
   readonly shared: SharedFaultState;
-  /** Includes spare servers. */
+  /** All servers, including spare ones. */
   readonly servers: readonly Machine[];
   readonly clients: readonly Machine[];
 
@@ -95,7 +95,7 @@ export class FaultContext {
     return this.withinBudget(this.targets(targets));
   }
 
-  /** Those of `chosen` that may be down in addition to the servers that already are. Clients always may. */
+  /** The machines among `chosen` that may be down in addition to the servers that already are. Clients always may. */
   withinBudget(chosen: Machine[]): Machine[] {
     const { downMax } = this.options;
     if (downMax === undefined) return chosen;

@@ -19,7 +19,10 @@ const oddsChoices: readonly Ratio[] = [
   [1, 10],
   [1, 2],
 ];
-/** Programs read their files only when they start, and all at once. */
+/**
+ * The odds that a read is corrupt. They are high, because programs read their files only when they start, and all at
+ * once.
+ */
 const corruptOddsChoices: readonly Ratio[] = [
   [1, 10],
   [1, 2],

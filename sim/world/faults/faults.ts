@@ -14,11 +14,11 @@ export type { FaultOptions } from './context.ts';
 export interface StartedFault {
   /** The fault as a line of a script, which repeats it with the same seed. */
   line: ScriptedFault;
-  /** The machines that it affects. */
+  /** The machines that the fault affects. */
   readonly hosts: readonly HostId[];
-  /** The machines that it takes down, pauses or cuts off. */
+  /** The machines that the fault takes down, pauses or cuts off. */
   readonly down: readonly Machine[];
-  /** Undefined until it ends; stays undefined if part of it lasts to the end of the run. */
+  /** Undefined until the fault ends; stays undefined if part of it lasts to the end of the run. */
   endedUs: number | undefined;
   /** Whether the fault has changed what happened, for example because it dropped a packet. */
   tookEffect(): boolean;
@@ -28,7 +28,10 @@ export class Faults implements SharedFaultState {
   /** All faults of the run, in the order in which they started. */
   readonly started: StartedFault[] = [];
   readonly without: ReadonlySet<FaultKind>;
-  /** While clients set a system up, no fault begins: nobody would know in which state that ends. */
+  /**
+   * Whether faults are held back, as they are while clients set a system up: nobody would know in which state the
+   * set-up ends.
+   */
   areHeld = false;
   readonly killed = new ReferenceCounts();
   readonly paused = new ReferenceCounts();

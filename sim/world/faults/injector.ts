@@ -25,7 +25,7 @@ export interface Injection {
   /** The fault with its random choices made, so that a script can repeat it. */
   readonly fault: Fault;
   readonly hosts: readonly HostId[];
-  /** The machines that it takes down, pauses or cuts off. */
+  /** The machines that the fault takes down, pauses or cuts off. */
   readonly down?: readonly Machine[];
   /** Ends the fault. Called once at most. */
   undo(): void;

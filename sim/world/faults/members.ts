@@ -32,8 +32,8 @@ export const members: FaultInjector<'members'> = {
 };
 
 /**
- * The fault with its servers named. Only the spare servers of a replacement are not: they are chosen again under the
- * same label, with the same result.
+ * The fault with its servers named. Only the spare servers of a replacement stay unnamed: they are chosen again under
+ * the same label, with the same result.
  */
 function concrete(fault: FaultOf<'members'>, changes: readonly Change[]): FaultOf<'members'> {
   const serversTo = (wanted: Change['change']) =>

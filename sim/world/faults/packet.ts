@@ -14,7 +14,7 @@ const oddsChoices: readonly Ratio[] = [
   [3, 10],
   [6, 10],
 ];
-/** Lower, because a transaction must get as far as its commit. */
+/** The odds of a reset are lower than the others, because a transaction must get as far as its commit. */
 const resetOddsChoices: readonly Ratio[] = [
   [1, 50],
   [1, 10],

@@ -10,16 +10,16 @@ interface Line {
   readonly number: number;
   readonly spec: TimedFault;
   readonly started: (StartedFault | undefined)[];
-  /** How often it was scheduled, whether or not it has started yet. */
+  /** How often the fault was scheduled, whether or not it has started yet. */
   count: number;
 }
 
 /** A fault of the script that had no effect in the whole run. */
 export interface IdleFault {
-  /** Its place in the script, from 1. */
+  /** The place of the fault in the script, from 1. */
   readonly number: number;
   readonly kind: FaultKind;
-  /** What it waited for without success; absent if it started but changed nothing. */
+  /** The trigger that the fault waited for in vain; absent if it started but changed nothing. */
   readonly awaited?: Trigger;
 }
 

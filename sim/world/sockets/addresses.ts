@@ -16,7 +16,7 @@ export const isForMany = (address: string): boolean => isBroadcast(address) || i
 export const unmapped = (address: string): string =>
   address.startsWith(mappedPrefix) && address.includes('.') ? address.slice(mappedPrefix.length) : address;
 
-/** An endpoint as a socket with the address `own` shows it. */
+/** An endpoint as a socket with the address `localAddress` shows it. */
 export const seenFrom = (localAddress: string, endpoint: Endpoint): Endpoint =>
   isIPv6(localAddress) && !isIPv6(endpoint.address)
     ? { address: mappedPrefix + endpoint.address, port: endpoint.port }
@@ -75,7 +75,7 @@ interface Route {
 }
 
 /**
- * How a socket that is bound to `own` on the machine with this index reaches an address.
+ * How a socket that is bound to `localAddress` on the machine with this index reaches an address.
  * @throws SocketError ENETUNREACH: none of the `count` machines has it; EINVAL: packets from a loopback address cannot leave
  */
 export function routeOf(index: number, count: number, localAddress: string, address: string): Route {
@@ -88,7 +88,7 @@ export function routeOf(index: number, count: number, localAddress: string, addr
   return { machine, source, destination };
 }
 
-/** See `Sockets.addressesOf`. */
+/** The addresses that a name resolves to, as `Sockets.addressesOf` describes. */
 export function addressesOf(name: string, machines: readonly HostId[]): string[] {
   const plain = name.toLowerCase().replace(/\.$/, '');
   if (plain === 'localhost' || plain.endsWith('.localhost')) return ['127.0.0.1', '::1'];

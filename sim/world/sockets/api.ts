@@ -40,14 +40,17 @@ export class SocketError extends Error {
 export interface BindOptions {
   /** A socket at `::` takes no IPv4 traffic. */
   readonly ipv6Only?: boolean;
-  /** It shares its port with other sockets that allow this. */
+  /** Whether the socket shares its port with other sockets that allow this. */
   readonly reusePort?: boolean;
 }
 
 export interface ListenOptions extends BindOptions {
   /** While more connections than this wait for the program, further attempts get no answer. Default: 511. */
   readonly backlog?: number;
-  /** Other machines reach it at 127.0.0.1, too, like the published port of a container, unless that is ambiguous. */
+  /**
+   * Whether other machines reach the socket at 127.0.0.1, too, like the published port of a container, unless that is
+   * ambiguous.
+   */
   readonly isPublished?: boolean;
 }
 
@@ -135,29 +138,29 @@ export interface StreamSocket {
 }
 
 export interface StreamHandler {
-  /** Only for the end that has opened the connection. */
+  /** Called when the connection is established, but only for the end that has opened it. */
   connected?(): void;
-  /** At most 64 KiB, in a buffer of their own. */
+  /** Called with at most 64 KiB of data, in a buffer of its own. */
   received(bytes: Uint8Array): void;
   /** The other end sends nothing more. */
   ended(): void;
   drained?(): void;
-  /** The last call. */
+  /** Called when the connection fails. No other method is called afterwards. */
   failed(code: SocketErrorCode): void;
 }
 
 /** A UDP socket. Datagrams may be lost, duplicated and reordered; those that find its receive buffer full are dropped. */
 export interface DatagramSocket {
-  /** While there is none, datagrams wait in the receive buffer. */
+  /** While there is no handler, datagrams wait in the receive buffer. */
   handler: DatagramHandler | undefined;
   readonly local: Endpoint;
-  /** See `connect`. Setting it to undefined disconnects the socket. */
+  /** The endpoint that `connect` has set. Setting it to undefined disconnects the socket. */
   peer: Endpoint | undefined;
-  /** Whether it may send to 255.255.255.255 and 10.0.255.255. Default: false. */
+  /** Whether the socket may send to 255.255.255.255 and 10.0.255.255. Default: false. */
   broadcasts: boolean;
-  /** Whether its own machine receives what it sends to a multicast group. Default: true. */
+  /** Whether the socket's own machine receives what it sends to a multicast group. Default: true. */
   loopsBack: boolean;
-  /** The addresses of the multicast groups that it has joined. */
+  /** The addresses of the multicast groups that the socket has joined. */
   readonly groups: Set<string>;
   receiveBufferBytes: number;
   /**

@@ -14,13 +14,13 @@ const connectRetries = 1;
 class MessageConnection extends Tcp implements CallConnection {
   readonly calls = new Set<NetworkCall>();
   protected readonly windowEnd = Number.POSITIVE_INFINITY;
-  /** Each with the event that sent it. */
+  /** The messages that wait to be sent, each with the event in which the program sent it. */
   readonly #unsent: { readonly packet: Packet; readonly cause: number }[] = [];
   readonly #unread: Packet[] = [];
   /** Whether the connection has failed, or the other end has closed it. */
   #isOver = false;
 
-  /** Whether it takes further messages. */
+  /** Whether the connection takes further messages. */
   get isUsable(): boolean {
     return !this.#isOver && !this.isOrphan && !this.isGone;
   }
@@ -105,7 +105,7 @@ class MessageConnection extends Tcp implements CallConnection {
     this.wake((this.#unread[0]?.carrier as Segment | undefined)?.cause);
   }
 
-  /** Returns true if any was still waiting. */
+  /** Closes the connection and fails its calls. Returns true if any call was still waiting. */
   #failCalls(): boolean {
     this.close();
     return [...this.calls].filter((call) => call.loseConnection(this.peer !== undefined)).length > 0;

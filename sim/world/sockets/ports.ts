@@ -38,7 +38,7 @@ const connectRetries = 6;
 
 /** What the ports of one machine know of the others. */
 export interface PortsContext extends DatagramRoutes {
-  /** See `Network.aliases`. */
+  /** Names that resolve to another machine than their own, as after a failover. This is `Network.aliases`. */
   readonly aliases: ReadonlyMap<string, string>;
   /** The machines that have published each port. See `ListenOptions.isPublished`. */
   readonly publishers: Map<number, ReadonlySet<number>>;
@@ -54,7 +54,7 @@ export class Ports implements Sockets {
   readonly #owner: SocketOwner;
   #listeners: TcpListener[] = [];
   #datagramSockets: UdpSocket[] = [];
-  /** Counts from `portsMin`. */
+  /** The last ephemeral port that was handed out, counted from `portsMin`. */
   #lastPort: number | undefined;
 
   constructor(context: PortsContext, stack: NetworkStack, owner: SocketOwner, lookupFails: () => boolean) {
@@ -136,7 +136,7 @@ export class Ports implements Sockets {
     return this.#unlessDead(socket);
   }
 
-  /** The code of a dead incarnation may run on for a moment. */
+  /** Closes a new socket at once if the incarnation is dead, since its code may run on for a moment. */
   #unlessDead<T extends { close(): void }>(socket: T): T {
     if (!this.#owner.alive) socket.close();
     return socket;

@@ -7,11 +7,11 @@ import type { NetworkSpec } from '../spec.ts';
 import type { NetworkContext, Wire } from '../wire.ts';
 import { NetworkStack } from './stack.ts';
 
-/** What has lost a segment, and waits to send it again. */
+/** A connection that has lost a segment, and waits to send it again. */
 interface Retransmitter {
   readonly from: number;
   readonly to: number;
-  /** Undefined if it no longer waits. */
+  /** When the segment will be sent again; undefined if the connection no longer waits. */
   readonly retransmitsAtUs: number | undefined;
 }
 
@@ -48,7 +48,7 @@ export const packetOf = (
 export class SegmentPath {
   readonly wire: Wire;
   readonly context: NetworkContext;
-  /** By machine. */
+  /** The network stack of each machine. */
   readonly stacks: readonly NetworkStack[];
   readonly kinds: Readonly<Record<SegmentType, MessageKind>>;
   readonly retransmitters = new Set<Retransmitter>();

@@ -13,11 +13,11 @@ export class Segment implements Carrier {
   readonly sender: SegmentSender;
   readonly packet: Packet;
   readonly sequence: number;
-  /** The event in which the program sent what it carries. */
+  /** The event in which the program sent the data of the segment. */
   readonly cause: number;
-  /** How much of the send buffer it occupies. */
+  /** How much of the send buffer the segment occupies. */
   bytes: number;
-  /** When it was last sent, and how many segments its sender had received by then. */
+  /** When the segment was last sent, and (below) how many segments its sender had received by then. */
   sentUs = 0;
   acknowledges = 0;
   /** Whether its last transmission, or the ACK for that, was lost. */
@@ -51,7 +51,7 @@ export class UnacknowledgedSegments {
   first: Segment | undefined = undefined;
   last: Segment | undefined = undefined;
   bytes = 0;
-  /** How many of them are lost. */
+  /** How many of the segments are lost. */
   lostCount = 0;
 
   add(segment: Segment): void {

@@ -5,11 +5,11 @@ import type { NetworkContext } from '../wire.ts';
 /** The incarnation that has opened a socket. */
 export interface SocketOwner {
   readonly alive: boolean;
-  /** See `Incarnation.effect`. */
+  /** Announces an effect of the program, as `Incarnation.effect` describes. */
   effect(kind: unknown): boolean;
-  /** Runs one of its handlers. */
+  /** Runs one of the program's handlers. */
   run(handler: () => void): void;
-  /** It has begun to listen on a TCP port. */
+  /** Called when the program has begun to listen on a TCP port. */
   listens?(address: string, port: number): void;
 }
 
@@ -45,7 +45,7 @@ export class NetworkStack {
 
 /** A timer of a network stack. It does not fire after a loss of power. */
 export class Alarm {
-  /** Undefined unless it is set. */
+  /** When the alarm fires; undefined if it is not set. */
   dueUs: number | undefined;
   readonly #context: NetworkContext;
   readonly #stack: NetworkStack;

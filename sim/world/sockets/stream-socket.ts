@@ -36,7 +36,7 @@ const noHandler: StreamHandler = { received() {}, ended() {}, failed() {} };
 /** What a socket is made with. */
 export interface SocketPlan {
   readonly owner: SocketOwner;
-  /** The indices of its own machine and of the other one. */
+  /** The indices of the socket's own machine and of the other one. */
   readonly machines: readonly [number, number];
   readonly local: Endpoint;
   readonly remote: Endpoint;
@@ -58,7 +58,7 @@ export class TcpSocket extends Tcp implements StreamSocket {
   #readBytes = 0;
   /** The event of the last write. */
   #written = -1;
-  /** Its own FIN, and that of the other end. */
+  /** The state of this end's FIN, and (below) of the other end's. */
   #end: 'none' | 'due' | 'sent' = 'none';
   #peerEnd: 'none' | 'arrived' | 'read' = 'none';
   #error: SocketErrorCode | undefined = undefined;

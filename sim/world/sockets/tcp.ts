@@ -45,7 +45,7 @@ export abstract class Tcp implements SegmentSender, Waiter {
   state: 'connecting' | 'accepting' | 'open' | 'closed' = 'connecting';
   /** Known once a segment of the other end has arrived. */
   peer: this | undefined = undefined;
-  /** When that last happened. */
+  /** When a segment of the other end last arrived. */
   heardUs = 0;
   /** The first timeout for a lost segment. */
   timeoutUs = timeoutUsMin;
@@ -54,13 +54,13 @@ export abstract class Tcp implements SegmentSender, Waiter {
   protected readonly unacknowledged = new UnacknowledgedSegments();
   /** The `windowEnd` of the other end, as far as this one knows. */
   protected peerWindowEnd = 0;
-  /** Nothing that it sends from now on arrives before this time. */
+  /** Nothing that this end sends from now on arrives before this time. */
   protected earliestUs = 0;
 
   readonly #epoch: number;
   readonly #timer: Alarm;
   readonly #ack: Packet;
-  /** The end that has answered its SYN. */
+  /** The end that has answered this end's SYN. */
   #answerer: Tcp | undefined = undefined;
   #handshakeUs = 0;
   #sent = 0;
@@ -71,7 +71,7 @@ export abstract class Tcp implements SegmentSender, Waiter {
   #retries = 0;
   #retriesMax = retriesMax.accept;
   #lastArrivalUs = 0;
-  /** When its program closed it. */
+  /** When the program closed this end. */
   #orphanedUs: number | undefined = undefined;
   #isFlushing = false;
   #isWoken = false;
@@ -86,11 +86,11 @@ export abstract class Tcp implements SegmentSender, Waiter {
     this.#ack = packetOf(path.kinds.ack, from, to, undefined);
   }
 
-  /** How many bytes it will take in all, counted from the first. */
+  /** How many bytes this end will take in all, counted from the first. */
   protected abstract get windowEnd(): number;
-  /** Whether an acknowledgement would let it or its program go on. */
+  /** Whether an acknowledgement would let this end or its program go on. */
   protected abstract get isWaiting(): boolean;
-  /** Its SYN has reached the other machine. */
+  /** Called when this end's SYN has reached the other machine. */
   protected abstract knock(): ConnectAnswer;
   protected abstract opened(): void;
   /** Passes all that may be sent now to `send`. */
@@ -107,7 +107,7 @@ export abstract class Tcp implements SegmentSender, Waiter {
     return this.from === this.to;
   }
 
-  /** Whether its machine no longer knows of it. */
+  /** Whether this end's machine no longer knows of the connection. */
   get isGone(): boolean {
     if (this.state === 'closed' || this.stack.epoch !== this.#epoch) return true;
     if (this.#orphanedUs === undefined || this.isSending) return false;
@@ -147,7 +147,7 @@ export abstract class Tcp implements SegmentSender, Waiter {
     else this.#signal('accept', () => this.peer!.#accepted(this));
   }
 
-  /** Its SYN has arrived. */
+  /** Called when this end's SYN has arrived. */
   #requested(): void {
     const known = this.#answerer;
     const answer = known === undefined || known.isGone ? this.knock() : known;
@@ -221,7 +221,7 @@ export abstract class Tcp implements SegmentSender, Waiter {
       },
       describe: (described) => this.describe(described),
     });
-    // It takes the same route as the data before it.
+    // The RST takes the same route as the data before it, so it arrives after that data.
     path.transmit(packet, path.context.event, peer === undefined ? 0 : peer.#lastArrivalUs + 1);
   }
 
@@ -294,7 +294,7 @@ export abstract class Tcp implements SegmentSender, Waiter {
     else this.#shakeHands();
   }
 
-  /** One of its segments has reached the other machine. */
+  /** Called when one of this end's segments has reached the other machine. */
   arrived(segment: Segment, packet: Packet): void {
     const peer = this.peer!;
     const isUnwanted =
@@ -397,7 +397,7 @@ export abstract class Tcp implements SegmentSender, Waiter {
     if (tellsPeer) this.peer!.#resetByPeer();
   }
 
-  /** Its program has closed it. It still delivers what it has to send. */
+  /** Called when the program has closed this end, which still delivers what it has to send. */
   protected orphan(): void {
     this.#orphanedUs = this.path.context.nowUs;
   }

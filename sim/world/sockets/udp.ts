@@ -153,7 +153,7 @@ export class UdpSocket implements DatagramSocket, BoundSocket, Waiter {
     return packetOf(kind, this.#stack.index, machine, carrier, bytes, bytes.length);
   }
 
-  /** One of its datagrams has reached a machine. */
+  /** Called when one of the socket's datagrams has reached a machine. */
   #arrive(machine: number, datagram: Datagram, to: Endpoint): void {
     const receivers = this.#receivers(machine, to).filter((socket) => socket.#listensTo(datagram.from));
     for (const socket of receivers) socket.#enqueue(datagram, machine === this.#stack.index);

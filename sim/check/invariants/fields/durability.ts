@@ -60,7 +60,7 @@ class Versions {
 class Durability {
   readonly #field: StateField;
   readonly #versions = new Map<string, Versions>();
-  /** Those with a version that was not sent. */
+  /** The entries of `#versions` that have a version that was not sent. */
   readonly #unsent = new Set<Versions>();
   #tracker: Tracker | undefined;
   /** While the machine loads its data: the subjects that it has yet to restore. */

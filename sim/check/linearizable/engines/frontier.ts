@@ -176,7 +176,7 @@ export function sweepFrontier(
   /** Adds the configurations that can follow when an operation returns. */
   function advance(configuration: number, operation: number, at: number): void {
     const isRead = kind[operation] === Kind.read;
-    // Of a write the bit says that it was used, of a read that it is not satisfied.
+    // For a write, the bit says that it was used; for a read, that it is not satisfied yet.
     const isDone = isSet(configuration, operation) !== isRead;
     if (isDone) {
       finish(copy(configuration), operation, at);

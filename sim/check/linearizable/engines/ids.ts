@@ -36,7 +36,7 @@ export const risingIdsEngine: LinearizabilityEngine = {
       .filter(({ type }) => type === 'ok')
       .sort((left, right) => idOf(left) - idOf(right));
     let previous: Operation | undefined;
-    /** Of the smaller ids, the one that was requested last. */
+    /** Among the smaller ids, the one that was requested last. */
     let latest: Operation | undefined;
     for (const operation of issued) {
       if (idOf(operation) <= floor) {

@@ -21,7 +21,10 @@ export interface ValueInterval {
   readonly take: Operation | undefined;
   /** The call of its put: it was outside before. */
   readonly call: number;
-  /** It was certainly inside between these; at no certain time unless `begin` is less than `end`. */
+  /**
+   * The value was certainly in the container from `begin` to `end`. There is no such time unless `begin` is less than
+   * `end`.
+   */
   readonly begin: number;
   readonly end: number;
   /** The return of its take: it was outside after. Infinite if it was never taken. */
@@ -38,7 +41,7 @@ type Fits = (intervals: readonly ValueInterval[], empty: readonly Operation[]) =
 const openMax = 40;
 /** The intervals to look at in all attempts to match them. More take longer than a general search. */
 const matchingMax = 100_000;
-/** The same for all attempts to explain a contradiction with fewer operations. */
+/** Like `matchingMax`, for all attempts to explain a contradiction with fewer operations. */
 const shrinkingMax = 2_000_000;
 
 export function containerEngine(model: string, put: string, fits: Fits): LinearizabilityEngine {

@@ -125,7 +125,7 @@ function overtaken(intervals: readonly ValueInterval[]): Illegal | undefined {
     (at) => intervals[at]!,
   );
   let enqueued = 0;
-  /** Of the values that were enqueued before, the one whose dequeue was called last. */
+  /** Among the values that were enqueued earlier, the one whose dequeue was called last. */
   let slowest: ValueInterval | undefined;
   for (const at of ascending(Float64Array.from(intervals, ({ call }) => call))) {
     const later = intervals[at]!;

@@ -7,7 +7,7 @@ import { eventsOf } from './events.ts';
 import { Kind, type RegisterHistory } from './register-history.ts';
 
 export interface EventSweep {
-  /** See `eventsOf`. */
+  /** The calls and returns, as `eventsOf` encodes them. */
   readonly events: Int32Array;
   /** By operation: the index of the event of its call. */
   readonly calledAt: Int32Array;

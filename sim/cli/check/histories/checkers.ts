@@ -15,7 +15,7 @@ export async function checkerFrom(name: string): Promise<Checker> {
   const known = checkers.get(name);
   if (known !== undefined) return known;
   if (!isModelFile(name)) throw new RangeError(`there is no checker "${name}"`);
-  // Only users' modules need it, and it takes longer to load than most of skerry.
+  // The loader is imported on first use: only users' modules need it, and it takes longer to load than most of skerry.
   const { loadModule } = await import('../../../loader/modules.ts');
   const { exports, file } = await loadModule(name, { wanted: ['default'] });
   const wrong = problemIn(exports.default);

@@ -19,11 +19,11 @@ export class HistoryFileError extends Error {
 export interface HistoryPlace {
   /** The file, or `-` for standard input. */
   readonly path: string;
-  /** Its name in messages. */
+  /** The name of the history in messages. */
   readonly name: string;
-  /** Whether it is in a result folder of Maelstrom. */
+  /** Whether the history is in a result folder of Maelstrom. */
   readonly isMaelstrom: boolean;
-  /** Its size in bytes, if known in advance. */
+  /** The size of the history in bytes, if known in advance. */
   readonly bytes: number | undefined;
 }
 

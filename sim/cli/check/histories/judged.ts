@@ -20,13 +20,13 @@ export interface Judged {
   readonly operations: number;
   /** The functions of the operations, sorted. */
   readonly functions: readonly string[];
-  /** See `RecordedHistory.skipped`. */
+  /** The entries that were left out, as in `RecordedHistory.skipped`. */
   readonly skipped: ReadonlyMap<string, number>;
   /** The first ten mistakes in the file, and the number of all. If there are any, nothing is judged. */
   readonly findings: readonly HistoryProblem[];
   readonly findingCount: number;
   readonly complaints: readonly Complaint[];
-  /** Absent if nothing was judged. It has at most 20 violations. */
+  /** The verdict, with at most 20 violations. Absent if nothing was judged. */
   readonly judgement?: Omit<CheckerVerdict, 'violations'> & {
     readonly violations?: readonly CheckViolation[];
     readonly reason?: string;

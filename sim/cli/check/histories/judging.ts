@@ -54,7 +54,10 @@ export async function judgeFile({ path, signal, onStart, ...options }: JudgingOp
   return reply;
 }
 
-/** Undefined if it takes too long, or if more steps could lead to a better result. */
+/**
+ * Judges a small history in this thread. Undefined if that takes too long, or if more steps could lead to a better
+ * result.
+ */
 async function judgeHere(job: JudgingJob, memory: Float64Array): Promise<JudgingReply | undefined> {
   const { place, checker, steps = quickLimits.steps, budgetMs = quickLimits.budgetMs } = job;
   if (place.bytes === undefined || place.bytes > bytesWithoutWorker) return undefined;
@@ -73,7 +76,7 @@ async function judgeHere(job: JudgingJob, memory: Float64Array): Promise<Judging
   return undefined;
 }
 
-/** False if more steps might leave fewer operations. */
+/** Whether a violation is as small as it gets; false if more steps might leave fewer operations. */
 const isSmallest = ({ evidence }: Violation): boolean =>
   evidence?.type !== 'linearizability' || evidence.core.isMinimal;
 

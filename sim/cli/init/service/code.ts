@@ -10,7 +10,7 @@ export interface ParsedModule {
   readonly tree: AnyNode;
   /** The program's own files, by the specifiers and by the variables that stand for them. */
   readonly imports: Map<string, string>;
-  /** The values of its variables, functions, methods and exports. What it exports as a whole is `default`. */
+  /** The values of the module's variables, functions, methods and exports. What it exports as a whole is `default`. */
   readonly definitions: Map<string, AnyNode>;
 }
 
@@ -23,11 +23,11 @@ export interface Located {
 const depthMax = 4;
 
 export class Code {
-  /** By their files; the entry comes first. */
+  /** The modules by their files; the entry comes first. */
   readonly modules = new Map<string, ParsedModule>();
-  /** The specifiers of the packages that it imports. */
+  /** The specifiers of the packages that the program imports. */
   readonly packages = new Set<string>();
-  /** Of all modules. */
+  /** The text of all modules together. */
   source = '';
   readonly #sources = new SourceFiles();
 
@@ -207,14 +207,14 @@ export function callsIn({
   });
 }
 
-/** Of a string, or of a template without expressions. */
+/** The text of a string literal, or of a template without expressions. */
 export function literalText(node: AnyNode | null | undefined): string | undefined {
   if (node?.type === 'TemplateLiteral')
     return node.expressions.length === 0 ? node.quasis[0]!.value.raw : undefined;
   return node?.type === 'Literal' && typeof node.value === 'string' ? node.value : undefined;
 }
 
-/** Of a variable, of a key, or of the last member in `a.b.c`. */
+/** The name of a variable, of a key, or of the last member in `a.b.c`. */
 export function nameOf(node: AnyNode): string | undefined {
   if (node.type === 'MemberExpression')
     return node.computed ? literalText(node.property) : nameOf(node.property);

@@ -6,7 +6,7 @@ export type EnvironmentVariables = Readonly<Record<string, string>>;
 
 /** A Node program, and how it is started. */
 export interface NodeCommand {
-  /** Its path from the project: `./src/server.ts`. */
+  /** The path of the program, relative to the project: `./src/server.ts`. */
   readonly run: string;
   readonly args: readonly string[];
   readonly env: EnvironmentVariables;
@@ -29,7 +29,7 @@ const migrationTools: EnvironmentVariables = {
   sequelize: 'sequelize-cli/lib/sequelize',
   'sequelize-cli': 'sequelize-cli/lib/sequelize',
 };
-/** What migrates a project that has such a file, but no script for it. */
+/** The usual command that migrates a project which has such a file, but no script for it. */
 const usualMigrations: readonly (readonly [file: string, command: string])[] = [
   ['knexfile.js', 'knex migrate:latest'],
   ['.sequelizerc', 'sequelize db:migrate'],

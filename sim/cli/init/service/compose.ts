@@ -8,7 +8,7 @@ import { type EnvironmentVariables, enclosingFolders, isFile } from './commands.
 
 export interface Container {
   readonly name: string;
-  /** Empty if it is built from the project. */
+  /** The image of the container; empty if it is built from the project. */
   readonly image: string;
   readonly env: EnvironmentVariables;
   /** The files and folders of the project that a database runs when it first starts. */

@@ -43,7 +43,7 @@ class Controllers {
     const prefix = callOf('setGlobalPrefix');
     this.#code = code;
     this.#all = calls.flatMap(({ module, node }) => decoratedBy(module, node));
-    // A prefix from the configuration is usually this one.
+    // A prefix that comes from the configuration cannot be read here, so the usual one is assumed.
     this.#prefix =
       prefix === undefined ? '' : (code.textAt(prefix.module, prefix.node.arguments[0]) ?? 'api');
     this.#hasVersions = callOf('enableVersioning') !== undefined;
@@ -84,7 +84,7 @@ class Controllers {
   }
 
   /**
-   * Of the classes that an expression names, and of those that they extend.
+   * The fields of the classes that an expression names, and of the classes that they extend.
    * @param isMinimal leaves out optional fields
    */
   #fieldsOf({ module, node }: Located, isMinimal: boolean, depth: number): BodyPath[] {

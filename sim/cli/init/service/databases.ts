@@ -15,7 +15,7 @@ const signs = {
     client: /^(redis|ioredis|iovalkey|@redis\/client|bull|bullmq)$/,
   },
 };
-/** These load their driver by themselves. */
+/** Object-relational mappers and query builders, which load their database driver by themselves. */
 const mappers = ['knex', 'sequelize', 'sequelize-typescript', 'typeorm', '@prisma/client'];
 
 const schemaFolders = ['.', 'db', 'database', 'sql', 'prisma', 'config', 'src', 'src/db', 'src/database'];

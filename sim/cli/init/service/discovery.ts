@@ -23,16 +23,16 @@ export interface Candidates {
 /** What became of a request. */
 export interface RequestAttempt {
   readonly name: string;
-  /** With the captures that other requests need. */
+  /** The request as a step of the workload, with the captures that other requests need. */
   readonly step: FullStep;
   readonly role: 'request' | 'login' | 'broken' | 'left out';
-  /** Its status, or why it has none. It is safe to write into a file. */
+  /** The status of the response, or why there is none. The text is safe to write into a file. */
   readonly result: string;
   /** What the service said about a failure. */
   readonly detail?: string;
 }
 
-/** The workload that results. */
+/** The workload that results from trying the requests. */
 export interface DiscoveredWorkload {
   readonly attempts: readonly RequestAttempt[];
   readonly setup: readonly FullStep[];
@@ -47,11 +47,11 @@ export type Send = (request: Outgoing, name: string) => Promise<Received>;
 const order = ['POST', 'GET', 'PUT', 'PATCH', 'DELETE'];
 /** A service that lets nobody sign up may let its first user become the administrator. */
 const firstAdmin = /(create-?admin|setup|install)$/i;
-/** The likeliest first. */
+/** Patterns for the path at which users sign up, the likeliest first. */
 const signUpPaths = [/sign-?up|regist/i, /users?(\/(create|new|add))?$/i, firstAdmin];
 const logIn = /log-?in|sign-?in|sessions?$|tokens?$|auth(enticate)?$/i;
 const logOut = /log-?out|sign-?out/i;
-/** The first rows of seed data. */
+/** The ids to guess: those of the first rows of seed data. */
 const firstIds = [1, 2];
 
 export class Discovery {
@@ -130,7 +130,8 @@ export class Discovery {
     this.#addToSetup(request, owner, capture);
     if (token !== undefined) [this.#headers = {}, ...this.#otherHeaders] = this.#candidates.credentials;
     this.#hasSession = token !== undefined || response.changesCookies;
-    // Two people may want the same name at once. But a cookie would make the client one of them.
+    // A sign-up is worth repeating, because two people may want the same name at once. But not if it sets a cookie,
+    // which would make the client one of those people.
     const isRepeatable = isSignUp && !response.changesCookies;
     this.#note(request, isRepeatable ? 'request' : 'login', String(response.status));
     return true;
@@ -168,7 +169,7 @@ export class Discovery {
     this.#note(request, 'request', String(response.status), { capture });
   }
 
-  /** Undefined unless it succeeds. */
+  /** Sends a request. Returns undefined unless it succeeds. */
   async #attempt(request: RequestTemplate, values: Record<string, unknown>): Promise<Received | undefined> {
     const reason = this.#candidates.excluded?.get(request.name);
     if (reason !== undefined) return void this.#note(request, 'left out', reason);

@@ -2,10 +2,10 @@
 import type { EnvironmentVariables, NodeCommand } from './commands.ts';
 
 export interface Database {
-  /** Of its machine. */
+  /** The name of the database's machine. */
   readonly name: string;
   readonly service: 'postgres' | 'redis';
-  /** Only Postgres has these. */
+  /** Only Postgres has a user and a database. */
   readonly user?: string;
   readonly database?: string;
   readonly init: readonly (string | NodeCommand)[];

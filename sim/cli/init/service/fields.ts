@@ -3,13 +3,13 @@ import type { AnyNode, CallExpression } from 'acorn';
 import { fullAncestor } from 'acorn-walk';
 import { type Code, type Located, literalText, nameOf, type ParsedModule, propertyOf } from './code.ts';
 
-/** Keys from the outside in. `*` stands for the elements of a list. */
+/** The keys that lead to a field, from the outside in. `*` stands for the elements of a list. */
 export type BodyPath = readonly string[];
 
 /** Ends the path of an object that has more fields than the code shows. */
 export const otherFields = '…';
 
-/** End the paths of fields whose type is declared. */
+/** The marks that end the paths of fields whose type is declared. */
 export const typeMarks = { number: ':number', boolean: ':boolean', array: ':array' } as const;
 
 /** The end of the path of a field with a type such as `Number` or `z.array`. Empty for all others. */
@@ -25,7 +25,7 @@ type Aliases = Map<string, BodyPath>;
 const depthMax = 4;
 const requestNames = ['req', 'request'];
 
-/** The empty path is among them if the handlers use the body at all. */
+/** The fields of the body that the handlers use. The empty path is among them if they use the body at all. */
 export function bodyFields(code: Code, handlers: readonly Located[]): BodyPath[] {
   const reader = new Reader(code);
   for (const handler of handlers) reader.readArgument(handler, 0);
@@ -34,7 +34,7 @@ export function bodyFields(code: Code, handlers: readonly Located[]): BodyPath[]
 }
 
 class Reader {
-  /** From the request. */
+  /** The paths that the code reads, starting from the request. */
   readonly paths: BodyPath[] = [];
   /** The fields that the code sets before it reads them, as in `user.id = uuid()`. */
   readonly filledIn: BodyPath[] = [];
@@ -139,7 +139,7 @@ const extended = (path: BodyPath | undefined, key: string | undefined): BodyPath
 
 const startsWith = (path: BodyPath, start: BodyPath): boolean => start.every((key, at) => path[at] === key);
 
-/** Of `user.id = …`, and of `{ ...user, id }`. */
+/** The fields that an expression sets, as in `user.id = …` or `{ ...user, id }`. */
 function fieldsSetBy(node: AnyNode, aliases: Aliases): (BodyPath | undefined)[] {
   if (node.type === 'AssignmentExpression')
     return node.left.type === 'MemberExpression' ? [pathOf(node.left, aliases)] : [];

@@ -10,7 +10,7 @@ import { type DeclaredRoute, findRoutes } from './routes.ts';
 export interface Column {
   readonly table: string;
   readonly name: string;
-  /** As `information_schema` calls it. */
+  /** The type of the column, as `information_schema` calls it. */
   readonly type: string;
   readonly hasDefault: boolean;
 }
@@ -22,7 +22,7 @@ const aboutTheService = /\/(health\w*|ready\w*|live\w*|metrics|(api-)?docs?|swag
 export const withoutVerbs = (path: string): string =>
   path.replace(/\/(create|add|new|update|edit|delete|remove|get|all|list)(?=\/|$)/gi, '');
 
-/** By their names. A variable such as `{show_id}` stands for a field of a resource. */
+/** Guesses the requests of a service, by name. A variable such as `{show_id}` stands for a field of a resource. */
 export function guessRequests(code: Code, columns: readonly Column[]): Record<string, FullStep> {
   const takesForms =
     /urlencoded\(/.test(code.source) && !/(express|parser)\.json\b|\bjson\(\)/i.test(code.source);
@@ -73,7 +73,7 @@ function bodyOf(route: DeclaredRoute, all: readonly Column[]): unknown {
       ];
     const isWhole = name === '' || (name === resource && columns.length > 0);
     if (keys.length === 0 && !isWhole) return valueFor(route, name, mark, [...columns, ...all]);
-    // What is passed on as a whole probably becomes a row.
+    // A body that is passed on as a whole probably becomes a row of a table.
     const row = keys.length === 0 || (hasOthers && isWhole) ? columns.filter(isChosenByClients) : [];
     const fields = [...keys, ...row.map((column) => column.name)];
     return Object.fromEntries(fields.map((key) => [key, valueAt(key, under(key), resource)]));

@@ -14,7 +14,7 @@ export interface ServiceProject {
   readonly unset: readonly string[];
   /** The images in the Compose file that no machine stands for. */
   readonly otherImages: readonly string[];
-  /** The path of its OpenAPI document. */
+  /** The path of the service's OpenAPI document. */
   readonly openapi: string | undefined;
   /** The section `machines` of an earlier draft, as the user has corrected it. It replaces what was found. */
   readonly machines?: string;

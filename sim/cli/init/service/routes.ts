@@ -5,9 +5,9 @@ import { type BodyPath, bodyFields } from './fields.ts';
 
 export interface DeclaredRoute {
   readonly method: string;
-  /** With its parameters in braces: `/api/shows/{id}`. */
+  /** The path, with its parameters in braces: `/api/shows/{id}`. */
   readonly path: string;
-  /** The fields of its body. The empty path is among them if it uses its body at all. */
+  /** The fields of the route's body. The empty path is among them if the route uses its body at all. */
   readonly body: readonly BodyPath[];
 }
 
@@ -24,7 +24,7 @@ interface Mount {
 }
 
 const methods = /^(get|post|put|patch|del(ete)?)$/i;
-/** These have the same methods, but send requests. */
+/** The names of HTTP clients. They have the same methods as routers, but send requests. */
 const clients = /axios|^(got|ky|https?|superagent)$|client/i;
 
 export function findRoutes(code: Code): DeclaredRoute[] {
@@ -75,7 +75,10 @@ function chainedPath(node: AnyNode): string | undefined {
   return nameOf(node.callee) === 'route' ? literalText(node.arguments[0]) : chainedPath(node.callee);
 }
 
-/** Of `app.use('/api', routes)`, `app.route('/api', routes)` and `app.register(routes, { prefix: '/api' })`. */
+/**
+ * The routers that a call mounts, as in `app.use('/api', routes)`, `app.route('/api', routes)` and
+ * `app.register(routes, { prefix: '/api' })`.
+ */
 function mountsOf(code: Code, module: ParsedModule, call: CallExpression): Mount[] {
   if (!/^(use|route|register)$/.test(nameOf(call.callee) ?? '')) return [];
   const prefix = code.textAt(module, call.arguments[0]) ?? prefixIn(code, module, call);

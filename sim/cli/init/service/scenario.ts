@@ -9,7 +9,7 @@ import type { TrialResult } from './trial.ts';
 
 const portDefault = 3000;
 
-/** Without a trial, it is a draft that can be loaded for one. */
+/** The text of the scenario. Without the result of a trial, it is a draft that can be loaded to run one. */
 export function scenarioText(
   project: ServiceProject,
   { port = portDefault, findings }: Partial<TrialResult> = {},

@@ -47,7 +47,7 @@ export async function initService(start: NodeCommand, folder: string, terminal: 
   return exitCodes.ok;
 }
 
-/** Goes on from an earlier draft, whose machines the user may have corrected. Any other scenario is theirs. */
+/** Continues from an earlier draft, whose machines the user may have corrected. Any other scenario belongs to the user. */
 async function withCorrections(project: ServiceProject, file: string): Promise<ServiceProject> {
   if (!existsSync(defaultScenario)) return project;
   const machines = machinesOfDraft(await readFile(defaultScenario, 'utf8').catch(() => ''), project);

@@ -72,7 +72,7 @@ function attemptLine({ step, role, result, detail = '' }: RequestAttempt): strin
   return `${step.request} → ${result} ${said}`.trim();
 }
 
-/** Of a long log, those that mention errors. */
+/** The lines of a log that are shown. If the log is long, these are the ones that mention errors. */
 function firstLines(printed: readonly string[]): string[] {
   const all = printed.map(stripVTControlCharacters).filter((line) => !/^\s*(at .*)?$/.test(line));
   const errors = all.length > printedMax ? all.filter((line) => /error/i.test(line)) : [];

@@ -27,7 +27,7 @@ export async function work(job: TrialJob, { heartbeat }: JobContext): Promise<Tr
 function planOf({ program, openapi }: TrialJob, { scenario }: Loaded): TrialPlan {
   const code = new Code(realpathSync(program.run));
   const credentials = credentialsOf(code);
-  // Loading has replaced the document by single requests and lists of values.
+  // Loading the scenario has replaced the OpenAPI document by single requests and lists of values.
   const generated = {
     requests: scenario.workload.settings?.requests as Record<string, FullStep>,
     variables: (scenario.workload.settings?.variables ?? {}) as Pools,

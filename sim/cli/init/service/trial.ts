@@ -18,21 +18,21 @@ export interface TrialPlan {
   /** The machines of the service and of its Postgres. */
   readonly program: string;
   readonly postgres: string | undefined;
-  /** Preferred if the program listens on several. */
+  /** The port to prefer if the program listens on several. */
   readonly port: number | undefined;
   candidates(columns: readonly Column[]): Candidates;
 }
 
 export interface TrialResult {
-  /** Absent if it has not listened where other machines can reach it. */
+  /** The port of the service; absent if it has not listened where other machines can reach it. */
   readonly port?: number;
   readonly findings?: DiscoveredWorkload;
-  /** Where it has listened: `port 8080 of 127.0.0.1`. */
+  /** Where the service has listened: `port 8080 of 127.0.0.1`. */
   readonly listened: readonly string[];
-  /** Its standard error, or else its standard output. */
+  /** The standard error of the service, or else its standard output. */
   readonly printed: readonly string[];
   readonly unsupported?: Unsupported;
-  /** Why the run ended early otherwise. */
+  /** Why the run ended early, if it was not because of something unsupported. */
   readonly failure?: string;
 }
 
@@ -46,7 +46,7 @@ const columnsQuery = `select table_name as table, column_name as name, data_type
   from information_schema.columns where table_schema not in ('pg_catalog', 'information_schema')
   order by table_name, ordinal_position`;
 
-/** So many requests are left out because they need something that is not simulated. Each costs another run. */
+/** At most this many requests are left out because they need something that is not simulated. Each costs another run. */
 const excludedMax = 5;
 
 export async function runTrial(loaded: Loaded, plan: TrialPlan, heartbeat: Heartbeat): Promise<TrialResult> {
@@ -65,7 +65,7 @@ async function tryOnce(
   plan: TrialPlan,
   heartbeat: Heartbeat,
 ): Promise<TrialResult & { readonly lastRequest?: string }> {
-  // Of the last attempt: a run may start again.
+  // A run may start again, so these variables belong to its last attempt.
   let machine: Machine | undefined;
   let found: { port?: number; findings?: DiscoveredWorkload; lastRequest?: string } = {};
   const body = async (world: TestWorld) => {

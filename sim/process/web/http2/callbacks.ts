@@ -29,7 +29,7 @@ export interface Callbacks {
   altSvc(stream: number, origin: string, value: string): void;
   origin(origins: string[]): void;
   trailers(): void;
-  /** Not one of Node's: a server has sent its whole response. */
+  /** Called when a server has sent its whole response. Node has no such callback. */
   answered(request: Answered): void;
   /** Returns false if the program does not know the stream. */
   streamClosed(code: number, isResetByPeer: boolean): boolean;

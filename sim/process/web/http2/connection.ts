@@ -1,4 +1,7 @@
-/** The state of an HTTP/2 connection, which its `Sender` and its `Receiver` share. It behaves like nghttp2, the library in Node. */
+/**
+ * The state of an HTTP/2 connection, which its `FrameSender` and its `Receiver` share. It behaves like nghttp2, the
+ * library in Node.
+ */
 import type { EventLoop } from '../../loop/event-loop.ts';
 import { type Callbacks, libraryError, type SessionHandle } from './callbacks.ts';
 import { type HeaderField, valueIn } from './fields.ts';
@@ -22,11 +25,11 @@ export class Http2Connection {
   readonly loop: EventLoop;
   readonly callbacks: Callbacks;
   readonly limits = takeLimits();
-  /** As far as the peer has acknowledged them. */
+  /** The settings of this end, as far as the peer has acknowledged them. */
   readonly local = new Settings();
   readonly remote = new Settings();
   readonly sender: FrameSender;
-  /** Those that are open or reserved, by number. */
+  /** The streams that are open or reserved, by number. */
   readonly streams = new Map<number, Http2Stream>();
   readonly receiveWindow = new ReceiveWindow(windowBytesDefault);
   sendWindowBytes = windowBytesDefault;
@@ -48,7 +51,7 @@ export class Http2Connection {
     this.sender = new FrameSender(this);
   }
 
-  /** Whether this end has started it. */
+  /** Whether this end has started the stream with this id. */
   isOwn(id: number): boolean {
     return (id % 2 === 0) === this.isServer;
   }

@@ -7,7 +7,10 @@ export interface HeaderField {
   readonly isSensitive: boolean;
 }
 
-/** As Node's JavaScript passes them: name, NUL, value, NUL and a byte of flags for each, and their number. */
+/**
+ * Header fields as Node's JavaScript passes them: a text with name, NUL, value, NUL and a byte of flags for each field,
+ * and the number of fields.
+ */
 export type PackedFields = readonly [text: string, count: number];
 
 const neverIndexed = 0x10;
@@ -73,7 +76,7 @@ export const sizeOf = (fields: readonly HeaderField[], overhead: number): number
 export const valueIn = (fields: readonly HeaderField[], wanted: string): string | undefined =>
   fields.find(({ name }) => name === wanted)?.value;
 
-/** Node drops a field that is not (RFC 9113 §8.2.1). */
+/** Whether a header field is valid (RFC 9113 §8.2.1). Node drops invalid fields. */
 export const isValid = ({ name, value }: HeaderField): boolean =>
   /^:?[-!#$%&'*+.^_`|~0-9a-z]+$/.test(name) && !/[^\t -~\x80-\xff]|^[ \t]|[ \t]$/.test(value);
 

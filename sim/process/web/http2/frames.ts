@@ -94,7 +94,7 @@ export function contentOf({ type, flags, payload }: Frame): Buffer {
   return type === frameType.headers && flags & flag.priority ? content.subarray(5) : content;
 }
 
-/** Whether its payload has a length that its type allows. */
+/** Whether the payload of a frame has a length that its type allows. */
 export function hasValidLength({ type, payload: { length } }: Frame): boolean {
   switch (type) {
     case frameType.priority:

@@ -9,7 +9,7 @@ import { Http2Stream } from './stream.ts';
 /** What nghttp2 calls a block of fields. */
 const category = { request: 0, response: 1, pushResponse: 2, other: 3 } as const;
 
-/** Unless the settings say less. */
+/** The largest size of a block of header fields, unless the settings allow less. */
 const fieldBytesMax = 2 ** 24 - 1;
 
 export class Messages {
@@ -66,7 +66,10 @@ export class Messages {
     else this.#announce(stream, category.request, frame.flags, fields);
   }
 
-  /** If a frame ends what the peer sends on a stream: the program hears of that, and then of the end of the stream. */
+  /**
+   * The steps to take if a frame ends what the peer sends on a stream: the program is told so, and then that the stream
+   * has ended.
+   */
   stepsAfter({ type, flags, stream: id }: Frame): (() => void)[] {
     if (!(flags & flag.endStream) || (type !== frameType.data && type !== frameType.headers)) return [];
     const connection = this.#connection;
@@ -144,6 +147,6 @@ function begin(stream: Http2Stream, fields: readonly HeaderField[], status: numb
 const isShort = ({ expectedBytes, bytesRead }: Http2Stream): boolean =>
   expectedBytes !== undefined && expectedBytes !== bytesRead;
 
-/** nghttp2 never indexes these either. */
+/** Whether a field is sensitive, or one of those that nghttp2 never indexes anyway. */
 const isSensitive = ({ name, value, isSensitive }: HeaderField): boolean =>
   isSensitive || name === 'authorization' || (name === 'cookie' && value.length < 20);

@@ -168,7 +168,7 @@ export class Receiver {
     if (isServer || payload.length < 2) return;
     const end = (at: number) => at + 2 + payload.readUInt16BE(at);
     const text = (at: number) => payload.toString('latin1', at + 2, end(at));
-    // It concerns either an origin or a stream.
+    // A valid ALTSVC frame concerns either an origin or a stream, but not both.
     const isClear = () =>
       stream === 0 ? text(0) !== '' : text(0) === '' && this.#connection.streams.has(stream);
     if (type === frameType.altSvc && isClear())

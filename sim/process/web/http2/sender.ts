@@ -153,7 +153,7 @@ export class FrameSender {
     this.schedule();
   }
 
-  /** Returns whether it has found anything. */
+  /** Collects the frames for the next write, and returns whether there were any. */
   #collect(): boolean {
     const next = this.#queue.shift() ?? this.#nextStart();
     next?.();
@@ -173,7 +173,7 @@ export class FrameSender {
     this.#starts.delete(stream);
     if (!connection.isServer) {
       connection.streams.set(stream.id(), stream);
-      // The settings may have changed while it waited.
+      // The settings may have changed while the stream waited.
       stream.sendWindowBytes = connection.remote.get(setting.initialWindowSize);
       stream.receiveWindow.size = connection.local.get(setting.initialWindowSize);
     }

@@ -49,13 +49,13 @@ export class Http2Session implements SessionHandle {
     return this.#connection.request(unpack(fields), options);
   }
 
-  /** Returns false if too many have not been acknowledged. */
+  /** Sends a SETTINGS frame. Returns false if too many earlier ones have not been acknowledged. */
   settings(callback: Acknowledged): boolean {
     const { pendingSettings, limits } = this.#connection;
     return this.#ask(frameType.settings, takeSettings(), callback, pendingSettings, limits.settings);
   }
 
-  /** Returns false if too many have not been acknowledged. */
+  /** Sends a PING frame. Returns false if too many earlier ones have not been acknowledged. */
   ping(given: ArrayBufferView | undefined, callback: Acknowledged): boolean {
     const { pings, limits, loop } = this.#connection;
     const payload = given ? copyOf(given) : words(0, loop.clock.elapsed());
@@ -95,7 +95,7 @@ export class Http2Session implements SessionHandle {
     const { receiveWindow, sender } = this.#connection;
     const growth = size - receiveWindow.size;
     receiveWindow.size = size;
-    // A window cannot be taken back.
+    // A window that was announced to the peer cannot be taken back.
     if (growth < 0) receiveWindow.receivedBytes += growth;
     else sender.windowUpdate(0, growth);
     return 0;

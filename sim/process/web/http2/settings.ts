@@ -27,7 +27,10 @@ const standard = new Map<number, number>([
   [setting.maxHeaderListSize, unlimited],
   [setting.enableConnectProtocol, 0],
 ]);
-/** After the standard ones and their flags come the number of custom ones, and those in pairs. */
+/**
+ * In Node's array, the standard settings and their flags are followed by the number of custom settings, and then by
+ * their ids and values.
+ */
 const customCountAt = standard.size + 1;
 
 /** The settings of one end of a connection. */
@@ -48,7 +51,7 @@ export class Settings {
       this.set(payload.readUInt16BE(at), payload.readUInt32BE(at + 2));
   }
 
-  /** Writes them to Node's array, with those custom ones that the program wants to see. */
+  /** Writes the settings to Node's array, including the custom ones that the program wants to see. */
   publish(isWanted: (id: number) => boolean): void {
     const custom = [...this.#values].filter(([id]) => !standard.has(id) && isWanted(id)).slice(0, 10);
     const values = [...standard.keys()].map((id) => this.get(id));
@@ -73,12 +76,12 @@ export function takeLimits() {
   return {
     reservedStreams: option(1, 200),
     sentBlockBytes: option(2, 65_536),
-    /** Until the peer has sent its settings. */
+    /** The limit that applies until the peer has sent its settings. */
     peerStreams: option(3, 100),
     fields: Math.max(4, option(5, 128)),
     pings: option(6, 10),
     settings: option(7, 10),
-    /** In one frame. */
+    /** The most settings in one frame. */
     settingsEntries: option(9, 32),
     customSettings: Array.from(
       { length: customCount },
@@ -90,7 +93,7 @@ export function takeLimits() {
 /** How much a peer may send (RFC 9113 §5.2). As in nghttp2, it is told when half of the window has been consumed. */
 export class ReceiveWindow {
   size: number;
-  /** Since the peer was last told. */
+  /** The bytes received since the last window update was sent to the peer. */
   receivedBytes = 0;
   #consumedBytes = 0;
 

@@ -54,7 +54,7 @@ export class Http2Stream {
   /** Set when RST_STREAM is about to be sent. Nothing is received or sent after that. */
   isResetting = false;
   isDestroyed = false;
-  /** Whether its response has no content, whatever its headers say. */
+  /** Whether the request is a HEAD request, whose response has no content whatever its headers say. */
   isHead = false;
   /** What `content-length` has announced. */
   expectedBytes: number | undefined;
@@ -66,7 +66,7 @@ export class Http2Stream {
   readonly #connection: Connection;
   readonly #asyncId: number = nodeInternals().require('internal/async_hooks').newAsyncId();
   #isReading = false;
-  /** Received while the program was not reading. */
+  /** The bytes that were received while the program was not reading. */
   #heldBytes = 0;
 
   constructor(connection: Connection, id: number) {
@@ -171,7 +171,7 @@ export class Http2Stream {
   /** Later versions of Node count unread data towards `maxSessionMemory`, which is not simulated. */
   consumeInbound(): void {}
 
-  /** Returns 1: it has finished at once. */
+  /** Returns 1, which tells Node that the shutdown has finished at once. */
   shutdown(): TransportStatus {
     if (this.isDestroyed) return uv().UV_EPIPE;
     this.isWritable = false;

@@ -9,7 +9,7 @@ import type { Packet } from '../../../world/packet.ts';
 /** The requests of one kind from one machine that have no answer yet. */
 interface Open {
   count: number;
-  /** When the last one arrived. */
+  /** When the last of these requests arrived. */
   arrivedUs: number;
 }
 

@@ -14,7 +14,7 @@ import { EarlyAnswers } from './early-answers.ts';
 
 type Action = (point: TurnPoint) => void;
 
-/** What waits for each kind, by anything that identifies the kind. */
+/** The actions that wait for each kind of event. Any value can identify a kind. */
 class Waiting {
   /** Called when a kind occurs for the first time. */
   onFirst: Action | undefined;

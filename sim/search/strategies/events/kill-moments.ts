@@ -15,7 +15,7 @@ export interface KillContext {
   /** The servers that the kill may affect. */
   readonly among: readonly Machine[];
   readonly permissions: Permissions;
-  /** Starts another fault until the kill begins at the latest. */
+  /** Starts another fault, which ends at the latest when the kill begins. */
   readonly provoke: (fault: Fault) => void;
   /** Starts the kill after the current turn, or `afterUs` later. */
   readonly begin: (kill: FaultOf<'kill'>, afterUs?: number) => void;
