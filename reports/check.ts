@@ -16,7 +16,7 @@ export interface CheckReport {
   /** The first violations; `violationCount` counts all. */
   readonly violations: readonly CheckViolation[];
   readonly violationCount: number;
-  /** Why it is inconclusive. */
+  /** Why the verdict is inconclusive. */
   readonly reason?: string;
   /** The budget that ran out, if one did. */
   readonly budget?: Budget;
@@ -75,7 +75,7 @@ export function checkText(data: CheckReport, style: Style): string {
   lines.push(indented(origin(report), style, palette.faint));
   if (report.next !== undefined) {
     const { command, about } = report.next;
-    // The command gets its own line if that keeps it in one piece for copying.
+    // The command gets a line of its own if that keeps it in one piece for copying.
     const fits = `  ${about}: ${command}`.length <= (style.columns ?? Number.POSITIVE_INFINITY);
     lines.push(`  ${about}:${fits ? ' ' : '\n    '}${palette.command(command)}`);
   }

@@ -11,7 +11,7 @@ const wordsMin = 24;
 const gapMin = 3;
 const gapUsual = 6;
 const gapMax = 10;
-/** Connect the two parts of an arrow. They are used again and again. */
+/** The labels that connect the two parts of an arrow. They are reused when they run out. */
 const labels = '123456789abcdefghijklmnpqrstuvwyz';
 
 type Sign = keyof typeof signs;
@@ -37,7 +37,7 @@ const signs = {
 interface Row {
   readonly event: number;
   readonly atUs: number;
-  /** From one machine to one or more others. */
+  /** The arrows of the row, from one machine to one or more others. */
   readonly arrows: readonly Arrow[];
   readonly mark?: Mark;
   /** An arrow whose line continues in another row, because something happened in between. */

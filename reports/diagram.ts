@@ -16,11 +16,11 @@ import type { Contents } from './words/messages.ts';
 export interface Diagram {
   /** The machines from left to right: clients, then servers. */
   readonly lanes: readonly string[];
-  /** In the order in which they happened. */
+  /** The marks, in the order in which they happened. */
   readonly marks: readonly Mark[];
-  /** In the order in which they were sent. */
+  /** The arrows, in the order in which they were sent. */
   readonly arrows: readonly Arrow[];
-  /** Sorted by their start. */
+  /** The spans, sorted by their start. */
   readonly spans: readonly ConditionSpan[];
   readonly fromUs: number;
   readonly untilUs: number;
@@ -35,7 +35,7 @@ interface Point {
 
 /** A step of the counterexample on its lanes. An operation has two marks; its step belongs to the second one. */
 export type Mark = Point & {
-  /** Empty if it concerns the network or the whole run. */
+  /** The machines of the step; empty if it concerns the network or the whole run. */
   readonly hosts: readonly string[];
 } & (
     | { readonly type: 'call'; readonly operation: Operation }
@@ -60,9 +60,9 @@ export interface Arrow {
    */
   readonly answer?: 'reply' | 'refusal' | 'reset';
   readonly sent: Point;
-  /** When it arrived or, if it was lost, when that was decided. */
+  /** When the message arrived or, if it was lost, when that was decided. */
   readonly ended: Point;
-  /** Why it did not arrive. */
+  /** Why the message did not arrive. */
   readonly lost?: LossReason;
   /** Set if the message took much longer than most messages of the run. */
   readonly isLate?: true;
@@ -75,7 +75,7 @@ export interface ConditionSpan {
   readonly host: string;
   readonly fromUs: number;
   readonly untilUs: number;
-  /** `cut off`: a partition separated it from most machines. `busy`: a client waited for an answer. */
+  /** `cut off`: a partition separated the machine from most others. `busy`: a client waited for an answer. */
   readonly is: 'down' | 'paused' | 'cut off' | 'busy';
 }
 
@@ -245,7 +245,7 @@ function marksOf(step: CounterexampleStep, { trace }: Flow, untilUs: number): Ma
     case 'recovery':
       return [{ type: 'event', event: step.event.event, atUs: step.atUs, hosts: [], step }];
     case 'packet':
-      // Drawn as an arrow.
+      // A packet is drawn as an arrow, and needs no mark.
       return [];
     case 'operation': {
       const { operation } = step;

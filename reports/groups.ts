@@ -18,7 +18,7 @@ export interface FailureKind {
 export interface FailureGroup extends FailureKind {
   /** One line that is the same for every sweep that finds the group, so that it can be the title of an issue. */
   readonly title: string;
-  /** The scenarios in which it was found. */
+  /** The scenarios in which the group was found. */
   readonly scenarios: readonly string[];
   /** How many seeds violate the check in these scenarios, first of all others. Groups of one check share them. */
   readonly seeds: number;

@@ -28,9 +28,9 @@ export interface JsonReport {
   readonly version: string;
   /** Every scenario met its `expect`. */
   readonly ok: boolean;
-  /** One for each scenario and seed. */
+  /** One result for each scenario and seed. */
   readonly results: readonly JsonResult[];
-  /** One for each scenario. Whether it met its `expect` depends on all its seeds. */
+  /** One sweep for each scenario. Whether a scenario met its `expect` depends on all its seeds. */
   readonly sweeps: readonly JsonSweep[];
   /** The failures worth looking at: for each scenario, the first seed that violated each check. */
   readonly findings: readonly JsonFinding[];
@@ -124,7 +124,7 @@ function withoutResults({ version, results }: Report): Omit<JsonReport, 'results
   };
 }
 
-/** One at a time: all of them might not fit into memory. */
+/** Yields the results one at a time, because all of them together might not fit into memory. */
 function* jsonResults({ results }: Report): Generator<JsonResult> {
   for (const result of results) {
     const isExpected = expectedIn(result);

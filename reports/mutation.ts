@@ -5,7 +5,7 @@ import { withoutLineBreaks } from './printable.ts';
 import { type Style, wrapped } from './style.ts';
 
 const codeMax = 70;
-/** In each section. */
+/** At most this many mutants are shown in each section. */
 const shownMax = 20;
 
 export function mutationText(

@@ -19,7 +19,7 @@ export interface Result {
   readonly origin?: Origin;
   /** The line that an annotation points to, from 1. Default: the first one of the scenario file. */
   readonly location?: { readonly file: string; readonly line: number };
-  /** Set if it is the replay of one run: then its failure is explained in full. */
+  /** Set if the result is the replay of one run, whose failure is then explained in full. */
   readonly replay?: Replay;
 }
 
@@ -43,16 +43,16 @@ export interface Origin {
     /** The source files of a user's protocol. */
     readonly modules: readonly string[];
   };
-  /** Several if results were merged. */
+  /** The seeds that were asked for; several requests if results were merged. */
   readonly asked: readonly SeedRequest[];
 }
 
 export interface ReportedFinding extends Finding {
   /** The command that repeats the run. */
   readonly replay: string;
-  /** The path of its failure file. */
+  /** The path of the finding's failure file. */
   readonly file?: string;
-  /** The path of the page that explains it. */
+  /** The path of the page that explains the finding. */
   readonly page?: string;
   /** The path of a regression test that still fails in the same way. */
   readonly known?: string;
@@ -63,7 +63,7 @@ export interface Report {
   readonly version: string;
   readonly results: readonly Result[];
   readonly wallMs: number;
-  /** Whether it combines the results of several commands: then it says more about all of them together. */
+  /** Whether the report combines the results of several commands, in which case it says more about all of them together. */
   readonly isMerged?: true;
 }
 

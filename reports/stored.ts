@@ -7,7 +7,7 @@ import type { ReportedFinding } from './result.ts';
 /** One scenario of a stored report. */
 export interface StoredSweep {
   readonly sweep: JsonSweep;
-  /** Their violations have no evidence; those of the findings do. */
+  /** The outcomes. Their violations have no evidence; those of the findings do. */
   readonly outcomes: readonly Outcome[];
   readonly findings: readonly ReportedFinding[];
 }

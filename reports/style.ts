@@ -22,9 +22,9 @@ export const plainStyle: Style = { palette: plainPalette, nameWidth: 0 };
 /** Turns each result into text as it arrives, and adds a summary at the end. Either may be empty. */
 export interface Reporter {
   readonly name: string;
-  /** One line. */
+  /** A description in one line. */
   readonly about: string;
-  /** Whether programs read it. Data for people is printed without its line breaks. */
+  /** Whether programs read the output. Data for people is printed without its line breaks. */
   readonly isForPrograms?: true;
   result?(result: Result, style: Style): string;
   end(report: Report, style: Style): string;

@@ -51,7 +51,7 @@ export const markdownReporter: Reporter = {
   end: markdownText,
 };
 
-/** GitHub refuses summaries of more than a megabyte. */
+/** The most failures in a summary. GitHub refuses summaries of more than a megabyte. */
 const failuresMax = 20;
 
 function markdownText(report: Report): string {

@@ -81,7 +81,7 @@ function slicesOf(
   switch (type) {
     case 'fault': {
       const args = { fault: event.fault, hosts: event.hosts };
-      // Unlike the slices of a thread, these may overlap.
+      // Faults use a kind of event that may overlap others, which the slices of a thread may not.
       const common = { name: faultBegan(event), cat: 'fault', id: seq, pid, tid: faultsThread };
       return [
         { ph: 'b', ...common, ts, args },

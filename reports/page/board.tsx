@@ -124,7 +124,7 @@ const kindOf = (steps: readonly CounterexampleStep[]): string =>
   steps.some(({ type }) => type === 'violation') ? 'step violation' : 'step';
 
 function sentence(step: CounterexampleStep): string {
-  // The reader has just read how; see `Verdict`.
+  // The reader has just read how the guarantee was violated, in `Verdict`.
   if (step.type === 'violation') return 'This violates the guarantee.';
   return capitalized(step.type === 'operation' ? plainOperation(step.operation) : stepText(step));
 }

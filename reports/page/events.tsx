@@ -31,7 +31,7 @@ type Kind = keyof typeof kinds;
 
 interface Filter {
   readonly kinds: ReadonlySet<Kind>;
-  /** Empty: all. */
+  /** The machine whose events are shown; empty for all machines. */
   readonly host: string;
   readonly text: string;
 }

@@ -9,11 +9,11 @@ type GapAt = (atUs: number) => number | undefined;
 
 /** Changes of the world, around which a window is kept. */
 const anchors: ReadonlySet<TraceEvent['type']> = new Set(['fault', 'heal', 'kill', 'halt', 'recovery']);
-/** Kept wherever they are: without them, the page would not know which machines are up. */
+/** The types of events that are kept wherever they are: without them, the page would not know which machines are up. */
 const lasting: ReadonlySet<TraceEvent['type']> = new Set([...anchors, 'boot', 'pause', 'resume']);
 
 const pageBytesMax = 2_000_000;
-/** More events never fit. */
+/** The most events to keep. More never fit into a page. */
 const eventsMax = 200_000;
 /** With fewer events, a run would show nothing. */
 const eventsMin = 100;

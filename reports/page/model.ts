@@ -12,7 +12,7 @@ export interface HostState {
   /** Undefined if the machine is down, or exposes nothing. */
   readonly before: State | undefined;
   readonly after: State | undefined;
-  /** The files on its disk, which outlive its programs. */
+  /** The files on the machine's disk, which outlive its programs. */
   readonly diskBefore: Disk;
   readonly diskAfter: Disk;
   /** Whether the event changed any of this. */

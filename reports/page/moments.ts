@@ -15,7 +15,7 @@ interface Moment {
   /** The first trace event. */
   readonly seq: number;
   readonly atUs: number;
-  /** One for each machine. */
+  /** One mark for each machine. */
   readonly marks: readonly DiagramMark[];
   /** The steps of the counterexample that happened then. */
   readonly steps: readonly CounterexampleStep[];

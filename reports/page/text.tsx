@@ -31,7 +31,7 @@ export const capitalized = (text: string): string =>
 export function useCopy(): [isCopied: boolean, copy: (text: string) => void] {
   const [isCopied, setCopied] = useState(false);
   const copy = async (text: string) => {
-    // Browsers may forbid it; the text can still be selected.
+    // Browsers may forbid copying; the text can still be selected.
     const isDone = await navigator.clipboard?.writeText(text).then(
       () => true,
       () => false,

@@ -33,7 +33,7 @@ export interface DiagramArrow {
   readonly from: { readonly host: string; readonly moment: number };
   readonly to: { readonly host: string; readonly moment: number };
   readonly fate: 'arrived' | 'late' | 'duplicated' | 'lost';
-  /** Why it was lost. */
+  /** Why the message was lost. */
   readonly why?: TraceEventOf<'lost'>['why'];
 }
 
@@ -209,7 +209,7 @@ export function stretchesOf(trace: readonly TraceEvent[]): Stretch[] {
 
 function faultStretches({ fault, hosts, seq: fromSeq }: TraceEventOf<'fault'>): Omit<Stretch, 'toSeq'>[] {
   switch (fault.kind) {
-    // Shown as the time that the machine is down or paused, or too short.
+    // These faults are either shown as the time that the machine is down or paused, or are too short to show.
     case 'kill':
     case 'pause':
     case 'restart':

@@ -72,7 +72,7 @@ export interface SerialEvidence {
   readonly finalRead?: SerialRow;
   /** The `place` of the wrong answer. */
   readonly wrongPlace: number;
-  /** Where in its output it is wrong; `*` is an element of a list. */
+  /** The path to the wrong part of the output; `*` is an element of a list. */
   readonly field: readonly string[];
   /** How many orders were tried. All others begin like one of them. */
   readonly orders: number;
@@ -233,7 +233,7 @@ export interface ElementEvidence {
   readonly element: unknown;
   readonly fate: 'lost' | 'stale' | 'unexpected' | 'duplicated';
   readonly add: Operation | null;
-  /** What made it known: its add, or the first read that returned it. */
+  /** What made the element known: its add, or the first read that returned it. */
   readonly knownBy: Operation | null;
   readonly lastPresent: Operation | null;
   readonly lastAbsent: Operation | null;

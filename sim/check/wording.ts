@@ -36,12 +36,12 @@ export const namedWithKey = (operation: Operation): string =>
     ? named(operation)
     : `${named(operation)} of key ${JSON.stringify(operation.key)}`;
 
-/** When it was called: the virtual time if it is known, otherwise the position. */
+/** When an operation was called: the virtual time if it is known, otherwise the position. */
 export function calledAt(operation: Operation): string {
   return operation.callUs === undefined ? String(operation.call) : showUs(operation.callUs);
 }
 
-/** When it returned; `never` if it was still waiting at the end. */
+/** When an operation returned; `never` if it was still waiting at the end. */
 export function returnedAt(operation: Operation): string {
   if (operation.returnUs !== undefined && operation.returnUs !== null) return showUs(operation.returnUs);
   return operation.return === null ? 'never' : String(operation.return);

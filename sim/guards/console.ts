@@ -15,7 +15,7 @@ export function onPrint(next: Print | undefined): void {
   print = next;
 }
 
-/** Outside the turns of machines, it is the real console. */
+/** The `console` of protocols. Outside the turns of machines, it behaves like the real one. */
 export function createConsole(): object {
   const guarded = Object.create(globalThis.console);
   for (const [method, replacement] of replacements) guarded[method] = replacement;

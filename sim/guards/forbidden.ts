@@ -20,7 +20,7 @@ const machine =
 const process = 'a program is one of many in this process; it ends by returning, or with an error';
 const collected = 'when memory is collected cannot be repeated; keep a plain reference';
 
-/** By path from the global object. They are replaced while protocol code runs. */
+/** The forbidden globals, by their path from the global object. They are replaced while protocol code runs. */
 export const globals: Readonly<Record<string, Forbidden>> = {
   Date: { instead: now, when: (args, isNew) => !isNew || args.length === 0 },
   'Date.now': { instead: now },
@@ -117,7 +117,7 @@ export const processFunctions: Readonly<Record<string, Forbidden>> = {
   chdir: { instead: process },
 };
 
-/** Exceptions: harmless although they use real time or files internally. */
+/** The functions that are allowed although they use real time or files internally, because that is harmless. */
 export const allowed: readonly string[] = [
   ...['log', 'info', 'warn', 'error', 'debug', 'trace', 'dir', 'dirxml', 'table', 'group', 'assert'].map(
     (name) => `console.${name}`,

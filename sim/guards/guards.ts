@@ -303,7 +303,8 @@ function wrapModules(): () => void {
     const wrapped = forbid(before.value, what, forbidden);
     owner[key] = wrapped;
     undo.push(() => {
-      // If someone wrapped it in the meantime, our wrapper stays inside theirs and passes every call through.
+      // If someone has wrapped the function in the meantime, our wrapper stays inside theirs and passes every call
+      // through.
       if (owner[key] === wrapped) owner[key] = before.value;
     });
   };

@@ -77,7 +77,7 @@ export function whereOf(error: unknown): string | undefined {
   return stack === undefined ? undefined : whereIn(framesOf(stack));
 }
 
-/** Further frames add nothing. */
+/** The most frames that are reported. Further ones add nothing. */
 const framesMax = 8;
 
 /**

@@ -10,7 +10,7 @@ export interface Refusal {
   readonly where?: string;
 }
 
-/** The way round if there is no better one. */
+/** The advice for a refusal that has no more specific one. */
 export const insteadDefault = 'do without it in simulations, for example behind an environment variable';
 
 let listener: ((refusal: Refusal) => void) | undefined;

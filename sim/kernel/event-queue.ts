@@ -25,10 +25,10 @@ export class EventQueue {
   #inserted = 0;
   #free: number[] = [];
   #slots = 0;
-  // By position in the heap, so that the times of siblings share a cache line.
+  // The times of the events, by position in the heap, so that the times of siblings share a cache line.
   #heapTimes: Float64Array;
   #heapSlots: Uint32Array;
-  // By slot. An event keeps its slot while it moves through the heap.
+  // The fields of the events, by slot. An event keeps its slot while it moves through the heap.
   #ties: Uint32Array;
   #insertions: Float64Array;
   #positions: Uint32Array;

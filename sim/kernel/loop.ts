@@ -63,9 +63,9 @@ export const limitsDefault: Limits = {
 /** Why a run ended. */
 export type Stop =
   | { readonly reason: 'stopped' }
-  /** At the end of a phase. `Loop.resume` continues the run. */
+  /** The run has reached the end of a phase. `Loop.resume` continues it. */
   | { readonly reason: 'paused' }
-  /** Before its end, on request. */
+  /** The run was stopped on request before its end. */
   | { readonly reason: 'interrupted' }
   /** No event was pending. */
   | { readonly reason: 'quiet' }

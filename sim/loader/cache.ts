@@ -10,7 +10,7 @@ import { writeWhole } from './whole-file.ts';
 
 const msMax = 7 * 24 * 3600 * 1000;
 
-/** The second one is for working directories that are read-only. */
+/** The folders of the cache. The second is for working directories that are read-only. */
 const folders = (): string[] => [
   resolve('.skerry', 'cache'),
   join(tmpdir(), `skerry-cache-${process.getuid?.() ?? 'all'}`),
@@ -58,7 +58,7 @@ export async function remembered<T>(
   const known = await fromCache(name);
   if (known !== undefined) return JSON.parse(known) as T;
   const value = await compute();
-  // Without a place for it, it is computed again.
+  // If the value cannot be stored, it is simply computed again next time.
   await cached(name, JSON.stringify(value)).catch(() => {});
   return value;
 }

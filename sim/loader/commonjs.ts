@@ -12,7 +12,7 @@ import type { SourceFile } from './sources.ts';
 
 export interface CommonJsModule {
   id: string;
-  /** The path by which the program knows it. */
+  /** The path by which the program knows the module. */
   filename: string | null;
   exports: unknown;
   loaded: boolean;

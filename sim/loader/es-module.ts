@@ -5,7 +5,7 @@ import { type Imported, names } from './syntax.ts';
 
 /** Something that an ES module can import. */
 export interface Importable {
-  /** Runs it, unless that has happened. Returns a promise if it has to wait for a top-level `await`. */
+  /** Runs the module, unless that has happened. Returns a promise if it has to wait for a top-level `await`. */
   evaluate(): Promise<unknown> | undefined;
   /** A function that reads an export; undefined if there is none with this name. */
   getter(name: string, seen?: Importable[]): (() => unknown) | undefined;
@@ -70,7 +70,7 @@ export class EsModule implements Importable {
     this.#body = awaits ? () => steps.next() : () => void steps.next();
   }
 
-  /** Whether it, or a module that it imports, has a top-level `await`. */
+  /** Whether this module, or one that it imports, has a top-level `await`. */
   awaits(seen = new Set<Importable>()): boolean {
     if (seen.has(this)) return false;
     seen.add(this);
@@ -120,7 +120,7 @@ export class EsModule implements Importable {
     const getter = this.#getters.get(name);
     if (getter !== undefined) return getter;
     const { exports, reexports, stars } = this.#source.interface!;
-    // Through `require` or `import()`, others can see it before it has started.
+    // Through `require` or `import()`, other modules can see this one before it has started.
     if (exports.some(([exported]) => exported === name)) return () => this.#getters.get(name)?.();
     const passed = reexports.find(([exported]) => exported === name);
     if (passed !== undefined) return this.#reader(passed[1]);

@@ -19,23 +19,23 @@ import { survey } from './survey.ts';
 type Exports = Readonly<Record<string, unknown>>;
 
 export interface LoadedModule {
-  /** What it exports. */
+  /** What the module exports. */
   readonly exports: Exports;
   /**
    * Runs the module and its packages again, and returns its exports, which share no variables with others. Absent for programs.
    */
   readonly instance?: () => Exports;
-  /** Whether it, or a module that it imports, has a top-level `await`. */
+  /** Whether the module, or one that it imports, has a top-level `await`. */
   readonly awaits?: boolean;
   /** The absolute path of the module. */
   readonly file: string;
   /** The files that have been loaded so far. */
   sources(): readonly SourceFile[];
-  /** SHA-256 in hexadecimal of its own files, and of the versions of the packages that they name. */
+  /** SHA-256 in hexadecimal of the program's own files, and of the versions of the packages that they name. */
   readonly hash: string;
   /** The source files, relative to the folder of `file`, sorted. */
   readonly modules: readonly string[];
-  /** The bugs that were planted in it. */
+  /** The bugs that were planted in the module. */
   readonly mutants: readonly Mutant[];
 }
 
@@ -50,7 +50,7 @@ export interface ModuleOptions {
   readonly wanted?: readonly string[];
   /** The base of relative paths. Default: the working directory. */
   readonly from?: string;
-  /** Plants bugs in it. They are active in instances that are created while the function `activeMutant` exists. */
+  /** Plants bugs in the module. They are active in instances that are created while the function `activeMutant` exists. */
   readonly plant?: Plant | undefined;
 }
 

@@ -20,7 +20,7 @@ export function originOf(value: object, witness: object): VariableOrigin | undef
   const main: object = runInThisContext('globalThis');
   const session = new Session();
   session.connect();
-  // A session with its own thread answers at once.
+  // An inspector session that is connected to its own thread answers synchronously.
   const ask = <T>(method: string, parameters: object = {}): T => {
     let answer: unknown;
     session.post(method, parameters, (_, result) => {

@@ -58,7 +58,7 @@ function ownGlobal(): object {
     has: (target, key) => key in target || (!added.has(key) && key in globalThis),
     set(target, key, value) {
       if (!(key in globalThis)) added.add(key);
-      // So that a polyfill is also found by its bare name.
+      // The real global is set, too, so that a polyfill is also found by its bare name.
       if (added.has(key)) Reflect.set(globalThis, key, value);
       return Reflect.set(target, key, value);
     },

@@ -26,15 +26,15 @@ const commonJsName = new RegExp(`\\b(${commonJsNames.replaceAll(', ', '|')}|eval
 export class SourceFile {
   readonly file: string;
   readonly folder: string;
-  /** As it was written. */
+  /** The text as it was written. */
   readonly text: string;
-  /** As JavaScript, with the same lines and columns. */
+  /** The text as JavaScript, with the same lines and columns. */
   readonly code: string;
-  /** Absent for CommonJS. */
+  /** What the module imports and exports. Absent for CommonJS. */
   readonly interface: Interface | undefined;
-  /** Whether it is TypeScript, which may import types, and may use `require` next to `import`. */
+  /** Whether the file is TypeScript, which may import types, and may use `require` next to `import`. */
   readonly isTyped: boolean;
-  /** Whether it is TypeScript that a compiler would turn into CommonJS. Its imports then behave like `require`. */
+  /** Whether the file is TypeScript that a compiler would turn into CommonJS. Its imports then behave like `require`. */
   readonly isLikeCommonJs: boolean;
   /** Whether its text has `import.meta`, and the variables of CommonJS. Creating them costs more than running a small module. */
   readonly mentionsMeta: boolean;
@@ -82,7 +82,7 @@ export class SourceFile {
     return compiled;
   }
 
-  /** Every form in which it was compiled. */
+  /** Every form in which the file was compiled. */
   get compiled(): Compiled[] {
     return [...this.#compiled.values()];
   }

@@ -10,17 +10,20 @@ import type { ModuleRequest } from './syntax.ts';
 
 /** What a program names literally. Modules with computed names are not known before it runs. */
 export interface Survey {
-  /** SHA-256 in hexadecimal of its own files and the versions of its packages. It does not depend on where they are. */
+  /**
+   * SHA-256 in hexadecimal of the program's own files and the versions of its packages. It does not depend on where
+   * they are.
+   */
   readonly hash: string;
   /** The program's own files, relative to the folder of the entry, sorted. */
   readonly modules: readonly string[];
   /** The files among `modules` that contain code. */
   readonly projectSources: readonly SourceFile[];
-  /** The files that it names, and that are no part of it. */
+  /** The files that the program names, but that are not part of it. */
   readonly outside: readonly string[];
 }
 
-/** Calls with a literal name. Whether they are made, only a run shows. */
+/** Matches calls of `require` and `import` with a literal name. Only a run shows whether they are made. */
 const calls = /\b(require|import)\s*\(\s*(['"`])([^'"`\n$]+)\2\s*[,)]/g;
 
 /**

@@ -35,7 +35,7 @@ export interface Interface {
   readonly stars: number[];
   /** The variables that may change after the module has run. */
   readonly reassigned: string[];
-  /** Whether it has a top-level `await`. */
+  /** Whether the module has a top-level `await`. */
   awaits: boolean;
 }
 

@@ -57,7 +57,7 @@ function stripped(text: string, file: string, compilerOptions: object): Output {
  */
 function withDecoratedTypes(text: string, file: string, options: Tsconfig['options']): Output | undefined {
   if (options.emitDecoratorMetadata !== true || !/^\s*@[A-Za-z]/m.test(text)) return undefined;
-  // For its syntax errors: the compiler would go on.
+  // This is called only for its syntax errors, since the compiler would go on in spite of them.
   stripped(text, file, options);
   const ts = compilerFor(file);
   if (ts?.transpileModule === undefined) {

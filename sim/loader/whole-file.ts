@@ -10,7 +10,7 @@ export async function writeWhole(path: string, parts: string | Iterable<string>)
   const contents = typeof parts === 'string' ? parts : inBlocks(parts);
   const found = await stat(path).catch(() => undefined);
   if (found !== undefined && !found.isFile()) return writeFile(path, contents);
-  // A symbolic link stays one.
+  // Writes to the target of a symbolic link, so that the link stays a link.
   const file = found === undefined ? path : await realpath(path);
   const unfinished = `${file}.${process.pid}-${crypto.randomUUID().slice(0, 8)}.tmp`;
   try {

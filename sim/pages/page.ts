@@ -108,7 +108,7 @@ export async function lessonPage(
   return pageWith(simulator, { runs: [], lesson, ...(course && { course }) });
 }
 
-/** With the first seed that the scenario pins. */
+/** The setup of a scenario, with the first seed that it pins. */
 export function setupOf({
   name,
   scenario,

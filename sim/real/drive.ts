@@ -22,7 +22,7 @@ export type Abouts = ReadonlyMap<HostId, ServerAbout | undefined>;
 
 export interface DriveOptions extends Pick<NodeHostOptions, 'secret' | 'tls' | 'onPeerFailed'> {
   readonly protocol: Protocol;
-  /** The protocol must have the client library that it needs. */
+  /** The workload. The protocol must have the client library that it needs. */
   readonly workload: Workload;
   /** The addresses of all servers. */
   readonly servers: Readonly<Record<HostId, string>>;

@@ -4,7 +4,7 @@ import { measureAvailability } from '../check/availability.ts';
 import type { Availability, HistoryEvent, Invocation, Reply, Session } from '../index.ts';
 import { Recorder } from '../run/recorder.ts';
 
-/** Why it ended: all operations were done, the time was up, the clients had finished, or nothing made progress. */
+/** Why the load ended: all operations were done, the time was up, the clients had finished, or nothing made progress. */
 export type LoadEnd = 'operations' | 'duration' | 'workload' | 'stalled' | 'interrupted';
 
 export interface LoadFigures {

@@ -16,7 +16,7 @@ const limits = [0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5,
 
 class Requests {
   readonly outcomes: Record<Outcome, number> = { ok: 0, refused: 0, failed: 0 };
-  /** By limit, how many took no longer than that. */
+  /** For each limit, how many requests took no longer than that. */
   readonly within = limits.map(() => 0);
   seconds = 0;
 

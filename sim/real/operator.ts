@@ -9,7 +9,7 @@ export interface ServerAbout {
   readonly protocol: string;
   readonly role: string;
   readonly options: OptionValues;
-  /** All servers that it knows, itself included. */
+  /** All servers that the server knows, itself included. */
   readonly peers: readonly HostId[];
 }
 

@@ -10,7 +10,7 @@ import { readOptions } from '../scenario/options.ts';
 
 /** A protocol, with the catalogue that includes its module. */
 export interface Chosen {
-  /** As given. */
+  /** The name as the user gave it. */
   readonly name: string;
   readonly protocol: Protocol;
   readonly catalogue: Catalogue;

@@ -126,7 +126,7 @@ async function checkBodyAt(
   return { ...result, ...(errors.has(message) && { thrown: errors.get(message) }) };
 }
 
-/** Every protocol has it: a body chooses its clients as it goes. */
+/** A kind of client that every protocol has, because a body chooses its clients as it goes. */
 const anyClient: ClientKind<null> = { ...clientKind('any'), of: () => () => null };
 
 /** The scenario in which the body takes the place of the workload. */

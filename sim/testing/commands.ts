@@ -7,11 +7,11 @@ import { shellWord } from '../runner/shell.ts';
 
 /** The location of a test. */
 export interface TestLocation {
-  /** Relative to the working directory if it is inside. */
+  /** The file of the test, relative to the working directory if it is inside. */
   readonly file?: string;
-  /** The name by which the test runner knows it. */
+  /** The name by which the test runner knows the test. */
   readonly test?: string;
-  /** Unique within the file. */
+  /** Identifies the test within its file. */
   readonly id?: string;
   /** Stack lines for an error that points there. */
   readonly frames?: readonly string[];

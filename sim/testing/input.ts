@@ -64,7 +64,7 @@ export type ScenarioValue = Omit<
 export interface InputOptions {
   /** Values that replace those of the scenario: `network.loss=5%`. */
   readonly set?: readonly string[];
-  /** In addition to the built-in ones, or in place of those with the same name. */
+  /** Workloads in addition to the built-in ones, or in place of those with the same name. */
   readonly workloads?: readonly Workload[];
   readonly checks?: readonly Check[];
   readonly models?: readonly Model[];

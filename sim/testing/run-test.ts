@@ -74,7 +74,7 @@ export interface CheckResult extends Sweep {
 
 /** How kinds of tests differ. */
 interface TestKind {
-  /** These seeds, whatever the options and the environment say. */
+  /** Runs exactly these seeds, whatever the options and the environment say. */
   readonly seeds?: readonly string[];
   /** Whether the test's error states this violation itself. */
   isStated?(violation: Violation): boolean;

@@ -9,7 +9,7 @@ export interface JobContext {
   readonly index: number;
   /** `shared` of the options. */
   readonly shared: unknown;
-  /** Pass it to `makePump`; the watchdog reads it. */
+  /** The heartbeat that the watchdog reads. The job must pass it to `makePump`. */
   readonly heartbeat: Heartbeat;
 }
 
@@ -31,7 +31,7 @@ export function errorAsData(error: unknown): ErrorData {
 
 export interface WorkerSetup {
   readonly module: string;
-  /** The memory of its `Heartbeat`. */
+  /** The memory of the worker's `Heartbeat`. */
   readonly memory: SharedArrayBuffer;
   readonly shared: unknown;
 }

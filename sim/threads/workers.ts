@@ -88,11 +88,11 @@ const idleWaitMs = 6 * parcelMs;
 interface Member {
   readonly worker: Worker;
   readonly heartbeat: Heartbeat;
-  /** What it has received for all jobs. */
+  /** The shared data that the worker has received for all jobs. */
   shared: unknown;
   /** Jobs that were sent and not reported yet, in order. */
   readonly jobs: number[];
-  /** The number of messages in which they were sent. */
+  /** The number of messages in which those jobs were sent. */
   parcels: number;
   /** Where the watchdog first saw the worker, and the processor time and memory of this process at that moment. */
   seen: {
@@ -101,7 +101,7 @@ interface Member {
     readonly event: number;
     readonly processorMs: number;
     readonly residentBytes: number;
-    /** What it was doing when it had used up much memory in this event. */
+    /** What the worker was doing when it had used up much memory in this event. */
     readonly stack?: string;
   };
 }
@@ -221,7 +221,7 @@ class Run<Job, Result> {
   readonly #batch: Batch<Job, Result>;
   readonly #members: ReadonlySet<Member>;
   readonly #threads: Threads;
-  /** Jobs that were returned because their worker was terminated. It may have performed some of them. */
+  /** Jobs that were returned because their worker was terminated. The worker may have performed some of them. */
   readonly #returned: number[] = [];
   #next = 0;
   #unreported: number;

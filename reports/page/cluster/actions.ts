@@ -14,7 +14,7 @@ export interface MessageAction {
   readonly to: string;
   readonly message: string;
   readonly dueUs: number;
-  /** How much later it arrives, or its copy. */
+  /** How much later the message, or its copy, arrives. */
   readonly byUs: number;
 }
 

@@ -7,7 +7,7 @@ import type { PageSetup } from './setup.ts';
 
 export interface Branch {
   readonly setup: PageSetup;
-  /** While another run is being simulated: the one before, if it has the same setup. */
+  /** The run to show. While a new one is being simulated, this is the previous one, if it has the same setup. */
   readonly run: PageRun | undefined;
   /** The actions that have led to `run`. */
   readonly actions: readonly TimedAction[];

@@ -9,14 +9,14 @@ type Arrival = TraceEventOf<'deliver' | 'lost'>;
 
 export interface Flight extends Pick<Arrival, 'from' | 'to' | 'message' | 'role' | 'body'> {
   readonly sentUs: number;
-  /** When it would arrive if nothing stopped it. */
+  /** When the message would arrive if nothing stopped it. */
   readonly dueUs: number;
-  /** When it arrives, or is lost. */
+  /** When the message arrives, or is lost. */
   readonly endUs: number;
   readonly loss: LossReason | undefined;
   /** The message stands still from this time on, until it has to move again to arrive at `endUs`. */
   readonly stopUs: number;
-  /** When it becomes visible: a copy that is made by hand appears on the way. */
+  /** When the message becomes visible: a copy that is made by hand appears on the way. */
   readonly shownUs: number;
   /** Whether the message travels between the sockets of ordinary programs, in which case its body is text. */
   readonly isBytes: boolean;
@@ -30,7 +30,7 @@ export interface Flight extends Pick<Arrival, 'from' | 'to' | 'message' | 'role'
 export interface ClusterConditions {
   isDown(host: string, atUs: number): boolean;
   isCut(from: string, to: string, atUs: number): boolean;
-  /** Whether it is a client that waits for the result of an operation. */
+  /** Whether a machine is a client that waits for the result of an operation. */
   isAsking(host: string, atUs: number): boolean;
 }
 
@@ -40,7 +40,7 @@ const routineMin = 6;
 const door = 0.8;
 
 export class Flights {
-  /** In the order of sending. */
+  /** All messages, in the order of sending. */
   readonly all: readonly Flight[];
   /** How long a typical message takes. */
   readonly latencyUs: number;

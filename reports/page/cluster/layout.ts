@@ -7,7 +7,7 @@ export interface Point {
 
 export interface Place extends Point {
   readonly radius: number;
-  /** Where its description goes. A machine in a crowd is only a dot, and has none. */
+  /** Where the description of the machine goes. A machine in a crowd is only a dot, and has none. */
   readonly caption: 'above' | 'below' | 'left' | 'right' | undefined;
 }
 
@@ -86,7 +86,10 @@ export function layOut(
   };
 }
 
-/** The first one faces the first client, unless the way to another would then lead through it. */
+/**
+ * Places machines on a circle. The first faces the first client, unless the way to another machine would then lead
+ * through it.
+ */
 function circle(count: number, centre: Point, rx: number, ry: number, isNarrow: boolean): Point[] {
   if (count === 1) return [centre];
   const first =

@@ -10,7 +10,7 @@ export interface Look extends Pick<Drawn, 'log' | 'ring'> {
   readonly isLeader: boolean;
   /** `term 3`. */
   readonly term: string | undefined;
-  /** What it stores: `x = 1`. */
+  /** What the machine stores: `x = 1`. */
   readonly values: readonly string[];
   /** Anything else that is worth a line. */
   readonly facts: readonly string[];
@@ -21,10 +21,10 @@ export interface Look extends Pick<Drawn, 'log' | 'ring'> {
 /** A lock as one machine sees it. */
 export interface Lock {
   readonly key: string;
-  /** Undefined if it is the machine itself. */
+  /** Who holds the lock; undefined if that is the machine itself. */
   readonly holder: string | undefined;
   readonly token: number | undefined;
-  /** How long it lasts from when `renewal` last changed. */
+  /** How long the lock lasts, counted from when `renewal` last changed. */
   readonly leftMs: number | undefined;
   readonly renewal: string;
 }

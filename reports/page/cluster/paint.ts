@@ -40,14 +40,14 @@ export class Painter {
     this.#style = getComputedStyle(canvas);
   }
 
-  /** What lies behind the machines. */
+  /** Paints the links and partitions, which lie behind the machines. */
   links(selection: Selection | undefined): void {
     const chosen = selection?.type === 'link' ? selection.link.join() : undefined;
     for (const [index, side] of sidesOf(this.#scene).entries()) this.#side(side, `side-${index % 3}`);
     for (const link of linksOf(this.#scene)) this.#link(link, link.join() === chosen);
   }
 
-  /** What lies in front of them. */
+  /** Paints the messages, which lie in front of the machines. */
   traffic(selection: Selection | undefined): void {
     const { flights, machines, playback } = this.#scene;
     for (const machine of machines)

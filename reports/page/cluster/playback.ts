@@ -26,7 +26,7 @@ export interface MachineNow {
 interface Timer {
   readonly dueUs: number;
   readonly ofUs: number;
-  /** `own`: the one that the sketch names. `timeout`: of an operation. `next`: whichever fires next. */
+  /** `own`: the timer that the sketch names. `timeout`: that of an operation. `next`: whichever timer fires next. */
   readonly kind: 'own' | 'lease' | 'timeout' | 'next';
 }
 
@@ -40,9 +40,9 @@ class MachineTracks {
   readonly shown = new Track<{ readonly look: Look; readonly state: State | undefined }>();
   readonly timer = new Track<Timer | undefined>();
   readonly operation = new Track<Operation>();
-  /** The receiver of its latest request. */
+  /** The receiver of the machine's latest request. */
   readonly asked = new Track<string>();
-  /** When its timers fired. */
+  /** When the machine's timers fired. */
   readonly firedUs: number[] = [];
 }
 
@@ -50,7 +50,7 @@ class MachineTracks {
 const settlingUs = 8_000;
 const blank = lookOf({}, {});
 const lossesToldMax = 20;
-/** Too frequent to be told. */
+/** The types of events that are too frequent to appear in the story. */
 const quiet: readonly TraceEvent['type'][] = [
   'deliver',
   'lost',
@@ -67,7 +67,10 @@ export class Playback {
   readonly servers: readonly string[];
   readonly clients: readonly string[];
   readonly endUs: number;
-  /** From then on, no fault begins. A seed may have drawn another length than its scenario has. */
+  /**
+   * When the safety phase ends, after which no fault begins. A seed may have drawn a different length from its
+   * scenario's.
+   */
   readonly safetyEndUs: number;
   /** When the last of the machines that start with the run has started. */
   readonly startUs: number;
@@ -75,7 +78,7 @@ export class Playback {
   readonly faults: readonly Lasting[];
   /** What is worth telling, in order. */
   readonly story: readonly TraceEvent[];
-  /** With the times from which they are evident, in order. */
+  /** The violations in order, with the times from which they are evident. */
   readonly violations: readonly (Violation & { readonly atUs: number })[];
   /** The times at which stepping stops. */
   readonly stopsUs: readonly number[];
@@ -262,7 +265,7 @@ const isLasting = ({ fault }: FaultFacts): boolean =>
 
 function isTold(event: TraceEvent): boolean {
   if (event.type === 'boot') return event.incarnation > 1;
-  // The machines tell these themselves.
+  // Kills and pauses already appear in the story as events of their machines.
   if (event.type === 'fault' || event.type === 'heal') {
     const { kind } = event.fault;
     return (

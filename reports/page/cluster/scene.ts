@@ -13,7 +13,7 @@ export type Selection =
 export interface ClusterScene {
   readonly playback: Playback;
   readonly nowUs: number;
-  /** Servers first. */
+  /** The machines, servers first. */
   readonly machines: readonly MachineNow[];
   readonly flights: readonly Flight[];
 }

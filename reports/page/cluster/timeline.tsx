@@ -20,7 +20,7 @@ interface TimelineProps {
   readonly playback: Playback;
   readonly player: Player;
   readonly actions: readonly TimedAction[];
-  /** Marks would give away what a lesson asks. */
+  /** Whether to hide what has not happened yet, which would give away the answer to a lesson's question. */
   readonly hidesFuture: boolean;
 }
 

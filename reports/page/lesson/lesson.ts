@@ -17,7 +17,7 @@ export interface Lesson {
 }
 
 export interface Prediction {
-  /** Plain text. */
+  /** The question, as plain text. */
   readonly question: string;
   readonly options: readonly { readonly html: Html; readonly isRight: boolean }[];
   /** Shown after the last step. */
@@ -27,9 +27,9 @@ export interface Prediction {
 export interface LessonStep {
   readonly title: string;
   readonly html: Html;
-  /** A place in `Lesson.setups`. Steps with the same one continue each other. */
+  /** An index of `Lesson.setups`. Steps with the same setup continue each other. */
   readonly setup: number;
-  /** Where it begins. Default: where the step before has ended. */
+  /** Where the step begins. Default: where the step before has ended. */
   readonly from?: Cue | undefined;
   readonly until: Cue;
 }
@@ -38,7 +38,7 @@ export interface Challenge {
   readonly title: string;
   readonly html: Html;
   readonly hint: Html;
-  /** Shown when it is solved. */
+  /** Shown when the challenge is solved. */
   readonly success: Html;
   readonly setup: number;
   readonly from?: Cue | undefined;
@@ -48,11 +48,11 @@ export interface Challenge {
   readonly solution: readonly Move[];
 }
 
-/** All of its parts must be true. */
+/** What a challenge asks for. All of its parts must be true. */
 export interface Goal {
   /** The name of a check. */
   readonly violates?: string | undefined;
-  /** One after the other. */
+  /** What must happen, in this order. */
   readonly happens?: readonly Cue[] | undefined;
   /** What must not happen before the rest of the goal is reached. */
   readonly never?: Cue | undefined;

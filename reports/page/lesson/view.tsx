@@ -69,7 +69,7 @@ export function LessonView({
     onChange(solution, solution[0]!.atUs - 1);
     player.playPart(solution[0]!.atUs - 1, endUs ?? Number.POSITIVE_INFINITY);
   };
-  // What the remote controls of lecturers send.
+  // Page Up and Page Down are the keys that the remote controls of lecturers send.
   useKeys(
     isChallenge ? {} : { PageDown: () => onPart(part + 1), PageUp: () => onPart(Math.max(0, part - 1)) },
   );

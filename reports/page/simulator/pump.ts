@@ -6,7 +6,7 @@
 import { Heartbeat } from '../../../sim/kernel/heartbeat.ts';
 import type { Pump } from '../../../sim/kernel/loop.ts';
 
-/** Rejected on purpose. */
+/** The reason of a promise that is rejected on purpose. */
 class Quiet {
   readonly resolve: () => void;
   constructor(resolve: () => void) {

@@ -16,7 +16,7 @@ export interface OrderBudget {
 interface Step {
   readonly operation: Operation;
   readonly key: number;
-  /** The value that it found, or, if it was refused, did not find. */
+  /** The value that the operation found or, if it was refused, did not find. */
   readonly from: number;
   readonly to: number;
   readonly isRefused: boolean;

@@ -14,7 +14,7 @@ export interface FormatReader {
 
 export interface Format {
   readonly name: string;
-  /** One line. */
+  /** A description of the format in one line. */
   readonly about: string;
   /** A typical line. */
   readonly example: string;

@@ -265,7 +265,7 @@ function wrong(field: string, found: unknown, expected: string): Unreadable {
 
 const isTime = (value: unknown): value is number => typeof value === 'number' && Number.isFinite(value);
 
-/** Whether it is a whole number that `parseExactly` returns as a string. */
+/** Whether a value is a whole number that `parseExactly` returns as a string. */
 const isLongInteger = (value: unknown): value is string =>
   typeof value === 'string' && /^\d{16,}$/.test(value);
 

@@ -16,7 +16,7 @@ export interface ReadOptions extends FormatOptions {
 
 /** A history from a file. */
 export interface RecordedHistory {
-  /** The name of its format; undefined if that was not recognized. */
+  /** The name of the history's format; undefined if that was not recognized. */
   readonly format: string | undefined;
   readonly operations: readonly Operation[];
   /** What was left out, described in the singular, with its count. */

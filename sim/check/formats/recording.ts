@@ -59,7 +59,7 @@ interface Process {
   /** The id of the process. A negative id is replaced by a new one once all ids of the file are known. */
   readonly id: number;
   readonly client: string | undefined;
-  /** The operation that it waits for, as an index. */
+  /** The index of the operation that the process waits for. */
   pending: number | undefined;
   lastLine: number;
   lastReturn: number;

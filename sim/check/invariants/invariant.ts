@@ -17,7 +17,7 @@ export interface Observation<State = unknown> {
   readonly host: string;
   /** The number of times this machine has booted. */
   readonly incarnation: number;
-  /** Whether its program is running. */
+  /** Whether the machine's program is running. */
   readonly up: boolean;
   /** Whether the machine is paused or its processor is behind, so that it cannot react yet. Default: false. */
   readonly stalled?: boolean;
@@ -59,7 +59,7 @@ export interface Watcher {
   received?(host: string, request: object): void;
   /** Called in the middle of a turn, when a machine sends a message. `answered` is the request if it is a reply. */
   sending?(observation: Observation, answered: object | undefined): void;
-  /** Why it could not judge the run, if it could not. */
+  /** Why the check could not judge the run, if it could not. */
   problem?(): string | undefined;
   readonly coverage?: Coverage;
 }
@@ -263,7 +263,7 @@ type StartFinal<State> = () => {
    * @param healed the machines for which all faults have ended; default: all
    */
   judge(endUs: number, healed: ReadonlySet<string> | undefined, ending: Ending): Verdict;
-  /** What it has measured, by name; see `FinalInvariant`. */
+  /** What the check has measured, by name; see `FinalInvariant`. */
   figures?(endUs: number): Readonly<Record<string, number>>;
 };
 

@@ -23,9 +23,9 @@ interface ListRead {
   readonly list: readonly unknown[];
   /** The length of the part that other transactions appended. */
   readonly length: number;
-  /** Whether it is the transaction's first read of this key. */
+  /** Whether this is the transaction's first read of this key. */
   readonly isFirst: boolean;
-  /** Whether it agrees with what the transaction itself did before. */
+  /** Whether the read agrees with what the transaction itself did before. */
   readonly isConsistent: boolean;
   /** The number of the transaction's own writes of this key before the read. */
   readonly ownWriteCount: number;

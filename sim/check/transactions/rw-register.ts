@@ -27,7 +27,7 @@ export interface RegisterOptions {
 interface Progress {
   /** The first version that it read, unless it had written the key before. */
   read?: number;
-  /** The version that it read or wrote last. */
+  /** The version that the transaction read or wrote last. */
   latest?: number;
   written?: number;
 }

@@ -29,7 +29,7 @@ interface Event {
   /** The search tries the events of transactions that returned early first. */
   readonly rank: number;
   readonly successors: Event[];
-  /** The number of its predecessors that have no place yet. */
+  /** The number of the transaction's predecessors that have no place yet. */
   waitsFor: number;
   /** A key for each read of a version that another transaction wrote. */
   readonly reads: number[];

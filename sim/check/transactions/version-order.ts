@@ -19,7 +19,7 @@ export interface Touch {
   /** The first and the last version that it read or wrote. */
   readonly first: number;
   readonly last: number;
-  /** The version that it read before it wrote the key, and the one that it installed. */
+  /** The version that the transaction read before it wrote the key, and the one that it installed. */
   readonly read: number | undefined;
   readonly written: number | undefined;
 }

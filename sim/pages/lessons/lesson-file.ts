@@ -14,7 +14,7 @@ import { challengeBlock, stepBlock } from './lesson-blocks.ts';
 
 export interface LoadedLesson {
   readonly lesson: Lesson;
-  /** The scenarios of its setups. */
+  /** The scenarios of the lesson's setups. */
   readonly scenarios: readonly Loaded[];
 }
 

@@ -19,7 +19,7 @@ export interface ValueInterval {
   readonly put: Operation;
   /** Undefined if no operation is known to have taken it out. */
   readonly take: Operation | undefined;
-  /** The call of its put: it was outside before. */
+  /** The call of the value's put. Before that, the value was not in the container. */
   readonly call: number;
   /**
    * The value was certainly in the container from `begin` to `end`. There is no such time unless `begin` is less than
@@ -27,7 +27,7 @@ export interface ValueInterval {
    */
   readonly begin: number;
   readonly end: number;
-  /** The return of its take: it was outside after. Infinite if it was never taken. */
+  /** The return of the value's take, after which it was no longer in the container. Infinite if it was never taken. */
   readonly gone: number;
 }
 
@@ -105,7 +105,7 @@ function possible(
       ofValue[isPut ? 'puts' : 'takes'].push(operation);
     }
   }
-  /** By put: its take. */
+  /** The take that belongs to each put. */
   const taken = new Map<Operation, Operation>();
   /** Takes that may have removed any of several values. */
   const open: { readonly take: Operation; readonly puts: readonly Operation[] }[] = [];
