@@ -16,12 +16,12 @@ import type { Contents } from './words/messages.ts';
 export interface Diagram {
   /** The machines from left to right: clients, then servers. */
   readonly lanes: readonly string[];
-  /** In the order in which they happened. */
+  /** The marks, in the order in which they happened. */
   readonly marks: readonly Mark[];
-  /** In the order in which they were sent. */
+  /** The arrows, in the order in which they were sent. */
   readonly arrows: readonly Arrow[];
-  /** Sorted by their start. */
-  readonly spans: readonly Span[];
+  /** The spans, sorted by their start. */
+  readonly spans: readonly ConditionSpan[];
   readonly fromUs: number;
   readonly untilUs: number;
 }
@@ -35,7 +35,7 @@ interface Point {
 
 /** A step of the counterexample on its lanes. An operation has two marks; its step belongs to the second one. */
 export type Mark = Point & {
-  /** Empty if it concerns the network or the whole run. */
+  /** The machines of the step; empty if it concerns the network or the whole run. */
   readonly hosts: readonly string[];
 } & (
     | { readonly type: 'call'; readonly operation: Operation }
@@ -54,40 +54,43 @@ export interface Arrow {
   /** The kind of message: `raft/appendEntries`. */
   readonly message: string;
   readonly contents: Contents;
-  /** It answers a request, or says that the request had no effect (`refusal`) or that its outcome is unknown (`reset`). */
+  /**
+   * Set if the message answers a request, or says that the request had no effect (`refusal`) or that its outcome is
+   * unknown (`reset`).
+   */
   readonly answer?: 'reply' | 'refusal' | 'reset';
   readonly sent: Point;
-  /** When it arrived or, if it was lost, when that was decided. */
+  /** When the message arrived or, if it was lost, when that was decided. */
   readonly ended: Point;
-  /** Why it did not arrive. */
+  /** Why the message did not arrive. */
   readonly lost?: LossReason;
-  /** It took much longer than most messages of the run. */
+  /** Set if the message took much longer than most messages of the run. */
   readonly isLate?: true;
-  /** It is one of several copies. */
+  /** Set if the message is one of several copies. */
   readonly isCopy?: true;
 }
 
 /** The condition of a machine for a while. */
-export interface Span {
+export interface ConditionSpan {
   readonly host: string;
   readonly fromUs: number;
   readonly untilUs: number;
-  /** `cut off`: a partition separated it from most machines. `busy`: a client waited for an answer. */
+  /** `cut off`: a partition separated the machine from most others. `busy`: a client waited for an answer. */
   readonly is: 'down' | 'paused' | 'cut off' | 'busy';
 }
 
 /** A run with at most this many messages is small: all are drawn. */
 const smallRunMax = 80;
-/** Of a larger run, the messages that matter most, and with the rounds that they belong to. */
+/** In a larger run, only this many messages are shown: those that matter most, with the rounds that they belong to. */
 const arrowsMax = 24;
 const withRoundsMax = 48;
 /** A step that concerns more machines concerns the whole run: a lane for each would leave no room for anything else. */
 export const hostsMax = 12;
-/** Of the messages behind one operation, or one event that a machine logged. */
+/** The most messages that are shown behind one operation, or behind one event that a machine logged. */
 const pathMax = { operation: 8, event: 2 };
 /** Answers are looked for among this many events after a request. */
 const roundEventsMax = 2000;
-/** Of lost messages that did not matter enough for the counterexample. */
+/** The most lost messages that are shown although they did not matter enough for the counterexample. */
 const lostMax = 4;
 /** A message is late if it was under way for this many times the median. */
 const lateFactor = 4;
@@ -242,16 +245,16 @@ function marksOf(step: CounterexampleStep, { trace }: Flow, untilUs: number): Ma
     case 'recovery':
       return [{ type: 'event', event: step.event.event, atUs: step.atUs, hosts: [], step }];
     case 'packet':
-      // Drawn as an arrow.
+      // A packet is drawn as an arrow, and needs no mark.
       return [];
     case 'operation': {
       const { operation } = step;
       const { client = '', callUs = 0, returnUs } = operation;
-      const own = trace.filter(
+      const ofClient = trace.filter(
         (event): event is TraceEventOf<'operation'> => event.type === 'operation' && event.host === client,
       );
-      const [call] = own.filter(({ atUs, stage }) => atUs === callUs && stage === 'invoke');
-      const end = own.findLast(({ atUs, stage }) => atUs === returnUs && stage !== 'invoke');
+      const [call] = ofClient.filter(({ atUs, stage }) => atUs === callUs && stage === 'invoke');
+      const end = ofClient.findLast(({ atUs, stage }) => atUs === returnUs && stage !== 'invoke');
       const isOver = end !== undefined && end.atUs <= untilUs && operation.type !== 'info';
       return [
         ...(call === undefined
@@ -305,8 +308,8 @@ function selectedArrows(steps: readonly CounterexampleStep[], marks: readonly Ma
     if (step.type !== 'packet') continue;
     const { event, cause, type, from, to, message } = step.event;
     const sent = type === 'deliver' ? cause : event;
-    const own = [...flow.sentIn(sent), ...flow.sentIn(cause)];
-    add(own.filter((arrow) => arrow.from === from && arrow.to === to && arrow.message === message));
+    const packets = [...flow.sentIn(sent), ...flow.sentIn(cause)];
+    add(packets.filter((arrow) => arrow.from === from && arrow.to === to && arrow.message === message));
   }
   const paths: number[][] = [];
   const calls = marks.filter(({ type }) => type === 'call').length;
@@ -361,13 +364,13 @@ function spansOf(
   marks: readonly Mark[],
   lanes: readonly string[],
   untilUs: number,
-): Span[] {
-  const spans: Span[] = [];
-  const open = new Map<string, Pick<Span, 'host' | 'is' | 'fromUs'>>();
-  const begin = (host: string, is: Span['is'], fromUs: number, label = ''): void => {
+): ConditionSpan[] {
+  const spans: ConditionSpan[] = [];
+  const open = new Map<string, Pick<ConditionSpan, 'host' | 'is' | 'fromUs'>>();
+  const begin = (host: string, is: ConditionSpan['is'], fromUs: number, label = ''): void => {
     if (lanes.includes(host)) open.set(`${host} ${is} ${label}`, { host, is, fromUs });
   };
-  const end = (host: string, is: Span['is'], untilUs: number, label = ''): void => {
+  const end = (host: string, is: ConditionSpan['is'], untilUs: number, label = ''): void => {
     const span = open.get(`${host} ${is} ${label}`);
     if (span !== undefined) spans.push({ ...span, untilUs });
     open.delete(`${host} ${is} ${label}`);

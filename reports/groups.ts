@@ -18,7 +18,7 @@ export interface FailureKind {
 export interface FailureGroup extends FailureKind {
   /** One line that is the same for every sweep that finds the group, so that it can be the title of an issue. */
   readonly title: string;
-  /** The scenarios in which it was found. */
+  /** The scenarios in which the group was found. */
   readonly scenarios: readonly string[];
   /** How many seeds violate the check in these scenarios, first of all others. Groups of one check share them. */
   readonly seeds: number;
@@ -111,7 +111,7 @@ export function groupFailures(results: readonly Result[]): FailureGroup[] {
   const all = [...groups].map(([title, { kind, found }]) => {
     const [smallest] = [...found].sort((left, right) => bySize(left.finding, right.finding));
     const { result, finding } = smallest!;
-    const failing = [...new Set(found.map((one) => one.result))];
+    const failing = [...new Set(found.map((entry) => entry.result))];
     return {
       ...kind,
       title,

@@ -5,7 +5,7 @@ import { withoutLineBreaks } from './printable.ts';
 import { type Style, wrapped } from './style.ts';
 
 const codeMax = 70;
-/** In each section. */
+/** At most this many mutants are shown in each section. */
 const shownMax = 20;
 
 export function mutationText(
@@ -72,7 +72,7 @@ function formatLine({ file, line, kind, code, replacement }: JudgedMutant): stri
   return `${file}:${line}  ${changes[kind]}: ${short(code)}${replacement === undefined ? '' : ` → ${short(replacement)}`}`;
 }
 
-/** Those that matter most in a distributed system come first. */
+/** The words for each kind of mutation. The kinds that matter most in a distributed system come first. */
 const changes: Readonly<Record<MutationKind, string>> = {
   sync: 'removed',
   write: 'removed',

@@ -12,7 +12,7 @@ export interface HostState {
   /** Undefined if the machine is down, or exposes nothing. */
   readonly before: State | undefined;
   readonly after: State | undefined;
-  /** The files on its disk, which outlive its programs. */
+  /** The files on the machine's disk, which outlive its programs. */
   readonly diskBefore: Disk;
   readonly diskAfter: Disk;
   /** Whether the event changed any of this. */
@@ -112,8 +112,8 @@ export class RunModel {
   effectsOf(event: number): readonly number[] {
     if (this.#effects === undefined) {
       const effects = new Map<number, number[]>();
-      for (const { event: own, cause, seq } of this.trace) {
-        if (cause < 0 || this.trace[seq - 1]?.event === own) continue;
+      for (const { event: eventNumber, cause, seq } of this.trace) {
+        if (cause < 0 || this.trace[seq - 1]?.event === eventNumber) continue;
         addTo(effects, cause, seq);
       }
       this.#effects = effects;

@@ -33,7 +33,7 @@ export interface DiagramArrow {
   readonly from: { readonly host: string; readonly moment: number };
   readonly to: { readonly host: string; readonly moment: number };
   readonly fate: 'arrived' | 'late' | 'duplicated' | 'lost';
-  /** Why it was lost. */
+  /** Why the message was lost. */
   readonly why?: TraceEventOf<'lost'>['why'];
 }
 
@@ -49,9 +49,9 @@ export interface Stretch {
   readonly kind: 'down' | 'paused' | 'operation' | 'partition' | 'fault';
   readonly fromSeq: number;
   readonly toSeq: number;
-  /** Of a partition: which group the machine is in, from 0. */
+  /** For a partition: which group the machine is in, from 0. */
   readonly side?: number;
-  /** Of other faults. */
+  /** The fault, unless it is a partition. */
   readonly fault?: FaultFacts['fault'];
 }
 
@@ -102,8 +102,8 @@ export class TraceIndex {
   sendingOf(packet: PacketEvent): number {
     // A link loses and duplicates packets when they are sent; everything else happens on arrival.
     if (isAtOnce(packet)) return packet.seq;
-    const own = this.#first.get(packet.cause);
-    return own?.seq ?? 0;
+    const causeEvent = this.#first.get(packet.cause);
+    return causeEvent?.seq ?? 0;
   }
 
   underWayUs(packet: PacketEvent): number {
@@ -209,7 +209,7 @@ export function stretchesOf(trace: readonly TraceEvent[]): Stretch[] {
 
 function faultStretches({ fault, hosts, seq: fromSeq }: TraceEventOf<'fault'>): Omit<Stretch, 'toSeq'>[] {
   switch (fault.kind) {
-    // Shown as the time that the machine is down or paused, or too short.
+    // These faults are either shown as the time that the machine is down or paused, or are too short to show.
     case 'kill':
     case 'pause':
     case 'restart':

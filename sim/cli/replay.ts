@@ -15,18 +15,18 @@ import { findPointOfNoReturn } from '../runner/point-of-no-return.ts';
 import { withReplies } from '../runner/recorded-services.ts';
 import { withWorkerPool } from '../runner/worker-pool.ts';
 import { milliseconds, shellWord } from './arguments.ts';
-import type { Command, ParsedArgs, Session } from './command.ts';
+import type { Command, CommandContext, ParsedArgs } from './command.ts';
 import { codeOf, type ExitCode, exitCodes } from './exit.ts';
 import {
   loadSubject,
+  type NamedRun,
   type ReproduceOptions,
   type Reproduction,
   reproduce,
   runOnce,
-  type Subject,
   warnOfChanges,
 } from './failure.ts';
-import { Output, outputOptions } from './output.ts';
+import { outputOptions, ResultPrinter } from './output.ts';
 import { printedLines } from './printed.ts';
 import { checkSeed } from './seed.ts';
 import { shrinkBudget } from './shrinking.ts';
@@ -108,7 +108,7 @@ Exit codes: 0 passed, 1 failed (even if the scenario expects that), 2 inconclusi
   run: replayCommand,
 };
 
-async function replayCommand(given: ParsedArgs, session: Session): Promise<ExitCode> {
+async function replayCommand(given: ParsedArgs, context: CommandContext): Promise<ExitCode> {
   given.atMost(1);
   const [target] = given.positional;
   if (target === undefined) {
@@ -120,12 +120,12 @@ async function replayCommand(given: ParsedArgs, session: Session): Promise<ExitC
   const watchdogMs = milliseconds('budget event', given.text('budget event'));
   const untilMs = milliseconds('until', given.text('until'));
   const budget = shrinkBudget('budget', given.text('budget'), shrinkEventsDefault);
-  if (await showIfOnlyInTest(target, session)) return exitCodes.inconclusive;
+  if (await showIfOnlyInTest(target, context)) return exitCodes.inconclusive;
   const debugging = isInspected(given) ? await import('./inspect.ts') : undefined;
   const awaitsDebugger = debugging?.listenForDebugger() === true;
   const subject = await loadSubject(target, { seed: checkSeed(given.text('seed')), set: given.list('set') });
   const shrunk = shrunkRunWanted(given, subject);
-  await warnOfChanges(subject, session);
+  await warnOfChanges(subject, context);
   return withWorkerPool(undefined, async (pool) => {
     const options = { shrunk, budget, pool, ...(watchdogMs !== undefined && { watchdogMs }) };
     if (debugging !== undefined) {
@@ -135,18 +135,18 @@ async function replayCommand(given: ParsedArgs, session: Session): Promise<ExitC
       const place = given.text('pause-at');
       const rehearse = () => runOnce(loaded, seed, options);
       const isReached = place === undefined ? undefined : await debugging.placeToPause(place, rehearse);
-      await debugging.inspectRun(loaded, seed, { awaitsDebugger, isReached }, session);
+      await debugging.inspectRun(loaded, seed, { awaitsDebugger, isReached }, context);
     }
     return untilMs === undefined
-      ? showResult(subject, options, given, session)
-      : showState(subject, { ...options, untilUs: Math.round(untilMs * 1000) }, given, session);
+      ? showResult(subject, options, given, context)
+      : showState(subject, { ...options, untilUs: Math.round(untilMs * 1000) }, given, context);
   });
 }
 
 const isInspected = (given: ParsedArgs): boolean => given.flag('inspect') || given.flag('pause-at');
 
 /** A test body, or a protocol that is a value, exists only in its test. Whether the bug still exists is then inconclusive. */
-async function showIfOnlyInTest(target: string, { terminal }: Session): Promise<boolean> {
+async function showIfOnlyInTest(target: string, { terminal }: CommandContext): Promise<boolean> {
   // `loadSubject` reports what is wrong with other files.
   const { test } = (await readFailure(target).catch(() => undefined)) ?? {};
   if (test === undefined) return false;
@@ -160,7 +160,7 @@ async function showIfOnlyInTest(target: string, { terminal }: Session): Promise<
   return true;
 }
 
-function shrunkRunWanted(given: ParsedArgs, subject: Subject): ReproduceOptions['shrunk'] {
+function shrunkRunWanted(given: ParsedArgs, subject: NamedRun): ReproduceOptions['shrunk'] {
   const afresh = ['shrink', 'budget'].find((name) => given.flag(name));
   if (given.flag('no-shrink')) {
     if (afresh === undefined) return 'none';
@@ -172,24 +172,24 @@ function shrunkRunWanted(given: ParsedArgs, subject: Subject): ReproduceOptions[
 }
 
 /** A regression test was shrunk when it was kept. */
-const isRegression = ({ failure, loaded }: Subject): boolean =>
+const isRegression = ({ failure, loaded }: NamedRun): boolean =>
   failure === undefined && loaded.scenario.regression !== undefined;
 
 async function showResult(
-  subject: Subject,
+  subject: NamedRun,
   options: ReproduceOptions,
   given: ParsedArgs,
-  session: Session,
+  context: CommandContext,
 ): Promise<ExitCode> {
   const startMs = performance.now();
-  const output = new Output(given, session.terminal, [subject.loaded]);
-  const reproduction = await reproduce(subject, options, session);
+  const output = new ResultPrinter(given, context.terminal, [subject.loaded]);
+  const reproduction = await reproduce(subject, options, context);
   const { loaded, outcome, recorded, nondeterministic } = reproduction;
   const hasFailed = outcome.verdict === 'failed';
   const finding: ReportedFinding = {
     ...reproduction.finding,
-    ...(hasFailed && given.flag('point-of-no-return') && (await pointOfNoReturn(reproduction, session))),
-    replay: `skerry replay ${await wordsToRepeat(subject, reproduction, options, session)}`,
+    ...(hasFailed && given.flag('point-of-no-return') && (await pointOfNoReturn(reproduction, context))),
+    replay: `skerry replay ${await wordsToRepeat(subject, reproduction, options, context)}`,
   };
   // The same options must look at the same run before and after a fix, so that the two can be compared.
   const kept = finding.shrunk === undefined && outcome.verdict === 'passed' && subject.failure?.shrunk;
@@ -197,7 +197,7 @@ async function showResult(
   const shown = small
     ? buildFinding(small.scenario, await runOnce(small, kept.seed, options), loaded.catalogue.checks)
     : finding;
-  await lookInside(loaded, { ...shown, replay: finding.replay }, given, session);
+  await lookInside(loaded, { ...shown, replay: finding.replay }, given, context);
 
   // `expect` is a statement about a sweep. A replay says whether the bug is there.
   const scenario = { ...loaded.scenario, expect: { verdict: 'passed' } } as const;
@@ -222,15 +222,15 @@ async function showResult(
 }
 
 async function showState(
-  subject: Subject,
+  subject: NamedRun,
   { untilUs, ...options }: ReproduceOptions & { readonly untilUs: number },
   given: ParsedArgs,
-  session: Session,
+  context: CommandContext,
 ): Promise<ExitCode> {
   const { loaded, failure, words } = subject;
   const stored = options.shrunk === 'none' ? undefined : failure?.shrunk;
   const shrunk =
-    options.shrunk === 'new' ? (await reproduce(subject, options, session)).finding.shrunk : stored;
+    options.shrunk === 'new' ? (await reproduce(subject, options, context)).finding.shrunk : stored;
   const { scenario, seed } = shrunk ?? { scenario: loaded.scenario, seed: subject.seed };
   const outcome = await runOnce({ ...loaded, scenario }, seed, { ...options, untilUs });
   const replay = `skerry replay ${words}${shrunk ? '' : ' --no-shrink'}`;
@@ -238,19 +238,19 @@ async function showState(
     loaded,
     { ...buildFinding(scenario, outcome, loaded.catalogue.checks), replay },
     given,
-    session,
+    context,
   );
   const name = shrunk ? `${loaded.name}, shrunk` : loaded.name;
-  session.terminal.printText(stateText(name, outcome, { ...session.terminal, nameWidth: 0 }));
+  context.terminal.printText(stateText(name, outcome, { ...context.terminal, nameWidth: 0 }));
   return exitCodes.ok;
 }
 
 /** The arguments that show the same run again. A newly shrunk failure is saved for that. */
 async function wordsToRepeat(
-  subject: Subject,
+  subject: NamedRun,
   { finding, isNewlyShrunk }: Reproduction,
   options: ReproduceOptions,
-  { terminal }: Session,
+  { terminal }: CommandContext,
 ): Promise<string> {
   const { loaded, failure, words } = subject;
   if (finding.shrunk === undefined) {
@@ -270,7 +270,7 @@ async function wordsToRepeat(
 /** Examines the run as it was found: in a shrunk run, little is left to chance. */
 async function pointOfNoReturn(
   { loaded, outcome }: Reproduction,
-  { terminal, signal }: Session,
+  { terminal, signal }: CommandContext,
 ): Promise<Pick<ReportedFinding, 'pointOfNoReturn'>> {
   const { faint, doubt } = terminal.sayPalette;
   const onRun = (runs: number): void =>
@@ -289,7 +289,7 @@ async function lookInside(
   loaded: Loaded,
   finding: ReportedFinding,
   given: ParsedArgs,
-  { terminal }: Session,
+  { terminal }: CommandContext,
 ): Promise<void> {
   const { history = [], trace = [], hosts = [] } = finding.run?.outcome.record ?? {};
   const machines = hosts.map(({ host }) => host);
@@ -304,7 +304,9 @@ async function lookInside(
       throw new UsageError(`the ${what} could not be written to ${path}: ${fileTrouble(error)}`);
     });
   };
-  await write('history', given.text('history'), () => history.map((one) => `${operationLine(one)}\n`));
+  await write('history', given.text('history'), () =>
+    history.map((operation) => `${operationLine(operation)}\n`),
+  );
   await write('trace', given.text('trace'), () => trace.map((event) => `${JSON.stringify(event)}\n`));
   await write('page', given.text('html'), async () =>
     (await import('../pages/page.ts')).findingPage(loaded, finding),

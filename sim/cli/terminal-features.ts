@@ -1,13 +1,16 @@
 /** The capabilities of an output stream: rewriting a line, width, and colour. */
 import type { WriteStream } from 'node:tty';
 
-export interface Terminal {
+export interface TerminalFeatures {
   /** Whether a progress line may be rewritten: only on a terminal, and not in CI. */
   readonly isLive: boolean;
   readonly columns: number;
   /** `NO_COLOR` overrides `FORCE_COLOR`, which overrides the type of the stream. */
   readonly hasColor: boolean;
-  /** Whether it may not show other characters: by `LC_ALL`, `LC_CTYPE` or `LANG`, the first that is set, and `TERM`. */
+  /**
+   * Whether the terminal may be unable to show characters outside ASCII. That follows from `TERM`, and from the first
+   * of `LC_ALL`, `LC_CTYPE` and `LANG` that is set.
+   */
   readonly isAscii: boolean;
 }
 
@@ -16,7 +19,7 @@ const columnsDefault = 80;
 type Environment = Readonly<Record<string, string | undefined>>;
 type Stream = Partial<Pick<WriteStream, 'isTTY' | 'columns'>>;
 
-export function detectTerminal(stream: Stream, environment: Environment = process.env): Terminal {
+export function detectTerminal(stream: Stream, environment: Environment = process.env): TerminalFeatures {
   const isTerminal = stream.isTTY === true && environment.TERM !== 'dumb';
   const isCi = isSet(environment.CI);
   return {

@@ -10,7 +10,7 @@ export type CounterexampleStep = { readonly atUs: number } & (
   | {
       readonly type: 'event';
       readonly event: TraceEventOf<CounterexampleEventType | 'statement'>;
-      /** Of a kill or exit: the next start of the program, if there was one before the violation. */
+      /** For a kill or exit: the next start of the program, if there was one before the violation. */
       readonly boot?: TraceEventOf<'boot'>;
     }
   /** The recovery phase began. `unhealed`: the servers that were not healed, and in which condition they stayed. */
@@ -40,7 +40,7 @@ export interface Candidate {
   /** Orders steps of the same time. */
   readonly seq: number;
   readonly score: number;
-  /** Candidates of one group resemble each other: each further one counts less. */
+  /** Candidates of one group resemble each other, so each further one from the group counts less. */
   readonly group?: string;
   /** An operation or fault that has survived shrinking. It is always shown. */
   readonly hasSurvived?: boolean;
@@ -51,7 +51,7 @@ export const score = { needed: 100, evidence: 50, near: 4 };
 
 /** In a run with at most this many operations, every operation that may have had an influence is considered. */
 const fewOperations = 20;
-/** Of a shrunk run with at most this many faults, all are shown. */
+/** If a shrunk run has at most this many faults, all of them are shown. */
 const fewFaults = 12;
 
 export const candidatesIn = (scene: Scene): Candidate[] => [
@@ -61,7 +61,7 @@ export const candidatesIn = (scene: Scene): Candidate[] => [
   ...packetCandidates(scene),
 ];
 
-/** They affect nearly every operation, so being near one says nothing. */
+/** These kinds of faults affect nearly every operation, so it means nothing that an operation is near one. */
 const wideFaults: ReadonlySet<FaultKind> = new Set(['partition', 'packet', 'hold', 'bandwidth', 'members']);
 
 /** Whether a fault struck a machine that the operations in evidence reached, while they went on. */
@@ -137,7 +137,7 @@ function eventCandidates(scene: Scene): Candidate[] {
     const isNeeded = needed.has(event.seq);
     if (event.type === 'kill' && event.changesLost === 0 && restarts.some((fault) => includes(fault, event)))
       continue;
-    // What protocols print is shown by itself.
+    // What protocols print is shown separately.
     if (event.type === 'log' && event.name === 'console') continue;
     const hasSurvived =
       showsAllFaults && (event.type === 'fault' || (event.type === 'kill' && scripted.has(event.seq)));
@@ -147,7 +147,7 @@ function eventCandidates(scene: Scene): Candidate[] {
     const isOfHosts =
       hostsOf(event).some((host) => hosts.has(host)) || values.some((value) => hosts.has(value as string));
     const isNamed = values.some((value) => scene.names.has(value));
-    // It concerns another key, transaction or identifier.
+    // Skips a log event that is about another key, transaction or identifier.
     if (!isNamed && Object.keys(fields).some((field) => scene.nameFields.has(field))) continue;
     found.push({
       step: { type: 'event', atUs: event.atUs, event, ...bootAfter(event, boots) },
@@ -168,7 +168,7 @@ function eventCandidates(scene: Scene): Candidate[] {
   return found;
 }
 
-/** The step for a restart fault covers its kills. */
+/** Whether a kill is part of a restart fault, whose step then covers it. */
 const includes = (
   { hosts, atUs, forUs = Number.POSITIVE_INFINITY }: TraceEventOf<'fault'>,
   kill: TraceEventOf<'kill'>,
@@ -212,7 +212,9 @@ function eventsOfFaults(faults: readonly TimedFault[], trace: readonly TraceEven
 
 /** The start of the recovery phase: it says which machines may be counted on. */
 function recoveryCandidates({ trace, options, seenUs }: Scene): Candidate[] {
-  const event = trace.find((own): own is TraceEventOf<'recovery'> => own.type === 'recovery');
+  const event = trace.find(
+    (candidate): candidate is TraceEventOf<'recovery'> => candidate.type === 'recovery',
+  );
   if (event === undefined || event.atUs >= seenUs || options.isMissing !== true) return [];
   const step = { type: 'recovery', atUs: event.atUs, event, unhealed: unhealedAt(event, trace) } as const;
   return [{ step, seq: event.seq, score: score.needed }];
@@ -222,21 +224,22 @@ function recoveryCandidates({ trace, options, seenUs }: Scene): Candidate[] {
 export function unhealedAt(event: TraceEventOf<'recovery'>, trace: readonly TraceEvent[]): Unhealed[] {
   const conditions = new Map<string, Unhealed['is']>();
   const partitions = new Map<string, readonly string[]>();
-  for (const own of trace) {
-    if (own.seq > event.seq) break;
-    if (own.type === 'kill' || own.type === 'halt') conditions.set(own.host, 'down');
-    if (own.type === 'pause') conditions.set(own.host, 'paused');
-    if (own.type === 'boot' || own.type === 'resume') conditions.set(own.host, 'up');
-    if (own.type === 'fault' && own.fault.kind === 'partition') partitions.set(own.label, own.hosts);
-    if (own.type === 'heal') partitions.delete(own.label);
+  for (const traced of trace) {
+    if (traced.seq > event.seq) break;
+    if (traced.type === 'kill' || traced.type === 'halt') conditions.set(traced.host, 'down');
+    if (traced.type === 'pause') conditions.set(traced.host, 'paused');
+    if (traced.type === 'boot' || traced.type === 'resume') conditions.set(traced.host, 'up');
+    if (traced.type === 'fault' && traced.fault.kind === 'partition')
+      partitions.set(traced.label, traced.hosts);
+    if (traced.type === 'heal') partitions.delete(traced.label);
   }
   const isPartitioned = (host: string) => [...partitions.values()].some((hosts) => hosts.includes(host));
   const startsAndExits = trace.filter(
-    (own) => own.seq > event.seq && (own.type === 'boot' || own.type === 'halt'),
+    (traced) => traced.seq > event.seq && (traced.type === 'boot' || traced.type === 'halt'),
   );
   const keepsExiting = (host: string) => {
-    const own = startsAndExits.filter((one) => 'host' in one && one.host === host);
-    return own.filter(({ type }) => type === 'halt').length > 1 && own.at(-1)!.type === 'halt';
+    const ofHost = startsAndExits.filter((traced) => 'host' in traced && traced.host === host);
+    return ofHost.filter(({ type }) => type === 'halt').length > 1 && ofHost.at(-1)!.type === 'halt';
   };
   return [...conditions].flatMap(([host, is]): Unhealed[] => {
     if (event.core.includes(host)) return keepsExiting(host) ? [{ host, is: 'unable to start' }] : [];
@@ -260,7 +263,7 @@ function operationCandidates(scene: Scene): Candidate[] {
     (event.stage === 'invoke' ? calls : returns).set(`${event.host} ${event.atUs}`, event);
   }
   const isInEvidence = ({ client, callUs }: Operation) =>
-    evidence.some((own) => own.client === client && own.callUs === callUs);
+    evidence.some((cited) => cited.client === client && cited.callUs === callUs);
   const others = record.history.filter((operation) => {
     const { client = '', key, output, callUs = 0 } = operation;
     if (isInEvidence(operation) || callUs > seenUs) return false;
@@ -270,7 +273,7 @@ function operationCandidates(scene: Scene): Candidate[] {
     if (!past.has(call.event)) return false;
     const isShown = (about.operations ?? []).length > 0;
     // A value that was read may come from anywhere.
-    if (evidence.some((own) => isSource(operation, own))) return true;
+    if (evidence.some((cited) => isSource(operation, cited))) return true;
     // Operations that contradict each other say enough.
     if (isShown && (evidence.length > 1 || !isSmall || key !== about.key)) return false;
     if (isSmall) return true;
@@ -281,7 +284,7 @@ function operationCandidates(scene: Scene): Candidate[] {
     // What returned after the violation was still open when it became visible.
     const hasReturned = returnUs != null && returnUs <= seenUs;
     const atUs = hasReturned ? returnUs : callUs;
-    // Operations without a key would all be near.
+    // Only operations with a key can be near, because otherwise all of them would be.
     const isNearby = key !== undefined && atUs >= reach.fromUs && atUs <= reach.untilUs;
     return {
       step: { type: 'operation', atUs, operation },
@@ -323,7 +326,7 @@ function decisivePackets(trace: readonly TraceEvent[], draws: Tape): TracedPacke
 
 interface TracedPacket {
   readonly event: TraceEventOf<PacketEventType>;
-  /** The number of the loop's event that sent it. */
+  /** The number of the loop's event that sent the packet. */
   readonly sent: number;
   readonly underWayUs: number;
   /** Counts the packets of its kind on its link in the order of sending, from 0. */

@@ -24,7 +24,7 @@ export interface Finding {
   readonly shrunk?: Shrunk;
   /** Settings that vary between seeds, as `run` has them; only those that differ from the scenario's. */
   readonly settings?: readonly ChosenSetting[];
-  /** Of a shrunk run: everything that would not happen in a fault-free world. */
+  /** For a shrunk run: everything that would not happen in a fault-free world. */
   readonly decisions?: readonly Decision[];
   /** Explains `run`. Absent if nothing was violated. */
   readonly counterexample?: Counterexample;
@@ -69,7 +69,7 @@ export function buildFinding(
   };
 }
 
-/** A counterexample has the faults and their times. */
+/** Whether a counterexample shows a setting anyway, through its faults and their times. */
 const isShownAnyway = (setting: ChosenSetting): boolean =>
   isAboutPhases(setting) || setting.path.startsWith('nemesis.');
 
@@ -81,7 +81,7 @@ export function withoutRecord({ record: _, ...outcome }: Outcome): Outcome {
  * Why a failure was not shrunk: the seed violates nothing, its script behaves differently, the small run varies, runs hang or
  * run out of memory, or the program is a child process.
  */
-export type ShrinkObstacle = 'passes' | 'script-differs' | 'not-deterministic' | 'lost' | 'real-time';
+export type NotShrunkReason = 'passes' | 'script-differs' | 'not-deterministic' | 'lost' | 'real-time';
 
 /** How two runs of one seed differed. */
 export interface Difference {

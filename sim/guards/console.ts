@@ -15,11 +15,11 @@ export function onPrint(next: Print | undefined): void {
   print = next;
 }
 
-/** Outside the turns of machines, it is the real console. */
+/** The `console` of protocols. Outside the turns of machines, it behaves like the real one. */
 export function createConsole(): object {
-  const own = Object.create(globalThis.console);
-  for (const [method, replacement] of replacements) own[method] = replacement;
-  return own;
+  const guarded = Object.create(globalThis.console);
+  for (const [method, replacement] of replacements) guarded[method] = replacement;
+  return guarded;
 }
 
 const replacements = methods.map((method) => [method, (...args: unknown[]) => write(method, args)] as const);

@@ -16,10 +16,10 @@ import { sha256 } from './program-hash.ts';
 import type { Servers } from './server-facts.ts';
 
 export interface Failure {
-  /** The version of skerry that wrote it. */
+  /** The version of skerry that wrote the file. */
   readonly version: string;
   readonly scenario: {
-    /** As in reports: `raft/partition`. */
+    /** The name of the scenario in reports: `raft/partition`. */
     readonly name: string;
     readonly file: string;
     /** SHA-256 of the JSON of `value`, in hexadecimal. */
@@ -81,7 +81,7 @@ export class FailureFileError extends Error {
   }
 }
 
-/** The file is sound, but no command can run it. */
+/** The failure file is valid, but only its test can run it. */
 export class OnlyInTestError extends FailureFileError {
   readonly test: NonNullable<Failure['test']>;
   constructor(file: string, test: NonNullable<Failure['test']>) {
@@ -127,7 +127,7 @@ const StoredSmallest = z.object({
   ranOutOfTime: z.boolean().default(false),
   /** `fault` is a line of the scenario's script, from 1. */
   necessity: z.array(z.object({ fault: count, isNeeded: z.boolean() })),
-  /** By label and ordinal. */
+  /** The values of the draws, by label and ordinal. */
   draws: z.record(word, z.record(word, count)).optional(),
 });
 
@@ -225,11 +225,13 @@ export async function ownFailurePath(
   { name, file, hash, set, owner }: FailureSource,
   seed: string,
 ): Promise<string> {
-  const own = failurePath(name, seed, owner ?? [near(resolve(file)), set ?? hash]);
-  if (owner !== undefined || set?.length) return own;
+  const specific = failurePath(name, seed, owner ?? [near(resolve(file)), set ?? hash]);
+  if (owner !== undefined || set?.length) return specific;
   const plain = failurePath(name, seed);
   const there = (await readFailure(plain).catch(() => undefined))?.scenario ?? { file, hash };
-  return resolve(there.file) === resolve(file) && (set !== undefined || there.hash === hash) ? plain : own;
+  return resolve(there.file) === resolve(file) && (set !== undefined || there.hash === hash)
+    ? plain
+    : specific;
 }
 
 /** Writes the failure file of a finding to `.skerry/failures`, and returns its path. */

@@ -30,13 +30,13 @@ export async function runGuarded(
     const watch = new Watch(heartbeat !== undefined);
     try {
       const pump = await makePump({ guards: watch, ...(heartbeat && { heartbeat }) });
-      const own = typeof options === 'function' ? options() : options;
+      const resolved = typeof options === 'function' ? options() : options;
       const outcome = await simulate(
         scenario,
         seed,
         catalogue,
         realTime?.paced(pump) ?? pump,
-        Object.assign({}, own, watch.hooks),
+        Object.assign({}, resolved, watch.hooks),
       );
       if (watch.preparations.size === 0) return outcome;
     } finally {
@@ -47,9 +47,9 @@ export async function runGuarded(
   }
 }
 
-/** The guards of one attempt at a run, and what they tell it. */
+/** The guards of one attempt at a run, and what they report to that attempt. */
 class Watch implements Guards {
-  /** What must happen before the run starts again. Empty if it need not. */
+  /** What must be prepared before the run starts again. Empty if the run need not start again. */
   readonly preparations = new Set<Preparation>();
   #report: (source: NondeterminismReport) => void = () => {};
   #refuse: (refusal: Refusal) => void = () => {};

@@ -10,7 +10,7 @@ import { writeWhole } from './whole-file.ts';
 
 const msMax = 7 * 24 * 3600 * 1000;
 
-/** The second one is for working directories that are read-only. */
+/** The folders of the cache. The second is for working directories that are read-only. */
 const folders = (): string[] => [
   resolve('.skerry', 'cache'),
   join(tmpdir(), `skerry-cache-${process.getuid?.() ?? 'all'}`),
@@ -58,13 +58,13 @@ export async function remembered<T>(
   const known = await fromCache(name);
   if (known !== undefined) return JSON.parse(known) as T;
   const value = await compute();
-  // Without a place for it, it is computed again.
+  // If the value cannot be stored, it is simply computed again next time.
   await cached(name, JSON.stringify(value)).catch(() => {});
   return value;
 }
 
 /**
- * The same for the loader, which cannot wait.
+ * A synchronous version of `remembered` for the loader, which cannot wait.
  * @param source everything from which the value follows, besides this build of skerry
  */
 export function rememberedSync<T>(title: string, source: string, compute: () => T): T {
@@ -74,7 +74,7 @@ export function rememberedSync<T>(title: string, source: string, compute: () => 
     try {
       return JSON.parse(readFileSync(file, 'utf8')) as T;
     } catch {
-      // It is not in this folder.
+      // The value is not cached in this folder.
     }
   }
   const value = compute();

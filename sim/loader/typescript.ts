@@ -57,7 +57,7 @@ function stripped(text: string, file: string, compilerOptions: object): Output {
  */
 function withDecoratedTypes(text: string, file: string, options: Tsconfig['options']): Output | undefined {
   if (options.emitDecoratorMetadata !== true || !/^\s*@[A-Za-z]/m.test(text)) return undefined;
-  // For its syntax errors: the compiler would go on.
+  // This is called only for its syntax errors, since the compiler would go on in spite of them.
   stripped(text, file, options);
   const ts = compilerFor(file);
   if (ts?.transpileModule === undefined) {
@@ -69,9 +69,14 @@ function withDecoratedTypes(text: string, file: string, options: Tsconfig['optio
       1,
     );
   }
-  const own = { module: 'preserve', moduleResolution: 'bundler', sourceMap: true, inlineSourceMap: false };
+  const overrides = {
+    module: 'preserve',
+    moduleResolution: 'bundler',
+    sourceMap: true,
+    inlineSourceMap: false,
+  };
   const { options: compilerOptions } = ts.convertCompilerOptionsFromJson(
-    { target: 'es2022', ...options, ...own, importHelpers: false },
+    { target: 'es2022', ...options, ...overrides, importHelpers: false },
     '.',
   );
   // Compilers before version 5.4 do not know `preserve`.
@@ -88,7 +93,7 @@ function compilerFor(file: string): Compiler | undefined {
     try {
       return createRequire(from)('typescript') as Compiler;
     } catch {
-      // It is not installed there.
+      // TypeScript is not installed in that place.
     }
   }
   return undefined;

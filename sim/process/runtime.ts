@@ -12,8 +12,8 @@ import { Lifetime } from './system/lifetime.ts';
 import { osPart } from './system/os.ts';
 import { performancePart } from './system/performance.ts';
 import { completeProcess, createEmptyProcess } from './system/process-object.ts';
-import { createStandIns } from './system/stand-ins.ts';
 import { addStdio, LineWriter } from './system/stdio.ts';
+import { createSubstitutes } from './system/substitutes.ts';
 import { type ProcessOptions, Supervision } from './system/supervision.ts';
 import type { Outputs, Thread } from './system/thread.ts';
 import { zlibPart } from './system/zlib.ts';
@@ -55,7 +55,7 @@ export function createRuntime(host: ProcessHost, options: ProcessOptions, contex
     rejected: (reason, promise) => lifetime.rejected(reason, promise),
     handled: (promise) => lifetime.handled(promise),
     idle: (isAgain) => lifetime.idle(isAgain),
-    standIn: createStandIns(process, loop),
+    substituteFor: createSubstitutes(process, loop),
     env: () => process.env,
   };
 
@@ -79,9 +79,9 @@ export function createRuntime(host: ProcessHost, options: ProcessOptions, contex
   return {
     ...thread,
     library,
-    /** The built-in modules that it simulates. */
+    /** The built-in modules that the runtime simulates. */
     modules: Object.fromEntries(modules.map((name) => [name, (): Untyped => library.require(name)])),
-    /** The global variables that it simulates. Most are getters. */
+    /** The global variables that the runtime simulates. Most are getters. */
     globals: globalsOf(library, loop),
     /** Replaces the members of JavaScript's own objects in a context that would show the real machine. */
     adapt(global: Global): void {
@@ -91,7 +91,7 @@ export function createRuntime(host: ProcessHost, options: ProcessOptions, contex
     },
     /** Runs the program as the first callback. `main` returns a promise if the program has a top-level `await`. */
     start: (main: () => Promise<unknown> | undefined) => lifetime.start(main),
-    /** Writes a line to its standard input. */
+    /** Writes a line to the standard input of the thread. */
     writeLine: (line: string) => loop.poll(() => stdin().push(`${line}\n`)),
   };
 }

@@ -15,17 +15,17 @@ export interface ComparisonRow {
   readonly seeds: number;
   /** The seeds without a result. */
   readonly inconclusive: number;
-  /** Something happened that must never happen: the number of seeds by check. */
+  /** By check, the number of seeds in which something happened that must never happen. */
   readonly unsafe: Readonly<Record<string, number>>;
-  /** Something did not happen in time, likewise. */
+  /** By check, the number of seeds in which something did not happen in time. */
   readonly late: Readonly<Record<string, number>>;
   /** The share of operations that succeeded within a second, while a fault was in force; null if there were none. */
   readonly served: number | null;
   /** Messages for each successful operation. */
   readonly messages: number | null;
-  /** How often data was forced to disk, likewise. */
+  /** How often data was forced to disk for each successful operation. */
   readonly syncs: number | null;
-  /** What checks have measured, likewise, by name. */
+  /** What checks have measured for each successful operation, by name. */
   readonly figures: Readonly<Record<string, number | null>>;
   /** Latencies of successful operations in virtual microseconds, while a fault was in force. */
   readonly latencyUsP50: number | null;
@@ -39,7 +39,10 @@ type ClientShare = { readonly client: string } & Pick<
   'served' | 'latencyUsP50' | 'latencyUsP99'
 >;
 
-/** The scenario without faults, with each kind alone, and with all of them. Its figures would mean nothing if seeds drew its open settings. */
+/**
+ * The variants to compare: the scenario without faults, with each kind alone, and with all of them. Open settings are
+ * fixed, because figures would mean nothing if each seed drew its own.
+ */
 export function byFault(given: Scenario): Variant[] {
   const scenario = withoutOpenSettings(given);
   const kinds = kindsOf(scenario);
@@ -57,7 +60,9 @@ export function comparisonRow(
 ): ComparisonRow {
   const unsafe: Record<string, number> = {};
   const late: Record<string, number> = {};
-  const violated = outcomes.flatMap(({ violations }) => [...new Set(violations.map((one) => one.check))]);
+  const violated = outcomes.flatMap(({ violations }) => [
+    ...new Set(violations.map((violation) => violation.check)),
+  ]);
   for (const check of violated) {
     const { kind, options = {} } = checks.get(check) ?? {};
     const counts = kind === 'eventually' || 'within' in options ? late : unsafe;
@@ -67,7 +72,7 @@ export function comparisonRow(
   const { faultFree, faults } = availability?.overall ?? {};
   const succeeded = (faultFree?.inTime ?? 0) + (faults?.inTime ?? 0);
   const perOperation = (amountOf: (outcome: Outcome) => number | undefined) =>
-    succeeded === 0 ? null : outcomes.reduce((sum, one) => sum + (amountOf(one) ?? 0), 0) / succeeded;
+    succeeded === 0 ? null : outcomes.reduce((sum, outcome) => sum + (amountOf(outcome) ?? 0), 0) / succeeded;
   const measured = new Set(outcomes.flatMap(({ figures = {} }) => Object.keys(figures)));
   return {
     fault,
@@ -86,7 +91,7 @@ export function comparisonRow(
   };
 }
 
-/** While a fault was in force, if there was one. */
+/** How a client was served while a fault was in force, or in the whole run if there was no fault. */
 function shareOf({ faultFree, faults }: ServiceByPeriod): Omit<ClientShare, 'client'> {
   const service = faults ?? faultFree;
   return {

@@ -5,7 +5,7 @@ import type { Endpoint, StreamSocket } from '../world/sockets/api.ts';
 import type { World } from '../world/world.ts';
 import type { Causes } from './causes.ts';
 import type { Decoder, Dialect } from './dialect.ts';
-import { type Connection, EngineLimit, type Peer, type Server, ServiceError } from './engine.ts';
+import { EngineLimit, type Peer, type Server, type ServerConnection, ServiceError } from './engine.ts';
 import { type FindLine, Origins } from './origin.ts';
 
 export interface Wiring {
@@ -16,7 +16,10 @@ export interface Wiring {
   readonly dialect: Dialect;
   readonly findLine: FindLine | undefined;
   readonly causes: Causes | undefined;
-  /** Every call of the server happens in such a task. Afterwards its next deadline is scheduled; a `ServiceError` ends the run. */
+  /**
+   * Runs a task that calls the server; every call must happen in one. Afterwards the server's next deadline is
+   * scheduled. A `ServiceError` ends the run.
+   */
   drive(task: () => void): void;
 }
 
@@ -30,7 +33,7 @@ export function acceptClient(wiring: Wiring, socket: StreamSocket, number: numbe
   const origins = world.isTraced ? new Origins(socket, wiring.causes) : undefined;
   const decoder = origins && decoderOf(wiring, client, number);
   const peer = peerOf(socket);
-  let connection: Connection | undefined;
+  let connection: ServerConnection | undefined;
   wiring.drive(() => {
     connection = server.accept(socket.remote, {
       ...peer,
@@ -57,7 +60,7 @@ export function acceptClient(wiring: Wiring, socket: StreamSocket, number: numbe
 }
 
 /** A connection that the server opens, such as that of a replica to its primary. */
-export function dial({ host, drive }: Wiring, to: Endpoint, connection: Connection): Peer {
+export function dial({ host, drive }: Wiring, to: Endpoint, connection: ServerConnection): Peer {
   let socket: StreamSocket;
   try {
     socket = host.sockets.connect(to);

@@ -5,13 +5,13 @@ import { deserialize, serialize } from 'node:v8';
 import { ModuleError, near } from '../loader/module-error.ts';
 import type { InitProgram, ServiceSpec } from '../scenario/machines/spec.ts';
 import { type Dialect, QueryError, ScriptError } from './dialect.ts';
-import { type Engine, type Image, ServiceError } from './engine.ts';
+import { type Image, type ServiceEngine, ServiceError } from './engine.ts';
 import { writeAtomically } from './real/cache.ts';
 import { foldersOfProcess, temporaryFolder, writingFiles } from './real/temporary.ts';
 import { Standalone } from './standalone.ts';
 
-export interface Script {
-  /** Absolute. */
+export interface InitScript {
+  /** The absolute path of the script. */
   readonly file: string;
   readonly text: string;
 }
@@ -20,10 +20,10 @@ export interface Script {
 export type Migration = (image: Image, spec: ServiceSpec) => Promise<Image>;
 
 const programEnding = /^\.[cm]?[jt]s$/;
-/** Migration tools keep the way back beside the way forward. */
+/** Matches the scripts that undo a migration, which tools keep next to those that apply it. */
 const undoScript = /(^|[/._-])(down|undo)\.\w+$/;
 
-/** By key. The images of the last few scenarios stay in memory. */
+/** The images of the last few scenarios, by key. */
 const images = new Map<string, Image>();
 const imagesMax = 4;
 
@@ -31,8 +31,12 @@ const imagesMax = 4;
  * The scripts and programs of `init`, in order.
  * @throws ModuleError a file is missing
  */
-export function readSteps({ init }: ServiceSpec, dialect: Dialect, from: string): (Script | InitProgram)[] {
-  return init.flatMap((step): (Script | InitProgram)[] => {
+export function readSteps(
+  { init }: ServiceSpec,
+  dialect: Dialect,
+  from: string,
+): (InitScript | InitProgram)[] {
+  return init.flatMap((step): (InitScript | InitProgram)[] => {
     if (typeof step !== 'string') return [step];
     if (programEnding.test(extname(step))) return [{ run: step, args: [], env: {} }];
     return filesAt(resolve(from, step), dialect.scriptEnding).map((file) => ({
@@ -42,7 +46,7 @@ export function readSteps({ init }: ServiceSpec, dialect: Dialect, from: string)
   });
 }
 
-/** So that `2_b.sql` comes before `10_a.sql`. */
+/** Pads the numbers in a file name, so that `2_b.sql` comes before `10_a.sql`. */
 const padded = (name: string): string => name.replace(/\d+/g, (digits) => digits.padStart(20, '0'));
 
 function filesAt(path: string, ending: string): string[] {
@@ -76,7 +80,7 @@ function readImage(name: string): Image | undefined {
     try {
       return deserialize(readFileSync(join(folder, name))) as Image;
     } catch {
-      // That thread has not built it, or has ended.
+      // The thread of this folder has not built the image, or has ended.
     }
   }
   return undefined;
@@ -93,24 +97,24 @@ function writeImage(name: string, image: Image): Image {
  * @throws ServiceError the server does not start, for example because of a setting
  */
 export async function buildImage(
-  engine: Engine,
+  engine: ServiceEngine,
   dialect: Dialect,
   spec: ServiceSpec,
-  steps: readonly (Script | Migration)[],
+  steps: readonly (InitScript | Migration)[],
 ): Promise<Image> {
-  const own = { ...spec, settings: { ...spec.settings, ...dialect.preparationSettings } };
-  const { user: _, database: __, ...anonymous } = own;
+  const preparation = { ...spec, settings: { ...spec.settings, ...dialect.preparationSettings } };
+  const { user: _, database: __, ...anonymous } = preparation;
   const setUp = dialect.setUp(spec).map((text) => ({ file: spec.service, text }));
   // Each start has other random bytes, so that keys which steps generate do not collide.
   let seed = 0;
-  const afterScripts = (image: Image, scripts: readonly Script[]): Image => {
+  const afterScripts = (image: Image, scripts: readonly InitScript[]): Image => {
     if (seed > 0 && scripts.length === 0) return image;
     seed += 1;
-    const instance = engine.instantiate(image, own);
+    const instance = engine.instantiate(image, preparation);
     try {
       const server = new Standalone(instance, dialect, { seed });
       if (seed === 1) for (const script of setUp) runScript(server, anonymous, dialect, script);
-      for (const script of scripts) runScript(server, own, dialect, script);
+      for (const script of scripts) runScript(server, preparation, dialect, script);
       server.shutDown();
       return instance.snapshot();
     } finally {
@@ -118,16 +122,16 @@ export async function buildImage(
     }
   };
   let image = engine.emptyImage();
-  const scripts: Script[] = [];
+  const scripts: InitScript[] = [];
   for (const step of steps) {
-    if (typeof step === 'function') image = await step(afterScripts(image, scripts.splice(0)), own);
+    if (typeof step === 'function') image = await step(afterScripts(image, scripts.splice(0)), preparation);
     else scripts.push(step);
   }
   return afterScripts(image, scripts);
 }
 
-/** In a session of its own, so that what it sets does not affect the next. */
-function runScript(server: Standalone, spec: ServiceSpec, dialect: Dialect, script: Script): void {
+/** Runs a script in a session of its own, so that its settings do not affect the next script. */
+function runScript(server: Standalone, spec: ServiceSpec, dialect: Dialect, script: InitScript): void {
   const session = server.connect(spec);
   let line = 1;
   try {

@@ -11,29 +11,29 @@ import type { ServiceProgram, World } from '../world/world.ts';
 import { Causes } from './causes.ts';
 import { acceptClient, dial, type Wiring } from './connections.ts';
 import { type Dialect, QueryError } from './dialect.ts';
-import { EngineLimit, type Environment, type Instance, type Server, ServiceError } from './engine.ts';
+import { EngineLimit, type Instance, type Server, type ServerEnvironment, ServiceError } from './engine.ts';
 import type { FindLine } from './origin.ts';
-import { Session } from './session.ts';
+import { ServiceSession } from './session.ts';
 
 /** Everything that is the same in all runs. */
 export interface ServicePlan {
-  /** Of a replica, with what it has from its primary. */
+  /** The specification of the service. For a replica, it includes what the replica inherits from its primary. */
   readonly spec: ServiceSpec;
   readonly dialect: Dialect;
   instantiate(): Instance;
   readonly findLine?: FindLine;
   /** Called after each boot, when the server has started. */
-  readonly supervise?: (life: Life) => void;
+  readonly supervise?: (runningServer: RunningServer) => void;
 }
 
 /** A server from its start to its end. */
-export interface Life extends Wiring {
+export interface RunningServer extends Wiring {
   /** Runs a command at once, in a session that is kept for that. */
   command(text: string): unknown;
 }
 
 const turnMsMax = 15_000;
-/** Servers take a monotonic time of 0 for "never". */
+/** Added to the monotonic clock, because servers take a monotonic time of 0 to mean "never". */
 const uptimeUs = 1_000_000_000;
 
 /** The program for one machine in one run. */
@@ -51,7 +51,7 @@ function reportUnsupported({ capability, hint = '' }: EngineLimit): void {
   try {
     refuse({ capability, instead: hint });
   } catch {
-    // That error is for a program which has asked; here there is none.
+    // `refuse` throws an error for the program that needed the capability, but here no program is running.
   }
 }
 
@@ -61,17 +61,17 @@ class ServiceMachine implements Service {
   readonly #machine: Machine;
   readonly #world: World;
   #instance: Instance | undefined;
-  /** Only in recorded runs. */
+  /** Follows the causes of statements. Present only in recorded runs. */
   #causes: Causes | undefined;
   #running: { readonly host: ProcessHost; readonly server: Server } | undefined;
   #alarm: { readonly timer: Timer; readonly atUs: number } | undefined;
   /** How many calls of the server are under way. */
   #depth = 0;
   #connections = 0;
-  /** For `query`; and the one for `queryNow`. */
-  #idle: Session[] = [];
-  #immediate: Session | undefined;
-  /** They reject the queries that are under way. */
+  /** The idle sessions that `query` can use again, and (below) the session of `queryNow`. */
+  #idle: ServiceSession[] = [];
+  #immediate: ServiceSession | undefined;
+  /** For each query that is under way, a function that rejects it. */
   readonly #aborts = new Set<(error: Error) => void>();
 
   constructor(plan: ServicePlan, machine: Machine, world: World) {
@@ -92,11 +92,11 @@ class ServiceMachine implements Service {
       this.#instance ??= this.#plan.instantiate();
       const environment = this.#environment(
         host,
-        (to, connection) => dial(life, to, connection),
+        (to, connection) => dial(runningServer, to, connection),
         () => stopped(),
       );
       const server = this.#instance.start(environment);
-      const life: Life = {
+      const runningServer: RunningServer = {
         host,
         server,
         spec,
@@ -112,7 +112,7 @@ class ServiceMachine implements Service {
         { address: '0.0.0.0', port: Number(spec.settings.port ?? dialect.port) },
         (socket) => {
           this.#connections += 1;
-          acceptClient(life, socket, this.#connections);
+          acceptClient(runningServer, socket, this.#connections);
         },
         { isPublished: spec.replicaOf === undefined },
       );
@@ -120,12 +120,12 @@ class ServiceMachine implements Service {
         () =>
           new Promise((resolve) => {
             stopped = resolve;
-            // In a turn of the machine, which may be paused.
+            // The shutdown must happen in a turn of the machine, which may be paused.
             host.clock.after(0, () => this.#drive(() => server.shutDown()));
           }),
       );
       server.advance();
-      if (this.#machine.up) supervise?.(life);
+      if (this.#machine.up) supervise?.(runningServer);
     });
   }
 
@@ -136,7 +136,7 @@ class ServiceMachine implements Service {
       this.#aborts.add(reject);
       const send = () => {
         this.#idle = this.#idle.filter(({ isClosed }) => !isClosed);
-        const session = this.#idle.pop() ?? new Session(server, this.#plan.dialect, this.#plan.spec);
+        const session = this.#idle.pop() ?? new ServiceSession(server, this.#plan.dialect, this.#plan.spec);
         session.request({ text, parameters }, (result) => {
           this.#aborts.delete(reject);
           this.#idle.push(session);
@@ -198,7 +198,7 @@ class ServiceMachine implements Service {
     this.#instance = undefined;
   }
 
-  #environment(host: ProcessHost, dial: Environment['dial'], stopped: () => void): Environment {
+  #environment(host: ProcessHost, dial: ServerEnvironment['dial'], stopped: () => void): ServerEnvironment {
     return {
       seed: host.random.below(2 ** 30, 'server seed'),
       addresses: Object.fromEntries(this.#world.names.map((name, index) => [name, addressOf(index)])),
@@ -215,9 +215,9 @@ class ServiceMachine implements Service {
     return uptimeUs + this.#machine.clock.elapsedUs(this.#world.nowUs);
   }
 
-  #session(server: Server): Session {
+  #session(server: Server): ServiceSession {
     if (this.#immediate?.isClosed !== false)
-      this.#immediate = new Session(server, this.#plan.dialect, this.#plan.spec);
+      this.#immediate = new ServiceSession(server, this.#plan.dialect, this.#plan.spec);
     return this.#immediate;
   }
 
@@ -228,7 +228,7 @@ class ServiceMachine implements Service {
     );
   }
 
-  /** See `Wiring.drive`. */
+  /** Runs a task that calls the server, as `Wiring.drive` describes. */
   #drive(task: () => void): void {
     if (this.failure !== undefined) return;
     this.#depth += 1;
@@ -245,7 +245,10 @@ class ServiceMachine implements Service {
     }
   }
 
-  /** An alarm that is too early does no harm, so it is moved only forward. */
+  /**
+   * Sets the alarm for the server's deadline. An alarm that is too early does no harm, so it is only ever moved to an
+   * earlier time.
+   */
   #setAlarm(): void {
     if (this.#running === undefined) return;
     const { host, server } = this.#running;

@@ -7,18 +7,18 @@
 import { createHash } from 'node:crypto';
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { type Instance, ServiceError } from './engine.ts';
-import { type Apply, type Call, type Effect, instanceOf, remoteOf } from './remote.ts';
+import { type Apply, instanceOf, type RemoteCall, remoteOf, type ServerEffect } from './remote.ts';
 
 /** The entries of one instance in order, each as JSON: a call, its effects, each `draw` with its result, then the result of the call. */
 export type Transcript = readonly string[];
 
-/** By the name of the service. */
+/** The transcripts of each service, by its name. */
 export type Transcripts = Record<string, Transcript[]>;
 
 type Result = { readonly type: 'result'; readonly value?: number | null };
 type Stored =
   | Result
-  | Exclude<Effect, { type: 'received' }>
+  | Exclude<ServerEffect, { type: 'received' }>
   | { type: 'received'; connection: number; bytes: string };
 
 const collectors = new Set<Transcripts>();
@@ -34,7 +34,7 @@ export async function collectingReplies<T>(task: () => Promise<T>): Promise<read
   }
 }
 
-/** The instance itself, unless replies are being collected. */
+/** Wraps an instance so that its replies are recorded. Returns the instance itself unless replies are being collected. */
 export function recorded(name: string, instance: Instance): Instance {
   if (collectors.size === 0) return instance;
   const entries: string[] = [];
@@ -59,14 +59,14 @@ export function recorded(name: string, instance: Instance): Instance {
 }
 
 /** Requests only have to be recognized, so a digest stands for their bytes. */
-const callEntry = (call: Call): string =>
+const callEntry = (call: RemoteCall): string =>
   JSON.stringify(
     call.type === 'write'
       ? { ...call, bytes: createHash('sha256').update(call.bytes).digest('base64').slice(0, 12) }
       : call,
   );
 
-const effectEntry = (effect: Effect): string =>
+const effectEntry = (effect: ServerEffect): string =>
   JSON.stringify(
     effect.type === 'received' ? { ...effect, bytes: Buffer.from(effect.bytes).toString('base64') } : effect,
   );
@@ -74,7 +74,7 @@ const effectEntry = (effect: Effect): string =>
 /** Infinity becomes null. */
 const resultEntry = (value: number | undefined): string => JSON.stringify({ type: 'result', value });
 
-/** As text for a failure file. */
+/** Packs transcripts into a text for a failure file. */
 export function packReplies(transcripts: readonly Transcript[]): string {
   const distinct = new Set(transcripts.map((entries) => entries.join('\n')));
   return gzipSync([...distinct].join('\n\n')).toString('base64');
@@ -99,7 +99,7 @@ export function replaying(packed: string, title: string): () => Instance {
         call(call) {
           const result = player.play(call);
           if (result !== undefined) return result.value ?? undefined;
-          // These must not throw. A deadline in the past leads to a call that can.
+          // These two calls must not throw. Returning a deadline in the past leads to another call, which can.
           if (call.type === 'deadline' || call.type === 'kill') return 0;
           throw departure();
         },
@@ -121,7 +121,7 @@ function unpack(packed: string): Transcript[] {
 }
 
 class Player {
-  /** Those that agree with everything so far. */
+  /** The transcripts that agree with all calls so far. */
   #transcripts: readonly Transcript[];
   #position = 0;
   readonly #apply: Apply;
@@ -132,7 +132,7 @@ class Player {
   }
 
   /** Undefined if no transcript has this call. */
-  play(call: Call): Result | undefined {
+  play(call: RemoteCall): Result | undefined {
     this.#follow(callEntry(call));
     for (;;) {
       const entry = this.#transcripts.find(({ length }) => length > this.#position)?.[this.#position];

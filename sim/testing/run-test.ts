@@ -2,13 +2,13 @@
 
 import { availableParallelism } from 'node:os';
 import {
-  type Command,
   causeLines,
   differenceText,
   isGood,
   type ReportedFinding,
   type Result,
   reasonText,
+  type SuggestedCommand,
   statusOf,
   sweepFailureText,
   testFailureText,
@@ -69,12 +69,12 @@ export interface CheckResult extends Sweep {
   /** The explanation for people: the message of `assertHolds`. Empty if `ok`. */
   readonly text: string;
   /** Commands that repeat the failure. Empty if `ok`. */
-  readonly commands: readonly Command[];
+  readonly commands: readonly SuggestedCommand[];
 }
 
 /** How kinds of tests differ. */
 interface TestKind {
-  /** These seeds, whatever the options and the environment say. */
+  /** Runs exactly these seeds, whatever the options and the environment say. */
   readonly seeds?: readonly string[];
   /** Whether the test's error states this violation itself. */
   isStated?(violation: Violation): boolean;

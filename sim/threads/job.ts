@@ -9,7 +9,7 @@ export interface JobContext {
   readonly index: number;
   /** `shared` of the options. */
   readonly shared: unknown;
-  /** Pass it to `makePump`; the watchdog reads it. */
+  /** The heartbeat that the watchdog reads. The job must pass it to `makePump`. */
   readonly heartbeat: Heartbeat;
 }
 
@@ -17,7 +17,7 @@ export interface JobContext {
 export interface ErrorData {
   readonly name: string;
   readonly message: string;
-  /** Of errors from Node: `ERR_WORKER_OUT_OF_MEMORY`. */
+  /** The code of an error from Node: `ERR_WORKER_OUT_OF_MEMORY`. */
   readonly code?: string;
   readonly stack?: string;
 }
@@ -31,7 +31,7 @@ export function errorAsData(error: unknown): ErrorData {
 
 export interface WorkerSetup {
   readonly module: string;
-  /** The memory of its `Heartbeat`. */
+  /** The memory of the worker's `Heartbeat`. */
   readonly memory: SharedArrayBuffer;
   readonly shared: unknown;
 }
@@ -43,12 +43,12 @@ export type ToWorker =
   | { readonly type: 'shared'; readonly shared: unknown };
 
 /** How a job ended: with a result, or by throwing an error. */
-export type Report =
+export type JobReport =
   | { readonly index: number; readonly result: unknown }
   | { readonly index: number; readonly error: ErrorData };
 
 export type ToPool =
   /** For one parcel, which took this many real milliseconds. */
-  | { readonly type: 'reports'; readonly reports: readonly Report[]; readonly tookMs: number }
+  | { readonly type: 'reports'; readonly reports: readonly JobReport[]; readonly tookMs: number }
   /** The module did not load. */
   | { readonly type: 'unloaded'; readonly error: ErrorData };

@@ -1,5 +1,4 @@
-/** What the machines of a world, and the programs on them, need of it. */
-
+/** What the machines of a world, and the programs on them, need from the world. */
 import type { HostId } from '../../protocols/host.ts';
 import type { MessageFreezer } from '../../protocols/message.ts';
 import type { Choices } from '../kernel/choices.ts';
@@ -17,7 +16,7 @@ import type { HostEventFields, HostEventType } from './events.ts';
 import type { HandlerSites } from './handler-sites.ts';
 import type { Network } from './network.ts';
 import type { Packet } from './packet.ts';
-import type { ListeningPlace, Output, Run } from './process-host.ts';
+import type { ListeningPlace, ProgramOutput, SharedRunState } from './process-host.ts';
 import type { Storage } from './spec.ts';
 
 /**
@@ -43,7 +42,7 @@ export interface DiskSamplers {
 }
 
 /** A world as its machines see it. Machines are given by index unless they have the type `HostId`. */
-export interface WorldContext extends Run {
+export interface WorldContext extends SharedRunState {
   readonly loop: Loop;
   readonly network: Network;
   readonly choices: Choices;
@@ -91,7 +90,7 @@ export interface MachineContext {
   readonly id: HostId;
   readonly clock: MachineClock;
   readonly files: StoredFiles;
-  readonly output: Output;
+  readonly output: ProgramOutput;
   readonly listened: ListeningPlace[];
   /** The disk faults in force. */
   readonly diskFaults: readonly DiskFaultHooks[];

@@ -25,8 +25,8 @@ import { CallRefused, PendingCall } from './call.ts';
 import { eventKind, type MachineContext } from './context.ts';
 import { SimulatedDisk } from './host-disk.ts';
 import { type Handler, type Incarnation, neverSettles } from './incarnation.ts';
-import type { Call, MessageKind, MessageKinds, Packet, PacketRole } from './packet.ts';
-import type { OutputStream, ProcessHost, Run } from './process-host.ts';
+import type { MessageKind, MessageKinds, NetworkCall, Packet, PacketRole } from './packet.ts';
+import type { OutputStream, ProcessHost, SharedRunState } from './process-host.ts';
 import type { ShutdownPolicy } from './shutdown.ts';
 import type { Sockets } from './sockets/api.ts';
 
@@ -62,7 +62,7 @@ class SimulatedHost<W extends Wire> implements Host<W>, Omit<ProcessHost, keyof 
     return this.#incarnation.sockets;
   }
 
-  get run(): Run {
+  get run(): SharedRunState {
     return this.#incarnation.machine.world;
   }
 
@@ -296,7 +296,7 @@ function sendRequest(
   role: PacketRole,
   kind: MessageKind,
   body: unknown,
-  call: Call | undefined,
+  call: NetworkCall | undefined,
 ): boolean {
   const { machine } = incarnation;
   const { network, freezer } = machine.world;
@@ -357,7 +357,7 @@ function sendFrozen(
   role: PacketRole,
   kind: MessageKind,
   body: unknown,
-  call: Call | undefined,
+  call: NetworkCall | undefined,
 ): void {
   const { network, freezer, fingerprint } = machine.world;
   const { hash, hash2, bytes, holdsBytes } = freezer;
@@ -383,10 +383,13 @@ function sendFrozen(
 export class SimulatedTimer implements Timer {
   readonly incarnation: Incarnation;
   readonly task: () => void;
-  /** On the monotonic clock of the machine. */
+  /** When the timer is due, by the monotonic clock of the machine. */
   readonly dueUs: number;
   handle: EventHandle = 0;
-  /** Cancelling the event is not enough: once it waits for a paused machine, its handle is invalid. */
+  /**
+   * Cancelling the event is not enough to cancel the timer: once the event waits for a paused machine, its handle is
+   * invalid.
+   */
   isCancelled = false;
 
   constructor(incarnation: Incarnation, task: () => void, dueUs: number) {
@@ -489,7 +492,7 @@ class SimulatedRandom implements Random {
   readonly #incarnation: Incarnation;
   readonly #prefix: string;
   readonly #streams = new Map<string, RandomStream>();
-  /** Of the last draw. */
+  /** The label of the last draw, and (below) its stream. */
   #label: string | undefined;
   #last: RandomStream | undefined;
 

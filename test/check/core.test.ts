@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { type Operation, register } from '../../sim/check/index.ts';
-import { type Core, findCore } from '../../sim/check/linearizable/core.ts';
+import { findCore, type IllegalCore } from '../../sim/check/linearizable/core.ts';
 import { search } from '../../sim/check/linearizable/search.ts';
 import { hasLinearization, randomHistory, type Shape } from './brute-force.ts';
 import { timeline } from './timeline.ts';
@@ -8,12 +8,12 @@ import { timeline } from './timeline.ts';
 const budget = { steps: 1e6, words: 1e6 };
 
 /** The core of a history; undefined if it has a linearization. */
-function coreIn(history: readonly Operation[]): Core | undefined {
+function coreIn(history: readonly Operation[]): IllegalCore | undefined {
   const result = search(history, register, budget);
   return result.outcome === 'illegal' ? findCore(history, register, result, budget) : undefined;
 }
 
-const inShort = (core: Core | undefined): string[] | undefined =>
+const inShort = (core: IllegalCore | undefined): string[] | undefined =>
   core?.operations.map(({ f, value, output }) => `${f} ${value ?? output}`);
 
 // Each of these writes could explain a later read of 1.
@@ -62,7 +62,9 @@ describe('an overwrite separates the core from the past', () => {
     });
     let compared = 0;
     for (let seed = 0; seed < 800; seed++) {
-      const history = randomHistory(seed, shape).map((one) => (seed % 2 === 0 ? one : coarse(one)));
+      const history = randomHistory(seed, shape).map((operation) =>
+        seed % 2 === 0 ? operation : coarse(operation),
+      );
       const core = coreIn(history);
       if (core?.cut === undefined) continue;
       const { operations, cut, result } = core;
@@ -71,9 +73,9 @@ describe('an overwrite separates the core from the past', () => {
         if (operation !== cut) expect(operation.call).toBeGreaterThan(cut.return ?? 0);
       }
       const optional = history
-        .filter((one) => one.f === 'write' && !operations.includes(one))
-        .filter((one) => one.call <= until && (one.return ?? 0) >= cut.call)
-        .map((one): Operation => ({ ...one, type: 'info', return: null }));
+        .filter((operation) => operation.f === 'write' && !operations.includes(operation))
+        .filter((operation) => operation.call <= until && (operation.return ?? 0) >= cut.call)
+        .map((operation): Operation => ({ ...operation, type: 'info', return: null }));
       if (operations.length + optional.length > 9) continue;
       compared++;
       expect(hasLinearization([...operations, ...optional]), `seed ${seed}`).toBe(false);

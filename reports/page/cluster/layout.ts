@@ -7,11 +7,11 @@ export interface Point {
 
 export interface Place extends Point {
   readonly radius: number;
-  /** Where its description goes. A machine in a crowd is only a dot, and has none. */
+  /** Where the description of the machine goes. A machine in a crowd is only a dot, and has none. */
   readonly caption: 'above' | 'below' | 'left' | 'right' | undefined;
 }
 
-export interface Layout {
+export interface ClusterLayout {
   readonly width: number;
   readonly height: number;
   /** The size of the font. */
@@ -31,8 +31,8 @@ export const isCrowd = (servers: readonly string[]): boolean => servers.length >
 export function layOut(
   servers: readonly string[],
   clients: readonly string[],
-  { width, height, em }: Omit<Layout, 'places'>,
-): Layout {
+  { width, height, em }: Omit<ClusterLayout, 'places'>,
+): ClusterLayout {
   const isNarrow = width < narrowEm * em;
   const radius = em * (isNarrow || servers.length > 7 ? 1.4 : 1.9);
   // Beside the corners of a small cluster, there is room for long descriptions.
@@ -86,7 +86,10 @@ export function layOut(
   };
 }
 
-/** The first one faces the first client, unless the way to another would then lead through it. */
+/**
+ * Places machines on a circle. The first faces the first client, unless the way to another machine would then lead
+ * through it.
+ */
 function circle(count: number, centre: Point, rx: number, ry: number, isNarrow: boolean): Point[] {
   if (count === 1) return [centre];
   const first =

@@ -2,7 +2,7 @@
 import { countWhile } from '../../../sim/check/collections.ts';
 import type { FaultFacts, Operation, TraceEvent, Violation } from '../../../sim/index.ts';
 import type { PageRun } from '../data.ts';
-import type { Action } from './actions.ts';
+import type { TimedAction } from './actions.ts';
 import { Flights, middleOf } from './flights.ts';
 import { type Drawn, type Look, lookOf, type State } from './look.ts';
 import { Track } from './track.ts';
@@ -14,10 +14,10 @@ export interface MachineNow {
   readonly host: string;
   readonly isServer: boolean;
   readonly status: 'up' | 'down' | 'paused';
-  /** Of a machine that is down: how it looked last. */
+  /** How the machine looks; for a machine that is down, how it looked last. */
   readonly look: Look;
   readonly state: State | undefined;
-  /** Of a client: its latest operation, and whether that has ended. */
+  /** For a client: its latest operation, and whether that has ended. */
   readonly operation: { readonly operation: Operation; readonly hasEnded: boolean } | undefined;
   readonly timer: Timer | undefined;
   readonly faults: readonly FaultFacts[];
@@ -26,7 +26,7 @@ export interface MachineNow {
 interface Timer {
   readonly dueUs: number;
   readonly ofUs: number;
-  /** `own`: the one that the sketch names. `timeout`: of an operation. `next`: whichever fires next. */
+  /** `own`: the timer that the sketch names. `timeout`: that of an operation. `next`: whichever timer fires next. */
   readonly kind: 'own' | 'lease' | 'timeout' | 'next';
 }
 
@@ -40,9 +40,9 @@ class MachineTracks {
   readonly shown = new Track<{ readonly look: Look; readonly state: State | undefined }>();
   readonly timer = new Track<Timer | undefined>();
   readonly operation = new Track<Operation>();
-  /** The receiver of its latest request. */
+  /** The receiver of the machine's latest request. */
   readonly asked = new Track<string>();
-  /** When its timers fired. */
+  /** When the machine's timers fired. */
   readonly firedUs: number[] = [];
 }
 
@@ -50,7 +50,7 @@ class MachineTracks {
 const settlingUs = 8_000;
 const blank = lookOf({}, {});
 const lossesToldMax = 20;
-/** Too frequent to be told. */
+/** The types of events that are too frequent to appear in the story. */
 const quiet: readonly TraceEvent['type'][] = [
   'deliver',
   'lost',
@@ -67,7 +67,10 @@ export class Playback {
   readonly servers: readonly string[];
   readonly clients: readonly string[];
   readonly endUs: number;
-  /** From then on, no fault begins. A seed may have drawn another length than its scenario has. */
+  /**
+   * When the safety phase ends, after which no fault begins. A seed may have drawn a different length from its
+   * scenario's.
+   */
   readonly safetyEndUs: number;
   /** When the last of the machines that start with the run has started. */
   readonly startUs: number;
@@ -75,7 +78,7 @@ export class Playback {
   readonly faults: readonly Lasting[];
   /** What is worth telling, in order. */
   readonly story: readonly TraceEvent[];
-  /** With the times from which they are evident, in order. */
+  /** The violations in order, with the times from which they are evident. */
   readonly violations: readonly (Violation & { readonly atUs: number })[];
   /** The times at which stepping stops. */
   readonly stopsUs: readonly number[];
@@ -89,7 +92,7 @@ export class Playback {
   readonly #seenCut = new Set<string>();
 
   /** @param actions those that have led to the run */
-  constructor(run: Recorded, actions: readonly Action[] = []) {
+  constructor(run: Recorded, actions: readonly TimedAction[] = []) {
     const { trace, hosts, outcome } = run;
     this.run = run;
     this.servers = hosts.filter(({ isServer }) => isServer).map(({ host }) => host);
@@ -157,10 +160,10 @@ export class Playback {
       if (fault.kind !== 'partition') return false;
       switch (fault.shape) {
         case 'groups': {
-          const [own, other] = [from, to].map((host) =>
+          const [left, right] = [from, to].map((host) =>
             fault.groups.findIndex((group) => group.includes(host)),
           );
-          return own !== other && own !== -1 && other !== -1;
+          return left !== right && left !== -1 && right !== -1;
         }
         case 'one-way':
           return fault.from.includes(from) && fault.to.includes(to);
@@ -177,7 +180,7 @@ export class Playback {
 
   /** The stop after or before a time. */
   stopFrom(atUs: number, direction: 1 | -1): number {
-    const before = countWhile(this.stopsUs, (own) => (direction === 1 ? own <= atUs : own < atUs));
+    const before = countWhile(this.stopsUs, (stopUs) => (direction === 1 ? stopUs <= atUs : stopUs < atUs));
     return direction === 1 ? (this.stopsUs[before] ?? this.endUs) : (this.stopsUs[before - 1] ?? 0);
   }
 
@@ -262,7 +265,7 @@ const isLasting = ({ fault }: FaultFacts): boolean =>
 
 function isTold(event: TraceEvent): boolean {
   if (event.type === 'boot') return event.incarnation > 1;
-  // The machines tell these themselves.
+  // Kills and pauses already appear in the story as events of their machines.
   if (event.type === 'fault' || event.type === 'heal') {
     const { kind } = event.fault;
     return (
@@ -296,7 +299,7 @@ function followLease(
 }
 
 function nextTimer({ firedUs }: MachineTracks, atUs: number): Timer | undefined {
-  const fired = countWhile(firedUs, (own) => own <= atUs);
+  const fired = countWhile(firedUs, (timeUs) => timeUs <= atUs);
   const dueUs = firedUs[fired];
   return dueUs === undefined ? undefined : { kind: 'next', dueUs, ofUs: dueUs - (firedUs[fired - 1] ?? 0) };
 }

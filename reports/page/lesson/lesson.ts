@@ -10,26 +10,26 @@ export interface Lesson {
   readonly title: string;
   readonly intro: Html;
   readonly prediction: Prediction;
-  readonly steps: readonly Step[];
+  readonly steps: readonly LessonStep[];
   readonly challenge: Challenge;
   /** What steps and the challenge run. */
   readonly setups: readonly PageSetup[];
 }
 
 export interface Prediction {
-  /** Plain text. */
+  /** The question, as plain text. */
   readonly question: string;
   readonly options: readonly { readonly html: Html; readonly isRight: boolean }[];
   /** Shown after the last step. */
   readonly answer: Html;
 }
 
-export interface Step {
+export interface LessonStep {
   readonly title: string;
   readonly html: Html;
-  /** A place in `Lesson.setups`. Steps with the same one continue each other. */
+  /** An index of `Lesson.setups`. Steps with the same setup continue each other. */
   readonly setup: number;
-  /** Where it begins. Default: where the step before has ended. */
+  /** Where the step begins. Default: where the step before has ended. */
   readonly from?: Cue | undefined;
   readonly until: Cue;
 }
@@ -38,7 +38,7 @@ export interface Challenge {
   readonly title: string;
   readonly html: Html;
   readonly hint: Html;
-  /** Shown when it is solved. */
+  /** Shown when the challenge is solved. */
   readonly success: Html;
   readonly setup: number;
   readonly from?: Cue | undefined;
@@ -48,13 +48,13 @@ export interface Challenge {
   readonly solution: readonly Move[];
 }
 
-/** All of its parts must be true. */
+/** What a challenge asks for. All of its parts must be true. */
 export interface Goal {
   /** The name of a check. */
   readonly violates?: string | undefined;
-  /** One after the other. */
+  /** What must happen, in this order. */
   readonly happens?: readonly Cue[] | undefined;
-  /** Not before the rest of the goal is reached. */
+  /** What must not happen before the rest of the goal is reached. */
   readonly never?: Cue | undefined;
 }
 
@@ -74,7 +74,7 @@ export interface Cue {
   readonly to?: string | undefined;
   /** Values in the fields of the event, or anywhere in the message. Of an operation: `key`, `value` and `output`. */
   readonly with?: Readonly<Record<string, unknown>> | undefined;
-  /** Not the next one, but the one with this number. */
+  /** Selects the occurrence with this number, rather than the next one. */
   readonly count?: number | undefined;
   /** Moves the moment on by this much. */
   readonly afterUs?: number | undefined;

@@ -7,7 +7,7 @@
  */
 import { groupBy } from '../collections.ts';
 import type { Operation } from '../history.ts';
-import { Findings } from './findings.ts';
+import { HistoryProblems } from './findings.ts';
 
 /** Functions without an argument: a value recorded with them is the answer. */
 export const queries: ReadonlySet<string> = new Set([
@@ -33,7 +33,7 @@ export interface RecordedEvent {
   readonly f: string;
   readonly key?: string;
   readonly value?: unknown;
-  /** Of an `ok`: the answer, if it is not `value`. */
+  /** For an `ok` event: the answer, if it is not `value`. */
   readonly output?: unknown;
   readonly time?: number;
   readonly atUs?: number;
@@ -49,21 +49,21 @@ export interface Recorded {
   readonly lines: Float64Array;
   /** What was left out, described in the singular, with its count. */
   readonly skipped: ReadonlyMap<string, number>;
-  readonly findings: Findings;
+  readonly findings: HistoryProblems;
 }
 
 type Draft = { -readonly [Field in keyof Operation]: Operation[Field] };
 
 /** A process of the file, from one operation of unknown outcome to the next. */
 interface Process {
-  /** Its process id. A negative one is replaced by a new one once all ids of the file are known. */
+  /** The id of the process. A negative id is replaced by a new one once all ids of the file are known. */
   readonly id: number;
   readonly client: string | undefined;
-  /** The operation that it waits for, as an index. */
+  /** The index of the operation that the process waits for. */
   pending: number | undefined;
   lastLine: number;
   lastReturn: number;
-  /** Its last operation had an unknown outcome. */
+  /** Whether the last operation of the process had an unknown outcome. */
   isRetired: boolean;
 }
 
@@ -71,8 +71,8 @@ const nemesisEvent = 'event of the nemesis';
 const sequentialHint = 'a process does one thing at a time: give the other operation its own process';
 const textsMax = 1_000_000;
 
-export class Recording {
-  readonly findings = new Findings();
+export class HistoryRecording {
+  readonly findings = new HistoryProblems();
   readonly #operations: Draft[] = [];
   #lines = new Float64Array(1024);
   readonly #skipped = new Map<string, number>();
@@ -162,7 +162,7 @@ export class Recording {
     };
   }
 
-  /** The same string, so that equal ones share their memory. */
+  /** Interns a string, so that equal strings share their memory. */
   #shared(text: string): string {
     const known = this.#texts.get(text);
     if (known !== undefined) return known;

@@ -144,7 +144,7 @@ class Watch<View> {
     const commit: Commit = { term, index, hash: log.prefixHashAt(index), host, atUs };
     this.#commits.set(term, commit);
     if (this.#leaderTermMax <= term) return undefined;
-    const leader = this.#leaders.find((one) => one.term > term && !contained(one, commit));
+    const leader = this.#leaders.find((candidate) => candidate.term > term && !contained(candidate, commit));
     return leader === undefined ? undefined : { commit, leader };
   }
 }
@@ -154,7 +154,7 @@ function contains(log: LogView, commit: Commit): boolean {
   return commit.index <= log.lastIndex && log.prefixHashAt(commit.index) === commit.hash;
 }
 
-/** The same for a former leader, from the hashes that were kept. */
+/** Whether the log of a former leader contained a commit, judging by the hashes that were kept. */
 function contained(leader: Leader, commit: Commit): boolean {
   if (commit.index <= leader.base) return true;
   return leader.hashes[commit.index - leader.base - 1] === commit.hash;

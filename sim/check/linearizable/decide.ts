@@ -5,7 +5,7 @@
 import type { Operation } from '../history.ts';
 import type { Model } from '../models/index.ts';
 import { earliest } from './earliest.ts';
-import type { Engine, Illegal } from './engine.ts';
+import type { Illegal, LinearizabilityEngine } from './engine.ts';
 import { engines } from './engines/index.ts';
 import type { RegisterHistory } from './engines/register-history.ts';
 import { type SearchBudget, type SearchResult, search } from './search.ts';
@@ -14,9 +14,9 @@ import { type SearchBudget, type SearchResult, search } from './search.ts';
 export interface Refuted {
   readonly verdict: 'illegal';
   readonly engine: string;
-  /** Of an engine. */
+  /** The contradiction, if an engine has found one. */
   readonly illegal?: Illegal;
-  /** Of the search. */
+  /** The result of the search, if the search has decided. */
   readonly result?: SearchResult;
   readonly steps: number;
 }
@@ -40,7 +40,7 @@ export function decide(
   history: readonly Operation[],
   model: Model,
   budget: SearchBudget,
-  available: readonly Engine[] = engines,
+  available: readonly LinearizabilityEngine[] = engines,
 ): Decided {
   let hasFailed = false;
   let hasSucceeded = false;

@@ -9,7 +9,7 @@
  */
 import { show } from '../plain.ts';
 import type { Anomalies } from './anomalies.ts';
-import { type Access, addAntidependencies } from './antidependencies.ts';
+import { addAntidependencies, type VersionAccess } from './antidependencies.ts';
 import { introduction } from './explain.ts';
 import { type GraphBuilder, wr, ww } from './graph.ts';
 import type { Inference, KeyAssumption } from './inference.ts';
@@ -27,7 +27,7 @@ export interface RegisterOptions {
 interface Progress {
   /** The first version that it read, unless it had written the key before. */
   read?: number;
-  /** The version that it read or wrote last. */
+  /** The version that the transaction read or wrote last. */
   latest?: number;
   written?: number;
 }
@@ -62,7 +62,7 @@ export function inferFromRegisters(
 class Registers {
   /** What each committed transaction did to each of its keys. */
   readonly touches: Touch[] = [];
-  readonly #readers: Access[][];
+  readonly #readers: VersionAccess[][];
   readonly #versions: Versions;
   readonly #anomalies: Anomalies;
 
@@ -87,7 +87,7 @@ class Registers {
   }
 
   /** The transactions that read a version from outside. */
-  readonly readersOf = (version: number): readonly Access[] => this.#readers[version]!;
+  readonly readersOf = (version: number): readonly VersionAccess[] => this.#readers[version]!;
 
   #progressOf(transaction: number): Map<number, Progress> {
     const progress = new Map<number, Progress>();
@@ -140,7 +140,7 @@ class Registers {
     }
   }
 
-  /** Of a transaction that is known to have committed only because a write was read, the reads are unknown. */
+  /** If a transaction is known to have committed only because one of its writes was read, its own reads are unknown. */
   #touchUnknown(transaction: number): void {
     const lastOf = new Map<number, number>();
     for (const [f, key, value] of microOperations(this.#versions.operation(transaction))) {

@@ -10,7 +10,7 @@ import { systemOf } from '../../scenario/machines/system.ts';
 import { seedsOf } from '../../search/seeds.ts';
 import { jobCount, seedChoice, seedsDefault } from '../arguments.ts';
 import { blamed } from '../blame.ts';
-import type { Command, ParsedArgs, Session } from '../command.ts';
+import type { Command, CommandContext, ParsedArgs } from '../command.ts';
 import { type ExitCode, exitCodes } from '../exit.ts';
 import { jobsOption, jsonOption } from '../options.ts';
 import { Progress, Tally } from '../progress.ts';
@@ -68,8 +68,8 @@ interface Trial extends Variant {
 
 type Swept = Trial & { readonly outcomes: readonly Outcome[] };
 
-async function compareCommand(given: ParsedArgs, session: Session): Promise<ExitCode> {
-  const { terminal } = session;
+async function compareCommand(given: ParsedArgs, context: CommandContext): Promise<ExitCode> {
+  const { terminal } = context;
   const isJson = given.text('reporter') === 'json';
   const subjects = await subjectsOf(given);
   const variantsOf = given.flag('ablate') ? withoutEach : byFault;
@@ -82,16 +82,16 @@ async function compareCommand(given: ParsedArgs, session: Session): Promise<Exit
     return exitCodes.ok;
   };
   if (given.flag('ablate')) {
-    const swept = await sweepAll(trials, given, session);
+    const swept = await sweepAll(trials, given, context);
     const ablations = subjects.flatMap((subject) => {
-      const [baseline, ...others] = swept.filter((one) => one.subject === subject);
+      const [baseline, ...others] = swept.filter((entry) => entry.subject === subject);
       return baseline === undefined ? [] : [ablationOf(subject.name, baseline.outcomes, others)];
     });
     return print({ ablations }, ablations.map((ablation) => ablationText(ablation, terminal)).join('\n\n'));
   }
   const faults = trials.map(({ name }) => name);
   trials.sort((left, right) => faults.indexOf(left.name) - faults.indexOf(right.name));
-  const rows = (await sweepAll(trials, given, session)).map(({ name, subject, outcomes }) =>
+  const rows = (await sweepAll(trials, given, context)).map(({ name, subject, outcomes }) =>
     comparisonRow(name, subject.name, outcomes, subject.loaded.catalogue),
   );
   const meanings = meaningsOf(given, subjects);
@@ -99,11 +99,11 @@ async function compareCommand(given: ParsedArgs, session: Session): Promise<Exit
   return print({ rows, meanings }, table);
 }
 
-/** After an interrupt, only the trials that are complete. */
+/** Sweeps all trials. After an interrupt, returns only those that are complete. */
 async function sweepAll(
   trials: readonly Trial[],
   given: ParsedArgs,
-  { terminal, signal }: Session,
+  { terminal, signal }: CommandContext,
 ): Promise<Swept[]> {
   const choice = seedChoice(undefined, given.text('seeds'));
   const jobs = jobCount(given.text('jobs'));
@@ -160,7 +160,10 @@ function meaningsOf(given: ParsedArgs, subjects: readonly Subject[]): Readonly<R
   return meanings;
 }
 
-/** One for each scenario and combination of values. A protocol need not offer each value, as long as another one does. */
+/**
+ * One subject for each scenario and combination of values. A protocol need not offer every value, as long as another
+ * protocol does.
+ */
 async function subjectsOf(given: ParsedArgs): Promise<readonly Subject[]> {
   const combinations = given.list('by').reduce<readonly (readonly string[])[]>(
     (shorter, text) => {

@@ -4,7 +4,7 @@ import type { ImmediateDisk } from '../../world/immediate-disk.ts';
 import type { StoredFile } from '../../world/stored-file.ts';
 import { errno } from './errors.ts';
 import { Inode, statFields } from './inodes.ts';
-import { type Caller, type Entry, type FileTree, storedName } from './tree.ts';
+import { type Caller, type ExistingPath, type FileTree, storedName } from './tree.ts';
 
 const { O_APPEND, O_CREAT, O_DIRECTORY, O_DSYNC, O_EXCL, O_NOFOLLOW, O_RDONLY, O_RDWR, O_TRUNC, O_WRONLY } =
   constants;
@@ -17,7 +17,7 @@ const fileBytesMax = 2 ** 30;
 
 /** A file without content of its own, such as the standard output. */
 interface Device {
-  /** Without this, it is at its end. */
+  /** A device without this method is always at the end of its input. */
   read?(length: number): Uint8Array;
   write?(bytes: Uint8Array): void;
 }
@@ -29,21 +29,21 @@ const standardStreams = ['/dev/stdin', '/dev/stdout', '/dev/stderr'];
 
 interface OpenFile {
   readonly inode: Inode;
-  /** Where it was last seen. Empty if it has no name. */
+  /** The path at which the file was last seen. Empty if the file has no name. */
   path: string;
   readonly flags: number;
   position: number;
   readonly device?: Device;
 }
 
-/** Only its size is ever read. */
+/** The content of a device. Only its size is ever read. */
 const noContent = { current: { length: 0 } } as StoredFile;
 
 /** The inode of a device. */
 export const deviceAt = (path: string): Inode =>
   new Inode(1, noContent, (standardStreams.includes(path) ? S_IFIFO : S_IFCHR) | 0o666);
 
-/** All methods throw `Errno`, or `DiskError` if a fault strikes. */
+/** The table of open files of one process. All methods throw `Errno`, or `DiskError` if a fault strikes. */
 export class Descriptors {
   readonly #tree: FileTree;
   readonly #disk: ImmediateDisk;
@@ -63,7 +63,7 @@ export class Descriptors {
     return Object.hasOwn(this.#devices, path);
   }
 
-  /** Returns the lowest number that is free. */
+  /** Opens a file, and returns the lowest descriptor that is free. */
   open(path: string, flags: number, permissions: number): number {
     const opened = this.isDevice(path)
       ? { inode: deviceAt(path), path: '', device: this.#devices[path]! }
@@ -105,7 +105,7 @@ export class Descriptors {
     if (open.inode.isFolder) throw errno('EISDIR');
     if (open.device !== undefined) return open.device.read?.(length) ?? new Uint8Array(0);
     const offset = at ?? open.position;
-    // Faults concern files by name.
+    // Disk faults find files by their names, so a file without a name is read directly.
     const bytes =
       open.path === ''
         ? open.inode.file.current.read(offset, length)
@@ -147,7 +147,7 @@ export class Descriptors {
     if (open.path !== '') this.#caller.log({ syscall: 'fsync', path: open.path });
   }
 
-  #find(path: string, flags: number, permissions: number): Entry {
+  #find(path: string, flags: number, permissions: number): ExistingPath {
     const has = (flag: number) => (flags & flag) !== 0;
     const isNew = has(O_CREAT) && has(O_EXCL);
     if (has(O_CREAT) && path.endsWith('/')) throw errno('EISDIR');
@@ -168,7 +168,7 @@ export class Descriptors {
     return entry;
   }
 
-  #modified(entry: Entry): void {
+  #modified(entry: ExistingPath): void {
     this.#tree.update(entry, { modifiedMs: this.#caller.nowMs() });
   }
 }

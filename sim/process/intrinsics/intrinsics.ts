@@ -4,16 +4,16 @@ import { adaptDate, adaptSharedDates } from './date.ts';
 import { adaptIntl } from './locale.ts';
 import { timeZoneOf } from './time-zone.ts';
 
-/** What they show instead. */
-interface Surroundings {
+/** The simulated time, randomness and time zone that replace the real ones. */
+interface IntrinsicSources {
   now(): number;
   random(): number;
   /** The value of the environment variable `TZ`. */
   timeZone(): string | undefined;
 }
 
-/** Changes those of a new context. */
-export function adaptIntrinsics(global: Global, { now, random, timeZone }: Surroundings): void {
+/** Makes the built-in objects of a new context use the simulated sources. */
+export function adaptIntrinsics(global: Global, { now, random, timeZone }: IntrinsicSources): void {
   const zoneOf = () => {
     const zone = timeZoneOf(timeZone());
     if (!zone.isReal) adaptSharedDates();
@@ -27,7 +27,7 @@ export function adaptIntrinsics(global: Global, { now, random, timeZone }: Surro
   compileAtOnce(Reflect.get(global, 'WebAssembly'));
 }
 
-/** When memory is collected cannot be repeated, so here it never is. */
+/** Replaces `WeakRef`. Garbage collection cannot be repeated, so the target is never collected. */
 class StrongRef {
   readonly #target: object;
   constructor(target: object) {

@@ -27,7 +27,7 @@ export function addAsyncHooks(library: NodeLibrary, loop: EventLoop): void {
   const resourceOf = (key: symbol, args: readonly unknown[]): unknown =>
     key === before_symbol || key === after_symbol ? internal.executionAsyncResource() : args[3];
   const realOf = (hook: Untyped) => {
-    const own = (key: symbol) =>
+    const callbackOf = (key: symbol) =>
       hook[key] &&
       ((...args: unknown[]) => {
         if ((running() ?? loop.owner) !== loop.owner) return;
@@ -35,17 +35,17 @@ export function addAsyncHooks(library: NodeLibrary, loop: EventLoop): void {
         try {
           hook[key](...args);
         } catch (error) {
-          // Node would end the real process.
+          // Node would end the real process if a hook threw, so the error goes to the simulated one.
           loop.owner.uncaught(error);
         }
       });
     return nodeInternals()
       .require('async_hooks')
       .createHook({
-        init: own(init_symbol),
-        before: own(before_symbol),
-        after: own(after_symbol),
-        promiseResolve: own(promise_resolve_symbol),
+        init: callbackOf(init_symbol),
+        before: callbackOf(before_symbol),
+        after: callbackOf(after_symbol),
+        promiseResolve: callbackOf(promise_resolve_symbol),
       });
   };
   const methods = {
@@ -62,7 +62,8 @@ export function addAsyncHooks(library: NodeLibrary, loop: EventLoop): void {
     },
   };
 
-  // Node reports destroyed resources in real time, and some only when memory is collected. Here, those never are.
+  // Node reports destroyed resources in real time, and some only when memory is collected. The latter are never
+  // reported here.
   const destroyHooks = () => [...enabled.keys()].filter((hook) => hook[destroy_symbol] !== undefined);
   const destroyHooksExist = () => enabled.size > 0 && destroyHooks().length > 0;
   const emitDestroy = (id: number) => {

@@ -4,7 +4,7 @@ import { dirname } from 'node:path';
 import stream from 'node:stream';
 import { inspect } from 'node:util';
 import { constants, createContext } from 'node:vm';
-import type { Environment } from '../../loader/environment.ts';
+import type { ModuleEnvironment } from '../../loader/environment.ts';
 import { Loader } from '../../loader/loader.ts';
 import { names } from '../../loader/syntax.ts';
 import type { Untyped } from '../node-library.ts';
@@ -22,9 +22,12 @@ import { createVm } from './vm.ts';
 /** What a thread simulates of Node. */
 export interface Simulated {
   readonly runtime: Pick<Runtime, 'process' | 'loop' | 'library'>;
-  /** By name, without `node:`, and `skerry/node`. Each is called at most once. Other modules come from the library. */
+  /**
+   * The factories of the simulated modules, by name without `node:`, and that of `skerry/node`. Each is called at most
+   * once. Other modules come from the library.
+   */
   readonly modules: Readonly<Record<string, () => unknown>>;
-  /** Getters are called on first use. */
+  /** The simulated global variables. Getters are called on first use. */
   readonly globals: object;
   /** Replaces the members of JavaScript's own objects that would show real time or randomness. */
   adapt(global: Global): void;
@@ -56,10 +59,13 @@ export class Realm {
     keepReversible(global);
     adaptCallSites(global, (name) => project.knownPathOf(name));
     simulated.adapt(global);
-    const own = { global, structuredClone: (...all: [unknown]) => intrinsics.adopt(structuredClone(...all)) };
+    const realmGlobals = {
+      global,
+      structuredClone: (...all: [unknown]) => intrinsics.adopt(structuredClone(...all)),
+    };
     completeGlobals(
       global,
-      Object.defineProperties(own, Object.getOwnPropertyDescriptors(simulated.globals)),
+      Object.defineProperties(realmGlobals, Object.getOwnPropertyDescriptors(simulated.globals)),
     );
     Object.defineProperties(global, {
       [Symbol.toStringTag]: { value: 'global', configurable: true },
@@ -102,9 +108,9 @@ export class Realm {
     const name = specifier.replace(/^node:/, '');
     if (!this.#builtins.has(name)) {
       const isAvoided = allowList[name]?.isAvoided ?? allowList[name] === undefined;
-      const own =
+      const simulated =
         this.#factories[name]?.() ?? (isAvoided ? undefined : this.#simulated.runtime.library.require(name));
-      this.#builtins.set(name, completeModule(name, own as object | undefined));
+      this.#builtins.set(name, completeModule(name, simulated as object | undefined));
     }
     return this.#builtins.get(name);
   }
@@ -115,7 +121,7 @@ export class Realm {
     return this.#builtins.get('skerry/node') as object | undefined;
   }
 
-  #environment(): Environment {
+  #environment(): ModuleEnvironment {
     const project = this.#project;
     const addons = new Addons(project, this.#simulated.runtime.loop);
     return {

@@ -1,7 +1,7 @@
 /** Follows the HTTP requests of a program: for its log, and for the check `requests-answered`. */
 import { EventEmitter } from 'node:events';
 import type http from 'node:http';
-import type { System } from '../net/system.ts';
+import type { SocketProcess } from '../net/system.ts';
 import { Unanswered } from '../net/unanswered.ts';
 import type { Untyped } from '../node-library.ts';
 
@@ -14,7 +14,7 @@ interface Served {
 export type Answered = {
   readonly method: string | undefined;
   readonly url: string | undefined;
-  /** Its first bytes, one character for each. Only in recorded runs, and if it has any. */
+  /** The first bytes of the body, one character for each. Present only in recorded runs, and only if there is a body. */
   readonly body?: string;
   readonly status: number;
 };
@@ -26,13 +26,13 @@ interface Observer {
   readonly unanswered: Unanswered;
 }
 
-/** The threads of a process share one. */
+/** The observer of each process, which all its threads share. */
 const observers = new WeakMap<object, Observer>();
 
-function observerOf(host: System['host']): Observer {
+function observerOf(host: SocketProcess['host']): Observer {
   if (!observers.has(host)) {
-    const own = host.mount<Record<string, never>>('http');
-    observers.set(host, { log: (...args) => own.log(...args), unanswered: new Unanswered(own) });
+    const mounted = host.mount<Record<string, never>>('http');
+    observers.set(host, { log: (...args) => mounted.log(...args), unanswered: new Unanswered(mounted) });
   }
   return observers.get(host)!;
 }
@@ -51,7 +51,7 @@ function watchBody(request: http.IncomingMessage): Pick<Answered, 'body'> {
 }
 
 /** Returns a function that logs a request which Node does not publish. */
-export function observeRequests({ host, library }: System): (request: Answered) => void {
+export function observeRequests({ host, library }: SocketProcess): (request: Answered) => void {
   const observer = () => observerOf(host);
   const subscribe = (name: string, listener: (message: Untyped) => void) =>
     library.require('diagnostics_channel').subscribe(name, listener);
@@ -108,7 +108,7 @@ export function observeRequests({ host, library }: System): (request: Answered) 
       ...after('_http_server', observeServers),
       ...after('_http_client', ({ ClientRequest }) => {
         observeClients(ClientRequest);
-        // The bundled undici loads `http`, and so does the package.
+        // Both the undici in Node and the package from npm load `http`, so this is reached before either is used.
         observeUndici();
       }),
     },

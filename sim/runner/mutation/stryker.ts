@@ -5,18 +5,21 @@ import { importOptional } from '../../loader/optional-packages.ts';
 import type { MutationKind } from '../../search/mutation.ts';
 
 /** Offsets in the code. */
-export interface Span {
+export interface CodeSpan {
   readonly start: number;
   readonly end: number;
 }
 
 /** An expression, and another one to evaluate in its place. */
-interface Replacement extends Span {
+interface Replacement extends CodeSpan {
   readonly kind: MutationKind;
   readonly replacement: string;
 }
 
-/** The first run notices most of their mutants, and the others repeat what removing a statement or fixing a condition shows. */
+/**
+ * Stryker's mutators that are not used. The first run notices most of their mutants, and the rest only repeat what
+ * removing a statement or fixing a condition shows.
+ */
 const excludedMutations = [
   'ArrayDeclaration',
   'ArrowFunction',
@@ -35,13 +38,13 @@ const excludedMutations = [
  * @param parts only these are mutated
  * @throws MissingPackageError Stryker cannot be used
  */
-export const replacementsIn = (code: string, parts: readonly Span[]): Promise<readonly Replacement[]> =>
+export const replacementsIn = (code: string, parts: readonly CodeSpan[]): Promise<readonly Replacement[]> =>
   // Stryker takes a second to load, and each worker needs the result.
   remembered('mutants', [created, kindOf, JSON.stringify(parts), code].join('\n'), () =>
     created(code, parts),
   );
 
-async function created(code: string, parts: readonly Span[]): Promise<Replacement[]> {
+async function created(code: string, parts: readonly CodeSpan[]): Promise<Replacement[]> {
   const stryker = await importOptional(
     'mutation testing',
     [{ name: '@stryker-mutator/instrumenter', major: 9 }],
@@ -79,7 +82,7 @@ function kindOf(mutator: string, original: string, replacement: string): Mutatio
   const keeps = (sign: string) => original.split(sign).length === replacement.split(sign).length;
   switch (mutator) {
     case 'ConditionalExpression':
-      // The others replace statements.
+      // The other mutants of this kind replace statements.
       return replacement === 'true' || replacement === 'false' ? replacement : undefined;
     case 'EqualityOperator':
       return keeps('<') && keeps('!') ? 'limit' : 'negated';

@@ -18,12 +18,12 @@ import { allowsFault } from '../../world/faults/permissions.ts';
 import type { Packet } from '../../world/packet.ts';
 import type { Timeouts } from '../../world/timeouts.ts';
 import { onAcknowledgedWrite, replicasAmong, restartInstantly, startThinned, watchTimeouts } from './aim.ts';
-import { allowedFates, type Fate, MessageFaults, type Span } from './message-faults.ts';
+import { allowedFates, type Fate, type FaultSpan, MessageFaults } from './message-faults.ts';
 
 export const majorities: Strategy = {
   name: 'majorities',
   about: 'Only a bare majority is connected, and it keeps changing.',
-  // Otherwise the nemesis does not split the servers, or leaves them alone for most of the time.
+  // The strategy applies only if the nemesis splits the servers, and does so for much of the time.
   appliesTo: ({ nemesis, varied }) =>
     nemesis !== undefined &&
     allowsFault(nemesis, 'partition', 'halves') &&
@@ -68,14 +68,14 @@ class Rounds {
   readonly #nemesis: Nemesis;
   readonly #timeouts: Timeouts;
   readonly #endings: readonly Ending[];
-  /** Otherwise clients reach both groups, and the minority keeps getting requests. */
+  /** Whether clients are split, too. If not, they reach both groups, and the minority keeps getting requests. */
   readonly #splitsClients: boolean;
   /** How often a machine that belongs to two consecutive majorities is restarted between them. */
   readonly #restartQuarters: number;
   /** Messages that arrive just as the majority changes, when their senders can no longer repair what they do. */
   readonly #stragglers: MessageFaults | undefined;
   readonly #lateMessages: MessageFaults | undefined;
-  /** The majority first, then the minority. */
+  /** The replicas, ordered so that the majority comes first. */
   #replicas: readonly HostId[];
   #minority: readonly HostId[] = [];
   #count = 0;
@@ -90,7 +90,7 @@ class Rounds {
     const random = stage.world.choices.stream('majorities');
     const isOneCluster = hasQuorum(stage.scenario.machines);
     const allowed = isOneCluster ? allowedFates(nemesis) : [];
-    const create = (wanted: readonly Fate[], spans: readonly Span[]) =>
+    const create = (wanted: readonly Fate[], spans: readonly FaultSpan[]) =>
       new MessageFaults(stage, nemesis, {
         fates: wanted.filter((fate) => allowed.includes(fate)),
         spans,

@@ -11,8 +11,22 @@ import { closeSync, constants, openSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { unguarded } from '../../guards/guards.ts';
 import type { Endpoint } from '../../world/sockets/api.ts';
-import { type Connection, type Environment, type Peer, type Server, ServiceError } from '../engine.ts';
-import { Channel, chunkBytes, openAtOnce, type Report, reportKind, type Turn, turnKind } from './channel.ts';
+import {
+  type Peer,
+  type Server,
+  type ServerConnection,
+  type ServerEnvironment,
+  ServiceError,
+} from '../engine.ts';
+import {
+  ControlChannel,
+  chunkBytes,
+  openAtOnce,
+  type ProcessReport,
+  type ProcessTurn,
+  reportKind,
+  turnKind,
+} from './channel.ts';
 import { withLibrary } from './library.ts';
 import { diskFull, firstPid, isNearlyFull, serverAccount } from './temporary.ts';
 import type { UnsyncedWrites } from './unsynced.ts';
@@ -31,19 +45,19 @@ export interface Launch {
 interface Process {
   readonly pid: number;
   readonly parent: Process | undefined;
-  readonly channel: Channel;
+  readonly channel: ControlChannel;
   deadlineUs: number;
-  /** The turns that it is owed. */
-  readonly turns: Turn[];
+  /** The turns that the process has yet to get. */
+  readonly turns: ProcessTurn[];
 }
 
 interface Link {
   readonly id: number;
   peer: Peer | undefined;
-  /** The processes that have its socket open, oldest first. The oldest gets the input. */
+  /** The processes that have the socket open, oldest first. The oldest gets the input. */
   holders: Process[];
   /** What the socket has not taken yet. */
-  readonly input: Turn[];
+  readonly input: ProcessTurn[];
   isCongested: boolean;
   /** What the peer has not received yet. */
   readonly output: Buffer[];
@@ -56,7 +70,7 @@ export class RealServer implements Server {
   readonly #launch: Launch;
   readonly #workspace: Workspace;
   readonly #unsynced: UnsyncedWrites;
-  readonly #environment: Environment;
+  readonly #environment: ServerEnvironment;
   readonly #processes = new Map<number, Process>();
   readonly #links = new Map<number, Link>();
   /** Calls of peers that wait for the server to come to rest. */
@@ -64,18 +78,26 @@ export class RealServer implements Server {
   #accepted = 0;
   #isListening = false;
   #isStopping = false;
-  /** Until it first listens, sleeps take no time: its monotonic clock runs ahead instead. Valkey sleeps then. */
+  /**
+   * Until the server first listens, its sleeps take no time, and its monotonic clock runs ahead instead. Valkey sleeps
+   * while it starts.
+   */
   #isStarting = true;
   #aheadUs = 0;
 
-  constructor(launch: Launch, workspace: Workspace, unsynced: UnsyncedWrites, environment: Environment) {
+  constructor(
+    launch: Launch,
+    workspace: Workspace,
+    unsynced: UnsyncedWrites,
+    environment: ServerEnvironment,
+  ) {
     this.#launch = launch;
     this.#workspace = workspace;
     this.#unsynced = unsynced;
     this.#environment = environment;
     const first = this.#addProcess(firstPid, undefined);
     this.#spawn();
-    // It parks once before its `main`.
+    // The first process parks once before its `main`.
     this.#listenTo(first);
   }
 
@@ -89,7 +111,7 @@ export class RealServer implements Server {
     this.#settle();
   }
 
-  accept(from: Endpoint, peer: Peer): Connection | undefined {
+  accept(from: Endpoint, peer: Peer): ServerConnection | undefined {
     const first = this.#processes.get(firstPid);
     if (first === undefined || !this.#isListening) return undefined;
     this.#accepted += 1;
@@ -114,7 +136,7 @@ export class RealServer implements Server {
     this.#outbox = [];
     this.#links.clear();
     unguarded(() => {
-      // The others die with the first, even if it does not get to kill them.
+      // The other processes die with the first one, even if it does not get to kill them.
       this.#processes.get(firstPid)?.channel.give({ kind: turnKind.quit }, 0, 0);
       for (const { channel } of this.#processes.values()) {
         while (channel.next() !== undefined);
@@ -137,7 +159,7 @@ export class RealServer implements Server {
     };
     try {
       const child = withLibrary({ env, stdio: ['ignore', output, output, turns, reports] }, (options) =>
-        // Detached, so that Ctrl-C in a terminal does not reach it.
+        // The server is detached, so that Ctrl-C in a terminal does not reach it.
         spawn(this.#launch.command, this.#launch.args, {
           ...options,
           ...serverAccount(),
@@ -145,7 +167,7 @@ export class RealServer implements Server {
           detached: true,
         }),
       );
-      // If it cannot start, its FIFO is closed, which is reported.
+      // If the server cannot start, its FIFO is closed, and that is reported instead.
       child.on('error', () => {}).unref();
     } finally {
       for (const fd of [turns, reports, output]) closeSync(fd);
@@ -154,7 +176,7 @@ export class RealServer implements Server {
 
   #addProcess(pid: number, parent: Process | undefined): Process {
     const path = join(this.#workspace.folder, String(pid));
-    const process = { pid, parent, channel: new Channel(path), deadlineUs: 0, turns: [] };
+    const process = { pid, parent, channel: new ControlChannel(path), deadlineUs: 0, turns: [] };
     this.#processes.set(pid, process);
     if (parent !== undefined) for (const ending of ['turns', 'reports']) rmSync(`${path}.${ending}`);
     for (const { holders } of this.#links.values()) {
@@ -169,8 +191,8 @@ export class RealServer implements Server {
     return link;
   }
 
-  #connectionOf(link: Link): Connection {
-    const give = (turns: readonly Turn[]) => {
+  #connectionOf(link: Link): ServerConnection {
+    const give = (turns: readonly ProcessTurn[]) => {
       link.input.push(...turns);
       this.#settle();
     };
@@ -225,15 +247,15 @@ export class RealServer implements Server {
     return false;
   }
 
-  #run(process: Process, turn: Turn): void {
+  #run(process: Process, turn: ProcessTurn): void {
     process.channel.give(turn, this.#monotonicUs(), this.#environment.wallUs());
-    // It may read what has filled its sockets.
+    // During this turn, the process may read the data that has filled its sockets.
     for (const link of this.#links.values()) if (link.holders[0] === process) link.isCongested = false;
     this.#listenTo(process, turn);
   }
 
   /** Handles the reports of a process until it parks or ends. */
-  #listenTo(process: Process, turn?: Turn): void {
+  #listenTo(process: Process, turn?: ProcessTurn): void {
     const startMs = performance.now();
     let isDiskFull = false;
     let report = process.channel.next();
@@ -246,14 +268,14 @@ export class RealServer implements Server {
       process.deadlineUs = report.a > Number.MAX_SAFE_INTEGER ? Number.POSITIVE_INFINITY : Number(report.a);
       return;
     }
-    // The watchdog in the process has killed it.
+    // After a turn this long, it was the watchdog inside the process that killed it.
     if (performance.now() - startMs >= 0.9 * this.#environment.turnMsMax) this.#fail(this.#endless());
     // The library does not see writes through stdio or mapped memory.
     if (isNearlyFull()) this.#fail(diskFull());
     this.#ended(process);
   }
 
-  #handle({ kind, a, b, c, bytes }: Report, process: Process, turn: Turn | undefined): void {
+  #handle({ kind, a, b, c, bytes }: ProcessReport, process: Process, turn: ProcessTurn | undefined): void {
     const id = Number(a);
     const link = this.#links.get(id);
     switch (kind) {
@@ -285,7 +307,7 @@ export class RealServer implements Server {
         break;
       case reportKind.congested:
         link!.input.unshift({ ...turn!, bytes: turn!.bytes!.subarray(b) });
-        // If it has taken something, it may have made room since.
+        // If the process has taken some bytes, it may have made room for more since.
         link!.isCongested = b === 0;
     }
   }

@@ -1,7 +1,7 @@
 /** The installed Redis or Valkey. */
 import { constants } from 'node:os';
 import type { ServiceSpec } from '../../scenario/machines/spec.ts';
-import { type Engine, ServiceError } from '../engine.ts';
+import { type ServiceEngine, ServiceError } from '../engine.ts';
 import { findProgram, realInstance, versionText } from '../real/instance.ts';
 import { libraryPath } from '../real/library.ts';
 
@@ -10,7 +10,7 @@ const install =
   'install it: apt-get install redis-server; or put the folder of redis-server or valkey-server into PATH';
 const configurationFile = 'redis.conf';
 
-/** What the simulation depends on. All other settings have the defaults of Redis. */
+/** The settings that the simulation depends on. All others have the defaults of Redis. */
 const required = {
   bind: '0.0.0.0',
   'protected-mode': 'no',
@@ -24,7 +24,7 @@ const required = {
 };
 
 /** @throws ServiceError it is not installed, or cannot be simulated here */
-export function installedRedis(): Engine {
+export function installedRedis(): ServiceEngine {
   libraryPath();
   const command = findProgram(['redis-server', 'valkey-server']);
   if (command === undefined) throw new ServiceError('neither Redis nor Valkey is installed', install);
@@ -61,7 +61,7 @@ const infoReply = /([$=])(\d+)\r\n(?=(?:txt:)?# [A-Z]\w+\r\n)/g;
 const realField =
   /^(os|executable|config_file|total_system_memory\w*|used_memory\w*|allocator_\w+|rss_\w+|mem_(?!allocator)\w+|\w+_cow_(?:size|peak)|total_net_\w+|instantaneous_\w+_kbps|client_recent_max_\w+):.*/gm;
 
-/** Clients send INFO whenever they connect. */
+/** Removes what a reply to INFO shows of the real machine. Clients send INFO whenever they connect. */
 function censor(reply: Buffer): Buffer {
   if (!reply.includes('# ')) return reply;
   const text = reply.toString('latin1');

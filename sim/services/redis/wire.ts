@@ -4,8 +4,8 @@ import { QueryError } from '../dialect.ts';
 /** Maps and sets are arrays, as in version 2. */
 export type Value = Buffer | number | null | QueryError | readonly Value[];
 
-export interface Parsed {
-  /** Its first byte: `>` for a message that answers no command. */
+export interface ParsedReply {
+  /** The first byte of the reply. It is `>` for a message that answers no command. */
   readonly type: string;
   readonly value: Value;
 }
@@ -15,7 +15,7 @@ export class Parser {
   #unread: Buffer = Buffer.alloc(0);
   #at = 0;
 
-  *add(bytes: Uint8Array): Generator<Parsed> {
+  *add(bytes: Uint8Array): Generator<ParsedReply> {
     this.#unread = Buffer.concat([this.#unread, bytes]);
     for (;;) {
       this.#at = 0;
@@ -27,7 +27,7 @@ export class Parser {
     }
   }
 
-  /** Undefined if it is incomplete. */
+  /** Parses the next value; undefined if it is not complete yet. */
   #value(): Value | undefined {
     const end = this.#unread.indexOf('\n', this.#at);
     if (end < 0) return undefined;

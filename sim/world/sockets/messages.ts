@@ -3,24 +3,24 @@
  *
  * Invariant: a call ends with the connection that carries it. Its reply cannot arrive over another one.
  */
-import type { Call, CallConnection, Packet } from '../packet.ts';
+import type { CallConnection, NetworkCall, Packet } from '../packet.ts';
 import { packetOf, type SegmentPath } from './segment-path.ts';
 import type { Segment } from './segments.ts';
-import { type Answer, Tcp } from './tcp.ts';
+import { type ConnectAnswer, Tcp } from './tcp.ts';
 
 /** Like `protocols/node`, a host waits only a few seconds for a connection. */
 const connectRetries = 1;
 
 class MessageConnection extends Tcp implements CallConnection {
-  readonly calls = new Set<Call>();
+  readonly calls = new Set<NetworkCall>();
   protected readonly windowEnd = Number.POSITIVE_INFINITY;
-  /** Each with the event that sent it. */
+  /** The messages that wait to be sent, each with the event in which the program sent it. */
   readonly #unsent: { readonly packet: Packet; readonly cause: number }[] = [];
   readonly #unread: Packet[] = [];
   /** Whether the connection has failed, or the other end has closed it. */
   #isOver = false;
 
-  /** Whether it takes further messages. */
+  /** Whether the connection takes further messages. */
   get isUsable(): boolean {
     return !this.#isOver && !this.isOrphan && !this.isGone;
   }
@@ -60,7 +60,7 @@ class MessageConnection extends Tcp implements CallConnection {
     return this.#unsent.length > 0;
   }
 
-  protected knock(): Answer {
+  protected knock(): ConnectAnswer {
     if (!this.path.stacks[this.to]!.hasProgram) return 'refuse';
     const other = new MessageConnection(this.path, this.to, this.from);
     other.stack.open.add(other);
@@ -105,7 +105,7 @@ class MessageConnection extends Tcp implements CallConnection {
     this.wake((this.#unread[0]?.carrier as Segment | undefined)?.cause);
   }
 
-  /** Returns true if any was still waiting. */
+  /** Closes the connection and fails its calls. Returns true if any call was still waiting. */
   #failCalls(): boolean {
     this.close();
     return [...this.calls].filter((call) => call.loseConnection(this.peer !== undefined)).length > 0;

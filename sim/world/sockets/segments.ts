@@ -2,7 +2,7 @@
 import type { Carrier, Packet, SocketFacts } from '../packet.ts';
 
 /** The end of a connection that has sent a segment. */
-export interface Sender {
+export interface SegmentSender {
   arrived(segment: Segment, packet: Packet): void;
   missed(segment: Segment): void;
   describe(packet: Packet): SocketFacts | undefined;
@@ -10,21 +10,21 @@ export interface Sender {
 
 /** A segment with data or FIN. Sequence numbers count segments, not bytes. */
 export class Segment implements Carrier {
-  readonly sender: Sender;
+  readonly sender: SegmentSender;
   readonly packet: Packet;
   readonly sequence: number;
-  /** The event in which the program sent what it carries. */
+  /** The event in which the program sent the data of the segment. */
   readonly cause: number;
-  /** How much of the send buffer it occupies. */
+  /** How much of the send buffer the segment occupies. */
   bytes: number;
-  /** When it was last sent, and how many segments its sender had received by then. */
+  /** When the segment was last sent, and (below) how many segments its sender had received by then. */
   sentUs = 0;
   acknowledges = 0;
   /** Whether its last transmission, or the ACK for that, was lost. */
   isLost = false;
   next: Segment | undefined = undefined;
 
-  constructor(sender: Sender, packet: Packet, sequence: number, bytes: number, cause: number) {
+  constructor(sender: SegmentSender, packet: Packet, sequence: number, bytes: number, cause: number) {
     this.sender = sender;
     this.packet = packet;
     this.sequence = sequence;
@@ -47,11 +47,11 @@ export class Segment implements Carrier {
 }
 
 /** The segments that were sent but not acknowledged, in order. */
-export class Unacknowledged {
+export class UnacknowledgedSegments {
   first: Segment | undefined = undefined;
   last: Segment | undefined = undefined;
   bytes = 0;
-  /** How many of them are lost. */
+  /** How many of the segments are lost. */
   lostCount = 0;
 
   add(segment: Segment): void {

@@ -3,14 +3,14 @@ import { resourceOf, wantedBy } from '../../../http/openapi/sources.ts';
 import type { FullStep } from '../../../http/requests/notation.ts';
 import type { Code } from './code.ts';
 import { findControllerRoutes } from './controllers.ts';
-import { type FieldPath, otherFields, typeMarks } from './fields.ts';
-import { findRoutes, type Route } from './routes.ts';
+import { type BodyPath, otherFields, typeMarks } from './fields.ts';
+import { type DeclaredRoute, findRoutes } from './routes.ts';
 
 /** A column in the project's Postgres. */
 export interface Column {
   readonly table: string;
   readonly name: string;
-  /** As `information_schema` calls it. */
+  /** The type of the column, as `information_schema` calls it. */
   readonly type: string;
   readonly hasDefault: boolean;
 }
@@ -22,7 +22,7 @@ const aboutTheService = /\/(health\w*|ready\w*|live\w*|metrics|(api-)?docs?|swag
 export const withoutVerbs = (path: string): string =>
   path.replace(/\/(create|add|new|update|edit|delete|remove|get|all|list)(?=\/|$)/gi, '');
 
-/** By their names. A variable such as `{show_id}` stands for a field of a resource. */
+/** Guesses the requests of a service, by name. A variable such as `{show_id}` stands for a field of a resource. */
 export function guessRequests(code: Code, columns: readonly Column[]): Record<string, FullStep> {
   const takesForms =
     /urlencoded\(/.test(code.source) && !/(express|parser)\.json\b|\bjson\(\)/i.test(code.source);
@@ -47,18 +47,18 @@ export function guessRequests(code: Code, columns: readonly Column[]): Record<st
   return requests;
 }
 
-function variableFor({ path }: Route, name: string): string {
+function variableFor({ path }: DeclaredRoute, name: string): string {
   const { resource, field } = wantedBy({ path: withoutVerbs(path) }, name);
   // `/shows/:show` means its id.
   return `{${resource || 'item'}_${field === resource ? 'id' : field}}`;
 }
 
-function bodyOf(route: Route, all: readonly Column[]): unknown {
+function bodyOf(route: DeclaredRoute, all: readonly Column[]): unknown {
   if (route.body.length === 0) return undefined;
-  const valueAt = (name: string, below: readonly FieldPath[], resource: string): unknown => {
+  const valueAt = (name: string, below: readonly BodyPath[], resource: string): unknown => {
     const named = new Set(below.flatMap((path) => path.slice(0, 1)));
     const hasOthers = named.delete(otherFields);
-    const mark = Object.values(typeMarks).find((one) => named.delete(one));
+    const mark = Object.values(typeMarks).find((candidate) => named.delete(candidate));
     const keys = [...named];
     const columns = all.filter(({ table }) => resourceOf(table) === resource);
     const under = (key: string) => below.filter(([first]) => first === key).map((path) => path.slice(1));
@@ -73,7 +73,7 @@ function bodyOf(route: Route, all: readonly Column[]): unknown {
       ];
     const isWhole = name === '' || (name === resource && columns.length > 0);
     if (keys.length === 0 && !isWhole) return valueFor(route, name, mark, [...columns, ...all]);
-    // What is passed on as a whole probably becomes a row.
+    // A body that is passed on as a whole probably becomes a row of a table.
     const row = keys.length === 0 || (hasOthers && isWhole) ? columns.filter(isChosenByClients) : [];
     const fields = [...keys, ...row.map((column) => column.name)];
     return Object.fromEntries(fields.map((key) => [key, valueAt(key, under(key), resource)]));
@@ -110,7 +110,12 @@ const byName: Guesses = [
   [/(^|_)(tags|list)$/, ['tag-{key}']],
 ];
 
-function valueFor(route: Route, name: string, mark: string | undefined, columns: readonly Column[]): unknown {
+function valueFor(
+  route: DeclaredRoute,
+  name: string,
+  mark: string | undefined,
+  columns: readonly Column[],
+): unknown {
   const plain = snakeCase(name);
   if (/(^|_)id$/.test(plain)) return variableFor(route, name);
   if (mark === typeMarks.array) return [valueFor(route, resourceOf(plain), undefined, [])];

@@ -3,16 +3,16 @@
 import { stripVTControlCharacters } from 'node:util';
 import type { Palette } from '../../../../reports/palette.ts';
 import { placeText } from '../../../../reports/unhealthy.ts';
+import type { RequestAttempt } from './discovery.ts';
 import type { Database } from './environment.ts';
 import { programName, type ServiceProject } from './project.ts';
-import type { Trial } from './trial.ts';
-import type { Attempt } from './visit.ts';
+import type { TrialResult } from './trial.ts';
 
 const titles = { postgres: 'Postgres', redis: 'Redis' };
 const detailMax = 100;
 const printedMax = 8;
 
-export function summaryOf(project: ServiceProject, trial: Trial, palette: Palette): string[] {
+export function summaryOf(project: ServiceProject, trial: TrialResult, palette: Palette): string[] {
   const { attempts = [], guessed = {} } = trial.findings ?? {};
   const [good, doubt] = [palette.good('✓'), palette.doubt('?')];
   const marks = { request: good, login: good, broken: doubt, 'left out': palette.faint('-') };
@@ -51,7 +51,7 @@ function databaseLine({ name, service, init }: Database): string {
   return `${name}: ${titles[service]}${data}`;
 }
 
-function troubleOf({ port, listened, unsupported, failure }: Trial): string | undefined {
+function troubleOf({ port, listened, unsupported, failure }: TrialResult): string | undefined {
   if (unsupported !== undefined) {
     const { capability, instead, package: asker } = unsupported;
     return `needs ${capability}${asker ? ` for ${asker}` : ''}, which is not simulated; ${instead}`;
@@ -62,7 +62,7 @@ function troubleOf({ port, listened, unsupported, failure }: Trial): string | un
   return `listens only on ${placeText(listened[0]!)}, which other machines cannot reach; make it listen on 0.0.0.0`;
 }
 
-function attemptLine({ step, role, result, detail = '' }: Attempt): string {
+function attemptLine({ step, role, result, detail = '' }: RequestAttempt): string {
   if (role === 'left out') return `${step.request} is left out: ${result}`;
   // Error pages have their message between tags.
   const said = cut(
@@ -74,7 +74,7 @@ function attemptLine({ step, role, result, detail = '' }: Attempt): string {
   return `${step.request} → ${result} ${said}`.trim();
 }
 
-/** Of a long log, those that mention errors. */
+/** The lines of a log that are shown. If the log is long, these are the ones that mention errors. */
 function firstLines(printed: readonly string[]): string[] {
   const all = printed.map(stripVTControlCharacters).filter((line) => !/^\s*(at .*)?$/.test(line));
   const errors = all.length > printedMax ? all.filter((line) => /error/i.test(line)) : [];

@@ -13,28 +13,28 @@ import type { Unsupported } from '../../../run/outcome.ts';
 import { faultFreeScenario } from '../../../scenario/fault-free.ts';
 import type { Machine } from '../../../world/machine.ts';
 import type { ListeningPlace } from '../../../world/process-host.ts';
+import { type Candidates, type DiscoveredWorkload, Discovery } from './discovery.ts';
 import type { Column } from './guesses.ts';
-import { type Candidates, type Findings, Visit } from './visit.ts';
 
 export interface TrialPlan {
   /** The machines of the service and of its Postgres. */
   readonly program: string;
   readonly postgres: string | undefined;
-  /** Preferred if the program listens on several. */
+  /** The port to prefer if the program listens on several. */
   readonly port: number | undefined;
   candidates(columns: readonly Column[]): Candidates;
 }
 
-export interface Trial {
-  /** Absent if it has not listened where other machines can reach it. */
+export interface TrialResult {
+  /** The port of the service; absent if it has not listened where other machines can reach it. */
   readonly port?: number;
-  readonly findings?: Findings;
-  /** Where it has listened. */
+  readonly findings?: DiscoveredWorkload;
+  /** Where the service has listened. */
   readonly listened: readonly ListeningPlace[];
-  /** Its standard error, or else its standard output. */
+  /** The standard error of the service, or else its standard output. */
   readonly printed: readonly string[];
   readonly unsupported?: Unsupported;
-  /** Why the run ended early otherwise. */
+  /** Why the run ended early, if it was not because of something unsupported. */
   readonly failure?: string;
 }
 
@@ -48,10 +48,10 @@ const columnsQuery = `select table_name as table, column_name as name, data_type
   from information_schema.columns where table_schema not in ('pg_catalog', 'information_schema')
   order by table_name, ordinal_position`;
 
-/** So many requests are left out because they need something that is not simulated. Each costs another run. */
+/** At most this many requests are left out because they need something that is not simulated. Each costs another run. */
 const excludedMax = 5;
 
-export async function runTrial(loaded: Loaded, plan: TrialPlan, heartbeat: Heartbeat): Promise<Trial> {
+export async function runTrial(loaded: Loaded, plan: TrialPlan, heartbeat: Heartbeat): Promise<TrialResult> {
   const excluded = new Map<string, string>();
   const candidates: TrialPlan['candidates'] = (columns) => ({ ...plan.candidates(columns), excluded });
   for (;;) {
@@ -66,16 +66,16 @@ async function tryOnce(
   { scenario, catalogue }: Loaded,
   plan: TrialPlan,
   heartbeat: Heartbeat,
-): Promise<Trial & { readonly lastRequest?: string }> {
-  // Of the last attempt: a run may start again.
+): Promise<TrialResult & { readonly lastRequest?: string }> {
+  // A run may start again, so these variables belong to its last attempt.
   let machine: Machine | undefined;
-  let found: { port?: number; findings?: Findings; lastRequest?: string } = {};
+  let found: { port?: number; findings?: DiscoveredWorkload; lastRequest?: string } = {};
   const body = async (world: TestWorld) => {
     found = {};
     const port = await awaitPort(world, machine!, plan.port);
     if (port === undefined) return;
     found.port = port;
-    found.findings = await visit(world, plan, `http://${plan.program}:${port}`, (name) => {
+    found.findings = await discover(world, plan, `http://${plan.program}:${port}`, (name) => {
       found.lastRequest = name;
     });
   };
@@ -113,15 +113,15 @@ async function awaitPort(world: TestWorld, machine: Machine, preferred: number |
   return ports.find((port) => port === preferred) ?? ports[0];
 }
 
-async function visit(
+async function discover(
   world: TestWorld,
   { postgres, candidates }: TrialPlan,
   target: string,
   onSend: (name: string) => void,
-): Promise<Findings> {
+): Promise<DiscoveredWorkload> {
   const columns = postgres === undefined ? [] : await world.query<Column[]>(postgres, columnsQuery);
-  const [host, jar] = [await world.on('c1', (own) => own), new CookieJar()];
-  return new Visit(candidates(columns), target, async (request, name) => {
+  const [host, jar] = [await world.on('c1', (client) => client), new CookieJar()];
+  return new Discovery(candidates(columns), target, async (request, name) => {
     await world.sleep(settleMs);
     onSend(name);
     return world.use(programClients, (client) => send({ host, client, jar, timeoutMs }, request));

@@ -3,7 +3,7 @@
 import type { Answered } from '../observed.ts';
 
 /** The handle of the session, as far as Node's JavaScript has a part in it. */
-export interface Owner {
+export interface SessionHandle {
   /** Flags and counters that both sides read and write. */
   readonly fields: Uint8Array;
   /** Is called when something has ended that the end of the session may wait for. */
@@ -29,7 +29,7 @@ export interface Callbacks {
   altSvc(stream: number, origin: string, value: string): void;
   origin(origins: string[]): void;
   trailers(): void;
-  /** Not one of Node's: a server has sent its whole response. */
+  /** Called when a server has sent its whole response. Node has no such callback. */
   answered(request: Answered): void;
   /** Returns false if the program does not know the stream. */
   streamClosed(code: number, isResetByPeer: boolean): boolean;

@@ -14,7 +14,7 @@ import { EarlyAnswers } from './early-answers.ts';
 
 type Action = (point: TurnPoint) => void;
 
-/** What waits for each kind, by anything that identifies the kind. */
+/** The actions that wait for each kind of event. Any value can identify a kind. */
 class Waiting {
   /** Called when a kind occurs for the first time. */
   onFirst: Action | undefined;
@@ -155,7 +155,7 @@ export class EventKinds {
     if (this.#replacements.length === 0) return;
     const isOver = ({ among }: { readonly among: readonly Machine[] }) => among.includes(point.machine);
     const due = this.#replacements.filter(isOver);
-    this.#replacements = this.#replacements.filter((one) => !isOver(one));
+    this.#replacements = this.#replacements.filter((replacement) => !isOver(replacement));
     for (const { action } of due) action(point);
   }
 
