@@ -26,7 +26,7 @@ export interface Operation {
   readonly f: string;
   /** What people should see in place of function, key and value: `POST /bookings {"seat":"1A"}`. */
   readonly title?: string;
-  /** The fields by which the log of a server names this operation, so that reports need not show it twice. */
+  /** Identifies what was really sent. The log of a server may have some of these fields, and reports then do not show it twice. */
   readonly request?: Readonly<Record<string, string>>;
   /** Histories are judged key by key. */
   readonly key?: string;

@@ -93,6 +93,7 @@ const eventStep = (event: TraceEventOf<'log' | 'statement'>): Candidate => ({
 
 /** Whether a server has logged a request that is shown as an operation anyway. */
 const isOperation = (fields: Readonly<Record<string, unknown>>, operations: readonly Operation[]): boolean =>
-  operations.some(
-    ({ request }) => request && Object.entries(request).every(([name, value]) => fields[name] === value),
-  );
+  operations.some(({ request = {} }) => {
+    const logged = Object.keys(request).filter((name) => name in fields);
+    return logged.length > 1 && logged.every((name) => fields[name] === request[name]);
+  });

@@ -15,7 +15,7 @@ const nameIn = (path: string): string => path.split(/[.[]/, 1)[0]!;
 const isEscaped = (backslashes: string): boolean => backslashes.length % 2 === 1;
 
 /** How to keep a placeholder as text, for hints. */
-export const escapeHint = (name: string): string => `write \\{${name}} if it is meant as text`;
+export const escapeHint = 'if it is meant as text, put a backslash before its brace';
 
 /** A template that gives exactly this text. */
 export const escapeTemplate = (text: string): string => text.replace(placeholders, '$1$1\\$2');

@@ -10,7 +10,7 @@ import type { Scenario } from '../scenario/index.ts';
 import type { Machines } from '../scenario/machines/spec.ts';
 import { type System, systemOf } from '../scenario/machines/system.ts';
 import { withoutOpenSettings } from '../scenario/open.ts';
-import { selfModel } from '../scenario/serial.ts';
+import { isComparedSerially, selfModel } from '../scenario/serial.ts';
 import { workloadOf } from '../scenario/workload-model.ts';
 import type { TraceEvent } from '../world/events.ts';
 import { Faults } from '../world/faults/faults.ts';
@@ -25,7 +25,7 @@ import { CheckRunner } from './check-runner.ts';
 import { DataInvariants } from './data-invariants.ts';
 import type { ActiveDriver, Driver, DriverContext } from './driver.ts';
 import { scriptDriver } from './drivers/script.ts';
-import { workloadDriver } from './drivers/workload.ts';
+import { roundsDriver, workloadDriver } from './drivers/workload.ts';
 import { Phases } from './phases.ts';
 import { Recorder } from './recorder.ts';
 import { Recording } from './recording.ts';
@@ -137,8 +137,10 @@ export function buildRun(given: Scenario, seed: Seed, catalogue: Catalogue, opti
   return run;
 }
 
-const driverOf = ({ workload: { script } }: Scenario): Driver =>
-  script === undefined ? workloadDriver : scriptDriver(script);
+function driverOf({ workload }: Scenario): Driver {
+  if (workload.script !== undefined) return scriptDriver(workload.script);
+  return isComparedSerially(workload) ? roundsDriver : workloadDriver;
+}
 
 /** What a seed draws in place of the scenario's values. The numbers of machines do not depend on `options.timescales`. */
 export function settingsOf(

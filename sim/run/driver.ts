@@ -21,6 +21,8 @@ export interface Driver {
   readonly controlsRun: boolean;
   /** Whether the operations are given rather than random, and may therefore be too few to show anything. */
   readonly isScripted: boolean;
+  /** Whether clients perform only a few operations, and none after the faults. The final state shows what became of them. */
+  readonly isSparse?: boolean;
   /** Whether it needs a machine of its own, which is called `test` and which no fault affects. */
   readonly hasMachine?: boolean;
   /** Is called before the first event of a run. */

@@ -2,7 +2,6 @@
 
 import { answerOf, type History, illegal, type Model, type Operation } from '../check/index.ts';
 import type { FinishedRun } from '../scenario/content.ts';
-import { isComparedSerially } from '../scenario/serial.ts';
 import { finishedRun, type Run } from './build.ts';
 import type { Exercised, KindCounts } from './outcome.ts';
 
@@ -45,10 +44,9 @@ const showsState = (operations: History): boolean =>
 function faultFreeSinceUs(run: Run, { faultTimeline, recoveryUs }: FinishedRun): number {
   const lastUs = (faultTimeline.faults ?? []).reduce((last, { toUs }) => Math.max(last, toUs), 0);
   const sinceUs = Math.min(lastUs, recoveryUs?.from ?? lastUs);
-  // With `model: self`, clients hardly act after the faults. The final state shows whether the system works.
   const isPromised =
     lastUs > 0 &&
-    !isComparedSerially(run.scenario.workload) &&
+    !run.driver.isSparse &&
     run.scenario.nemesis?.damage !== 'any' &&
     run.world.nowUs - sinceUs >= faultFreeUsMin;
   return isPromised ? sinceUs : Number.POSITIVE_INFINITY;

@@ -3,7 +3,6 @@
 import type { Violation } from '../check/index.ts';
 import type { Stop } from '../kernel/loop.ts';
 import { hasQuorum } from '../scenario/machines/spec.ts';
-import { isComparedSerially } from '../scenario/serial.ts';
 import { finishedRun, type Run } from './build.ts';
 import { testCheck } from './driver.ts';
 import type { GuardReports } from './guard-reports.ts';
@@ -66,15 +65,15 @@ export function judge(run: Run, stop: Stop, { unsupported, nondeterminismSource 
 }
 
 /** Why a run without violations shows nothing. */
-function vacuity({ scenario, workload, seed, driver, recorder, script }: Run): RunReason[] {
+function vacuity({ scenario, workload, seed, driver, driving, recorder, script }: Run): RunReason[] {
   const mayFail =
     driver.controlsRun ||
     // A scenario that says so may test that operations fail. Random operations on a single cluster must still succeed at times.
     (scenario.atLeast.operations === 0 && (driver.isScripted || !hasQuorum(scenario.machines))) ||
     // Whether a workload without operations shows anything is decided for the sweep.
     workload.operations?.length === 0 ||
-    // The few operations of a run in rounds may all meet a fault. The final state shows what they did.
-    (isComparedSerially(scenario.workload) && recorder.history().length > 0) ||
+    // A few operations may all meet a fault. The final state then shows what they did.
+    ((driver.isSparse || driving.report().concurrentRun !== undefined) && recorder.history().length > 0) ||
     // An exploration needs successful operations in its first run only.
     seed.changes.size > 0;
   if (recorder.ok === 0 && !mayFail) return [{ type: 'no-operations' }];

@@ -3,24 +3,25 @@ import type { Assumptions, Protocol } from '../../protocols/protocol.ts';
 import type { NemesisKind } from '../world/spec.ts';
 import type { Catalogue } from './catalogue.ts';
 import { nemesis as nemesisSection } from './faults/nemesis.ts';
-import { hasQuorum, isMaelstromNode, type Machines, shortForm } from './machines/spec.ts';
+import { hasQuorum, isMaelstromNode, type Machines, shortForm, soleProtocol } from './machines/spec.ts';
 import type { Scenario } from './scenario.ts';
 import type { Sections } from './schema.ts';
 import { isComparedSerially } from './serial.ts';
 import { type DataMap, isMap } from './source.ts';
 
-/** Turns the short form into an entry of `machines`. This is the only place where the two forms get different defaults. */
-export function withDefaults(sections: Sections, written: DataMap, catalogue: Catalogue): Sections {
-  const { protocol } = sections;
-  if (protocol === undefined)
-    return 'protocol' in written ? sections : forAnySystem(sections, written, catalogue);
-  const short = {
-    ...sections,
-    machines: shortForm(protocol),
+/** Turns the short form into an entry of `machines`, and fills in what suits the entries. */
+export function withDefaults(given: Sections, written: DataMap, catalogue: Catalogue): Sections {
+  const machines = given.protocol === undefined ? given.machines : shortForm(given.protocol);
+  if (machines === undefined) return given;
+  const { protocol } = soleProtocol(machines) ?? {};
+  if (protocol === undefined) return forAnySystem({ ...given, machines }, written, catalogue);
+  const sections = {
+    ...given,
+    machines,
     ...(impliesNemesis(protocol, written) && { nemesis: nemesisSection.parse({}) }),
   };
   const known = catalogue.protocols.get(protocol);
-  return known === undefined ? short : withAssumptions(short, written, known);
+  return known === undefined ? sections : withAssumptions(sections, written, known);
 }
 
 /** A protocol is expected to survive faults, so it gets random ones unless the scenario says in some other way what happens. */
@@ -30,10 +31,9 @@ function impliesNemesis(protocol: string, written: DataMap): boolean {
   return !hasScript && !isDescribed && !isMaelstromNode(protocol);
 }
 
-/** Nothing is assumed about named entries: any of them may be down, all must recover, and clients do only what the file says. */
+/** Machines of several kinds have no majority: any of them may be down, all must recover, and clients do only what the file says. */
 function forAnySystem(sections: Sections, written: DataMap, { workloads }: Catalogue): Sections {
-  const { machines, nemesis, core, workload } = sections;
-  if (machines === undefined) return sections;
+  const { nemesis, core, workload } = sections;
   const isLimited = isMap(written.nemesis) && 'budget' in written.nemesis;
   const described = [...workloads.values()].find(({ notation }) =>
     Object.keys(workload ?? {}).some((key) => Object.hasOwn(notation?.keys ?? {}, key)),

@@ -47,14 +47,33 @@ function expressionOf(path: string): string {
   return `$${steps.map((step) => `[${selectorOf(step)}]`).join('')}`;
 }
 
+/** The number of arguments of each function (RFC 9535, §2.4). The parser accepts any name. */
+const arities: Readonly<Record<string, number>> = { length: 1, count: 1, value: 1, match: 2, search: 2 };
+
+function hasValidFunctions(node: unknown): boolean {
+  if (typeof node !== 'object' || node === null) return true;
+  const {
+    type,
+    name = '',
+    arguments: given,
+  } = node as { type?: string; name?: string; arguments?: unknown[] };
+  return (
+    (type !== 'FunctionExpr' || arities[name] === (given?.length ?? 0)) &&
+    Object.values(node).every(hasValidFunctions)
+  );
+}
+
 /** Why a text is no path; undefined if it is one. */
 export function jsonPathProblem(path: string): ProblemDetails | undefined {
+  const problem = (hint: string) =>
+    ({ code: 'syntax', message: `${path} is not a valid path`, hint }) as const;
   try {
-    parse(expressionOf(path));
-    return undefined;
+    const hint = 'the functions are length(x), count(x), value(x), match(x, pattern) and search(x, pattern)';
+    return hasValidFunctions(parse(expressionOf(path))) ? undefined : problem(hint);
   } catch {
-    const hint = 'write a JSONPath such as $.user.token, $.items[*].id, $..id or $.items[?@.open].id';
-    return { code: 'syntax', message: `${path} is not a valid path`, hint };
+    return problem(
+      'write a JSONPath such as $.user.token, $.items[*].id, $..id or $.items[?@.open == true].id',
+    );
   }
 }
 
@@ -102,16 +121,28 @@ export function endsAtEmptyData(value: unknown, path: string): boolean {
   });
 }
 
+/** Each step of a short path may or may not follow a list, so their number is limited. */
+const shortStepsMax = 8;
+
 /**
  * A copy of the answer to an operation without the parts that the paths select. A path with `$` begins at the answer. Any other
- * may begin anywhere in it, or with the name of the operation.
+ * may begin anywhere in it, or with the name of the operation, and in the short form it may leave out the `*` of a list.
  */
 export function withoutSelected(f: string, answer: unknown, paths: readonly string[]): unknown {
   if (paths.length === 0 || answer === undefined) return answer;
   const root = { [f]: structuredClone(answer) };
   const matches = paths.flatMap((path) => {
     const selectors = expressionOf(path).slice(1);
-    return select(root, path.startsWith('$') ? `$[*]${selectors}` : `$..${selectors.replace(/^\.+/, '')}`);
+    if (path.startsWith('$')) return select(root, `$[*]${selectors}`);
+    const steps = stepsOf(path)
+      ?.slice(-shortStepsMax)
+      .map((step) => expressionOf(formatJsonPath([step])).slice(1));
+    // A slice selects all elements of a list, and nothing of a map.
+    const variants = steps?.reduce(
+      (all, step) => all.flatMap((start) => (start === '' ? [step] : [start + step, `${start}[:]${step}`])),
+      [''],
+    );
+    return (variants ?? [selectors.replace(/^\.+/, '')]).flatMap((variant) => select(root, `$..${variant}`));
   });
   for (const { steps } of matches) {
     const parent = steps

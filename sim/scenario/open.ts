@@ -32,8 +32,7 @@ export function variedSettings(
   const isListed = (path: string) =>
     listed.some((other) => `${path}.`.startsWith(`${other.path}.`) || other.path.startsWith(`${path}.`));
   const isGiven = (path: string) => isWritten(written, path.split('.')) || isListed(path);
-  const isSwarmListed = scenario.nemesis !== undefined && isWritten(written.vary, ['nemesis.swarm']);
-  const swarm = isSwarmListed || (isMap(written.nemesis) ? written.nemesis.swarm : undefined);
+  const swarm = isMap(written.nemesis) ? written.nemesis.swarm : undefined;
   // The recovery phase must suit the bound of `progress`, so both are scaled or neither is.
   const isBoundGiven =
     Array.isArray(written.checks) &&

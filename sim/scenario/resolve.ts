@@ -557,7 +557,7 @@ class Resolver {
     const { readBack, machines, workload } = this.#sections;
     if (readBack === undefined || machines === undefined || workload === undefined) return;
     if (readsBack(machines, workload)) return;
-    const message = `readBack has no effect together with ${hasQuorum(machines) ? 'model: self' : 'machines'}`;
+    const message = `readBack has no effect together with ${hasQuorum(machines) ? 'model: self' : 'machines other than a single protocol'}`;
     this.#reject(['readBack'], { code: 'no-effect', message, hint: 'remove it' });
   }
 

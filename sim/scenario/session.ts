@@ -11,7 +11,7 @@ export interface Invocation {
   readonly value?: unknown;
   /** What reports show in place of all that: `POST /bookings {"seat":"1A"}`. */
   readonly title?: string;
-  /** The fields by which the log of a server names the operation. */
+  /** Identifies what is really sent. The log of a server may have some of these fields. */
   readonly request?: Readonly<Record<string, string>>;
   /** It repeats an operation whose answer never arrived, so its client must not learn anything from the answer. */
   readonly isUnanswered?: boolean;

@@ -17,9 +17,15 @@ export function parseVariations(
 ): { readonly vary: readonly VariedSetting[]; readonly issues: readonly Issue[] } {
   const issues: Issue[] = [];
   const variedBy = new Map<string, string>();
-  // `nemesis.swarm` is no setting, but a way to ask for variation: see `variedSettings`.
-  const entries = Object.entries(written).filter(([key]) => key !== 'nemesis.swarm');
-  const vary = entries.map(([key, values]): VariedSetting => {
+  const vary = Object.entries(written).map(([key, values]): VariedSetting => {
+    if (key === 'nemesis.swarm') {
+      const [message, hint] = [
+        'swarm is no setting, but another way to vary some',
+        'write swarm: true in the nemesis',
+      ];
+      issues.push({ path: ['vary', key], at: 'key', code: 'conflict', message, hint });
+      return { path: key };
+    }
     const path = parsePath(key);
     const section = variedSections.find((name) => name === path?.[0]);
     if (path === undefined || section === undefined) {

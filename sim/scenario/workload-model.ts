@@ -16,10 +16,10 @@ export function workloadOf(spec: WorkloadSpec, { workloads }: Catalogue): Config
   const workload: ConfiguredWorkload = listed.notation?.configure(spec) ?? listed;
   const { model } = spec;
   if (model === undefined) return workload;
-  const checks = isComparedSerially(spec)
-    ? [serialEquivalenceCheck, ...(workload.serial?.checks ?? [])]
-    : ['linearizable', ...workload.checks];
-  return { ...workload, model, checks };
+  if (!isComparedSerially(spec)) return { ...workload, model, checks: ['linearizable', ...workload.checks] };
+  // Serial runs begin after a set-up, so the run that they are compared with needs one, even if there is nothing to prepare.
+  const { setUp = async () => undefined, serial } = workload;
+  return { ...workload, model, setUp, checks: [serialEquivalenceCheck, ...(serial?.checks ?? [])] };
 }
 
 /**

@@ -143,8 +143,9 @@ describe('the template of a request', () => {
     );
   });
 
-  test('keeps a number that a read has returned about one thing', async () => {
+  test('takes an id from a read, but keeps what goes back to the address that it was read from', async () => {
     const repeat = await afterResponse({ id: 7 }, ({ id }) => id, true);
-    expect(repeat(post('/', '{"id":7}'), { id: 8 }).body).toEqual(encode('{"id":7}'));
+    expect(repeat(post('/orders', '{"user":7}'), { id: 8 }).body).toEqual(encode('{"user":8}'));
+    expect(repeat(post('/users', '{"id":7}'), { id: 8 }).body).toEqual(encode('{"id":7}'));
   });
 });

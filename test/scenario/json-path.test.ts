@@ -27,12 +27,16 @@ test.each([
   expect(select(page, path).map(({ value }) => value)).toEqual(values);
 });
 
-test.each(['$.items[', '$.items[?(@.id = 1)]', '$.items[(@.length-1)]', 'items.'])(
-  '%s is refused',
-  (path) => {
-    expect(jsonPathProblem(path)).toMatchObject({ code: 'syntax' });
-  },
-);
+test.each([
+  '$.items[',
+  '$.items[?(@.id = 1)]',
+  '$.items[(@.length-1)]',
+  'items.',
+  '$[?foo(@)]',
+  '$[?match(@.x)]',
+])('%s is refused', (path) => {
+  expect(jsonPathProblem(path)).toMatchObject({ code: 'syntax' });
+});
 
 test('the path of a match selects that value again', () => {
   const keys = fc.string({ unit: fc.constantFrom(...`a1.'"\\[ \n$é`) }).filter((key) => key !== '');
@@ -47,6 +51,7 @@ test('the path of a match selects that value again', () => {
 test.each([
   ['rank', { items: [{ name: 'a' }] }],
   ['items.*.rank', { rank: 1, items: [{ name: 'a' }] }],
+  ['items.rank', { rank: 1, items: [{ name: 'a' }] }],
   ['list.rank', { items: [{ name: 'a', rank: 2 }] }],
   ['$.rank', { items: [{ name: 'a', rank: 2 }] }],
   ['other.rank', { rank: 1, items: [{ name: 'a', rank: 2 }] }],

@@ -40,12 +40,8 @@ test('a program for Maelstrom has a quorum, but is a process', () => {
   expect([hasQuorum(machines), runsProcesses(machines)]).toEqual([true, true]);
 });
 
-test('a protocol that is the only entry is searched like one in the short form', async () => {
-  const scenario: ScenarioValue = {
-    machines: { store: { protocol: 'raft' } },
-    workload: { type: 'kv' },
-    nemesis: { budget: { down: 'minority' } },
-  };
+test('a protocol that is the only entry gets the defaults and the search of the short form', async () => {
+  const scenario: ScenarioValue = { machines: { store: { protocol: 'raft' } } };
   const { verdict, outcomes } = await check(scenario, { seeds: 10, twice: false });
   expect(verdict).toBe('passed');
   expect(outcomes.map(({ seed }) => seed.split('+')[1])).toEqual(

@@ -14,7 +14,7 @@ import {
 } from './shapes.ts';
 
 /** How an operation ended. */
-export type SerialAnswer = Pick<Operation, 'type' | 'answer' | 'output' | 'title'>;
+export type SerialAnswer = Pick<Operation, 'type' | 'answer' | 'output' | 'request'>;
 
 /**
  * What serial runs have shown a field to be. A field without a role is data, unless its values look like times or random words.

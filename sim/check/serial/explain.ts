@@ -49,7 +49,7 @@ export function violationOf(
     const place = serial.indexOf(call);
     return {
       operation: call.operation,
-      ...(place >= 0 && place <= wrong.at && { place, serial: withoutTitle(fit.answers[place]!) }),
+      ...(place >= 0 && place <= wrong.at && { place, serial: withoutRequest(fit.answers[place]!) }),
       ...(call.wasRepeated && { wasRepeated: true }),
     };
   };
@@ -74,7 +74,7 @@ export function violationOf(
   };
 }
 
-const withoutTitle = ({ title: _, ...answer }: SerialAnswer) => answer;
+const withoutRequest = ({ request: _, ...answer }: SerialAnswer) => answer;
 
 const isSuspect = (call: Call, all: readonly Call[]): boolean =>
   call.operation.type === 'info' || call.wasRepeated === true || all.some((other) => overlaps(call, other));

@@ -103,16 +103,17 @@ export function rolesInProbe(probe: readonly Performed[], observed: Observed): R
     ([key, field]) => !isReplaced(field) && !isEcho(key, field),
   );
 
-  const sequences = fields.filter(
-    ([key, field]) =>
-      isKey(field) && countsUp(field, sightings) && isProven(field, seen.get(key) ?? [], writes.length),
-  );
-  const ids = sequences.flatMap(([, field]) => firstSightings(field));
+  const counting = fields.filter(([, field]) => isKey(field) && countsUp(field, sightings));
+  const proven = counting.filter(([key, field]) => isProven(field, seen.get(key) ?? [], writes.length));
+  const ids = proven.flatMap(([, field]) => firstSightings(field));
   const isKnownId = ({ number, writes }: Sighting) =>
     writes === 0 || ids.some((id) => id.number === number && id.writes <= writes);
   const references = fields.filter(
     ([, field]) => field.some(({ writes }) => writes > 0) && firstSightings(field).every(isKnownId),
   );
+  // A list of things with such ids also has those whose writes got no answer, so its ids need no partner elsewhere.
+  const listed = references.filter(([, field]) => field[0]!.path.includes('*') && isKey(field));
+  const sequences = [...proven, ...listed];
   return new Map<string, Role>([
     ...references.map(([key]) => [key, 'reference'] as const),
     ...sequences.map(([key]) => [key, 'sequence'] as const),
@@ -123,9 +124,9 @@ function sightingsIn(run: readonly Performed[], given: ReadonlySet<string>): Sig
   let writes = 0;
   return run.flatMap(({ call: { operation, isRead }, answer }, at) => {
     if (!isRead) writes += 1;
-    // The same read may ask for another thing once the write that it refers to was repeated. Titles tell these apart.
+    // The same read may ask for another thing once the write that it refers to was repeated. Its request tells.
     const read = isRead
-      ? JSON.stringify([operation.client, operation.f, operation.key, answer.title])
+      ? JSON.stringify([operation.client, operation.f, operation.key, answer.request])
       : undefined;
     return leavesOf(answer.output, [operation.f], given).flatMap(({ path, value, owner }) => {
       const number = numberedOf(value)?.number;
@@ -142,18 +143,30 @@ const firstSightings = (field: readonly Sighting[]): Sighting[] =>
     .map(([first]) => first!)
     .sort((left, right) => left.writes - right.writes || left.number - right.number);
 
-/** Whether some read has lost a number and gained another one since it was last performed. */
+/** Whether a single write has made some read lose a number and gain another one. */
 function isReplaced(field: readonly Sighting[]): boolean {
   const reads = field.filter(({ read }) => read !== undefined);
   return [...groupBy(reads, ({ read }) => read).values()].some((sightings) => {
-    const answers = [...groupBy(sightings, ({ at }) => at).values()].map((answer) =>
-      answer.map(({ number }) => number),
-    );
-    return answers.some(
-      (after, index) =>
-        index > 0 && lacksSome(after, answers[index - 1]!) && lacksSome(answers[index - 1]!, after),
-    );
+    const answers = [...groupBy(sightings, ({ at }) => at).values()];
+    return answers.some((answer, index) => {
+      const previous = answers[index - 1];
+      if (previous === undefined || answer[0]!.writes > previous[0]!.writes + 1) return false;
+      const [before, after] = [previous.map(({ number }) => number), answer.map(({ number }) => number)];
+      return lacksSome(after, before) && lacksSome(before, after) && !hasSlid(before, after);
+    });
   });
+}
+
+/** Whether a list of the latest things has lost only its oldest numbers, and gained only newer ones. */
+function hasSlid(before: readonly number[], after: readonly number[]): boolean {
+  const kept = before.filter((number) => after.includes(number));
+  const areDistinct = [before, after].every((numbers) => new Set(numbers).size === numbers.length);
+  return (
+    areDistinct &&
+    kept.length > 0 &&
+    before.every((number) => kept.includes(number) || number < Math.min(...kept)) &&
+    after.every((number) => kept.includes(number) || number > Math.max(...kept))
+  );
 }
 
 /** Whether a list lacks one of the wanted numbers, or has it less often. */
@@ -190,7 +203,7 @@ function countsUp(field: readonly Sighting[], all: readonly Sighting[]): boolean
 
 /**
  * Whether there are enough numbers to call a field a sequence. Often only one write can succeed, as when there is one seat. Its number
- * then counts as an id if the write or a list shows it, and if the concurrent run is no further ahead than its attempts can explain.
+ * then counts as an id if the write returns it, and if the concurrent run is no further ahead than its attempts can explain.
  */
 function isProven(field: readonly Sighting[], observed: readonly Sighting[], writes: number): boolean {
   const added = firstSightings(field).filter((first) => first.writes > 0);
@@ -199,5 +212,5 @@ function isProven(field: readonly Sighting[], observed: readonly Sighting[], wri
   const known = new Set(field.map(({ number }) => number));
   const isExplained = ({ number }: Sighting) =>
     known.has(number) || (number > only.number && number <= only.number + writes + 2);
-  return (only.read === undefined || only.path.includes('*')) && observed.every(isExplained);
+  return only.read === undefined && observed.every(isExplained);
 }

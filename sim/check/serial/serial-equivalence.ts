@@ -76,6 +76,8 @@ type Demand = Pick<Obligation, 'source' | 'demands'>;
 const distanceMax = 20;
 /** Looking for sequences takes serial runs, too, so this many orders are tried first. */
 const quickOrders = 3;
+/** Smaller numbers that a write draws at random repeat too often to be ids. */
+const randomIdMin = 100;
 /** So many final reads are repeated after each write of that experiment. */
 const probingReadsMax = 24;
 
@@ -196,10 +198,7 @@ class Judge {
     const found = differences();
     const fatal = found.find(({ mismatch }) => mismatch.kind === 'outcome');
     if (fatal !== undefined) return fatal;
-    const random = found.filter(
-      ({ mismatch }) => mismatch.kind === 'value' && lookRandom(mismatch.observed, mismatch.serial),
-    );
-    this.#learn(new Map(random.map(({ mismatch }) => [keyOf(mismatch.path), 'random'])));
+    await this.#findRandomIds(found);
     // What still differs does not even correspond one to one.
     const unstable = differences();
     for (const disagreement of unstable) {
@@ -212,6 +211,22 @@ class Judge {
       this.#lessons += 1;
     }
     return undefined;
+  }
+
+  /** Gives the role `random` to the fields that hold an id which each run draws anew. */
+  async #findRandomIds(disagreements: readonly Disagreement[]): Promise<void> {
+    const values = disagreements.filter(({ mismatch }) => mismatch.kind === 'value');
+    const ids = new Set<unknown>();
+    for (const disagreement of values) {
+      const { observed, serial } = disagreement.mismatch;
+      const mayBeId =
+        !disagreement.call.isRead &&
+        [observed, serial].every((value) => Number.isInteger(value) && Number(value) >= randomIdMin);
+      if (lookRandom(observed, serial) || (mayBeId && (await this.#variesByItself(disagreement))))
+        ids.add(observed);
+    }
+    const fields = values.filter(({ mismatch }) => ids.has(mismatch.observed));
+    this.#learn(new Map(fields.map(({ mismatch }) => [keyOf(mismatch.path), 'random'])));
   }
 
   /** Whether a field even differs between runs in which no write comes before it, as a duration does. It then holds no data of clients. */

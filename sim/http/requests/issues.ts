@@ -130,7 +130,7 @@ function planIssues(plan: RequestPlan, machines: readonly string[]): Issue[] {
 
 function unknownVariable(name: string, known: readonly string[], path: Issue['path']): Issue {
   const issue = unknownName('variable', name, known, path);
-  return { ...issue, hint: [issue.hint, escapeHint(name)].filter(Boolean).join('; ') };
+  return { ...issue, hint: [issue.hint, escapeHint].filter(Boolean).join('; ') };
 }
 
 function bodyIssues({ body, json, form, method, path }: RequestTemplate): Issue[] {

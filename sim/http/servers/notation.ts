@@ -105,7 +105,7 @@ function checkRoute(name: string, value: Route, context: Context): void {
   const choices = known.map((variable) =>
     /^(body|query)$/.test(variable) ? `{${variable}.${wrong}}` : `{${variable}}`,
   );
-  const hint = `write ${choices.join(', or ')}; ${escapeHint(wrong)}`;
+  const hint = `write ${choices.join(', or ')}; ${escapeHint}`;
   const { path: _, ...details } = unknownName('placeholder', wrong, known, []);
   report(context, { ...details, hint }, [name]);
 }

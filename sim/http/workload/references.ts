@@ -24,6 +24,15 @@ interface Place {
   readonly isAddress?: boolean;
 }
 
+/** The request whose template is being made. */
+interface Repeated {
+  readonly url: string;
+  /** The labels of the requests that its client has sent in this turn. */
+  readonly turn: readonly string[];
+  /** The values that it already refers to. */
+  readonly used: ReadonlySet<Source>;
+}
+
 /** What is known about the functions of one run. */
 const createObservations = () => ({
   /** All values in the responses that they have received. */
@@ -32,6 +41,8 @@ const createObservations = () => ({
   read: new Set<Source>(),
   /** The places in which they have sent a value that they had not read, such as a quantity. */
   chosen: new Set<string>(),
+  /** The values that some request has referred to. */
+  everUsed: new Set<Source>(),
 });
 
 /** Such text is unlikely to be in a request by coincidence. */
@@ -98,9 +109,10 @@ export class References {
     const verbatim: string[] = [];
     /** @param written how the request has the text, if it is in the URL */
     const replace = (text: string, place: Place, written?: string): string => {
-      const source = this.#sourceOf(text, place, `${f} ${place.name}`, turn, used);
+      const source = this.#sourceOf(text, place, `${f} ${place.name}`, { url: outgoing.url, turn, used });
       if (source === undefined) return escapeTemplate(written ?? text);
       used.add(source);
+      this.#observations.everUsed.add(source);
       const name = `ref${Object.keys(bindings).length + 1}`;
       bindings[name] = this.#memory.referenceTo(source.from, source.at);
       if (written === text && encodeURIComponent(text) !== text) verbatim.push(name);
@@ -124,14 +136,8 @@ export class References {
   }
 
   /** @param key identifies the place in all requests of the run */
-  #sourceOf(
-    text: string,
-    place: Place,
-    key: string,
-    turn: readonly string[],
-    used: ReadonlySet<Source>,
-  ): Source | undefined {
-    const { received, read, chosen } = this.#observations;
+  #sourceOf(text: string, place: Place, key: string, { url, turn, used }: Repeated): Source | undefined {
+    const { received, read, chosen, everUsed } = this.#observations;
     if (isDistinctive(text)) return received.find((source) => source.text === text);
     if (!/^(\S*\d\S*|\S{6,})$/.test(text)) return undefined;
     const equal = [...read].filter((source) => source.text === text);
@@ -146,15 +152,16 @@ export class References {
       const likely = related.length > 0 ? related : unused;
       return likely.findLast(({ from }) => turn.includes(from)) ?? likely.at(-1);
     }
-    // An id is handed out by a write, or found in a list. What a read says about one thing, such as its balance, is sent as it was.
-    const mayBeId = (source: Source) =>
-      !noteOf(source).isRead ||
-      !source.at.startsWith('$') ||
-      source.steps.some((step) => typeof step === 'number');
     const isCopied = (source: Source) => source.steps.at(-1) === place.name;
     const isAtHand = (source: Source) => turn.includes(source.from) || noteOf(source).isSetUp === true;
-    const isLikely = (source: Source) => isCopied(source) || (isAtHand(source) && !used.has(source));
-    return chosen.has(key) ? undefined : equal.filter(mayBeId).findLast(isLikely);
+    // What was read from an address and is sent back to it, such as a version or a balance, is the state of that thing.
+    const isState = (source: Source) =>
+      noteOf(source).isRead && noteOf(source).url === url && source.steps.length > 0 && !used.has(source);
+    // Where the function has also sent values of its own, a source only counts if it was read for nothing else.
+    const isLikely = (source: Source) =>
+      isCopied(source) ||
+      (isAtHand(source) && !used.has(source) && !(chosen.has(key) && everUsed.has(source)));
+    return equal.findLast((source) => !isState(source) && isLikely(source));
   }
 }
 

@@ -1,6 +1,7 @@
 /** One client, which sends requests and records them as operations. */
 
 import type { ProgramClient } from '../../../protocols/clients.ts';
+import { hashText } from '../../../protocols/hash.ts';
 import type { Host } from '../../../protocols/host.ts';
 import type { WorkloadContext } from '../../scenario/content.ts';
 import type { Invocation, Reply, Session } from '../../scenario/session.ts';
@@ -135,7 +136,7 @@ export class User {
       ? {
           f: invocation.f,
           title: titleOf(request, outgoing, bindings, this.plan.target),
-          request: loggedFields(outgoing),
+          request: identityOf(outgoing),
           value: { label, ...described, ...bindings },
         }
       : invocation;
@@ -237,9 +238,12 @@ function titleOf(request: RequestTemplate, outgoing: Outgoing, bindings: Binding
     .replace(/(?<=[\da-f]{8})(-[\da-f]{4}){3}-[\da-f]{12}/g, '…');
 }
 
-/** The fields with which a server logs the request. */
-function loggedFields({ method, url }: Outgoing): Readonly<Record<string, string>> {
-  if (!URL.canParse(url)) return { method, url };
-  const { pathname, search } = new URL(url);
-  return { method, url: pathname + search };
+/** The method and the URL as a server logs them, and a hash of the body. */
+function identityOf(outgoing: Outgoing): Readonly<Record<string, string>> {
+  const { method, url, body } = outgoing;
+  const { pathname = url, search = '' } = URL.canParse(url) ? new URL(url) : {};
+  const bodyHash = body !== undefined && {
+    bodyHash: String(hashText(bodyText(outgoing) ?? body.toString())),
+  };
+  return { method, url: pathname + search, ...bodyHash };
 }

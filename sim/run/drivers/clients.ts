@@ -2,7 +2,6 @@
 import type { AnyProgram, Host, HostId } from '../../../protocols/host.ts';
 import type { Reader, SetUpFailure, WorkloadContext } from '../../scenario/content.ts';
 import { clientIds, hostsOf } from '../../scenario/hosts.ts';
-import { isComparedSerially } from '../../scenario/serial.ts';
 import { alarm } from '../../world/host.ts';
 import type { Incarnation } from '../../world/incarnation.ts';
 import type { DriverContext } from '../driver.ts';
@@ -28,7 +27,7 @@ export class Clients {
   /** @throws TypeError if the system has no clients of the kind that the workload needs */
   constructor(run: DriverContext) {
     this.run = run;
-    this.hasSetUp = run.workload.setUp !== undefined || isComparedSerially(run.scenario.workload);
+    this.hasSetUp = run.workload.setUp !== undefined;
     this.context = this.#createContext();
   }
 

@@ -9,7 +9,6 @@ import {
 } from '../../check/index.ts';
 import { conditions } from '../../scenario/conditions.ts';
 import { withoutSelected } from '../../scenario/json-path.ts';
-import { isComparedSerially } from '../../scenario/serial.ts';
 import type { World } from '../../world/world.ts';
 import { createFaultTimeline } from '../availability.ts';
 import { toJson } from '../exposed.ts';
@@ -26,9 +25,7 @@ const patienceUs = 60_000_000;
 
 /** Whether a run has a final state that some check compares with those of serial runs. */
 export const hasFinalState = ({ run: { scenario }, setUpFailure }: Clients): boolean =>
-  isComparedSerially(scenario.workload) &&
-  setUpFailure === undefined &&
-  scenario.checks.some(({ name }) => name === serialEquivalenceCheck);
+  setUpFailure === undefined && scenario.checks.some(({ name }) => name === serialEquivalenceCheck);
 
 /** Reads the final state after the recovery phase, and returns everything that serial runs must explain. */
 export async function readFinalState(clients: Clients): Promise<ConcurrentRun> {

@@ -113,11 +113,11 @@ export const serialDriver = (
               (attempt.type === 'fail' || isThrottled(attempt)) && world.nowUs < startUs + refusedUsMax,
           )
         : await clients.on('c1', () => effectsOf(world, invocation.client), startUs);
-      const { type = 'fail', answer, output, title } = operation ?? {};
+      const { type = 'fail', answer, output, request } = operation ?? {};
       answers.push({
         type,
         ...(answer && { answer }),
-        ...(title !== undefined && { title }),
+        ...(request && { request }),
         ...(output !== undefined && { output }),
       });
       freeUs = world.nowUs + pauseUs;

@@ -1,7 +1,6 @@
 /** The driver that lets each client run the program of the scenario's workload. */
 import type { AnyProgram, Host } from '../../../protocols/host.ts';
 import type { ConcurrentRun } from '../../check/index.ts';
-import { isComparedSerially } from '../../scenario/serial.ts';
 import type { ActiveDriver, Driver } from '../driver.ts';
 import { Clients } from './clients.ts';
 import { hasFinalState, readFinalState } from './final-state.ts';
@@ -14,8 +13,17 @@ export const workloadDriver: Driver = {
   isScripted: false,
   start(run) {
     const clients = new Clients(run);
-    if (!isComparedSerially(run.scenario.workload))
-      return driveClients(clients, run.workload.program(clients.context));
+    return driveClients(clients, run.workload.program(clients.context));
+  },
+};
+
+/** The same in a few rounds instead of at a rate, for a run that is compared with serial runs. */
+export const roundsDriver: Driver = {
+  controlsRun: false,
+  isScripted: false,
+  isSparse: true,
+  start(run) {
+    const clients = new Clients(run);
     const rounds = new Rounds(clients);
     const program = serialSupportOf(run.workload).program(clients.context, ({ id }) => rounds.next(id));
     return driveClients(clients, program, () => rounds.plan());

@@ -17,7 +17,7 @@ export function systemOf({ machines }: { readonly machines: Machines }, catalogu
   const others = Object.entries(machines).flatMap(([name, spec]): [string, Role][] =>
     spec.kind === 'protocol' ? [] : [[name, entryOf('machine', catalogue.roles ?? new Map(), name)(spec)]],
   );
-  const assumes = hasQuorum(machines) ? parts[0]!.protocol.assumes : undefined;
+  const assumes = hasQuorum(machines) ? parts[0]?.protocol.assumes : undefined;
   return {
     name: systemName(machines),
     about: `Machines: ${Object.keys(machines).join(', ')}.`,

@@ -45,6 +45,22 @@ const oneSeat: System = (field) => {
   };
 };
 
+/** Only the first like counts, and the tally has no row until then. */
+const tally: System = (field) => {
+  let isLiked = false;
+  return {
+    write() {
+      isLiked = true;
+    },
+    read: () => (isLiked ? [{ [field]: 1 }] : []),
+  };
+};
+
+const latestTwo: System = (field, first) => {
+  const { write, read } = orders(field, first);
+  return { write, read: () => (read() as object[]).slice(-2) };
+};
+
 const posts: System = (field) => {
   const all: object[] = [];
   return { write: (amount) => void all.push({ [field]: amount }), read: () => [...all] };
@@ -110,6 +126,8 @@ const cases: [title: string, verdict: string, Case][] = [
   ['a post with the number of another one', 'failed', { system: posts, amounts: [1, 2, 3], observed: (field) => [none, none, none, [1, 2, 2].map((title) => ({ [field]: title }))] }],
   ['a number that is replaced, and that no database has handed out', 'failed', { system: replacedRow, amounts: [1, 1], observed: (field) => [none, none, { [field]: 4 }] }],
   ['a single number that is too far ahead for an id', 'failed', { system: oneSeat, amounts: [0, 0], observed: (field) => [{ [field]: 50 }, 'sold out', [{ [field]: 50 }]] }],
+  ['a like that has counted twice', 'failed', { system: tally, amounts: [0, 0], observed: (field) => [none, none, [{ [field]: 2 }]] }],
+  ['a list of the latest ids, which have skipped', 'passed', { system: latestTwo, amounts: [5, 7], observed: ordersWith(2, 5) }],
   ['a sequence in memory that has skipped', 'passed', { system: orders, amounts: [5, 7], observed: ordersWith(2, 5) }],
   ['a sequence that has skipped before its only id', 'passed', { system: oneSeat, amounts: [0, 0], observed: (field) => [{ [field]: 2 }, 'sold out', [{ [field]: 2 }]] }],
   ['a sequence of a database that has skipped', 'passed', { system: replacedRow, amounts: [1, 1], hasSequences: true, observed: (field) => [none, none, { [field]: 4 }] }],

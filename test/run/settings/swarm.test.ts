@@ -103,7 +103,6 @@ test.each([
   ['nemesis: { swarm: true }', allThree],
   ['nemesis: { swarm: true, every: 1s }', allThree],
   [`nemesis: { ${given}, swarm: true }`, allThree],
-  [`nemesis: { ${given} }\nvary: { nemesis.swarm: [true] }`, allThree],
   ['nemesis: { faults: [kill] }\nvary: { nemesis.faults: [[pause]] }', allThree],
 ])('%j varies %j, also after it was written to a file', (lines, paths) => {
   const scenario = scenarioOf(lines);
