@@ -315,7 +315,7 @@ const outOfReachByName = ['setTimeout', 'setInterval', 'setImmediate', 'fetch', 
 /** Portable code gets time, randomness and I/O from its caller. */
 const touchesNothingReal: Rule = ({ path, tree }) => {
   if (layerOf(path)?.isPortable !== true) return [];
-  const own = namesDeclaredIn(tree);
+  const declared = namesDeclaredIn(tree);
   const complaints: string[] = [];
   const complain = (node: ts.Node, what: string) =>
     complaints.push(`${path}:${lineOf(tree, node)}: ${what} is not available in portable layers`);
@@ -324,11 +324,11 @@ const touchesNothingReal: Rule = ({ path, tree }) => {
       const [object, property] = [node.expression.text, node.name.text];
       const forbidden = Object.hasOwn(outOfReach, object) ? outOfReach[object] : undefined;
       const isForbidden = forbidden === 'all' || forbidden?.includes(property);
-      if (isForbidden && !own.has(object)) complain(node, `${object}.${property}`);
+      if (isForbidden && !declared.has(object)) complain(node, `${object}.${property}`);
     } else if (ts.isNewExpression(node) && (node.arguments ?? []).length === 0) {
       if (node.expression.getText(tree) === 'Date') complain(node, 'new Date()');
     } else if (ts.isIdentifier(node) && outOfReachByName.includes(node.text)) {
-      if (!isNameOfSomething(node) && !own.has(node.text)) complain(node, node.text);
+      if (!isNameOfSomething(node) && !declared.has(node.text)) complain(node, node.text);
     }
   });
   return complaints;

@@ -66,7 +66,7 @@ async function load(file) {
 }
 
 /** What the scenarios of a known-bad protocol and of its correct version have in common. */
-function environment({ scenario: { protocol: _, seeds: __, expect: ___, ...rest } }) {
+function environment({ scenario: { machines: _, seeds: __, expect: ___, ...rest } }) {
   return JSON.stringify(rest);
 }
 

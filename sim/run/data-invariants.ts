@@ -27,7 +27,7 @@ const rowsShown = 3;
 const transient = /^(UNAVAILABLE|WAIT|CLOSED|LOADING|BUSY|MASTERDOWN|08|40|53|55|57|42P01|42703)/;
 
 /** Why an evaluation has decided nothing. */
-interface Obstacle {
+interface UndecidedReason {
   readonly text: string;
   readonly isMistake: boolean;
 }
@@ -39,7 +39,7 @@ interface Watched {
   hasHeld: boolean;
   /** Of the last evaluation. */
   violation: Violation | undefined;
-  obstacle: Obstacle | undefined;
+  undecidedBy: UndecidedReason | undefined;
 }
 
 export class DataInvariants {
@@ -59,7 +59,7 @@ export class DataInvariants {
       evaluate: undefined,
       hasHeld: false,
       violation: undefined,
-      obstacle: undefined,
+      undecidedBy: undefined,
     }));
   }
 
@@ -89,13 +89,13 @@ export class DataInvariants {
   finish(): { readonly violations: Violation[]; readonly undecided: UndecidedCheck[] } {
     for (const watched of this.#pending()) this.#evaluate(watched);
     const violations = this.#all.flatMap(({ violation }) => violation ?? []);
-    const undecided = this.#all.flatMap(({ name, hasHeld, obstacle }): UndecidedCheck[] =>
-      obstacle !== undefined && (obstacle.isMistake || !hasHeld)
+    const undecided = this.#all.flatMap(({ name, hasHeld, undecidedBy }): UndecidedCheck[] =>
+      undecidedBy !== undefined && (undecidedBy.isMistake || !hasHeld)
         ? [
             {
               type: 'check',
               check,
-              text: `"${name}" cannot be evaluated: ${obstacle.text}`,
+              text: `"${name}" cannot be evaluated: ${undecidedBy.text}`,
               path: [check, name],
             },
           ]
@@ -105,21 +105,21 @@ export class DataInvariants {
   }
 
   #pending(): Watched[] {
-    return this.#all.filter(({ hasHeld, obstacle }) => !hasHeld && obstacle?.isMistake !== true);
+    return this.#all.filter(({ hasHeld, undecidedBy }) => !hasHeld && undecidedBy?.isMistake !== true);
   }
 
   #evaluate(watched: Watched): void {
-    if (watched.obstacle?.isMistake) return;
+    if (watched.undecidedBy?.isMistake) return;
     const { name, spec } = watched;
     const hosts = new Set<string>();
-    watched.obstacle = undefined;
+    watched.undecidedBy = undefined;
     watched.evaluate ??= this.#functionOf(spec);
     let wrong: string | undefined;
     try {
       const result = watched.evaluate(this.#data(watched, hosts));
       if (isPromise(result)) {
         result.then(undefined, () => {});
-        watched.obstacle = {
+        watched.undecidedBy = {
           text: 'it must not be async; query returns its result at once',
           isMistake: true,
         };
@@ -128,7 +128,7 @@ export class DataInvariants {
       wrong = `: ${(error as Partial<Error> | null)?.message?.replace(/\s+/g, ' ') ?? formatThrown(error)}`;
     }
     watched.violation = undefined;
-    if (watched.obstacle !== undefined) return;
+    if (watched.undecidedBy !== undefined) return;
     if (wrong === undefined) watched.hasHeld = true;
     else {
       const message = `"${name}" does not hold${spec.when === 'always' ? '' : ' after recovery'}${wrong}`;
@@ -140,7 +140,7 @@ export class DataInvariants {
   #data(watched: Watched, hosts: Set<string>): Data {
     const world = this.#world;
     const refuse = (text: string, isMistake: boolean): never => {
-      watched.obstacle ??= { text, isMistake };
+      watched.undecidedBy ??= { text, isMistake };
       throw new Error(text);
     };
     return {

@@ -12,6 +12,7 @@ import {
   parseOdds,
   type Scenario,
 } from '../../sim/index.ts';
+import { shortForm } from '../../sim/scenario/machines/spec.ts';
 
 type Draft = {
   name: string;
@@ -176,7 +177,7 @@ function resultOf(from: Draft): Result {
   const file = `scenarios/${name}.yaml`;
   const scenario = {
     name,
-    protocol: 'raft',
+    machines: shortForm('raft'),
     nodes: { node: 5 },
     expect,
     atLeast,

@@ -1,5 +1,7 @@
 /** The known bugs outside the zoo, and what happens when a pin is stale. */
+
 import { expect, test } from 'vitest';
+import { shortForm } from '../../sim/scenario/machines/spec.ts';
 import { loadedNamed } from '../determinism/runs.ts';
 import { failingRun, pinnedRun } from './pins.ts';
 import { loadedIn } from './zoo.ts';
@@ -26,7 +28,7 @@ test('a bug that is gone is not found', async () => {
   const loaded = await loadedNamed('demo/unsynced');
   const scenario = {
     ...loaded.scenario,
-    protocol: 'raft',
+    machines: shortForm('raft'),
     seeds: [],
     expect: { verdict: 'failed', within: 2 },
   } as const;

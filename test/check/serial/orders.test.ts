@@ -34,12 +34,12 @@ function wrongAt(all: readonly Step[], order: Order, final: number): number | un
 
 const isLegal = (all: readonly Step[], order: Order): boolean =>
   all.every(({ isOptional }, index) => isOptional || order.includes(index)) &&
-  order.every((one, at) => order.slice(at + 1).every((later) => all[later]!.end >= all[one]!.call));
+  order.every((earlier, at) => order.slice(at + 1).every((later) => all[later]!.end >= all[earlier]!.call));
 
 const arrangements = (items: Order): Order[] => [
   [],
   ...items.flatMap((first) =>
-    arrangements(items.filter((one) => one !== first)).map((rest) => [first, ...rest]),
+    arrangements(items.filter((item) => item !== first)).map((rest) => [first, ...rest]),
   ),
 ];
 

@@ -60,7 +60,7 @@ test('delivers webhooks twice and out of order, and until they are accepted', ()
     await world.sleep('4s');
     const received = () => world.machine('shop').stdout.map((line) => JSON.parse(line).sequence);
     expect([...new Set(received())]).not.toEqual(all);
-    expect(received().sort((one, other) => one - other)).toEqual(all.flatMap((one) => [one, one]));
+    expect(received().sort((left, right) => left - right)).toEqual(all.flatMap((id) => [id, id]));
     world.kill('shop', { storage: 'keep' });
     await world.fetch('http://payments/plan/gold', { method: 'PUT' });
     await world.sleep('5s');
